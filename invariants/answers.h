@@ -38,6 +38,7 @@ class Answers {
     places_.clear();
     oldest_.clear();
     reads_.clear();
+    reads_digest_ = 0;
     seen_rows_ = 0;
     forgot_ = false;
   }
@@ -78,6 +79,9 @@ class Answers {
     return std::nullopt;
   }
 
+  // The name of a read depends on its client's incarnation, which the ghost state does not hold.
+  void AddTo(Hasher& hasher) const { hasher.Add(reads_digest_); }
+
  private:
   using Name = std::pair<std::uint64_t, std::uint64_t>;  // client and request
 
@@ -101,6 +105,7 @@ class Answers {
       forgot_ = true;
     }
     reads_.insert({request.client, request.request});
+    reads_digest_ += Mix(request.client, request.request);
   }
 
   template <class Answer>
@@ -134,6 +139,7 @@ class Answers {
   std::deque<Name> oldest_;                          // of those, the oldest first
   absl::flat_hash_set<Name> reads_;                  // never iterated
   std::uint64_t seen_rows_ = 0;
+  std::uint64_t reads_digest_ = 0;
   bool forgot_ = false;  // some place or read: what is unknown may have been known
 };
 

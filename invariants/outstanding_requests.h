@@ -89,6 +89,11 @@ class OutstandingRequests {
            {std::uint64_t{client}, request.number.value(), request.floor, request.position}) {
         hasher.Add(part);
       }
+      // A client that restarts is done with its operation, and names the next one differently.
+      hasher.Add(std::uint64_t{request.done});
+      if constexpr (requires { Mix(request.id.client, request.id.request); }) {
+        hasher.Add(Mix(request.id.client, request.id.request));
+      }
     };
     for (std::size_t client = 0; client < clients_.size(); ++client) {
       for (const Request& request : clients_[client]) add(client, request);
