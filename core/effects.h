@@ -208,7 +208,9 @@ class Effects {
   using ListOf = std::conditional_t<std::same_as<T, bool>, std::deque<T>, std::vector<T>>;
 
   Item& Add(EffectKind kind, std::size_t index) {
-    Item& item = items_.emplace_back();
+    static constexpr Item kBlank{};  // a copy of it is inlined, emplace_back() is not
+    items_.push_back(kBlank);
+    Item& item = items_.back();
     item.kind = kind;
     item.index = static_cast<std::uint32_t>(index);
     return item;

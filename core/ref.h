@@ -23,7 +23,7 @@ class Ref {
   // clang-tidy does not follow the count from one copy to the next.
   ~Ref() {
     // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDelete)
-    if (object_ != nullptr && --object_->references == 0) delete object_;
+    if (object_ != nullptr && --object_->references == 0) Delete(object_);
   }
 
   T* get() const { return object_; }
@@ -33,6 +33,8 @@ class Ref {
   bool unique() const { return object_ != nullptr && object_->references == 1; }
 
  private:
+  // Apart, so that the destructor is small enough to be inlined.
+  [[gnu::noinline]] static void Delete(T* object) { delete object; }
   void Retain() {
     // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDelete)
     if (object_ != nullptr) ++object_->references;

@@ -31,17 +31,20 @@ class Scheduled {
   Time at() const { return Time(static_cast<std::int64_t>(key_ >> kTieBits)); }
   std::uint32_t tie() const { return static_cast<std::uint32_t>(key_ & ((1u << kTieBits) - 1)); }
   EventKind kind() const { return static_cast<EventKind>(event_ >> kIndexBits); }
-  std::uint32_t index() const { return event_ & ((1u << kIndexBits) - 1); }
+  std::uint32_t index() const {
+    return static_cast<std::uint32_t>(event_) & ((1u << kIndexBits) - 1);
+  }
 
   friend bool operator<(const Scheduled& a, const Scheduled& b) {
-    return a.key_ != b.key_ ? a.key_ < b.key_ : a.event_ < b.event_;
+    // Without a branch, which no processor could predict.
+    return (Uint128{a.key_} << 64 | a.event_) < (Uint128{b.key_} << 64 | b.event_);
   }
 
  private:
   static constexpr int kIndexBits = 28;
 
   std::uint64_t key_;  // time and tie: one comparison
-  std::uint32_t event_;
+  std::uint64_t event_;
 };
 
 // A 4-ary min-heap over a vector: half the levels of a binary heap, children on one cache line, and

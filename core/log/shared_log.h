@@ -81,11 +81,17 @@ class SharedLog {
     size_ = size;
   }
 
-  // Drops the first `count` entries; nothing to do when so many are dropped already. What is left
-  // moves to chunks of its own, so that the memory of the others can go. O(entries left). REQUIRES:
+  // Drops the first `count` entries; nothing to do when so many are dropped already. Once the
+  // dropped ones fill some chunks, what is left moves to chunks of its own, so that their memory
+  // can go. O(entries left). REQUIRES:
   // count <= size().
   void DropFirst(std::uint64_t count) {
     if (count <= dropped_) return;
+    if (tail_ && count - tail_->first_base < 2 * kChunkSize) {
+      dropped_chain_ = ChainAt(count);
+      dropped_ = count;
+      return;
+    }
     SharedLog rest;
     rest.dropped_ = rest.size_ = count;
     rest.dropped_chain_ = ChainAt(count);
@@ -150,9 +156,10 @@ class SharedLog {
 
     mutable std::uint32_t references = 0;
     std::uint32_t filled = 0;
-    std::uint64_t base = 0;  // entries before this chunk
-    Ref<Chunk> previous;     // keeps all earlier chunks alive
-    Chunk* jump = nullptr;   // an earlier one, further back
+    std::uint64_t base = 0;        // entries before this chunk
+    std::uint64_t first_base = 0;  // that of the earliest chunk which it keeps alive
+    Ref<Chunk> previous;           // keeps all earlier chunks alive
+    Chunk* jump = nullptr;         // an earlier one, further back
     std::array<std::uint64_t, kChunkSize> chain = {};
     std::array<Entry, kChunkSize> entries = {};
   };
@@ -162,6 +169,7 @@ class SharedLog {
   static Ref<Chunk> NewChunk(const Ref<Chunk>& previous, std::uint64_t base) {
     Ref<Chunk> chunk(new Chunk);
     chunk->base = base;
+    chunk->first_base = previous ? previous->first_base : base;
     chunk->previous = previous;
     if (Chunk* p = previous.get(); p != nullptr) {
       Chunk* j = p->jump;
