@@ -109,6 +109,7 @@ namespace stampede {
 //
 // static constexpr Network kNetwork
 //     Network::kOrdered: over connections as TCP's (core/network.h). Default: Network::kUnordered.
+// static int Score(std::span<const Replica>): `explore --order best` prefers a higher one.
 // static constexpr std::uint32_t kBehaviour: raised when steps change (replay/trace.h). Default: 0.
 // static std::string_view NeedsDurations(const Cluster<P>&)
 //     What is only right where clocks measure real time ("leases"); empty where nothing is. An

@@ -1,8 +1,11 @@
 stampede_library(explore
   HEADERS
     explore.h explorer.h internal/memories.h internal/nodes.h internal/schedule.h internal/search.h
-    internal/tables.h typed_explorer.h
+    internal/limits.h internal/networks.h internal/progress_check.h internal/tables.h
+    internal/transitions.h typed_explorer.h
   SOURCES
-    explore.cc schedule.cc search.cc
+    explore.cc limits.cc networks.cc progress_check.cc schedule.cc search.cc set_search.cc transitions.cc
   DEPENDS
     stampede::replay Threads::Threads)
+
+stampede_test(networks_test SOURCES networks_test.cc DEPENDS stampede::explore)

@@ -1,5 +1,6 @@
 #include "stampede/explore/explore.h"
 
+#include <algorithm>
 #include <cmath>
 #include <cstdio>
 #include <memory>
@@ -80,6 +81,19 @@ absl::StatusOr<Explorer::Operations> OperationsOf(const ExploreOptions& options,
   return operations;
 }
 
+void Shorten(const AnyProtocol& protocol, ExploreReport& report) {
+  constexpr int kMostRuns = 20'000;
+  auto shorter =
+      protocol.Schedule(report.schedule, [runs = 0]() mutable { return ++runs > kMostRuns; });
+  if (!shorter.has_value() || shorter->steps.size() >= report.schedule.steps.size()) return;
+  const auto result = protocol.RunScenario(*shorter, false, {});
+  if (!result.ok() || !result->run.violation.has_value()) return;
+  if (SignatureOf(*result->run.violation) != SignatureOf(*report.violation)) return;
+  report.violation = result->run.violation;
+  report.schedule = *std::move(shorter);
+  report.schedule.title = report.violation->summary;
+}
+
 // 1234567 as "1,234,567".
 std::string Grouped(std::uint64_t number) {
   std::string text = std::to_string(number);
@@ -122,6 +136,10 @@ absl::StatusOr<ExploreBudget> ParseExploreBudget(std::string_view text) {
 absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explorer& explorer,
                                       const ExploreOptions& options,
                                       const ExploreProgress& progress) {
+  if (!options.by_sets() && options.order != ExploreOrder::kBreadth) {
+    return absl::InvalidArgumentError(
+        "a search one by one, of every edge or for progress has only the order 'breadth'");
+  }
   auto world = WorldOf(protocol, options);
   if (!world.ok()) return world.status();
   const auto spec = SpecOfScenario(protocol, *world);
@@ -135,7 +153,9 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
   const auto nodes = explorer.Open((*run)->settings(), spec->disabled, *operations);
   if (!nodes.ok()) return nodes.status();
 
-  const internal::Found found = internal::Search(**nodes, options, progress);
+  const internal::Found found = options.by_sets()
+                                    ? internal::SearchBySets(**nodes, options, progress)
+                                    : internal::SearchOneByOne(**nodes, options, progress);
   ExploreReport report;
   report.counts = found.counts;
   report.cut_off = found.cut_off;
@@ -156,15 +176,21 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
   if (!found.violation.has_value()) return report;
 
   scenario::Scenario& schedule = report.schedule = *std::move(world);
-  report.violation = internal::WriteSchedule(**nodes, *found.violation, schedule);
+  report.violation = internal::WriteSchedule(**nodes, *found.violation, found.stuck, schedule);
   schedule.title = report.violation->summary;
-  schedule.why = "No shorter schedule violates an invariant within the bounds of the search.";
+  report.shortest = found.shortest;
+  schedule.why = report.shortest
+                     ? "No shorter schedule violates an invariant within the bounds of the search."
+                     : "An exhaustive search found this schedule.";
   schedule.expect.violation = report.violation->invariant;
   const auto result = protocol.RunScenario(schedule, false, {});
   if (!result.ok()) return result.status();
-  report.repeats = result->run.violation.has_value() &&
-                   SignatureOf(*result->run.violation) == SignatureOf(*report.violation);
+  report.repeats =
+      result->run.violation.has_value() &&
+      (found.stuck ? result->run.violation->invariant == report.violation->invariant
+                   : SignatureOf(*result->run.violation) == SignatureOf(*report.violation));
   if (report.repeats) report.violation = result->run.violation;
+  if (report.repeats && !report.shortest) Shorten(protocol, report);
   return report;
 }
 
@@ -188,7 +214,12 @@ std::string ShowExploreReport(const ExploreReport& report, const AnyProtocol& pr
   std::snprintf(seconds, sizeof(seconds), "%.1f", counts.seconds.count());
   absl::StrAppend(&text, Grouped(counts.states), " states, ", Grouped(counts.edges),
                   " edges, depth ", counts.depth, ", in ", seconds, " s\n");
-  const double states = static_cast<double>(counts.states);
+  if (counts.with_networks > 0) {
+    absl::StrAppend(&text,
+                    "Each has a set of messages in flight and budgets: ", counts.with_networks,
+                    " states one by one\n");
+  }
+  const double states = std::max(static_cast<double>(counts.states), 1.0);
   const int chance = static_cast<int>(129 * std::log10(2.0) - 2 * std::log10(states));
   absl::StrAppend(&text, "States are known by 128 bits: the chance that one was missed is below 1 ",
                   "in 10^", chance, "\n");
@@ -204,7 +235,8 @@ std::string ShowExploreReport(const ExploreReport& report, const AnyProtocol& pr
                     absl::StrJoin(report.never_reached, ", "), "\n");
   }
   if (!report.violation.has_value()) return text;
-  absl::StrAppend(&text, "\nThe shortest schedule that leads there:\n",
+  absl::StrAppend(&text, report.shortest ? "\nThe shortest schedule" : "\nA schedule",
+                  " that leads there:\n",
                   WriteScenario(report.schedule, protocol.vocabulary(), ""));
   if (!report.repeats) {
     text +=

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/violation.h"
 #include "stampede/explore/explorer.h"
@@ -34,6 +35,18 @@ struct ExploreBudget {
 // "drop=1,timer=2". An error names what there is.
 absl::StatusOr<ExploreBudget> ParseExploreBudget(std::string_view text);
 
+// Which states a search leaves first. Only breadth first finds the shortest schedule.
+enum class ExploreOrder : std::uint8_t {
+  kBreadth,
+  kDepth,
+  // Those with the highest `static int P::Score(std::span<const Replica>)`, if P has that. Of these
+  // the ones whose replicas have the rarest summaries.
+  kBest,
+};
+constexpr auto EnumNames(ExploreOrder) {
+  return Names("breadth", "depth", "best");
+}
+
 struct ExploreOptions {
   std::uint16_t replicas = 3;
   std::uint16_t clients = 1;
@@ -52,17 +65,25 @@ struct ExploreOptions {
   // Messages are also lost, and delivered where that changes nothing. The same is found, in many
   // more states.
   bool every_edge = false;
+  ExploreOrder order = ExploreOrder::kBreadth;
+  // Keeps each network of a situation as a state of its own. Only this search uses `jobs`.
+  bool one_by_one = false;
+  // Checks that all operations can still be done from every state.
+  bool progress = false;
+
+  bool by_sets() const { return !one_by_one && !every_edge && !progress; }
 };
 
 struct ExploreCounts {
-  std::uint64_t states = 0;       // different ones
+  std::uint64_t states = 0;       // different ones; of a search by sets: its situations
   std::uint64_t edges = 0;        // events that were tried
-  std::uint64_t depth = 0;        // events of the longest schedule that is needed to reach a state
+  std::uint64_t depth = 0;        // events of the longest schedule that the search followed
   std::uint64_t frontier = 0;     // states at that depth that are still to be left
   std::uint64_t situations = 0;   // states without their messages and budgets
   std::uint64_t node_states = 0;  // of single nodes
   std::uint64_t nodes_print = 0;  // a fingerprint of the set of these
   std::chrono::duration<double> seconds{};
+  double with_networks = 0;  // of a search by sets: the states that its situations stand for
 };
 
 struct ExploreReport {
@@ -74,11 +95,12 @@ struct ExploreReport {
   std::vector<std::string> operations;  // what the clients ask for: "c0 write x"
   std::vector<std::string> reached;     // marks of the protocol
   std::vector<std::string> never_reached;
-  // Of the shortest schedule that violates an invariant.
+  // Of the schedule that violates an invariant.
   std::optional<Violation> violation;
   scenario::Scenario schedule;
   // The schedule, run as a scenario, fails in the same way. It may not where random bits matter.
   bool repeats = false;
+  bool shortest = true;  // no shorter schedule violates an invariant
 
   // Nothing was found, and nothing is left to look at.
   bool complete() const { return !violation.has_value() && cut_off.empty() && !undecided; }

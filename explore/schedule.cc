@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "stampede/invariants/liveness.h"
 #include "stampede/sim/patterns.h"
 
 namespace stampede::internal {
@@ -19,7 +20,7 @@ class ScheduleWriter {
   ScheduleWriter(Nodes& nodes, scenario::Scenario& scenario)
       : nodes_(nodes), scenario_(scenario), stepper_(nodes.NewStepper()) {}
 
-  Violation Write(const std::vector<Event>& events) {
+  Violation Write(const std::vector<Event>& events, bool stuck) {
     stepper_->Begin(outcome_);
     NameSent();
     for (const Event& event : events) {
@@ -34,7 +35,14 @@ class ScheduleWriter {
       AddStep(scenario::OnMessages{Verb::kDuplicate, {PatternOf(name)}, {}, {}});
     }
     for (scenario::Action& step : steps_) AddStep(std::move(step));
-    return stepper_->violation();
+    if (!stuck) return stepper_->violation();
+    AddStep(scenario::Settle{});
+    return {std::string(kProgressName),
+            "no schedule from here on answers all operations",
+            {},
+            0,
+            {},
+            {}};
   }
 
  private:
@@ -56,12 +64,14 @@ class ScheduleWriter {
     }
   }
 
-  // The oldest in flight with that content. One that is to be copied is no copy itself.
+  // The oldest in flight with that content. Copies go first: only the others can still be copied.
   MessageName Take(std::uint32_t message, bool is_copied) {
-    const auto found =
-        std::find_if(in_flight_.begin(), in_flight_.end(), [&](const InFlight& candidate) {
-          return candidate.message == message && (!is_copied || candidate.name.copy == 0);
-        });
+    const auto oldest = [&](std::uint8_t copy) {
+      return std::find_if(in_flight_.begin(), in_flight_.end(), [&](const InFlight& candidate) {
+        return candidate.message == message && candidate.name.copy == copy;
+      });
+    };
+    const auto found = is_copied || oldest(1) == in_flight_.end() ? oldest(0) : oldest(1);
     const MessageName name = found->name;
     if (is_copied) {
       copied_.push_back(name);
@@ -76,7 +86,10 @@ class ScheduleWriter {
     const NodeSlots& slots = nodes_.slots();
     std::optional<NodeId> taker;
     switch (event.kind) {
-      case Kind::kLose: Take(event.what, false); return;  // it never arrives
+      case Kind::kLose:
+        steps_.emplace_back(
+            scenario::OnMessages{Verb::kDrop, {PatternOf(Take(event.what, false))}, {}, {}});
+        return;
       case Kind::kDeliver:
       case Kind::kRepeat: {
         const MessageName name = Take(event.what, event.kind == Kind::kRepeat);
@@ -122,9 +135,9 @@ class ScheduleWriter {
 
 }  // namespace
 
-Violation WriteSchedule(Nodes& nodes, const std::vector<Event>& events,
+Violation WriteSchedule(Nodes& nodes, const std::vector<Event>& events, bool stuck,
                         scenario::Scenario& scenario) {
-  return ScheduleWriter(nodes, scenario).Write(events);
+  return ScheduleWriter(nodes, scenario).Write(events, stuck);
 }
 
 }  // namespace stampede::internal

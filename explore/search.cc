@@ -2,19 +2,17 @@
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <cstddef>
-#include <fstream>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string>
 #include <thread>
-#include <unistd.h>
 #include <utility>
 
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/explore/internal/limits.h"
+#include "stampede/explore/internal/progress_check.h"
+#include "stampede/explore/internal/transitions.h"
 
 namespace stampede::internal {
 namespace {
@@ -34,31 +32,6 @@ constexpr std::uint32_t Spend(std::uint32_t budgets, Spent what) {
   return budgets - (std::uint32_t{1} << (6 * static_cast<unsigned>(what)));
 }
 
-// A message in flight: its number, and whether it is a copy, which is not copied again. That does
-// not matter once no message can be repeated any more.
-using Entry = std::uint32_t;
-constexpr Entry EntryOf(std::uint32_t message, bool copy = false) {
-  return message << 1 | Entry{copy};
-}
-
-// What an event does in a situation, found again by both.
-struct Known {
-  std::uint64_t key = 0;
-  std::uint32_t situation = 0;
-  std::uint32_t sent = 0;  // number of a list of messages
-  bool used = false;
-  bool possible = false;
-  bool violated = false;
-  bool syncs = false;
-  static std::uint64_t Hash(std::uint64_t key) { return Mix(key, 1); }
-};
-
-// Messages sent in one event, sorted, and what they add to the fingerprint of the network.
-struct Sent {
-  std::vector<Entry> entries;
-  Print print{};
-};
-
 // How a state was reached first. Of several ways of that length, the one with the least key, so
 // that it does not matter which thread came first.
 struct Origin {
@@ -67,28 +40,19 @@ struct Origin {
   std::uint32_t event;
 };
 
-std::uint64_t MemoryInUse() {
-  std::ifstream file("/proc/self/statm");
-  std::uint64_t all = 0;
-  std::uint64_t resident = 0;
-  file >> all >> resident;
-  return resident * static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
-}
-
 class Searcher {
  public:
   Searcher(Nodes& nodes, const ExploreOptions& options,
            const std::function<bool(const ExploreCounts&)>& go_on)
-      : nodes_(nodes), options_(options), go_on_(go_on) {}
+      : nodes_(nodes), options_(options), limits_(options, go_on) {}
 
   Found Run();
 
  private:
-  using Clock = std::chrono::steady_clock;
   class Worker;
 
-  std::vector<Event> PathTo(std::uint32_t state, Event last) const {
-    std::vector<Event> path = {last};
+  std::vector<Event> PathTo(std::uint32_t state) const {
+    std::vector<Event> path;
     for (; state != 0; state = origins_[state].parent) {
       path.push_back(Event::Unpack(origins_[state].event));
     }
@@ -102,16 +66,9 @@ class Searcher {
 
   Nodes& nodes_;
   const ExploreOptions& options_;
-  const std::function<bool(const ExploreCounts&)>& go_on_;
-  const Clock::time_point start_ = Clock::now();
-  Clock::time_point looked_ = start_;
-
-  // States of nodes share memory that is for one thread: steps are taken one at a time. Most edges
-  // need none, since what they do is known.
-  std::mutex stepping_;
-  const std::unique_ptr<Stepper> stepper_ = nodes_.NewStepper();
-  SharedTable<Known> known_;
-  Values<Sent> sent_;
+  SearchLimits limits_;
+  Transitions transitions_{nodes_};
+  std::optional<ProgressCheck> progress_;
   Numbering states_;
   StableList<Origin> origins_;
 
@@ -123,6 +80,7 @@ class Searcher {
   std::uint64_t edges_ = 0;  // of the other workers, before this level
   std::atomic<bool> stopped_{false};
   std::string why_;
+  std::optional<std::uint32_t> stuck_;  // a state without progress
 };
 
 // One thread.
@@ -137,23 +95,22 @@ class Searcher::Worker {
   Worker(Searcher& search, bool leads)
       : search_(search),
         nodes_(search.nodes_),
-        every_edge_(search.options_.every_edge),
+        every_edge_(search.options_.every_edge || search.options_.progress),
         leads_(leads) {}
 
   // False where the nodes break an invariant as they start.
   bool Begin() {
-    search_.stepper_->Begin(outcome_);
-    undecided = outcome_.undecided;
-    if (outcome_.violated) return false;
+    const Transition& first = search_.transitions_.first();
+    if (first.violated) return false;
     const std::uint32_t budgets = Pack(search_.options_.budget);
-    const Sent& sent = search_.sent_[NumberSent()];
+    const auto& sent = search_.transitions_.sent(first);
     entries_ = {};
     network_ = {};
-    const Print print = PrintOfState(outcome_.situation, budgets, sent.print);
+    const Print print = PrintOfState(first.situation, budgets, sent.print);
     search_.states_.Find(print, [&](std::uint32_t number, bool) {
       search_.origins_.Make(number) = {0, 0, 0};
     });
-    Write(0, outcome_.situation, budgets, kNone, sent.entries);
+    Write(0, first.situation, budgets, kNone, sent.entries);
     pieces.push_back(std::exchange(piece_, {}));
     return true;
   }
@@ -165,11 +122,10 @@ class Searcher::Worker {
       const std::size_t next = search_.next_piece_.fetch_add(1);
       if (next >= frontier.size()) break;
       const std::vector<std::uint32_t> piece = std::move(frontier[next]);
-      std::uint64_t left = 0;
       for (std::size_t at = 0; at < piece.size() && !search_.stopped_;) {
         at += Leave(&piece[at]);
         constexpr std::uint64_t kSeldom = 128;
-        if (leads_ && ++left % kSeldom == 0) search_.LookAtLimits(edges);
+        if (leads_ && ++left_ % kSeldom == 0) search_.LookAtLimits(edges);
       }
     }
     if (!piece_.empty()) pieces.push_back(std::exchange(piece_, {}));
@@ -177,15 +133,13 @@ class Searcher::Worker {
 
   std::vector<std::vector<std::uint32_t>> pieces;  // of the next frontier
   std::uint64_t edges = 0;
-  bool undecided = false;
   Violation violation;
 
  private:
   static constexpr std::size_t kNone = ~std::size_t{0};
   static constexpr std::size_t kPieceSize = 1 << 14;
 
-  // --- States as numbers: state, situation, budgets, how many messages, and these, sorted
-  // ---------
+  // --- States as numbers: state, situation, budgets, how many messages, and these, sorted ------
 
   std::size_t Leave(const std::uint32_t* record) {
     state_ = record[0];
@@ -195,6 +149,10 @@ class Searcher::Worker {
     network_ = {};
     for (const Entry entry : entries_) network_ += PrintOfEntry(entry);
     print_ = PrintOfState(situation_, budgets_, network_);
+    if (search_.progress_.has_value() && search_.progress_->IsStuck(situation_, entries_)) {
+      search_.stuck_ = state_;
+      search_.stopped_ = true;
+    }
     for (std::size_t i = 0; i < entries_.size(); ++i) {
       if (i == 0 || entries_[i] != entries_[i - 1]) Deliver(i);
     }
@@ -233,22 +191,21 @@ class Searcher::Worker {
     const Event event{Kind::kDeliver, false, message};
     const std::uint32_t drops = LeftOf(budgets_, Spent::kDrop);
     if (every_edge_ && drops > 0) Lose(i);
-    const Known after = After(event);
+    const Transition after = After(event);
     if (!after.possible) return;
-    const bool matters = after.situation != situation_ || after.sent != 0 || after.violated;
-    if (!matters && !every_edge_) return;
+    if (after.IsIdleIn(situation_) && !every_edge_) return;
     Go(event, after, budgets_, i);
     if (LeftOf(budgets_, Spent::kRepeat) > 0 && (entry & 1) == 0) Repeat(i, after);
     TryCrash(event, after, nodes_.slots().SlotOf(nodes_.message(message).name.to), budgets_, i);
   }
 
   void Lose(std::size_t i) {
-    const Known same{0, situation_, 0, true, true, false, false};
+    const Transition same{0, situation_, 0, true, true, false, false};
     Go({Kind::kLose, false, entries_[i] >> 1}, same, Spend(budgets_, Spent::kDrop), i);
   }
 
   // Delivers the message, and a copy of it stays.
-  void Repeat(std::size_t i, const Known& after) {
+  void Repeat(std::size_t i, const Transition& after) {
     const std::uint32_t budgets = Spend(budgets_, Spent::kRepeat);
     const bool last = LeftOf(budgets, Spent::kRepeat) == 0;
     std::vector<Entry> entries(entries_.begin(), entries_.end());
@@ -274,7 +231,7 @@ class Searcher::Worker {
       if (LeftOf(budgets, what) == 0) return;
       budgets = Spend(budgets, what);
     }
-    const Known after = After(event);
+    const Transition after = After(event);
     if (!after.possible) return;
     Go(event, after, budgets, kNone);
     TryCrash(event, after, event.slot(), budgets, kNone);
@@ -285,50 +242,18 @@ class Searcher::Worker {
   }
 
   // The node that took the step crashes before its disk is done.
-  void TryCrash(Event event, const Known& after, std::size_t slot, std::uint32_t budgets,
+  void TryCrash(Event event, const Transition& after, std::size_t slot, std::uint32_t budgets,
                 std::size_t gone) {
     if (!after.syncs || LeftOf(budgets, CrashOf(slot)) == 0) return;
     event.crashes = true;
-    const Known crashed = After(event);
+    const Transition crashed = After(event);
     if (crashed.possible) Go(event, crashed, Spend(budgets, CrashOf(slot)), gone);
   }
 
-  // What the event does here. Steps are taken where that is not known yet.
-  Known After(Event event) {
-    Known result;
-    const std::uint64_t key = std::uint64_t{situation_} << 32 | event.Packed();
-    search_.known_.At(key, [&](Known& known, bool is_new) {
-      if (is_new) {
-        const std::lock_guard lock(search_.stepping_);
-        search_.stepper_->Do(situation_, event, outcome_);
-        known.possible = outcome_.possible;
-        known.violated = outcome_.violated;
-        known.syncs = outcome_.syncs;
-        if (outcome_.possible && !outcome_.violated) {
-          known.situation = outcome_.situation;
-          known.sent = NumberSent();
-          undecided |= outcome_.undecided;
-        }
-      }
-      result = known;
-    });
-    return result;
-  }
-
-  // Of the list of messages that were just sent; 0 where there are none.
-  std::uint32_t NumberSent() {
-    Sent sent;
-    for (const std::uint32_t message : outcome_.sent) {
-      sent.entries.push_back(EntryOf(message));
-      sent.print += PrintOfEntry(sent.entries.back());
-    }
-    std::sort(sent.entries.begin(), sent.entries.end());
-    const Print print = sent.print;
-    return search_.sent_.Find(print, [&](std::uint32_t) { return std::move(sent); });
-  }
+  Transition After(Event event) { return search_.transitions_.After(situation_, event); }
 
   // Goes along an edge: the message at `gone` is no longer in flight.
-  void Go(Event event, const Known& after, std::uint32_t budgets, std::size_t gone) {
+  void Go(Event event, const Transition& after, std::uint32_t budgets, std::size_t gone) {
     ++edges;
     const bool about_message = event.kind <= Kind::kLose;
     const std::uint64_t what =
@@ -338,7 +263,7 @@ class Searcher::Worker {
       if (key < violation.key) violation = {key, state_, event};
       return;
     }
-    const Sent& sent = search_.sent_[after.sent];
+    const auto& sent = search_.transitions_.sent(after);
     Print network = network_ + sent.print;
     if (gone != kNone) network -= PrintOfEntry(entries_[gone]);
     bool is_first = false;
@@ -356,7 +281,7 @@ class Searcher::Worker {
   Nodes& nodes_;
   const bool every_edge_;
   const bool leads_;
-  Outcome outcome_;
+  std::uint64_t left_ = 0;  // states so far
 
   // The state that is being left.
   std::uint32_t state_ = 0;
@@ -377,34 +302,20 @@ ExploreCounts Searcher::Count(std::uint64_t edges) const {
   counts.frontier = states_.size() - level_begin_;
   counts.situations = nodes_.situations();
   counts.node_states = nodes_.node_states();
-  counts.seconds = Clock::now() - start_;
+  counts.seconds = limits_.elapsed();
   return counts;
 }
 
 void Searcher::LookAtLimits(std::uint64_t edges) {
-  const auto stop = [this](std::string why) {
-    why_ = std::move(why);
-    stopped_ = true;
-  };
-  if (states_.size() >= options_.most_states) {
-    return stop("after " + std::to_string(options_.most_states) + " states");
-  }
-  const auto now = Clock::now();
-  if (now - looked_ < std::chrono::milliseconds(50)) return;
-  looked_ = now;
-  if (options_.time.has_value() && now - start_ >= *options_.time) {
-    return stop("after " + ShowDuration(Milliseconds(options_.time->count())));
-  }
-  if (options_.memory != 0 && MemoryInUse() >= options_.memory) {
-    return stop("with " + std::to_string(options_.memory >> 20) + " MiB of memory in use");
-  }
-  if (!go_on_(Count(edges_ + edges))) stop("by an interrupt");
+  why_ = limits_.Reached(Count(edges_ + edges));
+  if (!why_.empty()) stopped_ = true;
 }
 
 Found Searcher::Run() {
-  sent_.Find(Print(), [](std::uint32_t) { return Sent(); });  // number 0: no messages
+  if (options_.progress) progress_.emplace(nodes_, transitions_);
+  const unsigned jobs = options_.progress ? 1 : std::max(options_.jobs, 1u);
   std::vector<std::unique_ptr<Worker>> workers;
-  for (unsigned i = 0; i < std::max(options_.jobs, 1u); ++i) {
+  for (unsigned i = 0; i < jobs; ++i) {
     workers.push_back(std::make_unique<Worker>(*this, i == 0));
   }
   Found found;
@@ -430,15 +341,19 @@ Found Searcher::Run() {
     for (const auto& worker : workers) {
       if (worker->violation.key < first.key) first = worker->violation;
     }
-    if (first.key != Worker::Violation().key) found.violation = PathTo(first.state, first.event);
+    if (first.key != Worker::Violation().key) {
+      found.violation = PathTo(first.state);
+      found.violation->push_back(first.event);
+    } else if (stuck_.has_value()) {
+      found.violation = PathTo(*stuck_);
+      found.stuck = true;
+    }
     if (states_.size() > level_begin_) ++depth_;
   }
   std::uint64_t edges = 0;
-  found.marks = stepper_->marks();
-  for (const auto& worker : workers) {
-    edges += worker->edges;
-    found.undecided |= worker->undecided;
-  }
+  found.marks = transitions_.marks();
+  found.undecided = transitions_.undecided() || (progress_.has_value() && progress_->undecided());
+  for (const auto& worker : workers) edges += worker->edges;
   found.counts = Count(edges);
   found.counts.nodes_print = LowOf(nodes_.NodeStates());
   if (!found.violation.has_value()) found.cut_off = why_;
@@ -447,8 +362,8 @@ Found Searcher::Run() {
 
 }  // namespace
 
-Found Search(Nodes& nodes, const ExploreOptions& options,
-             const std::function<bool(const ExploreCounts&)>& go_on) {
+Found SearchOneByOne(Nodes& nodes, const ExploreOptions& options,
+                     const std::function<bool(const ExploreCounts&)>& go_on) {
   return Searcher(nodes, options, go_on).Run();
 }
 

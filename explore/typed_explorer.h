@@ -491,8 +491,27 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
         nodes_.cells_.Make(first + slot) = nodes_held_[slot];
       }
       nodes_.cells_.Make(first + slots_.nodes()) = memory;
-      nodes_.situation_infos_.Make(situation) = {print, NumberOfEvents()};
+      nodes_.situation_infos_.Make(situation) = {print, NumberOfEvents(), Outline(), Score(),
+                                                 IsDone()};
     });
+  }
+
+  std::uint32_t Outline() const {
+    Hasher hasher;
+    AddFingerprint(hasher, summaries_);
+    for (const NodeRest<P>& rest : rests_) hasher.Add(2 * std::uint64_t{rest.starts} + rest.up);
+    return static_cast<std::uint32_t>(hasher.value());
+  }
+  std::int32_t Score() const {
+    if constexpr (requires { P::Score(replicas_); }) return P::Score(replicas_);
+    return 0;
+  }
+  bool IsDone() const {
+    for (std::size_t client = 0; client < slots_.clients; ++client) {
+      const NodeRest<P>& rest = rests_[slots_.replicas + client];
+      if (!rest.open.empty() || rest.invoked < nodes_.operations_[client].size()) return false;
+    }
+    return true;
   }
 
   // Of the list of events that need no message.

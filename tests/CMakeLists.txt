@@ -22,7 +22,7 @@ stampede_test(determinism_test SOURCES determinism_test.cc
 stampede_test(history_forms_test SOURCES history_forms_test.cc
   DEPENDS stampede::histories stampede::hunt)
 stampede_test(explore_test SOURCES explore_test.cc
-  DEPENDS stampede::abd_driver stampede::raft_driver stampede::testing)
+  DEPENDS stampede::abd_driver stampede::raft_driver stampede::vsr_driver stampede::testing)
 stampede_test(fork_test SOURCES fork_test.cc DEPENDS stampede::vsr_driver stampede::vsr_invariants)
 stampede_test(large_cluster_test SOURCES large_cluster_test.cc
   DEPENDS stampede::abd_driver stampede::abd_invariants)
@@ -30,7 +30,7 @@ stampede_test(assertions_test SOURCES assertions_test.cc log_lines_test.cc setti
 stampede_test(convergence_test SOURCES convergence_test.cc newest_epoch_test.cc DEPENDS stampede::replay)
 stampede_test(every_effect_test SOURCES every_effect_test.cc random_peers_test.cc DEPENDS stampede::hunt)
 stampede_test(misbehaving_test LONG SOURCES misbehaving_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
-stampede_test(hosted_test SOURCES hosted_test.cc DEPENDS stampede::hosted stampede::cli stampede::shipped_protocols)
+stampede_test(hosted_test SOURCES hosted_test.cc DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 target_compile_definitions(hostile_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(hostile_test stampede)

@@ -10,6 +10,7 @@
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/protocols/abd_driver.h"
 #include "stampede/protocols/raft_driver.h"
+#include "stampede/protocols/vsr_driver.h"
 #include "stampede/replay/typed_protocol_driver.h"
 #include "stampede/testing/gtest.h"
 
@@ -75,22 +76,31 @@ ExploreReport ExploreAll(const ExploreOptions& options) {
 
 // The last coin, and which are on their way: 0{1 2}, 1{2}, 2{1}, 2{}, 1{}.
 TEST(Explore, CountsTheStatesOfTwoMessages) {
-  const ExploreReport report = ExploreAll<Purse<2>>({.replicas = 2});
+  const ExploreReport report = ExploreAll<Purse<2>>({.replicas = 2, .one_by_one = true});
   EXPECT_TRUE(report.complete());
   EXPECT_EQ(report.counts.states, 5u);
   EXPECT_EQ(report.counts.edges, 4u);
   EXPECT_EQ(report.counts.depth, 2u);
 }
 
+// With each part of its messages: 0 with four networks, 1 and 2 with two each.
+TEST(Explore, KeepsTheNetworksOfASituationAsOneSet) {
+  const ExploreReport report = ExploreAll<Purse<2>>({.replicas = 2});
+  EXPECT_EQ(report.counts.states, 3u);
+  EXPECT_EQ(report.counts.with_networks, 8);
+}
+
 // Where a coin may come twice, there are also 1{1 2}, 2{1 2}, 1{1}, 2{2}, and with nothing left to
 // repeat 1{2}, 2{1}, 1{}, 2{} once more.
 TEST(Explore, CountsTheStatesOfARepeatedMessage) {
-  EXPECT_EQ(ExploreAll<Purse<2>>({.replicas = 2, .budget = {.repeat = 1}}).counts.states, 13u);
+  EXPECT_EQ(ExploreAll<Purse<2>>({.replicas = 2, .budget = {.repeat = 1}, .one_by_one = true})
+                .counts.states,
+            13u);
 }
 
 // A lost coin: 0{1}, 0{2}, and 1{}, 2{} with nothing left to lose.
 TEST(Explore, LosesMessagesWhereEveryEdgeIsAskedFor) {
-  ExploreOptions options = {.replicas = 2, .budget = {.drop = 1}};
+  ExploreOptions options = {.replicas = 2, .budget = {.drop = 1}, .one_by_one = true};
   EXPECT_EQ(ExploreAll<Purse<2>>(options).counts.states, 5u);
   options.every_edge = true;
   EXPECT_EQ(ExploreAll<Purse<2>>(options).counts.states, 9u);
@@ -133,6 +143,7 @@ TEST(Explore, FindsTheShortestScheduleOfAPlantedDefect) {
 
 TEST(Explore, FindsTheSameWithSeveralThreads) {
   ExploreOptions options = TwoReadsAndAWrite();
+  options.one_by_one = true;
   const ExploreReport alone = ExploreAll<Abd>(options);
   options.jobs = 3;
   const ExploreReport together = ExploreAll<Abd>(options);
@@ -144,7 +155,7 @@ TEST(Explore, FindsTheSameWithSeveralThreads) {
 // What is left out matters to nobody: the nodes come into the same states, and reach the same.
 TEST(Explore, LeavesOutOnlyWhatChangesNothing) {
   for (const ExploreBudget& budget : {ExploreBudget{.drop = 1}, ExploreBudget{.crash = 1}}) {
-    ExploreOptions options = {.operations = 2, .budget = budget};
+    ExploreOptions options = {.operations = 2, .budget = budget, .one_by_one = true};
     const ExploreReport fewer = ExploreAll<Abd>(options);
     options.every_edge = true;
     const ExploreReport all = ExploreAll<Abd>(options);
@@ -156,10 +167,105 @@ TEST(Explore, LeavesOutOnlyWhatChangesNothing) {
   }
 }
 
+template <class P>
+void ExpectSetsFindTheSame(ExploreOptions options) {
+  options.one_by_one = true;
+  const ExploreReport expected = ExploreAll<P>(options);
+  ASSERT_EQ(expected.cut_off, "");
+  ASSERT_EQ(expected.violation.has_value(), !options.defect.empty());
+  options.one_by_one = false;
+  for (const auto order : {ExploreOrder::kBreadth, ExploreOrder::kDepth, ExploreOrder::kBest}) {
+    options.order = order;
+    const ExploreReport report = ExploreAll<P>(options);
+    ASSERT_EQ(report.complete(), expected.complete());
+    if (report.complete()) {
+      EXPECT_EQ(report.counts.situations, expected.counts.situations);
+      EXPECT_EQ(report.counts.nodes_print, expected.counts.nodes_print);
+      EXPECT_EQ(report.reached, expected.reached);
+      continue;
+    }
+    EXPECT_TRUE(report.repeats) << options.defect;
+    EXPECT_EQ(report.shortest, order == ExploreOrder::kBreadth);
+    if (!report.shortest) continue;
+    EXPECT_EQ(report.schedule.steps.size(), expected.schedule.steps.size()) << options.defect;
+  }
+}
+
+TEST(Explore, BySetsReachesWhatTheSearchOneByOneReaches) {
+  for (const ExploreBudget& budget :
+       {ExploreBudget{.repeat = 2}, ExploreBudget{.crash = 1}, ExploreBudget{.client_crash = 1}}) {
+    ExpectSetsFindTheSame<Abd>({.operations = 1, .budget = budget});
+    ExpectSetsFindTheSame<Vsr>({.operations = 1, .budget = budget});
+    ExpectSetsFindTheSame<Raft>({.operations = 0, .budget = budget});
+  }
+  ExpectSetsFindTheSame<Abd>({.clients = 2});
+  ExpectSetsFindTheSame<Vsr>({.operations = 1, .budget = {.timer = 1}});
+  ExpectSetsFindTheSame<Raft>({.operations = 0, .budget = {.timer = 1}});
+}
+
+TEST(Explore, BySetsFindsWhatTheSearchOneByOneFinds) {
+  ExpectSetsFindTheSame<Abd>(TwoReadsAndAWrite());
+  ExpectSetsFindTheSame<Abd>(
+      {.invoke = {"c0 write x", "c0 read"}, .budget = {.crash = 1}, .defect = "restarts-empty"});
+  ExpectSetsFindTheSame<Vsr>(
+      {.operations = 1, .budget = {.repeat = 1}, .defect = "no-duplicate-suppression"});
+}
+
+TEST(Explore, BestFirstFindsADeepDefectInFewStates) {
+  const ExploreReport report = ExploreAll<Vsr>({.operations = 0,
+                                                .budget = {.crash = 2, .timer = 1},
+                                                .defect = "paper-recovery",
+                                                .most_states = 10'000,
+                                                .order = ExploreOrder::kBest});
+  ASSERT_TRUE(report.violation.has_value());
+  EXPECT_EQ(report.violation->invariant, "promise");
+  EXPECT_TRUE(report.repeats);
+}
+
+// A client asks r0 once, and has no timer to ask again.
+struct AsksOnce {
+  struct Word {
+    STAMPEDE_NO_FIELDS(Word)
+  };
+  using Message = std::variant<Word>;
+  struct Replica {
+    STAMPEDE_NO_FIELDS(Replica)
+  };
+  struct Client {
+    STAMPEDE_NO_FIELDS(Client)
+  };
+  using Operation = std::uint64_t;
+  using Result = std::uint64_t;
+  static Operation DrawOperation(const Cluster<AsksOnce>&, std::uint64_t, std::uint16_t,
+                                 std::uint64_t) {
+    return 0;
+  }
+  static void Step(const Context<AsksOnce>&, Replica&, const Input<AsksOnce>& input,
+                   Effects<AsksOnce>& out) {
+    if (std::holds_alternative<Receive<AsksOnce>>(input.event)) out.Send(NodeId::Client(0), Word());
+  }
+  static void Step(const Context<AsksOnce>&, Client&, const Input<AsksOnce>& input,
+                   Effects<AsksOnce>& out) {
+    if (std::holds_alternative<Invoke<AsksOnce>>(input.event)) out.Send(NodeId::Replica(0), Word());
+    if (std::holds_alternative<Receive<AsksOnce>>(input.event)) out.Return(0);
+  }
+};
+
+TEST(Explore, FindsAStateFromWhichNoOperationIsAnswered) {
+  EXPECT_TRUE(ExploreAll<AsksOnce>({.progress = true}).complete());
+  const ExploreOptions lossy = {.operations = 1, .budget = {.drop = 2}, .progress = true};
+  const ExploreReport report = ExploreAll<AsksOnce>(lossy);
+  ASSERT_TRUE(report.violation.has_value());
+  EXPECT_EQ(report.violation->invariant, "progress");
+  EXPECT_EQ(report.schedule.steps.size(), 3u);
+  EXPECT_TRUE(report.repeats);
+  EXPECT_TRUE(ExploreAll<Abd>(lossy).complete());  // by timers beyond the budget
+}
+
 TEST(Explore, SaysWhereItWasCutOff) {
-  const ExploreReport report = ExploreAll<Abd>({.clients = 2, .most_states = 1000});
+  const ExploreReport report = ExploreAll<Abd>({.clients = 2, .most_states = 100});
   EXPECT_FALSE(report.complete());
-  EXPECT_EQ(report.cut_off, "after 1000 states");
+  EXPECT_EQ(report.cut_off, "after 100 states");
 }
 
 TEST(Explore, RefusesWhatNeedsTime) {

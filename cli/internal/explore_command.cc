@@ -24,6 +24,7 @@ struct ExploreCommandOptions {
   std::string budget = "timer=1";
   std::vector<std::string> settings;
   std::string memory = "4GiB";
+  std::string order = "breadth";
   std::string time;
   std::optional<std::uint64_t> jobs;
   std::string out;
@@ -57,8 +58,10 @@ absl::Status CheckExploreOptions(ExploreCommandOptions& options) {
   for (const std::string& pair : options.settings) {
     const std::size_t equals = std::min(pair.find('='), pair.size());
     errors.RefuseIf(equals == pair.size(), "--set: '" + pair + "' is not of the form NAME=VALUE");
+    if (equals == pair.size()) continue;
     explore.settings.emplace_back(pair.substr(0, equals), pair.substr(equals + 1));
   }
+  explore.order = ParseEnum<ExploreOrder>(options.order).value_or(ExploreOrder::kBreadth);
   explore.memory = errors.Take(ParseBytes(options.memory), "--memory");
   if (!options.time.empty()) explore.time = errors.Take(ParseSpan(options.time), "--for");
   explore.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
@@ -124,7 +127,18 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
       .Between(1, 4'000'000'000);
   command.Add("--memory", options->memory, "Stop when this process has so much. 0: no limit");
   command.Add("--for", options->time, "Stop after this time");
-  command.Add("--jobs", options->jobs, "Threads. Default: one for each core").Between(1, 256);
+  command.Add("--jobs", options->jobs, "Threads of --one-by-one. Default: one for each core")
+      .Between(1, 256);
+  command
+      .Add("--order", options->order,
+           "Which states come first. breadth finds the shortest schedule, best finds deep ones "
+           "soonest")
+      .OneOf({"breadth", "depth", "best"});
+  command.AddFlag(
+      "--progress", explore.progress,
+      "Also check that all operations can still be done from every state. Takes every edge");
+  command.AddFlag("--one-by-one", explore.one_by_one,
+                  "Keep states that differ only in their messages apart, and not as one set");
   command.AddFlag(
       "--every-edge", explore.every_edge,
       "Also lose messages, and deliver those that change nothing. The same is found, in "

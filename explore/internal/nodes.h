@@ -78,7 +78,10 @@ class Nodes {
  public:
   struct Situation {
     Print print;
-    std::uint32_t events;  // number of the list of those that need no message
+    std::uint32_t events;   // number of the list of those that need no message
+    std::uint32_t outline;  // a hash of the replicas' summaries, and of how often each has started
+    std::int32_t score;     // P::Score
+    bool done;              // all operations are
   };
   struct Message {
     Print print;

@@ -12,7 +12,8 @@ namespace stampede::internal {
 
 // Adds the steps to `scenario`, and returns what the last one violates. REQUIRES: the events lead
 // to a violation.
-Violation WriteSchedule(Nodes& nodes, const std::vector<Event>& events,
+// With `stuck` they lead to a state without progress instead.
+Violation WriteSchedule(Nodes& nodes, const std::vector<Event>& events, bool stuck,
                         scenario::Scenario& scenario);
 
 }  // namespace stampede::internal

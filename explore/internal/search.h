@@ -1,4 +1,4 @@
-// Breadth-first search of all states of a small world.
+// Two searches of all states of a small world.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_SEARCH_H_
 #define STAMPEDE_EXPLORE_INTERNAL_SEARCH_H_
 
@@ -17,10 +17,16 @@ struct Found {
   std::string cut_off;  // why the search is not complete; empty where it is
   bool undecided = false;
   std::vector<bool> marks;
-  // The shortest way to a violation, if there is one: the last event of it breaks an invariant.
+  // The way to a violation, if there is one: the last event of it breaks an invariant.
   // Empty where the nodes break it as they start.
   std::optional<std::vector<Event>> violation;
+  bool shortest = true;
+  bool stuck = false;  // instead, no progress is possible behind these events
 };
+
+// Goes from situation to situation, and keeps for each the set of networks that it can have. It
+// reaches the same situations as SearchOneByOne(). Breadth first, its violation is as short.
+Found SearchBySets(Nodes& nodes, const ExploreOptions& options, const ExploreProgress& go_on);
 
 // Goes through all schedules within the budget, all of one length before any longer one. What it
 // finds does not depend on the number of threads, unless it is cut off.
@@ -28,8 +34,8 @@ struct Found {
 // Messages are never forced to arrive. So a state in which a message is still on its way covers the
 // one in which it was lost, and the one in which its delivery changed nothing. Those edges are left
 // out, unless `every_edge` asks for them.
-Found Search(Nodes& nodes, const ExploreOptions& options,
-             const std::function<bool(const ExploreCounts&)>& go_on);
+Found SearchOneByOne(Nodes& nodes, const ExploreOptions& options,
+                     const std::function<bool(const ExploreCounts&)>& go_on);
 
 }  // namespace stampede::internal
 

@@ -1,0 +1,32 @@
+// Cuts a search off at its limits of states, time and memory.
+#ifndef STAMPEDE_EXPLORE_INTERNAL_LIMITS_H_
+#define STAMPEDE_EXPLORE_INTERNAL_LIMITS_H_
+
+#include <chrono>
+#include <string>
+
+#include "stampede/explore/explore.h"
+
+namespace stampede::internal {
+
+class SearchLimits {
+ public:
+  SearchLimits(const ExploreOptions& options, const ExploreProgress& go_on)
+      : options_(options), go_on_(go_on) {}
+
+  // Why the search must stop: "after 10s". Empty if it may go on. Also reports the progress.
+  std::string Reached(const ExploreCounts& counts);
+  std::chrono::duration<double> elapsed() const { return Clock::now() - start_; }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  const ExploreOptions& options_;
+  const ExploreProgress& go_on_;
+  const Clock::time_point start_ = Clock::now();
+  Clock::time_point looked_ = start_;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_EXPLORE_INTERNAL_LIMITS_H_

@@ -1,0 +1,69 @@
+// Sets of networks, as a zero-suppressed decision diagram (Minato, DAC 1993).
+//
+// A network is a multiset of items: messages in flight, and what is left of the budgets. No message
+// has to arrive and no budget has to be spent, so a set holds every part of each of its networks.
+// Messages that do not depend on each other multiply the networks of a set, but only add to its
+// diagram. Equal sets have equal numbers.
+#ifndef STAMPEDE_EXPLORE_INTERNAL_NETWORKS_H_
+#define STAMPEDE_EXPLORE_INTERNAL_NETWORKS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace stampede::internal {
+
+class Networks {
+ public:
+  using Set = std::uint32_t;
+  using Item = std::uint64_t;           // above 0
+  static constexpr Set kNone = 0;       // no network
+  static constexpr Set kOnlyEmpty = 1;  // the network without items
+
+  Set Union(Set a, Set b);
+  // The networks that hold the item, each with one of it less.
+  Set Take(Set set, Item item);
+  // All networks as they are, and each with the item once more.
+  Set Add(Set set, Item item);
+
+  // The items that some network holds.
+  void ItemsOf(Set set, std::vector<Item>& items) const;
+  bool Contains(Set set, std::vector<Item> network) const;
+  // How many networks the sets have together.
+  double Count(std::span<const Set> sets) const;
+
+  // Forgets all sets but these, and gives them new numbers.
+  void KeepOnly(std::span<std::vector<Set>* const> lists);
+  std::size_t nodes() const { return nodes_.size(); }
+
+ private:
+  // `item` is the greatest in the set. `with` may hold it again.
+  struct Node {
+    Item item = 0;
+    Set without = kNone;
+    Set with = kNone;
+    friend bool operator==(const Node&, const Node&) = default;
+  };
+  enum class Operation : std::uint32_t { kNothing, kUnion, kTake, kAdd };
+  struct Result {
+    Operation operation = Operation::kNothing;
+    std::uint32_t a = 0;
+    std::uint64_t b = 0;
+    Set set = kNone;
+  };
+
+  Set Make(const Node& node);
+  Set& SlotOf(const Node& node);
+  void Index();
+  template <class Compute>
+  Set Cached(Operation operation, std::uint32_t a, std::uint64_t b, Compute compute);
+
+  std::vector<Node> nodes_ = std::vector<Node>(2);              // a node stands behind its children
+  std::vector<Set> table_;                                      // finds a node by its fields
+  std::vector<Result> results_ = std::vector<Result>(1 << 18);  // a later one replaces an earlier
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_EXPLORE_INTERNAL_NETWORKS_H_

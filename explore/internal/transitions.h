@@ -1,0 +1,73 @@
+// What events do in situations. Each step is taken once, and then looked up.
+#ifndef STAMPEDE_EXPLORE_INTERNAL_TRANSITIONS_H_
+#define STAMPEDE_EXPLORE_INTERNAL_TRANSITIONS_H_
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "stampede/explore/internal/nodes.h"
+#include "stampede/explore/internal/tables.h"
+
+namespace stampede::internal {
+
+// A message in flight: its number, and whether it is a copy, which is not copied again.
+using Entry = std::uint32_t;
+constexpr Entry EntryOf(std::uint32_t message, bool copy = false) {
+  return message << 1 | Entry{copy};
+}
+
+struct Transition {
+  std::uint64_t key = 0;        // the situation before, and the event
+  std::uint32_t situation = 0;  // afterwards
+  std::uint32_t sent : 28 = 0;  // number of a list of messages; 0: none
+  bool used : 1 = false;
+  bool possible : 1 = false;
+  bool violated : 1 = false;
+  bool syncs : 1 = false;
+  static std::uint64_t Hash(std::uint64_t key) { return Mix(key, 1); }
+
+  // Whether the event changes nothing in the situation `before`.
+  bool IsIdleIn(std::uint32_t before) const {
+    return situation == before && sent == 0 && !violated;
+  }
+};
+
+// Threads may share it.
+class Transitions {
+ public:
+  // Messages of one event, sorted, and what they add to the fingerprint of the network.
+  struct Sent {
+    std::vector<Entry> entries;
+    Print print{};
+  };
+
+  explicit Transitions(Nodes& nodes);
+
+  // All nodes start for the first time.
+  const Transition& first() const { return first_; }
+  Transition After(std::uint32_t situation, Event event);
+  const Sent& sent(const Transition& transition) const { return sent_[transition.sent]; }
+
+  // Of all steps so far. REQUIRES: no other thread takes one.
+  bool undecided() const { return undecided_; }
+  const std::vector<bool>& marks() const { return stepper_->marks(); }
+
+ private:
+  void Keep(Transition& transition);
+
+  Nodes& nodes_;
+  // States of nodes share memory that is for one thread: steps are taken one at a time.
+  std::mutex stepping_;
+  const std::unique_ptr<Stepper> stepper_;
+  Outcome outcome_;
+  bool undecided_ = false;
+  Transition first_;
+  SharedTable<Transition> known_;
+  Values<Sent> sent_;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_EXPLORE_INTERNAL_TRANSITIONS_H_
