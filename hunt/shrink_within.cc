@@ -5,6 +5,9 @@
 #include <vector>
 
 #include "stampede/hunt/executor.h"
+#include "stampede/invariants/liveness.h"
+#include "stampede/replay/internal/drops_as_cuts.h"
+#include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/story_signature.h"
 
@@ -43,7 +46,8 @@ class LimitedShrinker {
 
   absl::StatusOr<ShrinkReport> Run() {
     if (auto status = MakeFirstRun(); !status.ok()) return status;
-    const Scenario whole = WithAllAsSteps();
+    const Scenario whole = WithCuts(WithAllAsSteps());
+    ShortenPatience(whole);
     // The whole run's schedule comes first: its runs are the shortest, so that something is there
     // to read when time is up. A schedule of the shrunk scenario may be shorter still, since its
     // failure can have other causes.
@@ -51,6 +55,10 @@ class LimitedShrinker {
     const auto of_whole = ScheduleOf(whole);
     share_ = of_whole.has_value() ? 0.75 : 1;
     report_.shrunk = ShrinkFurther(whole);
+    // Holds have become drops by now.
+    if (const Scenario cut = WithCuts(report_.shrunk.scenario); cut != report_.shrunk.scenario) {
+      report_.shrunk = ShrinkFurther(cut);
+    }
     share_ = 1;
     const auto of_shrunk = ScheduleOf(report_.shrunk.scenario);
     KeepIfBetter(of_shrunk);
@@ -72,9 +80,12 @@ class LimitedShrinker {
       return absl::InvalidArgumentError("it violates no invariant: there is nothing to shrink");
     }
     const Violation& violation = *first->run.violation;
+    invariant_ = violation.invariant;
     signature_ = SignatureOf(violation);
     is_fatal_ = IsFatal(violation.invariant);
     is_storm_ = violation.invariant == kStormName;
+    waits_ = is_storm_ || IsOfLiveness(violation.invariant);
+    may_wipe_ = WipesBeyondBudget(scenario_);
     time_ = limits_.time;
     if (!time_.has_value() && (is_fatal_ || is_storm_)) time_ = std::chrono::seconds(20);
     // Of the variants of a run that hangs, many hang, too.
@@ -105,19 +116,68 @@ class LimitedShrinker {
     return FailsAlike(whole) ? whole : scenario_;
   }
 
+  Scenario WithCuts(const Scenario& from) {
+    if (!executor_.in_process() || IsStopped()) return from;
+    Scenario cut = WithDropsAsCuts(driver_, from);
+    return cut.steps.size() < from.steps.size() && FailsAlike(cut) ? cut : from;
+  }
+
+  // A run that fails to get well spends nearly all of its steps waiting for the bound. Variants
+  // wait a fraction of that, and what is kept must still fail with the whole bound.
+  void ShortenPatience(const Scenario& whole) {
+    constexpr std::int64_t kFraction = 15;
+    if (!waits_ || IsStopped()) return;
+    patience_ = Duration(whole.liveness_bound.microseconds() / kFraction);
+    const auto violation = run_(WithBound(whole, *patience_)).run.violation;
+    if (!violation.has_value() || !IsOfLiveness(violation->invariant)) patience_.reset();
+  }
+  static Scenario WithBound(Scenario scenario, Duration bound) {
+    scenario.liveness_bound = bound;
+    return scenario;
+  }
+  Scenario Patient(Scenario variant) const {
+    variant.expect.violation = invariant_;
+    return WithBound(std::move(variant), scenario_.liveness_bound);
+  }
+
+  // A protocol that survives the loss of a disk only with some setting fails without the setting,
+  // too. That would be another finding, and no bug.
+  bool WipesBeyondBudget(const Scenario& variant) const {
+    const bool wipes =
+        std::any_of(variant.steps.begin(), variant.steps.end(), [](const auto& step) {
+          const auto* crash = std::get_if<scenario::Crash>(&step.action);
+          return crash != nullptr && crash->loss == DiskLoss::kEverything;
+        });
+    if (!wipes) return false;
+    const auto spec = SpecOfScenario(driver_, variant);
+    return spec.ok() && !driver_.ShapeOf(*spec).budget.wipes;
+  }
+
   // The run as an exact schedule, shrunk. Nothing where there is none that fails in the same way: a
   // run that ends its process has no schedule, and that of a storm is endless.
   std::optional<Scenario> ScheduleOf(const Scenario& from) {
-    if (!executor_.in_process() || is_storm_ || IsStopped()) return std::nullopt;
-    const auto schedule = driver_.Schedule(from, [this] {
-      ++runs_;
-      return IsOver();
-    });
+    if (!executor_.in_process() || (is_storm_ && !patience_.has_value()) || IsStopped())
+      return std::nullopt;
+    auto schedule =
+        driver_.Schedule(WithBound(from, patience_.value_or(from.liveness_bound)), [this] {
+          ++runs_;
+          return IsOver();
+        });
+    if (schedule.has_value() && patience_.has_value()) schedule = Patient(*schedule);
     if (!schedule.has_value() || !FailsAlike(*schedule)) return std::nullopt;
     return ShrinkFurther(*schedule).scenario;
   }
 
   Shrunk ShrinkFurther(const Scenario& from) {
+    if (patience_.has_value()) {
+      Shrunk quickly = ShrinkAsItIs(WithBound(from, *patience_));
+      quickly.scenario = Patient(quickly.scenario);
+      if (FailsAlike(quickly.scenario)) return quickly;
+    }
+    return ShrinkAsItIs(from);
+  }
+
+  Shrunk ShrinkAsItIs(const Scenario& from) {
     ShrinkOptions options;
     options.stop = [this] { return IsOver(); };
     options.progress = [this](const ShrinkProgress& now) {
@@ -191,13 +251,18 @@ class LimitedShrinker {
   // The run of a variant; an empty result where there is none.
   const std::function<ScenarioResult(const Scenario&)> run_ = [this](const Scenario& variant) {
     auto result = executor_.RunScenario(driver_, variant, short_runs_);
-    return result.ok() ? *std::move(result) : ScenarioResult();
+    if (!result.ok() || (!may_wipe_ && WipesBeyondBudget(variant))) return ScenarioResult();
+    return *std::move(result);
   };
 
   // Of the run that is shrunk.
+  std::string invariant_;
   std::string signature_;
   bool is_fatal_ = false;
   bool is_storm_ = false;
+  bool waits_ = false;                // it fails to get well
+  bool may_wipe_ = false;             // it is beyond the fault model itself
+  std::optional<Duration> patience_;  // the shorter bound of variants
 
   std::optional<std::chrono::milliseconds> time_;
   Clock::time_point start_;

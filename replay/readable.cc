@@ -7,7 +7,10 @@
 
 namespace stampede {
 
-using namespace scenario;  // NOLINT(google-build-using-namespace): the vocabulary of the format
+using scenario::InOrder;
+using scenario::OnMessages;
+using scenario::Scenario;
+using scenario::Step;
 
 std::size_t CountActions(const Scenario& scenario) {
   std::size_t count = 0;

@@ -7,9 +7,12 @@
 #include <string>
 
 #include "stampede/core/json.h"
+#include "stampede/hunt/files.h"
 #include "stampede/hunt/hunt.h"
 #include "stampede/hunt/shrink_within.h"
+#include "stampede/protocols/raft_driver.h"
 #include "stampede/protocols/vsr_driver.h"
+#include "stampede/replay/internal/drops_as_cuts.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/trace_diff.h"
 
@@ -55,6 +58,40 @@ ScenarioResult RunIt(const scenario::Scenario& scenario, std::ostream* trace = n
   const auto result = VsrRunner().RunScenario(scenario, false, outputs);
   EXPECT_TRUE(result.ok()) << result.status();
   return *result;
+}
+
+scenario::Scenario ScenarioOf(const AnyProtocol& protocol, const std::string& text) {
+  const auto parsed = ParseScenario(text, protocol.vocabulary());
+  EXPECT_TRUE(parsed.ok()) << parsed.status();
+  return *parsed;
+}
+
+TEST(Shrink, OneCutStandsForDropsInARowAndMakesTheSameRun) {
+  const scenario::Scenario drops = ScenarioOf(VsrRunner(), R"({"protocol": "vsr", "steps": [
+      {"drop": "Commit#2 r0->r1"}, {"drop": "Commit#3 r0->r1"}, {"drop": "Commit#2 r0->r2"},
+      {"drop": "Commit#3 r0->r2"}, {"drop": "Commit#5 r0->r2"}, {"run": "100ms"}], "expect": "pass"})");
+  const scenario::Scenario cut = WithDropsAsCuts(VsrRunner(), drops);
+  EXPECT_EQ(cut.steps.size(), 3u);
+  EXPECT_EQ(RunIt(cut).run.fingerprint, RunIt(drops).run.fingerprint);
+}
+
+TEST(Shrink, AFailureOfLivenessHasASchedule) {
+  const scenario::Scenario timed = ScenarioOf(VsrRunner(), R"({"protocol": "vsr",
+      "defect": "never-catches-up", "liveness_bound": "2s", "steps": [{"cut": "r0->r2", "for": "5ms"},
+      {"invoke": "put x 1", "client": "c0"}, {"run": "100ms"}, {"settle": true}], "expect": "pass"})");
+  const auto schedule = VsrRunner().Schedule(timed, [] { return false; });
+  ASSERT_TRUE(schedule.has_value());
+  EXPECT_LE(schedule->steps.size(), 6u);
+  EXPECT_EQ(RunIt(*schedule).run.violation.value().invariant, "convergence");
+}
+
+// Without the setting, Raft as it is fails in the same way.
+TEST(Shrink, KeepsTheSettingThatPutsALostDiskIntoTheFaultModel) {
+  const auto raft = NewProtocolDriver<Raft>();
+  const std::string file = STAMPEDE_SOURCE_DIR "/scenarios/raft/lost-meta-means-term-0.json";
+  const auto report = ShrinkWithin({}, *raft, ScenarioOf(*raft, *ReadFile(file)));
+  ASSERT_TRUE(report.ok()) << report.status();
+  EXPECT_THAT(report->shrunk.scenario.options, HasSubstr("disks_fail"));
 }
 
 struct Shortest {
