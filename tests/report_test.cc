@@ -39,6 +39,14 @@ RecordedRun RunOf(const std::string& protocol, const std::string& scenario) {
   return std::move(made->run);
 }
 
+TEST(Report, ANoteOfAScenarioStandsAtTheLastMessageOfItsStep) {
+  const RecordedRun run =
+      RunOf("raft", TextOf(kScenarios + "/raft/change-before-commit-in-term.json"));
+  const auto step = report::StepsInRun(*run.scenario, run).at(5);
+  EXPECT_EQ(step.note, "r1 leads, three of four");
+  EXPECT_EQ(run.steps.at(step.step - 1).name, "Vote#2 r3->r1");
+}
+
 std::string Unbase64(std::string_view text) {
   const std::string_view digits =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

@@ -159,6 +159,7 @@ Json ScenarioOf(const RecordedRun& run) {
   for (const ScenarioStepInRun& step : StepsInRun(*run.scenario, run)) {
     steps.push_back({{"text", step.text},
                      {"plain", step.plain},
+                     {"note", step.note},
                      {"at", step.at.has_value() ? step.at->microseconds() : -1},
                      {"step", step.step},
                      {"fault", step.fault}});

@@ -51,6 +51,17 @@ class Finder {
     return nullptr;
   }
 
+  // The next message like that which a node took.
+  const Message* Delivered(const MessagePattern& pattern) {
+    const Message* next = nullptr;
+    for (const Message& message : run_.messages) {
+      if (message.received <= delivered_ || !pattern.Matches(message.name)) continue;
+      if (next == nullptr || message.received < next->received) next = &message;
+    }
+    if (next != nullptr) delivered_ = next->received;
+    return next;
+  }
+
   // The first message like that.
   const Message* Sent(const MessagePattern& pattern) const {
     for (const Message& message : run_.messages) {
@@ -64,6 +75,7 @@ class Finder {
   std::map<std::string, std::size_t> steps_;
   std::map<NodeId, std::size_t> asked_;
   std::map<std::pair<std::string, NodeId>, std::size_t> happened_;
+  std::uint64_t delivered_ = 0;  // the step of the latest delivery
 };
 
 bool IsFault(const scenario::Action& action) {
@@ -81,6 +93,12 @@ void Place(const scenario::Action& action, const RecordedRun& run, Finder& finde
   if (const auto* on = std::get_if<scenario::OnMessages>(&action)) {
     // A message is best shown where it was taken, or where it was sent.
     const Message* message = finder.Sent(on->messages.front());
+    if (on->verb == scenario::OnMessages::Verb::kDeliver) {
+      // A note says what holds after the last of them.
+      for (const MessagePattern& pattern : on->messages) {
+        if (const Message* delivered = finder.Delivered(pattern)) message = delivered;
+      }
+    }
     found.at.reset();
     if (message == nullptr) return;
     found.at = message->left;
@@ -119,6 +137,7 @@ std::vector<ScenarioStepInRun> StepsInRun(const scenario::Scenario& scenario,
     ScenarioStepInRun found;
     found.text = ShowStepOf(step, run.vocabulary);
     found.plain = InPlainWords(step, run.vocabulary);
+    found.note = step.note;
     found.fault = IsFault(step.action);
     if (const auto* time = std::get_if<scenario::AtTime>(&step.trigger)) {
       if (time->at <= run.outcome.end) found.at = time->at;

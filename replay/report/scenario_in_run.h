@@ -18,6 +18,7 @@ struct ScenarioStepInRun {
   std::optional<Time> at;  // nothing: never
   std::uint64_t step = 0;  // of the run, that it is best shown at; 0: none
   bool fault = false;      // not what a client asks for, a timer, or how far to run
+  std::string note = {};   // of its author
 };
 
 // One for each step of the scenario, in order.

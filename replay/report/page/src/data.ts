@@ -146,6 +146,7 @@ export interface Scenario {
   steps: ScenarioStep[];
 }
 export interface ScenarioStep {
+  note?: string; // of its author
   text: string; // {"at": "250ms", "clock-jump": "r1", "by": "50ms"}
   plain: string; // "At 250 ms the clock of r1 jumps ahead by 50 ms."
   at: number; // when it came to bear; -1: never

@@ -179,8 +179,9 @@ export function notesOf(model: RunModel, axis: Axis): Note[] {
     const step = untimed ? Math.max(done(model, one.text, next), last) : one.step > 0 ? one.step : Math.max(model.stepAt(one.at), 1);
     const y = untimed || one.step > 0 ? axis.yOfStep(step) : axis.yOfTime(one.at);
     last = step;
-    if (!one.fault && DRAWN.test(one.text)) continue;
-    notes.push({text: one.plain, y, top: y, step, fault: one.fault});
+    const drawn = !one.fault && DRAWN.test(one.text);
+    const text = [drawn ? '' : one.plain, one.note ?? ''].filter((part) => part !== '').join(': ');
+    if (text !== '') notes.push({text, y, top: y, step, fault: one.fault});
   }
   notes.sort((a, b) => a.y - b.y);
   let free = 0;
