@@ -318,6 +318,8 @@ void ChildProcess::Read() {
 void ChildProcess::LookForHang() {
   // Outside of steps it may search long for a linearization, say.
   constexpr int kPatience = 4;
+  // Before its first run it may read a trace of a million steps.
+  constexpr int kPatienceAtFirst = 30;
   const RunPosition& position = (*shared_)->position;
   const std::uint64_t run = position.runs.load(std::memory_order_relaxed);
   const std::uint64_t step = position.step.load(std::memory_order_relaxed);
@@ -330,7 +332,8 @@ void ChildProcess::LookForHang() {
     seen_at_ = taken;
     return;
   }
-  if (killed_ || taken - seen_at_ < (in_step ? 1 : kPatience) * limits_.step_timeout) return;
+  const int outside = run == 0 ? kPatienceAtFirst : kPatience;
+  if (killed_ || taken - seen_at_ < (in_step ? 1 : outside) * limits_.step_timeout) return;
   Kill();
   hangs_ = true;
 }
