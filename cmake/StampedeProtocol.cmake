@@ -24,6 +24,10 @@ function(stampede_add_protocol_targets name)
   # gcc collects its garbage from 128 MB on, which is a quarter of the time that a driver takes.
   target_compile_options(${name}_protocol PRIVATE
     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=800000>)
+  # With -O3, gcc 12 sees overlapping copies in "a" + std::string, wherever it inlines that.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+    target_compile_options(${name}_protocol PUBLIC -Wno-restrict)
+  endif()
   if(ARG_MAIN)
     add_executable(${name} ${ARG_MAIN})
     target_link_libraries(${name} PRIVATE ${name}_protocol stampede::main)
