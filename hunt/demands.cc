@@ -26,6 +26,8 @@ bool IsPossible(FaultKind kind, const SwarmShape& shape) {
     case FaultKind::kRestart:
     case FaultKind::kTargetedCrash: return shape.budget.restarts;
     case FaultKind::kClientCrash: return shape.budget.client_crashes && shape.clients > 0;
+    case FaultKind::kReadErrors:
+    case FaultKind::kShortWrites: return shape.files;
     default: return !IsLasting(kind) || shape.budget.crashes > 0;
   }
 }

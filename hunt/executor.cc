@@ -84,11 +84,13 @@ std::vector<ScenarioFileResult> Executor::RunScenarioFiles(const std::vector<std
   return results;
 }
 
-absl::StatusOr<HuntResult> Executor::Hunt(const HuntPlan& plan, const SeededRuns& runs,
+absl::StatusOr<HuntResult> Executor::Hunt(const HuntPlan& asked, const SeededRuns& runs,
                                           const std::atomic<bool>& stop,
                                           const std::function<void(const HuntProgress&)>& progress,
                                           std::chrono::milliseconds interval,
                                           const NewPeer& new_peer) const {
+  HuntPlan plan = asked;
+  plan.portfolio = runs.is_portfolio();
   const auto new_worker = [&runs] { return runs.NewWorker(); };
   if (!in_process()) {
     return HuntInProcesses(plan, *children_, new_worker, stop, progress, interval, new_peer);

@@ -74,7 +74,7 @@ class Executor {
 
   // See stampede::Hunt() and HuntInProcesses().
   using NewPeer = std::function<std::unique_ptr<DeterminismPeer>()>;
-  absl::StatusOr<HuntResult> Hunt(const HuntPlan& plan, const SeededRuns& runs,
+  absl::StatusOr<HuntResult> Hunt(const HuntPlan& asked, const SeededRuns& runs,
                                   const std::atomic<bool>& stop,
                                   const std::function<void(const HuntProgress&)>& progress,
                                   std::chrono::milliseconds interval,

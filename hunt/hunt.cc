@@ -8,6 +8,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/hunt/internal/hunt_job.h"
 #include "stampede/hunt/internal/processor_time.h"
+#include "stampede/sim/strategy.h"
 
 namespace stampede {
 namespace {
@@ -65,6 +66,10 @@ bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
   const std::uint64_t block = run / plan.repeat_every;
   return run % plan.repeat_every ==
          Below(Draw(SubKey(plan.seed, "repeated runs"), block), plan.repeat_every);
+}
+
+std::uint64_t HuntPlan::SeedOf(std::uint64_t run) const {
+  return portfolio ? PortfolioSeed(RunSeed(seed, run)) : RunSeed(seed, run);
 }
 
 RunRanges HuntPlan::ToMake() const {

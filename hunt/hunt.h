@@ -54,8 +54,10 @@ struct HuntPlan {
   std::uint64_t repeat_every = kRepeatEvery;
   std::uint64_t first = 0;  // the number of the first run
   RunRanges made = {};      // but not these, which were made before
+  bool portfolio = false;   // run seeds name strategies: see SeededRuns::is_portfolio()
 
   RunRanges ToMake() const;
+  std::uint64_t SeedOf(std::uint64_t run) const;
 
   static constexpr std::uint64_t kRepeatEvery = 50;
 };
@@ -84,7 +86,7 @@ struct HuntResult {
   bool interrupted = false;
 };
 
-// The run seed of run number `run` of the hunt.
+// The run seed of run number `run` of a hunt with one strategy.
 std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run);
 
 // Whether this run of the hunt is one of those that are repeated.

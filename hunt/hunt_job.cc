@@ -242,10 +242,10 @@ void HuntJob::MakeRun(std::uint64_t run) {
   RunOutcome outcome;
   if (second_ != nullptr && IsRepeated(plan_, run)) [[unlikely]] {
     const auto start = Clock::now();
-    outcome = worker_.Run(RunSeed(plan_.seed, run));
+    outcome = worker_.Run(plan_.SeedOf(run));
     made = Made{run, outcome.seed, DigestOf(outcome, worker_), Clock::now() - start};
   } else {
-    outcome = worker_.Run(RunSeed(plan_.seed, run));
+    outcome = worker_.Run(plan_.SeedOf(run));
   }
   if (outcome.violation.has_value()) {
     listener_.OnFinding({run, std::move(outcome)});

@@ -99,7 +99,9 @@ absl::StatusOr<RecordedFinding> ReadFinding(std::string_view line) {
 bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   const RunRange part = hunt.part();
   if (finding.run < part.from || finding.run >= part.to) return false;
-  if (finding.run_seed != RunSeed(hunt.hunt_seed, finding.run)) return false;
+  const std::uint64_t plain = RunSeed(hunt.hunt_seed, finding.run);
+  if (finding.run_seed != SeedNaming(StrategyOf(finding.run_seed, std::nullopt), plain))
+    return false;
   const std::string seed = " replay " + std::to_string(finding.run_seed);
   const std::size_t at = finding.replay_command.find(seed);
   if (at == std::string::npos) return true;  // another program's
@@ -130,7 +132,8 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
     }
     ++read;
     foreign += IsOf(hunt, *finding) ? 0 : 1;
-    by_run[{finding->run, finding->nondeterminism.has_value()}] = *std::move(finding);
+    const std::pair key(finding->run, finding->nondeterminism.has_value());
+    by_run[key] = *std::move(finding);
   }
   if (!unread.ok()) damage.emplace_back(unread.message());
   if (foreign > 0) {

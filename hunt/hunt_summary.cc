@@ -88,6 +88,7 @@ StruckTable TableOf(const std::vector<NamedTally>& struck) {
 NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& driver) {
   NamedTotals named;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
+    if (IsOfFiles(static_cast<FaultKind>(i)) && !driver.has_files()) continue;
     named.faults.push_back({std::string(EnumName(static_cast<FaultKind>(i))), totals.faults[i]});
   }
   const auto marks = driver.marks();

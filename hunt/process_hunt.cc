@@ -190,7 +190,7 @@ class ProcessHunt {
     if (!child->death().has_value()) {
       const std::uint64_t run = progress.run();
       if (progress.in_run()) {
-        AddUnfinished({run, RunSeed(plan_.seed, run), child->step(), child->at()});
+        AddUnfinished({run, plan_.SeedOf(run), child->step(), child->at()});
       }
       return false;
     }
@@ -205,7 +205,7 @@ class ProcessHunt {
   void AccountFor(const Death& death, const internal::JobProgress& progress) {
     const bool in_run = progress.in_run();  // else it was repeating one of its runs
     const std::uint64_t run = progress.run();
-    const std::uint64_t seed = in_run ? RunSeed(plan_.seed, run) : death.seed;
+    const std::uint64_t seed = in_run ? plan_.SeedOf(run) : death.seed;
     // The run was made, and only its repetition is missing.
     if (!in_run && death.from_outside) return;
     const auto alone = MakeAlone(seed);
@@ -305,7 +305,7 @@ class ProcessHunt {
     const std::vector<std::uint64_t> latest_runs = progress.LatestRuns(kMost);
     const auto again = Call([&] {
       const auto worker = new_worker_();
-      for (const std::uint64_t run : latest_runs) worker->Run(RunSeed(plan_.seed, run));
+      for (const std::uint64_t run : latest_runs) worker->Run(plan_.SeedOf(run));
       return std::string();
     });
     const std::string runs = std::to_string(latest_runs.size() - 1) + " runs made before it ";

@@ -46,15 +46,19 @@ struct RunChoices {
   // goes before it.
   std::vector<std::string> knobs = {};
   std::vector<std::string> no_knobs = {};
-  WorkloadChoice workload = {};                         // what clients ask for, and when
-  std::optional<Strategy> strategy = Strategy::kSwarm;  // of all runs; none: each run draws one
+  WorkloadChoice workload = {};           // what clients ask for, and when
+  std::optional<Strategy> strategy = {};  // of all runs; none: the portfolio
+  // Every run has all of `fault_events`. So it has where these are not the usual number.
+  bool exact_events = false;
 };
 
 // The strategy of the runs. Only the swarm has chosen kinds and rates of faults, and disks that
 // break their promises: with such choices, runs draw no other. An error where another was chosen.
 absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices);
 
-class AnyProtocol;
+// Programs declare the class by its first name, which therefore cannot be the alias.
+class ProtocolDriver;
+using AnyProtocol = ProtocolDriver;
 
 // Observes a run from its specification to its outcome, whatever makes it.
 class WholeRunObserver : public RunObserver {
@@ -108,6 +112,8 @@ class SeededRuns {
   virtual RunSpec SpecOf(std::uint64_t seed) const = 0;
   virtual std::unique_ptr<Adversary> AdversaryOf(std::uint64_t seed) const = 0;
   virtual Strategy StrategyOf(std::uint64_t /*seed*/) const { return Strategy::kSwarm; }
+  // Whether each run has the strategy that its seed names.
+  virtual bool is_portfolio() const { return false; }
   virtual const AnyProtocol& protocol() const = 0;
 
   // Makes the run of `seed` again, with outputs.
@@ -136,9 +142,9 @@ struct Replayed {
 // How many of the recorded decisions applied, for the user.
 std::string ShowApplied(std::uint64_t skipped, std::uint64_t decisions);
 
-class AnyProtocol {
+class ProtocolDriver {
  public:
-  virtual ~AnyProtocol() = default;
+  virtual ~ProtocolDriver() = default;
 
   virtual std::string_view name() const = 0;
   virtual std::string_view title() const = 0;
@@ -157,6 +163,8 @@ class AnyProtocol {
   virtual std::vector<std::string_view> knobs() const = 0;
   // What it takes the network for.
   virtual Network network() const = 0;
+  // Whether its replicas have file systems.
+  virtual bool has_files() const { return false; }
   // The number of its behaviour, see replay/trace.h.
   virtual std::uint32_t behaviour() const { return 0; }
   // The usual configuration, JSON.
@@ -191,7 +199,6 @@ class AnyProtocol {
   std::optional<scenario::Scenario> Schedule(const scenario::Scenario& scenario,
                                              const std::function<bool()>& stop) const;
 };
-using ProtocolDriver = AnyProtocol;  // its name in programs written before
 
 }  // namespace stampede
 

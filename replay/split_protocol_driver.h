@@ -153,6 +153,7 @@ class SwarmRuns final : public SeededRuns {
   Strategy StrategyOf(std::uint64_t seed) const override {
     return stampede::StrategyOf(seed, settings_.strategy);
   }
+  bool is_portfolio() const override { return !settings_.strategy.has_value(); }
   const AnyProtocol& protocol() const override { return protocol_; }
 
  private:
@@ -191,6 +192,7 @@ class TypedProtocol final : public AnyProtocol {
     return {kNames.begin(), kNames.end()};
   }
   Network network() const override { return NetworkOf<P>(); }
+  bool has_files() const override { return kHasFiles<P>; }
   std::uint32_t behaviour() const override {
     if constexpr (requires { P::kBehaviour; }) return P::kBehaviour;
     return 0;
@@ -203,6 +205,8 @@ class TypedProtocol final : public AnyProtocol {
     settings.replicas = choices.replicas;
     settings.clients = choices.clients;
     settings.fault_events = choices.fault_events;
+    settings.exact_events =
+        choices.exact_events || choices.fault_events != RunChoices().fault_events;
     settings.profile = choices.profile;
     settings.workload = choices.workload;
     const auto strategy = ChooseStrategy(choices);

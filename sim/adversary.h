@@ -73,6 +73,12 @@ class Adversary {
     return false;
   }
 
+  // A step has changed a replica's summary, and its effects have not left yet. Called only if
+  // watches_replicas().
+  virtual void OnReplicaChange(NodeId, const ReplicaSummary& /*before*/,
+                               const ReplicaSummary& /*after*/) {}
+  bool watches_replicas() const { return watches_replicas_; }
+
   // A replica has restarted after a crash.
   virtual void OnRestart(NodeId) {}
 
@@ -88,6 +94,7 @@ class Adversary {
 
  protected:
   bool has_urgent_crash_ = false;
+  bool watches_replicas_ = false;
 };
 
 // Decides nothing.

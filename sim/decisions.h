@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "stampede/core/disk_faults.h"  // IWYU pragma: export
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/node_id.h"
@@ -26,20 +27,6 @@ struct MessageFault {
     return !(drop | hold | duplicate) && delay == Duration() && copy_delay == Duration();
   }
 };
-
-// What a crash costs a node beside its memory, which it always loses.
-enum class DiskLoss : std::uint8_t {
-  kUnsynced,    // what was not synced
-  kNothing,     // nothing: even what was merely written has reached the disk
-  kEverything,  // the whole disk
-  kTorn,        // of what was not synced the last write; those before it have reached the disk
-  kStale,       // what was synced last: that sync lied, and the record before is found
-  kCorrupted,   // the record cannot be read: the node starts as with an empty disk
-};
-constexpr auto EnumNames(DiskLoss) {
-  return std::to_array<std::string_view>(
-      {"unsynced", "nothing", "everything", "torn", "stale", "corrupted"});
-}
 
 // A crash of a node at an exact point: in its `step`-th step (from 1), after `effect` of that
 // step's effects have left. After `down` it restarts with what its disk still holds; where that is

@@ -58,6 +58,27 @@ class Disks {
   // What a restart of each node would find.
   std::span<const DurableOf<P>> durable() const { return durable_; }
 
+  // The record that the node wrote last, wherever it is now.
+  const DurableOf<P>& Latest(std::size_t slot) const {
+    const DiskState<P>& disk = disks_[slot];
+    for (auto effect = disk.waiting.rbegin(); effect != disk.waiting.rend(); ++effect) {
+      if (effect->item.kind == EffectKind::kWrite) return std::get<2>(effect->part);
+    }
+    return disk.unsynced.empty() ? durable_[slot] : disk.unsynced.back();
+  }
+
+  // As Lose(). `key` decides which parts of writes to a file system survive.
+  void Crash(std::size_t slot, DiskLoss loss, [[maybe_unused]] std::uint64_t key) {
+    if constexpr (kHasFiles<P>) {
+      const DurableOf<P> synced = durable_[slot];
+      const DurableOf<P> latest = Latest(slot);
+      Lose(slot, loss);
+      P::KeepParts(synced, latest, loss, key, durable_[slot]);
+    } else {
+      Lose(slot, loss);
+    }
+  }
+
   // The node has crashed, at this cost.
   void Lose(std::size_t slot, DiskLoss loss) {
     DiskState<P>& disk = disks_[slot];

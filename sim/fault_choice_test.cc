@@ -27,7 +27,8 @@ Counts CountsOf(const FaultChoice& choice, std::uint64_t seeds, std::uint64_t fi
                          .budget = {.crashes = 2, .restarts = true, .client_crashes = true},
                          .message_types = 2,
                          .window = Milliseconds(10),
-                         .faults = choice};
+                         .faults = choice,
+                         .files = true};
   const std::array<std::uint64_t, 7> steps{};
   Counts counts{};
   for (std::uint64_t seed = first_seed; seed < first_seed + seeds; ++seed) {

@@ -42,6 +42,8 @@ enum class FaultKind : std::uint8_t {
   kLastingSlowNode = 23,
   kLastingCuts = 24,
   kLastingDrift = 25,
+  kReadErrors = 26,
+  kShortWrites = 27,
 };
 constexpr auto EnumNames(FaultKind) {
   return std::to_array<std::string_view>({"drop",
@@ -69,7 +71,9 @@ constexpr auto EnumNames(FaultKind) {
                                           "lasting-one-way-isolation",
                                           "lasting-slow-node",
                                           "lasting-cuts",
-                                          "lasting-drift"});
+                                          "lasting-drift",
+                                          "read-errors",
+                                          "short-writes"});
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
@@ -102,6 +106,8 @@ constexpr std::string_view Describe(FaultKind kind) {
       "as all else heals, some replicas stay slow",
       "as all else heals, links between replicas stay cut, as the protocol promises to bear",
       "as all else heals, clocks go on to run fast or slow",
+      "reads of a hosted node's file system fail",
+      "writes to a hosted node's file system take only half of the bytes",
   };
   return kText[static_cast<std::size_t>(kind)];
 }
@@ -119,6 +125,11 @@ constexpr bool IsCut(FaultKind kind) {
     if (kind == cut) return true;
   }
   return false;
+}
+
+// Whether the kind strikes only nodes with a file system.
+constexpr bool IsOfFiles(FaultKind kind) {
+  return kind == FaultKind::kReadErrors || kind == FaultKind::kShortWrites;
 }
 
 // The kinds that last when all else heals; a run has one of them at most.
@@ -200,6 +211,16 @@ inline constexpr std::array kSwarmFaults = {
                10'000, 100'000, 500, 50'000,
                [](FaultState& faults, std::size_t node, std::size_t to, std::uint64_t draw,
                   std::int64_t max) { faults.SlowLink(node, to, internal::UpTo(max, draw)); }},
+    SwarmFault{FaultKind::kReadErrors, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+               10'000, 200'000, 0, 0,
+               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+                 faults.node(node).read_errors = true;
+               }},
+    SwarmFault{FaultKind::kShortWrites, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+               10'000, 200'000, 0, 0,
+               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+                 faults.node(node).short_writes = true;
+               }},
 };
 
 }  // namespace stampede

@@ -24,10 +24,14 @@ struct NodeFaults {
   Duration disk_slow;                  // added to the latency of syncs that begin
   std::int64_t clock_rate = kMillion;  // per million
   Duration clock_jump;                 // once, as this state begins to hold; not negative
-  STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump)
+  bool read_errors = false;            // of its file system, if it has one
+  bool short_writes = false;
+  STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
+                  read_errors, short_writes)
 
   bool IsNone() const {  // without branches: asked for every node and window
-    return (int{paused} | int{disk_full} | int{slow != Duration()} | int{disk_slow != Duration()} |
+    return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} |
+            int{slow != Duration()} | int{disk_slow != Duration()} |
             int{clock_rate != std::int64_t{kMillion}} | int{clock_jump != Duration()}) == 0;
   }
 };
@@ -103,6 +107,8 @@ class FaultState {
       const NodeFaults& added = other.nodes_[slot];
       node.paused |= added.paused;
       node.disk_full |= added.disk_full;
+      node.read_errors |= added.read_errors;
+      node.short_writes |= added.short_writes;
       node.slow = std::max(node.slow, added.slow);
       node.disk_slow = std::max(node.disk_slow, added.disk_slow);
       if (added.clock_rate != std::int64_t{kMillion}) node.clock_rate = added.clock_rate;

@@ -184,6 +184,34 @@ struct FullDisk {  // nothing that they write becomes durable
   }
 };
 
+struct ReadErrors {  // reads of their file systems fail
+  static constexpr std::string_view kName = "read-errors";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(ReadErrors, nodes)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.read_errors = true; });
+  }
+  static std::vector<ReadErrors> In(const FaultState& state) {
+    return OfNodes<ReadErrors>(
+        state, [](const NodeFaults& node, ReadErrors&) { return node.read_errors; });
+  }
+};
+
+struct ShortWrites {  // writes to their file systems take only half of the bytes
+  static constexpr std::string_view kName = "short-writes";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(ShortWrites, nodes)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.short_writes = true; });
+  }
+  static std::vector<ShortWrites> In(const FaultState& state) {
+    return OfNodes<ShortWrites>(
+        state, [](const NodeFaults& node, ShortWrites&) { return node.short_writes; });
+  }
+};
+
 struct ClockDrift {  // their clocks advance by `rate` microseconds in a second
   static constexpr std::string_view kName = "clock-drift";
   std::vector<NodeId> nodes;
@@ -222,7 +250,8 @@ struct ClockJump {  // their clocks leap ahead, once
 
 using TimedFault =
     std::variant<fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink,
-                 fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump>;
+                 fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
+                 fault::ReadErrors, fault::ShortWrites>;
 
 // Whether the fault is over as soon as it has struck: it has no end to record or to choose.
 constexpr bool IsInstant(const TimedFault& fault) {

@@ -31,11 +31,12 @@ struct HuntSettings {
   std::uint64_t fault_events = 2000;
   bool beyond_fault_model = false;  // disks may lose more than protocols are built to survive
   Profile profile;
-  std::optional<Strategy> strategy = Strategy::kSwarm;  // of all runs; none: each run draws one
+  std::optional<Strategy> strategy = Strategy::kSwarm;  // of all runs; none: as each seed says
   // Knobs that are on, or off, in every run; the others are drawn.
   KnobSet<P> knobs_on;
   KnobSet<P> knobs_off;
   WorkloadChoice workload;
+  bool exact_events = false;  // no run is shorter than `fault_events`
 };
 
 // The mix of operations of one run: each kind is there in half of the runs, and some kind always.
@@ -73,19 +74,27 @@ RunOptions<P> DrawRunOptions(std::uint64_t seed, const HuntSettings<P>& settings
   const auto pick = [key](const std::vector<std::uint16_t>& from, std::uint64_t name) {
     return from[Below(Draw(key, name), from.size())];
   };
+  const RunShape shape =
+      DrawRunShape(StrategyOf(seed, settings.strategy), seed, settings.fault_events);
   RunOptions<P> options;
   options.cluster.config = settings.config;
-  options.cluster.replicas = pick(settings.replicas, 1);
-  options.cluster.clients = kHasClients<P> ? pick(settings.clients, 2) : 0;
+  options.cluster.replicas =
+      shape.fewest_replicas ? std::ranges::min(settings.replicas) : pick(settings.replicas, 1);
+  options.cluster.clients = 0;
+  if (kHasClients<P>) {
+    options.cluster.clients =
+        shape.most_clients ? std::ranges::max(settings.clients) : pick(settings.clients, 2);
+  }
   options.cluster.knobs = DrawKnobs(Draw(key, 9), settings);
   VaryCluster<P>(Draw(key, 8), options.cluster);
   for (const auto& override_field : settings.overrides) override_field(options.cluster.config);
   options.workload.salt = Draw(key, 3);
   // From clients that hardly stop to ones that leave whole view changes between two operations.
-  options.workload.think_max = Microseconds(LogBetween(Draw(key, 4), 2'000, 512'000));
+  options.workload.think_max =
+      shape.think_max.value_or(Microseconds(LogBetween(Draw(key, 4), 2'000, 512'000)));
   const bool drawn = settings.workload.mix == WorkloadChoice::Mix::kDrawn ||
                      (settings.workload.mix == WorkloadChoice::Mix::kAsDeclared &&
-                      kHasOperationKinds<P> && !kDrawsOperations<P>);
+                      kHasOperationKinds<P> && (shape.drawn_mix || !kDrawsOperations<P>));
   options.workload.mix = drawn ? DrawMix<P>(Draw(key, 10)) : settings.workload.weights;
   options.workload.outstanding =
       settings.workload.outstanding != 0
@@ -98,8 +107,7 @@ RunOptions<P> DrawRunOptions(std::uint64_t seed, const HuntSettings<P>& settings
   options.entropy_salt = Draw(key, 7);
   options.clock_offset_max =
       Narrower(settings.profile.faults.clocks, BudgetOf<P>(options.cluster).clocks).offset;
-  options.fault_events =
-      FaultEventsOf(StrategyOf(seed, settings.strategy), seed, settings.fault_events);
+  options.fault_events = settings.exact_events ? settings.fault_events : shape.fault_events;
   options.network.ordered = NetworkOf<P>() == Network::kOrdered;
   settings.profile.ApplyTo(options);
   return options;
@@ -117,7 +125,8 @@ SwarmShape ShapeOf(const RunOptions<P>& options, bool beyond_fault_model = false
                     .faults = options.faults,
                     .ordered = options.network.ordered,
                     .timeout = TimeoutOf<P>(options.cluster),
-                    .fault_events = options.fault_events};
+                    .fault_events = options.fault_events,
+                    .files = kHasFiles<P>};
 }
 
 }  // namespace stampede

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/sim/internal/drawer.h"
 
 namespace stampede {
 namespace {
@@ -127,6 +128,13 @@ class Lasting {
         if (cut) links.emplace_back(order[a], order[b]);
       }
     }
+    if (plan_.lasting_client_cut && healing_.slots.clients > 0) {
+      if (shape == kOne) links.clear();
+      const std::size_t client = replicas + Below(Draw(key_, 9), healing_.slots.clients);
+      const std::uint64_t directions = 1 + Below(Draw(key_, 10), 3);
+      if ((directions & 1) != 0) links.emplace_back(client, order[0]);
+      if ((directions & 2) != 0) links.emplace_back(order[0], client);
+    }
     return links;
   }
 
@@ -168,6 +176,23 @@ std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape&
   if (!plan.lasting.has_value()) return std::nullopt;
   Lasting lasting(*plan.lasting, seed, shape, plan, healing, faults);
   return lasting.Strike() ? plan.lasting : std::nullopt;
+}
+
+std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
+                                           const Healing& healing, FaultState& faults) {
+  const internal::Drawer draw(SubKey(seed, "lasting kind"));
+  if (!draw.Flip("lasts", kMillion / 2)) return std::nullopt;
+  SwarmPlan plan;
+  const std::int64_t drift = Narrower(shape.faults.clocks, shape.budget.clocks).drift_per_million;
+  for (const SwarmFault& fault : kSwarmFaults) {
+    plan.node_faults.push_back({0, fault.kind == FaultKind::kClockDrift ? drift : 0});
+  }
+  // Cuts have many more shapes than the other kinds.
+  plan.lasting = draw.Flip("cuts", kMillion / 3)
+                     ? FaultKind::kLastingCuts
+                     : kLastingFaults[Below(draw.Bits("kind"), kLastingFaults.size())];
+  plan.lasting_client_cut = draw.Flip("client cut", kMillion / 4);
+  return DrawLastingFaults(seed, shape, plan, healing, faults);
 }
 
 }  // namespace stampede

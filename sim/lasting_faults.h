@@ -19,6 +19,10 @@ std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape&
                                            const SwarmPlan& plan, const Healing& healing,
                                            FaultState& faults);
 
+// The same for a strategy without a SwarmPlan: in half of the runs, one kind lasts.
+std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
+                                           const Healing& healing, FaultState& faults);
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_SIM_LASTING_FAULTS_H_

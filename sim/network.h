@@ -210,6 +210,13 @@ class SimulatedNetwork {
     }
   }
 
+  // For programs written before: the World has always emptied this list by the end of a step.
+  const std::vector<std::pair<MessageName, MessageFault>>& faults() const {
+    static const auto& none = *new std::vector<std::pair<MessageName, MessageFault>>();
+    return none;
+  }
+  void ForgetFaults() {}
+
   // Held ones included.
   std::size_t in_flight() const { return in_flight_; }
   std::size_t held() const { return held_.size(); }

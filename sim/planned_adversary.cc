@@ -17,20 +17,6 @@ constexpr std::uint32_t Bit(Trigger::On on) {
   return std::uint32_t{1} << static_cast<unsigned>(on);
 }
 
-// In half of the runs one kind of fault lasts when all heals.
-SwarmPlan DrawLastingKind(std::uint64_t seed, const SwarmShape& shape) {
-  const std::uint64_t draw = SubKey(seed, "lasting kind");
-  SwarmPlan plan;
-  const std::int64_t drift = Narrower(shape.faults.clocks, shape.budget.clocks).drift_per_million;
-  for (const SwarmFault& fault : kSwarmFaults) {
-    plan.node_faults.push_back({0, fault.kind == FaultKind::kClockDrift ? drift : 0});
-  }
-  if (Chance(draw, kMillion / 2)) {
-    plan.lasting = kLastingFaults[Below(Mix(draw, 1), kLastingFaults.size())];
-  }
-  return plan;
-}
-
 }  // namespace
 
 void PlannedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
@@ -93,8 +79,7 @@ void PlannedAdversary::OnHeal(const Healing& healing, FaultState& faults) {
   healed_ = true;
   holding_.clear();
   if (!seed_.has_value()) return;
-  const SwarmPlan plan = DrawLastingKind(*seed_, shape_);
-  if (const auto kind = DrawLastingFaults(*seed_, shape_, plan, healing, faults)) Count(*kind);
+  if (const auto kind = DrawLastingFaults(*seed_, shape_, healing, faults)) Count(*kind);
 }
 
 // --- The plan ------------------------------------------------------------------------------------

@@ -1,12 +1,10 @@
-// Plans of faults, and the strategies that draw them.
+// Plans of faults.
 #include "stampede/sim/planned_adversary.h"
 
-#include <array>
 #include <cstdint>
 #include <gtest/gtest.h>
 
 #include "stampede/sim/names.h"
-#include "stampede/sim/strategy.h"
 
 namespace stampede {
 namespace {
@@ -83,21 +81,6 @@ TEST_F(PlannedAdversaryTest, CrashesAReplicaInTheStepThatThePlanWaitsFor) {
   EXPECT_EQ(crash.step, 3u);
   EXPECT_FALSE(adversary_.NextCrash({}, crash));
   EXPECT_FALSE(adversary_.has_urgent_crash());
-}
-
-TEST(Strategy, OfARunFollowsFromItsSeed) {
-  constexpr std::uint64_t kSeeds = 20'000;
-  std::array<std::uint64_t, kStrategyCount> runs{};
-  for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
-    const Strategy drawn = StrategyOf(seed, std::nullopt);
-    ASSERT_EQ(StrategyOf(seed, std::nullopt), drawn);
-    ASSERT_EQ(StrategyOf(seed, Strategy::kPlaces), Strategy::kPlaces);
-    ++runs[static_cast<std::size_t>(drawn)];
-  }
-  for (std::size_t i = 0; i < kStrategyCount; ++i) {
-    const double share = ShareOf(static_cast<Strategy>(i)) / 1e6;
-    EXPECT_NEAR(static_cast<double>(runs[i]) / kSeeds, share, 0.02) << i;
-  }
 }
 
 }  // namespace

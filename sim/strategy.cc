@@ -1,17 +1,27 @@
 #include "stampede/sim/strategy.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/fault_plan.h"
+#include "stampede/sim/internal/drawer.h"
 #include "stampede/sim/planned_adversary.h"
+#include "stampede/sim/priority_adversary.h"
+#include "stampede/sim/quorum_adversary.h"
 #include "stampede/sim/swarm_adversary.h"
 
 namespace stampede {
 namespace {
 
-constexpr std::array<std::uint32_t, kStrategyCount> kShares = {460'000, 420'000, 120'000};
-static_assert(kShares[0] + kShares[1] + kShares[2] == kMillion);
+// A run of the swarm takes three times as long as the others, so it has a quarter of the time.
+constexpr std::array<std::uint32_t, kStrategyCount> kShares = {100'000, 50'000,  100'000,
+                                                               200'000, 450'000, 100'000};
+static_assert(std::accumulate(kShares.begin(), kShares.end(), 0u) == kMillion);
+
+// The first 16 bits of a seed that names a strategy are this plus the strategy's number.
+constexpr std::uint64_t kFirstTag = 0x57A0;
+constexpr int kTagShift = 48;
 
 }  // namespace
 
@@ -19,27 +29,47 @@ std::uint32_t ShareOf(Strategy strategy) {
   return kShares[static_cast<std::size_t>(strategy)];
 }
 
-Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen) {
-  if (chosen.has_value()) return *chosen;
-  std::uint64_t pick = Below(SubKey(seed, "strategy"), kMillion);
+std::uint64_t PortfolioSeed(std::uint64_t plain) {
+  std::uint64_t pick = Below(SubKey(plain, "strategy"), kMillion);
   std::size_t strategy = 0;
   while (pick >= kShares[strategy]) pick -= kShares[strategy++];
-  return static_cast<Strategy>(strategy);
+  return SeedNaming(static_cast<Strategy>(strategy), plain);
 }
 
-// A plan is soon carried out; what follows is quiet.
-std::uint64_t FaultEventsOf(Strategy strategy, std::uint64_t seed, std::uint64_t most) {
-  if (strategy == Strategy::kSwarm || most < 16) return most;
-  const auto longest = static_cast<std::int64_t>(most / 2);
-  return static_cast<std::uint64_t>(
-      LogBetween(SubKey(seed, "fault events"), std::max<std::int64_t>(1, longest / 8), longest));
+std::uint64_t SeedNaming(Strategy strategy, std::uint64_t plain) {
+  if (strategy == Strategy::kSwarm) return plain;
+  const std::uint64_t tag = kFirstTag + static_cast<std::uint64_t>(strategy);
+  return tag << kTagShift | (plain & ((std::uint64_t{1} << kTagShift) - 1));
+}
+
+Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen) {
+  if (chosen.has_value()) return *chosen;
+  const std::uint64_t number = (seed >> kTagShift) - kFirstTag;
+  return number < kStrategyCount ? static_cast<Strategy>(number) : Strategy::kSwarm;
+}
+
+RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most) {
+  if (strategy == Strategy::kSwarm || most < 32) return {most};
+  const internal::Drawer draw(SubKey(seed, "run shape"));
+  const auto shortest = static_cast<std::int64_t>(most / 16);
+  RunShape shape;
+  shape.fault_events =
+      static_cast<std::uint64_t>(draw.Logarithmic("events", shortest, 8 * shortest - 1));
+  shape.think_max = Microseconds(draw.Logarithmic("think", 4'000, 255'999));
+  shape.fewest_replicas = draw.Flip("fewest replicas", kMillion / 2);
+  shape.most_clients = draw.Flip("most clients", kMillion / 2);
+  shape.drawn_mix = draw.Flip("drawn mix", kMillion / 2);
+  return shape;
 }
 
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy) {
   switch (strategy) {
-    case Strategy::kSwarm: break;
+    case Strategy::kSwarm:
+    case Strategy::kSprints: break;
     case Strategy::kExceptions: return std::make_unique<PlannedAdversary>(DrawExceptions);
     case Strategy::kPlaces: return std::make_unique<PlannedAdversary>(DrawPlaces);
+    case Strategy::kQuorums: return std::make_unique<QuorumAdversary>();
+    case Strategy::kPriorities: return std::make_unique<PriorityAdversary>();
   }
   return std::make_unique<SwarmAdversary>();
 }

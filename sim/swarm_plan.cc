@@ -82,6 +82,9 @@ void DrawKinds(const Drawer& draw, const SwarmShape& shape, SwarmPlan& plan) {
   for (const auto& [kind, per_million] : choice.rates) {
     plan.on[static_cast<std::size_t>(kind)] = per_million > 0;
   }
+  for (const FaultKind kind : {FaultKind::kReadErrors, FaultKind::kShortWrites}) {
+    if (!shape.files) plan.on[static_cast<std::size_t>(kind)] = false;
+  }
   if (shape.ordered) {
     for (const FaultKind kind : {FaultKind::kDuplicate, FaultKind::kReorder}) {
       plan.on[static_cast<std::size_t>(kind)] = false;

@@ -32,6 +32,7 @@ struct SwarmShape {
   bool ordered = false;               // no message comes twice or is overtaken
   Duration timeout = {};              // of the protocol
   std::uint64_t fault_events = 2000;  // steps before everything heals
+  bool files = false;                 // replicas have file systems
 };
 
 struct SwarmPlan {
@@ -92,6 +93,7 @@ struct SwarmPlan {
   std::uint32_t target_marked = 0;      // per million: a marked one is a target at its role change
 
   std::optional<FaultKind> lasting;  // after healing
+  bool lasting_client_cut = false;   // lasting cuts include one between a client and a replica
 
   bool IsOn(FaultKind fault) const { return on[static_cast<std::size_t>(fault)]; }
 };

@@ -20,6 +20,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/base/attributes.h"
 #include "absl/functional/function_ref.h"
 #include "stampede/core/check.h"
 #include "stampede/core/connectivity.h"
@@ -170,14 +171,21 @@ class World<P> {
   void ResumePausedEvents();
 
   // A step, and its effects.
+  void SetInput(NodeId from, Message&& message) {
+    auto* receive = std::get_if<Receive<P>>(&input_.event);  // most steps follow a delivery
+    if (receive == nullptr) receive = &input_.event.template emplace<Receive<P>>();
+    receive->from = from;
+    receive->message = std::move(message);
+  }
   void TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep after_step);
   ReplicaSummary StepReplica(const Context<P>& context, std::size_t slot, RunPosition& position);
   void CheckAndHashEffects(std::size_t slot, std::uint64_t packed_name);
   void NameOperation(std::size_t slot, const typename Effects<P>::Item& item);
   void EmitEffects(std::size_t slot);
   WaitingEffect<P> SplitAtSync(const typename Effects<P>::Item& item);
-  void ApplyEffect(std::size_t slot, const typename Effects<P>::Item& item,
-                   WaitingEffect<P>* waiting);
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline void ApplyEffect(std::size_t slot,
+                                                       const typename Effects<P>::Item& item,
+                                                       WaitingEffect<P>* waiting);
   void ScheduleInvoke(std::uint16_t client);
 
   // Crashes.
@@ -342,9 +350,7 @@ bool World<P>::Deliver(const Scheduled& event, AfterStep after_step) {
     return false;
   }
   cause_.step = message.sent_in_step;
-  auto& receive = input_.event.template emplace<Receive<P>>();
-  receive.from = message.name.from;
-  receive.message = std::move(network_[event.index()].message);
+  SetInput(message.name.from, std::move(network_[event.index()].message));
   TakeStep(slot, message.packed_name, after_step);
   return true;
 }
@@ -457,6 +463,9 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
     return ReleasePoint{window_,    true,          id,          after.epoch,
                         after.term, after.serving, packed_name, after.leading};
   };
+  if (adversary_.get().watches_replicas() && !healed_ && before != after) {
+    adversary_.get().OnReplicaChange(id, before, after);
+  }
   if (role_changed && !healed_ && !boots) PlanCrashAt(change());
   if (adversary_.has_urgent_crash()) [[unlikely]]
     PlanCrashes(window_start());
@@ -475,7 +484,7 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
                             summaries_, before, up_, clients_, healed_,
                             healed_ && workload_.AllDone(), !node.up,
                             disks_.durable().first(replicas_.size()), &connectivity_});
-  EmitEffects(slot);
+  if (!effects_.items().empty()) EmitEffects(slot);
   if (!node.up) Crash(slot, node.crash.loss, node.crash.down);
   if (role_changed && network_.held() > 0 && !healed_) {
     network_.ReleaseHeld(change(), false, now_, adversary_, observer_, queue_);
@@ -487,6 +496,10 @@ template <Protocol P>
 ReplicaSummary World<P>::StepReplica(const Context<P>& context, std::size_t slot,
                                      RunPosition& position) {
   typename P::Replica& replica = replicas_[slot];
+  if constexpr (kHasFiles<P>) {
+    const NodeFaults& faults = faults_.node(slot);
+    P::SetFileFaults(replica, {faults.disk_full, faults.read_errors, faults.short_writes});
+  }
   if constexpr (kHasStatus<P>) {
     const auto from = static_cast<std::size_t>(P::StatusOf(replica));
     position.EnterStep();
@@ -498,7 +511,9 @@ ReplicaSummary World<P>::StepReplica(const Context<P>& context, std::size_t slot
     StepNode<P>(context, replica, input_, effects_);
     position.LeaveStep();
   }
-  return std::exchange(summaries_[slot], Summarize<P>(context, replica));
+  const ReplicaSummary before = summaries_[slot];
+  summaries_[slot] = Summarize<P>(context, replica);
+  return before;
 }
 
 // Adds the step's effects to the fingerprint of the run. One that cannot be carried out is a claim
@@ -712,7 +727,8 @@ void World<P>::Crash(std::size_t slot, DiskLoss loss, Duration down) {
   node.up = false;
   node.returns = down != Duration();
   timers_.CancelAll(slot);
-  disks_.Lose(slot, loss);
+  disks_.Crash(slot, loss,
+               Draw(options_.entropy_salt, PackedName(NameKind::kBoot, id, 1, node.starts)));
   if (network_.ordered()) network_.LoseAllTo(id, observer_);
   // What waited for the disk to be done has no meaning for the next incarnation.
   std::erase_if(node.crashes, [&](const CrashPoint& planned) {
@@ -969,9 +985,7 @@ bool World<P>::DoNow(const DeliverMessage& command, AfterStep after_step) {
   auto& message = network_[*index];
   const std::uint64_t packed_name = message.packed_name;
   cause_.step = message.sent_in_step;
-  auto& receive = input_.event.template emplace<Receive<P>>();
-  receive.from = command.message.from;
-  receive.message = std::move(message.message);
+  SetInput(command.message.from, std::move(message.message));
   if (network_.ordered()) {
     network_.TakeOutOldest(*index, now_, queue_);
   } else {

@@ -6,6 +6,7 @@
 #include <sstream>
 #include <string>
 
+#include "stampede/core/json.h"
 #include "tests/command.h"
 
 namespace stampede {
@@ -90,12 +91,22 @@ TEST(HuntCommand, TheFindingStandsLast) {
   EXPECT_LT(hunt.out.find("Came up: "), hunt.out.find("VIOLATION"));
 }
 
+TEST(HuntCommand, MixesShortRunsInUnlessTheEventsAreChosen) {
+  const auto fewest = [](const std::string& options) {
+    const Result hunt = Stampede("hunt abd --runs 30 --seed 1 --format json" + options);
+    return ParseJson(hunt.out)->at("hunt").at("fewest_events").get<std::uint64_t>();
+  };
+  EXPECT_LT(fewest(""), 500u);
+  EXPECT_GE(fewest(" --events 2000"), 2'000u);
+  EXPECT_GE(fewest(" --strategy swarm"), 2'000u);
+}
+
 TEST(HuntCommand, AHuntsHistoryCanBeChecked) {
   const std::string folder = NewFolder();
   const std::string file = folder + "/history.jsonl";
   for (const char* hunt : {"hunt --runs 2 --seed 3 --events 300", "hunt abd --runs 2 --seed 3",
                            "hunt --set service=accumulator --runs 1 --seed 3 --events 300"}) {
-    EXPECT_EQ(Stampede(std::string(hunt) + " --history " + file).code, 0) << hunt;
+    EXPECT_EQ(Stampede(std::string(hunt) + " --strategy swarm --history " + file).code, 0) << hunt;
     const Result checked = Stampede("check " + file);
     EXPECT_EQ(checked.code, 0) << hunt << checked.err << checked.out;
     EXPECT_THAT(checked.out, testing::ContainsRegex(": ok, [1-9][0-9]+ operations"));

@@ -145,7 +145,7 @@ TEST(Misbehaving, WithoutADefectNothingIsFound) {
 
 TEST(Misbehaving, AllRunsOfAHuntAreFindingsWhenItKeepsGoing) {
   const Result hunt = Command(
-      "hunt --defect aborts --runs 20 --seed 3 --keep-going --jobs 2 "
+      "hunt --defect aborts --strategy swarm --runs 20 --seed 3 --keep-going --jobs 2 "
       "--replicas 3 --format json --no-shrink");
   EXPECT_EQ(hunt.code, 1);
   EXPECT_THAT(hunt.out, HasSubstr("\"count\":19"));
@@ -154,7 +154,7 @@ TEST(Misbehaving, AllRunsOfAHuntAreFindingsWhenItKeepsGoing) {
 
 TEST(Misbehaving, WhatRunsLeaveBehindIsNotTakenForTheRunsOwnDoing) {
   const Result hunt = Command(
-      "hunt --defect counts-in-a-static --runs 1000 --seed 3 --jobs 1 "
+      "hunt --defect counts-in-a-static --strategy swarm --runs 1000 --seed 3 --jobs 1 "
       "--replicas 3 --repeat-every 0");
   EXPECT_EQ(hunt.code, 3) << hunt.out;
   EXPECT_THAT(hunt.out, AllOf(HasSubstr("What one run leaves behind changes another."),
@@ -163,7 +163,8 @@ TEST(Misbehaving, WhatRunsLeaveBehindIsNotTakenForTheRunsOwnDoing) {
 
 TEST(Misbehaving, UndecidedRunsStandFirstAndAreAllowedByNumberOrShare) {
   const std::string folder = NewFolder();
-  const std::string hunt = "hunt --defect leaves-it-open --runs 20 --seed 3 --replicas 3 --jobs 1 ";
+  const std::string hunt =
+      "hunt --defect leaves-it-open --strategy swarm --runs 20 --seed 3 --replicas 3 --jobs 1 ";
   const Result open = Command(hunt + "--out " + folder + "/hunt");
   EXPECT_EQ(open.code, 4) << open.out << open.err;
   EXPECT_THAT(open.out, testing::ContainsRegex(

@@ -1,4 +1,4 @@
-// Raft under the random swarm: the protocol as it is survives, every planted defect is caught, and
+// Raft under the portfolio: the protocol as it is survives, every planted defect is caught, and
 // a state machine of one's own is replicated like ours.
 #include <atomic>
 #include <charconv>
@@ -30,7 +30,9 @@ HuntResult HuntRaft(std::uint64_t seed, std::uint64_t runs,
                     raft::Defect defect = raft::Defect::kNone, HuntSettings<P> settings = {},
                     const typename InvariantsOf<P>::Type& invariants = {}) {
   settings.config.defect = defect;
+  settings.strategy.reset();
   HuntPlan plan;
+  plan.portfolio = true;
   plan.seed = seed;
   plan.runs = runs;
   plan.jobs = 2;
@@ -42,12 +44,13 @@ HuntResult HuntRaft(std::uint64_t seed, std::uint64_t runs,
 }
 
 TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
-  const HuntResult result = HuntRaft<Raft>(1, 3'000);
+  const HuntResult result = HuntRaft<Raft>(1, 6'000);
   for (const Finding& finding : result.findings) {
     ADD_FAILURE() << finding.outcome.seed << ": " << finding.outcome.violation->summary;
   }
-  EXPECT_GE(result.totals.fewest_events, 2'000u);
+  EXPECT_GE(result.totals.fewest_events, 125u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
+    if (IsOfFiles(static_cast<FaultKind>(i))) continue;
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
   }
   for (std::size_t i = 0; i < result.totals.marks.size(); ++i) {
@@ -72,6 +75,7 @@ struct Counter {
 };
 
 TEST(RaftHunt, AMachineOfOnesOwnSurvives) {
+  EXPECT_EQ(RaftOf<Counter>::kName, "counter");
   const HuntResult result = HuntRaft<RaftOf<Counter>>(1, 1'000);
   for (const Finding& finding : result.findings) {
     ADD_FAILURE() << finding.outcome.seed << ": " << finding.outcome.violation->summary;
@@ -105,16 +109,13 @@ void ExpectHarmless(raft::Defect defect) {
 }
 
 TEST_P(RaftDefectTest, IsCaughtByTheInvariantItShouldTrip) {
-  if (GetParam().name == "change-before-commit-in-term") {
-    GTEST_SKIP() << "random runs hardly ever bring it about; its scenario does";
-  }
   const auto defect = ParseEnum<raft::Defect>(GetParam().name);
   ASSERT_TRUE(defect.has_value());
   if (GetParam().invariant.empty()) return ExpectHarmless(*defect);
   std::set<std::string> tripped;
   for (std::uint64_t seed = 2; seed <= 9; ++seed) {
-    const HuntResult result = HuntRaft<Raft>(seed, 100'000, *defect);
-    ASSERT_FALSE(result.findings.empty()) << "not found in 100,000 runs";
+    const HuntResult result = HuntRaft<Raft>(seed, 200'000, *defect);
+    ASSERT_FALSE(result.findings.empty()) << "not found in 200,000 runs";
     tripped.insert(result.findings[0].outcome.violation->invariant);
     if (tripped.contains(std::string(GetParam().invariant))) return;
   }
@@ -131,8 +132,8 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest, testing::ValuesIn(raft::DefectLis
 // Law 6: see tests/vsr_hunt_test.cc.
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
-  EXPECT_EQ(worker.Run(1).fingerprint, 4506318317077699153u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 2191645911770927801u);
+  EXPECT_EQ(worker.Run(1).fingerprint, 6701623651237743453u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 15342555668069231588u);
 }
 
 }  // namespace

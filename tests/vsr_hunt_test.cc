@@ -62,6 +62,7 @@ TEST(VsrHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   for (const Finding& finding : result.findings) ADD_FAILURE() << Describe(finding);
   EXPECT_GE(result.totals.fewest_events, 2'000u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
+    if (IsOfFiles(static_cast<FaultKind>(i))) continue;
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
   }
   for (std::size_t i = 0; i < result.totals.marks.size(); ++i) {

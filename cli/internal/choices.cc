@@ -48,7 +48,7 @@ std::string OptionsOf(const RunChoices& choices) {
     options += " --replicas " + absl::StrJoin(choices.replicas, ",");
   if (choices.clients != usual.clients)
     options += " --clients " + absl::StrJoin(choices.clients, ",");
-  if (choices.fault_events != usual.fault_events) {
+  if (choices.exact_events || choices.fault_events != usual.fault_events) {
     options += " --events " + std::to_string(choices.fault_events);
   }
   if (!choices.defect.empty()) options += " --defect " + choices.defect;
@@ -234,8 +234,9 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
   command.Add("--replicas", replicas_,
               "Sizes of the group, such as 5, 3,5,7 or 3..7; each run draws one");
   command.Add("--clients", clients_, "Numbers of clients, such as 2 or 1..4; each run draws one");
-  command.Add("--events", choices_.fault_events,
-              "Steps with faults in each run. Then all faults end but those that last");
+  command.Add("--events", events_,
+              "Steps with faults in each run. Then all faults end but those that last. Default: "
+              "2000, and fewer in the short runs of some strategies");
   command
       .Add("--set", settings_,
            "Fix a setting of the protocol: NAME=VALUE, see `" + program.Typed("list settings") +
@@ -269,13 +270,15 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
   command
       .Add("--strategy", strategy_,
            "How runs go wrong: " + absl::StrJoin(strategies, ", ") + ", or " +
-               std::string(kPortfolio) + ", a mix: each run draws its own")
+               std::string(kPortfolio) + ", a mix of all")
       .Offers(strategies);
 }
 
 absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
   OptionErrors errors;
   RunChoices choices = choices_;
+  choices.fault_events = events_.value_or(choices.fault_events);
+  choices.exact_events = events_.has_value();
   choices.replicas = errors.Take(ParseNumbers(replicas_), "--replicas");
   choices.clients = errors.Take(ParseNumbers(clients_), "--clients");
   for (const std::string& pair : settings_) {

@@ -74,6 +74,7 @@ class ChoiceOptions {
   std::string protocol_;
   std::string replicas_ = "3,5,7";
   std::string clients_ = "1..4";
+  std::optional<std::uint64_t> events_;
   std::string defect_;
   std::vector<std::string> settings_;
   std::vector<std::string> knobs_;
@@ -90,7 +91,7 @@ class ChoiceOptions {
   std::string clock_jump_;
   std::string clock_offset_;
   bool ordered_ = false;
-  std::string strategy_ = "swarm";
+  std::string strategy_ = std::string(kPortfolio);
 };
 
 // The shard that a scheduler has given this process, by the variables that it sets: our own

@@ -309,6 +309,7 @@ class OneHunt {
   }
 
   absl::StatusOr<HuntResult> MakeRuns(HuntRecorder& recorder, FindingGroups& stories) {
+    plan_.portfolio = chosen_.runs->is_portfolio();
     plan_.on_finding = [&](const Finding& finding) {
       recorder.OnFinding(finding);
       if (plan_.keep_going) stories.OnFinding(finding);
@@ -343,8 +344,8 @@ class OneHunt {
 
   // To --history: that of the first finding's run, else of the hunt's first run.
   absl::Status WriteHistoryOf(const HuntResult& result) const {
-    const std::uint64_t run_seed = result.findings.empty() ? RunSeed(plan_.seed, plan_.first)
-                                                           : result.findings.front().outcome.seed;
+    const std::uint64_t run_seed =
+        result.findings.empty() ? plan_.SeedOf(plan_.first) : result.findings.front().outcome.seed;
     const auto recorded = executor_.Call([&] {
       std::string history;
       RunOutputs outputs;

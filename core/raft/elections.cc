@@ -11,7 +11,7 @@ void ReplicaStep::OnElectionTimer() {
   SetElectionTimer();
   if (IsLeader() && !LeaderStandsAgain()) return CheckQuorum();
   const bool removed = !self_.group.all().Contains(id_) && self_.group_at <= self_.epoch;
-  if (!removed && !IsInstalling()) AskForPreVotes();
+  if ((!removed || self_.blocks_election) && !IsInstalling()) AskForPreVotes();
 }
 
 // True only with the planted defect. The followers hear their leader, so they refuse its request on
@@ -39,10 +39,10 @@ bool ReplicaStep::IsInstalling() const {
   return self_.installing && !Planted(Defect::kStandsWhileInstalling);
 }
 
-// Learners do not vote, so they do not stand.
+// Who does not vote does not stand, with two exceptions.
 bool ReplicaStep::MayStand() const {
   if (HasLostItsVote() || IsInstalling()) return false;
-  return self_.group.all_voters().Contains(id_) || IsRemovalOpen();
+  return self_.group.all_voters().Contains(id_) || IsRemovalOpen() || self_.blocks_election;
 }
 
 // Whether this replica is to be removed, and the change is not known as committed. Until then it
@@ -53,6 +53,17 @@ bool ReplicaStep::MayStand() const {
 bool ReplicaStep::IsRemovalOpen() const {
   if (Planted(Defect::kRemovedNodeMayNotStand) || self_.group_at <= self_.epoch) return false;
   return GroupUpTo(self_.epoch).group.all_voters().Contains(id_);
+}
+
+// A replica without a vote stands if a candidate counts on its vote and has an older log. It leads
+// only until its first entry is committed: see FinishChange().
+//   1. r1 has left {r0 r2 r3 r4}. r4 leads, and appends a change to {r0 r1 r2 r3} that nobody gets.
+//   2. r2 leads the next term, sends its first entry to r1 alone, and crashes.
+//   3. r0 and r3 need the vote of r4, whose log is newer. r4 needs that of r1, whose log is newer
+//      still. If r1 does not stand, nobody leads.
+void ReplicaStep::NoteBlocking(const RequestVote& request) {
+  if (Planted(Defect::kRemovedNodeMayNotStand) || self_.group.all_voters().Contains(id_)) return;
+  if (!request.to_outsider && request.last < LastPlace()) self_.blocks_election = true;
 }
 
 // A replica raises its term only when a majority would vote for it. Otherwise one that was cut off
@@ -87,8 +98,9 @@ void ReplicaStep::AskForVotes() {
   if (!pre && self_.role != Role::kCandidate) return;
   out_.SetTimer(Timer::kHeartbeat, config_.heartbeat);
   const Term election = pre ? self_.term + 1 : self_.term;
-  const RequestVote request{election, LastPlace(), pre, self_.told_to_stand};
+  RequestVote request{election, LastPlace(), pre, self_.told_to_stand};
   for (const NodeId other : context_.all_replicas() - self_.votes) {
+    request.to_outsider = !self_.group.all_voters().Contains(other);
     if (other != id_) Send(other, request);
   }
 }
@@ -106,6 +118,7 @@ void ReplicaStep::On(NodeId from, const RequestVote& request) {
   } else {
     if (!request.pre) HearOfTerm(request.election);
     granted = IsFreeToVoteFor(from, request.election) && IsUpToDate(request);
+    NoteBlocking(request);
   }
   if (granted && !request.pre) {
     self_.vote = from;
@@ -145,6 +158,9 @@ bool ReplicaStep::IsFreeToVoteFor(NodeId candidate, Term election) const {
 // more until the group has replaced it:
 //   1. r1 votes for r0 in term 2, and its disk is lost.
 //   2. r1 starts again and believes that it has not voted. It votes for r2 in term 2.
+// It has forgotten its term, too. So its answers count for no commit, read or lease:
+//   1. r0 leads term 1 and is cut off. r1 leads term 2, and commits b with r2.
+//   2. r2 loses its disk, starts in term 1, and follows r0. If r0 counted r2, it would commit a.
 bool ReplicaStep::HasLostItsVote() const {
   return self_.lost_vote && !Planted(Defect::kLostMetaMeansTerm0);
 }
@@ -236,6 +252,7 @@ Group ReplicaStep::GroupToCount() const {
 void ReplicaStep::Lead() {
   out_.Note(Mark::kLed);
   self_.role = Role::kLeader;
+  self_.blocks_election = false;
   self_.hears_leader = false;
   self_.lead = Leadership();
   self_.lead.peers.resize(context_.replicas);
@@ -254,6 +271,7 @@ void ReplicaStep::Follow() {
   out_.Assert(!IsLeader(), "a term has one leader");
   BecomeFollower();
   self_.hears_leader = true;
+  self_.blocks_election = false;
   out_.SetTimer(Timer::kSilence, config_.election_timeout);
   SetElectionTimer();
 }

@@ -19,9 +19,10 @@ struct RequestVote {
   Term election;  // the term that it wants to lead
   Place last;     // the last entry of its log
   bool pre = false;
-  bool by_order = false;  // the leader has told it to stand
+  bool by_order = false;     // the leader has told it to stand
+  bool to_outsider = false;  // the receiver has no vote in the group that the candidate knows
   static constexpr bool kShowsWhatDiffers = true;
-  STAMPEDE_FIELDS(RequestVote, election, last, pre, by_order)
+  STAMPEDE_FIELDS(RequestVote, election, last, pre, by_order, to_outsider)
 };
 
 // The answer, yes or no.
@@ -48,10 +49,11 @@ struct AppendEntries {
 struct Appended {
   Term term;
   Round round;
-  bool equal = false;  // the sender's disk holds the leader's log up to `index`
-  Index index;         // else: up to here both logs may be equal
-  Index commit;        // the last entry that the sender knows as committed
-  STAMPEDE_FIELDS(Appended, term, round, equal, index, commit)
+  bool equal = false;      // the sender's disk holds the leader's log up to `index`
+  Index index;             // else: up to here both logs may be equal
+  Index commit;            // the last entry that the sender knows as committed
+  bool lost_vote = false;  // the sender is part of no majority
+  STAMPEDE_FIELDS(Appended, term, round, equal, index, commit, lost_vote)
 };
 
 // Leader to a replica that needs entries which the leader's log has dropped. A state machine is a
@@ -70,7 +72,8 @@ struct PartTaken {
   Round round;
   Index index;
   std::uint16_t parts = 0;
-  STAMPEDE_FIELDS(PartTaken, term, round, index, parts)
+  bool lost_vote = false;  // as in Appended
+  STAMPEDE_FIELDS(PartTaken, term, round, index, parts, lost_vote)
 };
 
 // Leader to the replica that is to lead in its place: stand now.

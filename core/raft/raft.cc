@@ -90,10 +90,11 @@ void Raft::Vary(std::uint64_t key, Cluster<Raft>& cluster) {
   config.disks_fail = Chance(Draw(key, 7), kMillion / 8);
   if (Chance(Draw(key, 8), kMillion / 2)) {
     // Even groups have schedules of their own.
-    const std::int64_t members =
-        std::max<std::int64_t>(1, cluster.replicas - Between(Draw(key, 11), 0, 1));
+    const std::int64_t members = std::clamp<std::int64_t>(
+        cluster.replicas + Between(Draw(key, 11), -1, 1), 1, Config::kMachines);
     config.members = static_cast<std::uint16_t>(members);
-    cluster.replicas = static_cast<std::uint16_t>(members + Between(Draw(key, 9), 0, 3));
+    cluster.replicas = static_cast<std::uint16_t>(
+        std::min<std::int64_t>(members + Between(Draw(key, 9), 0, 3), Config::kMachines));
     config.group_operations =
         static_cast<std::uint32_t>(LogBetween(Draw(key, 10), 50'000, 600'000));
   }
@@ -135,6 +136,24 @@ std::optional<Answer<Raft>> Raft::AnswerIn(const Message& message) {
   return Answer<Raft>{{reply->client, reply->request}, &reply->result};
 }
 
+namespace {
+
+// Mostly the first group with one machine more or less, as an operator would ask for.
+Payload DrawMembers(const Cluster<Raft>& cluster, std::uint64_t draw) {
+  constexpr std::array kChanges = {0u, 0u, 1u, 1u, 1u, 1u, 2u, 5u};
+  ReplicaSet members = ReplicaSet::First(cluster.config.first_members(cluster.replicas));
+  for (unsigned i = kChanges[Below(Draw(draw, 5), kChanges.size())]; i > 0; --i) {
+    const auto machine =
+        NodeId::Replica(static_cast<std::uint16_t>(Below(Draw(draw, 6 + i), cluster.replicas)));
+    members.Contains(machine) ? members.Remove(machine) : members.Add(machine);
+  }
+  std::string text = members.empty() ? "members r0" : "members";
+  for (const NodeId member : members) absl::StrAppend(&text, " ", member.ToString());
+  return Payload(text);
+}
+
+}  // namespace
+
 Raft::Operation Raft::DrawOperation(const Cluster<Raft>& cluster, std::uint64_t key,
                                     std::uint16_t client, std::uint64_t index) {
   constexpr std::array kUsual = {OperationKind::kGet, OperationKind::kGet, OperationKind::kAppend,
@@ -161,18 +180,7 @@ Raft::Operation Raft::DrawOperation(const Cluster<Raft>& cluster, std::uint64_t 
       const std::string old = unset ? "unset" : absl::StrCat("c", client, ".", index - 1);
       return Payload("cas " + object + " " + old + " " + value);
     }
-    case OperationKind::kMembers: {
-      // The first group with a machine more or less, or any.
-      const int first = cluster.config.first_members(cluster.replicas);
-      const bool any = Chance(Draw(draw, 5), kMillion / 5);
-      const auto size = std::max<std::int64_t>(1, first + Between(Draw(draw, 6), -2, 2));
-      std::string text = "members";
-      for (std::uint16_t i = 0; i < cluster.replicas; ++i) {
-        const bool in = any ? Chance(Draw(draw, 7 + i), kMillion / 2) : i < size;
-        if (in) absl::StrAppend(&text, " r", i);
-      }
-      return Payload(text == "members" ? "members r0" : text);
-    }
+    case OperationKind::kMembers: return DrawMembers(cluster, draw);
     case OperationKind::kLead: break;
   }
   return Payload(absl::StrCat("lead r", Below(Draw(draw, 5), cluster.replicas)));

@@ -61,6 +61,7 @@ template <class Machine>
 struct RaftOf : Raft {
   static constexpr std::string_view kName = Machine::kName;
   static constexpr std::string_view kTitle = Machine::kName;
+  static constexpr std::uint32_t kBehaviour = Raft::kBehaviour;
   using OperationKind = NoOperationKind;  // Draw() draws all
 
   static Replica NewReplica(const Context<RaftOf>&) {

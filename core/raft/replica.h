@@ -98,6 +98,7 @@ struct Replica {
   bool hears_leader = false;  // has heard one within an election timeout
   ReplicaSet votes;           // of a candidate: who has voted for it, or would
   bool told_to_stand = false;
+  bool blocks_election = false;  // see ReplicaStep::NoteBlocking()
   Leadership lead;
 
   Snapshot incoming;        // a snapshot of which not all parts are here
@@ -117,8 +118,8 @@ struct Replica {
   SyncToken syncs;
 
   STAMPEDE_FIELDS(Replica, role, term, vote, lost_vote, snapshot, log, commit, applied, machine,
-                  sessions, group, group_at, epoch, hears_leader, votes, told_to_stand, lead,
-                  incoming, parts, applying, installing, disk, writes, syncs)
+                  sessions, group, group_at, epoch, hears_leader, votes, told_to_stand,
+                  blocks_election, lead, incoming, parts, applying, installing, disk, writes, syncs)
 
   Place last() const { return LastOf(snapshot, log); }
 };

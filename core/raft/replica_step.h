@@ -56,6 +56,7 @@ class ReplicaStep {
   bool IsInstalling() const;
   bool MayStand() const;
   bool IsRemovalOpen() const;
+  void NoteBlocking(const RequestVote& request);
   void AskForPreVotes();
   void BeginElection(bool by_order);
   void AskForVotes();
@@ -100,6 +101,7 @@ class ReplicaStep {
   Index IndexToAcknowledge(Index covered) const;
   void Acknowledge(NodeId to, Round round, Index index);
   void On(NodeId from, const Appended& answer);
+  void CountAnswer(NodeId from, Round round);
   Index MatchAfter(Index before, Index answered) const;
 
   // Committing.

@@ -140,7 +140,7 @@ void ReplicaStep::Refuse(NodeId to, const AppendEntries& message) {
   const Index index = IndexToTry(message.previous);
   out_.Assert(index < message.previous.index || message.previous.index <= self_.commit,
               "a refusal names a place before the one that was refused");
-  Send(to, Appended{self_.term, message.round, false, index, self_.commit});
+  Send(to, Appended{self_.term, message.round, false, index, self_.commit, HasLostItsVote()});
 }
 
 // The last index at which both logs may be equal. It lies before the place that was refused, and an
@@ -166,7 +166,7 @@ Index ReplicaStep::IndexToAcknowledge(Index covered) const {
 // Leaves when the entries are durable. Otherwise r1 could acknowledge a, crash and come back
 // without it; with r2 it would elect a leader that never had a.
 void ReplicaStep::Acknowledge(NodeId to, Round round, Index index) {
-  const Appended answer{self_.term, round, true, index, self_.commit};
+  const Appended answer{self_.term, round, true, index, self_.commit, HasLostItsVote()};
   if (Planted(Defect::kAcknowledgesBeforeWrite)) return out_.SendNow(to, answer);
   Send(to, answer);
 }
@@ -177,12 +177,11 @@ void ReplicaStep::Acknowledge(NodeId to, Round round, Index index) {
 void ReplicaStep::On(NodeId from, const Appended& answer) {
   if (!IsLeader() || answer.round == Round(0)) return;
   Peer& peer = PeerOf(from);
-  self_.lead.heard.Add(from);
-  peer.round = std::max(peer.round, answer.round);
+  if (!answer.lost_vote) CountAnswer(from, answer.round);
   if (answer.commit >= self_.group_at) self_.lead.removed.Remove(from);
   if (answer.equal) {
-    peer.match = MatchAfter(peer.match, answer.index);
-    peer.next = std::max(peer.next, peer.match + 1);
+    if (!answer.lost_vote) peer.match = MatchAfter(peer.match, answer.index);
+    peer.next = std::max(peer.next, (answer.lost_vote ? answer.index : peer.match) + 1);
     if (peer.snapshot && HasSnapshot(peer, answer.index)) peer.snapshot = Snapshot();
   } else if (!peer.snapshot) {
     peer.next = std::min(answer.index, last()) + 1;
@@ -193,6 +192,11 @@ void ReplicaStep::On(NodeId from, const Appended& answer) {
   AnswerReads();
   ContinueTransfer();
   if (!peer.snapshot && peer.next <= last()) SendEntries(from);
+}
+
+void ReplicaStep::CountAnswer(NodeId from, Round round) {
+  self_.lead.heard.Add(from);
+  PeerOf(from).round = std::max(PeerOf(from).round, round);
 }
 
 // An answer that was overtaken by a later one takes nothing back.

@@ -51,7 +51,8 @@ void ReplicaStep::On(NodeId from, const InstallSnapshot& message) {
   }
   if (message.part == self_.parts) ++self_.parts;
   if (self_.parts < config_.snapshot_parts) {
-    return Send(from, PartTaken{self_.term, message.round, snapshot.index(), self_.parts});
+    return Send(from, PartTaken{self_.term, message.round, snapshot.index(), self_.parts,
+                                HasLostItsVote()});
   }
   self_.incoming = Snapshot();
   if (context_.IsOn(Knob::kSlowMachine)) {
@@ -107,9 +108,8 @@ void ReplicaStep::TakeTermOf(const Snapshot& snapshot) {
 // The receiver says how many parts it has: none, if it has started again.
 void ReplicaStep::On(NodeId from, const PartTaken& answer) {
   if (!IsLeader()) return;
-  self_.lead.heard.Add(from);
+  if (!answer.lost_vote) CountAnswer(from, answer.round);
   Peer& peer = PeerOf(from);
-  peer.round = std::max(peer.round, answer.round);
   if (answer.index != peer.snapshot.index() || answer.parts == peer.parts) return;
   peer.parts = answer.parts;
   SendSnapshot(from);
@@ -119,7 +119,7 @@ void ReplicaStep::On(NodeId from, const PartTaken& answer) {
 // entry of the snapshot, it would send nothing more to a follower that has got further otherwise.
 bool ReplicaStep::HasSnapshot(const Peer& peer, Index answered) const {
   if (Planted(Defect::kWaitsForExactlyThatIndex)) return answered == peer.snapshot.index();
-  return peer.match >= peer.snapshot.index();
+  return std::max(peer.match, answered) >= peer.snapshot.index();
 }
 
 }  // namespace stampede::raft

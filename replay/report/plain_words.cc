@@ -199,6 +199,12 @@ std::string InPlainWords(const TimedFault& fault) {
                    return Owners("disk", "disks", full.nodes) +
                           (full.nodes.size() == 1 ? " is full" : " are full");
                  },
+                 [](const fault::ReadErrors& errors) {
+                   return "reads of " + Owners("disk", "disks", errors.nodes) + " fail";
+                 },
+                 [](const fault::ShortWrites& writes) {
+                   return "writes to " + Owners("disk", "disks", writes.nodes) + " are cut short";
+                 },
                  [](const fault::ClockDrift& drift) {
                    return Owners("clock", "clocks", drift.nodes) +
                           (drift.nodes.size() == 1 ? " runs " : " run ") + ShowRate(drift.rate);

@@ -22,6 +22,7 @@ class Drawer {
   // For the `number`-th of several alike.
   Drawer At(std::uint64_t number) const { return Drawer(Draw(SubKey(key_, "at"), number)); }
 
+  std::uint64_t Bits(std::string_view name) const { return SubKey(key_, name); }
   bool Flip(std::string_view name, std::uint32_t per_million) const {
     return Chance(SubKey(key_, name), per_million);
   }
