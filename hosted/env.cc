@@ -84,12 +84,21 @@ void Env::CancelTimer(const TimerId& timer) {
 }
 
 void Env::Sync(Callback done) {
+  if (!done) done = [] {};
+  file_system_.Sync({internal::Change::Kind::kSyncAll}, std::move(done));
+}
+
+void Env::SyncNow() {
+  file_system_.Sync({internal::Change::Kind::kSyncAll}, nullptr);
+}
+
+void Env::AfterDisk(Callback done) {
   if (outlet_ == nullptr) return;
   sync_wanted_ = true;
   syncs_.emplace_back(issued_ + 1, std::move(done));
 }
 
-void Env::SyncNow() {
+void Env::WaitForDisk() {
   if (outlet_ == nullptr) return;
   sync_wanted_ = true;
   barrier_ = issued_ + 1;
@@ -120,7 +129,8 @@ namespace internal {
 
 // ------------------------------------------------------------------------------------------ Disk
 
-Disk::Disk(const std::map<std::string, File>& files) {
+Disk::Disk(const std::map<std::string, File>& files, Journal journal)
+    : journal_(std::move(journal)) {
   auto* body = new Body{0, {files.begin(), files.end()}, 0};
   body->digest = Fingerprint(body->files);
   body_ = Ref<const Body>(body);
@@ -131,16 +141,27 @@ const Disk::Files& Disk::files() const {
   return body_ ? body_->files : none;
 }
 
+// No file is ever removed, so as many files have the same names.
 bool Disk::Holds(const std::map<std::string, File>& files) const {
-  return std::equal(
-      files.begin(), files.end(), this->files().begin(), this->files().end(),
-      [](const auto& a, const auto& b) { return a.first == b.first && a.second == b.second; });
+  return std::equal(files.begin(), files.end(), this->files().begin(), this->files().end(),
+                    [](const auto& a, const auto& b) { return a.second == b.second; });
+}
+
+void Disk::KeepParts(const Disk& synced, const Disk& latest, DiskLoss loss, std::uint64_t key) {
+  const bool keeps_synced =
+      loss == DiskLoss::kUnsynced || loss == DiskLoss::kNothing || loss == DiskLoss::kTorn;
+  journal_ = keeps_synced ? AfterCrash(latest.journal_, synced.journal_.size(), loss, key)
+                          : AfterCrash(journal_, journal_.size(), loss, key);
 }
 
 std::string Disk::ToString() const {
   std::string text;
   for (const auto& [name, file] : files()) {
     text += (text.empty() ? "" : "; ") + name + ": " + file.ToString();
+  }
+  const Image image = ImageOf(journal_);
+  for (const auto& [path, inode] : image.inodes) {
+    text += (text.empty() ? "" : "; ") + path + ": " + Bytes(image.contents.at(inode)).ToString();
   }
   return text.empty() ? "no files" : text;
 }
@@ -151,16 +172,20 @@ Host::Host(const Start& start) : written_(start.disk) {
   env_.host_ = this;
   env_.self_ = start.self;
   env_.nodes_ = start.nodes;
+  env_.incarnation_ = start.incarnation;
   env_.knobs_ = start.knobs;
   env_.defect_ = start.defect;
   env_.message_names_ = start.message_names;
   env_.timer_names_ = start.timer_names;
   env_.timers_.resize(start.timer_names.size());
   env_.files_.insert(start.disk.files().begin(), start.disk.files().end());
+  env_.file_system_.journal_ = start.disk.journal();
+  env_.file_system_.image_ = ImageOf(start.disk.journal());
 }
 
-void Host::Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy) {
+void Host::Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy, FileFaults faults) {
   heap_.Use();
+  env_.file_system_.faults_ = faults;
   env_.outlet_ = &outlet;
   env_.now_ = now + env_.ahead_;
   env_.entropy_ = entropy;
@@ -189,7 +214,7 @@ void Host::Synced(std::uint64_t number) {
   while (!env_.syncs_.empty() && env_.syncs_.front().first <= number) {
     const Env::Callback done = std::move(env_.syncs_.front().second);
     env_.syncs_.pop_front();
-    if (done) done();
+    done();
   }
 }
 
@@ -200,11 +225,15 @@ void Host::End() {
     callback();
   }
   IssueWantedSync();
-  if (!env_.sync_wanted_ && !written_.Holds(env_.files_)) {  // it may survive by chance
-    env_.outlet_->Write(written_ = Disk(env_.files_));
-  }
+  if (!env_.sync_wanted_) WriteChanges();  // they may survive by chance
   TellTimers();
   env_.outlet_ = nullptr;
+}
+
+void Host::WriteChanges() {
+  const Journal& journal = env_.file_system_.journal_;
+  if (written_.Holds(env_.files_) && written_.journal().size() == journal.size()) return;
+  env_.outlet_->Write(written_ = Disk(env_.files_, journal));
 }
 
 void Host::IssueWantedSync() {
@@ -215,7 +244,7 @@ void Host::IssueWantedSync() {
 // until the sync is done.
 void Host::IssueSync() {
   env_.sync_wanted_ = false;
-  if (!written_.Holds(env_.files_)) env_.outlet_->Write(written_ = Disk(env_.files_));
+  WriteChanges();
   env_.outlet_->Sync(++env_.issued_);
   for (Env::Held& held : std::exchange(env_.held_, {})) env_.Leave(std::move(held));
 }

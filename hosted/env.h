@@ -25,6 +25,7 @@
 #include "stampede/core/time.h"
 #include "stampede/hosted/bytes.h"
 #include "stampede/hosted/file.h"
+#include "stampede/hosted/file_system.h"
 
 namespace stampede::hosted {
 
@@ -67,8 +68,9 @@ class Env {
   Env(const Env&) = delete;
   Env& operator=(const Env&) = delete;
 
-  std::uint16_t self() const { return self_; }    // from 0
-  std::uint16_t nodes() const { return nodes_; }  // so many there are
+  std::uint16_t self() const { return self_; }                // from 0
+  std::uint16_t nodes() const { return nodes_; }              // so many there are
+  std::uint32_t incarnation() const { return incarnation_; }  // how often it has started before
   // The node's own clock: it begins anywhere and may be wrong, but does not go back. A timer that
   // a scenario fires before its time is due all the same: the clock leaps to that time.
   LocalTime Now() const { return now_; }
@@ -124,6 +126,8 @@ class Env {
   // The file of that name, new where there is none. The reference stays valid. Changes are seen at
   // once; a crash loses those that were not synced, or some of the latest of them, or none.
   File& OpenFile(const std::string& name) { return files_[name]; }
+  // Files of bytes, which a crash can tear. They are apart from the files of records above.
+  FileSystem& file_system() { return file_system_; }
   // Calls `done` when all that was written until now is durable. The node goes on meanwhile.
   void Sync(Callback done);
   // Returns when all that was written until now is durable. (So the node seems to do what follows
@@ -154,6 +158,7 @@ class Env {
   }
 
  private:
+  friend class FileSystem;
   friend class internal::Host;
 
   // A message or an answer that waits for a blocking sync.
@@ -177,11 +182,14 @@ class Env {
   void AddLine(const std::string& line);
   void NoteMark(std::size_t mark);
   void Leave(Held held);
+  void AfterDisk(Callback done);
+  void WaitForDisk();
 
   internal::Host* host_ = nullptr;
   internal::Outlet* outlet_ = nullptr;  // null while the object is destroyed
   std::uint16_t self_ = 0;
   std::uint16_t nodes_ = 0;
+  std::uint32_t incarnation_ = 0;
   std::uint64_t knobs_ = 0;
   std::uint64_t defect_ = 0;
   std::span<const std::string_view> message_names_;
@@ -197,6 +205,7 @@ class Env {
   std::deque<Callback> posted_;
 
   std::map<std::string, File> files_;
+  FileSystem file_system_{*this};
   std::uint64_t synced_ = 0;   // number of the last sync that is done
   std::uint64_t issued_ = 0;   // of the last one that the world knows
   std::uint64_t barrier_ = 0;  // what leaves waits for this one

@@ -25,8 +25,10 @@ void Heap::Use() {
 
 void* Heap::Allocate(std::size_t size) {
   STAMPEDE_CHECK(current != nullptr, "a heap is used in steps of hosted nodes");
-  auto* block = static_cast<Block*>(std::calloc(1, sizeof(Block) + size));
+  // The calloc of glibc 2.36 passes by the thread's cache of small blocks.
+  auto* block = static_cast<Block*>(std::malloc(sizeof(Block) + size));
   if (block == nullptr) return nullptr;
+  std::memset(static_cast<void*>(block + 1), 0, size);
   block->size = size;
   block->next = current->blocks_;
   block->link = &current->blocks_;

@@ -7,16 +7,15 @@
 //     explicit Counter(stampede::hosted::Env& env);         // the process starts
 //     void OnMessage(const stampede::hosted::Message& message);
 //   };
-//   int main(int argc, char** argv) { return stampede::Main<stampede::Hosted<Counter>>(argc, argv);
-//   }
+//   return stampede::Main<stampede::Hosted<Counter>>(argc, argv);   // in main()
 //
 // What else such a class may have:
 //
 //   static constexpr auto kTimers = Names(...)      names for Env::SetTimer; default: one, "timer"
-//   void OnRequest(const Request&, const Operation&)   a client asks; without it there are no
-//   clients ReplicaSummary Summary() const   for reports, faults at changes of role, and checks:
-//   who leads,
-//                                    how long its log is; default: it serves, in term 0
+//   void OnRequest(const Request&, const Operation&)
+//                                    a client asks; without it there are no clients
+//   ReplicaSummary Summary() const   who leads and how long its log is, for strategies, checks
+//                                    and reports; default: it serves, in term 0
 //   State()                          a struct with a field list: what reports, scenarios and
 //                                    invariants of your own see of it (replica.state)
 //   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
@@ -49,16 +48,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/host.h"
 #include "stampede/hosted/internal/node_traits.h"
+#include "stampede/hosted/internal/real_calls.h"
 #include "stampede/invariants/election_safety.h"
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/invariants/invariants_of.h"
@@ -102,6 +104,9 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     Process& operator=(const Process&) = delete;
     ~Process() {
       host.DropCallbacks();
+      if constexpr (requires { node->EndTasks(); }) {  // they may use the node's members
+        if (node != nullptr) node->EndTasks();
+      }
       node.reset();
       host.DropCallbacks();
     }
@@ -120,7 +125,8 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     std::vector<hosted::Execution> executed;  // in the latest step
     typename hosted::internal::StateOf<Node>::Type state;
     std::unique_ptr<Process, EndProcess>
-        process;  // no field: what can be seen of it are the others
+        process;             // no field: what can be seen of it are the others
+    FileFaults file_faults;  // of the step at hand
     STAMPEDE_FIELDS(Replica, summary, executed, state)
   };
 
@@ -128,27 +134,21 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     return replica.summary;
   }
   static void End(Replica& replica) { replica.process.reset(); }
+  static void SetFileFaults(Replica& replica, FileFaults faults) { replica.file_faults = faults; }
+  static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
+                        std::uint64_t key, Durable& left) {
+    left.disk.KeepParts(synced.disk, latest.disk, loss, key);
+  }
 
   static void Step(const Context<P>& context, Replica& self, const Input<P>& input,
                    Effects<P>& out) {
-    OutletTo outlet(out);
-    const auto* boot = std::get_if<Boot<P>>(&input.event);
-    if (boot != nullptr) self.process.reset(new Process(StartOf(context, boot->disk.disk)));
-    hosted::internal::Host& host = self.process->host;
-    host.Begin(outlet, input.now, input.entropy);
-    if (boot != nullptr) {
-      self.process->node = std::make_unique<Node>(host.env());
-    } else if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
-      Take(*receive, *self.process->node);
-    } else if (const auto* expire = std::get_if<Expire<P>>(&input.event)) {
-      host.Expire(static_cast<std::size_t>(expire->timer));
-    } else if (const auto* synced = std::get_if<Synced>(&input.event)) {
-      host.Synced(synced->token.value());
+    hosted::internal::RealCallWatch watch;
+    try {
+      TakeStep(context, self, input, out);
+    } catch (const std::system_error&) {  // as std::thread throws when it is refused
+      if (watch.failed_claim().empty()) throw;
     }
-    host.End();
-    if (!host.failed_claim().empty()) out.Assert(false, host.failed_claim());
-    self.executed.clear();
-    if (!host.blocked()) Show(*self.process, self);
+    out.Assert(watch.failed_claim().empty(), watch.failed_claim());
   }
 
   // A client; see hosted::internal::Asking.
@@ -239,8 +239,29 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     Effects<P>& out_;
   };
 
-  static hosted::internal::Start StartOf(const Context<P>& context,
-                                         const hosted::internal::Disk& disk) {
+  static void TakeStep(const Context<P>& context, Replica& self, const Input<P>& input,
+                       Effects<P>& out) {
+    OutletTo outlet(out);
+    const auto* boot = std::get_if<Boot<P>>(&input.event);
+    if (boot != nullptr) self.process.reset(new Process(StartOf(context, *boot)));
+    hosted::internal::Host& host = self.process->host;
+    host.Begin(outlet, input.now, input.entropy, self.file_faults);
+    if (boot != nullptr) {
+      self.process->node = std::make_unique<Node>(host.env());
+    } else if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
+      Take(*receive, *self.process->node);
+    } else if (const auto* expire = std::get_if<Expire<P>>(&input.event)) {
+      host.Expire(static_cast<std::size_t>(expire->timer));
+    } else if (const auto* synced = std::get_if<Synced>(&input.event)) {
+      host.Synced(synced->token.value());
+    }
+    host.End();
+    if (!host.failed_claim().empty()) out.Assert(false, host.failed_claim());
+    self.executed.clear();
+    if (!host.blocked()) Show(*self.process, self);
+  }
+
+  static hosted::internal::Start StartOf(const Context<P>& context, const Boot<P>& boot) {
     hosted::internal::Start start;
     start.self = context.self.index();
     start.nodes = context.replicas;
@@ -252,7 +273,8 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     }
     start.message_names = Node::kMessages;
     start.timer_names = kTimerNames;
-    start.disk = disk;
+    start.incarnation = boot.incarnation;
+    start.disk = boot.disk.disk;
     return start;
   }
 
@@ -296,6 +318,9 @@ class SameCommands {
   static constexpr Scope kScope = Scope::kState;
 
   void Start(const Cluster<P>&) { first_.clear(); }
+  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
+    return !seen.replica().executed.empty();
+  }
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     for (const Execution& execution : seen.replica().executed) {
       const auto [at, is_new] =
@@ -314,7 +339,8 @@ class SameCommands {
   }
 
  private:
-  std::map<std::uint64_t, std::pair<NodeId, Bytes>> first_;  // by place: who executed what
+  // By place: who executed what. Never iterated.
+  absl::flat_hash_map<std::uint64_t, std::pair<NodeId, Bytes>> first_;
 };
 
 }  // namespace hosted

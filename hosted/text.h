@@ -85,10 +85,13 @@ class Writer {
   std::string Take() { return std::move(text_); }
 
  private:
+  static constexpr std::size_t kUsualSize = 100;  // with texts in it
+
   template <class Part>
   void Add(const Part& part) {
     if constexpr (std::convertible_to<const Part&, std::string_view>) {
       const std::string_view bytes = part;
+      if (text_.capacity() < kUsualSize) text_.reserve(kUsualSize);
       AddNumber(bytes.size(), ':');
       text_.append(bytes).push_back(' ');
     } else if constexpr (Buffer<Part>) {
@@ -101,7 +104,8 @@ class Writer {
   }
   void AddNumber(std::uint64_t number, char end) {
     char digits[20];
-    text_.append(digits, std::to_chars(digits, digits + sizeof(digits), number).ptr);
+    const char* const last = std::to_chars(digits, digits + sizeof(digits), number).ptr;
+    for (const char* digit = digits; digit < last; ++digit) text_.push_back(*digit);
     text_.push_back(end);
   }
 

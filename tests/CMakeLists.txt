@@ -30,7 +30,7 @@ stampede_test(assertions_test SOURCES assertions_test.cc log_lines_test.cc setti
 stampede_test(convergence_test SOURCES convergence_test.cc newest_epoch_test.cc DEPENDS stampede::replay)
 stampede_test(every_effect_test SOURCES every_effect_test.cc random_peers_test.cc DEPENDS stampede::hunt)
 stampede_test(misbehaving_test LONG SOURCES misbehaving_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
-stampede_test(hosted_test SOURCES hosted_test.cc DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
+stampede_test(hosted_test SOURCES hosted_hunt_test.cc hosted_test.cc DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 target_compile_definitions(hostile_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(hostile_test stampede)

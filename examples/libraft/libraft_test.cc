@@ -1,19 +1,23 @@
 #include "libraft.h"
 
+#include <set>
+
 #include "stampede/testing/gtest.h"
 
-// Version 0.15.0 loses committed entries: a hunt of at most a minute finds that.
-TEST(LibraftHunt, FindsALoss) {
+// Version 0.15.0 loses committed entries in two ways: a hunt of less than a minute shows both.
+TEST(LibraftHunt, FindsBothLosses) {
   stampede::HuntOptions options;
-  options.runs = 1'000'000;
-  options.time = std::chrono::seconds(60);
+  options.runs = 20'000;
+  options.keep_going = true;
   options.shrink_for = std::chrono::milliseconds(0);
   options.choices.replicas = {3};
   options.choices.disable = {"progress", "stability"};
   options.choices.no_knobs = {"changes"};
   const auto hunt = stampede::Hunt<Libraft>(options);
   ASSERT_TRUE(hunt.ok()) << hunt.status();
-  ASSERT_EQ(hunt->findings.size(), 1u) << stampede::ShowHunt(hunt);
-  EXPECT_EQ(hunt->findings[0].outcome.violation->invariant, "same-commands");
+  std::set<std::string> broken;
+  for (const auto& finding : hunt->findings) broken.insert(finding.outcome.violation->invariant);
+  EXPECT_TRUE(broken.contains("same-commands")) << stampede::ShowHunt(hunt);
+  EXPECT_TRUE(broken.contains("majority-commands")) << stampede::ShowHunt(hunt);
 }
 STAMPEDE_SCENARIO_TESTS(Libraft, "scenarios");

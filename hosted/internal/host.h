@@ -25,9 +25,12 @@ class Disk {
   using Files = std::vector<std::pair<std::string, File>>;
 
   Disk() = default;
-  explicit Disk(const std::map<std::string, File>& files);
+  Disk(const std::map<std::string, File>& files, Journal journal);
 
   const Files& files() const;
+  const Journal& journal() const { return journal_; }
+  // After a crash: see kHasFiles.
+  void KeepParts(const Disk& synced, const Disk& latest, DiskLoss loss, std::uint64_t key);
   // Whether these are the files, with what is in them.
   bool Holds(const std::map<std::string, File>& files) const;
 
@@ -41,9 +44,10 @@ class Disk {
     Files files;
     std::uint64_t digest = 0;
   };
-  std::uint64_t digest() const { return body_ ? body_->digest : 0; }
+  std::uint64_t digest() const { return (body_ ? body_->digest : 0) + journal_.chain(); }
 
   Ref<const Body> body_;
+  Journal journal_;  // of the file system
 };
 
 // Where the effects of a step go.
@@ -68,6 +72,7 @@ class Outlet {
 struct Start {
   std::uint16_t self = 0;
   std::uint16_t nodes = 0;
+  std::uint32_t incarnation = 0;
   std::uint64_t knobs = 0;
   std::uint64_t defect = 0;
   std::span<const std::string_view> message_names;
@@ -83,7 +88,7 @@ class Host {
   Env& env() { return env_; }
 
   // A step begins. Effects go to `outlet` until End().
-  void Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy);
+  void Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy, FileFaults faults);
   // An input of the step; others are calls of the node itself.
   void Expire(std::size_t timer_kind);
   void Synced(std::uint64_t number);
@@ -103,6 +108,7 @@ class Host {
   void DropCallbacks();
 
  private:
+  void WriteChanges();
   void IssueWantedSync();
   void TellTimers();
 

@@ -1,0 +1,121 @@
+#include "stampede/hosted/coroutines.h"
+
+#include <gmock/gmock.h>
+#include <stdexcept>
+
+#include "stampede/hosted/test_host.h"
+#include "stampede/hosted/timer.h"
+
+namespace stampede::hosted {
+namespace {
+
+// Notes what its coroutines get.
+class Caller final : public Coroutines {
+ public:
+  using Coroutines::Coroutines;
+
+  Task<> Ask(std::string question) {
+    const auto reply = co_await Call(1, "Ping", question, Milliseconds(10));
+    got += question + ":" + (reply.has_value() ? reply->bytes : "timeout") + " ";
+  }
+  Task<> Echo() {
+    while (true) {
+      const Received request = co_await Receive();
+      Reply(request, "Pong", request.bytes);
+    }
+  }
+  Task<> Store() {
+    co_await Write(env().OpenFile("log"), "a");
+    got += "stored ";
+    co_await Sleep(Milliseconds(7));
+    got += std::to_string(env().Now().microseconds());
+  }
+  Task<> Throw() {
+    co_await Sleep(Milliseconds(1));
+    throw std::runtime_error("thrown");
+  }
+
+  // Delivers the so many-th message that the host has sent.
+  void Take(TestHost& host, std::size_t number) {
+    OnMessage({1, 0, "Ping", host.sent.at(number)});
+    host.NextStep();
+  }
+
+  std::string got;
+};
+
+TEST(Coroutines, WaitForTheDiskAndTheClock) {
+  TestHost host;
+  Caller node(host.env());
+  node.Spawn(node.Store());
+  host.NextStep();
+  EXPECT_EQ(node.got, "");
+  host.FinishSyncs();
+  EXPECT_EQ(node.got, "stored ");
+  host.FireTimer();
+  EXPECT_EQ(node.got, "stored 7000");
+}
+
+TEST(Coroutines, ACallGetsItsOwnReplyOnceAndNoneAfterItsTimeout) {
+  TestHost host;
+  Caller node(host.env());
+  node.Spawn(node.Echo());
+  node.Spawn(node.Ask("a"));
+  node.Spawn(node.Ask("b"));
+  for (const std::size_t message : {0u, 1u, 3u, 3u}) node.Take(host, message);
+  host.FireTimer();
+  node.Take(host, 2);
+  EXPECT_EQ(node.got, "b:b a:timeout ");
+  EXPECT_EQ(host.sent.size(), 4u);
+}
+
+TEST(Coroutines, AReplyFromBeforeACrashAnswersNoCall) {
+  TestHost host;
+  {
+    Caller node(host.env());
+    node.Spawn(node.Echo());
+    node.Spawn(node.Ask("old"));
+    node.Take(host, 0);
+  }
+  host.CrashAndRestart(DiskLoss::kUnsynced);
+  Caller node(host.env());
+  node.Spawn(node.Ask("new"));
+  node.Take(host, 1);
+  EXPECT_EQ(node.got, "");
+}
+
+TEST(Coroutines, ACancelledTaskTakesNoMessage) {
+  TestHost host;
+  Caller node(host.env());
+  static_cast<void>(node.Receive());
+  const auto second = node.Receive();
+  node.Send(0, "Ping", "");
+  node.Take(host, 0);
+  EXPECT_TRUE(second.done());
+}
+
+TEST(Coroutines, AnExceptionLeavesTheStep) {
+  TestHost host;
+  Caller node(host.env());
+  node.Spawn(node.Throw());
+  EXPECT_THROW(host.FireTimer(), std::runtime_error);
+}
+
+TEST(SteadyTimer, CallsEachHandlerOnceAndLater) {
+  TestHost host;
+  std::string calls;
+  const auto note = [&](std::error_code error) { calls += error ? "cancelled " : "due "; };
+  SteadyTimer timer(host.env());
+  timer.AsyncWait(note);
+  timer.ExpiresAfter(Milliseconds(5));
+  timer.AsyncWait(note);
+  EXPECT_EQ(calls, "");
+  host.FireTimer();
+  timer.Cancel();
+  host.FireTimer();
+  EXPECT_EQ(calls, "cancelled due ");
+  EXPECT_EQ(host.env().Now().microseconds(), 5'000);
+}
+
+}  // namespace
+}  // namespace stampede::hosted

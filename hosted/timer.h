@@ -1,0 +1,65 @@
+// A timer for code that was written with asio's steady_timer.
+#ifndef STAMPEDE_HOSTED_TIMER_H_
+#define STAMPEDE_HOSTED_TIMER_H_
+
+#include <functional>
+#include <list>
+#include <memory>
+#include <system_error>
+#include <utility>
+
+#include "stampede/core/time.h"
+#include "stampede/hosted/env.h"
+
+namespace stampede::hosted {
+
+// As in asio, each handler is called exactly once, and never from inside a call of the timer: with
+// no error at the expiry, or with std::errc::operation_canceled.
+class SteadyTimer {
+ public:
+  using Handler = std::function<void(std::error_code)>;
+
+  explicit SteadyTimer(Env& env) : env_(env), expiry_(env.Now()) {}
+  SteadyTimer(const SteadyTimer&) = delete;
+  SteadyTimer& operator=(const SteadyTimer&) = delete;
+  ~SteadyTimer() { Cancel(); }
+
+  // Cancels the waits under way.
+  void ExpiresAfter(Duration time) {
+    Cancel();
+    expiry_ = env_.Now() + time;
+  }
+  // The Env owns the handlers: one that owns its timer would else outlive a crash.
+  void AsyncWait(Handler handler) {
+    std::shared_ptr<Handlers> handlers = handlers_.lock();
+    if (handlers == nullptr) {
+      handlers_ = handlers = std::make_shared<Handlers>();
+      timer_ = env_.SetTimer(expiry_ - env_.Now(), [this, handlers] { Finish({}); });
+    }
+    handlers->push_back(std::move(handler));
+  }
+  void Cancel() {
+    Finish(std::make_error_code(std::errc::operation_canceled));
+    env_.CancelTimer(timer_);
+  }
+
+ private:
+  using Handlers = std::list<Handler>;
+
+  void Finish(std::error_code error) {
+    const std::shared_ptr<Handlers> handlers = std::exchange(handlers_, {}).lock();
+    if (handlers == nullptr) return;
+    for (Handler& handler : *handlers) {
+      env_.Post([call = std::move(handler), error] { call(error); });
+    }
+  }
+
+  Env& env_;
+  LocalTime expiry_;
+  Env::TimerId timer_;
+  std::weak_ptr<Handlers> handlers_;
+};
+
+}  // namespace stampede::hosted
+
+#endif  // STAMPEDE_HOSTED_TIMER_H_
