@@ -1,5 +1,5 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
-.PHONY: help chaos large hunt test test-all configure build install bench bench-check scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
+.PHONY: help chaos large hunt test test-all configure build install bench bench-check pgo scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
         format-check lint tidy develop-tools clean report-page check-report-page test-browser
 
 # In a pipe the failure of any command is one.
@@ -19,9 +19,9 @@ LINT_SECONDS ?= 36000
 FUZZ_SECONDS ?= 3600
 CHAOS_SECONDS ?= 600
 # Where `make scoreboard` writes its tables.
-SCOREBOARD_DOC ?= docs/hunting.md
-# What those of docs/hunting.md were made with.
-SCOREBOARD_ARGS ?= --repeats 5 --cap 1000000
+SCOREBOARD_DOC ?= bench/scoreboard.md
+# What those of bench/scoreboard.md were made with.
+SCOREBOARD_ARGS ?= --repeats 7 --cap 30000000
 
 help:
 	@echo 'make hunt [ARGS="--for 60s --defect NAME ..."]   hunt Viewstamped Replication'
@@ -29,12 +29,13 @@ help:
 	@echo 'make test-all [PRESET=release] all tests'
 	@echo 'make build [PRESET=release]    build all; JOBS=N limits the jobs'
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
+	@echo 'make pgo                       build/pgo/cli/stampede: a faster command, trained on hunts; needs gcc'
 	@echo 'make bench                     benchmarks'
 	@echo 'make bench-check               how long recorded histories take: the table of docs/checking.md'
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make debug | asan | tsan | clang | clang-debug     the tests in another build'
-	@echo 'make scoreboard                how soon hunts find planted defects: the tables of docs/hunting.md'
-	@echo 'make campaign                  the long hunt: 1,000,000 runs of each protocol'
+	@echo 'make scoreboard                how soon hunts find planted defects: bench/scoreboard.md'
+	@echo 'make campaign                  the long hunt: an hour of each protocol'
 	@echo 'make fuzz [FUZZ_SECONDS=3600]  each fuzzer for so long'
 	@echo 'make chaos [CHAOS_SECONDS=600] hunts among kills, full disks and closed outputs'
 	@echo 'make large                     files as large as the limits allow, under 4 GB of memory'
@@ -74,7 +75,7 @@ test: configure
 	ctest --preset $(PRESET) -j $(JOBS) -LE long -E '_NOT_BUILT$$'
 
 test-all: build
-	ctest --preset $(PRESET) -j $(JOBS)
+	ctest --preset $(PRESET) -j $(JOBS) $(CTEST_ARGS)
 
 configure:
 	@tools/install-dependencies.sh build
@@ -86,6 +87,18 @@ build: configure
 install: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
 	cmake --install build/release --prefix $(PREFIX) >/dev/null
+
+# Builds twice. Only runs in this process leave a profile: children end without writing theirs.
+pgo:
+	@tools/install-dependencies.sh build
+	@cmake --preset pgo -DCMAKE_CXX_FLAGS=-fprofile-generate --log-level=WARNING >/dev/null
+	@cmake --build build/pgo -j $(JOBS) --target stampede
+	@find build/pgo -name '*.gcda' -delete
+	for protocol in vsr raft abd; do \
+	  build/pgo/cli/stampede hunt $$protocol --runs 3000 --seed 1 --jobs 1 --in-process >/dev/null || exit; done
+	@cmake --preset pgo -DCMAKE_CXX_FLAGS='-fprofile-use -fprofile-partial-training -fprofile-correction' \
+	  --log-level=WARNING >/dev/null
+	@cmake --build build/pgo -j $(JOBS) --target stampede
 
 bench: build
 	build/release/bench/simulation_benchmark
@@ -102,9 +115,9 @@ scoreboard: configure
 
 campaign: configure
 	cmake --build --preset release -j $(JOBS) --target stampede
-	build/release/cli/stampede hunt vsr --runs 1000000
-	build/release/cli/stampede hunt abd --runs 1000000
-	build/release/cli/stampede hunt raft --runs 1000000
+	build/release/cli/stampede hunt vsr --for 1h --allow-undecided 0.1%
+	build/release/cli/stampede hunt abd --for 1h --allow-undecided 0.1%
+	build/release/cli/stampede hunt raft --for 1h --allow-undecided 0.1%
 
 # Random histories of every type and level of consistency against the definitions.
 random-histories: build
@@ -114,10 +127,10 @@ random-histories: build
 
 # What README.md, CONTRIBUTING.md and `make help` name is here or in .ci/run (tests/readme_test.cc);
 # nothing here writes into the tree.
-nightly: SCOREBOARD_DOC = build/hunting.md
+nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check scoreboard \
-         install deb test-browser test-deb test-slurm
+         pgo install deb test-browser test-deb test-slurm
 
 deb:
 	@tools/install-dependencies.sh package

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what is missing to build Stampede (`build`, the default), to work on it (`develop`), to
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
-# the page of reports (`page`), or to try it in a browser (`browser`).
+# the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
 # The one place that names what a build needs.
 set -euo pipefail
 
@@ -22,9 +22,10 @@ case "${1:-build}" in
   develop) wanted=("${build[@]}" "${develop[@]}") ;;
   package) wanted=("${build[@]}" "${package[@]}") ;;
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
+  libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
