@@ -227,6 +227,26 @@ void EraseStep(std::size_t step, Scenario& scenario) {
   scenario.steps.erase(scenario.steps.begin() + static_cast<std::ptrdiff_t>(step));
 }
 
+// The scenario in which the clocks of step `j` jump with those of step `i`, and as far. Nothing
+// where these are no such steps.
+std::optional<Scenario> JumpingTogether(const Scenario& scenario, std::size_t i, std::size_t j) {
+  const auto jump_of = [&](std::size_t step) {
+    const auto* inject = std::get_if<Inject>(&scenario.steps[step].action);
+    return inject == nullptr ? nullptr : std::get_if<fault::ClockJump>(&inject->fault);
+  };
+  const fault::ClockJump* from = jump_of(j);
+  if (jump_of(i) == nullptr || from == nullptr) return std::nullopt;
+  Scenario candidate = scenario;
+  auto* into = &std::get<fault::ClockJump>(std::get<Inject>(candidate.steps[i].action).fault);
+  for (const NodeId node : from->nodes) {
+    if (std::find(into->nodes.begin(), into->nodes.end(), node) != into->nodes.end())
+      return std::nullopt;
+    into->nodes.push_back(node);
+  }
+  EraseStep(j, candidate);
+  return candidate;
+}
+
 // The scenario in which steps `i` and `j`, faults of the same kind, are one fault, which lasts from
 // the beginning of the first to the end of the second. Nothing where they do not fit.
 std::optional<Scenario> Merged(const Scenario& scenario, std::size_t i, std::size_t j) {
@@ -309,6 +329,7 @@ class Shrinker {
       better |= SimplifySettings();
       better |= ShrinkCluster();
       better |= MergeFaults();
+      better |= MergeJumps();
       better |= WeakenSteps();
       better |= CloseGaps();
       better |= RoundTimes();
@@ -547,6 +568,18 @@ class Shrinker {
     }
     return better;
   }
+  bool MergeJumps() {
+    constexpr std::size_t kFew = 60;
+    bool better = false;
+    if (best_.steps.size() > kFew) return false;
+    for (std::size_t i = 0; i < best_.steps.size(); ++i) {
+      for (std::size_t j = 0; std::max(i, j) < best_.steps.size() && !stopped_; ++j) {
+        if (auto candidate = JumpingTogether(best_, i, j)) better |= Try(*std::move(candidate));
+      }
+    }
+    return better;
+  }
+
   bool WeakenSteps() {
     bool better = false;
     for (std::size_t i = 0; i < best_.steps.size() && !stopped_; ++i) {
