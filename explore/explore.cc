@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -81,6 +82,44 @@ absl::StatusOr<Explorer::Operations> OperationsOf(const ExploreOptions& options,
   return operations;
 }
 
+// All that decides which states a search visits, and in which order.
+std::string NameOf(const scenario::Scenario& world, const ExploreOptions& options) {
+  const ExploreBudget& budget = options.budget;
+  std::string name = absl::StrCat(
+      world.protocol, " --replicas ", options.replicas, " --clients ", options.clients,
+      " --operations ", options.operations, " --budget repeat=", budget.repeat,
+      ",crash=", budget.crash, ",client-crash=", budget.client_crash, ",timer=", budget.timer,
+      " --entropy ", options.entropy, " --order ", std::string(EnumName(options.order)));
+  if (!options.defect.empty()) absl::StrAppend(&name, " --defect ", options.defect);
+  for (const std::string& text : options.invoke) absl::StrAppend(&name, " --invoke '", text, "'");
+  for (const auto& [key, value] : options.settings)
+    absl::StrAppend(&name, " --set ", key, "=", value);
+  for (const std::string& check : options.disable) absl::StrAppend(&name, " --disable ", check);
+  return name;
+}
+
+// Returns whether the schedule fails.
+bool KeepBitsThatMatter(scenario::Scenario& schedule,
+                        absl::FunctionRef<bool(const scenario::Scenario&)> fails) {
+  const auto fixes_bits = [](const scenario::Step& step) {
+    return std::holds_alternative<scenario::Entropy>(step.action);
+  };
+  scenario::Scenario fewer = schedule;
+  std::erase_if(fewer.steps, fixes_bits);
+  const bool fails_without = fails(fewer);
+  if (fails_without || !fails(schedule)) {
+    schedule = std::move(fewer);
+    return fails_without;
+  }
+  for (std::size_t i = schedule.steps.size(); i-- > 0;) {
+    if (!fixes_bits(schedule.steps[i])) continue;
+    fewer = schedule;
+    fewer.steps.erase(fewer.steps.begin() + static_cast<std::ptrdiff_t>(i));
+    if (fails(fewer)) schedule = fewer;
+  }
+  return true;
+}
+
 void Shorten(const AnyProtocol& protocol, ExploreReport& report) {
   constexpr int kMostRuns = 20'000;
   auto shorter =
@@ -140,6 +179,17 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
     return absl::InvalidArgumentError(
         "a search one by one, of every edge or for progress has only the order 'breadth'");
   }
+  if (!options.by_sets() && (options.checkpoints.save || options.checkpoints.resume != nullptr)) {
+    return absl::InvalidArgumentError(
+        "a search one by one, of every edge or for progress has no checkpoints");
+  }
+  if (options.entropy < 1 || options.entropy > 8) {
+    return absl::InvalidArgumentError("a search tries 1 to 8 values of random bits");
+  }
+  internal::Spill spill;
+  if (!options.spill.empty()) {
+    if (auto status = spill.Open(options.spill, options.memory / 4); !status.ok()) return status;
+  }
   auto world = WorldOf(protocol, options);
   if (!world.ok()) return world.status();
   const auto spec = SpecOfScenario(protocol, *world);
@@ -152,12 +202,17 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
   if (!run.ok()) return run.status();
   const auto nodes = explorer.Open((*run)->settings(), spec->disabled, *operations);
   if (!nodes.ok()) return nodes.status();
+  (*nodes)->set_draws(static_cast<std::uint8_t>(options.entropy));
 
-  const internal::Found found = options.by_sets()
-                                    ? internal::SearchBySets(**nodes, options, progress)
-                                    : internal::SearchOneByOne(**nodes, options, progress);
+  const auto searched = options.by_sets() ? internal::SearchBySets(
+                                                **nodes, options, NameOf(*world, options), progress)
+                                          : internal::SearchOneByOne(**nodes, options, progress);
+  if (!searched.ok()) return searched.status();
+  const internal::Found& found = *searched;
   ExploreReport report;
   report.counts = found.counts;
+  report.counts.spilled = spill.bytes();
+  report.entropy = options.entropy;
   report.cut_off = found.cut_off;
   report.undecided = found.undecided;
   const auto clients = static_cast<std::uint16_t>(operations->size());
@@ -183,15 +238,32 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
                      ? "No shorter schedule violates an invariant within the bounds of the search."
                      : "An exhaustive search found this schedule.";
   schedule.expect.violation = report.violation->invariant;
-  const auto result = protocol.RunScenario(schedule, false, {});
-  if (!result.ok()) return result.status();
-  report.repeats =
-      result->run.violation.has_value() &&
-      (found.stuck ? result->run.violation->invariant == report.violation->invariant
-                   : SignatureOf(*result->run.violation) == SignatureOf(*report.violation));
-  if (report.repeats) report.violation = result->run.violation;
+  const auto fails_alike = [&](const scenario::Scenario& candidate) {
+    const auto result = protocol.RunScenario(candidate, false, {});
+    if (!result.ok() || !result->run.violation.has_value()) return false;
+    const Violation& violation = *result->run.violation;
+    const bool alike = found.stuck ? violation.invariant == report.violation->invariant
+                                   : SignatureOf(violation) == SignatureOf(*report.violation);
+    if (alike) report.violation = violation;
+    return alike;
+  };
+  report.repeats = KeepBitsThatMatter(schedule, fails_alike);
   if (report.repeats && !report.shortest) Shorten(protocol, report);
   return report;
+}
+
+std::string ShowExploreProgress(const ExploreCounts& earlier, const ExploreCounts& now) {
+  const double seconds = std::max((now.seconds - earlier.seconds).count(), 0.001);
+  const auto rate = static_cast<double>(now.states - earlier.states) / seconds;
+  const std::string text =
+      absl::StrCat(Grouped(now.states), " states, ", Grouped(static_cast<std::uint64_t>(rate)),
+                   "/s, depth ", now.depth, ", frontier ", Grouped(now.frontier));
+  // The frontier of a finite world grows, and then shrinks. Only the second part tells the end.
+  if (now.frontier >= earlier.frontier) return text + " and growing";
+  const double left = seconds * static_cast<double>(now.frontier) /
+                      static_cast<double>(earlier.frontier - now.frontier);
+  return absl::StrCat(text, ", empty in ", Grouped(static_cast<std::uint64_t>(std::ceil(left))),
+                      " s at this rate");
 }
 
 std::string ShowExploreReport(const ExploreReport& report, const AnyProtocol& protocol) {
@@ -219,10 +291,15 @@ std::string ShowExploreReport(const ExploreReport& report, const AnyProtocol& pr
                     "Each has a set of messages in flight and budgets: ", counts.with_networks,
                     " states one by one\n");
   }
+  if (counts.spilled > 0) {
+    absl::StrAppend(&text, "Tables of ", Grouped(counts.spilled >> 20),
+                    " MiB in all went to disk\n");
+  }
   const double states = std::max(static_cast<double>(counts.states), 1.0);
   const int chance = static_cast<int>(129 * std::log10(2.0) - 2 * std::log10(states));
   absl::StrAppend(&text, "States are known by 128 bits: the chance that one was missed is below 1 ",
                   "in 10^", chance, "\n");
+  absl::StrAppend(&text, "Values of random bits tried for each event: ", report.entropy, "\n");
   if (!report.operations.empty()) {
     absl::StrAppend(&text, "Clients ask: ", absl::StrJoin(report.operations, "; "), "\n");
   }
@@ -240,8 +317,7 @@ std::string ShowExploreReport(const ExploreReport& report, const AnyProtocol& pr
                   WriteScenario(report.schedule, protocol.vocabulary(), ""));
   if (!report.repeats) {
     text +=
-        "Run as a scenario it does not fail in the same way: the protocol may depend on random "
-        "bits or on time.\n";
+        "Run as a scenario it does not fail in the same way: the protocol may depend on time.\n";
   }
   return text;
 }

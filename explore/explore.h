@@ -6,7 +6,9 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,13 +41,23 @@ absl::StatusOr<ExploreBudget> ParseExploreBudget(std::string_view text);
 enum class ExploreOrder : std::uint8_t {
   kBreadth,
   kDepth,
-  // Those with the highest `static int P::Score(std::span<const Replica>)`, if P has that. Of these
-  // the ones whose replicas have the rarest summaries.
+  // Those in which a node is in a rare state. Of these the ones with the highest
+  // `static int P::Score(std::span<const Replica>)`, if P has that.
   kBest,
 };
 constexpr auto EnumNames(ExploreOrder) {
   return Names("breadth", "depth", "best");
 }
+
+// Lets a search by sets continue in another process.
+struct ExploreCheckpoints {
+  // Stores the pieces, one after the other, in place of the last checkpoint. The search calls it
+  // from time to time, and when it ends without a violation. An error ends the search.
+  std::function<absl::Status(std::span<const std::string_view> pieces)> save = {};
+  std::chrono::milliseconds every = std::chrono::minutes(5);
+  std::istream* resume = nullptr;  // a checkpoint to begin from
+  std::string build = {};          // names the program: the checkpoint of another is refused
+};
 
 struct ExploreOptions {
   std::uint16_t replicas = 3;
@@ -70,6 +82,11 @@ struct ExploreOptions {
   bool one_by_one = false;
   // Checks that all operations can still be done from every state.
   bool progress = false;
+  // A folder for the large tables, once the process has a quarter of `memory`. Empty: none.
+  std::string spill = {};
+  ExploreCheckpoints checkpoints = {};
+  // Each event is tried with so many values of `input.entropy`, up to 8.
+  std::uint64_t entropy = 1;
 
   bool by_sets() const { return !one_by_one && !every_edge && !progress; }
 };
@@ -83,8 +100,12 @@ struct ExploreCounts {
   std::uint64_t node_states = 0;  // of single nodes
   std::uint64_t nodes_print = 0;  // a fingerprint of the set of these
   std::chrono::duration<double> seconds{};
-  double with_networks = 0;  // of a search by sets: the states that its situations stand for
+  double with_networks = 0;   // of a search by sets: the states that its situations stand for
+  std::uint64_t spilled = 0;  // bytes of tables that were put into files
 };
+
+// How fast a search is, and how much of it is left, from its counts at two moments.
+std::string ShowExploreProgress(const ExploreCounts& earlier, const ExploreCounts& now);
 
 struct ExploreReport {
   ExploreCounts counts;
@@ -98,9 +119,10 @@ struct ExploreReport {
   // Of the schedule that violates an invariant.
   std::optional<Violation> violation;
   scenario::Scenario schedule;
-  // The schedule, run as a scenario, fails in the same way. It may not where random bits matter.
+  // The schedule, run as a scenario, fails in the same way. It may not where time matters.
   bool repeats = false;
-  bool shortest = true;  // no shorter schedule violates an invariant
+  bool shortest = true;       // no shorter schedule violates an invariant
+  std::uint64_t entropy = 1;  // as in the options
 
   // Nothing was found, and nothing is left to look at.
   bool complete() const { return !violation.has_value() && cut_off.empty() && !undecided; }

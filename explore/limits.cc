@@ -1,22 +1,9 @@
 #include "stampede/explore/internal/limits.h"
 
-#include <fstream>
-#include <unistd.h>
-
 #include "stampede/core/internal/time_text.h"
+#include "stampede/explore/internal/spill.h"
 
 namespace stampede::internal {
-namespace {
-
-std::uint64_t MemoryInUse() {
-  std::ifstream file("/proc/self/statm");
-  std::uint64_t all = 0;
-  std::uint64_t resident = 0;
-  file >> all >> resident;
-  return resident * static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
-}
-
-}  // namespace
 
 std::string SearchLimits::Reached(const ExploreCounts& counts) {
   if (counts.states >= options_.most_states) {

@@ -89,7 +89,7 @@ bool Networks::Contains(Set set, std::vector<Item> network) const {
 }
 
 double Networks::Count(std::span<const Set> sets) const {
-  std::vector<double> counts(nodes_.size());
+  Table<double> counts(nodes_.size());
   counts[kOnlyEmpty] = 1;
   for (Set set = 2; set < nodes_.size(); ++set) {
     counts[set] = counts[nodes_[set].without] + counts[nodes_[set].with];
@@ -97,6 +97,17 @@ double Networks::Count(std::span<const Set> sets) const {
   double sum = 0;
   for (const Set set : sets) sum += counts[set];
   return sum;
+}
+
+void Networks::Restore(CheckpointReader& in, absl::FunctionRef<bool(Item)> exists) {
+  in.Take(nodes_);
+  if (!in.Expect(nodes_.size() >= 2 && nodes_[kNone] == Node() && nodes_[kOnlyEmpty] == Node()))
+    return;
+  for (Set set = 2; set < nodes_.size(); ++set) {
+    const Node& node = nodes_[set];
+    in.Expect(node.with < set && node.without < set && exists(node.item));
+  }
+  Index();
 }
 
 void Networks::KeepOnly(std::span<std::vector<Set>* const> lists) {
@@ -107,7 +118,7 @@ void Networks::KeepOnly(std::span<std::vector<Set>* const> lists) {
   for (std::size_t set = nodes_.size(); set-- > 2;) {
     if (kept[set]) kept[nodes_[set].without] = kept[nodes_[set].with] = true;
   }
-  std::vector<Set> numbers(nodes_.size());
+  Table<Set> numbers(nodes_.size());
   numbers[kOnlyEmpty] = kOnlyEmpty;
   Set next = 2;
   for (Set set = 2; set < nodes_.size(); ++set) {

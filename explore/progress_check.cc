@@ -19,8 +19,11 @@ bool ProgressCheck::IsGood(const State& state) const {
 
 std::vector<Event> ProgressCheck::EventsOf(const State& state, bool timers) const {
   std::vector<Event> events;
-  for (const Entry entry : state.in_flight)
-    events.push_back({Event::Kind::kDeliver, false, entry >> 1});
+  for (const Entry entry : state.in_flight) {
+    for (std::uint8_t draw = 0; draw < nodes_.draws(); ++draw) {
+      events.push_back({Event::Kind::kDeliver, false, entry >> 1, draw});
+    }
+  }
   for (const std::uint32_t packed : nodes_.events(nodes_.situation(state.situation).events)) {
     const Event event = Event::Unpack(packed);
     if (event.kind == Event::Kind::kCrash) continue;

@@ -23,11 +23,15 @@ class ScheduleWriter {
   Violation Write(const std::vector<Event>& events, bool stuck) {
     stepper_->Begin(outcome_);
     NameSent();
+    FixEntropy(std::nullopt);
     for (const Event& event : events) {
+      input_.reset();
       Add(event);
       if (event.kind == Kind::kLose) continue;
       stepper_->Do(outcome_.situation, event, outcome_);
       if (!outcome_.violated) NameSent();
+      FixEntropy(input_);
+      if (event.crashes && outcome_.syncs) Next(NameKind::kSync, outcome_.steps[0].node);
     }
     if (steps_.empty()) steps_.emplace_back(scenario::Run{Milliseconds(1)});  // the nodes start
     // Copies are made when a message is sent, so they come first.
@@ -64,6 +68,22 @@ class ScheduleWriter {
     }
   }
 
+  std::uint64_t Next(NameKind kind, NodeId node) {
+    const std::uint64_t name = PackedName(kind, node, 0, 0);
+    return name + ++counts_[name];
+  }
+
+  // Gives the steps of the latest event the bits that they had. Without `input` the nodes start.
+  void FixEntropy(std::optional<std::uint64_t> input) {
+    std::optional<NodeId> last;
+    for (const auto& [node, bits] : outcome_.steps) {
+      const bool synced = std::exchange(last, node) == node;
+      const NameKind kind = synced ? NameKind::kSync : NameKind::kBoot;
+      AddStep(scenario::Entropy{synced || !input.has_value() ? Next(kind, node) : *input, bits});
+    }
+    for (const std::uint64_t timer : outcome_.timers_set) ++counts_[timer];
+  }
+
   // The oldest in flight with that content. Copies go first: only the others can still be copied.
   MessageName Take(std::uint32_t message, bool is_copied) {
     const auto oldest = [&](std::uint8_t copy) {
@@ -95,16 +115,20 @@ class ScheduleWriter {
         const MessageName name = Take(event.what, event.kind == Kind::kRepeat);
         steps_.emplace_back(scenario::OnMessages{Verb::kDeliver, {PatternOf(name)}, {}, {}});
         taker = name.to;
+        input_ = name.Packed();
         break;
       }
       case Kind::kFire:
         taker = slots.IdOf(event.slot());
         steps_.emplace_back(scenario::Fire{*taker, static_cast<std::uint8_t>(event.timer())});
+        input_ = PackedName(NameKind::kTimer, *taker, static_cast<std::uint8_t>(event.timer()), 0);
+        *input_ += counts_[*input_];
         break;
       case Kind::kInvoke: {
         taker = slots.IdOf(event.slot());
         const std::uint16_t client = taker->index();
         steps_.emplace_back(scenario::Invoke{*taker, nodes_.Operation(client, ++invoked_[client])});
+        input_ = PackedName(NameKind::kInvoke, *taker, 0, invoked_[client]);
         break;
       }
       case Kind::kCrash:
@@ -129,6 +153,8 @@ class ScheduleWriter {
   std::vector<scenario::Action> steps_;
   std::vector<InFlight> in_flight_;
   std::vector<MessageName> copied_;
+  std::optional<std::uint64_t> input_;              // of the event at hand, unless its node starts
+  std::map<std::uint64_t, std::uint64_t> counts_;   // by name, of timers, syncs and starts
   std::map<std::uint64_t, std::uint32_t> sent_;     // by type and link, how many
   std::map<std::uint16_t, std::uint64_t> invoked_;  // by client, how many operations
 };

@@ -76,6 +76,7 @@ class Searcher {
   std::vector<std::vector<std::uint32_t>> frontier_;
   std::atomic<std::size_t> next_piece_{0};
   std::uint32_t level_begin_ = 0;  // the first state that was found in this level
+  std::uint32_t level_size_ = 0;   // states that this level leaves
   std::uint64_t depth_ = 0;
   std::uint64_t edges_ = 0;  // of the other workers, before this level
   std::atomic<bool> stopped_{false};
@@ -104,13 +105,11 @@ class Searcher::Worker {
     if (first.violated) return false;
     const std::uint32_t budgets = Pack(search_.options_.budget);
     const auto& sent = search_.transitions_.sent(first);
-    entries_ = {};
-    network_ = {};
     const Print print = PrintOfState(first.situation, budgets, sent.print);
     search_.states_.Find(print, [&](std::uint32_t number, bool) {
       search_.origins_.Make(number) = {0, 0, 0};
     });
-    Write(0, first.situation, budgets, kNone, sent.entries);
+    Write(0, {print, {}, first.situation, budgets, {}, kNone, sent.entries});
     pieces.push_back(std::exchange(piece_, {}));
     return true;
   }
@@ -127,6 +126,7 @@ class Searcher::Worker {
         constexpr std::uint64_t kSeldom = 128;
         if (leads_ && ++left_ % kSeldom == 0) search_.LookAtLimits(edges);
       }
+      AddSuccessors();  // they point into the piece
     }
     if (!piece_.empty()) pieces.push_back(std::exchange(piece_, {}));
   }
@@ -138,6 +138,19 @@ class Searcher::Worker {
  private:
   static constexpr std::size_t kNone = ~std::size_t{0};
   static constexpr std::size_t kPieceSize = 1 << 14;
+  static constexpr std::size_t kBatch = 32;
+
+  // Where an edge leads. Its messages are those `before` without the one at `gone`, and those
+  // `sent`.
+  struct Successor {
+    Print print;
+    Origin origin;
+    std::uint32_t situation;
+    std::uint32_t budgets;
+    std::span<const Entry> before;
+    std::size_t gone;
+    std::span<const Entry> sent;
+  };
 
   // --- States as numbers: state, situation, budgets, how many messages, and these, sorted ------
 
@@ -154,7 +167,9 @@ class Searcher::Worker {
       search_.stopped_ = true;
     }
     for (std::size_t i = 0; i < entries_.size(); ++i) {
-      if (i == 0 || entries_[i] != entries_[i - 1]) Deliver(i);
+      if (i > 0 && entries_[i] == entries_[i - 1]) continue;
+      if (every_edge_ && LeftOf(budgets_, Spent::kDrop) > 0) Lose(i);
+      for (std::uint8_t draw = 0; draw < nodes_.draws(); ++draw) Deliver(i, draw);
     }
     for (const std::uint32_t event : nodes_.events(nodes_.situation(situation_).events)) {
       ActOn(Event::Unpack(event));
@@ -162,19 +177,18 @@ class Searcher::Worker {
     return 4 + entries_.size();
   }
 
-  // The state with these messages in place of the one at `gone`.
-  void Write(std::uint32_t state, std::uint32_t situation, std::uint32_t budgets, std::size_t gone,
-             std::span<const Entry> more) {
+  void Write(std::uint32_t state, const Successor& next) {
     if (piece_.size() >= kPieceSize) pieces.push_back(std::exchange(piece_, {}));
-    const std::size_t count = entries_.size() + more.size() - (gone == kNone ? 0 : 1);
-    piece_.insert(piece_.end(), {state, situation, budgets, static_cast<std::uint32_t>(count)});
-    std::size_t next = 0;
-    for (std::size_t i = 0; i < entries_.size(); ++i) {
-      if (i == gone) continue;
-      while (next < more.size() && more[next] < entries_[i]) piece_.push_back(more[next++]);
-      piece_.push_back(entries_[i]);
+    const std::size_t count = next.before.size() + next.sent.size() - (next.gone == kNone ? 0 : 1);
+    piece_.insert(piece_.end(),
+                  {state, next.situation, next.budgets, static_cast<std::uint32_t>(count)});
+    auto sent = next.sent.begin();
+    for (std::size_t i = 0; i < next.before.size(); ++i) {
+      if (i == next.gone) continue;
+      while (sent != next.sent.end() && *sent < next.before[i]) piece_.push_back(*sent++);
+      piece_.push_back(next.before[i]);
     }
-    while (next < more.size()) piece_.push_back(more[next++]);
+    piece_.insert(piece_.end(), sent, next.sent.end());
   }
 
   Print PrintOfEntry(Entry entry) const { return nodes_.message(entry >> 1).in_flight[entry & 1]; }
@@ -185,17 +199,15 @@ class Searcher::Worker {
 
   // --- Edges -------------------------------------------------------------------------------------
 
-  void Deliver(std::size_t i) {
+  void Deliver(std::size_t i, std::uint8_t draw) {
     const Entry entry = entries_[i];
     const std::uint32_t message = entry >> 1;
-    const Event event{Kind::kDeliver, false, message};
-    const std::uint32_t drops = LeftOf(budgets_, Spent::kDrop);
-    if (every_edge_ && drops > 0) Lose(i);
+    const Event event{Kind::kDeliver, false, message, draw};
     const Transition after = After(event);
     if (!after.possible) return;
     if (after.IsIdleIn(situation_) && !every_edge_) return;
     Go(event, after, budgets_, i);
-    if (LeftOf(budgets_, Spent::kRepeat) > 0 && (entry & 1) == 0) Repeat(i, after);
+    if (LeftOf(budgets_, Spent::kRepeat) > 0 && (entry & 1) == 0) Repeat(i, draw, after);
     TryCrash(event, after, nodes_.slots().SlotOf(nodes_.message(message).name.to), budgets_, i);
   }
 
@@ -205,7 +217,7 @@ class Searcher::Worker {
   }
 
   // Delivers the message, and a copy of it stays.
-  void Repeat(std::size_t i, const Transition& after) {
+  void Repeat(std::size_t i, std::uint8_t draw, const Transition& after) {
     const std::uint32_t budgets = Spend(budgets_, Spent::kRepeat);
     const bool last = LeftOf(budgets, Spent::kRepeat) == 0;
     std::vector<Entry> entries(entries_.begin(), entries_.end());
@@ -218,7 +230,8 @@ class Searcher::Worker {
     for (const Entry entry : entries) network += PrintOfEntry(entry);
     const auto before = std::exchange(entries_, std::span<const Entry>(entries));
     const Print network_before = std::exchange(network_, network);
-    Go({Kind::kRepeat, false, before[i] >> 1}, after, budgets, kNone);
+    Go({Kind::kRepeat, false, before[i] >> 1, draw}, after, budgets, kNone);
+    AddSuccessors();  // one points into `entries`
     entries_ = before;
     network_ = network_before;
   }
@@ -250,7 +263,12 @@ class Searcher::Worker {
     if (crashed.possible) Go(event, crashed, Spend(budgets, CrashOf(slot)), gone);
   }
 
-  Transition After(Event event) { return search_.transitions_.After(situation_, event); }
+  Transition After(Event event) {
+    const std::uint64_t key = Transition::KeyOf(situation_, event);
+    Transition& recent = recent_[Transition::Hash(key) & (recent_.size() - 1)];
+    if (!recent.used || recent.key != key) recent = search_.transitions_.After(situation_, event);
+    return recent;
+  }
 
   // Goes along an edge: the message at `gone` is no longer in flight.
   void Go(Event event, const Transition& after, std::uint32_t budgets, std::size_t gone) {
@@ -258,7 +276,7 @@ class Searcher::Worker {
     const bool about_message = event.kind <= Kind::kLose;
     const std::uint64_t what =
         about_message ? LowOf(nodes_.message(event.what).print) : std::uint64_t{event.what};
-    const std::uint64_t key = Mix(LowOf(print_), Mix(what, event.Packed() >> 28));
+    const std::uint64_t key = Mix(LowOf(print_), Mix(what, event.Packed() >> Event::kWhatBits));
     if (after.violated) {
       if (key < violation.key) violation = {key, state_, event};
       return;
@@ -266,15 +284,32 @@ class Searcher::Worker {
     const auto& sent = search_.transitions_.sent(after);
     Print network = network_ + sent.print;
     if (gone != kNone) network -= PrintOfEntry(entries_[gone]);
-    bool is_first = false;
-    const std::uint32_t number = search_.states_.Find(
-        PrintOfState(after.situation, budgets, network), [&](std::uint32_t state, bool is_new) {
-          is_first = is_new;
-          if (state < search_.level_begin_) return;
-          Origin& origin = is_new ? search_.origins_.Make(state) : search_.origins_[state];
-          if (is_new || key < origin.key) origin = {key, state_, event.Packed()};
-        });
-    if (is_first) Write(number, after.situation, budgets, gone, sent.entries);
+    const Print print = PrintOfState(after.situation, budgets, network);
+    search_.states_.Prefetch(print);
+    successors_.push_back({print,
+                           {key, state_, event.Packed()},
+                           after.situation,
+                           budgets,
+                           entries_,
+                           gone,
+                           sent.entries});
+    if (successors_.size() == kBatch) AddSuccessors();
+  }
+
+  // Each look-up misses the cache. In a batch these misses overlap.
+  void AddSuccessors() {
+    for (const Successor& next : successors_) {
+      bool is_first = false;
+      const std::uint32_t number =
+          search_.states_.Find(next.print, [&](std::uint32_t state, bool is_new) {
+            is_first = is_new;
+            if (state < search_.level_begin_) return;
+            Origin& origin = is_new ? search_.origins_.Make(state) : search_.origins_[state];
+            if (is_new || next.origin.key < origin.key) origin = next.origin;
+          });
+      if (is_first) Write(number, next);
+    }
+    successors_.clear();
   }
 
   Searcher& search_;
@@ -292,6 +327,9 @@ class Searcher::Worker {
   Print print_{};
 
   std::vector<std::uint32_t> piece_;
+  std::vector<Successor> successors_;
+  // Neighbours in the frontier share their situations. Reading these takes no lock.
+  std::vector<Transition> recent_ = std::vector<Transition>(1 << 14);
 };
 
 ExploreCounts Searcher::Count(std::uint64_t edges) const {
@@ -299,7 +337,7 @@ ExploreCounts Searcher::Count(std::uint64_t edges) const {
   counts.states = states_.size();
   counts.edges = edges;
   counts.depth = depth_;
-  counts.frontier = states_.size() - level_begin_;
+  counts.frontier = level_size_;
   counts.situations = nodes_.situations();
   counts.node_states = nodes_.node_states();
   counts.seconds = limits_.elapsed();
@@ -329,6 +367,7 @@ Found Searcher::Run() {
       for (auto& piece : worker->pieces) frontier_.push_back(std::move(piece));
       worker->pieces.clear();
     }
+    level_size_ = states_.size() - level_begin_;
     if (frontier_.empty()) break;
     level_begin_ = states_.size();
     next_piece_ = 0;

@@ -1,8 +1,6 @@
 // Most states of a world differ only in their networks. So this search takes an event for all
 // networks of a situation at once, and visits the situation again when it has got more of them.
 #include <algorithm>
-#include <deque>
-#include <queue>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
@@ -27,20 +25,68 @@ class SetSearcher {
               const ExploreBudget& budget, Order order)
       : nodes_(nodes), transitions_(transitions), limits_(limits), budget_(budget), order_(order) {}
 
-  Found Run() {
+  // Returns whether the search has ended. Otherwise `pause` has come, and it can be saved.
+  bool RunUntil(std::chrono::duration<double> pause) {
     if (transitions_.first().violated) {
       found_.violation.emplace();
-    } else {
+    } else if (reached_.empty()) {
       Reach(transitions_.first().situation, FirstNetworks(), 0);
     }
-    for (std::uint32_t visit = 0; !found_.violation.has_value(); ++visit) {
-      if (visit == visited_.size() && !PlanVisits()) break;
-      constexpr std::uint32_t kSeldom = 16;
-      if (visit % kSeldom == 0) found_.cut_off = limits_.Reached(Counts());
-      if (!found_.cut_off.empty()) break;
-      Visit(visit);
+    while (!found_.violation.has_value() && (done_ < visited_.size() || PlanVisits())) {
+      Visit(done_++);
       CollectGarbage();
+      constexpr std::uint32_t kSeldom = 16;
+      if (done_ % kSeldom != 0 || found_.violation.has_value() || Counts().frontier == 0) continue;
+      found_.cut_off = limits_.Reached(Counts());
+      if (!found_.cut_off.empty()) break;
+      if (limits_.elapsed() >= pause) return false;
     }
+    return true;
+  }
+  bool violated() const { return found_.violation.has_value(); }
+
+  // REQUIRES: the order is not kLevels, which plans visits ahead.
+  absl::Status Save(const ExploreCheckpoints& to, std::string_view name) {
+    CheckpointWriter out(to.build, name);
+    transitions_.Save(out);
+    networks_.Save(out);
+    ForEachList([&](const auto& list) { out.Add(list); });
+    std::vector<std::array<std::uint32_t, 2>> met;
+    met.reserve(met_.size());
+    for (const auto& [key, times] : met_) met.push_back({key, times});
+    std::ranges::sort(met);
+    out.Add(met);
+    const std::array<std::uint64_t, 3> numbers = {tried_, deepest_, LowOf(nodes_.NodeStates())};
+    out.Add(numbers);
+    return to.save(out.pieces());
+  }
+
+  absl::Status Restore(const ExploreCheckpoints& from, std::string_view name) {
+    CheckpointReader in(*from.resume, from.build, name);
+    transitions_.Restore(in);
+    networks_.Restore(in, [&](Item item) {
+      return item >= kRepeats || static_cast<Entry>(item) >> 1 < nodes_.messages();
+    });
+    ForEachList([&](auto& list) { in.Take(list); });
+    std::vector<std::array<std::uint32_t, 2>> met;
+    in.Take(met);
+    std::vector<std::uint64_t> numbers;
+    in.Take(numbers);
+    if (!in.Expect(numbers.size() == 3 && numbers[2] == LowOf(nodes_.NodeStates()) && ListsFit())) {
+      return in.status();
+    }
+    for (const auto& [key, times] : met) met_[key] = times;
+    tried_ = numbers[0];
+    deepest_ = static_cast<std::uint32_t>(numbers[1]);
+    done_ = static_cast<std::uint32_t>(visited_.size());
+    places_.resize(nodes_.messages());
+    waits_.resize(reached_.size());
+    for (const Waiting& waiting : waiting_) waits_[waiting.situation] = true;
+    return absl::OkStatus();
+  }
+
+  Found Result() {
+    found_.shortest = order_ == Order::kLevels;
     found_.counts = Counts();
     found_.counts.with_networks = networks_.Count(reached_);
     found_.counts.nodes_print = LowOf(nodes_.NodeStates());
@@ -60,13 +106,14 @@ class SetSearcher {
   // An event in a visit.
   struct Edge {
     std::uint32_t visit : 31;
-    bool of_copy : 1;
+    std::uint32_t of_copy : 1;
     std::uint32_t event;
     std::uint32_t to;  // situation
   };
   struct Waiting {
     std::int64_t rank = 0;  // the least comes first
     std::uint32_t situation = 0;
+    std::uint32_t depth = 0;
     friend auto operator<=>(const Waiting&, const Waiting&) = default;
   };
 
@@ -125,13 +172,14 @@ class SetSearcher {
   bool PlanVisits() {
     if (waiting_.empty()) return false;
     do {
-      const std::uint32_t situation = waiting_.top().situation;
-      sweep_ = waiting_.top().rank;
-      waiting_.pop();
+      std::ranges::pop_heap(waiting_, std::greater<>());
+      const auto [rank, situation, depth] = waiting_.back();
+      waiting_.pop_back();
+      sweep_ = rank;
       waits_[situation] = false;
       visited_.push_back(situation);
       visited_with_.push_back(reached_[situation]);
-      depth_ = depths_[situation];
+      depth_ = depth;
     } while (order_ == Order::kLevels && !waiting_.empty());
     deepest_ = std::max(deepest_, depth_);
     return true;
@@ -141,18 +189,27 @@ class SetSearcher {
     const std::uint32_t situation = visited_[visit];
     networks_.ItemsOf(visited_with_[visit], items_);
     for (const Item item : items_) {
+      transitions_.Prefetch(situation,
+                            {Event::Kind::kDeliver, false, static_cast<Entry>(item) >> 1});
+    }
+    for (const Item item : items_) {
       if (item >= kRepeats) continue;
-      const Event event{Event::Kind::kDeliver, false, static_cast<Entry>(item) >> 1};
-      const bool of_copy = (item & 1) != 0;
-      // Most messages are too old to change anything.
-      const Transition after = transitions_.After(situation, event);
-      if (!after.possible || (after.IsIdleIn(situation) && !after.syncs)) continue;
-      Try(visit, event, of_copy);
-      if (!of_copy) Try(visit, {Event::Kind::kRepeat, false, event.what}, false);
+      for (std::uint8_t draw = 0; draw < nodes_.draws(); ++draw) {
+        TryDelivery(visit, {Event::Kind::kDeliver, false, static_cast<Entry>(item) >> 1, draw},
+                    (item & 1) != 0);
+      }
     }
     for (const std::uint32_t event : nodes_.events(nodes_.situation(situation).events)) {
       Try(visit, Event::Unpack(event), false);
     }
+  }
+
+  void TryDelivery(std::uint32_t visit, Event event, bool of_copy) {
+    // Most messages are too old to change anything.
+    const Transition after = transitions_.After(visited_[visit], event);
+    if (!after.possible || (after.IsIdleIn(visited_[visit]) && !after.syncs)) return;
+    Try(visit, event, of_copy);
+    if (!of_copy) Try(visit, {Event::Kind::kRepeat, false, event.what, event.draw}, false);
   }
 
   void Try(std::uint32_t visit, Event event, bool of_copy) {
@@ -170,7 +227,7 @@ class SetSearcher {
     for (const Item item : Produced(event, after)) set = networks_.Add(set, item);
     if (Reach(after.situation, set, depth_ + 1)) edges_.push_back(edge);
     if (after.syncs && !event.crashes && event.kind != Event::Kind::kRepeat) {
-      Try(visit, {event.kind, true, event.what}, of_copy);
+      Try(visit, {event.kind, true, event.what, event.draw}, of_copy);
     }
   }
 
@@ -178,15 +235,14 @@ class SetSearcher {
   bool Reach(std::uint32_t situation, Set set, std::uint32_t depth) {
     if (situation >= reached_.size()) {
       reached_.resize(situation + 1);
-      depths_.resize(situation + 1);
       waits_.resize(situation + 1);
     }
     const Set all = networks_.Union(reached_[situation], set);
     if (std::exchange(reached_[situation], all) == all) return false;
     if (waits_[situation]) return true;
     waits_[situation] = true;
-    depths_[situation] = depth;
-    waiting_.push({RankOf(situation), situation});
+    waiting_.push_back({RankOf(situation, depth), situation, depth});
+    std::ranges::push_heap(waiting_, std::greater<>());
     return true;
   }
 
@@ -197,16 +253,35 @@ class SetSearcher {
     return visited_.size() < kMostInARow || visited_[visited_.size() - kMostInARow] != situation;
   }
 
-  std::int64_t RankOf(std::uint32_t situation) {
+  std::int64_t RankOf(std::uint32_t situation, std::uint32_t depth) {
     switch (order_) {
       case Order::kLevels: return 0;
       case Order::kSweeps: return visited_.empty() || IsAhead(situation) ? sweep_ : sweep_ + 1;
-      case Order::kDepth: return -std::int64_t{depths_[situation]};
+      case Order::kDepth: return -std::int64_t{depth};
       case Order::kBest: break;
     }
-    // Of equal scores the rarest outline: a new leader comes before another order of the same acks.
-    const Nodes::Situation& of = nodes_.situation(situation);
-    return -std::int64_t{of.score} * (std::int64_t{1} << 31) + outlines_[of.outline]++;
+    // Best-first width search (Lipovetzky and Geffner, AAAI 2017). A node in a rare state comes
+    // before another combination of known ones. States are counted apart for each score and budget:
+    // an election is news again once a leader has changed the group.
+    const std::int32_t score = nodes_.situation(situation).score;
+    const std::uint32_t left = BudgetLeftIn(reached_[situation]);
+    const std::uint64_t among = Mix(static_cast<std::uint32_t>(score), left);
+    constexpr std::int64_t kField = 1 << 20;
+    std::int64_t rarest = kField;
+    for (std::size_t slot = 0; slot < nodes_.slots().nodes(); ++slot) {
+      const auto key =
+          static_cast<std::uint32_t>(Mix(among + slot, nodes_.NodeIn(situation, slot)));
+      rarest = std::min<std::int64_t>(rarest, ++met_[key]);
+    }
+    return (rarest * kField - score - left) * kField + depth;
+  }
+  std::uint32_t BudgetLeftIn(Set set) {
+    std::uint32_t left = 0;
+    for (const Item item : {kTimers, kCrashes}) {
+      for (Set rest = networks_.Take(set, item); rest != Networks::kNone; ++left)
+        rest = networks_.Take(rest, item);
+    }
+    return left;
   }
 
   void CollectGarbage() {
@@ -248,12 +323,39 @@ class SetSearcher {
     return path;
   }
 
+  // --- Checkpoints -------------------------------------------------------------------------------
+
+  template <class Use>
+  void ForEachList(Use use) {
+    use(reached_);
+    use(waiting_);
+    use(visited_);
+    use(visited_with_);
+    use(edges_);
+    use(places_);
+  }
+
+  // Whether every number in the lists stands for something.
+  bool ListsFit() const {
+    const auto is_set = [&](Set set) { return set < networks_.nodes(); };
+    const auto is_reached = [&](std::uint32_t situation) { return situation < reached_.size(); };
+    const auto is_edge = [&](const Edge& edge) {
+      return edge.visit < visited_.size() &&
+             transitions_.Knows(visited_[edge.visit], Event::Unpack(edge.event));
+    };
+    return reached_.size() <= nodes_.situations() && visited_.size() == visited_with_.size() &&
+           std::ranges::all_of(reached_, is_set) && std::ranges::all_of(visited_with_, is_set) &&
+           std::ranges::all_of(visited_, is_reached) &&
+           std::ranges::all_of(waiting_, is_reached, &Waiting::situation) &&
+           std::ranges::all_of(edges_, is_edge);
+  }
+
   ExploreCounts Counts() const {
     ExploreCounts counts;
     counts.states = counts.situations = nodes_.situations();
     counts.edges = tried_;
     counts.depth = deepest_;
-    counts.frontier = waiting_.size();
+    counts.frontier = waiting_.size() + visited_.size() - done_;
     counts.node_states = nodes_.node_states();
     counts.seconds = limits_.elapsed();
     return counts;
@@ -267,18 +369,18 @@ class SetSearcher {
   Networks networks_;
   std::size_t collect_at_ = 1 << 20;
 
-  // By situation: its networks so far, and whether it waits for a visit, at which depth.
+  // By situation: its networks so far, and whether it waits for a visit.
   std::vector<Set> reached_;
   std::vector<bool> waits_;
-  std::vector<std::uint32_t> depths_;
-  std::priority_queue<Waiting, std::vector<Waiting>, std::greater<>> waiting_;
+  Table<Waiting> waiting_;  // a heap
   // By visit: its situation, and the networks that it had then.
-  std::vector<std::uint32_t> visited_;
+  Table<std::uint32_t> visited_;
   std::vector<Set> visited_with_;
-  std::deque<Edge> edges_;  // those that brought new networks, in order
+  std::uint32_t done_ = 0;  // so many of the visits were made
+  Table<Edge> edges_;       // those that brought new networks, in order
 
-  // Never iterated. How often each outline has waited.
-  absl::flat_hash_map<std::uint32_t, std::uint32_t> outlines_;
+  // Sorted where it is iterated. How often a state of a node has waited: see RankOf().
+  absl::flat_hash_map<std::uint32_t, std::uint32_t> met_;
 
   std::vector<std::uint32_t> places_;  // by message
   std::int64_t sweep_ = 0;
@@ -291,21 +393,33 @@ class SetSearcher {
 
 }  // namespace
 
-Found SearchBySets(Nodes& nodes, const ExploreOptions& options, const ExploreProgress& go_on) {
+absl::StatusOr<Found> SearchBySets(Nodes& nodes, const ExploreOptions& options,
+                                   std::string_view name, const ExploreProgress& go_on) {
   using Order = SetSearcher::Order;
   SearchLimits limits(options, go_on);
   Transitions transitions(nodes);
-  const auto search = [&](Order order) {
-    Found found = SetSearcher(nodes, transitions, limits, options.budget, order).Run();
-    found.shortest = order == Order::kLevels;
-    return found;
-  };
-  if (options.order == ExploreOrder::kDepth) return search(Order::kDepth);
-  if (options.order == ExploreOrder::kBest) return search(Order::kBest);
-  Found found = search(Order::kSweeps);
-  if (!found.violation.has_value()) return found;
-  Found shortest = search(Order::kLevels);
-  return shortest.violation.has_value() ? shortest : found;
+  Order order = Order::kSweeps;
+  if (options.order == ExploreOrder::kDepth) order = Order::kDepth;
+  if (options.order == ExploreOrder::kBest) order = Order::kBest;
+  std::optional<SetSearcher> search(std::in_place, nodes, transitions, limits, options.budget,
+                                    order);
+
+  const ExploreCheckpoints& checkpoints = options.checkpoints;
+  if (checkpoints.resume != nullptr) {
+    if (auto status = search->Restore(checkpoints, name); !status.ok()) return status;
+    limits.Restart();  // or short turns would spend all their time on reading
+  }
+  for (bool ended = false; !ended;) {
+    ended = search->RunUntil(limits.elapsed() + checkpoints.every);
+    if (!checkpoints.save || search->violated()) continue;
+    if (auto status = search->Save(checkpoints, name); !status.ok()) return status;
+  }
+  Found found = search->Result();
+  if (!found.violation.has_value() || order != Order::kSweeps) return found;
+
+  search.emplace(nodes, transitions, limits, options.budget, Order::kLevels);
+  search->RunUntil(std::chrono::duration<double>::max());
+  return search->violated() ? search->Result() : found;
 }
 
 }  // namespace stampede::internal

@@ -12,15 +12,40 @@ Transitions::Transitions(Nodes& nodes) : nodes_(nodes), stepper_(nodes.NewSteppe
 
 Transition Transitions::After(std::uint32_t situation, Event event) {
   Transition result;
-  known_.At(std::uint64_t{situation} << 32 | event.Packed(), [&](Transition& known, bool is_new) {
+  known_.At(Transition::KeyOf(situation, event), [&](Transition& known, bool is_new) {
     if (is_new) {
       const std::lock_guard lock(stepping_);
+      const std::uint64_t before = Discovered();
       stepper_->Do(situation, event, outcome_);
       Keep(known);
+      if (Discovered() != before || outcome_.new_mark) discoveries_.push_back(known.key);
     }
     result = known;
   });
   return result;
+}
+
+std::uint64_t Transitions::Discovered() const {
+  return nodes_.situations() + nodes_.messages() + std::uint64_t{undecided_};
+}
+
+bool Transitions::Knows(std::uint32_t situation, Event event) const {
+  if (situation >= nodes_.situations()) return false;
+  if (event.kind <= Event::Kind::kLose) return event.what < nodes_.messages();
+  event.crashes = false;
+  return std::ranges::count(nodes_.events(nodes_.situation(situation).events), event.Packed()) > 0;
+}
+
+void Transitions::Restore(CheckpointReader& in) {
+  Table<std::uint64_t> keys;
+  in.Take(keys);
+  for (const std::uint64_t key : keys) {
+    const auto situation = static_cast<std::uint32_t>(key >> 32);
+    const Event event = Event::Unpack(static_cast<std::uint32_t>(key));
+    if (!in.Expect(Knows(situation, event))) return;
+    After(situation, event);
+  }
+  in.Expect(discoveries_ == keys);
 }
 
 void Transitions::Keep(Transition& transition) {

@@ -2,8 +2,8 @@
 // and the checks, and no JSON. Instantiate it once for each protocol: see explorer.h.
 //
 // There is no time here, so a world differs from a run (sim/world.h) in this:
-// - A step always sees the same local time. Its random bits follow from its node and from how often
-//   that has started.
+// - A step always sees the same local time. Its random bits follow from its node, from how often
+//   that has started, and from the event's draw.
 // - A disk is done with what a node wrote before the next event, unless the node crashes first.
 #ifndef STAMPEDE_EXPLORE_TYPED_EXPLORER_H_
 #define STAMPEDE_EXPLORE_TYPED_EXPLORER_H_
@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/check.h"
 #include "stampede/core/connectivity.h"
 #include "stampede/core/observation.h"
 #include "stampede/core/protocol.h"
@@ -74,6 +75,7 @@ class TypedNodes final : public Nodes {
   }
   std::uint64_t situations() const override { return situations_.size(); }
   std::uint64_t node_states() const override { return replicas_.size() + clients_.size(); }
+  std::uint64_t messages() const override { return messages_.size(); }
   Print NodeStates() const override {
     Print sum{};
     for (std::uint32_t i = 0; i < replicas_.size(); ++i) sum += Part(0, replicas_.print(i));
@@ -94,9 +96,7 @@ class TypedNodes final : public Nodes {
   Values<NodeState<P, Client>> clients_;
   Memories<P, Checks> memories_;
   Values<Message> messages_;
-  // Of each situation the numbers of its nodes, by slot, and of what the invariants remember.
   Numbering situations_;
-  StableList<std::uint32_t> cells_;
 };
 
 // Holds one situation at a time, and copies only what differs from the one before.
@@ -128,6 +128,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   void Do(std::uint32_t situation, Event event, Outcome& outcome) override {
     Clear(outcome);
     Load(situation);
+    draw_ = event.draw;
     const std::optional<std::size_t> slot = Prepare(event);
     if (!slot.has_value()) {
       outcome.possible = false;
@@ -165,8 +166,12 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   };
 
   void Clear(Outcome& outcome) {
-    outcome = {true, false, false, false, 0, std::move(outcome.sent)};
+    outcome.possible = true;
+    outcome.violated = outcome.undecided = outcome.syncs = outcome.new_mark = false;
     outcome.sent.clear();
+    outcome.timers_set.clear();
+    outcome.steps.clear();
+    draw_ = 0;
     syncing_ = false;
     waiting_.clear();
     steps_ = 0;
@@ -287,7 +292,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   bool Step(std::size_t slot, Outcome& outcome) {
     const NodeId id = slots_.IdOf(slot);
     const Context<P> context(cluster_, id);
-    input_.entropy = Mix(slot, rests_[slot].starts);
+    input_.entropy = BitsOf(Mix(slot, rests_[slot].starts), draw_, nodes_.draws());
+    outcome.steps.push_back({id, input_.entropy});
     effects_.Clear();
     ReplicaSummary before;
     if (id.is_client()) {
@@ -296,7 +302,10 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
       StepNode<P>(context, replicas_[slot], input_, effects_);
       before = std::exchange(summaries_[slot], Summarize<P>(context, replicas_[slot]));
     }
-    for (const auto mark : effects_.marks()) marks_[static_cast<std::size_t>(mark)] = true;
+    for (const auto mark : effects_.marks()) {
+      outcome.new_mark |= !marks_[static_cast<std::size_t>(mark)];
+      marks_[static_cast<std::size_t>(mark)] = true;
+    }
     JudgeEffects(slot);
     ReplicaSet up;
     for (const NodeId replica : ReplicaSet::First(slots_.replicas)) {
@@ -318,7 +327,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
                               false,
                               std::span<const Durable>(disks_).first(slots_.replicas),
                               &connectivity_};
-    const Print step = event_print_ + Part(4, Print{++steps_}) + Part(5, situation_print_);
+    const Print step =
+        event_print_ + Part(4, Print{draw_} << 64 | ++steps_) + Part(5, situation_print_);
     if (!nodes_.memories_.Check(seen, step, checks_, memory_held_)) {
       outcome.violated = true;
       Forget();
@@ -379,7 +389,11 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
         if (!slots_.Exists(item.to)) break;
         outcome.sent.push_back(NumberOf(slots_.IdOf(slot), item.to, *message));
         break;
-      case EffectKind::kSetTimer: rest.timers |= timer; break;
+      case EffectKind::kSetTimer:
+        rest.timers |= timer;
+        outcome.timers_set.push_back(PackedName(NameKind::kTimer, slots_.IdOf(slot),
+                                                static_cast<std::uint8_t>(item.timer), 0));
+        break;
       case EffectKind::kCancelTimer: rest.timers &= ~timer; break;
       case EffectKind::kWrite: rest.written = *record; break;
       case EffectKind::kSync:
@@ -394,6 +408,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   std::uint32_t NumberOf(NodeId from, NodeId to, const Message& message) {
     const Print print = PrintOf(from, to, message);
     return nodes_.messages_.Find(print, [&](std::uint32_t number) {
+      STAMPEDE_CHECK(number >> Event::kWhatBits == 0, "a search has fewer than 2^25 messages");
       nodes_.message_infos_.Make(number) = {
           print,
           {Part(0, print), Part(1, print)},
@@ -491,17 +506,10 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
         nodes_.cells_.Make(first + slot) = nodes_held_[slot];
       }
       nodes_.cells_.Make(first + slots_.nodes()) = memory;
-      nodes_.situation_infos_.Make(situation) = {print, NumberOfEvents(), Outline(), Score(),
-                                                 IsDone()};
+      nodes_.situation_infos_.Make(situation) = {print, NumberOfEvents(), Score(), IsDone()};
     });
   }
 
-  std::uint32_t Outline() const {
-    Hasher hasher;
-    AddFingerprint(hasher, summaries_);
-    for (const NodeRest<P>& rest : rests_) hasher.Add(2 * std::uint64_t{rest.starts} + rest.up);
-    return static_cast<std::uint32_t>(hasher.value());
-  }
   std::int32_t Score() const {
     if constexpr (requires { P::Score(replicas_); }) return P::Score(replicas_);
     return 0;
@@ -518,7 +526,10 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   std::uint32_t NumberOfEvents() {
     std::vector<std::uint32_t> events;
     const auto add = [&](Event::Kind kind, std::size_t slot, std::size_t timer = 0) {
-      events.push_back(Event::Of(kind, slot, timer).Packed());
+      const std::uint8_t draws = kind == Event::Kind::kCrash ? 1 : nodes_.draws();
+      for (Event event = Event::Of(kind, slot, timer); event.draw < draws; ++event.draw) {
+        events.push_back(event.Packed());
+      }
     };
     const bool restarts = BudgetOf<P>(cluster_).restarts;
     for (std::size_t slot = 0; slot < slots_.nodes(); ++slot) {
@@ -555,6 +566,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
 
   // The event at hand.
   Print event_print_{};
+  std::uint8_t draw_ = 0;
   std::uint64_t steps_ = 0;
   Input<P> input_;
   Effects<P> effects_;

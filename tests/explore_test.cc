@@ -1,8 +1,10 @@
 // Exhaustive search: worlds whose states can be counted by hand, and planted defects.
 #include "stampede/explore/explore.h"
 
+#include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sstream>
 #include <string_view>
 #include <variant>
 
@@ -222,6 +224,24 @@ TEST(Explore, BestFirstFindsADeepDefectInFewStates) {
   EXPECT_TRUE(report.repeats);
 }
 
+TEST(Explore, BestFirstFindsFigure8AndTheMembershipBugOf2015) {
+  const ExploreOptions figure_8 = {.operations = 0,
+                                   .budget = {.timer = 4},
+                                   .defect = "commits-older-term",
+                                   .settings = {{"batch", "1"}}};
+  const ExploreOptions membership = {.replicas = 4,
+                                     .clients = 2,
+                                     .invoke = {"c0 members r0 r1 r2", "c1 members r1 r2 r3"},
+                                     .budget = {.timer = 2},
+                                     .defect = "change-before-commit-in-term"};
+  for (ExploreOptions options : {figure_8, membership}) {
+    options.order = ExploreOrder::kBest;
+    options.most_states = 200'000;
+    const ExploreReport report = ExploreAll<Raft>(options);
+    EXPECT_TRUE(report.violation.has_value() && report.repeats) << options.defect;
+  }
+}
+
 // A client asks r0 once, and has no timer to ask again.
 struct AsksOnce {
   struct Word {
@@ -262,10 +282,152 @@ TEST(Explore, FindsAStateFromWhichNoOperationIsAnswered) {
   EXPECT_TRUE(ExploreAll<Abd>(lossy).complete());  // by timers beyond the budget
 }
 
+// Throws a die at a timer, after a sync and at a message. Three sixes break its claim.
+struct Dice {
+  struct Go {
+    STAMPEDE_NO_FIELDS(Go)
+  };
+  using Message = std::variant<Go>;
+  enum class Timer : std::uint8_t { kThrow };
+  friend constexpr auto EnumNames(Timer) { return Names("throw"); }
+  using Durable = std::uint64_t;
+  struct Replica {
+    std::uint64_t sum = 0;
+    STAMPEDE_FIELDS(Replica, sum)
+  };
+  static void Step(const Context<Dice>& context, Replica& self, const Input<Dice>& input,
+                   Effects<Dice>& out) {
+    if (std::holds_alternative<Boot<Dice>>(input.event)) {
+      for (const int delay : {1, 2}) out.SetTimer(Timer::kThrow, Milliseconds(delay));
+      return;
+    }
+    const bool expires = std::holds_alternative<Expire<Dice>>(input.event);
+    self.sum += 1 + (expires ? Below(input.entropy, 6) : input.entropy % 6);
+    out.Assert(self.sum < 18, "nobody is that lucky");
+    if (!expires) return;
+    out.PersistFirst(self.sum, SyncToken(1));
+    out.Send(context.self, Go());
+  }
+};
+
+TEST(Explore, TriesSeveralValuesOfRandomBitsAndWritesThoseThatMatter) {
+  for (const bool one_by_one : {false, true}) {
+    ExploreOptions options = {
+        .replicas = 1, .budget = {.timer = 1}, .one_by_one = one_by_one, .entropy = 5};
+    EXPECT_TRUE(ExploreAll<Dice>(options).complete());
+    options.entropy = 6;
+    const ExploreReport report = ExploreAll<Dice>(options);
+    EXPECT_TRUE(report.violation.has_value() && report.repeats);
+    EXPECT_THAT(report.schedule.steps.size(), testing::AllOf(testing::Gt(2), testing::Le(5)));
+  }
+}
+
+TEST(Explore, ItsRandomBitsMakeEveryChoiceAmongSoMany) {
+  for (std::uint8_t draws = 1; draws <= 8; ++draws) {
+    for (std::uint64_t choices = 1; choices <= draws; ++choices) {
+      unsigned by_remainder = 0;
+      unsigned by_below = 0;
+      for (std::uint8_t draw = 0; draw < draws; ++draw) {
+        const std::uint64_t bits = internal::BitsOf(Mix(choices, 1), draw, draws);
+        by_remainder |= 1u << bits % choices;
+        by_below |= 1u << Below(bits, choices);
+      }
+      EXPECT_EQ(by_remainder & by_below, (1u << choices) - 1) << int{draws};
+    }
+  }
+}
+
 TEST(Explore, SaysWhereItWasCutOff) {
   const ExploreReport report = ExploreAll<Abd>({.clients = 2, .most_states = 100});
   EXPECT_FALSE(report.complete());
   EXPECT_EQ(report.cut_off, "after 100 states");
+}
+
+// One turn of a search: it begins from `saved` and leaves its checkpoint there.
+absl::StatusOr<ExploreReport> TurnOfVsr(ExploreOptions options, std::string& saved) {
+  std::istringstream file(saved);
+  if (!saved.empty()) options.checkpoints.resume = &file;
+  options.checkpoints.save = [&](std::span<const std::string_view> pieces) {
+    saved.clear();
+    for (const std::string_view piece : pieces) saved += piece;
+    return absl::OkStatus();
+  };
+  return Explore(*NewProtocolDriver<Vsr>(), *NewExplorer<Vsr>(), options);
+}
+
+TEST(ExploreCheckpoints, ASearchInTurnsEndsAsOneInOneGo) {
+  for (ExploreOptions options :
+       {ExploreOptions{.operations = 1, .budget = {.timer = 1}},
+        ExploreOptions{
+            .operations = 1, .budget = {.repeat = 1, .crash = 1}, .order = ExploreOrder::kDepth},
+        ExploreOptions{.operations = 0,
+        .budget = {.crash = 2, .timer = 1},
+        .defect = "paper-recovery",
+        .order = ExploreOrder::kBest}}) {
+    const ExploreReport whole = ExploreAll<Vsr>(options);
+    std::string saved;
+    for (const std::uint64_t part : {4u, 2u}) {
+      options.most_states = whole.counts.states / part;
+      ASSERT_NE(TurnOfVsr(options, saved).value().cut_off, "");
+    }
+    options.most_states = 1;  // a search from nothing would stop far sooner
+    EXPECT_GE(TurnOfVsr(options, saved).value().counts.states, whole.counts.states / 2);
+    options.most_states = 1'000'000;
+    const ExploreReport last = TurnOfVsr(options, saved).value();
+    EXPECT_EQ(last.counts.edges, whole.counts.edges);
+    EXPECT_EQ(last.counts.with_networks, whole.counts.with_networks);
+    EXPECT_EQ(last.counts.nodes_print, whole.counts.nodes_print);
+    EXPECT_EQ(last.reached, whole.reached);
+    EXPECT_EQ(last.schedule, whole.schedule);
+  }
+}
+
+TEST(ExploreCheckpoints, RefusesAnotherSearchAnotherBuildAndDamage) {
+  std::string saved;
+  ASSERT_TRUE(TurnOfVsr({.operations = 1}, saved).ok());
+  EXPECT_THAT(TurnOfVsr({.operations = 2}, saved).status().message(),
+              HasSubstr("another search: vsr --replicas 3 --clients 1 --operations 1"));
+  EXPECT_THAT(TurnOfVsr({.operations = 1, .checkpoints = {.build = "b"}}, saved).status().message(),
+              HasSubstr("another build"));
+  for (std::size_t at = 1; at < saved.size(); at += 13) {
+    std::string flipped = saved;
+    flipped[at] ^= 0x40;
+    for (std::string damaged : {flipped, saved.substr(0, at)}) {
+      ASSERT_THAT(TurnOfVsr({.operations = 1}, damaged).status().message(), HasSubstr("damaged"))
+          << at;
+    }
+  }
+}
+
+TEST(ExploreCheckpoints, SavesOnTheWayAndEndsIfItCannot) {
+  int saves = 0;
+  const auto save = [&](auto) {
+    return ++saves < 3 ? absl::OkStatus() : absl::InternalError("full");
+  };
+  const auto report = Explore(*NewProtocolDriver<Vsr>(), *NewExplorer<Vsr>(),
+                              {.budget = {.timer = 1}, .checkpoints = {.save = save, .every = {}}});
+  EXPECT_EQ(report.status().message(), "full");
+}
+
+TEST(Explore, FindsTheSameWithTablesOnDisk) {
+  ExploreOptions options = {.budget = {.timer = 1}, .memory = 0};
+  const ExploreReport in_memory = ExploreAll<Vsr>(options);
+  options.spill = testing::TempDir() + "stampede-spill";
+  const ExploreReport on_disk = ExploreAll<Vsr>(options);
+  EXPECT_EQ(in_memory.counts.spilled, 0u);
+  EXPECT_GT(on_disk.counts.spilled, 1u << 20);
+  EXPECT_EQ(on_disk.counts.with_networks, in_memory.counts.with_networks);
+  EXPECT_TRUE(std::filesystem::remove(options.spill));  // it is empty
+}
+
+TEST(Explore, EstimatesTheEndOnceTheFrontierShrinks) {
+  const ExploreCounts earlier = {.states = 1'000, .frontier = 500};
+  ExploreCounts now = {
+      .states = 5'000, .depth = 7, .frontier = 400, .seconds = std::chrono::seconds(2)};
+  EXPECT_EQ(ShowExploreProgress(earlier, now),
+            "5,000 states, 2,000/s, depth 7, frontier 400, empty in 8 s at this rate");
+  now.frontier = 600;
+  EXPECT_THAT(ShowExploreProgress(earlier, now), HasSubstr("frontier 600 and growing"));
 }
 
 TEST(Explore, RefusesWhatNeedsTime) {

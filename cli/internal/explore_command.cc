@@ -1,5 +1,8 @@
 // `stampede explore`: every schedule of a small world.
 #include <algorithm>
+#include <deque>
+#include <filesystem>
+#include <fstream>
 #include <iostream>
 
 #include "stampede/cli/internal/commands.h"
@@ -7,6 +10,8 @@
 #include "stampede/cli/internal/progress.h"
 #include "stampede/explore/explore.h"
 #include "stampede/hunt/files.h"
+#include "stampede/hunt/folder_lock.h"
+#include "stampede/hunt/hunt_description.h"
 #include "stampede/hunt/usable_machine.h"
 
 namespace stampede {
@@ -28,6 +33,8 @@ struct ExploreCommandOptions {
   std::string time;
   std::optional<std::uint64_t> jobs;
   std::string out;
+  std::string checkpoint;
+  bool resume = false;
   // What they say; some options write into it.
   ExploreOptions explore;
   const AnyProtocol* driver = nullptr;
@@ -65,27 +72,67 @@ absl::Status CheckExploreOptions(ExploreCommandOptions& options) {
   explore.memory = errors.Take(ParseBytes(options.memory), "--memory");
   if (!options.time.empty()) explore.time = errors.Take(ParseSpan(options.time), "--for");
   explore.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
+  errors.RefuseIf(options.resume && options.checkpoint.empty(), "--resume needs --checkpoint DIR");
   return errors.first();
 }
 
+// The folder of --checkpoint.
+class CheckpointFolder {
+ public:
+  absl::Status Open(const std::string& folder, bool resume, ExploreCheckpoints& checkpoints) {
+    std::error_code ignored;
+    std::filesystem::create_directories(folder, ignored);
+    if (auto status = lock_.Take(folder); !status.ok()) return status;
+    path_ = folder + "/search";
+    checkpoints.build = BuildId();
+    checkpoints.save = [this](auto pieces) { return Save(pieces); };
+    if (!std::filesystem::exists(path_, ignored)) return absl::OkStatus();
+    if (!resume) return absl::AlreadyExistsError(folder + " holds a search: --resume continues it");
+    saved_.open(path_, std::ios::binary);
+    checkpoints.resume = &saved_;
+    return saved_ ? absl::OkStatus() : absl::PermissionDeniedError("cannot read " + path_);
+  }
+
+ private:
+  absl::Status Save(std::span<const std::string_view> pieces) {
+    saved_.close();
+    NewFile file;
+    absl::Status status = file.Open(path_);
+    for (const std::string_view piece : pieces) {
+      if (status.ok()) status = file.Write(piece);
+    }
+    return status.ok() ? file.Commit() : status;
+  }
+
+  FolderLock lock_;
+  std::string path_;
+  std::ifstream saved_;
+};
+
 int RunExplore(const ExploreCommandOptions& options) {
+  ExploreOptions explore = options.explore;
+  CheckpointFolder folder;
+  if (!options.checkpoint.empty()) {
+    const auto status = folder.Open(options.checkpoint, options.resume, explore.checkpoints);
+    if (!status.ok()) return RefuseInput(status, "--checkpoint");
+  }
   const std::atomic<bool>& interrupted = ListenForInterrupts();
   ProgressLine line;
+  std::deque<ExploreCounts> recent;
   const auto progress = [&](const ExploreCounts& now) {
-    line.Update([&](auto) {
-      const double seconds = std::max(now.seconds.count(), 0.001);
-      return WithCommas(now.states) + " states, " +
-             Rounded(static_cast<double>(now.states) / seconds) + "/s, " +
-             Rounded(static_cast<double>(now.edges) / seconds) + " edges/s, depth " +
-             std::to_string(now.depth) + ", frontier " + WithCommas(now.frontier);
-    });
+    recent.push_back(now);
+    if (now.seconds - recent.front().seconds > std::chrono::seconds(10)) recent.pop_front();
+    line.Update([&](auto) { return ShowExploreProgress(recent.front(), now); });
     return !interrupted;
   };
-  const auto report = Explore(*options.driver, *options.explorer, options.explore, progress);
+  const auto report = Explore(*options.driver, *options.explorer, explore, progress);
   line.Clear();
   if (!report.ok()) return RefuseInput(report.status());
   std::cout << ShowExploreReport(*report, *options.driver);
   if (!report->violation.has_value()) {
+    if (!report->cut_off.empty() && !options.checkpoint.empty()) {
+      std::cout << "The same command with --resume continues the search.\n";
+    }
     if (interrupted) return kWasInterrupted;
     return report->complete() ? kNothingFound : kUndecided;
   }
@@ -123,9 +170,20 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--set", options->settings,
               "Fix a setting of the protocol: NAME=VALUE; may be repeated");
   command.Add("--disable", explore.disable, "Do not check this invariant; may be repeated");
+  command
+      .Add("--entropy", explore.entropy,
+           "Try each event with so many values of its random bits: enough for every choice among "
+           "so many")
+      .Between(1, 8);
   command.Add("--max-states", explore.most_states, "Stop after so many states")
       .Between(1, 4'000'000'000);
   command.Add("--memory", options->memory, "Stop when this process has so much. 0: no limit");
+  command.Add("--spill", explore.spill,
+              "Put large tables into files in this folder once a quarter of --memory is in use");
+  command.Add("--checkpoint", options->checkpoint,
+              "Save the search in this folder every five minutes, and when it stops");
+  command.AddFlag("--resume", options->resume,
+                  "Continue the search in --checkpoint, if there is one");
   command.Add("--for", options->time, "Stop after this time");
   command.Add("--jobs", options->jobs, "Threads of --one-by-one. Default: one for each core")
       .Between(1, 256);

@@ -79,6 +79,16 @@ Raft::ObservableState Raft::Observe(const Replica& replica) {
           matches};
 }
 
+// A leader that no other replica follows into its group is where changes of the group go wrong.
+int Raft::Score(std::span<const Replica> replicas) {
+  int score = 0;
+  for (const Replica& replica : replicas) {
+    if (replica.role != raft::Role::kLeader) continue;
+    score += std::ranges::count(replicas, replica.group, &Replica::group) == 1 ? 8 : 2;
+  }
+  return score;
+}
+
 void Raft::Vary(std::uint64_t key, Cluster<Raft>& cluster) {
   Config& config = cluster.config;
   config.heartbeat = Microseconds(LogBetween(Draw(key, 1), 2'000, 32'000));

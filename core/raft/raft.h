@@ -94,6 +94,8 @@ struct Raft {
   static std::string_view NeedsDurations(const Cluster<Raft>& cluster) {
     return cluster.config.reads == raft::ReadMode::kLease ? "reads under leases" : "";
   }
+  // For `explore --order best`: how much the replicas disagree on who leads and who votes.
+  static int Score(std::span<const Replica> replicas);
   static bool KeepsTerm(const Cluster<Raft>& cluster) { return !cluster.config.disks_fail; }
 
   using LoggedOperation = raft::Entry;

@@ -17,13 +17,14 @@ class SearchLimits {
   // Why the search must stop: "after 10s". Empty if it may go on. Also reports the progress.
   std::string Reached(const ExploreCounts& counts);
   std::chrono::duration<double> elapsed() const { return Clock::now() - start_; }
+  void Restart() { start_ = Clock::now(); }
 
  private:
   using Clock = std::chrono::steady_clock;
 
   const ExploreOptions& options_;
   const ExploreProgress& go_on_;
-  const Clock::time_point start_ = Clock::now();
+  Clock::time_point start_ = Clock::now();
   Clock::time_point looked_ = start_;
 };
 

@@ -12,6 +12,10 @@
 #include <span>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
+#include "stampede/explore/internal/checkpoint.h"
+#include "stampede/explore/internal/spill.h"
+
 namespace stampede::internal {
 
 class Networks {
@@ -37,6 +41,9 @@ class Networks {
   void KeepOnly(std::span<std::vector<Set>* const> lists);
   std::size_t nodes() const { return nodes_.size(); }
 
+  void Save(CheckpointWriter& out) const { out.Add(nodes_); }
+  void Restore(CheckpointReader& in, absl::FunctionRef<bool(Item)> exists);
+
  private:
   // `item` is the greatest in the set. `with` may hold it again.
   struct Node {
@@ -59,8 +66,8 @@ class Networks {
   template <class Compute>
   Set Cached(Operation operation, std::uint32_t a, std::uint64_t b, Compute compute);
 
-  std::vector<Node> nodes_ = std::vector<Node>(2);              // a node stands behind its children
-  std::vector<Set> table_;                                      // finds a node by its fields
+  Table<Node> nodes_ = Table<Node>(2);                          // a node stands behind its children
+  Table<Set> table_;                                            // finds a node by its fields
   std::vector<Result> results_ = std::vector<Result>(1 << 18);  // a later one replaces an earlier
 };
 

@@ -32,6 +32,9 @@ struct Event {
   // The node that steps crashes right afterwards: nothing that it wrote in this event is durable.
   bool crashes = false;
   std::uint32_t what = 0;
+  std::uint8_t draw = 0;  // which value of random bits its steps get
+
+  static constexpr int kWhatBits = 25;
 
   static Event Of(Kind kind, std::size_t slot, std::size_t timer = 0) {
     return {kind, false, static_cast<std::uint32_t>(slot << 8 | timer)};
@@ -40,12 +43,23 @@ struct Event {
   std::size_t timer() const { return what & 0xFF; }
 
   std::uint32_t Packed() const {
-    return static_cast<std::uint32_t>(kind) << 29 | std::uint32_t{crashes} << 28 | what;
+    return static_cast<std::uint32_t>(kind) << 29 | std::uint32_t{crashes} << 28 |
+           std::uint32_t{draw} << kWhatBits | what;
   }
   static Event Unpack(std::uint32_t packed) {
-    return {static_cast<Kind>(packed >> 29), (packed >> 28 & 1) != 0, packed & 0xFFFFFFF};
+    return {static_cast<Kind>(packed >> 29), (packed >> 28 & 1) != 0,
+            packed & ((1u << kWhatBits) - 1), static_cast<std::uint8_t>(packed >> kWhatBits & 7)};
   }
 };
+
+// The random bits of value `draw` among `draws`, up to 8. Together the values give every result of
+// `bits % n` and of `Below(bits, n)` for n up to `draws`. `salt` keeps nonces apart.
+constexpr std::uint64_t BitsOf(std::uint64_t salt, std::uint8_t draw, std::uint8_t draws) {
+  constexpr std::uint64_t kCommonMultiple = 840;
+  if (draws == 1) return salt;
+  const std::uint64_t part = ~std::uint64_t{0} / draws;
+  return (part * draw + part / 2 + (salt >> 16)) / kCommonMultiple * kCommonMultiple + draw;
+}
 
 // What an event does to the nodes.
 struct Outcome {
@@ -55,6 +69,14 @@ struct Outcome {
   bool syncs = false;           // the node wrote something, so it can crash before that is durable
   std::uint32_t situation = 0;  // the nodes afterwards
   std::vector<std::uint32_t> sent;  // numbers of messages, in the order in which they left
+  bool new_mark = false;            // no step has reached one of its marks before
+  // For a schedule, which names inputs by counting them.
+  std::vector<std::uint64_t> timers_set = {};  // names without their counts
+  struct Step {
+    NodeId node;
+    std::uint64_t entropy = 0;
+  };
+  std::vector<Step> steps = {};  // a node's further ones follow its syncs
 };
 
 // Steps nodes. Of one world, one stepper works at a time.
@@ -78,10 +100,9 @@ class Nodes {
  public:
   struct Situation {
     Print print;
-    std::uint32_t events;   // number of the list of those that need no message
-    std::uint32_t outline;  // a hash of the replicas' summaries, and of how often each has started
-    std::int32_t score;     // P::Score
-    bool done;              // all operations are
+    std::uint32_t events;  // number of the list of those that need no message
+    std::int32_t score;    // P::Score
+    bool done;             // all operations are
   };
   struct Message {
     Print print;
@@ -93,12 +114,21 @@ class Nodes {
   virtual std::unique_ptr<Stepper> NewStepper() = 0;
   // The `index`-th operation of a client, from 1, as JSON.
   virtual std::string Operation(std::uint16_t client, std::uint64_t index) const = 0;
-  // How many situations and states of single nodes there are so far.
+  // How many situations, states of single nodes and messages there are so far.
   virtual std::uint64_t situations() const = 0;
   virtual std::uint64_t node_states() const = 0;
+  virtual std::uint64_t messages() const = 0;
   // The sum of the fingerprints of all states of single nodes: the same set, the same sum.
   virtual Print NodeStates() const = 0;
 
+  // How many values of random bits each event is tried with. REQUIRES: no step was taken yet.
+  void set_draws(std::uint8_t draws) { draws_ = draws; }
+  std::uint8_t draws() const { return draws_; }
+
+  // The number of the node's state.
+  std::uint32_t NodeIn(std::uint32_t situation, std::size_t slot) const {
+    return cells_[situation * (std::uint64_t{slots_.nodes()} + 1) + slot];
+  }
   const NodeSlots& slots() const { return slots_; }
   const Situation& situation(std::uint32_t number) const { return situation_infos_[number]; }
   const Message& message(std::uint32_t number) const { return message_infos_[number]; }
@@ -108,6 +138,9 @@ class Nodes {
   explicit Nodes(const NodeSlots& slots) : slots_(slots) {}
 
   const NodeSlots slots_;
+  std::uint8_t draws_ = 1;
+  // Of each situation the numbers of its nodes, by slot, and of what the invariants remember.
+  StableList<std::uint32_t> cells_;
   StableList<Situation> situation_infos_;
   StableList<Message> message_infos_;
   Values<std::vector<std::uint32_t>> lists_;  // of packed events

@@ -12,7 +12,7 @@ namespace stampede::internal {
 
 // Adds the steps to `scenario`, and returns what the last one violates. REQUIRES: the events lead
 // to a violation.
-// With `stuck` they lead to a state without progress instead.
+// With `stuck` they lead to a state without progress instead. The steps fix all random bits.
 Violation WriteSchedule(Nodes& nodes, const std::vector<Event>& events, bool stuck,
                         scenario::Scenario& scenario);
 

@@ -25,8 +25,10 @@ struct Found {
 };
 
 // Goes from situation to situation, and keeps for each the set of networks that it can have. It
-// reaches the same situations as SearchOneByOne(). Breadth first, its violation is as short.
-Found SearchBySets(Nodes& nodes, const ExploreOptions& options, const ExploreProgress& go_on);
+// reaches the same situations as SearchOneByOne(). Breadth first, its violation is as short. `name`
+// tells its checkpoints from those of other searches.
+absl::StatusOr<Found> SearchBySets(Nodes& nodes, const ExploreOptions& options,
+                                   std::string_view name, const ExploreProgress& go_on);
 
 // Goes through all schedules within the budget, all of one length before any longer one. What it
 // finds does not depend on the number of threads, unless it is cut off.

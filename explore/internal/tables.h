@@ -15,6 +15,7 @@
 
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
+#include "stampede/explore/internal/spill.h"
 
 namespace stampede::internal {
 
@@ -49,6 +50,17 @@ constexpr Print Part(std::uint64_t place, Print print) {
 template <class T>
 class StableList {
  public:
+  StableList() = default;
+  StableList(const StableList&) = delete;
+  StableList& operator=(const StableList&) = delete;
+  ~StableList() {
+    for (std::size_t i = 0; i < kChunks; ++i) {
+      if (chunks_[i] == nullptr) continue;
+      std::destroy_n(chunks_[i].load(), kFirst << i);
+      TableAllocator<T>().deallocate(chunks_[i], kFirst << i);
+    }
+  }
+
   T& operator[](std::uint64_t number) const {
     const Place place(number);
     return chunks_[place.chunk].load(std::memory_order_acquire)[place.offset];
@@ -58,9 +70,10 @@ class StableList {
     auto& chunk = chunks_[place.chunk];
     if (chunk.load(std::memory_order_acquire) == nullptr) {
       const std::lock_guard lock(mutex_);
-      if (owned_[place.chunk] == nullptr) {
-        owned_[place.chunk] = std::make_unique_for_overwrite<T[]>(kFirst << place.chunk);
-        chunk.store(owned_[place.chunk].get(), std::memory_order_release);
+      if (chunk == nullptr) {
+        T* const elements = TableAllocator<T>().allocate(kFirst << place.chunk);
+        std::uninitialized_default_construct_n(elements, kFirst << place.chunk);
+        chunk.store(elements, std::memory_order_release);
       }
     }
     return (*this)[number];
@@ -78,7 +91,6 @@ class StableList {
   static constexpr std::size_t kChunks = 26;  // enough for 32 bits
 
   std::array<std::atomic<T*>, kChunks> chunks_{};
-  std::array<std::unique_ptr<T[]>, kChunks> owned_;
   std::mutex mutex_;
 };
 
@@ -94,7 +106,7 @@ class SharedTable {
   template <class Visit>
   void At(const Key& key, Visit&& visit) {
     const std::uint64_t hash = Entry::Hash(key);
-    Shard& shard = shards_[hash >> 56];
+    Shard& shard = shards_[hash >> (64 - kShardBits)];
     const std::lock_guard lock(shard.mutex);
     if (4 * (shard.used + 1) > 3 * shard.entries.size()) Grow(shard);
     Entry& entry = Find(shard.entries, key, hash);
@@ -107,28 +119,42 @@ class SharedTable {
     visit(entry, is_new);
   }
 
+  // Begins to load the place of a key. A shard that grows meanwhile makes that useless, no more.
+  void Prefetch(const Key& key) const {
+    const std::uint64_t hash = Entry::Hash(key);
+    const Shard& shard = shards_[hash >> (64 - kShardBits)];
+    const std::size_t at = hash & shard.mask.load(std::memory_order_acquire);
+    __builtin_prefetch(shard.first.load(std::memory_order_relaxed) + at);
+  }
+
  private:
+  static constexpr int kShardBits = 6;
   struct Shard {
     std::mutex mutex;
-    std::vector<Entry> entries;
+    Table<Entry> entries;
     std::size_t used = 0;
+    // Of `entries`, for readers without the lock.
+    std::atomic<const Entry*> first = nullptr;
+    std::atomic<std::size_t> mask = 0;
   };
 
-  static Entry& Find(std::vector<Entry>& entries, const Key& key, std::uint64_t hash) {
+  static Entry& Find(Table<Entry>& entries, const Key& key, std::uint64_t hash) {
     const std::size_t mask = entries.size() - 1;
     std::size_t at = hash & mask;
     while (entries[at].used && !(entries[at].key == key)) at = (at + 1) & mask;
     return entries[at];
   }
   static void Grow(Shard& shard) {
-    std::vector<Entry> entries(shard.entries.empty() ? 4 : 2 * shard.entries.size());
+    Table<Entry> entries(shard.entries.empty() ? 4 : 2 * shard.entries.size());
     for (const Entry& entry : shard.entries) {
       if (entry.used) Find(entries, entry.key, Entry::Hash(entry.key)) = entry;
     }
     shard.entries = std::move(entries);
+    shard.first = shard.entries.data();
+    shard.mask = shard.entries.size() - 1;
   }
 
-  std::array<Shard, 256> shards_;
+  std::array<Shard, 1 << kShardBits> shards_;
 };
 
 // Numbers fingerprints from 0 on.
@@ -145,6 +171,7 @@ class Numbering {
     });
     return number;
   }
+  void Prefetch(Print print) const { table_.Prefetch({LowOf(print), HighOf(print)}); }
   std::uint32_t size() const { return size_.load(std::memory_order_relaxed); }
 
  private:

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <vector>
 
+#include "stampede/explore/internal/checkpoint.h"
 #include "stampede/explore/internal/nodes.h"
 #include "stampede/explore/internal/tables.h"
 
@@ -26,6 +27,9 @@ struct Transition {
   bool possible : 1 = false;
   bool violated : 1 = false;
   bool syncs : 1 = false;
+  static std::uint64_t KeyOf(std::uint32_t before, Event event) {
+    return std::uint64_t{before} << 32 | event.Packed();
+  }
   static std::uint64_t Hash(std::uint64_t key) { return Mix(key, 1); }
 
   // Whether the event changes nothing in the situation `before`.
@@ -48,13 +52,25 @@ class Transitions {
   // All nodes start for the first time.
   const Transition& first() const { return first_; }
   Transition After(std::uint32_t situation, Event event);
+  void Prefetch(std::uint32_t situation, Event event) const {
+    known_.Prefetch(Transition::KeyOf(situation, event));
+  }
   const Sent& sent(const Transition& transition) const { return sent_[transition.sent]; }
 
   // Of all steps so far. REQUIRES: no other thread takes one.
   bool undecided() const { return undecided_; }
   const std::vector<bool>& marks() const { return stepper_->marks(); }
 
+  // States of nodes cannot be written to a file. Steps are pure, so Restore() makes them again by
+  // the steps that met something first: about one for each situation.
+  void Save(CheckpointWriter& out) const { out.Add(discoveries_); }
+  void Restore(CheckpointReader& in);
+  // Whether the numbers stand for something.
+  bool Knows(std::uint32_t situation, Event event) const;
+
  private:
+  // Grows with each situation or message that is new, and when a check first gives up.
+  std::uint64_t Discovered() const;
   void Keep(Transition& transition);
 
   Nodes& nodes_;
@@ -66,6 +82,7 @@ class Transitions {
   Transition first_;
   SharedTable<Transition> known_;
   Values<Sent> sent_;
+  Table<std::uint64_t> discoveries_;  // keys of transitions
 };
 
 }  // namespace stampede::internal

@@ -1,0 +1,66 @@
+// A checkpoint is a line that names the search, and its tables as they lie in memory. Each table
+// has its size and a checksum in front. Only the build that wrote a checkpoint reads it.
+#ifndef STAMPEDE_EXPLORE_INTERNAL_CHECKPOINT_H_
+#define STAMPEDE_EXPLORE_INTERNAL_CHECKPOINT_H_
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <istream>
+#include <span>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "absl/status/status.h"
+
+namespace stampede::internal {
+
+// Copies nothing: what is added must outlive the use of pieces().
+class CheckpointWriter {
+ public:
+  CheckpointWriter(std::string_view build, std::string_view search);
+
+  template <class List>
+  void Add(const List& list) {
+    static_assert(std::has_unique_object_representations_v<typename List::value_type>);
+    AddBytes({reinterpret_cast<const char*>(list.data()), std::span(list).size_bytes()});
+  }
+  std::span<const std::string_view> pieces() const { return pieces_; }
+
+ private:
+  void AddBytes(std::string_view bytes);
+
+  std::deque<std::array<std::uint64_t, 2>> heads_;
+  std::vector<std::string_view> pieces_;
+};
+
+// After the first error all lists come out empty.
+class CheckpointReader {
+ public:
+  CheckpointReader(std::istream& file, std::string_view build, std::string_view search);
+
+  template <class List>
+  void Take(List& list) {
+    list.resize(ReadHead() / sizeof(typename List::value_type));
+    ReadBytes({reinterpret_cast<char*>(list.data()), std::span(list).size_bytes()});
+    if (!status_.ok()) list.clear();
+  }
+  // The checkpoint is damaged unless `holds`. Returns whether all is well so far.
+  bool Expect(bool holds);
+  const absl::Status& status() const { return status_; }
+
+ private:
+  std::uint64_t ReadHead();
+  void ReadBytes(std::span<char> bytes);
+
+  std::istream& file_;
+  std::uint64_t file_size_ = 0;
+  std::array<std::uint64_t, 2> head_{};
+  absl::Status status_;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_EXPLORE_INTERNAL_CHECKPOINT_H_
