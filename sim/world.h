@@ -205,7 +205,7 @@ class World<P> {
   typename CoverageCounter<P>::Replicas ReplicasNow() const { return {replicas_, summaries_, up_}; }
   bool PromisesProgress(const FaultState& faults);
   void ExcuseClients();
-  std::optional<NodeId> LeaderOf(ReplicaSet core) const;
+  std::optional<NodeId> LeaderOf(ReplicaSet core, ReplicaSet members) const;
 
   // Commands.
   bool DoNow(const InvokeOperation&, AfterStep) { return false; }
@@ -703,9 +703,9 @@ bool World<P>::CrashesNow(std::size_t slot, std::uint64_t packed_name) {
     node.crash = {slots_.IdOf(slot), node.steps, planned.effect, planned.loss, planned.down};
     found = true;
   }
-  const bool settled = !disks_[slot].syncing && !effects_.Syncs();
   const auto due = [&](const CrashPoint& planned) {
-    return planned.settled ? settled && planned.step <= node.steps : planned.step == node.steps;
+    if (!planned.settled) return planned.step == node.steps;
+    return planned.step <= node.steps && !disks_[slot].syncing && !effects_.Syncs();
   };
   for (const CrashPoint& planned : node.crashes) {
     if (!due(planned) || (planned.within_fault_model && !IsWithinFaultModel(planned))) continue;
@@ -896,11 +896,11 @@ bool World<P>::PromisesProgress(const FaultState& faults) {
 template <Protocol P>
 void World<P>::ExcuseClients() {
   if (connectivity_.whole() || options_.demand_progress) return;
-  const ReplicaSet core =
-      ProgressingReplicas<P>(options_.cluster, NewestMembers<P>(replicas_, summaries_, up_),
-                             Recovering(summaries_, up_), connectivity_, summaries_);
+  const ReplicaSet members = NewestMembers<P>(replicas_, summaries_, up_);
+  const ReplicaSet core = ProgressingReplicas<P>(
+      options_.cluster, members, Recovering(summaries_, up_), connectivity_, summaries_);
   ReplicaSet needed = core;
-  if (const auto leader = LeaderOf(core); leader.has_value()) needed.Add(*leader);
+  if (const auto leader = LeaderOf(core, members); leader.has_value()) needed.Add(*leader);
   for (std::uint16_t c = 0; c < slots_.clients; ++c) {
     const bool paused = faults_.node(slots_.SlotOf(NodeId::Client(c))).paused;
     const ReplicaSet in_touch = connectivity_.InTouchWith(NodeId::Client(c));
@@ -908,16 +908,22 @@ void World<P>::ExcuseClients() {
   }
 }
 
-// The replica in touch with all of `core` that leads in the latest term; nothing where none does.
+// The replica that leads in the latest term and may go on to: it is in touch with all of `core`, or
+// with a majority while all of `core` hear it. A leader of seven that is deaf to two has no reason
+// to leave, even if the core holds these two
+// (scenarios/vsr/client-cut-from-half-deaf-primary.json).
 template <Protocol P>
-std::optional<NodeId> World<P>::LeaderOf(ReplicaSet core) const {
+std::optional<NodeId> World<P>::LeaderOf(ReplicaSet core, ReplicaSet members) const {
   std::optional<NodeId> leader;
   if (core.empty()) return leader;
   const auto term = [this](NodeId id) {
     return std::pair(summaries_[id.index()].epoch, summaries_[id.index()].term);
   };
-  for (const NodeId id : InTouchWithAll(core, connectivity_)) {
-    if (!summaries_[id.index()].leading) continue;
+  const ReplicaSet attached = InTouchWithAll(core, connectivity_);
+  for (const NodeId id : connectivity_.running()) {
+    const bool followed = (core - connectivity_.ReachedBy(id)).empty() &&
+                          2 * (connectivity_.InTouchWith(id) & members).size() > members.size();
+    if (!summaries_[id.index()].leading || !(attached.Contains(id) || followed)) continue;
     if (!leader.has_value() || term(id) > term(*leader)) leader = id;
   }
   return leader;
