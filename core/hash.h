@@ -28,13 +28,16 @@ class Hasher {
 
   void Add(std::string_view bytes) {
     Add(std::uint64_t{bytes.size()});
-    while (!bytes.empty()) {
-      std::uint64_t word = 0;
-      const std::size_t taken = bytes.size() < sizeof(word) ? bytes.size() : sizeof(word);
-      std::memcpy(&word, bytes.data(), taken);
+    std::uint64_t word = 0;
+    for (; bytes.size() >= sizeof(word); bytes.remove_prefix(sizeof(word))) {
+      std::memcpy(&word, bytes.data(), sizeof(word));
       Add(word);
-      bytes.remove_prefix(taken);
     }
+    if (bytes.empty()) return;
+    word = 0;
+    for (std::size_t i = bytes.size(); i-- > 0;)
+      word = word << 8 | static_cast<unsigned char>(bytes[i]);
+    Add(word);
   }
 
   constexpr std::uint64_t value() const { return state_; }

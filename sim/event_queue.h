@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_SIM_EVENT_QUEUE_H_
 #define STAMPEDE_SIM_EVENT_QUEUE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -23,7 +24,7 @@ class Scheduled {
 
   // REQUIRES: 0 <= at < 2^44 microseconds, which is 203 days; index < 2^28. Of `tie` the low 20
   // bits count.
-  Scheduled(Time at, std::uint32_t tie, EventKind kind, std::uint32_t index)
+  constexpr Scheduled(Time at, std::uint32_t tie, EventKind kind, std::uint32_t index)
       : key_(static_cast<std::uint64_t>(at.microseconds()) << kTieBits |
              (tie & ((1u << kTieBits) - 1))),
         event_(static_cast<std::uint32_t>(kind) << kIndexBits | index) {}
@@ -47,25 +48,27 @@ class Scheduled {
   std::uint64_t event_;
 };
 
-// A 4-ary min-heap over a vector: half the levels of a binary heap, children on one cache line, and
-// forked by copying a vector.
+// Most events are messages, which come up before nearly all timers. So the earliest events stand in
+// a short sorted list, where such an event passes few others and leaves at no cost. A heap holds
+// the rest, so that a large cluster still takes logarithmic time.
 class EventQueue {
  public:
   // Begins anew; ties are drawn under `salt`.
   void Start(std::uint64_t salt) {
-    heap_.clear();
+    near_.clear();
+    far_.clear();
     salt_ = salt;
   }
 
-  bool empty() const { return heap_.empty(); }
-  std::size_t size() const { return heap_.size(); }
+  bool empty() const { return near_.empty(); }
+  std::size_t size() const { return near_.size() + far_.size(); }
 
   // REQUIRES for both: not empty.
-  const Scheduled& top() const { return heap_.front(); }
+  const Scheduled& top() const { return near_.back(); }
   void Pop() {
-    const Scheduled last = heap_.back();
-    heap_.pop_back();
-    if (!heap_.empty()) SiftDown(last);
+    near_.pop_back();
+    if (near_.empty() && !far_.empty()) [[unlikely]]
+      BringNear();
   }
 
   // The draw about an event of this name: its tie, and for a message its latency.
@@ -82,50 +85,43 @@ class EventQueue {
     Push({at, tie, kind, index});
   }
 
-  void Push(const Scheduled& event) {
-    std::size_t hole = heap_.size();
-    heap_.push_back(event);
-    while (hole > 0) {
-      const std::size_t parent = (hole - 1) / 4;
-      if (!(event < heap_[parent])) break;
-      heap_[hole] = heap_[parent];
-      hole = parent;
-    }
-    heap_[hole] = event;
+  [[gnu::always_inline]] void Push(Scheduled event) {
+    if (near_.size() == kMostNear) [[unlikely]]
+      MakeRoom();
+    if (!far_.empty() && far_.front() < event) [[unlikely]]
+      return PushFar(event);
+    near_.push_back(kBlank);
+    Scheduled* const first = near_.data();
+    Scheduled* hole = &near_.back();
+    for (; hole != first && hole[-1] < event; --hole) *hole = hole[-1];
+    *hole = event;
   }
 
  private:
-  void SiftDown(const Scheduled& event) {
-    const std::size_t size = heap_.size();
-    std::size_t hole = 0;
-    while (true) {
-      const std::size_t first = hole * 4 + 1;
-      if (first >= size) break;
-      const std::size_t least = LeastChild(first, size);
-      if (!(heap_[least] < event)) break;
-      heap_[hole] = heap_[least];
-      hole = least;
-    }
-    heap_[hole] = event;
-  }
+  static constexpr std::size_t kMostNear = 64;
+  static constexpr Scheduled kBlank{Time(), 0, EventKind::kWindow, 0};
+  static constexpr auto kLater = [](const Scheduled& a, const Scheduled& b) { return b < a; };
 
-  // The least of the up to four siblings from `first` on.
-  std::size_t LeastChild(std::size_t first, std::size_t size) const {
-    const Scheduled* heap = heap_.data();
-    if (first + 4 <= size) [[likely]] {  // in pairs: fewer comparisons wait for each other
-      const std::size_t a = first + (heap[first + 1] < heap[first] ? 1 : 0);
-      const std::size_t b = first + 2 + (heap[first + 3] < heap[first + 2] ? 1 : 0);
-      return heap[b] < heap[a] ? b : a;
+  [[gnu::noinline]] void PushFar(Scheduled event) {
+    far_.push_back(event);
+    std::push_heap(far_.begin(), far_.end(), kLater);
+  }
+  [[gnu::noinline]] void MakeRoom() {
+    for (std::size_t i = 0; i < kMostNear / 4; ++i) PushFar(near_[i]);
+    near_.erase(near_.begin(), near_.begin() + kMostNear / 4);
+  }
+  [[gnu::noinline]] void BringNear() {
+    while (!far_.empty() && near_.size() < kMostNear / 2) {
+      std::pop_heap(far_.begin(), far_.end(), kLater);
+      near_.push_back(far_.back());
+      far_.pop_back();
     }
-    std::size_t least = first;
-    for (std::size_t child = first + 1; child < size; ++child) {
-      if (heap[child] < heap[least]) least = child;
-    }
-    return least;
+    std::reverse(near_.begin(), near_.end());
   }
 
   std::uint64_t salt_ = 0;
-  std::vector<Scheduled> heap_;
+  std::vector<Scheduled> near_;  // the earliest comes last; empty only if `far_` is
+  std::vector<Scheduled> far_;   // none is before any of `near_`
 };
 
 }  // namespace stampede

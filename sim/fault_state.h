@@ -42,7 +42,8 @@ class FaultState {
   // No fault anywhere. Keeps its memory.
   void Reset(const NodeSlots& slots) {
     slots_ = slots;
-    nodes_.assign(slots.nodes(), NodeFaults());
+    static constexpr NodeFaults kNone;  // copies of a temporary would wait for its narrow stores
+    nodes_.assign(slots.nodes(), kNone);
     row_words_ = (slots.nodes() + 63) / 64;
     cut_.assign(slots.nodes() * row_words_, 0);
     slow_links_.clear();

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <gtest/gtest.h>
+#include <set>
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
@@ -31,6 +32,27 @@ TEST(EventQueue, GivesEventsByTimeThenTieThenWhat) {
     queue.Pop();
   }
   EXPECT_TRUE(queue.empty());
+}
+
+TEST(EventQueue, KeepsItsOrderWhileItGrowsAndShrinks) {
+  EventQueue queue;
+  std::set<Scheduled> expected;
+  Time now;
+  for (std::uint32_t i = 0; i < 20'000; ++i) {
+    const bool grows = i / 1'000 % 2 == 0;
+    if (expected.empty() || Chance(Draw(1, i), grows ? 700'000 : 250'000)) {
+      const Scheduled event(now + Duration(LogBetween(Draw(2, i), 1, 10'000)), 1, EventKind::kTimer,
+                            i);
+      queue.Push(event);
+      expected.insert(event);
+      continue;
+    }
+    ASSERT_EQ(queue.size(), expected.size());
+    ASSERT_EQ(queue.top().index(), expected.begin()->index());
+    now = queue.top().at();
+    queue.Pop();
+    expected.erase(expected.begin());
+  }
 }
 
 TEST(NodeClock, NeverWakesANodeBeforeItsOwnClockSaysSo) {
