@@ -111,7 +111,9 @@ class OutstandingRequests {
     std::size_t client;
     Request request;
   };
-  static constexpr std::size_t kMostGivenUp = 64;
+  // More than the clients of a usual run can give up. The oldest may still stand in a log: if it is
+  // forgotten and then decided, the log explains no read of it, and a costly search begins.
+  static constexpr std::size_t kMostGivenUp = 1024;
 
   std::vector<std::vector<Request>> clients_;
   std::vector<GivenUp> given_up_;  // the oldest first

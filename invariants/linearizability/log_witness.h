@@ -174,7 +174,7 @@ class LogWitness {
 
   static constexpr Name kNobody = {~std::size_t{0}, 0};
   // Operations that were given up and not decided stay; of so many the oldest is forgotten.
-  static constexpr std::size_t kMostFollowed = 256;
+  static constexpr std::size_t kMostFollowed = 1024;
 
   linearizability::ModelKind model_{};
   OutstandingRequests<P> requests_;
