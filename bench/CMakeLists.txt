@@ -1,6 +1,6 @@
 stampede_benchmark(simulation_benchmark
   SOURCES simulation_benchmark.cc
-  DEPENDS stampede::hunt stampede::vsr_invariants)
+  DEPENDS stampede::hunt stampede::vsr_driver)
 stampede_benchmark(linearizability_benchmark
   SOURCES linearizability_benchmark.cc
   DEPENDS stampede::histories)
@@ -11,3 +11,4 @@ endif()
 stampede_benchmark(witness_benchmark
   SOURCES witness_benchmark.cc
   DEPENDS stampede::invariants stampede::kv)
+add_subdirectory(stateright)

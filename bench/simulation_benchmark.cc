@@ -12,6 +12,7 @@
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/hunt/hunt.h"
 #include "stampede/invariants/vsr/invariants.h"
+#include "stampede/protocols/vsr_runs.h"
 #include "stampede/sim/hunt_settings.h"
 #include "stampede/sim/run.h"
 #include "stampede/sim/swarm_worker.h"

@@ -1,9 +1,7 @@
-#include "stampede/testing/main.h"
-
-#include "stampede/protocols/abd_driver.h"
-#include "stampede/protocols/raft_driver.h"
-#include "stampede/protocols/vsr_driver.h"
+#include "stampede/cli/command_line.h"
+#include "stampede/protocols/shipped.h"
 
 int main(int argc, char** argv) {
-  return stampede::Main<stampede::Vsr, stampede::Abd, stampede::Raft>(argc, argv);
+  return stampede::RunCommandLine(argc, argv, stampede::ShippedProtocols(),
+                                  stampede::ShippedExplorers());
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/hunt/internal/hunt_job.h"
 
 namespace stampede {
 namespace {
@@ -47,5 +48,34 @@ std::optional<RunDifference> Locate(std::uint64_t run_seed, RepeatedIn where,
   auto difference = there();
   return difference.has_value() ? difference : here();
 }
+
+namespace internal {
+
+void HuntJob::Repeat(const Made& made) {
+  const auto start = std::chrono::steady_clock::now();
+  progress_.same_process.fetch_add(1, std::memory_order_relaxed);
+  const RunOutcome outcome = second_->Run(made.run_seed);
+  if (DigestOf(outcome, *second_) != made.digest) {
+    Differs(made, RepeatedIn::kSameProcess);
+  } else {
+    // As long as a machine with other work may take for what took this long here.
+    const auto limit = std::chrono::seconds(60) + 100 * made.time;
+    if (!peer_.ComesTo(made.digest, made.run_seed,
+                       std::chrono::duration_cast<std::chrono::milliseconds>(limit))) {
+      Differs(made, RepeatedIn::kSecondProcess);
+    }
+  }
+  repeating_ += std::chrono::steady_clock::now() - start;
+  progress_.repeating_time = static_cast<std::uint64_t>(
+      std::chrono::duration_cast<std::chrono::nanoseconds>(repeating_).count());
+  listener_.OnRepeated();
+}
+
+void HuntJob::Differs(const Made& made, RepeatedIn where) {
+  listener_.OnNondeterminism({made.run, made.run_seed, where});
+  shared_.Found(made.run);
+}
+
+}  // namespace internal
 
 }  // namespace stampede

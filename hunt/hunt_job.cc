@@ -256,31 +256,6 @@ void HuntJob::MakeRun(std::uint64_t run) {
   to_repeat_ = made;
 }
 
-void HuntJob::Repeat(const Made& made) {
-  const auto start = Clock::now();
-  progress_.same_process.fetch_add(1, std::memory_order_relaxed);
-  const RunOutcome outcome = second_->Run(made.run_seed);
-  if (DigestOf(outcome, *second_) != made.digest) {
-    Differs(made, RepeatedIn::kSameProcess);
-  } else {
-    // As long as a machine with other work may take for what took this long here.
-    const auto limit = std::chrono::seconds(60) + 100 * made.time;
-    if (!peer_.ComesTo(made.digest, made.run_seed,
-                       std::chrono::duration_cast<std::chrono::milliseconds>(limit))) {
-      Differs(made, RepeatedIn::kSecondProcess);
-    }
-  }
-  repeating_ += Clock::now() - start;
-  progress_.repeating_time = static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::nanoseconds>(repeating_).count());
-  listener_.OnRepeated();
-}
-
-void HuntJob::Differs(const Made& made, RepeatedIn where) {
-  listener_.OnNondeterminism({made.run, made.run_seed, where});
-  shared_.Found(made.run);
-}
-
 void Keep(const HuntPlan& plan, Finding finding, HuntResult& result) {
   if (plan.on_finding) plan.on_finding(finding);
   result.findings.push_back(std::move(finding));

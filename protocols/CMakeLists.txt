@@ -1,20 +1,23 @@
 # One driver for each protocol that we ship. Each is a library of its own and is compiled once, in
 # three files: what makes runs, what searches all schedules, and all else.
 stampede_library(vsr_driver
-  HEADERS vsr_driver.h
+  HEADERS vsr_driver.h vsr_runs.h
   SOURCES vsr_driver.cc vsr_explorer.cc vsr_runs.cc
   DEPENDS stampede::explore stampede::vsr_invariants)
 stampede_library(abd_driver
-  HEADERS abd_driver.h
+  HEADERS abd_driver.h abd_runs.h
   SOURCES abd_driver.cc abd_explorer.cc abd_runs.cc
   DEPENDS stampede::explore stampede::abd_invariants)
 stampede_library(raft_driver
-  HEADERS raft_driver.h
+  HEADERS raft_driver.h raft_runs.h
   SOURCES raft_driver.cc raft_explorer.cc raft_runs.cc
   DEPENDS stampede::explore stampede::raft_invariants)
 # On two cores they take half of the time when each is compiled alone.
 set_target_properties(stampede_vsr_driver stampede_abd_driver stampede_raft_driver
                       PROPERTIES UNITY_BUILD OFF)
+# JSON and text run for moments.
+set_source_files_properties(vsr_driver.cc abd_driver.cc raft_driver.cc
+                            PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
 stampede_library(shipped_protocols
   HEADERS shipped.h
   SOURCES shipped.cc

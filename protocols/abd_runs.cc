@@ -1,6 +1,13 @@
-// What makes runs of ABD: the World, its steps and its invariants.
-#include "stampede/core/abd/abd.h"
-#include "stampede/invariants/abd/invariants.h"
+#include "stampede/protocols/abd_runs.h"
+
 #include "stampede/replay/typed_run.h"
+
+namespace stampede {
+
+template class World<Abd>;
+template class Run<Abd, AbdInvariants>;
+template class SwarmWorker<Abd, AbdInvariants>;
+
+}  // namespace stampede
 
 STAMPEDE_DEFINE_RUNS(stampede::Abd);

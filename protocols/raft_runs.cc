@@ -1,6 +1,13 @@
-// What makes runs of Raft: the World, its steps and its invariants.
-#include "stampede/core/raft/raft.h"
-#include "stampede/invariants/raft/invariants.h"
+#include "stampede/protocols/raft_runs.h"
+
 #include "stampede/replay/typed_run.h"
+
+namespace stampede {
+
+template class World<Raft>;
+template class Run<Raft, RaftInvariants>;
+template class SwarmWorker<Raft, RaftInvariants>;
+
+}  // namespace stampede
 
 STAMPEDE_DEFINE_RUNS(stampede::Raft);

@@ -1,6 +1,13 @@
-// What makes runs of VSR: the World, its steps and its invariants.
-#include "stampede/core/vsr/vsr.h"
-#include "stampede/invariants/vsr/invariants.h"
+#include "stampede/protocols/vsr_runs.h"
+
 #include "stampede/replay/typed_run.h"
+
+namespace stampede {
+
+template class World<Vsr>;
+template class Run<Vsr, VsrInvariants>;
+template class SwarmWorker<Vsr, VsrInvariants>;
+
+}  // namespace stampede
 
 STAMPEDE_DEFINE_RUNS(stampede::Vsr);

@@ -102,7 +102,7 @@ constexpr std::string_view Describe(FaultKind kind) {
       "everything on a single link takes longer, in one direction",
       "as all else heals, some replicas stop for good",
       "as all else heals, some replicas stay cut off from all others",
-      "as all else heals, some replicas go on to hear nobody, or to be heard by nobody",
+      "after healing, some replicas still hear nobody, or nobody hears them",
       "as all else heals, some replicas stay slow",
       "as all else heals, links between replicas stay cut, as the protocol promises to bear",
       "as all else heals, clocks go on to run fast or slow",

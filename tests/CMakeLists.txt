@@ -7,9 +7,9 @@ if(STAMPEDE_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 stampede_test(abd_hunt_test SOURCES abd_hunt_test.cc
-  DEPENDS stampede::hunt stampede::abd_invariants stampede::vsr_invariants)
-stampede_test(raft_hunt_test SOURCES raft_hunt_test.cc DEPENDS stampede::hunt stampede::raft_invariants)
-stampede_test(vsr_hunt_test SOURCES vsr_hunt_test.cc DEPENDS stampede::hunt stampede::vsr_invariants)
+  DEPENDS stampede::hunt stampede::abd_driver stampede::vsr_driver)
+stampede_test(raft_hunt_test SOURCES raft_hunt_test.cc DEPENDS stampede::hunt stampede::raft_driver)
+stampede_test(vsr_hunt_test SOURCES vsr_hunt_test.cc DEPENDS stampede::hunt stampede::vsr_driver)
 stampede_test(command_test SOURCES bench_command_test.cc command_line_test.cc debug_test.cc hunt_command_test.cc input_files_test.cc readme_test.cc replay_test.cc scenario_test.cc shards_test.cc shrink_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 # valijson is a library of headers; its own warnings are not ours.
 find_path(VALIJSON_INCLUDE_DIR valijson/schema.hpp REQUIRED)
@@ -23,6 +23,10 @@ stampede_test(history_forms_test SOURCES history_forms_test.cc
   DEPENDS stampede::histories stampede::hunt)
 stampede_test(explore_test SOURCES explore_test.cc
   DEPENDS stampede::abd_driver stampede::raft_driver stampede::vsr_driver stampede::testing)
+# It replaces operator new, as sanitizers do.
+if(NOT STAMPEDE_SANITIZE)
+  stampede_test(allocations_test SOURCES allocations_test.cc DEPENDS stampede::shipped_protocols)
+endif()
 stampede_test(fork_test SOURCES fork_test.cc DEPENDS stampede::vsr_driver stampede::vsr_invariants)
 stampede_test(large_cluster_test SOURCES large_cluster_test.cc
   DEPENDS stampede::abd_driver stampede::abd_invariants)

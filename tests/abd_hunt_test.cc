@@ -10,6 +10,8 @@
 #include "stampede/hunt/hunt.h"
 #include "stampede/invariants/abd/invariants.h"
 #include "stampede/invariants/vsr/invariants.h"
+#include "stampede/protocols/abd_runs.h"
+#include "stampede/protocols/vsr_runs.h"
 #include "stampede/sim/fault_kinds.h"
 #include "stampede/sim/swarm_adversary.h"
 #include "stampede/sim/swarm_worker.h"

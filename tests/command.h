@@ -32,7 +32,7 @@ inline const ProtocolRegistry& Shipped() {
 inline int ExitCodeOf(const std::vector<std::string>& words, const ProtocolRegistry& protocols) {
   std::vector<const char*> argv;
   for (const std::string& word : words) argv.push_back(word.c_str());
-  return RunCommandLine(static_cast<int>(argv.size()), argv.data(), protocols);
+  return RunCommandLine(static_cast<int>(argv.size()), argv.data(), protocols, ShippedExplorers());
 }
 
 // The same, with what it printed.

@@ -246,9 +246,20 @@ TEST(CommandLine, ListsWhatThereIs) {
               testing::ContainsRegex("recovery=persisted-view +.*, durable-log"));
   EXPECT_THAT(Stampede("list settings abd").out, testing::StartsWith("  defect=none "));
   EXPECT_THAT(Stampede("list marks abd").out, testing::StartsWith("  read done\n  write done\n"));
+  EXPECT_THAT(Stampede("list knobs raft").out, HasSubstr("  slow-machine\n"));
   EXPECT_THAT(Stampede("list marks").out, HasSubstr("vsr:\n  "));
   EXPECT_THAT(Stampede("list defects abd").out, testing::StartsWith("  no-write-back"));
   EXPECT_THAT(Stampede("list marks paxos").err, HasSubstr("one of vsr, abd"));
+}
+
+TEST(CommandLine, ASearchContinuesFromItsCheckpoint) {
+  const std::string search = "explore vsr --operations 1 --checkpoint " + NewFolder() + "/kept";
+  EXPECT_THAT(Stampede(search + " --resume --max-states 500").out, HasSubstr("--resume continues"));
+  EXPECT_THAT(Stampede(search).err, HasSubstr("holds a search"));
+  EXPECT_THAT(Stampede(search + " --resume --replicas 5").err, HasSubstr("another search"));
+  EXPECT_THAT(Stampede(search + " --resume").out, testing::StartsWith("COMPLETE"));
+  EXPECT_THAT(Stampede(search + " --resume --max-states 1").out, testing::StartsWith("COMPLETE"));
+  EXPECT_THAT(Stampede("explore vsr --resume").err, HasSubstr("needs --checkpoint"));
 }
 
 TEST(CommandLine, InvariantsThatAskNothingOfAProtocolAreNotListedForIt) {

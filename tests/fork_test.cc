@@ -8,6 +8,7 @@
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/invariants/vsr/invariants.h"
 #include "stampede/protocols/vsr_driver.h"
+#include "stampede/protocols/vsr_runs.h"
 #include "stampede/replay/protocol_driver.h"
 #include "stampede/sim/driven_run.h"
 #include "stampede/sim/hunt_settings.h"

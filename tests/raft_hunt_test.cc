@@ -13,6 +13,7 @@
 #include "stampede/core/raft/raft_of.h"
 #include "stampede/hunt/hunt.h"
 #include "stampede/invariants/raft/invariants.h"
+#include "stampede/protocols/raft_runs.h"
 #include "stampede/sim/fault_kinds.h"
 #include "stampede/sim/swarm_worker.h"
 
@@ -56,6 +57,16 @@ TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   for (std::size_t i = 0; i < result.totals.marks.size(); ++i) {
     EXPECT_GT(result.totals.marks[i].runs, 0u) << EnumName(static_cast<raft::Mark>(i));
   }
+}
+
+// Clients crash so often in these runs that they give up more than 64 operations, and one of the
+// first is decided after that.
+TEST(RaftHunt, TheLogExplainsReadsOfOperationsThatWereGivenUpLongAgo) {
+  HuntSettings<Raft> settings;
+  settings.replicas = {5};
+  settings.clients = {4};
+  SwarmWorker<Raft, RaftInvariants> worker(settings, RaftInvariants());
+  for (const std::uint64_t seed : {654u, 5'792u}) EXPECT_FALSE(worker.Run(seed).undecided) << seed;
 }
 
 // What a user writes to replicate a state machine of his own.

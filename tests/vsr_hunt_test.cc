@@ -11,6 +11,7 @@
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/hunt/hunt.h"
 #include "stampede/invariants/vsr/invariants.h"
+#include "stampede/protocols/vsr_runs.h"
 #include "stampede/sim/fault_kinds.h"
 #include "stampede/sim/swarm_worker.h"
 

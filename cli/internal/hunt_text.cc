@@ -184,7 +184,7 @@ std::string ShowVerdict(const HuntResult& result, std::chrono::duration<double> 
                      Speed(totals.runs, totals.events, seconds) + ")\n";
   if (totals.halted > 0) {
     text += Counted(totals.halted, "run", "runs") +
-            " halted, and had to: more was lost at once than the fault model allows.\n";
+            " halted rightly: the faults destroyed more than the fault model allows.\n";
   }
   if (result.interrupted) text += "Interrupted; everything found so far is below.\n";
   for (const Finding& extra : result.extra) {

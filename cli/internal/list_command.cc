@@ -39,6 +39,8 @@ void ListOfProtocol(std::string_view list, const AnyProtocol& driver) {
     }
   } else if (list == "marks") {
     for (const std::string_view mark : driver.marks()) std::cout << "  " << mark << "\n";
+  } else if (list == "knobs") {
+    for (const std::string_view knob : driver.knobs()) std::cout << "  " << knob << "\n";
   } else if (list == "defects") {
     for (const DefectInfo& defect : driver.defects()) PrintDefect(defect);
   }
@@ -74,6 +76,7 @@ constexpr std::pair<std::string_view, std::string_view> kLists[] = {
     {"protocols", "what can be hunted"},
     {"invariants", "what must hold after every step; `--disable NAME` does not check one"},
     {"settings", "a protocol's configuration, with its usual values; `--set NAME=VALUE` fixes one"},
+    {"knobs", "unusual but legal ways of a protocol: `--knobs`, `--no-knobs`"},
     {"marks", "points of a protocol that runs should reach; hunts count them"},
     {"defects", "bugs that can be planted: `--defect NAME`"},
     {"faults", "what goes wrong: `--faults`, `--no-faults`, `--fault-rate`"},
@@ -134,7 +137,7 @@ CommandWork ListCommand(Subcommand& command, const CommandContext& context) {
   const ProtocolRegistry& protocols = context.protocols;
   command
       .Add("list", options->list,
-           "protocols, invariants, settings, marks, defects, faults or models")
+           "protocols, invariants, settings, knobs, marks, defects, faults or models")
       .Offers(NamesOfLists());
   std::vector<std::string> names;
   for (const auto& driver : protocols.protocols()) names.emplace_back(driver->name());

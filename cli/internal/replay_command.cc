@@ -239,7 +239,7 @@ class Recording {
     std::cout << "\nNo violation in " << outcome.steps << " steps, "
               << ShowMilliseconds(outcome.end) << " of virtual time.\n";
     if (outcome.halted()) {
-      std::cout << "The run halted, and had to: more was lost at once than the fault model "
+      std::cout << "The run halted rightly: the faults destroyed more than the fault model "
                    "allows.\n";
     }
     if (outcome.undecided) std::cout << "Undecided: a check gave up.\n";

@@ -43,9 +43,10 @@ bool IsFolder(const std::string& path) {
 }
 
 absl::Status TooManySteps(const std::string& format, bool why) {
-  return absl::InvalidArgumentError(
-      "--format " + format + ": more than " + std::to_string(kMostInPicture) +
-      " steps are no picture: shrink the run first" + (why ? "" : ", or show only --why"));
+  return absl::InvalidArgumentError("--format " + format + ": more than " +
+                                    std::to_string(kMostInPicture) +
+                                    " steps do not fit into a picture: shrink the run first" +
+                                    (why ? "" : ", or show only --why"));
 }
 
 struct ReportOptions : RunsOptions {

@@ -1,0 +1,51 @@
+// Warm runs still allocate for operations, logs and snapshots. The bounds keep that from growing.
+#include <cstdint>
+#include <cstdlib>
+#include <gtest/gtest.h>
+#include <new>
+#include <string_view>
+
+#include "stampede/protocols/shipped.h"
+
+namespace {
+std::uint64_t allocations = 0;
+}  // namespace
+
+// Not inlined: gcc 12 would take what they do for a mistake.
+[[gnu::noinline]] void* operator new(std::size_t size) {
+  ++allocations;
+  if (void* memory = std::malloc(size)) return memory;
+  throw std::bad_alloc();
+}
+[[gnu::noinline]] void operator delete(void* memory) noexcept {
+  std::free(memory);
+}
+[[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept {
+  std::free(memory);
+}
+
+namespace stampede {
+namespace {
+
+std::uint64_t AllocationsIn1000Events(std::string_view protocol) {
+  const ProtocolRegistry protocols = ShippedProtocols();
+  RunChoices choices;
+  choices.replicas = {5};
+  choices.clients = {4};
+  const auto runs = protocols.Find(protocol).value()->Open(choices).value();
+  const auto worker = runs->NewWorker();
+  for (std::uint64_t seed = 0; seed < 20; ++seed) worker->Run(seed);
+  allocations = 0;
+  std::uint64_t events = 0;
+  for (std::uint64_t seed = 20; events < 200'000; ++seed) events += worker->Run(seed).steps;
+  return allocations * 1'000 / events;
+}
+
+TEST(Allocations, AreFewerThanEvents) {
+  EXPECT_LE(AllocationsIn1000Events("vsr"), 260u);
+  EXPECT_LE(AllocationsIn1000Events("abd"), 65u);
+  EXPECT_LE(AllocationsIn1000Events("raft"), 520u);
+}
+
+}  // namespace
+}  // namespace stampede
