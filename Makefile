@@ -104,6 +104,9 @@ bench: build
 	build/release/bench/simulation_benchmark
 	build/release/bench/linearizability_benchmark
 	build/release/bench/witness_benchmark
+	build/release/bench/stateright/stateright_compare
+	@tools/install-dependencies.sh bench
+	tools/bench_speed.sh build/release/cli/stampede
 
 bench-check: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede

@@ -2,7 +2,7 @@
 # Installs what is missing to build Stampede (`build`, the default), to work on it (`develop`), to
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
-# The one place that names what a build needs.
+# `bench` installs what counts instructions. The one place that names what a build needs.
 set -euo pipefail
 
 build=(g++ cmake ninja-build libabsl-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
@@ -22,10 +22,11 @@ case "${1:-build}" in
   develop) wanted=("${build[@]}" "${develop[@]}") ;;
   package) wanted=("${build[@]}" "${package[@]}") ;;
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
+  bench) wanted=(valgrind) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|bench]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

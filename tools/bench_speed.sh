@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Prints the table of bench/README.md: how fast hunts are against the commits in bench/baseline.json,
+# and which parts take the instructions. It builds those commits once, in build/baseline.
+#   tools/bench_speed.sh build/release/cli/stampede
+set -euo pipefail
+export LC_ALL=C
+program=$(realpath "$1")
+cd "$(dirname "$0")/.."
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+world=(--replicas 5 --clients 4 --seed 1 --jobs 1 --format json)
+today=(--strategy swarm --repeat-every 0)
+
+build_commit() {
+  local tree=build/baseline/$1
+  [[ -x $tree/build/release/cli/stampede ]] && return
+  mkdir -p "$tree"
+  git archive "$1" | tar -x -C "$tree"
+  (cd "$tree" && cmake --preset release -DSTAMPEDE_BUILD_TESTS=OFF &&
+    cmake --build --preset release -j "$(nproc)" --target stampede) >&2
+}
+
+# Exit code 4 only says that a check gave up in some run.
+hunt() { "$@" "${world[@]}" >"$scratch/hunt.json" 2>"$scratch/errors" || [[ $? -eq 4 ]]; }
+events() { jq -e '[.. | .events? | numbers] | max' "$scratch/hunt.json"; }
+
+events_a_second() {
+  local TIMEFORMAT='%U %S'
+  { time hunt "$@" --runs 3000; } 2>"$scratch/time" || { echo "failed: $*" >&2; exit 1; }
+  awk -v events="$(events)" '{ print events / ($1 + $2) }' "$scratch/time"
+}
+
+# A function counts for the first part whose pattern its name matches, with all that is inlined in it.
+split_by_part() {
+  hunt valgrind --tool=callgrind --callgrind-out-file="$scratch/profile" \
+    "$program" hunt "$1" "${today[@]}" --in-process --runs 200
+  callgrind_annotate --threshold=100 --auto=no "$scratch/profile" | awk -v events="$(events)" '
+    !/^ *[0-9,]+ \(.*:/ { next }
+    {
+      count = $1; gsub(",", "", count)
+      name = $0; sub(/^[^:]*:/, "", name); gsub(/\(anonymous namespace\)/, "", name)
+      while (gsub(/<[^<>]*>/, "", name)) {}
+      sub(/[(\[].*/, "", name)
+      if ($0 ~ /AddFingerprint|HashEffects|Hasher::/) part = 5
+      else if ($0 ~ /Observation</ && name !~ /World::/) part = 2
+      else if (name ~ /inearizability|Specification|DecidedLog|History|Witness|Observe/) part = 2
+      else if (name ~ /Adversary|Swarm|Fault|Coverage|Window/) part = 4
+      else if (name ~ /World::|Network|EventQueue|Timers|Disks|Workload|Run::/) part = 3
+      else if (name ~ /stampede::/) part = 1
+      else part = 6
+      parts[part] += count; all += count
+    }
+    END {
+      printf " %d |", all / events
+      for (part = 1; part <= 6; ++part) printf " %.0f%% |", 100 * parts[part] / all
+      print ""
+    }'
+}
+
+for commit in $(jq -r '.[].commit' bench/baseline.json); do build_commit "$commit"; done
+echo '| protocol | million events a second | times that of | instructions an event | steps | checks | World | faults | fingerprint | libraries |'
+echo '|---|---|---|---|---|---|---|---|---|---|'
+jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' bench/baseline.json |
+  while read -r protocol commit options; do
+    for _ in 1 2 3 4 5; do
+      # shellcheck disable=SC2086  # the options are words
+      before=$(events_a_second "build/baseline/$commit/build/release/cli/stampede" hunt "$protocol" $options)
+      now=$(events_a_second "$program" hunt "$protocol" "${today[@]}")
+      awk "BEGIN { print $now / $before, $now / 1e6 }"
+    done | sort -g | awk -v protocol="$protocol" -v commit="$commit" \
+      'NR == 3 { printf "| %s | %.1f | %s: %.2f |", protocol, $2, commit, $1 }'
+    split_by_part "$protocol"
+  done
