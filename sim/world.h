@@ -205,6 +205,10 @@ class World<P> {
   typename CoverageCounter<P>::Replicas ReplicasNow() const { return {replicas_, summaries_, up_}; }
   bool PromisesProgress(const FaultState& faults);
   void ExcuseClients();
+  // A replica of Raft may drop a group that was never committed, and no role changes by that.
+  bool MembersChanged() const {
+    return !connectivity_.whole() && NewestMembers<P>(replicas_, summaries_, up_) != excused_for_;
+  }
   std::optional<NodeId> LeaderOf(ReplicaSet core, ReplicaSet members) const;
 
   // Commands.
@@ -251,6 +255,7 @@ class World<P> {
   FaultState faults_;
   FaultState earlier_faults_;              // those of the window before
   Connectivity connectivity_;              // once healed
+  ReplicaSet excused_for_;                 // the members when clients were last excused
   std::vector<std::uint64_t> node_steps_;  // as WindowStart shows them
 
   Input<P> input_;
@@ -470,7 +475,8 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
   if (adversary_.has_urgent_crash()) [[unlikely]]
     PlanCrashes(window_start());
   // Another leader, or a group of others, may be out of reach of other clients.
-  if (healed_ && (role_changed || before.leading != after.leading)) ExcuseClients();
+  if (healed_ && (role_changed || before.leading != after.leading || MembersChanged()))
+    ExcuseClients();
   if (!node.planned.empty() || !node.crashes.empty()) [[unlikely]] {
     if (CrashesNow(slot, packed_name)) {
       node.up = false;
@@ -899,6 +905,7 @@ void World<P>::ExcuseClients() {
   const ReplicaSet members = NewestMembers<P>(replicas_, summaries_, up_);
   const ReplicaSet core = ProgressingReplicas<P>(
       options_.cluster, members, Recovering(summaries_, up_), connectivity_, summaries_);
+  excused_for_ = members;
   ReplicaSet needed = core;
   if (const auto leader = LeaderOf(core, members); leader.has_value()) needed.Add(*leader);
   for (std::uint16_t c = 0; c < slots_.clients; ++c) {

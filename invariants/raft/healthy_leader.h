@@ -49,8 +49,7 @@ class HealthyLeader {
           return Broken(seen, "supports " + receive->from.ToString() + ", whose log is behind");
         }
       }
-      if (std::holds_alternative<TimeoutNow>(message) && !IsDiskLost(seen, item.to) &&
-          !HoldsCopy(seen.disks[item.to.index()].log, replica.log, replica.log.last())) {
+      if (std::holds_alternative<TimeoutNow>(message) && LacksTheLog(seen, item.to)) {
         return Broken(seen, "hands over to " + item.to.ToString() +
                                 ", whose disk does not hold the whole log");
       }
@@ -60,6 +59,15 @@ class HealthyLeader {
   }
 
  private:
+  // A later leader may have replaced entries that the successor had acknowledged. No sender can
+  // know that, and the successor ignores it (scenarios/raft/deposed-leader-hands-over.json).
+  static bool LacksTheLog(const Observation<P>& seen, NodeId successor) {
+    const Record& disk = seen.disks[successor.index()];
+    const Replica& leader = seen.replica();
+    if (disk.term > leader.term || IsDiskLost(seen, successor)) return false;
+    return !HoldsCopy(disk.log, leader.log, leader.log.last());
+  }
+
   static Violation Broken(const Observation<P>& seen, const std::string& what) {
     return Violated(
         kInfo, seen, seen.node.ToString() + " " + what,
