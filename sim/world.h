@@ -205,7 +205,7 @@ class World<P> {
   typename CoverageCounter<P>::Replicas ReplicasNow() const { return {replicas_, summaries_, up_}; }
   bool PromisesProgress(const FaultState& faults);
   void ExcuseClients();
-  // A replica of Raft may drop a group that was never committed, and no role changes by that.
+  // A replica may drop an uncommitted group and keep its role.
   bool MembersChanged() const {
     return !connectivity_.whole() && NewestMembers<P>(replicas_, summaries_, up_) != excused_for_;
   }
@@ -915,10 +915,9 @@ void World<P>::ExcuseClients() {
   }
 }
 
-// The replica that leads in the latest term and may go on to: it is in touch with all of `core`, or
-// with a majority while all of `core` hear it. A leader of seven that is deaf to two has no reason
-// to leave, even if the core holds these two
-// (scenarios/vsr/client-cut-from-half-deaf-primary.json).
+// The leader of the latest term that may stay: it is in touch with all of `core`, or with a
+// majority while all of `core` hear it. With r3->r0 and r6->r0 cut in a group of seven, r0 keeps
+// its majority and nobody suspects it, even if `core` holds r3 and r6.
 template <Protocol P>
 std::optional<NodeId> World<P>::LeaderOf(ReplicaSet core, ReplicaSet members) const {
   std::optional<NodeId> leader;

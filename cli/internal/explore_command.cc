@@ -172,8 +172,7 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--disable", explore.disable, "Do not check this invariant; may be repeated");
   command
       .Add("--entropy", explore.entropy,
-           "Try each event with so many values of its random bits: enough for every choice among "
-           "so many")
+           "Try each event with N values of its random bits, which covers one choice among N")
       .Between(1, 8);
   command.Add("--max-states", explore.most_states, "Stop after so many states")
       .Between(1, 4'000'000'000);
