@@ -63,7 +63,6 @@ stampede_precompile(library
 # They run for moments between runs, and are most of what is compiled.
 foreach(library scenarios replay report hunt cli testing)
   target_compile_options(stampede_${library} PRIVATE $<$<CONFIG:Release>:-O1>)
-  set_target_properties(stampede_${library} PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
 endforeach()
 stampede_umbrella()
 

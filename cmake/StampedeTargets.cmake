@@ -102,6 +102,9 @@ function(stampede_library name)
   if(ARG_SOURCES)
     add_library(${target} STATIC ${ARG_SOURCES})
     set(scope PUBLIC)
+    # Nine of ten functions that a source compiles are templates of libraries, and its neighbors need the
+    # same ones. So a unity build compiles each library as one source.
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
     target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:stampede_build_flags>
                           ${ARG_PRIVATE_DEPENDS})
   else()

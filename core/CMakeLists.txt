@@ -4,11 +4,12 @@ stampede_library(core
     hash.h input.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
     internal/member_probe.h internal/plain_text.h
     internal/protocol_access.h internal/protocol_check.h internal/protocol_members.h
-    internal/protocol_types.h internal/suggest.h internal/time_text.h internal/type_name.h
+    internal/protocol_types.h internal/suggest.h internal/time_text.h internal/type_name.h internal/visit.h
     keyed_random.h log/shared_log.h network.h node_id.h number.h observation.h payload.h progress.h protocol.h ref.h
     replica_summary.h run_context.h run_position.h show.h time.h violation.h
   SOURCES
     check.cc connectivity.cc internal/log_line.cc internal/plain_text.cc internal/time_text.cc node_id.cc run_position.cc
+    show.cc
   DEPENDS
     absl::status absl::statusor absl::strings)
 

@@ -11,6 +11,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/kinds.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/run_context.h"
 
 namespace stampede {
@@ -25,12 +26,14 @@ bool Equal(const T& a, const T& b, const RunContext& run = {}) {
   } else if constexpr (requires(Hasher & hasher) { a.AddTo(hasher); }) {
     return a == b;  // it has a digest of its own: comparing all of it may be slow
   } else if constexpr (HasFields<T>) {
-    return Equal(a.Fields(), b.Fields(), run);
+    return WithFields(a, [&](const auto&... left) {
+      return WithFields(b, [&](const auto&... right) { return (... && Equal(left, right, run)); });
+    });
   } else if constexpr (kIsOptional<T>) {
     return a.has_value() == b.has_value() && (!a.has_value() || Equal(*a, *b, run));
   } else if constexpr (kIsVariant<T>) {
     if (a.index() != b.index()) return false;
-    return std::visit(
+    return internal::Visit(
         [&]<class Alternative>(const Alternative& alternative) {
           return Equal(alternative, *std::get_if<Alternative>(&b), run);
         },

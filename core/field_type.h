@@ -108,7 +108,8 @@ constexpr auto FindBadFieldIn() {
     if constexpr ((std::same_as<T, Owner> || ... || std::same_as<T, Outer>)) {
       return GoodField();
     } else {
-      return FindInList<decltype(std::declval<const T&>().Fields()), T, Owner, Outer...>::Find();
+      using Fields = decltype(WithFields(std::declval<const T&>(), ListTypes()));
+      return FindInList<Fields, T, Owner, Outer...>::Find();
     }
   } else if constexpr (kIsOptional<T>) {
     return FindBadField<typename T::value_type, Owner, Outer...>();

@@ -34,9 +34,11 @@
 #define STAMPEDE_CORE_FIELDS_H_
 
 #include <array>
+#include <concepts>
 #include <cstddef>
 #include <string_view>
 #include <tuple>
+#include <type_traits>
 
 namespace stampede {
 
@@ -61,29 +63,85 @@ constexpr std::array<std::string_view, kCount> SplitFieldNames(std::string_view 
   return names;
 }
 
+namespace internal {
+
+template <class... Types>
+struct TypeList {};
+
+struct ListTypes {
+  template <class... Fields>
+  TypeList<Fields...> operator()(const Fields&...) const {
+    return {};
+  }
+};
+
+struct TieFields {
+  template <class... Fields>
+  constexpr std::tuple<Fields&...> operator()(Fields&... fields) const {
+    return {fields...};
+  }
+};
+
+// The macro has written T's field list, and not that of a base which T's own Fields() hides.
 template <class T>
-concept HasFields = requires(const T& value) {
+concept CallsWithFields = std::same_as<typename T::FieldsOwner, std::remove_const_t<T>>;
+
+}  // namespace internal
+
+template <class T>
+concept HasFields = internal::CallsWithFields<T> || requires(const T& value) {
   T::kTypeName;
   T::FieldNames();
   value.Fields();
 };
 
+// Returns call(fields...). It makes no std::tuple, as value.Fields() does: a compiler needs about
+// ten functions for each field of one.
+template <class T, class Call>
+constexpr auto WithFields(T& value, const Call& call) {
+  if constexpr (internal::CallsWithFields<T>) {
+    return value.CallWithFields(call);
+  } else {
+    return std::apply(call, value.Fields());
+  }
+}
+
+namespace internal {
+
+template <class T>
+constexpr bool AllFieldsEqual(const T& a, const T& b) {
+  return a.CallWithFields([&b](const auto&... left) {
+    return b.CallWithFields([&](const auto&... right) { return (... && (left == right)); });
+  });
+}
+
+}  // namespace internal
 }  // namespace stampede
 
+// The functions are templates so that only a source that calls one compiles it.
 #define STAMPEDE_FIELDS(Type, ...)                                                               \
+  using FieldsOwner = Type;                                                                      \
   [[maybe_unused]] static constexpr std::string_view kTypeName = #Type;                          \
   static constexpr auto FieldNames() {                                                           \
     return ::stampede::SplitFieldNames<::stampede::CountFieldNames(#__VA_ARGS__)>(#__VA_ARGS__); \
   }                                                                                              \
+  constexpr auto CallWithFields(const auto& call_with_fields) {                                  \
+    return call_with_fields(__VA_ARGS__);                                                        \
+  }                                                                                              \
+  constexpr auto CallWithFields(const auto& call_with_fields) const {                            \
+    return call_with_fields(__VA_ARGS__);                                                        \
+  }                                                                                              \
+  template <class StampedeTie = ::stampede::internal::TieFields>                                 \
   constexpr auto Fields() {                                                                      \
-    return std::tie(__VA_ARGS__);                                                                \
+    return StampedeTie()(__VA_ARGS__);                                                           \
   }                                                                                              \
+  template <class StampedeTie = ::stampede::internal::TieFields>                                 \
   constexpr auto Fields() const {                                                                \
-    return std::tie(__VA_ARGS__);                                                                \
+    return StampedeTie()(__VA_ARGS__);                                                           \
   }                                                                                              \
-  [[maybe_unused]] friend constexpr bool operator==(const Type& left_of_equal,                   \
-                                                    const Type& right_of_equal) {                \
-    return left_of_equal.Fields() == right_of_equal.Fields();                                    \
+  template <class StampedeSelf = Type>                                                           \
+  friend constexpr bool operator==(const Type& left_of_equal, const Type& right_of_equal) {      \
+    return ::stampede::internal::AllFieldsEqual<StampedeSelf>(left_of_equal, right_of_equal);    \
   }
 
 #define STAMPEDE_NO_FIELDS(Type)                                                \

@@ -10,6 +10,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/kinds.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/run_context.h"
 
@@ -41,7 +42,8 @@ void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run = {}) 
     if (value.has_value()) AddFingerprint(hasher, *value, run);
   } else if constexpr (kIsVariant<T>) {
     hasher.Add(std::uint64_t{value.index()});
-    std::visit([&](const auto& alternative) { AddFingerprint(hasher, alternative, run); }, value);
+    internal::Visit([&](const auto& alternative) { AddFingerprint(hasher, alternative, run); },
+                    value);
   } else if constexpr (kIsTuple<T>) {
     std::apply([&](const auto&... part) { (AddFingerprint(hasher, part, run), ...); }, value);
   } else if constexpr (Sequence<T>) {
@@ -49,8 +51,7 @@ void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run = {}) 
     for (const auto& element : value) AddFingerprint(hasher, element, run);
   } else if constexpr (!std::same_as<T, std::monostate>) {
     static_assert(HasFields<T>, "give the type a STAMPEDE_FIELDS list");
-    std::apply([&](const auto&... field) { (AddFingerprint(hasher, field, run), ...); },
-               value.Fields());
+    WithFields(value, [&](const auto&... field) { (AddFingerprint(hasher, field, run), ...); });
   }
 }
 

@@ -14,20 +14,20 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/internal/kinds.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/run_context.h"
 
 namespace stampede {
 
 namespace internal {
-template <class T, std::size_t... kIndex>
-std::vector<bool> EqualFields(const T& a, const T& b, std::index_sequence<kIndex...>) {
-  return {std::get<kIndex>(a.Fields()) == std::get<kIndex>(b.Fields())...};
-}
+// Adds "name value" to a list of fields.
+void AddFieldText(std::string& text, std::string_view name, std::string_view value);
+// "Type{fields}".
+std::string StructText(std::string_view type, std::string_view fields);
+
 template <class T>
-std::vector<bool> EqualFields(const T& a, const T& b) {
-  return EqualFields(a, b, std::make_index_sequence<T::FieldNames().size()>());
-}
+void ShowField(std::string& text, std::string_view name, const T& field, const RunContext& run);
 }  // namespace internal
 
 // One line of text for `value`. A type with a better way to show itself has a member
@@ -62,7 +62,7 @@ std::string Show(const T& value, const RunContext& run = {}) {
   } else if constexpr (kIsOptional<T>) {
     return value.has_value() ? Show(*value, run) : "none";
   } else if constexpr (kIsVariant<T>) {
-    return std::visit([&](const auto& alternative) { return Show(alternative, run); }, value);
+    return internal::Visit([&](const auto& alternative) { return Show(alternative, run); }, value);
   } else if constexpr (std::same_as<T, ReplicaSet>) {
     std::string text = "{";
     for (const NodeId replica : value) text += (text.size() > 1 ? " " : "") + replica.ToString();
@@ -90,22 +90,29 @@ std::string Show(const T& value, const RunContext& run = {}) {
   } else {
     static_assert(HasFields<T>, "give the type a STAMPEDE_FIELDS list");
     std::string text;
-    const auto names = T::FieldNames();
-    std::size_t i = 0;
-    std::vector<bool> hidden(names.size());
-    if constexpr (requires { T::kShowsWhatDiffers; }) hidden = internal::EqualFields(value, T());
-    const auto add = [&](const auto& field) {
-      const bool says_nothing = hidden[i];
-      const std::string_view name = names[i++];
-      if (says_nothing) return;
-      if constexpr (requires { field.IsPlain(); }) {
-        if (field.IsPlain()) return;
+    static constexpr auto kNames = T::FieldNames();
+    const std::string_view* name = kNames.data();
+    WithFields(value, [&](const auto&... field) {
+      if constexpr (requires { T::kShowsWhatDiffers; }) {
+        const T usual = T();
+        WithFields(usual, [&](const auto&... plain) {
+          ((field == plain ? void() : internal::ShowField(text, *name, field, run), ++name), ...);
+        });
+      } else {
+        (internal::ShowField(text, *name++, field, run), ...);
       }
-      text += (text.empty() ? "" : ", ") + std::string(name) + " " + Show(field, run);
-    };
-    std::apply([&](const auto&... field) { (add(field), ...); }, value.Fields());
-    return std::string(T::kTypeName) + "{" + text + "}";
+    });
+    return internal::StructText(T::kTypeName, text);
   }
+}
+
+template <class T>
+void internal::ShowField(std::string& text, std::string_view name, const T& field,
+                         const RunContext& run) {
+  if constexpr (requires { field.IsPlain(); }) {
+    if (field.IsPlain()) return;
+  }
+  AddFieldText(text, name, Show(field, run));
 }
 
 }  // namespace stampede

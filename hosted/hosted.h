@@ -55,6 +55,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hosted/env.h"
@@ -279,7 +280,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
   }
 
   static void Take(const Receive<P>& receive, Node& node) {
-    std::visit(
+    ::stampede::internal::Visit(
         [&](const auto& message) {
           if constexpr (requires { message.bytes; }) {
             const std::size_t type = receive.message.index();

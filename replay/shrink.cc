@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/sim/names.h"
 
@@ -46,9 +47,9 @@ T* FieldOf(TimedFault& fault) {
   const auto take = [&found](auto& field) {
     if constexpr (std::same_as<std::decay_t<decltype(field)>, T>) found = &field;
   };
-  std::visit(
+  internal::Visit(
       [&](auto& one) {
-        std::apply([&](auto& /*struck*/, auto&... amounts) { (take(amounts), ...); }, one.Fields());
+        WithFields(one, [&](auto& /*struck*/, auto&... amounts) { (take(amounts), ...); });
       },
       fault);
   return found;
@@ -73,8 +74,7 @@ std::int64_t* RateOf(Action& action) {
 std::size_t CountStruck(const Action& action) {
   const auto* inject = std::get_if<Inject>(&action);
   if (inject == nullptr) return 0;
-  return std::visit([](const auto& fault) { return std::get<0>(fault.Fields()).size(); },
-                    inject->fault);
+  return internal::Visit([](const auto& fault) { return StruckOf(fault).size(); }, inject->fault);
 }
 
 // Takes the `begin`-th to the `end`-th of them away. False, and nothing happened, where none would
@@ -82,9 +82,9 @@ std::size_t CountStruck(const Action& action) {
 bool Spare(Action& action, std::size_t begin, std::size_t end) {
   auto* inject = std::get_if<Inject>(&action);
   if (inject == nullptr) return false;
-  return std::visit(
+  return internal::Visit(
       [&](auto& fault) {
-        auto& struck = std::get<0>(fault.Fields());
+        auto& struck = StruckOf(fault);
         if (end > struck.size() || end - begin >= struck.size()) return false;
         struck.erase(struck.begin() + static_cast<std::ptrdiff_t>(begin),
                      struck.begin() + static_cast<std::ptrdiff_t>(end));
@@ -206,8 +206,7 @@ Scenario Renumbered(const Scenario& from, const NodeMap& map) {
       }
     }
     if (auto* inject = std::get_if<Inject>(&step.action)) {
-      std::visit([&](auto& fault) { whole &= Remap(map, std::get<0>(fault.Fields())); },
-                 inject->fault);
+      internal::Visit([&](auto& fault) { whole &= Remap(map, StruckOf(fault)); }, inject->fault);
     }
     if (auto* resume = std::get_if<Resume>(&step.action)) whole &= Remap(map, resume->nodes);
     if (auto* crash = std::get_if<Crash>(&step.action)) {
@@ -269,10 +268,10 @@ std::optional<Scenario> Merged(const Scenario& scenario, std::size_t i, std::siz
       into->lasts != from_second->lasts) {
     return std::nullopt;
   }
-  std::visit(
+  internal::Visit(
       [&]<class F>(F& fault) {
-        auto& struck = std::get<0>(fault.Fields());
-        for (const auto& one : std::get<0>(std::get<F>(from_second->fault).Fields())) {
+        auto& struck = StruckOf(fault);
+        for (const auto& one : StruckOf(std::get<F>(from_second->fault))) {
           if (std::find(struck.begin(), struck.end(), one) == struck.end()) struck.push_back(one);
         }
       },

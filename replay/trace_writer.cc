@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/replay/trace.h"
@@ -129,7 +130,7 @@ void TraceWriter::OnCrashPlanned(const CrashPoint& crash) {
 }
 
 void TraceWriter::OnCommand(const Command& command, Time now) {
-  Json json = std::visit(CommandWriter(vocabulary_), command);
+  Json json = internal::Visit(CommandWriter(vocabulary_), command);
   json["at"] = ToJson(now);
   json["after_step"] = ToJson(step_);
   Write(JsonLine(json));

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/internal/visit.h"
 
 namespace stampede {
 namespace {
@@ -69,13 +70,12 @@ template <class F, class Visit>
 void ForEachAmount(F& fault, Visit&& visit) {
   const auto names = std::decay_t<F>::FieldNames();
   std::size_t i = 1;
-  std::apply([&](auto& /*struck*/, auto&... amount) { (visit(names[i++], amount), ...); },
-             fault.Fields());
+  WithFields(fault, [&](auto& /*struck*/, auto&... amount) { (visit(names[i++], amount), ...); });
 }
 
 template <class F>
 void ReadFields(ObjectReader& fields, F& fault) {
-  ReadStruck(fields, F::kName, std::get<0>(fault.Fields()));
+  ReadStruck(fields, F::kName, StruckOf(fault));
   ForEachAmount(fault, [&](std::string_view name, auto& amount) {
     if (fields.Get(name, amount)) return;
     fields.ReportError(absl::InvalidArgumentError(fields.where() + ": \"" + std::string(name) +
@@ -135,9 +135,9 @@ Json LinksToJson(const std::vector<LinkPattern>& links) {
 }
 
 void WriteFault(const TimedFault& fault, Json& json) {
-  std::visit(
+  internal::Visit(
       [&json]<class F>(const F& one) {
-        json[std::string(F::kName)] = StruckToJson(std::get<0>(one.Fields()));
+        json[std::string(F::kName)] = StruckToJson(StruckOf(one));
         ForEachAmount(one, [&json](std::string_view name, const auto& amount) {
           json[std::string(name)] = AmountToJson(amount);
         });
@@ -195,7 +195,7 @@ Json FaultSchemas() {
     F fault;
     Json properties = Json::object();
     Json required = {std::string(F::kName)};
-    properties[std::string(F::kName)] = SchemaOf(std::get<0>(fault.Fields()));
+    properties[std::string(F::kName)] = SchemaOf(StruckOf(fault));
     ForEachAmount(fault, [&](std::string_view name, const auto& amount) {
       properties[std::string(name)] = SchemaOf(amount);
       required.push_back(std::string(name));

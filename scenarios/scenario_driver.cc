@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/sim/event_queue.h"
@@ -243,8 +244,9 @@ bool ScenarioDriver::DoDue(RunControl& run) {
     ApplyFaults(nullptr, run);
     return true;
   }
-  const bool did = std::visit([&](const auto& action) { return Perform(action, due.step, run); },
-                              scenario_->steps[due.step].action);
+  const bool did =
+      internal::Visit([&](const auto& action) { return Perform(action, due.step, run); },
+                      scenario_->steps[due.step].action);
   if (did) Finished(due.step, run);
   return true;
 }
@@ -296,7 +298,7 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
       DrainDisks(run);
     }
     const bool did =
-        std::visit([&](const auto& what) { return Perform(what, index, run); }, action);
+        internal::Visit([&](const auto& what) { return Perform(what, index, run); }, action);
     if (did && std::holds_alternative<scenario::Invoke>(action)) {  // it is invoked at once
       while (!run.ended() && run.AdvanceBefore(run.now() + Microseconds(1))) {
       }

@@ -1,4 +1,5 @@
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
@@ -91,7 +92,7 @@ Json StepToJson(const Step& step, const Vocabulary& vocabulary) {
   } else if (const auto* when = std::get_if<When>(&step.trigger)) {
     json["when"] = ShowCondition(when->condition, vocabulary);
   }
-  std::visit(ActionWriter(json, vocabulary), step.action);
+  internal::Visit(ActionWriter(json, vocabulary), step.action);
   if (!step.note.empty()) json["note"] = step.note;
   return json;
 }

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "stampede/core/internal/visit.h"
+
 namespace stampede {
 
 namespace {
@@ -22,14 +24,14 @@ void AppendAll(const FaultState& state, std::vector<TimedFault>& all,
 template <class F>
 bool SameAmounts(const F& a, const F& b) {
   F aligned = b;
-  std::get<0>(aligned.Fields()) = std::get<0>(a.Fields());
+  StruckOf(aligned) = StruckOf(a);
   return aligned == a;
 }
 
 }  // namespace
 
 void Apply(const TimedFault& fault, FaultState& state) {
-  std::visit([&state](const auto& one) { one.Apply(state); }, fault);
+  internal::Visit([&state](const auto& one) { one.Apply(state); }, fault);
 }
 
 std::vector<TimedFault> FaultsIn(const FaultState& state) {
@@ -41,12 +43,12 @@ std::vector<TimedFault> FaultsIn(const FaultState& state) {
 std::vector<TimedFault> Unite(const std::vector<TimedFault>& faults) {
   std::vector<TimedFault> united;
   const auto add_to = [](TimedFault& into, const TimedFault& fault) {
-    return std::visit(
+    return internal::Visit(
         [&fault]<class F>(F& one) {
           const F* other = std::get_if<F>(&fault);
           if (other == nullptr || !SameAmounts(one, *other)) return false;
-          auto& struck = std::get<0>(one.Fields());
-          const auto& more = std::get<0>(other->Fields());
+          auto& struck = StruckOf(one);
+          const auto& more = StruckOf(*other);
           struck.insert(struck.end(), more.begin(), more.end());
           return true;
         },

@@ -267,6 +267,12 @@ std::vector<TimedFault> FaultsIn(const FaultState& state);
 // The faults with those of the same kind and amount united, in the order of their first ones.
 std::vector<TimedFault> Unite(const std::vector<TimedFault>& faults);
 
+// The nodes, links or groups that a fault strikes: its first field.
+template <class Fault>
+auto& StruckOf(Fault& fault) {
+  return *WithFields(fault, [](auto& struck, auto&...) { return &struck; });
+}
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_SIM_FAULTS_H_

@@ -27,6 +27,7 @@
 #include "stampede/core/effects.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/input.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/observation.h"
 #include "stampede/core/progress.h"
@@ -939,7 +940,7 @@ std::optional<NodeId> World<P>::LeaderOf(ReplicaSet core, ReplicaSet members) co
 
 template <Protocol P>
 bool World<P>::Do(const Command& command, AfterStep after_step) {
-  return std::visit([&](const auto& which) { return DoNow(which, after_step); }, command);
+  return internal::Visit([&](const auto& which) { return DoNow(which, after_step); }, command);
 }
 
 template <Protocol P>

@@ -4,6 +4,7 @@
 
 #include "stampede/core/abd/abd.h"
 #include "stampede/core/check.h"
+#include "stampede/core/internal/visit.h"
 
 namespace stampede {
 namespace {
@@ -40,7 +41,7 @@ class ClientStep {
     BeginPhase();
   }
   void On(const Receive<Abd>& receive) {
-    std::visit([&](const auto& message) { On(receive.from, message); }, receive.message);
+    internal::Visit([&](const auto& message) { On(receive.from, message); }, receive.message);
   }
   // Asks the replicas that have not answered once more.
   void On(const Expire<Abd>&) {
@@ -136,7 +137,7 @@ class ClientStep {
 void Abd::Step(const Context<Abd>& context, Client& self, const Input<Abd>& input,
                Effects<Abd>& out) {
   ClientStep step(context, self, out);
-  std::visit([&step](const auto& event) { step.On(event); }, input.event);
+  internal::Visit([&step](const auto& event) { step.On(event); }, input.event);
 }
 
 }  // namespace stampede

@@ -2,6 +2,7 @@
 #include <variant>
 
 #include "stampede/core/abd/abd.h"
+#include "stampede/core/internal/visit.h"
 
 namespace stampede {
 namespace {
@@ -26,7 +27,7 @@ class ReplicaStep {
     self_.value = boot.disk.value;
   }
   void On(const Receive<Abd>& receive) {
-    std::visit([&](const auto& message) { On(receive.from, message); }, receive.message);
+    internal::Visit([&](const auto& message) { On(receive.from, message); }, receive.message);
   }
   void On(const Expire<Abd>&) {}
   void On(const Synced&) {}
@@ -64,7 +65,7 @@ class ReplicaStep {
 void Abd::Step(const Context<Abd>& context, Replica& self, const Input<Abd>& input,
                Effects<Abd>& out) {
   ReplicaStep step(context, self, out);
-  std::visit([&step](const auto& event) { step.On(event); }, input.event);
+  internal::Visit([&step](const auto& event) { step.On(event); }, input.event);
 }
 
 }  // namespace stampede

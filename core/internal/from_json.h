@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -29,28 +30,41 @@
 
 namespace stampede::internal {
 
+// These are no templates, so that they are compiled once.
+
+// Reads an integer from `least` to `most`; a negative one in two's complement.
+absl::Status ReadInteger(const Json& json, const std::string& where, std::int64_t least,
+                         std::uint64_t most, std::uint64_t& value);
+// Reads one of the names.
+absl::Status ReadName(const Json& json, const std::string& where,
+                      std::span<const std::string_view> names, std::size_t& index);
+// An error unless `json` is an object whose keys are among the names.
+absl::Status CheckKeys(const Json& json, const std::string& where,
+                       std::span<const std::string_view> names);
+// The value of a key, or null, and its place.
+const Json* FindKey(const Json& object, std::string_view key);
+std::string PlaceOfKey(const std::string& where, std::string_view key);
+
 template <class I>
 absl::Status IntegerFromJson(const Json& json, const std::string& where, I& value) {
-  const std::string expected = "a whole number between " +
-                               std::to_string(std::numeric_limits<I>::min()) + " and " +
-                               std::to_string(std::numeric_limits<I>::max());
-  std::string text;
-  if (json.is_number_integer()) {
-    text = json.dump();
-  } else if (json.is_string()) {
-    text = json.get<std::string>();
-  } else {
-    return JsonMisfit(where, expected, json);
-  }
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || stop != text.data() + text.size()) {
-    return JsonMisfit(where, expected, json);
-  }
-  return absl::OkStatus();
+  std::uint64_t wide = 0;
+  absl::Status status =
+      ReadInteger(json, where, std::numeric_limits<I>::min(), std::numeric_limits<I>::max(), wide);
+  if (status.ok()) value = static_cast<I>(wide);
+  return status;
 }
 
 template <class T>
 absl::Status ReadJson(const Json& json, T& value, const std::string& where, const RunContext& run);
+
+// Does nothing after an error. Not inlined: one copy serves all fields of a type.
+template <class T>
+[[gnu::noinline]] void ReadField(const Json& object, std::string_view name, T& field,
+                                 const std::string& where, const RunContext& run,
+                                 absl::Status& status) {
+  const Json* json = status.ok() ? FindKey(object, name) : nullptr;
+  if (json != nullptr) status = ReadJson(*json, field, PlaceOfKey(where, name), run);
+}
 
 // A list with one element for each of `parts`.
 template <class... Parts>
@@ -134,14 +148,9 @@ absl::Status ReadJson(const Json& json, T& value, const std::string& where,
     if (!json.is_boolean()) return JsonMisfit(where, "true or false", json);
     value = json.get<bool>();
   } else if constexpr (NamedEnum<T>) {
-    if (!json.is_string()) return JsonMisfit(where, "a name" + OneOf(EnumNames(T{})), json);
-    const std::string name = json.get<std::string>();
-    const auto parsed = ParseEnum<T>(name);
-    if (!parsed.has_value()) {
-      return absl::InvalidArgumentError(JsonPlace(where) + "there is no '" + name.substr(0, 64) +
-                                        "'" + Suggestion(name, EnumNames(T{})));
-    }
-    value = *parsed;
+    std::size_t index = 0;
+    if (auto status = ReadName(json, where, EnumNames(T{}), index); !status.ok()) return status;
+    value = static_cast<T>(index);
   } else if constexpr (std::is_integral_v<T>) {
     return IntegerFromJson(json, where, value);
   } else if constexpr (kIsNumber<T>) {
@@ -193,23 +202,11 @@ absl::Status ReadJson(const Json& json, T& value, const std::string& where,
   } else if constexpr (kIsArray<T>) {
     return std::apply([&](auto&... part) { return ReadParts(json, where, run, part...); }, value);
   } else if constexpr (HasFields<T>) {
-    if (!json.is_object()) return JsonMisfit(where, "an object", json);
-    const auto names = T::FieldNames();
-    for (const auto& [key, unused] : json.items()) {
-      if (std::find(names.begin(), names.end(), key) == names.end()) {
-        return absl::InvalidArgumentError(JsonPlace(where) + "unknown key '" + key.substr(0, 64) +
-                                          "'" + Suggestion(key, names));
-      }
-    }
-    absl::Status status;
-    std::size_t i = 0;
-    const auto read = [&](auto& field) {
-      const std::string name(names[i++]);
-      if (status.ok() && json.contains(name)) {
-        status = ReadJson(json[name], field, where + "/" + name, run);
-      }
-    };
-    std::apply([&](auto&... field) { (read(field), ...); }, value.Fields());
+    static constexpr auto kNames = T::FieldNames();
+    const std::string_view* name = kNames.data();
+    absl::Status status = CheckKeys(json, where, kNames);
+    WithFields(value,
+               [&](auto&... field) { (ReadField(json, *name++, field, where, run, status), ...); });
     return status;
   } else if constexpr (SortedMap<T>) {
     return ReadMap(json, value, where, run);

@@ -10,6 +10,7 @@
 #include "stampede/core/effects.h"
 #include "stampede/core/input.h"
 #include "stampede/core/internal/protocol_types.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
 
 namespace stampede::internal {
@@ -71,7 +72,7 @@ class InputHandler {
     if constexpr (HandlesStart<P, Node>) P::OnStart(context_, self_, boot, out_);
   }
   void operator()(const Receive<P>& receive) {
-    std::visit(
+    internal::Visit(
         [&]<class Message>(const Message& message) {
           if constexpr (HandlesMessage<P, Node, Message>) {
             P::OnMessage(context_, self_, receive.from, message, out_);

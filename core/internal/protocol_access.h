@@ -22,6 +22,7 @@
 #include "stampede/core/internal/handlers.h"
 #include "stampede/core/internal/protocol_types.h"
 #include "stampede/core/internal/type_name.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/network.h"  // IWYU pragma: export
 #include "stampede/core/replica_summary.h"
 #include "stampede/core/time.h"
@@ -81,9 +82,9 @@ void StepNode(const Context<P>& context, Node& self, const Input<P>& input, Effe
   if constexpr (internal::StepsNode<P, Node>) {
     P::Step(context, self, input, out);
   } else if constexpr (internal::HandlesInputs<P, Node>) {
-    std::visit(internal::InputHandler<P, Node>(context, self, input, out), input.event);
+    internal::Visit(internal::InputHandler<P, Node>(context, self, input, out), input.event);
   } else if constexpr (!std::same_as<Node, NoClient>) {
-    std::visit([&](auto& kind) { StepNode<P>(context, kind, input, out); }, self);
+    internal::Visit([&](auto& kind) { StepNode<P>(context, kind, input, out); }, self);
   }
 }
 

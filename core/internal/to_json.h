@@ -22,6 +22,8 @@ namespace stampede::internal {
 
 inline constexpr std::uint64_t kExactInJson = std::uint64_t{1} << 53;
 
+void SetKey(Json& object, std::string_view key, Json&& value);
+
 // Other readers keep numbers as doubles: what is beyond 2^53 is written as a string.
 template <class I>
 Json IntegerToJson(I value) {
@@ -36,17 +38,24 @@ Json IntegerToJson(I value) {
 template <class T>
 Json WriteJson(const T& value, const RunContext& run);
 
+// Not inlined: one copy serves all fields of a type.
+template <class T>
+[[gnu::noinline]] void WriteField(Json& object, std::string_view name, const T& field,
+                                  const RunContext& run) {
+  SetKey(object, name, WriteJson(field, run));
+}
+
 template <class Map>
 Json WriteMap(const Map& map, const RunContext& run) {
   if constexpr (JsonKey<typename Map::key_type>) {
-    Json json = Json::object();
+    Json json(Json::value_t::object);
     for (const auto& [key, mapped] : map) {
       const Json name = WriteJson(key, run);
-      json[name.is_string() ? name.get<std::string>() : name.dump()] = WriteJson(mapped, run);
+      WriteField(json, name.is_string() ? name.get<std::string>() : JsonLine(name), mapped, run);
     }
     return json;
   } else {
-    Json json = Json::array();
+    Json json(Json::value_t::array);
     for (const auto& [key, mapped] : map) {
       json.push_back(Json::array({WriteJson(key, run), WriteJson(mapped, run)}));
     }
@@ -56,11 +65,11 @@ Json WriteMap(const Map& map, const RunContext& run) {
 
 template <class Variant, std::size_t... kIndex>
 Json WriteVariant(const Variant& value, const RunContext& run, std::index_sequence<kIndex...>) {
-  Json json = Json::object();
+  Json json(Json::value_t::object);
   const auto write = [&]<std::size_t kAlternative>() {
     const auto* alternative = std::get_if<kAlternative>(&value);
     if (alternative == nullptr) return;
-    json[AlternativeName<Variant, kAlternative>()] = WriteJson(*alternative, run);
+    WriteField(json, AlternativeName<Variant, kAlternative>(), *alternative, run);
   };
   (write.template operator()<kIndex>(), ...);
   return json;
@@ -87,7 +96,7 @@ Json WriteJson(const T& value, const RunContext& run) {
   } else if constexpr (std::same_as<T, std::monostate>) {
     return nullptr;
   } else if constexpr (std::same_as<T, ReplicaSet>) {
-    Json json = Json::array();
+    Json json(Json::value_t::array);
     for (const NodeId replica : value) json.push_back(replica.ToString());
     return json;
   } else if constexpr (kIsOptional<T>) {
@@ -95,18 +104,14 @@ Json WriteJson(const T& value, const RunContext& run) {
   } else if constexpr (kIsVariant<T>) {
     return WriteVariant(value, run, std::make_index_sequence<std::variant_size_v<T>>());
   } else if constexpr (kIsTuple<T>) {
-    Json json = Json::array();
+    Json json(Json::value_t::array);
     std::apply([&](const auto&... part) { (json.push_back(WriteJson(part, run)), ...); }, value);
     return json;
   } else if constexpr (HasFields<T>) {
-    Json json = Json::object();
-    const auto names = T::FieldNames();
-    std::size_t i = 0;
-    std::apply(
-        [&](const auto&... field) {
-          ((json[std::string(names[i++])] = WriteJson(field, run)), ...);
-        },
-        value.Fields());
+    Json json(Json::value_t::object);
+    static constexpr auto kNames = T::FieldNames();
+    const std::string_view* name = kNames.data();
+    WithFields(value, [&](const auto&... field) { (WriteField(json, *name++, field, run), ...); });
     return json;
   } else if constexpr (requires {
                          { value.ToString(run) } -> std::same_as<std::string>;
@@ -120,7 +125,7 @@ Json WriteJson(const T& value, const RunContext& run) {
     return WriteMap(value, run);
   } else {
     static_assert(Sequence<T>, "give the type a STAMPEDE_FIELDS list");
-    Json json = Json::array();
+    Json json(Json::value_t::array);
     for (const typename T::value_type& element : value) json.push_back(WriteJson(element, run));
     return json;
   }

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "stampede/core/check.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/raft/replica_step.h"
 
 namespace stampede {
@@ -117,7 +118,7 @@ class ClientStep {
 void Raft::Step(const Context<Raft>& context, Client& self, const Input<Raft>& input,
                 Effects<Raft>& out) {
   raft::ClientStep step(context, self, out);
-  std::visit([&step](const auto& event) { step.On(event); }, input.event);
+  internal::Visit([&step](const auto& event) { step.On(event); }, input.event);
 }
 
 }  // namespace stampede

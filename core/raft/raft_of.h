@@ -28,6 +28,7 @@
 
 #include "absl/status/status.h"
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/kv/service.h"
 #include "stampede/core/raft/raft.h"
@@ -164,7 +165,7 @@ struct RaftOf : Raft {
     const Cluster<Raft> cluster = AsRaft(context);
     Effects<Raft> done;
     Raft::Step(Context<Raft>(cluster, context.self), self,
-               Input<Raft>{input.now, input.entropy, std::visit(ToRaft(), input.event)}, done);
+               Input<Raft>{input.now, input.entropy, internal::Visit(ToRaft(), input.event)}, done);
     for (const auto& item : done.items()) {
       switch (item.kind) {
         case EffectKind::kSend:

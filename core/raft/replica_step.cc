@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <concepts>
 
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
 
 namespace stampede::raft {
 
 void ReplicaStep::Take() {
-  std::visit([this](const auto& event) { On(event); }, input_.event);
+  internal::Visit([this](const auto& event) { On(event); }, input_.event);
   CheckState();
   Persist();
 }
@@ -49,7 +50,7 @@ void ReplicaStep::On(const Boot<Raft>& boot) {
 }
 
 void ReplicaStep::On(const Receive<Raft>& receive) {
-  std::visit(
+  internal::Visit(
       [&]<class M>(const M& message) {
         if constexpr (!std::same_as<M, Reply>) {
           if constexpr (std::same_as<M, Appended>) {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <variant>
 
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/vsr/vsr.h"
 
 namespace stampede {
@@ -170,7 +171,7 @@ class ClientStep {
 void Vsr::Step(const Context<Vsr>& context, Client& self, const Input<Vsr>& input,
                Effects<Vsr>& out) {
   ClientStep step(context, self, out);
-  std::visit([&step](const auto& event) { step.On(event); }, input.event);
+  internal::Visit([&step](const auto& event) { step.On(event); }, input.event);
 }
 
 }  // namespace stampede

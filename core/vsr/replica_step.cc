@@ -5,6 +5,8 @@
 #include <optional>
 #include <variant>
 
+#include "stampede/core/internal/visit.h"
+
 namespace stampede::vsr {
 namespace {
 
@@ -76,7 +78,7 @@ constexpr bool kIsVote =
 
 void ReplicaStep::Take() {
   const OpNumber checkpoint_before = self_.checkpoint.op();
-  std::visit([this](const auto& event) { On(event); }, input_.event);
+  internal::Visit([this](const auto& event) { On(event); }, input_.event);
   TruncateLog(checkpoint_before);
   CheckState();
   Persist();
@@ -86,7 +88,7 @@ void ReplicaStep::Take() {
 // crash-vector can tell), it belongs to this replica's epoch, and this replica acts on it in its
 // present status.
 void ReplicaStep::On(const Receive<Vsr>& receive) {
-  std::visit(
+  internal::Visit(
       [&]<class M>(const M& message) {
         if constexpr (!kIsForClients<M>) {
           if constexpr (requires { message.header; }) {

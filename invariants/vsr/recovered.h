@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/show.h"
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/invariants/durable_max.h"
@@ -113,7 +114,7 @@ class Recovered {
     if (executor.group.epoch == epoch) return executor.view;
     const auto* received = std::get_if<Receive<Vsr>>(&seen.input.event);
     if (received == nullptr) return logged;
-    return std::visit(
+    return internal::Visit(
         [logged](const auto& message) {
           if constexpr (requires { View(message.view); }) return message.view;
           return logged;

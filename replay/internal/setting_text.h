@@ -136,7 +136,7 @@ absl::Status SetField(std::string_view name, const std::string& text, Config& co
                                           "' has no unit: a duration such as 5ms or 60000us");
     }
   };
-  std::apply([&](auto&... field) { (take(field), ...); }, config.Fields());
+  WithFields(config, [&](auto&... field) { (take(field), ...); });
   return status.ok() ? FromJson(json, config) : status;
 }
 
@@ -151,7 +151,7 @@ std::vector<SettingInfo> SettingsOf(const Config& usual) {
     const Json& value = json[name];
     settings.push_back({name, internal::SettingText(field, value), internal::ValuesText<Field>()});
   };
-  std::apply([&](const auto&... field) { (add(field), ...); }, usual.Fields());
+  WithFields(usual, [&](const auto&... field) { (add(field), ...); });
   return settings;
 }
 

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 
 namespace stampede::report {
@@ -55,7 +56,7 @@ std::string When(const scenario::Trigger& trigger, const Vocabulary& vocabulary)
   const auto plus = [](Duration span) {
     return span == Duration() ? std::string("After ") : ShowDuration(span) + " after ";
   };
-  return std::visit(
+  return internal::Visit(
       Overloaded{
           [](const scenario::InOrder&) -> std::string { return ""; },
           [](const scenario::AtTime& time) { return "At " + ShowMilliseconds(time.at) + ", "; },
@@ -110,7 +111,7 @@ std::string Does(const scenario::Crash& crash, const Vocabulary& vocabulary) {
 }
 
 std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
-  return std::visit(
+  return internal::Visit(
       Overloaded{
           [](const scenario::Invoke& invoke) {
             return invoke.client.ToString() + " asks for " + ShowJson(invoke.operation);
@@ -169,7 +170,7 @@ std::string InPlainWords(DiskLoss loss) {
 }
 
 std::string InPlainWords(const TimedFault& fault) {
-  return std::visit(
+  return internal::Visit(
       Overloaded{[](const fault::Cut& cut) {
                    return Links(cut.links) + (cut.links.size() == 1 ? " is cut" : " are cut");
                  },

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/report/facts.h"
 #include "stampede/replay/report/plain_words.h"
@@ -18,7 +19,7 @@ std::vector<std::string> Owned(std::span<const std::string_view> names) {
 
 // The fault's text in a file, `{"slow-node": ["r1"], "by": "5ms"}`, gives its amount.
 std::string AmountOf(const TimedFault& fault) {
-  return std::visit(
+  return internal::Visit(
       [](const auto& one) -> std::string {
         if constexpr (requires { one.by; }) return ShowDuration(one.by);
         if constexpr (requires { one.rate; }) return ShowRate(one.rate);
@@ -32,7 +33,7 @@ Span SpanOf(const FaultSpans::Span& holding, std::optional<Time> end) {
   span.start = holding.since;
   span.end = end;
   span.amount = AmountOf(holding.fault);
-  std::visit(
+  internal::Visit(
       [&span](const auto& fault) {
         span.kind = fault.kName;
         if constexpr (requires { fault.nodes; }) span.node = fault.nodes.front();

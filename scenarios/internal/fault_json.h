@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/internal/kinds.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/scenarios/internal/object_reader.h"
 #include "stampede/sim/faults.h"
@@ -34,9 +35,9 @@ void VisitNodes(const T& value, F&& visit) {
   } else if constexpr (kIsOptional<T>) {
     if (value.has_value()) VisitNodes(*value, visit);
   } else if constexpr (kIsVariant<T>) {
-    std::visit([&](const auto& one) { VisitNodes(one, visit); }, value);
+    internal::Visit([&](const auto& one) { VisitNodes(one, visit); }, value);
   } else if constexpr (HasFields<T>) {
-    std::apply([&](const auto&... field) { (VisitNodes(field, visit), ...); }, value.Fields());
+    WithFields(value, [&](const auto&... field) { (VisitNodes(field, visit), ...); });
   } else if constexpr (Sequence<T>) {
     for (const auto& one : value) VisitNodes(one, visit);
   }
