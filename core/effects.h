@@ -3,6 +3,7 @@
 #define STAMPEDE_CORE_EFFECTS_H_
 
 #include <algorithm>
+#include <array>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "stampede/core/fields.h"
@@ -75,7 +77,9 @@ class Effects {
   template <class M>
   void Send(NodeId to, M&& message) {
     Add(EffectKind::kSend, messages_.size()).to = to;
-    messages_.emplace_back(std::forward<M>(message));
+    sent_types_ |= BitOf(messages_.emplace_back(std::forward<M>(message)).index());
+    std::uint16_t& end = receivers_end_[to.is_client()];
+    end = std::max(end, static_cast<std::uint16_t>(to.index() + 1));
   }
   // The same for a message that says nothing of what is being written: it leaves at once, also
   // while a sync is under way. A leader's heartbeats do, so that a slow disk does not depose it.
@@ -97,13 +101,20 @@ class Effects {
     Add(EffectKind::kWrite, writes_.size());
     writes_.push_back(std::move(record));
   }
-  void Sync(SyncToken token) { Add(EffectKind::kSync, 0).token = token; }
+  void Sync(SyncToken token) {
+    Add(EffectKind::kSync, 0).token = token;
+    syncs_ = true;
+  }
   // Puts Write(record) and Sync(token) before all effects so far: whatever this step sends leaves
   // only when the record is durable.
   void PersistFirst(Durable record, SyncToken token) {
     Write(std::move(record));
     Sync(token);
-    std::rotate(items_.begin(), items_.end() - 2, items_.end());
+    const Item write = items_.end()[-2];
+    const Item sync = items_.back();
+    std::move_backward(items_.begin(), items_.end() - 2, items_.end());
+    items_[0] = write;
+    items_[1] = sync;
   }
   // Clients only: the operation of that number is done. Without a number, the only one that is
   // outstanding.
@@ -161,12 +172,22 @@ class Effects {
     return log_ == nullptr ? std::span<const std::string>() : *log_;
   }
 
+  // These take constant time, so that an invariant's Concerns() can ask them. All but Syncs() also
+  // count effects that a crash has cut off.
   bool Sends() const { return !messages_.empty(); }
-  // Whether this step begins to make something durable.
-  bool Syncs() const {
-    return std::any_of(items_.begin(), items_.end(),
-                       [](const Item& item) { return item.kind == EffectKind::kSync; });
+  bool SendsToClient() const { return receivers_end_[1] > 0; }
+  bool SendsOnlyWithin(std::uint16_t replicas, std::uint16_t clients) const {
+    return receivers_end_[0] <= replicas && receivers_end_[1] <= clients;
   }
+  bool Answers() const { return !answers_.empty(); }  // by Return or GiveUp
+  template <class... Types>
+  bool SendsAnyOf() const {
+    constexpr std::uint64_t kTypes = (BitsOf<Types>(static_cast<Message*>(nullptr)) | ...);
+    return (sent_types_ & kTypes) != 0;
+  }
+  // Whether this step begins to make something durable.
+  bool Syncs() const { return syncs_; }
+
   const std::vector<Item>& items() const { return items_; }
   const std::vector<Mark>& marks() const { return marks_; }
   // A mark that was noted with a number.
@@ -194,10 +215,15 @@ class Effects {
     marks_.clear();
     measures_.clear();
     failed_claim_ = {};
+    sent_types_ = 0;
+    receivers_end_ = {};
+    syncs_ = false;
   }
   // Keeps the first `count` effects: the node crashed behind them.
   void CutAfter(std::size_t count) {
     if (count < items_.size()) items_.resize(count);
+    syncs_ = std::any_of(items_.begin(), items_.end(),
+                         [](const Item& item) { return item.kind == EffectKind::kSync; });
   }
 
   STAMPEDE_FIELDS(Effects, items_, messages_, writes_, answers_)
@@ -207,10 +233,20 @@ class Effects {
   template <class T>
   using ListOf = std::conditional_t<std::same_as<T, bool>, std::deque<T>, std::vector<T>>;
 
-  Item& Add(EffectKind kind, std::size_t index) {
-    static constexpr Item kBlank{};  // a copy of it is inlined, emplace_back() is not
-    items_.push_back(kBlank);
-    Item& item = items_.back();
+  static constexpr std::uint64_t BitOf(std::size_t type) { return std::uint64_t{1} << type % 64; }
+  template <class Type, class... All>
+  static constexpr std::uint64_t BitsOf(const std::variant<All...>*) {
+    static_assert((std::same_as<Type, All> || ...), "this type is no message of the protocol");
+    std::uint64_t bits = 0;
+    std::size_t type = 0;
+    ((bits |= std::same_as<Type, All> ? BitOf(type) : 0, ++type), ...);
+    return bits;
+  }
+
+  // Growing stands apart, so that the rest is a few instructions.
+  [[gnu::noinline, gnu::cold]] Item& Grow() { return items_.emplace_back(); }
+  [[gnu::flatten]] Item& Add(EffectKind kind, std::size_t index) {
+    Item& item = items_.size() == items_.capacity() ? Grow() : items_.emplace_back();
     item.kind = kind;
     item.index = static_cast<std::uint32_t>(index);
     return item;
@@ -222,6 +258,9 @@ class Effects {
   std::vector<Answer> answers_;
   std::vector<Mark> marks_;
   std::vector<Measured> measures_;
+  std::uint64_t sent_types_ = 0;
+  std::array<std::uint16_t, 2> receivers_end_{};  // above the indices of replicas, and of clients
+  bool syncs_ = false;
   std::string_view failed_claim_;
   internal::LogTarget log_;
 };

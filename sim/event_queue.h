@@ -3,6 +3,7 @@
 #define STAMPEDE_SIM_EVENT_QUEUE_H_
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -22,6 +23,8 @@ class Scheduled {
   static constexpr int kTieBits = 20;
   static constexpr std::int64_t kMostTime = (std::int64_t{1} << 44) - 1;  // microseconds
 
+  // Comes after all events.
+  constexpr Scheduled() = default;
   // REQUIRES: 0 <= at < 2^44 microseconds, which is 203 days; index < 2^28. Of `tie` the low 20
   // bits count.
   constexpr Scheduled(Time at, std::uint32_t tie, EventKind kind, std::uint32_t index)
@@ -44,8 +47,8 @@ class Scheduled {
  private:
   static constexpr int kIndexBits = 28;
 
-  std::uint64_t key_;  // time and tie: one comparison
-  std::uint64_t event_;
+  std::uint64_t key_ = ~std::uint64_t{0};  // time and tie: one comparison
+  std::uint64_t event_ = ~std::uint64_t{0};
 };
 
 // Most events are messages, which come up before nearly all timers. So the earliest events stand in
@@ -55,19 +58,18 @@ class EventQueue {
  public:
   // Begins anew; ties are drawn under `salt`.
   void Start(std::uint64_t salt) {
-    near_.clear();
+    near_size_ = 0;
     far_.clear();
     salt_ = salt;
   }
 
-  bool empty() const { return near_.empty(); }
-  std::size_t size() const { return near_.size() + far_.size(); }
+  bool empty() const { return near_size_ == 0; }
+  std::size_t size() const { return near_size_ + far_.size(); }
 
   // REQUIRES for both: not empty.
-  const Scheduled& top() const { return near_.back(); }
+  const Scheduled& top() const { return near_[near_size_]; }
   void Pop() {
-    near_.pop_back();
-    if (near_.empty() && !far_.empty()) [[unlikely]]
+    if (--near_size_ == 0 && !far_.empty()) [[unlikely]]
       BringNear();
   }
 
@@ -79,27 +81,25 @@ class EventQueue {
     ScheduleDrawn(at, DrawOf(packed_name), kind, index);
   }
   // A window begins before anything else that happens at its time: its tie alone is zero.
-  void ScheduleDrawn(Time at, std::uint64_t draw, EventKind kind, std::uint32_t index) {
+  [[gnu::always_inline]] void ScheduleDrawn(Time at, std::uint64_t draw, EventKind kind,
+                                            std::uint32_t index) {
     const std::uint32_t tie =
         kind == EventKind::kWindow ? 0 : static_cast<std::uint32_t>(draw) | 1u;
     Push({at, tie, kind, index});
   }
 
   [[gnu::always_inline]] void Push(Scheduled event) {
-    if (near_.size() == kMostNear) [[unlikely]]
+    if (near_size_ == kMostNear) [[unlikely]]
       MakeRoom();
     if (!far_.empty() && far_.front() < event) [[unlikely]]
       return PushFar(event);
-    near_.push_back(kBlank);
-    Scheduled* const first = near_.data();
-    Scheduled* hole = &near_.back();
-    for (; hole != first && hole[-1] < event; --hole) *hole = hole[-1];
+    Scheduled* hole = &near_[++near_size_];
+    for (; hole[-1] < event; --hole) *hole = hole[-1];
     *hole = event;
   }
 
  private:
-  static constexpr std::size_t kMostNear = 64;
-  static constexpr Scheduled kBlank{Time(), 0, EventKind::kWindow, 0};
+  static constexpr std::size_t kMostNear = 128;
   static constexpr auto kLater = [](const Scheduled& a, const Scheduled& b) { return b < a; };
 
   [[gnu::noinline]] void PushFar(Scheduled event) {
@@ -107,21 +107,25 @@ class EventQueue {
     std::push_heap(far_.begin(), far_.end(), kLater);
   }
   [[gnu::noinline]] void MakeRoom() {
-    for (std::size_t i = 0; i < kMostNear / 4; ++i) PushFar(near_[i]);
-    near_.erase(near_.begin(), near_.begin() + kMostNear / 4);
+    constexpr std::size_t kMoved = kMostNear / 4;
+    for (std::size_t i = 1; i <= kMoved; ++i) PushFar(near_[i]);
+    std::copy(near_.begin() + 1 + kMoved, near_.end(), near_.begin() + 1);
+    near_size_ -= kMoved;
   }
   [[gnu::noinline]] void BringNear() {
-    while (!far_.empty() && near_.size() < kMostNear / 2) {
+    near_size_ = std::min(far_.size(), kMostNear / 2);
+    for (std::size_t i = near_size_; i > 0; --i) {
       std::pop_heap(far_.begin(), far_.end(), kLater);
-      near_.push_back(far_.back());
+      near_[i] = far_.back();
       far_.pop_back();
     }
-    std::reverse(near_.begin(), near_.end());
   }
 
   std::uint64_t salt_ = 0;
-  std::vector<Scheduled> near_;  // the earliest comes last; empty only if `far_` is
-  std::vector<Scheduled> far_;   // none is before any of `near_`
+  std::size_t near_size_ = 0;  // 0 only if `far_` is empty
+  // The earliest comes last. The first is no event: it ends the search for a place.
+  std::array<Scheduled, 1 + kMostNear> near_;
+  std::vector<Scheduled> far_;  // none is before any of `near_`
 };
 
 }  // namespace stampede

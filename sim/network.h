@@ -67,8 +67,9 @@ class SimulatedNetwork {
   };
 
   // A message leaves its node. Returns what the adversary does to it. REQUIRES: both nodes exist.
-  MessageFault Send(NodeId from, NodeId to, Message&& message, const SendContext& at,
-                    AnyAdversary& adversary, ObserverRef& observer, EventQueue& queue) {
+  ABSL_ATTRIBUTE_ALWAYS_INLINE MessageFault Send(NodeId from, NodeId to, Message&& message,
+                                                 const SendContext& at, AnyAdversary& adversary,
+                                                 ObserverRef& observer, EventQueue& queue) {
     const std::size_t sender = slots_.SlotOf(from);
     const std::size_t receiver = slots_.SlotOf(to);
     const auto type = static_cast<std::uint8_t>(message.index());
@@ -95,15 +96,8 @@ class SimulatedNetwork {
       return fault;
     }
     observer.OnSent(name, fault, arrival);
-    if (fault.duplicate) {
-      MessageName copy = name;
-      copy.copy = 1;
-      const std::uint32_t index =
-          StoreInFlight(copy, copy.Packed(), Message(message), at.step, fault.hold);
-      if (!fault.hold) {
-        queue.Schedule(arrival + fault.copy_delay, copy.Packed(), EventKind::kMessage, index);
-      }
-    }
+    if (fault.duplicate) [[unlikely]]
+      SendCopy(name, message, fault, arrival, at.step, queue);
     if (fault.drop) {
       observer.OnLost(name, Loss::kDropped);
       return fault;
@@ -238,6 +232,15 @@ class SimulatedNetwork {
     stored.message = std::move(message);
     if (held) held_.push_back(index);
     return index;
+  }
+  ABSL_ATTRIBUTE_NOINLINE void SendCopy(MessageName name, Message message,
+                                        const MessageFault& fault, Time arrival, std::uint64_t step,
+                                        EventQueue& queue) {
+    name.copy = 1;
+    const std::uint32_t index =
+        StoreInFlight(name, name.Packed(), std::move(message), step, fault.hold);
+    if (fault.hold) return;
+    queue.Schedule(arrival + fault.copy_delay, name.Packed(), EventKind::kMessage, index);
   }
   void SendOff(std::uint32_t index, Time now, EventQueue& queue) {
     messages_[index].held = false;

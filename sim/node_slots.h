@@ -16,7 +16,7 @@ struct NodeSlots {
   std::size_t nodes() const { return std::size_t{replicas} + clients; }
   // REQUIRES: Exists(id).
   std::size_t SlotOf(NodeId id) const {
-    return id.is_client() ? std::size_t{replicas} + id.index() : id.index();
+    return id.index() + std::size_t{id.is_client()} * replicas;  // a branch would be mispredicted
   }
   // REQUIRES: slot < nodes().
   NodeId IdOf(std::size_t slot) const {

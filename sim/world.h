@@ -157,7 +157,7 @@ class World<P> {
   };
 
   // What comes up in the queue. Each returns whether a node took a step.
-  bool Deliver(const Scheduled& event, AfterStep after_step);
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline bool Deliver(const Scheduled& event, AfterStep after_step);
   bool ExpireTimer(const Scheduled& event, AfterStep after_step);
   bool InvokeNext(const Scheduled& event, AfterStep after_step);
   bool FinishSync(const Scheduled& event, AfterStep after_step);
@@ -175,15 +175,17 @@ class World<P> {
   void SetInput(NodeId from, Message&& message) {
     auto* receive = std::get_if<Receive<P>>(&input_.event);  // most steps follow a delivery
     if (receive == nullptr) receive = &input_.event.template emplace<Receive<P>>();
+    coverage_.OnReceive(message.index());
     receive->from = from;
     receive->message = std::move(message);
   }
   void TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep after_step);
   ReplicaSummary StepReplica(const Context<P>& context, std::size_t slot, RunPosition& position);
-  void CheckAndHashEffects(std::size_t slot, std::uint64_t packed_name);
-  void NameOperation(std::size_t slot, const typename Effects<P>::Item& item);
-  void EmitEffects(std::size_t slot);
-  WaitingEffect<P> SplitAtSync(const typename Effects<P>::Item& item);
+  void CheckReceivers();
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline void HashEffects(std::uint64_t packed_name);
+  void MarkAnswered(std::size_t slot);
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline void EmitEffects(std::size_t slot);
+  void KeepBehindSync(const typename Effects<P>::Item& item, WaitingEffect<P>& waiting);
   ABSL_ATTRIBUTE_ALWAYS_INLINE inline void ApplyEffect(std::size_t slot,
                                                        const typename Effects<P>::Item& item,
                                                        WaitingEffect<P>* waiting);
@@ -344,7 +346,7 @@ bool World<P>::AdvanceBefore(Time end, AfterStep after_step) {
 
 template <Protocol P>
 bool World<P>::Deliver(const Scheduled& event, AfterStep after_step) {
-  const auto& message = network_[event.index()];
+  auto& message = network_[event.index()];
   const std::size_t slot = slots_.SlotOf(message.name.to);
   const bool up = nodes_[slot].up;
   if (message.in_flight && up && PutOffWhilePaused(event, slot)) return false;
@@ -356,7 +358,7 @@ bool World<P>::Deliver(const Scheduled& event, AfterStep after_step) {
     return false;
   }
   cause_.step = message.sent_in_step;
-  SetInput(message.name.from, std::move(network_[event.index()].message));
+  SetInput(message.name.from, std::move(message.message));
   TakeStep(slot, message.packed_name, after_step);
   return true;
 }
@@ -407,13 +409,10 @@ bool World<P>::FinishSync(const Scheduled& event, AfterStep after_step) {
   const std::uint64_t packed_name = disks_.PackedNameOf(slot);
   cause_.step = disk.sync_in_step;
   std::swap(disk.waiting, leaving_);
-  for (auto& effect : leaving_) {
-    if (disk.syncing) {
-      disk.waiting.push_back(std::move(effect));
-    } else {
-      ApplyEffect(slot, effect.item, &effect);
-    }
-  }
+  auto effect = leaving_.begin();
+  for (; effect != leaving_.end() && !disk.syncing; ++effect)
+    ApplyEffect(slot, effect->item, &*effect);
+  for (; effect != leaving_.end(); ++effect) disk.waiting.push_back(std::move(*effect));
   leaving_.clear();
   input_.event = Synced{token};
   TakeStep(slot, packed_name, after_step);
@@ -445,9 +444,6 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
   input_.entropy = adversary_.Entropy(packed_name, Draw(options_.entropy_salt, packed_name));
   effects_.Clear();
 
-  if (const auto* receive = std::get_if<Receive<P>>(&input_.event)) {
-    coverage_.OnReceive(receive->message.index());
-  }
   const Context<P> context(options_.cluster, id);
   ReplicaSummary before;
   if (fatal_step_) [[unlikely]] {
@@ -485,7 +481,9 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
       effects_.CutAfter(node.crash.effect);
     }
   }
-  CheckAndHashEffects(slot, packed_name);
+  if (effects_.Answers()) MarkAnswered(slot);
+  CheckReceivers();
+  HashEffects(packed_name);
 
   after_step(Observation<P>{options_.cluster, step_, now_, id, input_, effects_, replicas_,
                             summaries_, before, up_, clients_, healed_,
@@ -523,11 +521,21 @@ ReplicaSummary World<P>::StepReplica(const Context<P>& context, std::size_t slot
   return before;
 }
 
-// Adds the step's effects to the fingerprint of the run. One that cannot be carried out is a claim
-// that failed, so that it is reported and repeated like any other: a protocol may do it in a
-// cluster of one size only. Both in one loop, since every step passes here.
+// An effect that cannot be carried out is a claim that failed, so that it is reported and repeated
+// like any other: a protocol may emit it in a cluster of one size only.
 template <Protocol P>
-void World<P>::CheckAndHashEffects(std::size_t slot, std::uint64_t packed_name) {
+void World<P>::CheckReceivers() {
+  if (effects_.SendsOnlyWithin(slots_.replicas, slots_.clients)) [[likely]]
+    return;
+  for (const auto& item : effects_.items()) {
+    effects_.Assert(item.kind != EffectKind::kSend || slots_.Exists(item.to),
+                    "messages go to nodes that exist");
+  }
+}
+
+// Adds the step's effects to the fingerprint of the run.
+template <Protocol P>
+void World<P>::HashEffects(std::uint64_t packed_name) {
   Hasher hasher;
   hasher.Add(fingerprint_ ^ packed_name);
   hasher.Add(static_cast<std::uint64_t>(now_.microseconds()));
@@ -536,15 +544,10 @@ void World<P>::CheckAndHashEffects(std::size_t slot, std::uint64_t packed_name) 
                std::uint64_t{static_cast<std::uint8_t>(item.kind)} << 32 |
                std::uint64_t{static_cast<std::uint8_t>(item.timer)} << 16 | item.to.code());
     switch (item.kind) {
-      case EffectKind::kSend:
-        if (!slots_.Exists(item.to)) [[unlikely]]
-          effects_.Assert(false, "messages go to nodes that exist");
-        AddFingerprint(hasher, effects_.message(item));
-        break;
+      case EffectKind::kSend: AddFingerprint(hasher, effects_.message(item)); break;
       case EffectKind::kWrite: AddFingerprint(hasher, effects_.record(item)); break;
       case EffectKind::kReturn:
       case EffectKind::kGiveUp:
-        NameOperation(slot, item);
         if (MostOutstanding<P>() > 1) hasher.Add(effects_.operation(item).value());
         if (item.kind == EffectKind::kReturn) {
           AddFingerprint(hasher, effects_.result(item));
@@ -558,18 +561,22 @@ void World<P>::CheckAndHashEffects(std::size_t slot, std::uint64_t packed_name) 
   fingerprint_ = hasher.value();
 }
 
-// Finds the operation that a client is done with.
+// Marks the operations that a client is done with, and writes their numbers into its effects.
 template <Protocol P>
-void World<P>::NameOperation(std::size_t slot, const typename Effects<P>::Item& item) {
-  if (slot < slots_.replicas) {
-    return effects_.Assert(false, "only a client is done with an operation");
+void World<P>::MarkAnswered(std::size_t slot) {
+  for (const auto& item : effects_.items()) {
+    if (item.kind != EffectKind::kReturn && item.kind != EffectKind::kGiveUp) continue;
+    if (slot < slots_.replicas) {
+      return effects_.Assert(false, "only a client is done with an operation");
+    }
+    const OperationNumber named = effects_.operation(item);
+    const auto number = workload_.Answered(slots_.IdOf(slot).index(), named);
+    if (number.has_value()) effects_.NameOperation(item, *number);
+    effects_.Assert(number.has_value(),
+                    MostOutstanding<P>() > 1 && named.value() == 0
+                        ? "a client that may have several operations says which is done"
+                        : "an operation that a client is done with is outstanding");
   }
-  const OperationNumber named = effects_.operation(item);
-  const auto number = workload_.Answered(slots_.IdOf(slot).index(), named);
-  if (number.has_value()) return effects_.NameOperation(item, *number);
-  effects_.Assert(false, MostOutstanding<P>() > 1 && named.value() == 0
-                             ? "a client that may have several operations says which is done"
-                             : "an operation that a client is done with is outstanding");
 }
 
 // In order. Once a sync is under way, everything behind it waits but timers, which are no promise
@@ -578,10 +585,9 @@ template <Protocol P>
 void World<P>::EmitEffects(std::size_t slot) {
   DiskState<P>& disk = disks_[slot];
   for (const auto& item : effects_.items()) {
-    const bool passes =
-        item.at_once || item.kind == EffectKind::kSetTimer || item.kind == EffectKind::kCancelTimer;
-    if (disk.syncing && !passes) {
-      disk.waiting.push_back(SplitAtSync(item));
+    if (disk.syncing && !item.at_once && item.kind != EffectKind::kSetTimer &&
+        item.kind != EffectKind::kCancelTimer) [[unlikely]] {
+      KeepBehindSync(item, disk.waiting.emplace_back());
     } else {
       ApplyEffect(slot, item, nullptr);
     }
@@ -589,8 +595,8 @@ void World<P>::EmitEffects(std::size_t slot) {
 }
 
 template <Protocol P>
-WaitingEffect<P> World<P>::SplitAtSync(const typename Effects<P>::Item& item) {
-  WaitingEffect<P> waiting{item, {}, {}};
+void World<P>::KeepBehindSync(const typename Effects<P>::Item& item, WaitingEffect<P>& waiting) {
+  waiting.item = item;
   switch (item.kind) {
     case EffectKind::kSend:
       waiting.part.template emplace<1>(std::move(effects_.message(item)));
@@ -603,7 +609,6 @@ WaitingEffect<P> World<P>::SplitAtSync(const typename Effects<P>::Item& item) {
     case EffectKind::kGiveUp: waiting.operation = effects_.operation(item); break;
     default: break;
   }
-  return waiting;
 }
 
 // Carries out one effect: of the step just taken, or one that waited behind a sync.
