@@ -21,7 +21,7 @@ class Ref {
     return *this;
   }
   // clang-tidy does not follow the count from one copy to the next.
-  ~Ref() {
+  [[gnu::always_inline]] ~Ref() {
     // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDelete)
     if (object_ != nullptr && --object_->references == 0) Delete(object_);
   }

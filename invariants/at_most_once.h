@@ -28,6 +28,10 @@ class AtMostOnce {
     seen_rows_ = 0;
   }
 
+  bool Concerns(const Observation<P>& seen, const GhostState<P>& ghost) const {
+    return seen_rows_ < ghost.decided.size() || seen.summary().last != seen.before.last;
+  }
+
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     while (seen_rows_ < ghost.decided.size()) {
       const auto& logged = ghost.decided.at(++seen_rows_).logged;

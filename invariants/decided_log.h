@@ -44,7 +44,7 @@ class DecidedLog {
 
   void Start(const Cluster<P>& cluster) {
     rows_.clear();
-    forgotten_ = 0;
+    forgotten_ = size_ = 0;
     incomplete_ = false;
     specification_.resize(1);
     specification_[0].Start(cluster);
@@ -63,6 +63,7 @@ class DecidedLog {
         return;
       }
       Row& row = rows_.emplace_back();
+      size_ = position;
       row.logged = P::OperationAt(*holder, position);
       row.chain = P::ChainAt(*holder, position);
       row.result = specification_[0].Execute(row.logged);
@@ -71,10 +72,10 @@ class DecidedLog {
       row.by = seen.node;
       row.step = seen.step;
     }
-    if (rows_.size() >= 2 * kKept) Forget(seen);
+    if (size_ - forgotten_ >= 2 * kKept) Forget(seen);
   }
 
-  std::uint64_t size() const { return forgotten_ + rows_.size(); }
+  std::uint64_t size() const { return size_; }
   // Whether operations were executed that no replica could show: later ones are not recorded.
   bool incomplete() const { return incomplete_; }
   // Whether there is a row of `position`. The beginning, position 0, always is there.
@@ -137,6 +138,7 @@ class DecidedLog {
 
   std::vector<Row> rows_;
   std::uint64_t forgotten_ = 0;  // rows that were, before those
+  std::uint64_t size_ = 0;       // both together
   bool incomplete_ = false;
   Row beginning_;
   // One. In a vector, since its type may be incomplete here: an invariant that reads this may stand

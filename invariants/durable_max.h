@@ -24,7 +24,12 @@ class DurableMax {
   // Whether it must see this step: others neither send, nor change what has left.
   template <class P>
   static bool Concerns(const Observation<P>& seen) {
-    return seen.effects.Sends() || std::holds_alternative<Synced>(seen.input.event) ||
+    return seen.effects.Sends() || ConcernsDisk(seen);
+  }
+  // Whether it must see this step even if the step sends nothing larger.
+  template <class P>
+  static bool ConcernsDisk(const Observation<P>& seen) {
+    return std::holds_alternative<Synced>(seen.input.event) ||
            std::holds_alternative<Boot<P>>(seen.input.event) || seen.effects.Syncs();
   }
 
@@ -51,7 +56,7 @@ class DurableMax {
   }
   // The node sends `value`; `at_once`: past a sync under way.
   void Raise(const T& value, bool at_once = false) {
-    said_ = std::max(said_, value);
+    if (said_ < value) said_ = value;
     if (at_once) {
       left_ = std::max(left_, value);
     } else if (latest_ <= done_) {

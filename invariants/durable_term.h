@@ -32,7 +32,9 @@ class DurableTerm {
   }
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
-    return on_ && DurableMax<Term>::Concerns(seen);
+    if (!on_) return false;
+    const Term now{seen.summary().epoch, seen.summary().term};
+    return DurableMax<Term>::ConcernsDisk(seen) || named_[seen.node.index()].left() < now;
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {

@@ -22,6 +22,10 @@ class ElectionSafety {
 
   void Start(const Cluster<P>&) { leaders_.clear(); }
 
+  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
+    return seen.summary().leading;
+  }
+
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     if (!seen.summary().leading) return std::nullopt;
     const auto [epoch, term] = std::pair(seen.summary().epoch, seen.summary().term);

@@ -64,8 +64,8 @@ struct GhostState<P, true> {
 
 // A violation of the invariant `info` by the step that `seen` shows.
 template <class P>
-Violation Violated(const InvariantInfo& info, const Observation<P>& seen, std::string summary,
-                   std::vector<std::string> details) {
+[[gnu::cold]] Violation Violated(const InvariantInfo& info, const Observation<P>& seen,
+                                 std::string summary, std::vector<std::string> details) {
   return Violation{std::string(info.name),
                    std::move(summary),
                    std::move(details),

@@ -178,7 +178,7 @@ class InvariantSet {
       return ScopeOfReplica(seen);
     }
   }
-  Scope ScopeOfReplica(const Observation<P>& seen) {
+  ABSL_ATTRIBUTE_ALWAYS_INLINE Scope ScopeOfReplica(const Observation<P>& seen) {
     if (seen.node.index() >= observed_.size()) observed_.resize(seen.replicas.size());
     auto& before = observed_[seen.node.index()];
     const auto now = P::Observe(seen.replica());
@@ -214,7 +214,7 @@ class InvariantSet {
   }
 
   template <std::size_t kIndex>
-  bool IsBroken(const Observation<P>& seen, Scope scope) {
+  ABSL_ATTRIBUTE_ALWAYS_INLINE bool IsBroken(const Observation<P>& seen, Scope scope) {
     if (std::tuple_element_t<kIndex, std::tuple<Is...>>::kScope < scope || off_[kIndex]) {
       return false;
     }
@@ -226,15 +226,15 @@ class InvariantSet {
     return Ask(invariant, seen);
   }
 
-  // Apart, so that what comes before it is compiled into the loop over all steps.
   template <class I>
-  ABSL_ATTRIBUTE_NOINLINE bool Ask(I& invariant, const Observation<P>& seen) {
+  ABSL_ATTRIBUTE_ALWAYS_INLINE bool Ask(I& invariant, const Observation<P>& seen) {
     auto found = invariant.After(seen, ghost_);
     if (!found.has_value()) [[likely]]
       return false;
-    violation_ = std::move(found);
+    Keep(*found);
     return true;
   }
+  [[gnu::cold, gnu::noinline]] void Keep(Violation& found) { violation_ = std::move(found); }
 
   GhostState<P> ghost_;
   std::vector<std::optional<typename ObservableStateOf<P>::Type>>

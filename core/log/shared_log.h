@@ -52,26 +52,11 @@ class SharedLog {
     const Chunk* chunk = ChunkOf(position);
     return chunk->chain[position - chunk->base - 1];
   }
-  std::uint64_t chain() const { return ChainAt(size_); }
-
-  void Append(const Entry& entry) {
-    const std::uint64_t link = Mix(chain(), Fingerprint(entry));
-    std::size_t used = tail_ ? size_ - tail_->base : 0;
-    if (tail_ && used < tail_->filled && tail_->chain[used] == link) {  // already written by a copy
-      ++size_;
-      return;
-    }
-    if (!tail_ || used == kChunkSize) {
-      tail_ = NewChunk(tail_, size_);
-      used = 0;
-    } else if (used < tail_->filled) {
-      tail_ = Fork(*tail_, used);
-    }
-    tail_->entries[used] = entry;
-    tail_->chain[used] = link;
-    ++tail_->filled;
-    ++size_;
+  std::uint64_t chain() const {
+    return size_ == dropped_ ? dropped_chain_ : tail_->chain[size_ - tail_->base - 1];
   }
+
+  void Append(const Entry& entry) { Append(entry, Mix(chain(), Fingerprint(entry))); }
 
   // Drops every entry beyond `size`; nothing to do when there is none. REQUIRES: dropped() <= size.
   void Truncate(std::uint64_t size) {
@@ -95,7 +80,7 @@ class SharedLog {
     SharedLog rest;
     rest.dropped_ = rest.size_ = count;
     rest.dropped_chain_ = ChainAt(count);
-    while (rest.size_ < size_) rest.Append(At(rest.size_ + 1));
+    while (rest.size_ < size_) rest.Append(At(rest.size_ + 1), ChainAt(rest.size_ + 1));
     *this = std::move(rest);
   }
 
@@ -163,6 +148,25 @@ class SharedLog {
     std::array<std::uint64_t, kChunkSize> chain = {};
     std::array<Entry, kChunkSize> entries = {};
   };
+
+  // `link` is the chain hash with the entry.
+  void Append(const Entry& entry, std::uint64_t link) {
+    std::size_t used = tail_ ? size_ - tail_->base : 0;
+    if (tail_ && used < tail_->filled && tail_->chain[used] == link) {  // already written by a copy
+      ++size_;
+      return;
+    }
+    if (!tail_ || used == kChunkSize) {
+      tail_ = NewChunk(tail_, size_);
+      used = 0;
+    } else if (used < tail_->filled) {
+      tail_ = Fork(*tail_, used);
+    }
+    tail_->entries[used] = entry;
+    tail_->chain[used] = link;
+    ++tail_->filled;
+    ++size_;
+  }
 
   // Jump pointers as in Myers' random-access stacks ("An applicative random-access stack", 1983):
   // any earlier chunk is reached in logarithmically many hops, with one pointer more per chunk.

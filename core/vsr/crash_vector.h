@@ -24,13 +24,16 @@ class CrashVector {
 
   std::uint16_t of(NodeId replica) const { return body_ ? body_->of[replica.index()] : 0; }
   void Set(NodeId replica, std::uint32_t incarnation) {
-    if (of(replica) != Narrow(incarnation)) Own().of[replica.index()] = Narrow(incarnation);
+    if (of(replica) == Narrow(incarnation)) return;
+    Body& body = Own();
+    body.of[replica.index()] = Narrow(incarnation);
+    body.crashed.Add(replica);
   }
   // Takes over the incarnations that are later in `other`. Returns the replicas that they are of.
   ReplicaSet Learn(const CrashVector& other) {
     ReplicaSet news;
     if (other.body_.get() == body_.get() || !other.body_) return news;
-    for (const NodeId replica : ReplicaSet::First(kMost)) {
+    for (const NodeId replica : other.body_->crashed) {
       if (other.of(replica) <= of(replica)) continue;
       Set(replica, other.of(replica));
       news.Add(replica);
@@ -39,6 +42,9 @@ class CrashVector {
     return news;
   }
 
+  // True for copies of one vector, and false for some that are equal. Constant time.
+  bool IsSharedWith(const CrashVector& other) const { return body_.get() == other.body_.get(); }
+
   friend bool operator==(const CrashVector& a, const CrashVector& b) {
     if (a.body_.get() == b.body_.get()) return true;
     constexpr std::array<std::uint16_t, kMost> kNone{};
@@ -46,8 +52,8 @@ class CrashVector {
   }
   void AddTo(Hasher& hasher) const {
     if (!body_) return;
-    for (std::size_t i = 0; i < kMost; ++i) {
-      if (body_->of[i] != 0) hasher.Add(i << 16 | body_->of[i]);
+    for (const NodeId replica : body_->crashed) {
+      if (of(replica) != 0) hasher.Add(std::uint64_t{replica.index()} << 16 | of(replica));
     }
   }
   // Such as "r1:2 r4:1", with the replicas that have crashed, or "none".
@@ -65,6 +71,7 @@ class CrashVector {
   struct Body {
     mutable std::uint32_t references = 0;
     std::array<std::uint16_t, kMost> of{};
+    ReplicaSet crashed;  // all others have incarnation 0
   };
 
   static constexpr std::uint16_t Narrow(std::uint32_t incarnation) {
@@ -74,7 +81,10 @@ class CrashVector {
   Body& Own() {
     if (body_.unique()) return *body_;
     Ref<Body> own(new Body);
-    if (body_) own->of = body_->of;
+    if (body_) {
+      own->of = body_->of;
+      own->crashed = body_->crashed;
+    }
     body_ = std::move(own);
     return *body_;
   }

@@ -189,7 +189,10 @@ bool ReplicaStep::CountsForLatestView(const RecoveryResponse& answer) const {
 // that forgets its epoch could start in it a second time, without what it has acknowledged there.
 void ReplicaStep::Persist() {
   const bool has_news = config_.remembers() || self_.group.epoch > Epoch(0);
-  if (!has_news || self_.status == Status::kFresh || IsOnDisk()) return;
+  if (has_news && self_.status != Status::kFresh && !IsOnDisk()) WriteRecord();
+}
+
+void ReplicaStep::WriteRecord() {
   DurableRecord& durable = self_.durable;
   durable.started = true;
   durable.group = self_.group;

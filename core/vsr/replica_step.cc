@@ -92,9 +92,9 @@ void ReplicaStep::On(const Receive<Vsr>& receive) {
       [&]<class M>(const M& message) {
         if constexpr (!kIsForClients<M>) {
           if constexpr (requires { message.header; }) {
-            if (!IsOfLivingSender(receive.from, message.header)) return;
-            if constexpr (!kIsAboutEpochs<M>) {
-              if (!IsOfThisEpoch(receive.from, message.header.epoch)) return;
+            if (!IsLikeOwn(message.header)) {
+              if (!IsOfLivingSender(receive.from, message.header)) return;
+              if (!kIsAboutEpochs<M> && !IsOfThisEpoch(receive.from, message.header.epoch)) return;
             }
           } else {
             if (!IsOfThisEpoch(receive.from, message.epoch)) return;
@@ -104,6 +104,12 @@ void ReplicaStep::On(const Receive<Vsr>& receive) {
         }
       },
       receive.message);
+}
+
+// Most senders know what this replica knows, and pass the first two tests at once.
+inline bool ReplicaStep::IsLikeOwn(const Header& header) const {
+  return header.epoch == self_.group.epoch &&
+         header.incarnations.IsSharedWith(self_.incarnations) && self_.status != Status::kFresh;
 }
 
 // In mode crash-vector each message names the incarnations that its sender knows of. A replica that

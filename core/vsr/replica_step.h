@@ -47,6 +47,7 @@ class ReplicaStep {
   void On(const Invoke<Vsr>&) {}
 
   // What holds for every message.
+  bool IsLikeOwn(const Header& header) const;
   bool IsOfLivingSender(NodeId from, const Header& header);
   bool IsOfThisEpoch(NodeId from, Epoch epoch);
   template <class M>
@@ -125,6 +126,7 @@ class ReplicaStep {
   const RecoveryResponse* EnoughAnswers() const;
   bool CountsForLatestView(const RecoveryResponse& answer) const;
   void Persist();
+  void WriteRecord();
   bool IsOnDisk() const;
   bool WritesLog() const;
   void WriteBeforeSending(const DurableRecord& before_log);

@@ -23,6 +23,10 @@ class CurrentReads {
 
   void Start(const Cluster<P>& cluster) { asked_.assign(cluster.clients, {}); }
 
+  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
+    return seen.effects.SendsToClient() || std::holds_alternative<Invoke<P>>(seen.input.event);
+  }
+
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     if (seen.node.is_client()) {
       const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event);

@@ -24,6 +24,13 @@ class HealthyLeader {
 
   void Start(const Cluster<P>&) {}
 
+  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
+    const auto* receive = std::get_if<Receive<P>>(&seen.input.event);
+    return (receive != nullptr && std::holds_alternative<AppendEntries>(receive->message)) ||
+           seen.effects.template SendsAnyOf<Vote, TimeoutNow>() ||
+           (seen.before.leading && seen.replica().role != Role::kLeader);
+  }
+
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     const Replica& replica = seen.replica();
     if (seen.before.leading && replica.role != Role::kLeader && replica.role != Role::kFollower) {

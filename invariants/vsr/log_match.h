@@ -33,8 +33,9 @@ class LogMatch {
     if (std::holds_alternative<Boot<Vsr>>(seen.input.event)) Forget(seen);
     const Replica& replica = seen.replica();
     if (replica.last_normal < View(0)) return std::nullopt;
-    const auto [at, is_new] = views_.try_emplace(ViewOf(replica), Longest{replica.log, seen.node});
-    if (is_new) {
+    const auto at = views_.find(ViewOf(replica));
+    if (at == views_.end()) {
+      views_.emplace(ViewOf(replica), Longest{replica.log, seen.node});
       if (views_.size() > kMany) Prune(seen);
       return std::nullopt;
     }

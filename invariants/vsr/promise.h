@@ -29,7 +29,8 @@ class Promise {
   void Start(const Cluster<Vsr>& cluster) { promises_.assign(cluster.replicas, {}); }
 
   bool Concerns(const Observation<Vsr>& seen, const GhostState<Vsr>&) const {
-    return DurableMax<EpochAndView>::Concerns(seen) ||
+    return seen.effects.SendsAnyOf<DoViewChange, StartView, PrepareOk>() ||
+           DurableMax<EpochAndView>::ConcernsDisk(seen) ||
            IsNormalBelow(seen, promises_[seen.node.index()].latest());
   }
 

@@ -36,7 +36,8 @@ class Recovered {
   }
 
   bool Concerns(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) const {
-    return !pasts_[seen.node.index()].back || DurableMax<Acknowledged>::Concerns(seen) ||
+    return seen.effects.SendsAnyOf<PrepareOk>() || DurableMax<Acknowledged>::ConcernsDisk(seen) ||
+           (!pasts_[seen.node.index()].back && seen.replica().status == Status::kNormal) ||
            ghost.decided.size() > DecidedSoFar();
   }
 
