@@ -20,7 +20,7 @@ namespace stampede {
 // member `void AddTo(Hasher&) const`, or `void AddTo(Hasher&, const RunContext&) const` where it
 // needs to look at the run; all else follows from its shape. Linear in the size of the value.
 template <class T>
-void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run = {}) {
+inline void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run = {}) {
   if constexpr (requires { value.AddTo(hasher, run); }) {
     value.AddTo(hasher, run);
   } else if constexpr (requires { value.AddTo(hasher); }) {

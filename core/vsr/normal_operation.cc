@@ -1,6 +1,5 @@
 // Normal operation: the paper, section 4.1.
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -14,7 +13,7 @@ void ReplicaStep::On(NodeId from, const Request& request) {
   if (!IsPrimary() || !Admits(from, request)) return;
   self_.log.Append(Entry{self_.group.epoch, self_.view, request.client, request.session,
                          request.request, request.operation, request.kind, request.members});
-  for (const NodeId backup : OtherMembers()) SendPrepare(backup, self_.log.last());
+  Broadcast(PrepareOf(self_.log.last()));
   ActBeforeQuorum(from, request);
 }
 
@@ -106,10 +105,10 @@ void ReplicaStep::ReplyUncommitted(NodeId to, const Request& request, OpNumber o
                  guess.Apply(request.operation.bytes())});
 }
 
-void ReplicaStep::SendPrepare(NodeId to, OpNumber op) {
+Prepare ReplicaStep::PrepareOf(OpNumber op) const {
   Log upto = self_.log;
   upto.CutBehind(op);
-  Send(to, Prepare{{}, self_.view, op, Entries(std::move(upto), op), self_.executed});
+  return {{}, self_.view, op, Entries(std::move(upto), op), self_.executed};
 }
 
 // Whether a Prepare or Commit of `view` shows that this replica has missed the beginning of that
@@ -213,11 +212,15 @@ int ReplicaStep::AcksNeeded() const {
 // (Raft must not count copies of those, because it ranks logs by the term of their last entry. A
 // view change ranks logs by last_normal, which is this view on all replicas that acknowledge.)
 void ReplicaStep::CommitAcknowledged() {
-  PerReplica<OpNumber> others;
-  for (const NodeId other : OtherMembers()) others.push_back(self_.acked[other.index()]);
-  std::sort(others.begin(), others.end(), std::greater<>());
-  const auto needed = static_cast<std::size_t>(AcksNeeded());
-  ExecuteUpTo(needed == 0 ? self_.log.last() : others[needed - 1]);
+  OpNumber op = self_.executed;
+  while (op < self_.log.last() && BackupsHolding(op + 1) >= AcksNeeded()) ++op;
+  ExecuteUpTo(op);
+}
+
+int ReplicaStep::BackupsHolding(OpNumber op) const {
+  int backups = 0;
+  for (const NodeId other : OtherMembers()) backups += self_.acked[other.index()] >= op ? 1 : 0;
+  return backups;
 }
 
 // Steps 6 and 7: a backup learns from the primary how far the group has committed.

@@ -72,10 +72,11 @@ class ReplicaStep {
   bool ObeysOlderView(View view) const;
   bool AppendPrepared(const Prepare& prepare);
   bool AppendOverGap(const Prepare& prepare);
-  void SendPrepare(NodeId to, OpNumber op);
+  Prepare PrepareOf(OpNumber op) const;
   OpNumber& AckedBy(NodeId backup);
   int AcksNeeded() const;
   void CommitAcknowledged();
+  int BackupsHolding(OpNumber op) const;
   void StayAfterHeartbeat();
   void ExecuteUpTo(OpNumber heard);
   void Execute(const Entry& entry);

@@ -25,7 +25,7 @@ void ReplicaStep::OnHeartbeatTimer() {
       continue;
     }
     out_.Note(Mark::kPrepareResent);
-    for (; op <= self_.log.last(); ++op) SendPrepare(backup, op);
+    for (; op <= self_.log.last(); ++op) Send(backup, PrepareOf(op));
   }
 }
 

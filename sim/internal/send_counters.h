@@ -25,11 +25,13 @@ class SendCounters {
   // Counts one send more; returns its number, from 1.
   std::uint32_t Next(std::size_t from, std::size_t to, std::size_t type) {
     const std::size_t place = (from * nodes_ + to) * types_ + type;
-    return dense_ ? ++counts_[place] : ++sparse_[place];
+    return dense_ ? ++counts_[place] : NextSparse(place);
   }
 
  private:
   static constexpr std::size_t kMostDense = std::size_t{1} << 15;
+
+  [[gnu::noinline]] std::uint32_t NextSparse(std::size_t place) { return ++sparse_[place]; }
 
   std::size_t nodes_ = 0;
   std::size_t types_ = 0;
