@@ -132,6 +132,16 @@ TEST(VsrHunt, WhatWasFoundOnceStaysMended) {
   }
 }
 
+// The defect installs a log that ends before the replica's checkpoint.
+TEST(VsrHunt, ALogThatIsTooShortIsAViolationAndNoInternalError) {
+  HuntSettings<Vsr> settings;
+  settings.config.defect = vsr::Defect::kStartViewWhenNormal;
+  SwarmWorker<Vsr, VsrInvariants> worker(settings, VsrInvariants());
+  const RunOutcome outcome = worker.Run(9797895199329544333u);
+  ASSERT_TRUE(outcome.violation.has_value());
+  EXPECT_EQ(outcome.violation->step, 2022u);
+}
+
 // Every client's history alternates between asking and being answered, and holds what it asked.
 TEST(VsrHunt, TheClientsHistoryIsKept) {
   RunOptions<Vsr> options;

@@ -32,7 +32,9 @@ ClientTable ReplicaStep::ClientsForCheckpoint() const {
 void ReplicaStep::TruncateLog(OpNumber checkpoint_before) {
   if (checkpoint_before.value() <= self_.log.dropped()) return;
   if (Planted(Defect::kNeverTruncates)) return;
-  const std::uint64_t drops = std::min(Droppable(config_, self_), checkpoint_before.value());
+  // A defect may have installed a log that ends before the checkpoint: CheckState() reports that.
+  const std::uint64_t drops =
+      std::min({Droppable(config_, self_), checkpoint_before.value(), self_.log.size()});
   if (drops > self_.log.dropped()) self_.log.DropFirst(drops);
 }
 
