@@ -2,7 +2,7 @@ stampede_library(core
   HEADERS
     check.h clock_bounds.h cluster.h connectivity.h defect.h disk_faults.h effects.h enum_names.h equal.h field_type.h fields.h fingerprint.h
     hash.h input.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
-    internal/member_probe.h internal/plain_text.h
+    internal/member_probe.h internal/number_text.h internal/plain_text.h
     internal/protocol_access.h internal/protocol_check.h internal/protocol_members.h
     internal/protocol_types.h internal/suggest.h internal/time_text.h internal/type_name.h internal/visit.h
     keyed_random.h log/shared_log.h network.h node_id.h number.h observation.h payload.h progress.h protocol.h ref.h

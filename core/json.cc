@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/number_text.h"
+
 namespace stampede {
 namespace {
 
@@ -102,13 +104,9 @@ absl::Status ReadInteger(const Json& json, const std::string& where, std::int64_
   std::string text;
   if (json.is_number_integer()) text = json.dump();
   if (json.is_string()) text = json.get<std::string>();
-  const auto read = [&text](auto& number) {
-    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    return error == std::errc() && stop == text.data() + text.size();
-  };
-  if (read(value) && value <= most) return absl::OkStatus();
+  if (ParseNumber(text, value) && value <= most) return absl::OkStatus();
   if (std::int64_t negative = 0;
-      least < 0 && read(negative) && least <= negative && negative <= 0) {
+      least < 0 && ParseNumber(text, negative) && least <= negative && negative <= 0) {
     value = static_cast<std::uint64_t>(negative);
     return absl::OkStatus();
   }

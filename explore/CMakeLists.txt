@@ -4,8 +4,8 @@ stampede_library(explore
     internal/limits.h internal/networks.h internal/progress_check.h internal/tables.h
     internal/checkpoint.h internal/spill.h internal/transitions.h typed_explorer.h
   SOURCES
-    checkpoint.cc explore.cc limits.cc networks.cc progress_check.cc schedule.cc search.cc
-    set_search.cc spill.cc transitions.cc
+    internal/checkpoint.cc explore.cc internal/limits.cc internal/networks.cc internal/progress_check.cc internal/schedule.cc internal/search.cc
+    internal/set_search.cc internal/spill.cc internal/transitions.cc
   DEPENDS
     stampede::replay Threads::Threads)
 

@@ -1,10 +1,10 @@
 #include "stampede/histories/datum.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <system_error>
 
+#include "stampede/core/internal/number_text.h"
 #include "stampede/histories/internal/notation.h"
 
 namespace stampede {
@@ -30,11 +30,7 @@ std::string LowerCase(std::string_view text) {
 std::optional<std::int64_t> Datum::AsNumber() const {
   if (is_number()) return number;
   if (!is_text()) return std::nullopt;
-  std::int64_t read = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, read);
-  if (error != std::errc() || stop != end) return std::nullopt;
-  return read;
+  return internal::ParseNumber(text);
 }
 
 std::optional<bool> Datum::AsBool() const {

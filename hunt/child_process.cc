@@ -21,6 +21,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "stampede/hunt/internal/write_all.h"
 #include "stampede/hunt/usable_machine.h"
 #include "stampede/sim/run.h"
 
@@ -400,12 +401,7 @@ std::string ChildProcess::Said(std::size_t most) const {
 }
 
 void WriteToPipe(int out, const std::string& text) {
-  for (std::size_t written = 0; written < text.size();) {
-    const ssize_t some = write(out, text.data() + written, text.size() - written);
-    if (some < 0 && errno == EINTR) continue;
-    if (some <= 0) _exit(kDone);  // nobody reads it any more
-    written += static_cast<std::size_t>(some);
-  }
+  if (!internal::WriteAll(out, text)) _exit(kDone);  // nobody reads it any more
 }
 
 void BoundKeptStandardError() {

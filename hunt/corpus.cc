@@ -49,20 +49,20 @@ absl::StatusOr<std::vector<std::string>> FoldersIn(const std::string& path) {
 }
 
 absl::StatusOr<scenario::Scenario> ReadScenario(const std::string& folder,
-                                                const AnyProtocol& driver) {
+                                                const AnyProtocol& protocol) {
   const std::string file = folder + "/" + kScenarioFile;
   const auto text = ReadFile(file);
-  auto scenario = text.ok() ? ParseScenario(*text, driver.vocabulary()) : text.status();
+  auto scenario = text.ok() ? ParseScenario(*text, protocol.vocabulary()) : text.status();
   if (!scenario.ok()) return internal::InFile(file, scenario.status());
   return scenario;
 }
 
 // What a tolerant replay of the trace comes to.
-absl::StatusOr<CorpusVerdict> ReplayTolerantly(const AnyProtocol& driver,
+absl::StatusOr<CorpusVerdict> ReplayTolerantly(const AnyProtocol& protocol,
                                                const std::string& trace) {
   ReplayChoices choices;
   choices.tolerant = true;
-  const auto replayed = driver.Replay(trace, choices, {});
+  const auto replayed = protocol.Replay(trace, choices, {});
   if (!replayed.ok()) return replayed.status();
   CorpusVerdict verdict;
   if (replayed->outcome.violation.has_value()) {
@@ -138,7 +138,7 @@ absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entr
 }
 
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
-                       const AnyProtocol& driver, const ChildLimits& limits) {
+                       const AnyProtocol& protocol, const ChildLimits& limits) {
   CorpusVerdict verdict;
   verdict.entry = entry;
   const std::string folder = FolderOf(corpus, entry);
@@ -146,9 +146,9 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
     verdict.fails = invariant == entry.invariant;
     verdict.violation = verdict.fails ? "" : invariant;
   };
-  const auto scenario = ReadScenario(folder, driver);
-  const auto result =
-      scenario.ok() ? RunScenarioInChild(driver, *scenario, false, {}, limits) : scenario.status();
+  const auto scenario = ReadScenario(folder, protocol);
+  const auto result = scenario.ok() ? RunScenarioInChild(protocol, *scenario, false, {}, limits)
+                                    : scenario.status();
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
@@ -164,8 +164,8 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   if (!trace.ok()) return verdict;
   CallOptions options;
   options.limits = limits;
-  const auto called =
-      CallInChild([&] { return internal::ResultText(ReplayTolerantly(driver, *trace)); }, options);
+  const auto called = CallInChild(
+      [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace)); }, options);
   if (!called.ok()) return verdict;
   if (called->death.has_value()) {
     judge(called->death->AsViolation().invariant);
@@ -198,22 +198,22 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
 }
 
 absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const CorpusEntry& entry,
-                                          const AnyProtocol& driver, const ShrinkLimits& shrink,
+                                          const AnyProtocol& protocol, const ShrinkLimits& shrink,
                                           const ChildLimits& limits) {
   const std::string folder = FolderOf(corpus, entry);
-  const auto scenario = ReadScenario(folder, driver);
+  const auto scenario = ReadScenario(folder, protocol);
   if (!scenario.ok()) return scenario.status();
   using Shorter = std::pair<CorpusEntry, std::string>;  // and the text of its scenario
   const auto shorten = [&](const Executor& variants) -> absl::StatusOr<Shorter> {
     ShrinkLimits own = shrink;
     own.children = variants.children();
-    const auto report = ShrinkWithin(own, driver, *scenario);
+    const auto report = ShrinkWithin(own, protocol, *scenario);
     if (!report.ok()) return report.status();
     CorpusEntry shorter = entry;
     if (!report->signature.empty()) shorter.signature = report->signature;
     shorter.id = GroupId(shorter.signature);
     shorter.actions = report->shrunk.scenario.steps.size();
-    return Shorter(shorter, ShrunkFile(*report, driver, entry.replay_command));
+    return Shorter(shorter, ShrunkFile(*report, protocol, entry.replay_command));
   };
   const auto called = Executor(limits).CallTrying(
       [&](const Executor& variants) { return internal::ResultText(shorten(variants)); }, {},

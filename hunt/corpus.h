@@ -59,14 +59,14 @@ struct CorpusVerdict {
 };
 // Runs the scenario; where that does not fail, the trace, tolerantly. In children.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
-                       const AnyProtocol& driver, const ChildLimits& limits);
+                       const AnyProtocol& protocol, const ChildLimits& limits);
 // One line for people.
 std::string ShowVerdict(const CorpusVerdict& verdict);
 
 // Shrinks the entry's scenario further, in a child. Returns the entry as it is now: its group may
 // be another one.
 absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const CorpusEntry& entry,
-                                          const AnyProtocol& driver, const ShrinkLimits& shrink,
+                                          const AnyProtocol& protocol, const ShrinkLimits& shrink,
                                           const ChildLimits& limits);
 
 }  // namespace stampede

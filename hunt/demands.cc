@@ -71,10 +71,10 @@ std::vector<std::string> PossibleFaults(const SeededRuns& runs) {
 }
 
 absl::StatusOr<std::vector<std::string>> ParseRequired(
-    const std::vector<std::string>& lists, const AnyProtocol& driver,
+    const std::vector<std::string>& lists, const AnyProtocol& protocol,
     const std::vector<std::string>& possible_faults) {
   std::vector<std::string> known;
-  for (const std::string_view mark : driver.marks()) known.emplace_back(mark);
+  for (const std::string_view mark : protocol.marks()) known.emplace_back(mark);
   std::vector<std::string> all = known;
   all.insert(all.end(), possible_faults.begin(), possible_faults.end());
   for (std::size_t i = 0; i < kFaultKindCount; ++i) known.push_back(NameOf(i));
@@ -96,7 +96,7 @@ absl::StatusOr<std::vector<std::string>> ParseRequired(
       if (found.empty()) {
         const std::string_view word = rest.substr(0, rest.find(','));
         std::vector<std::string_view> names(known.begin(), known.end());
-        return absl::InvalidArgumentError(std::string(driver.name()) +
+        return absl::InvalidArgumentError(std::string(protocol.name()) +
                                           " has no mark, and there is no fault, called '" +
                                           std::string(word) + "'" + Suggestion(word, names));
       }

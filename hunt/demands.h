@@ -32,7 +32,7 @@ std::vector<std::string> PossibleFaults(const SeededRuns& runs);
 // The marks and faults that `lists` name, each "all" or names with commas between them. All are the
 // marks that the protocol declares and `possible_faults`. An error where it has no such name.
 absl::StatusOr<std::vector<std::string>> ParseRequired(
-    const std::vector<std::string>& lists, const AnyProtocol& driver,
+    const std::vector<std::string>& lists, const AnyProtocol& protocol,
     const std::vector<std::string>& possible_faults);
 
 // Those of `names` that never came up: "snapshot to a laggard (at most 42 of 100)".

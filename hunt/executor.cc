@@ -61,11 +61,11 @@ absl::StatusOr<Executor::OneRun> Executor::MakeRun(const SeededRuns& runs,
   return run;
 }
 
-absl::StatusOr<ScenarioResult> Executor::RunScenario(const AnyProtocol& driver,
+absl::StatusOr<ScenarioResult> Executor::RunScenario(const AnyProtocol& protocol,
                                                      const scenario::Scenario& scenario,
                                                      const RunOutputs& outputs) const {
-  return in_process() ? driver.RunScenario(scenario, false, outputs)
-                      : RunScenarioInChild(driver, scenario, false, outputs, *children_);
+  return in_process() ? protocol.RunScenario(scenario, false, outputs)
+                      : RunScenarioInChild(protocol, scenario, false, outputs, *children_);
 }
 
 std::vector<ScenarioFileResult> Executor::RunScenarioFiles(const std::vector<std::string>& files,
@@ -107,13 +107,13 @@ std::optional<RunDifference> Executor::Locate(const Nondeterminism& found, const
   return stampede::Locate(found.run_seed, found.where, runs, peer.get());
 }
 
-absl::StatusOr<FindingReport> Executor::Report(const Finding& finding, const AnyProtocol& driver,
+absl::StatusOr<FindingReport> Executor::Report(const Finding& finding, const AnyProtocol& protocol,
                                                const SeededRuns& runs,
                                                const FindingReportOptions& options,
                                                CallOptions call) const {
-  if (in_process()) return ReportFinding(finding, driver, runs, options);
+  if (in_process()) return ReportFinding(finding, protocol, runs, options);
   call.limits = *children_;
-  return ReportFindingInChild(finding, driver, runs, options, call);
+  return ReportFindingInChild(finding, protocol, runs, options, call);
 }
 
 }  // namespace stampede

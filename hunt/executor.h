@@ -64,7 +64,7 @@ class Executor {
   absl::StatusOr<OneRun> MakeRun(const SeededRuns& runs, std::uint64_t run_seed) const;
 
   // See AnyProtocol::RunScenario().
-  absl::StatusOr<ScenarioResult> RunScenario(const AnyProtocol& driver,
+  absl::StatusOr<ScenarioResult> RunScenario(const AnyProtocol& protocol,
                                              const scenario::Scenario& scenario,
                                              const RunOutputs& outputs) const;
   // In the order of the files. `options.timeout` holds for children only.
@@ -84,7 +84,7 @@ class Executor {
       const Nondeterminism& found, const SeededRuns& runs, const NewPeer& new_peer,
       const std::function<bool()>& stop = [] { return false; }) const;
   // See ReportFinding() and, for `call`, ReportFindingInChild().
-  absl::StatusOr<FindingReport> Report(const Finding& finding, const AnyProtocol& driver,
+  absl::StatusOr<FindingReport> Report(const Finding& finding, const AnyProtocol& protocol,
                                        const SeededRuns& runs, const FindingReportOptions& options,
                                        CallOptions call) const;
 

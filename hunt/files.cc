@@ -14,6 +14,7 @@
 #include "nlohmann/json.hpp"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/hunt/internal/folders.h"
+#include "stampede/hunt/internal/write_all.h"
 #include "stampede/replay/compression.h"
 
 namespace stampede {
@@ -25,13 +26,7 @@ absl::Status SystemError(const std::string& what) {
 }
 
 absl::Status WriteAll(int file, std::string_view text, const std::string& path) {
-  while (!text.empty()) {
-    const ssize_t some = write(file, text.data(), text.size());
-    if (some < 0 && errno == EINTR) continue;
-    if (some <= 0) return SystemError("cannot write " + path);
-    text.remove_prefix(static_cast<std::size_t>(some));
-  }
-  return absl::OkStatus();
+  return internal::WriteAll(file, text) ? absl::OkStatus() : SystemError("cannot write " + path);
 }
 
 // What a file is opened by that has no name.

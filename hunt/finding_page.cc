@@ -19,11 +19,11 @@ std::string PreviewOf(const report::RecordedRun& run) {
                             {.steps = report::EndOfCausalPast(run, kMostSteps), .small = true});
 }
 
-absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report, const AnyProtocol& driver,
+absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report, const AnyProtocol& protocol,
                                           const SeededRuns& runs,
                                           const std::string& replay_command) {
   auto kept = report.scenario.empty() ? report::ReportOfSeed(runs, report.outcome.seed)
-                                      : report::ReportOfScenario(driver, report.scenario);
+                                      : report::ReportOfScenario(protocol, report.scenario);
   if (!kept.ok()) return kept.status();
   const std::string history = HistoryOfRun(*kept);
   report::RecordedRun& run = kept->run;

@@ -18,7 +18,7 @@ struct FindingPage {
 };
 
 // `replay_command` makes the run that was found again. The run is made in this process.
-absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report, const AnyProtocol& driver,
+absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report, const AnyProtocol& protocol,
                                           const SeededRuns& runs,
                                           const std::string& replay_command);
 

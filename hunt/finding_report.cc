@@ -17,31 +17,31 @@ namespace {
 
 // Shrinks the run that was recorded as `scenario`, and that `command` makes. Adds the result, or
 // why there is none.
-void AddShrunk(const scenario::Scenario& scenario, const AnyProtocol& driver,
+void AddShrunk(const scenario::Scenario& scenario, const AnyProtocol& protocol,
                const ShrinkLimits& limits, const std::string& command, FindingReport& report) {
-  const auto shrunk = ShrinkWithin(limits, driver, scenario);
+  const auto shrunk = ShrinkWithin(limits, protocol, scenario);
   if (!shrunk.ok()) {
     report.not_shrunk = std::string(shrunk.status().message());
     return;
   }
-  report.scenario = ShrunkFile(*shrunk, driver, command);
+  report.scenario = ShrunkFile(*shrunk, protocol, command);
   // Of a run that ends its process the violation itself is the signature.
   report.provisional = shrunk->signature.empty() ||
                        (shrunk->cut_short && !IsFatal(report.outcome.violation->invariant));
   if (!report.provisional) report.signature = shrunk->signature;
   for (const scenario::Step& step : shrunk->shrunk.scenario.steps) {
-    report.scenario_steps.push_back(ShowStepOf(step, driver.vocabulary()));
+    report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
   }
   report.last_events = shrunk->last_events;
 }
 
 // Writes NAME.html and NAME.svg. A run that ends its process is looked at up to that step, which is
 // known only to a child of its own.
-absl::Status WriteFindingPage(const std::string& name, const AnyProtocol& driver,
+absl::Status WriteFindingPage(const std::string& name, const AnyProtocol& protocol,
                               const SeededRuns& runs, const std::string& command,
                               const Executor& executor, const FindingReport& report) {
   const auto write = [&]() -> absl::Status {
-    const auto page = PageOfFinding(report, driver, runs, command);
+    const auto page = PageOfFinding(report, protocol, runs, command);
     if (!page.ok()) return page.status();
     if (auto status = WriteFile(name + ".html", page->html); !status.ok()) return status;
     return WriteFile(name + ".svg", page->picture);
@@ -66,7 +66,7 @@ FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOpti
   return report;
 }
 
-absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyProtocol& driver,
+absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyProtocol& protocol,
                                             const SeededRuns& runs,
                                             const FindingReportOptions& options) {
   const std::uint64_t seed = finding.outcome.seed;
@@ -88,7 +88,7 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
   const bool writes = !options.folder.empty();
   const std::string name =
       options.folder + "/" +
-      (options.file_name.empty() ? std::string(driver.name()) + "-" + std::to_string(seed)
+      (options.file_name.empty() ? std::string(protocol.name()) + "-" + std::to_string(seed)
                                  : options.file_name);
   if (writes) {
     std::error_code error;  // opening a file in it says why
@@ -106,7 +106,7 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
   }
   keep(report.trace_file, traced.ok() ? trace.Close() : traced);
   if (options.shrink.has_value()) {
-    AddShrunk(scenario, driver, *options.shrink, outputs.command, report);
+    AddShrunk(scenario, protocol, *options.shrink, outputs.command, report);
   }
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";
@@ -116,11 +116,11 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
   if (!writes || ChildStop().load()) return report;
   report.page_file = name + ".html";
   keep(report.page_file,
-       WriteFindingPage(name, driver, runs, outputs.command, Executor(options.children), report));
+       WriteFindingPage(name, protocol, runs, outputs.command, Executor(options.children), report));
   return report;
 }
 
-std::string ReportInThisChild(const Finding& finding, const AnyProtocol& driver,
+std::string ReportInThisChild(const Finding& finding, const AnyProtocol& protocol,
                               const SeededRuns& runs, const FindingReportOptions& options,
                               const ChildLimits& limits, bool in_children) {
   const Violation& violation = *finding.outcome.violation;
@@ -135,7 +135,7 @@ std::string ReportInThisChild(const Finding& finding, const AnyProtocol& driver,
     if (in_children) own.shrink->children = limits;
   }
   if (in_children) own.children = limits;
-  return internal::ResultText(ReportFinding(finding, driver, runs, own));
+  return internal::ResultText(ReportFinding(finding, protocol, runs, own));
 }
 
 absl::StatusOr<FindingReport> ReadReport(const std::string& text) {
@@ -143,14 +143,14 @@ absl::StatusOr<FindingReport> ReadReport(const std::string& text) {
 }
 
 absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
-                                                   const AnyProtocol& driver,
+                                                   const AnyProtocol& protocol,
                                                    const SeededRuns& runs,
                                                    const FindingReportOptions& options,
                                                    const CallOptions& call) {
   const auto called = Executor(call.limits)
                           .CallTrying(
                               [&](const Executor& variants) {
-                                return ReportInThisChild(finding, driver, runs, options,
+                                return ReportInThisChild(finding, protocol, runs, options,
                                                          call.limits, !variants.in_process());
                               },
                               call, IsFatal(finding.outcome.violation->invariant));

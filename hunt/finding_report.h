@@ -58,7 +58,7 @@ struct FindingReportOptions {
 // Makes the finding's run again, shrinks it and writes its files. A finding that cannot be shrunk,
 // or whose files cannot be written, is reported all the same. An AbortedError where the run does
 // not repeat.
-absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyProtocol& driver,
+absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyProtocol& protocol,
                                             const SeededRuns& runs,
                                             const FindingReportOptions& options);
 
@@ -71,14 +71,14 @@ FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOpti
 // the best so far; a CancelledError where that took longer than `call.patience`. REQUIRES: this
 // process runs no other thread.
 absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
-                                                   const AnyProtocol& driver,
+                                                   const AnyProtocol& protocol,
                                                    const SeededRuns& runs,
                                                    const FindingReportOptions& options,
                                                    const CallOptions& call);
 
 // What a child does for that, and its parent: the report as text, or why there is none. The run of
 // a finding that ends its process is made without the step that does, and shrunk in children.
-std::string ReportInThisChild(const Finding& finding, const AnyProtocol& driver,
+std::string ReportInThisChild(const Finding& finding, const AnyProtocol& protocol,
                               const SeededRuns& runs, const FindingReportOptions& options,
                               const ChildLimits& limits, bool in_children = false);
 absl::StatusOr<FindingReport> ReadReport(const std::string& text);

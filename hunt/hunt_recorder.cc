@@ -8,14 +8,14 @@
 
 namespace stampede {
 
-HuntRecorder::HuntRecorder(HuntFolder* folder, const AnyProtocol& driver,
+HuntRecorder::HuntRecorder(HuntFolder* folder, const AnyProtocol& protocol,
                            std::function<std::string(std::uint64_t)> replay_command)
     : folder_(folder),
-      driver_(driver),
+      protocol_(protocol),
       replay_command_(std::move(replay_command)),
       start_(std::chrono::steady_clock::now()) {
   if (folder != nullptr) before_ = folder->before().state;
-  totals_before_ = TotalsOf(before_.counts, driver);
+  totals_before_ = TotalsOf(before_.counts, protocol);
   growth_ = before_.growth;
 }
 
@@ -52,7 +52,7 @@ HuntState HuntRecorder::StateAt(const RunTotals& totals, const RunRanges& made,
   state.core_seconds = before_.core_seconds + core_time.count();
   state.made = before_.made;
   state.made.Add(made);
-  state.counts = CountsOf(all, driver_);
+  state.counts = CountsOf(all, protocol_);
   state.findings = findings;
   state.repeated_runs = before_.repeated_runs + repetitions.same_process;
   state.repeated_in_second_process =

@@ -22,7 +22,7 @@ namespace stampede {
 class HuntRecorder {
  public:
   // `folder` may be null: then nothing is written. `replay_command` makes a run again.
-  HuntRecorder(HuntFolder* folder, const AnyProtocol& driver,
+  HuntRecorder(HuntFolder* folder, const AnyProtocol& protocol,
                std::function<std::string(std::uint64_t run_seed)> replay_command);
 
   // What must come up in the whole hunt, and the faults that its runs may have: see demands.h.
@@ -52,7 +52,7 @@ class HuntRecorder {
                     const Repetitions& repetitions, std::chrono::duration<double> core_time);
 
   HuntFolder* const folder_;
-  const AnyProtocol& driver_;
+  const AnyProtocol& protocol_;
   const std::function<std::string(std::uint64_t)> replay_command_;
   const std::chrono::steady_clock::time_point start_;
   HuntState before_;

@@ -110,15 +110,15 @@ void NamedCounts::Add(const NamedCounts& other) {
   AddTo(named.struck, other.named.struck);
 }
 
-NamedCounts CountsOf(const RunTotals& totals, const AnyProtocol& driver) {
+NamedCounts CountsOf(const RunTotals& totals, const AnyProtocol& protocol) {
   return {totals.runs,           totals.events,
           totals.fewest_events,  totals.undecided,
           totals.undecided_seed, totals.halted,
           totals.virtual_time,   totals.fingerprint,
-          totals.cuts,           NameTotals(totals, driver)};
+          totals.cuts,           NameTotals(totals, protocol)};
 }
 
-RunTotals TotalsOf(const NamedCounts& counts, const AnyProtocol& driver) {
+RunTotals TotalsOf(const NamedCounts& counts, const AnyProtocol& protocol) {
   RunTotals totals;
   totals.runs = counts.runs;
   totals.events = counts.events;
@@ -133,18 +133,18 @@ RunTotals TotalsOf(const NamedCounts& counts, const AnyProtocol& driver) {
     for (std::size_t i = 0; i < names.size(); ++i) Find(named, names[i], tallies[i]);
   };
   fill(counts.named.faults, EnumNames(FaultKind{}), totals.faults);
-  totals.marks.resize(driver.marks().size());
-  fill(counts.named.marks, driver.marks(), totals.marks);
+  totals.marks.resize(protocol.marks().size());
+  fill(counts.named.marks, protocol.marks(), totals.marks);
   totals.measures.resize(totals.marks.size());
   for (std::size_t i = 0; i < totals.marks.size(); ++i) {
     for (const NamedMeasure& each : counts.named.measures) {
-      if (each.name == driver.marks()[i]) totals.measures[i] = each.measure;
+      if (each.name == protocol.marks()[i]) totals.measures[i] = each.measure;
     }
   }
-  const Vocabulary vocabulary = driver.vocabulary();
+  const Vocabulary vocabulary = protocol.vocabulary();
   totals.received.resize(vocabulary.messages.size());
   fill(counts.named.received, vocabulary.messages, totals.received);
-  const auto statuses = driver.statuses();
+  const auto statuses = protocol.statuses();
   totals.transitions.resize(statuses.size() * statuses.size());
   for (std::size_t i = 0; i < totals.transitions.size(); ++i) {
     Find(counts.named.transitions, TransitionName(statuses, i), totals.transitions[i]);

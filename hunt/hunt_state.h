@@ -32,9 +32,9 @@ struct NamedCounts {
 
   void Add(const NamedCounts& other);
 };
-NamedCounts CountsOf(const RunTotals& totals, const AnyProtocol& driver);
+NamedCounts CountsOf(const RunTotals& totals, const AnyProtocol& protocol);
 // The other way. Names that the protocol does not have (any more) are passed over.
-RunTotals TotalsOf(const NamedCounts& counts, const AnyProtocol& driver);
+RunTotals TotalsOf(const NamedCounts& counts, const AnyProtocol& protocol);
 
 // How many of a protocol's kinds of faults, marks, message types and changes of status came up.
 std::uint64_t CoveredBy(const NamedTotals& named);

@@ -85,13 +85,13 @@ StruckTable TableOf(const std::vector<NamedTally>& struck) {
   return table;
 }
 
-NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& driver) {
+NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& protocol) {
   NamedTotals named;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
-    if (IsOfFiles(static_cast<FaultKind>(i)) && !driver.has_files()) continue;
+    if (IsOfFiles(static_cast<FaultKind>(i)) && !protocol.has_files()) continue;
     named.faults.push_back({std::string(EnumName(static_cast<FaultKind>(i))), totals.faults[i]});
   }
-  const auto marks = driver.marks();
+  const auto marks = protocol.marks();
   for (std::size_t i = 0; i < totals.marks.size(); ++i) {
     named.marks.push_back({std::string(marks[i]), totals.marks[i]});
   }
@@ -99,11 +99,11 @@ NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& driver) {
     if (totals.measures[i].least == 0) continue;
     named.measures.push_back({std::string(marks[i]), totals.measures[i]});
   }
-  const Vocabulary vocabulary = driver.vocabulary();
+  const Vocabulary vocabulary = protocol.vocabulary();
   for (std::size_t i = 0; i < totals.received.size(); ++i) {
     named.received.push_back({std::string(vocabulary.messages[i]), totals.received[i]});
   }
-  const auto statuses = driver.statuses();
+  const auto statuses = protocol.statuses();
   for (std::size_t i = 0; i < totals.transitions.size(); ++i) {
     if (totals.transitions[i].times == 0) continue;
     named.transitions.push_back({TransitionName(statuses, i), totals.transitions[i]});
@@ -121,10 +121,10 @@ NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& driver) {
 }
 
 Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
-                std::chrono::duration<double> elapsed, const AnyProtocol& driver,
+                std::chrono::duration<double> elapsed, const AnyProtocol& protocol,
                 const std::optional<RunDifference>& difference) {
   const RunTotals& totals = result.totals;
-  const NamedTotals named = NameTotals(totals, driver);
+  const NamedTotals named = NameTotals(totals, protocol);
   Json json = Json::object();
   json["hunt_seed"] = std::to_string(hunt_seed);
   json["runs"] = ToJson(totals.runs);

@@ -38,7 +38,7 @@ struct NamedTotals {
   std::vector<NamedTally> struck;       // "crash in normal"; replicas that lead only where one did
   STAMPEDE_FIELDS(NamedTotals, faults, marks, measures, received, transitions, struck)
 };
-NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& driver);
+NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& protocol);
 // The change of status whose tally is at `index` in RunTotals::transitions.
 std::string TransitionName(const std::vector<std::string_view>& statuses, std::size_t index);
 // The pair of fault and status whose tally is at `index` in RunTotals::struck.
@@ -60,7 +60,8 @@ nlohmann::ordered_json NamedToJson(const std::vector<NamedMeasure>& measures);
 // `elapsed` is real time, `difference` that of the first run that came out differently when it was
 // repeated, where it could be located.
 nlohmann::ordered_json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
-                                  std::chrono::duration<double> elapsed, const AnyProtocol& driver,
+                                  std::chrono::duration<double> elapsed,
+                                  const AnyProtocol& protocol,
                                   const std::optional<RunDifference>& difference = std::nullopt);
 
 }  // namespace stampede

@@ -41,11 +41,11 @@ std::string SchemaOf(const std::string& text) {
 // Runs a file that holds this text, and fills in its result.
 absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
                      const ScenarioTrace& trace, ScenarioFileResult& result) {
-  const auto protocol = ScenarioProtocol(text);
+  const auto named = ScenarioProtocol(text);
+  if (!named.ok()) return named.status();
+  const auto protocol = protocols.Find(*named);
   if (!protocol.ok()) return protocol.status();
-  const auto driver = protocols.Find(*protocol);
-  if (!driver.ok()) return driver.status();
-  const auto scenario = ParseScenario(text, (*driver)->vocabulary());
+  const auto scenario = ParseScenario(text, (*protocol)->vocabulary());
   if (!scenario.ok()) return scenario.status();
   result.title = scenario->title;
 
@@ -64,7 +64,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     OutputFile trace_file(OutputFile::Unclosed::kIsDropped);
     if (!without_defect && !trace.file.empty()) traced = trace_file.Open(trace.file);
     outputs.trace = trace_file.stream();
-    const auto ran = (*driver)->RunScenario(*scenario, without_defect, outputs);
+    const auto ran = (*protocol)->RunScenario(*scenario, without_defect, outputs);
     if (!ran.ok()) return ran.status();
     if (!without_defect && traced.ok()) traced = trace_file.Close();
     const scenario::Expectation pass;
@@ -76,10 +76,10 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     }
     if (without_defect) continue;
     result.expected_violation = scenario->expect.violation;
-    result.updated = Updated(*scenario, *ran, (*driver)->vocabulary(), SchemaOf(text));
+    result.updated = Updated(*scenario, *ran, (*protocol)->vocabulary(), SchemaOf(text));
     const auto shown = [&](std::size_t step) {
       return "/steps/" + std::to_string(step) + " " +
-             ShowStepOf(scenario->steps[step], (*driver)->vocabulary());
+             ShowStepOf(scenario->steps[step], (*protocol)->vocabulary());
     };
     for (const std::size_t step : ran->idle) result.idle.push_back(shown(step));
     for (const std::size_t step : ran->not_reached) result.not_reached.push_back(shown(step));

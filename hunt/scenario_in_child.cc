@@ -20,7 +20,7 @@ struct ScenarioRun {
   STAMPEDE_FIELDS(ScenarioRun, result, story, trace, scenario, history)
 };
 
-absl::StatusOr<ScenarioRun> RunInThisChild(const AnyProtocol& driver,
+absl::StatusOr<ScenarioRun> RunInThisChild(const AnyProtocol& protocol,
                                            const scenario::Scenario& scenario, bool without_defect,
                                            const RunOutputs& wanted) {
   ScenarioRun run;
@@ -31,17 +31,17 @@ absl::StatusOr<ScenarioRun> RunInThisChild(const AnyProtocol& driver,
   if (wanted.trace != nullptr) outputs.trace = &trace;
   if (wanted.scenario != nullptr) outputs.scenario = &recorded;
   if (wanted.history != nullptr) outputs.history = &run.history;
-  auto result = driver.RunScenario(scenario, without_defect, outputs);
+  auto result = protocol.RunScenario(scenario, without_defect, outputs);
   if (!result.ok()) return result.status();
   run.result = *std::move(result);
   run.trace = trace.str();
-  if (wanted.scenario != nullptr) run.scenario = WriteScenario(recorded, driver.vocabulary(), "");
+  if (wanted.scenario != nullptr) run.scenario = WriteScenario(recorded, protocol.vocabulary(), "");
   return run;
 }
 
 }  // namespace
 
-absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& driver,
+absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& protocol,
                                                   const scenario::Scenario& scenario,
                                                   bool without_defect, const RunOutputs& outputs,
                                                   const ChildLimits& limits) {
@@ -50,7 +50,7 @@ absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& driver,
   CallOptions options;
   options.limits = limits;
   const auto call = [&] {
-    return internal::ResultText(RunInThisChild(driver, scenario, without_defect, outputs));
+    return internal::ResultText(RunInThisChild(protocol, scenario, without_defect, outputs));
   };
   const auto called = asks ? CallSurviving(call, options) : CallInChild(call, options);
   if (!called.ok()) return called.status();
@@ -71,7 +71,7 @@ absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& driver,
   if (outputs.trace != nullptr) *outputs.trace << run->trace;
   if (outputs.history != nullptr) *outputs.history = std::move(run->history);
   if (outputs.scenario != nullptr) {
-    auto recorded = ParseScenario(run->scenario, driver.vocabulary());
+    auto recorded = ParseScenario(run->scenario, protocol.vocabulary());
     if (!recorded.ok()) return recorded.status();
     *outputs.scenario = *std::move(recorded);
   }

@@ -11,7 +11,7 @@ namespace stampede {
 // As driver.RunScenario(), in a child. A run whose step ends the child, or does not return, has the
 // violation that stands for that (IsFatal); its outputs are those up to that step. Where outputs
 // are wanted of such a run, it is made twice.
-absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& driver,
+absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& protocol,
                                                   const scenario::Scenario& scenario,
                                                   bool without_defect, const RunOutputs& outputs,
                                                   const ChildLimits& limits);

@@ -24,6 +24,7 @@
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/hunt/internal/write_all.h"
 
 namespace stampede {
 namespace {
@@ -311,13 +312,7 @@ class RepetitionServer {
 
 bool SendLine(int file, std::string text) {
   text += '\n';
-  for (std::size_t written = 0; written < text.size();) {
-    const ssize_t count = write(file, text.data() + written, text.size() - written);
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return false;
-    written += static_cast<std::size_t>(count);
-  }
-  return true;
+  return internal::WriteAll(file, text);
 }
 
 }  // namespace

@@ -41,8 +41,8 @@ std::size_t CountRows(const Scenario& schedule) {
 // Shrinks one run. Run() shows the steps in order.
 class LimitedShrinker {
  public:
-  LimitedShrinker(const ShrinkLimits& limits, const AnyProtocol& driver, const Scenario& scenario)
-      : limits_(limits), driver_(driver), scenario_(scenario), executor_(limits.children) {}
+  LimitedShrinker(const ShrinkLimits& limits, const AnyProtocol& protocol, const Scenario& scenario)
+      : limits_(limits), protocol_(protocol), scenario_(scenario), executor_(limits.children) {}
 
   absl::StatusOr<ShrinkReport> Run() {
     if (auto status = MakeFirstRun(); !status.ok()) return status;
@@ -74,7 +74,7 @@ class LimitedShrinker {
   using Clock = std::chrono::steady_clock;
 
   absl::Status MakeFirstRun() {
-    const auto first = executor_.RunScenario(driver_, scenario_, {});
+    const auto first = executor_.RunScenario(protocol_, scenario_, {});
     if (!first.ok()) return first.status();
     if (!first->run.violation.has_value()) {
       return absl::InvalidArgumentError("it violates no invariant: there is nothing to shrink");
@@ -110,7 +110,7 @@ class LimitedShrinker {
     Scenario whole = scenario_;
     RunOutputs outputs;
     outputs.scenario = &whole;
-    executor_.RunScenario(driver_, scenario_, outputs).status().IgnoreError();
+    executor_.RunScenario(protocol_, scenario_, outputs).status().IgnoreError();
     whole.title = scenario_.title;
     whole.why = scenario_.why;
     return FailsAlike(whole) ? whole : scenario_;
@@ -118,7 +118,7 @@ class LimitedShrinker {
 
   Scenario WithCuts(const Scenario& from) {
     if (!executor_.in_process() || IsStopped()) return from;
-    Scenario cut = WithDropsAsCuts(driver_, from);
+    Scenario cut = WithDropsAsCuts(protocol_, from);
     return cut.steps.size() < from.steps.size() && FailsAlike(cut) ? cut : from;
   }
 
@@ -149,8 +149,8 @@ class LimitedShrinker {
           return crash != nullptr && crash->loss == DiskLoss::kEverything;
         });
     if (!wipes) return false;
-    const auto spec = SpecOfScenario(driver_, variant);
-    return spec.ok() && !driver_.ShapeOf(*spec).budget.wipes;
+    const auto spec = SpecOfScenario(protocol_, variant);
+    return spec.ok() && !protocol_.ShapeOf(*spec).budget.wipes;
   }
 
   // The run as an exact schedule, shrunk. Nothing where there is none that fails in the same way: a
@@ -159,7 +159,7 @@ class LimitedShrinker {
     if (!executor_.in_process() || (is_storm_ && !patience_.has_value()) || IsStopped())
       return std::nullopt;
     auto schedule =
-        driver_.Schedule(WithBound(from, patience_.value_or(from.liveness_bound)), [this] {
+        protocol_.Schedule(WithBound(from, patience_.value_or(from.liveness_bound)), [this] {
           ++runs_;
           return IsOver();
         });
@@ -215,9 +215,9 @@ class LimitedShrinker {
   void MakeLastRun() {
     RunOutputs outputs;
     outputs.story = [this](const std::string& line) { report_.last_events.Add(line); };
-    const auto last = executor_.RunScenario(driver_, report_.shrunk.scenario, outputs);
+    const auto last = executor_.RunScenario(protocol_, report_.shrunk.scenario, outputs);
     if (last.ok() && last->run.violation.has_value()) report_.violation = *last->run.violation;
-    report_.signature = is_fatal_ ? signature_ : StorySignature(driver_, report_.shrunk.scenario);
+    report_.signature = is_fatal_ ? signature_ : StorySignature(protocol_, report_.shrunk.scenario);
   }
 
   bool FailsAlike(const Scenario& variant) {
@@ -244,13 +244,13 @@ class LimitedShrinker {
   }
 
   const ShrinkLimits& limits_;
-  const AnyProtocol& driver_;
+  const AnyProtocol& protocol_;
   const Scenario& scenario_;
   Executor executor_;
   RunOutputs short_runs_;
   // The run of a variant; an empty result where there is none.
   const std::function<ScenarioResult(const Scenario&)> run_ = [this](const Scenario& variant) {
-    auto result = executor_.RunScenario(driver_, variant, short_runs_);
+    auto result = executor_.RunScenario(protocol_, variant, short_runs_);
     if (!result.ok() || (!may_wipe_ && WipesBeyondBudget(variant))) return ScenarioResult();
     return *std::move(result);
   };
@@ -276,12 +276,12 @@ class LimitedShrinker {
 
 }  // namespace
 
-absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits, const AnyProtocol& driver,
+absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits, const AnyProtocol& protocol,
                                           const Scenario& scenario) {
-  return LimitedShrinker(limits, driver, scenario).Run();
+  return LimitedShrinker(limits, protocol, scenario).Run();
 }
 
-std::string ShrunkFile(const ShrinkReport& report, const AnyProtocol& driver,
+std::string ShrunkFile(const ShrinkReport& report, const AnyProtocol& protocol,
                        const std::string& source) {
   Scenario scenario = report.shrunk.scenario;
   if (scenario.title.empty()) {
@@ -291,7 +291,7 @@ std::string ShrunkFile(const ShrinkReport& report, const AnyProtocol& driver,
     scenario.why = "Shrunk from " + source + ": " + std::to_string(report.actions_before) +
                    " actions to " + std::to_string(CountActions(scenario)) + ".";
   }
-  return WriteScenario(scenario, driver.vocabulary(), "");
+  return WriteScenario(scenario, protocol.vocabulary(), "");
 }
 
 }  // namespace stampede

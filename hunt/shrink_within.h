@@ -49,12 +49,12 @@ struct ShrinkReport {
 // Shrinks `scenario` in two ways, as a scenario and as an exact schedule, and keeps what is shorter
 // to read. The best so far is kept when a limit is reached. An error where the scenario does not
 // fit the protocol, or violates no invariant.
-absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits, const AnyProtocol& driver,
+absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits, const AnyProtocol& protocol,
                                           const scenario::Scenario& scenario);
 
 // The shrunk scenario as the text of a file. Where it has no title or no reason yet, they name the
 // violation and `source`, from which it was shrunk.
-std::string ShrunkFile(const ShrinkReport& report, const AnyProtocol& driver,
+std::string ShrunkFile(const ShrinkReport& report, const AnyProtocol& protocol,
                        const std::string& source);
 
 }  // namespace stampede

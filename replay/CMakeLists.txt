@@ -10,8 +10,8 @@ stampede_library(replay
     trace_writer.h typed_protocol_driver.h typed_run.h
   SOURCES
     debug/debugger.cc debug/recorded_run.cc debug/run_timeline.cc debug/stop_condition.cc
-    client_history_text.cc compression.cc drops_as_cuts.cc json_difference.cc protocol_driver.cc
-    protocol_registry.cc readable.cc replayer.cc run_difference.cc run_recorder.cc
+    internal/client_history_text.cc compression.cc internal/drops_as_cuts.cc internal/json_difference.cc protocol_driver.cc
+    protocol_registry.cc readable.cc internal/replayer.cc run_difference.cc run_recorder.cc
     scenario_recorder.cc schedule_reducer.cc state_text.cc story_signature.cc
     story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
     shrink.cc  # last: in a unity build, its names of scenario actions would hide those of inputs

@@ -1,10 +1,10 @@
 #include "stampede/replay/state_text.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
 #include "absl/strings/str_split.h"
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/internal/json_difference.h"
 
@@ -33,9 +33,7 @@ absl::StatusOr<Json> PartOf(const std::string& state, std::string_view path) {
     const Json* next = nullptr;
     if (part->is_object() && part->contains(word)) next = &(*part)[word];
     std::size_t index = 0;
-    const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), index);
-    if (part->is_array() && error == std::errc() && end == word.data() + word.size() &&
-        index < part->size()) {
+    if (part->is_array() && internal::ParseNumber(word, index) && index < part->size()) {
       next = &(*part)[index];
     }
     if (next == nullptr) {

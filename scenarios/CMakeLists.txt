@@ -4,7 +4,7 @@ stampede_library(scenarios
     internal/object_reader.h internal/scenario_adversary.h scenario.h scenario_driver.h
     scenario_result.h
   SOURCES
-    condition.cc fault_choice_json.cc fault_json.cc migrate.cc scenario_driver.cc
+    condition.cc internal/fault_choice_json.cc internal/fault_json.cc internal/migrate.cc scenario_driver.cc
     scenario_reader.cc scenario_result.cc scenario_writer.cc
   DEPENDS
     stampede::json stampede::sim absl::flat_hash_map)

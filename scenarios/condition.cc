@@ -1,10 +1,10 @@
 #include "stampede/scenarios/condition.h"
 
-#include <charconv>
 #include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/internal/number_text.h"
 
 namespace stampede {
 namespace {
@@ -45,10 +45,7 @@ bool ParseNumber(std::vector<std::string> words, Condition& condition) {
   if (words.size() != 3) return false;
   const auto field = ParseEnum<Condition::Field>(words[0] == "view" ? "term" : words[0]);
   const auto relation = ParseEnum<Condition::Relation>(words[1]);
-  const auto [stop, error] =
-      std::from_chars(words[2].data(), words[2].data() + words[2].size(), condition.number);
-  if (!field || !relation || error != std::errc()) return false;
-  if (stop != words[2].data() + words[2].size()) return false;
+  if (!field || !relation || !internal::ParseNumber(words[2], condition.number)) return false;
   condition.field = *field;
   condition.relation = *relation;
   return true;

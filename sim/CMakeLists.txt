@@ -7,7 +7,7 @@ stampede_library(sim
     swarm_worker.h timers.h workload.h workload_choice.h world.h
   SOURCES
     fault_choice.cc fault_plan.cc fault_spans.cc faults.cc lasting_faults.cc names.cc patterns.cc planned_adversary.cc priority_adversary.cc profile.cc quorum_adversary.cc run_options.cc run_totals.cc
-    storm_watch.cc strategy.cc swarm_adversary.cc swarm_plan.cc timers.cc workload_choice.cc
+    internal/storm_watch.cc strategy.cc swarm_adversary.cc swarm_plan.cc timers.cc workload_choice.cc
   DEPENDS
     stampede::core absl::flat_hash_map)
 

@@ -1,20 +1,8 @@
 #include "stampede/sim/names.h"
 
-#include <charconv>
+#include "stampede/core/internal/number_text.h"
 
 namespace stampede {
-namespace {
-
-// Takes the decimal number at the front of `text` off it.
-template <class T>
-bool TakeNumber(std::string_view& text, T& number) {
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc()) return false;
-  text.remove_prefix(static_cast<std::size_t>(stop - text.data()));
-  return true;
-}
-
-}  // namespace
 
 MessageName MessageName::Unpack(std::uint64_t packed_name) {
   const auto node = [packed_name](int shift) {
@@ -48,10 +36,10 @@ std::optional<MessageName> ParseMessageName(std::string_view text, const Vocabul
   while (name.type < types.size() && types[name.type] != text.substr(0, sharp)) ++name.type;
   if (name.type == types.size()) return std::nullopt;
   text.remove_prefix(sharp + 1);
-  if (!TakeNumber(text, name.count)) return std::nullopt;
+  if (!internal::TakeNumber(text, name.count)) return std::nullopt;
   if (text.starts_with('.')) {
     text.remove_prefix(1);
-    if (!TakeNumber(text, name.copy)) return std::nullopt;
+    if (!internal::TakeNumber(text, name.copy)) return std::nullopt;
   }
   const std::size_t arrow = text.find("->");
   if (!text.starts_with(' ') || arrow == std::string_view::npos) return std::nullopt;
@@ -90,7 +78,7 @@ std::optional<std::uint64_t> ParseInputName(std::string_view text, const Vocabul
   const std::string_view what = text.substr(0, sharp);
   std::string_view rest = text.substr(sharp + 1);
   std::uint32_t count = 0;
-  if (!TakeNumber(rest, count)) return std::nullopt;
+  if (!internal::TakeNumber(rest, count)) return std::nullopt;
   if (rest.empty()) {
     const auto client = NodeId::Parse(what);
     if (!client.has_value() || !client->is_client()) return std::nullopt;

@@ -1,8 +1,8 @@
 #include "stampede/sim/patterns.h"
 
-#include <charconv>
 #include <vector>
 
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 
 namespace stampede {
@@ -20,11 +20,6 @@ bool ParseEnd(std::string_view text, std::optional<NodeId>& node) {
   if (text == "*") return true;
   node = NodeId::Parse(text);
   return node.has_value();
-}
-
-bool ParseWhole(std::string_view text, auto& number) {
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && stop == text.data() + text.size();
 }
 
 std::string ShowEnd(const std::optional<NodeId>& node) {
@@ -50,13 +45,13 @@ absl::StatusOr<MessagePattern> ParseMessagePattern(std::string_view text,
     std::string_view count = type.substr(sharp + 1);
     type = type.substr(0, sharp);
     if (const std::size_t dot = count.find('.'); dot != std::string_view::npos) {
-      if (!ParseWhole(count.substr(dot + 1), pattern.copy) || pattern.copy == 0) {
+      if (!internal::ParseNumber(count.substr(dot + 1), pattern.copy) || pattern.copy == 0) {
         return NotAPattern(text);
       }
       count = count.substr(0, dot);
     }
     std::uint32_t number = 0;
-    if (!ParseWhole(count, number) || number == 0) return NotAPattern(text);
+    if (!internal::ParseNumber(count, number) || number == 0) return NotAPattern(text);
     pattern.count = number;
   }
   if (type != "*") {

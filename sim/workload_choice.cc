@@ -1,6 +1,6 @@
 #include "stampede/sim/workload_choice.h"
 
-#include <charconv>
+#include "stampede/core/internal/number_text.h"
 
 namespace stampede {
 namespace {
@@ -11,9 +11,7 @@ constexpr std::uint32_t kMostWeight = 1'000'000;
 // The whole text as a number from 1 to `most`; 0 where it is none.
 std::uint32_t NumberUpTo(std::uint32_t most, std::string_view text) {
   std::uint32_t number = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool whole = error == std::errc() && stop == text.data() + text.size();
-  return whole && number <= most ? number : 0;
+  return internal::ParseNumber(text, number) && number <= most ? number : 0;
 }
 
 }  // namespace

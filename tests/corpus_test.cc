@@ -281,7 +281,7 @@ TEST(ScenarioReader, ReadsWhichRandomFaultsThereAreAndTheyAreWrittenAgain) {
   }
 }
 
-// What the schema says of faults follows from their structs (scenarios/fault_json.cc).
+// What the schema says of faults follows from their structs (scenarios/internal/fault_json.cc).
 TEST(Schema, KnowsEveryFault) {
   const Json schema = *ParseJson(*ReadFile(kFolder + "/scenario.schema.json"));
   const Json& step = schema["definitions"]["step"];

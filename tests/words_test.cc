@@ -97,7 +97,7 @@ const Replacements& OldKeys() {
 
 // The places that know old words: flags are refused, keys of files are read.
 constexpr std::string_view kRefusesFlags = "cli/internal/commands.cc";
-constexpr std::string_view kReadsOldKeys = "scenarios/migrate.cc";
+constexpr std::string_view kReadsOldKeys = "scenarios/internal/migrate.cc";
 
 // Tests may show that old words are refused.
 bool IsTestFile(std::string_view path) {
@@ -231,7 +231,7 @@ TEST(OldKeys, AreFoundInCodeAndFilesButWhereTheyAreRefused) {
     const std::string code = "\njson[\"" + word + "\"] = 1;";
     EXPECT_THAT(KeysThatCameBack({"replay/x.cc", code}), SizeIs(1)) << word;
     EXPECT_THAT(KeysThatCameBack({"replay/x.cc", "\"{\\\"" + word + "\\\": 1}\""}), SizeIs(1));
-    EXPECT_THAT(KeysThatCameBack({"scenarios/migrate.cc", code}), IsEmpty());
+    EXPECT_THAT(KeysThatCameBack({"scenarios/internal/migrate.cc", code}), IsEmpty());
     EXPECT_THAT(KeysThatCameBack({"scenarios/vsr/x.json", "{\"" + word + "\": 1}"}), SizeIs(1));
     EXPECT_THAT(KeysThatCameBack({"scenarios/vsr/x.json", "{\"title\": \"" + word + "\"}"}),
                 IsEmpty());

@@ -4,6 +4,7 @@
 
 #include "CLI/CLI.hpp"
 #include "stampede/cli/internal/text.h"
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 
 namespace stampede {
@@ -40,7 +41,9 @@ const CLI::Validator& WholeNumber() {
             !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
         if (!whole) return "'" + text + "' is not a whole number";
         std::uint64_t number = 0;
-        return TakeWhole(text, number) ? "" : "'" + text + "' is too large: numbers are below 2^64";
+        return internal::ParseNumber(text, number)
+                   ? ""
+                   : "'" + text + "' is too large: numbers are below 2^64";
       },
       "");
   return validator;

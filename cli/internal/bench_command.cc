@@ -387,12 +387,12 @@ struct Measurement {
 };
 
 // The defects that --defects names; otherwise all but the harmless ones, which go to `harmless`.
-absl::StatusOr<std::vector<std::string>> DefectsOf(const AnyProtocol& driver,
+absl::StatusOr<std::vector<std::string>> DefectsOf(const AnyProtocol& protocol,
                                                    const BenchOptions& options,
                                                    std::vector<std::string>& harmless) {
   std::vector<std::string> known;
   std::vector<std::string> chosen;
-  for (const DefectInfo& defect : driver.defects()) {
+  for (const DefectInfo& defect : protocol.defects()) {
     known.emplace_back(defect.name);
     // One of which only the name is known may be anything.
     const bool is_harmless = !defect.what.empty() && defect.invariant.empty();
@@ -400,7 +400,7 @@ absl::StatusOr<std::vector<std::string>> DefectsOf(const AnyProtocol& driver,
   }
   if (known.empty()) {
     return absl::InvalidArgumentError(
-        std::string(driver.name()) +
+        std::string(protocol.name()) +
         " has no planted defects, and so there is nothing to hunt: a protocol names its own by an "
         "enumeration Defect, see core/protocol.h");
   }
@@ -418,10 +418,10 @@ absl::StatusOr<std::vector<std::string>> DefectsOf(const AnyProtocol& driver,
 }
 
 absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
-  const auto driver = options.choices.FindProtocol();
-  if (!driver.ok()) return driver.status();
+  const auto protocol = options.choices.FindProtocol();
+  if (!protocol.ok()) return protocol.status();
   Measurement measurement;
-  const auto defects = DefectsOf(**driver, options, measurement.harmless);
+  const auto defects = DefectsOf(**protocol, options, measurement.harmless);
   if (!defects.ok()) return defects.status();
   OptionErrors errors;
   errors.RefuseIf(defects->size() * options.plan.repeats > kMostScoreboardHunts,
@@ -437,7 +437,7 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
   plan.in_process = options.children.executor().in_process();
   plan.limits = options.children.limits();
   Scoreboard& board = measurement.board;
-  board.protocol = std::string((*driver)->name());
+  board.protocol = std::string((*protocol)->name());
   board.stampede = StampedeVersion();
   board.build = ThisBuild();
   board.machine = ThisMachine();

@@ -352,7 +352,7 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
   const linearizability::Finding& finding = report.finding;
   std::string shown = report.file + ": " + std::string(ColorOf(finding.verdict, style)) +
                       std::string(EnumName(finding.verdict)) + std::string(style.plain) + ", " +
-                      WithCommas(report.operations) + " operations, " + report.model;
+                      Counted(report.operations, "operation", "operations") + ", " + report.model;
   const bool linearizable = report.level == consistency::Level::kLinearizable;
   if (!linearizable) shown += ", " + std::string(EnumName(report.level));
   shown += "\n";

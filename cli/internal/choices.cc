@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/hunt/files.h"
@@ -81,8 +82,9 @@ std::string OptionsOf(const RunChoices& choices) {
 absl::StatusOr<Shard> ParseShard(std::string_view text) {
   const std::size_t slash = text.find('/');
   Shard shard;
-  if (slash == std::string_view::npos || !TakeWhole(text.substr(0, slash), shard.index) ||
-      !TakeWhole(text.substr(slash + 1), shard.count)) {
+  if (slash == std::string_view::npos ||
+      !internal::ParseNumber(text.substr(0, slash), shard.index) ||
+      !internal::ParseNumber(text.substr(slash + 1), shard.count)) {
     return absl::InvalidArgumentError("--shard: '" + std::string(text) +
                                       "' is not of the form I/N, such as 0/10");
   }
@@ -97,8 +99,9 @@ absl::StatusOr<Shard> ShardOf(const std::string& source, const char* index, cons
                               const char* first) {
   Shard shard;
   std::uint64_t from = 0;
-  if (!TakeWhole(index, shard.index) || !TakeWhole(count, shard.count) || !TakeWhole(first, from) ||
-      shard.index < from || shard.index - from >= shard.count) {
+  if (!internal::ParseNumber(index, shard.index) || !internal::ParseNumber(count, shard.count) ||
+      !internal::ParseNumber(first, from) || shard.index < from ||
+      shard.index - from >= shard.count) {
     return absl::InvalidArgumentError("--shard-from-env: " + source + " say shard '" + index +
                                       "' of '" + count + "', counted from '" + first +
                                       "': there is no such shard");
@@ -130,11 +133,11 @@ std::string ChosenRuns::ReplayArguments(std::uint64_t run_seed) const {
   return "replay " + std::to_string(run_seed) + command_options;
 }
 
-absl::Status WriteHistory(const std::string& history, const AnyProtocol& driver,
+absl::Status WriteHistory(const std::string& history, const AnyProtocol& protocol,
                           const std::string& path) {
   if (!history.empty()) return WriteFile(path, history);
   return absl::InvalidArgumentError(
-      "--history: " + std::string(driver.name()) +
+      "--history: " + std::string(protocol.name()) +
       " does not say how its operations are written in a history: it needs a HistoryOf, see "
       "invariants/linearizability/history_of.h");
 }
@@ -291,10 +294,11 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
   choices.no_knobs = Words(no_knobs_);
   if (!mix_.empty()) choices.workload = errors.Take(ParseMix(mix_), "--mix");
   if (!rate_.empty()) choices.workload.per_second = errors.Take(ParsePerSecond(rate_), "--rate");
-  choices.workload.outstanding = static_cast<std::uint16_t>(outstanding_);
+  const std::uint64_t outstanding = outstanding_.value_or(0);
+  choices.workload.outstanding = static_cast<std::uint16_t>(outstanding);
   // Less is for the protocol to judge.
-  errors.RefuseIf(choices.workload.outstanding != outstanding_,
-                  "--outstanding: no client has " + std::to_string(outstanding_) +
+  errors.RefuseIf(choices.workload.outstanding != outstanding,
+                  "--outstanding: no client has " + std::to_string(outstanding) +
                       " operations under way at a time");
   choices.profile = ParseProfile(errors);
   choices.strategy = ParseEnum<Strategy>(strategy_);
@@ -306,16 +310,16 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
 }
 
 absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defect) const {
-  const auto driver = protocols_.Find(protocol_);
-  if (!driver.ok()) return driver.status();
+  const auto protocol = protocols_.Find(protocol_);
+  if (!protocol.ok()) return protocol.status();
   auto choices = Parse();
   if (!choices.ok()) return choices.status();
   const std::string run_options = OptionsOf(*choices);
   choices->defect = defect;
-  auto runs = (*driver)->Open(*choices);
+  auto runs = (*protocol)->Open(*choices);
   if (!runs.ok()) return runs.status();
   ChosenRuns chosen;
-  chosen.driver = *driver;
+  chosen.protocol = *protocol;
   chosen.run_options = run_options;
   if (protocol_ != protocols_.default_protocol().name()) {
     chosen.command_options = " --protocol " + protocol_;

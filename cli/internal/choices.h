@@ -19,7 +19,7 @@ namespace stampede {
 
 // A protocol, and what was chosen about its runs.
 struct ChosenRuns {
-  const AnyProtocol* driver = nullptr;
+  const AnyProtocol* protocol = nullptr;
   RunChoices choices;
   std::unique_ptr<SeededRuns> runs;
   std::string command_options;  // that name these choices on a command line; "" or " --..."
@@ -31,7 +31,7 @@ struct ChosenRuns {
 };
 
 // Writes what RunOutputs::history got in a run; an error where it got nothing.
-absl::Status WriteHistory(const std::string& history, const AnyProtocol& driver,
+absl::Status WriteHistory(const std::string& history, const AnyProtocol& protocol,
                           const std::string& path);
 
 // "a,b" and "c" as three words.
@@ -81,7 +81,7 @@ class ChoiceOptions {
   std::vector<std::string> no_knobs_;
   std::string mix_;
   std::string rate_;
-  std::uint64_t outstanding_ = 0;
+  std::optional<std::uint64_t> outstanding_;
   std::string profile_;
   std::vector<std::string> faults_;
   std::vector<std::string> no_faults_;

@@ -26,13 +26,13 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
   int exit_code = kNothingFound;
   for (const CorpusEntry& entry : entries) {
     if (ListenForInterrupts()) return FirstOf(exit_code, kWasInterrupted);
-    const auto driver = protocols.Find(entry.protocol);
+    const auto protocol = protocols.Find(entry.protocol);
     CorpusVerdict verdict;
     verdict.entry = entry;
-    if (driver.ok()) {
-      verdict = RunEntry(options.corpus, entry, **driver, options.children.limits());
+    if (protocol.ok()) {
+      verdict = RunEntry(options.corpus, entry, **protocol, options.children.limits());
     } else {
-      verdict.error = std::string(driver.status().message());
+      verdict.error = std::string(protocol.status().message());
     }
     const bool dropped = prune && verdict.error.empty() && !verdict.fails;
     if (dropped) {
@@ -57,10 +57,10 @@ int Minimize(const std::vector<CorpusEntry>& entries, const CorpusOptions& optio
   int exit_code = kNothingFound;
   for (const CorpusEntry& entry : entries) {
     if (ListenForInterrupts()) return FirstOf(exit_code, kWasInterrupted);
-    const auto driver = protocols.Find(entry.protocol);
-    const auto smaller = driver.ok() ? MinimizeEntry(options.corpus, entry, **driver,
-                                                     options.shrink, options.children.limits())
-                                     : driver.status();
+    const auto protocol = protocols.Find(entry.protocol);
+    const auto smaller = protocol.ok() ? MinimizeEntry(options.corpus, entry, **protocol,
+                                                       options.shrink, options.children.limits())
+                                       : protocol.status();
     if (!smaller.ok()) {
       exit_code = FirstOf(exit_code, RefuseInput(smaller.status(), entry.id));
       continue;

@@ -98,8 +98,8 @@ struct DebugInput {
   Script script;
 };
 
-absl::StatusOr<RecordedRun> RecordInput(const NamedRun& run, const AnyProtocol& protocol,
-                                        const DebugOptions& options) {
+absl::StatusOr<Recording> RecordInput(const NamedRun& run, const AnyProtocol& protocol,
+                                      const DebugOptions& options) {
   if (run.seed.has_value()) return RecordSeed(*options.chosen->runs, *run.seed);
   if (TraceProtocol(run.text).ok()) return RecordTrace(protocol, run.text);
   const auto scenario = ParseScenario(run.text, protocol.vocabulary());
@@ -131,7 +131,7 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
                   const std::function<void(const std::string& line)>& note) {
   const NamedRun& run = input.run;
   const auto protocol =
-      run.seed.has_value() ? options.chosen->driver : ProtocolOf(run, options.context.protocols);
+      run.seed.has_value() ? options.chosen->protocol : ProtocolOf(run, options.context.protocols);
   if (!protocol.ok()) return RefuseInput(protocol.status(), run.name);
   std::vector<FatalStep> while_recording;
   for (const Earlier::Died& died : earlier.deaths) {
@@ -141,7 +141,7 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
   auto recorded = RecordInput(run, **protocol, options);
   if (!recorded.ok()) return RefuseInput(recorded.status(), run.name);
   const std::string name = run.seed.has_value() ? "the run of run seed " + run.name : run.name;
-  Debugger debugger(**protocol, std::make_shared<const RecordedRun>(*std::move(recorded)), name,
+  Debugger debugger(**protocol, std::make_shared<const Recording>(*std::move(recorded)), name,
                     WriteFile);
   const bool typed = !input.script.has_value();
   if (typed) debugger.StopWhen([] { return long_way_interrupted != 0; });

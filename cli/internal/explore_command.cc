@@ -19,10 +19,10 @@ namespace {
 
 struct ExploreCommandOptions {
   explicit ExploreCommandOptions(const CommandContext& of)
-      : context(of), protocol(of.protocols.default_protocol().name()) {}
+      : context(of), protocol_name(of.protocols.default_protocol().name()) {}
 
   const CommandContext& context;
-  std::string protocol;
+  std::string protocol_name;
   std::uint64_t replicas = 3;
   std::uint64_t clients = 1;
   std::uint64_t operations = 2;
@@ -37,21 +37,21 @@ struct ExploreCommandOptions {
   bool resume = false;
   // What they say; some options write into it.
   ExploreOptions explore;
-  const AnyProtocol* driver = nullptr;
+  const AnyProtocol* protocol = nullptr;
   const Explorer* explorer = nullptr;
 };
 
 absl::Status CheckExploreOptions(ExploreCommandOptions& options) {
-  const auto driver = options.context.protocols.Find(options.protocol);
-  if (!driver.ok()) return driver.status();
-  options.driver = *driver;
+  const auto protocol = options.context.protocols.Find(options.protocol_name);
+  if (!protocol.ok()) return protocol.status();
+  options.protocol = *protocol;
   const Explorers& explorers = *options.context.explorers;
   const auto found = std::find_if(explorers.begin(), explorers.end(), [&](const auto& explorer) {
-    return explorer->protocol() == options.driver->name();
+    return explorer->protocol() == options.protocol->name();
   });
   if (found == explorers.end()) {
     return absl::InvalidArgumentError(
-        "this program was built without the search of " + options.protocol +
+        "this program was built without the search of " + options.protocol_name +
         ": STAMPEDE_DEFINE_EXPLORER adds it, see stampede/explore/explorer.h");
   }
   options.explorer = found->get();
@@ -125,10 +125,10 @@ int RunExplore(const ExploreCommandOptions& options) {
     line.Update([&](auto) { return ShowExploreProgress(recent.front(), now); });
     return !interrupted;
   };
-  const auto report = Explore(*options.driver, *options.explorer, explore, progress);
+  const auto report = Explore(*options.protocol, *options.explorer, explore, progress);
   line.Clear();
   if (!report.ok()) return RefuseInput(report.status());
-  std::cout << ShowExploreReport(*report, *options.driver);
+  std::cout << ShowExploreReport(*report, *options.protocol);
   if (!report->violation.has_value()) {
     if (!report->cut_off.empty() && !options.checkpoint.empty()) {
       std::cout << "The same command with --resume continues the search.\n";
@@ -137,7 +137,7 @@ int RunExplore(const ExploreCommandOptions& options) {
     return report->complete() ? kNothingFound : kUndecided;
   }
   if (options.out.empty()) return kViolationFound;
-  const std::string file = WriteScenario(report->schedule, options.driver->vocabulary(), "");
+  const std::string file = WriteScenario(report->schedule, options.protocol->vocabulary(), "");
   if (const auto status = WriteFile(options.out, file); !status.ok()) {
     return FirstOf(kViolationFound, RefuseInput(status, "--out"));
   }
@@ -152,7 +152,7 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
   ExploreOptions& explore = options->explore;
   std::vector<std::string> names;
   for (const auto& protocol : context.protocols.protocols()) names.emplace_back(protocol->name());
-  command.Add("protocol", options->protocol, "The protocol to search").Offers(names);
+  command.Add("protocol", options->protocol_name, "The protocol to search").Offers(names);
   command.Add("--replicas", options->replicas, "Size of the group").Between(1, 16);
   command.Add("--clients", options->clients, "Number of clients").Between(1, 16);
   command

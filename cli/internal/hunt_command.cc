@@ -108,9 +108,9 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   }
   options.allowance = errors.Take(ParseAllowance(options.allow_undecided), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);
-  options.required =
-      errors.Take(ParseRequired(options.require, *options.chosen->driver, options.possible_faults),
-                  "--require");
+  options.required = errors.Take(
+      ParseRequired(options.require, *options.chosen->protocol, options.possible_faults),
+      "--require");
   errors.RefuseIf(options.allow_known && options.corpus.empty(),
                   "--allow-known: --corpus says what is known");
   errors.RefuseIf(options.out.empty() && (options.resume || options.resume_with_this_build),
@@ -162,7 +162,7 @@ class OneHunt {
       if (!status.ok()) return RefuseInput(status, "--out " + options_.out);
     }
     if (options_.human()) {
-      std::cout << ShowStart(plan_, *chosen_.driver, chosen_.choices);
+      std::cout << ShowStart(plan_, *chosen_.protocol, chosen_.choices);
       if (folder_ != nullptr && folder_->resumed()) {
         const HuntState& before = folder_->before().state;
         std::cout << "Going on in " << options_.out << ": " << WithCommas(before.counts.runs)
@@ -176,10 +176,10 @@ class OneHunt {
       if (!status.ok()) return RefuseInput(status, "--corpus " + options_.corpus);
     }
     FindingReportOptions reporting = HowToReport();
-    HuntRecorder recorder(folder_.get(), *chosen_.driver, reporting.recorded_command);
+    HuntRecorder recorder(folder_.get(), *chosen_.protocol, reporting.recorded_command);
     recorder.Demand(options_.required, options_.possible_faults);
     FindingGroups stories(
-        {.driver = chosen_.driver,
+        {.driver = chosen_.protocol,
          .runs = chosen_.runs.get(),
          .options = std::move(reporting),
          .limits = options_.children.limits(),
@@ -216,7 +216,7 @@ class OneHunt {
       plan_.seed = there->hunt.hunt_seed;
     }
     HuntDescription hunt;
-    hunt.protocol = std::string(chosen_.driver->name());
+    hunt.protocol = std::string(chosen_.protocol->name());
     hunt.options = chosen_.choice_options;
     hunt.hunt_seed = plan_.seed;
     hunt.runs = options_.whole;
@@ -254,12 +254,12 @@ class OneHunt {
 
   // What failed before is run first.
   absl::Status RunCorpus() {
-    const auto entries = ReadCorpus(options_.corpus, std::string(chosen_.driver->name()));
+    const auto entries = ReadCorpus(options_.corpus, std::string(chosen_.protocol->name()));
     if (!entries.ok()) return entries.status();
     for (const CorpusEntry& entry : *entries) {
       if (entry.defect != chosen_.choices.defect || ListenForInterrupts()) continue;
       const CorpusVerdict verdict =
-          RunEntry(options_.corpus, entry, *chosen_.driver, options_.children.limits());
+          RunEntry(options_.corpus, entry, *chosen_.protocol, options_.children.limits());
       known_.insert(entry.id);
       const bool bad = verdict.fails || !verdict.violation.empty();
       if (bad) failing_.push_back(verdict);
@@ -320,7 +320,7 @@ class OneHunt {
     plan_.on_tick = [&] { stories.Tick(); };
     const auto progress = [&](const HuntProgress& now) {
       recorder.OnProgress(now);
-      line_.Update([&](auto elapsed) { return ShowProgress(now, elapsed, *chosen_.driver); });
+      line_.Update([&](auto elapsed) { return ShowProgress(now, elapsed, *chosen_.protocol); });
     };
     auto hunted = executor_.Hunt(plan_, *chosen_.runs, ListenForInterrupts(), progress,
                                  kProgressInterval, [this] { return NewPeer(); });
@@ -332,12 +332,12 @@ class OneHunt {
 
   void ShowWhatWasDone(const HuntResult& result, const HuntState& state) const {
     const std::chrono::duration<double> elapsed(state.seconds);
-    const AnyProtocol& driver = *chosen_.driver;
-    const auto never = NeverCameUp(NameTotals(result.totals, driver), options_.possible_faults);
+    const AnyProtocol& protocol = *chosen_.protocol;
+    const auto never = NeverCameUp(NameTotals(result.totals, protocol), options_.possible_faults);
     const auto replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); };
     std::cout << ShowGaps(result, never, replay_command, style_)
-              << (options_.coverage ? ShowTotals(result.totals, driver, style_) + "\n"
-                                    : ShowCoverage(result.totals, driver))
+              << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n"
+                                    : ShowCoverage(result.totals, protocol))
               << ShowStrategies(chosen_.choices) << ShowVerdict(result, elapsed, style_)
               << ShowCost(state) << ShowRepetitions(result, elapsed * plan_.jobs) << std::flush;
   }
@@ -354,7 +354,7 @@ class OneHunt {
       return history;
     });
     if (!recorded.ok()) return recorded.status();
-    return WriteHistory(recorded->value, *chosen_.driver, options_.history);
+    return WriteHistory(recorded->value, *chosen_.protocol, options_.history);
   }
 
   // The story of each group. Findings that do not repeat are added to what is nondeterministic.
@@ -401,7 +401,7 @@ class OneHunt {
   void KeepInCorpus(const FindingReport& report) {
     if (options_.corpus.empty() || report.provisional || report.scenario.empty()) return;
     CorpusEntry entry;
-    entry.protocol = std::string(chosen_.driver->name());
+    entry.protocol = std::string(chosen_.protocol->name());
     entry.defect = chosen_.choices.defect;
     Note(AddToCorpus(options_.corpus, std::move(entry), report).status());
   }
@@ -420,7 +420,7 @@ class OneHunt {
     } else if (options_.format == "junit") {
       WriteSuite(result, reports, elapsed);
     } else {
-      Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.driver, difference);
+      Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.protocol, difference);
       json["known_failing"] = failing_.size();
       json["core_seconds"] = state.core_seconds;
       json["growth"] = ToJson(state.growth);
@@ -434,7 +434,7 @@ class OneHunt {
   // that still fails, and for what was not looked at; or one that passed.
   void WriteSuite(const HuntResult& result, const std::vector<FindingReport>& reports,
                   std::chrono::duration<double> elapsed) const {
-    const std::string group = "hunt " + std::string(chosen_.driver->name());
+    const std::string group = "hunt " + std::string(chosen_.protocol->name());
     std::vector<JunitCase> cases;
     for (const CorpusVerdict& verdict : failing_) {
       cases.push_back({group, "known " + verdict.entry.id, 0, ShowVerdict(verdict), {}});
@@ -488,7 +488,7 @@ class OneHunt {
   // Of what is required, unless a merge is to judge it.
   std::vector<std::string> NeverReached(const HuntResult& result) const {
     if (options_.shard.has_value()) return {};
-    return NeverCameUp(options_.required, NameTotals(result.totals, *chosen_.driver));
+    return NeverCameUp(options_.required, NameTotals(result.totals, *chosen_.protocol));
   }
 
   int ExitCode(const HuntResult& result) {

@@ -56,8 +56,9 @@ double SecondsOf(std::chrono::duration<double> elapsed) {
 
 }  // namespace
 
-std::string ShowStart(const HuntPlan& plan, const AnyProtocol& driver, const RunChoices& choices) {
-  std::string text = "Hunting " + std::string(driver.title()) + ": hunt seed " +
+std::string ShowStart(const HuntPlan& plan, const AnyProtocol& protocol,
+                      const RunChoices& choices) {
+  std::string text = "Hunting " + std::string(protocol.title()) + ": hunt seed " +
                      std::to_string(plan.seed) + ", " + Counted(plan.jobs, "job", "jobs") +
                      ", replicas " + absl::StrJoin(choices.replicas, ",") + ", clients " +
                      absl::StrJoin(choices.clients, ",");
@@ -66,12 +67,12 @@ std::string ShowStart(const HuntPlan& plan, const AnyProtocol& driver, const Run
 }
 
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,
-                         const AnyProtocol& driver) {
+                         const AnyProtocol& protocol) {
   const RunTotals& totals = progress.totals;
   std::string text = WithCommas(totals.runs) + " runs, " +
                      Speed(totals.runs, totals.events, SecondsOf(elapsed)) + ", " +
                      ShowSpan(totals.virtual_time.microseconds()) + " virtual";
-  for (const auto& [mark, label] : driver.highlights()) {
+  for (const auto& [mark, label] : protocol.highlights()) {
     if (mark >= totals.marks.size()) continue;
     text +=
         ", " + Rounded(static_cast<double>(totals.marks[mark].times)) + " " + std::string(label);
@@ -137,9 +138,9 @@ std::string ShowStrategies(const RunChoices& choices) {
   return "Strategies, by their share of the runs: " + text + "\n";
 }
 
-std::string ShowCoverage(const RunTotals& totals, const AnyProtocol& driver) {
+std::string ShowCoverage(const RunTotals& totals, const AnyProtocol& protocol) {
   if (totals.runs == 0) return "";
-  const NamedTotals named = NameTotals(totals, driver);
+  const NamedTotals named = NameTotals(totals, protocol);
   std::string counts;
   const auto add = [&](const char* what, const std::vector<NamedTally>& tallies) {
     if (tallies.empty()) return;
@@ -155,9 +156,9 @@ std::string ShowCoverage(const RunTotals& totals, const AnyProtocol& driver) {
   return "Came up: " + counts + " (--coverage counts them)\n";
 }
 
-std::string ShowTotals(const RunTotals& totals, const AnyProtocol& driver, const Style& style) {
+std::string ShowTotals(const RunTotals& totals, const AnyProtocol& protocol, const Style& style) {
   if (totals.runs == 0) return "";
-  NamedTotals named = NameTotals(totals, driver);
+  NamedTotals named = NameTotals(totals, protocol);
   named.faults.push_back({"(a partition or cut of any kind)", totals.cuts});
   std::string text;
   const auto add = [&](const char* title, const std::vector<NamedTally>& tallies) {

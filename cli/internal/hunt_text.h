@@ -17,11 +17,11 @@
 namespace stampede {
 
 // The first line: what is hunted, and with which hunt seed.
-std::string ShowStart(const HuntPlan& plan, const AnyProtocol& driver, const RunChoices& choices);
+std::string ShowStart(const HuntPlan& plan, const AnyProtocol& protocol, const RunChoices& choices);
 
 // One line: runs, speed, virtual time, the protocol's highlights, findings.
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,
-                         const AnyProtocol& driver);
+                         const AnyProtocol& protocol);
 
 // What stands before everything else: runs that came to no end, runs that are undecided, and what
 // never came up.
@@ -33,10 +33,10 @@ std::string ShowGaps(const HuntResult& result, const std::vector<std::string>& n
 std::string ShowStrategies(const RunChoices& choices);
 
 // How many kinds of faults, marks and messages came up.
-std::string ShowCoverage(const RunTotals& totals, const AnyProtocol& driver);
+std::string ShowCoverage(const RunTotals& totals, const AnyProtocol& protocol);
 
 // How often each fault, mark, message and change of status occurred.
-std::string ShowTotals(const RunTotals& totals, const AnyProtocol& driver, const Style& style);
+std::string ShowTotals(const RunTotals& totals, const AnyProtocol& protocol, const Style& style);
 
 // How much was done in how much time, and whether anything was found. Findings are shown below it.
 std::string ShowVerdict(const HuntResult& result, std::chrono::duration<double> elapsed,

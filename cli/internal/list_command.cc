@@ -28,21 +28,21 @@ void PrintDefect(const DefectInfo& defect) {
                                                : "; violates " + std::string(defect.invariant)));
 }
 
-void ListOfProtocol(std::string_view list, const AnyProtocol& driver) {
+void ListOfProtocol(std::string_view list, const AnyProtocol& protocol) {
   if (list == "invariants") {
-    for (const InvariantInfo& info : driver.invariants()) PrintNamed(info.name, info.claim);
+    for (const InvariantInfo& info : protocol.invariants()) PrintNamed(info.name, info.claim);
   } else if (list == "settings") {
-    for (const SettingInfo& setting : driver.settings()) {
+    for (const SettingInfo& setting : protocol.settings()) {
       // The defects are a list of their own.
       PrintNamed(setting.name + "=" + setting.usual,
                  setting.name == "defect" ? "see the list of defects" : setting.values);
     }
   } else if (list == "marks") {
-    for (const std::string_view mark : driver.marks()) std::cout << "  " << mark << "\n";
+    for (const std::string_view mark : protocol.marks()) std::cout << "  " << mark << "\n";
   } else if (list == "knobs") {
-    for (const std::string_view knob : driver.knobs()) std::cout << "  " << knob << "\n";
+    for (const std::string_view knob : protocol.knobs()) std::cout << "  " << knob << "\n";
   } else if (list == "defects") {
-    for (const DefectInfo& defect : driver.defects()) PrintDefect(defect);
+    for (const DefectInfo& defect : protocol.defects()) PrintDefect(defect);
   }
 }
 
@@ -117,14 +117,14 @@ int PrintList(const ListOptions& options, const ProtocolRegistry& protocols) {
   } else if (list == "models") {
     ListModels();
   } else {
-    for (const auto& driver : protocols.protocols()) {
-      if (options.only != nullptr && options.only != driver.get()) continue;
+    for (const auto& protocol : protocols.protocols()) {
+      if (options.only != nullptr && options.only != protocol.get()) continue;
       if (list == "protocols") {
-        PrintNamed(driver->name(), driver->title());
+        PrintNamed(protocol->name(), protocol->title());
         continue;
       }
-      if (options.only == nullptr) std::cout << driver->name() << ":\n";
-      ListOfProtocol(list, *driver);
+      if (options.only == nullptr) std::cout << protocol->name() << ":\n";
+      ListOfProtocol(list, *protocol);
     }
   }
   return kNothingFound;
@@ -140,7 +140,7 @@ CommandWork ListCommand(Subcommand& command, const CommandContext& context) {
            "protocols, invariants, settings, knobs, marks, defects, faults or models")
       .Offers(NamesOfLists());
   std::vector<std::string> names;
-  for (const auto& driver : protocols.protocols()) names.emplace_back(driver->name());
+  for (const auto& protocol : protocols.protocols()) names.emplace_back(protocol->name());
   command.Add("protocol", options->protocol, "Only those of this protocol").Offers(names);
   return {.run = [options, &protocols] { return PrintList(*options, protocols); },
           .check = [options, &protocols] { return CheckListOptions(*options, protocols); }};

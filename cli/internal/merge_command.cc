@@ -13,9 +13,9 @@ namespace stampede {
 namespace {
 
 // As if one process had made it.
-HuntResult AsOneResult(const MergedHunt& merged, const AnyProtocol& driver) {
+HuntResult AsOneResult(const MergedHunt& merged, const AnyProtocol& protocol) {
   HuntResult result;
-  result.totals = TotalsOf(merged.state.counts, driver);
+  result.totals = TotalsOf(merged.state.counts, protocol);
   result.made = merged.state.made;
   result.unfinished = merged.state.unfinished;
   result.repetitions.same_process = merged.state.repeated_runs;
@@ -61,11 +61,11 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
   return text;
 }
 
-std::string ShowMerged(const MergedHunt& merged, const AnyProtocol& driver, const std::string& out,
-                       const Program& program, const Style& style) {
-  const HuntResult result = AsOneResult(merged, driver);
+std::string ShowMerged(const MergedHunt& merged, const AnyProtocol& protocol,
+                       const std::string& out, const Program& program, const Style& style) {
+  const HuntResult result = AsOneResult(merged, protocol);
   const HuntDescription& hunt = merged.hunt;
-  std::string text = "Hunt of " + std::string(driver.title()) + ": hunt seed " +
+  std::string text = "Hunt of " + std::string(protocol.title()) + ": hunt seed " +
                      std::to_string(hunt.hunt_seed) +
                      (hunt.options.empty() ? "" : ", " + OneLine(hunt.options)) + ", " +
                      Counted(merged.folders, "folder", "folders") + ", " +
@@ -85,7 +85,7 @@ std::string ShowMerged(const MergedHunt& merged, const AnyProtocol& driver, cons
   }
   text +=
       ShowGaps(result, NeverCameUp(totals, PossibleFaultsOf(merged.state)), replay_command, style) +
-      ShowCoverage(result.totals, driver) + verdict;
+      ShowCoverage(result.totals, protocol) + verdict;
   text += "It took " + ShowSpan(static_cast<std::int64_t>(merged.state.core_seconds * 1e6)) +
           " of processor time.\n";
   for (const std::string& unread : merged.unread) text += "Not read: " + OneLine(unread) + "\n";
@@ -131,10 +131,10 @@ std::string ShowNotEnded(const MergedHunt& merged) {
   return text;
 }
 
-Json MergedToJson(const MergedHunt& merged, const AnyProtocol& driver,
+Json MergedToJson(const MergedHunt& merged, const AnyProtocol& protocol,
                   const std::vector<std::string>& required) {
-  Json json = HuntToJson(AsOneResult(merged, driver), merged.hunt.hunt_seed,
-                         std::chrono::duration<double>(merged.state.seconds), driver);
+  Json json = HuntToJson(AsOneResult(merged, protocol), merged.hunt.hunt_seed,
+                         std::chrono::duration<double>(merged.state.seconds), protocol);
   json["core_seconds"] = merged.state.core_seconds;
   json["folders"] = merged.folders;
   json["ended"] = merged.ended;
@@ -192,20 +192,20 @@ struct MergeOptions {
 int Merge(const MergeOptions& options, const CommandContext& context) {
   const auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto driver = context.protocols.Find(merged->hunt.protocol);
-  if (!driver.ok()) return RefuseInput(driver.status());
+  const auto protocol = context.protocols.Find(merged->hunt.protocol);
+  if (!protocol.ok()) return RefuseInput(protocol.status());
   const auto allowance = ParseAllowance(options.allow_undecided);
   if (!allowance.ok()) return RefuseInput(allowance.status(), "--allow-undecided");
-  auto required = ParseRequired(options.required, **driver, PossibleFaultsOf(merged->state));
+  auto required = ParseRequired(options.required, **protocol, PossibleFaultsOf(merged->state));
   if (!required.ok()) return RefuseInput(required.status(), "--require");
   if (options.required.empty()) required = merged->state.required;
   const auto status = WriteMerged(*merged, options.out, &ListenForInterrupts());
   if (absl::IsCancelled(status)) return kWasInterrupted;
   if (!status.ok()) return RefuseInput(status);
   if (options.format == "json") {
-    std::cout << JsonLine(MergedToJson(*merged, **driver, *required)) << "\n";
+    std::cout << JsonLine(MergedToJson(*merged, **protocol, *required)) << "\n";
   } else {
-    std::cout << ShowMerged(*merged, **driver, options.out, context.program, StyleOfOutput());
+    std::cout << ShowMerged(*merged, **protocol, options.out, context.program, StyleOfOutput());
   }
   return ExitCodeOfHunt(*merged, options.exit_zero, *allowance, *required);
 }
@@ -214,12 +214,12 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
 int ShowStatus(const MergeOptions& options, const CommandContext& context) {
   const auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto driver = context.protocols.Find(merged->hunt.protocol);
-  if (!driver.ok()) return RefuseInput(driver.status());
+  const auto protocol = context.protocols.Find(merged->hunt.protocol);
+  if (!protocol.ok()) return RefuseInput(protocol.status());
   if (options.format == "json") {
-    std::cout << JsonLine(MergedToJson(*merged, **driver, merged->state.required)) << "\n";
+    std::cout << JsonLine(MergedToJson(*merged, **protocol, merged->state.required)) << "\n";
   } else {
-    std::cout << ShowMerged(*merged, **driver, "", context.program, StyleOfOutput())
+    std::cout << ShowMerged(*merged, **protocol, "", context.program, StyleOfOutput())
               << ShowNotEnded(*merged);
   }
   return merged->damaged.empty() ? kNothingFound : kBadInput;

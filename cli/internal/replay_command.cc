@@ -153,10 +153,10 @@ class ShownStates {
 };
 
 // What is kept of a replayed run: its last events, and the files that were asked for.
-class Recording {
+class ReplayOutput {
  public:
   // `arguments` make the run again.
-  Recording(const ReplayOptions& options, const std::string& arguments)
+  ReplayOutput(const ReplayOptions& options, const std::string& arguments)
       : options_(options), states_(options.shown, options.at) {
     report_.replay_command = options.context.program.Typed(arguments);
     outputs_.command = options.context.program.Recorded(arguments);
@@ -178,8 +178,8 @@ class Recording {
     };
     StopBefore(1);
   }
-  Recording(const Recording&) = delete;
-  Recording& operator=(const Recording&) = delete;
+  ReplayOutput(const ReplayOutput&) = delete;
+  ReplayOutput& operator=(const ReplayOutput&) = delete;
 
   // Writes the trace to a file of this name, if --out says where.
   absl::Status OpenTrace(const std::string& name) {
@@ -195,15 +195,15 @@ class Recording {
   const RunOutputs& outputs() const { return outputs_; }
 
   // The run has ended: writes the other files.
-  absl::Status WriteFiles(const AnyProtocol& driver) {
+  absl::Status WriteFiles(const AnyProtocol& protocol) {
     if (const auto status = trace_.Close(); !status.ok()) return status;
     if (!options_.scenario.empty()) {
       const auto status =
-          WriteFile(options_.scenario, WriteScenario(scenario_, driver.vocabulary(), ""));
+          WriteFile(options_.scenario, WriteScenario(scenario_, protocol.vocabulary(), ""));
       if (!status.ok()) return status;
     }
     if (options_.history.empty()) return absl::OkStatus();
-    return WriteHistory(history_, driver, options_.history);
+    return WriteHistory(history_, protocol, options_.history);
   }
   // An error where --state, --at or --break do not fit the run, which ended with `outcome`.
   absl::Status CheckShown(const RunOutcome& outcome) const {
@@ -264,12 +264,12 @@ int ExitCodeOfRun(const RunOutcome& outcome) {
 
 int ReplaySeed(std::uint64_t seed, const ReplayOptions& options) {
   const ChosenRuns& chosen = *options.chosen;
-  Recording recording(options, chosen.ReplayArguments(seed));
-  absl::Status status = recording.OpenTrace(std::string(chosen.driver->name()) + "-" +
+  ReplayOutput recording(options, chosen.ReplayArguments(seed));
+  absl::Status status = recording.OpenTrace(std::string(chosen.protocol->name()) + "-" +
                                             std::to_string(seed) + ".trace.jsonl");
   if (!status.ok()) return RefuseInput(status);
   const RunOutcome outcome = chosen.runs->Record(seed, recording.outputs());
-  status = recording.WriteFiles(*chosen.driver);
+  status = recording.WriteFiles(*chosen.protocol);
   recording.Show(outcome);
   if (status.ok()) status = recording.CheckShown(outcome);
   return FirstOf(status.ok() ? kNothingFound : RefuseInput(status), ExitCodeOfRun(outcome));
@@ -287,17 +287,17 @@ std::string ArgumentsForTrace(const std::string& file, const ReplayOptions& opti
 }
 
 int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
-  const auto protocol = TraceProtocol(trace.text);
+  const auto name = TraceProtocol(trace.text);
+  if (!name.ok()) return RefuseInput(name.status(), trace.name);
+  const auto protocol = options.context.protocols.Find(*name);
   if (!protocol.ok()) return RefuseInput(protocol.status(), trace.name);
-  const auto driver = options.context.protocols.Find(*protocol);
-  if (!driver.ok()) return RefuseInput(driver.status(), trace.name);
 
-  Recording recording(options, ArgumentsForTrace(trace.name, options));
+  ReplayOutput recording(options, ArgumentsForTrace(trace.name, options));
   absl::Status status = recording.OpenTrace("replayed-" + FileNameOf(trace.name));
   if (!status.ok()) return RefuseInput(status);
-  const auto replayed = (*driver)->Replay(trace.text, options.of_traces, recording.outputs());
+  const auto replayed = (*protocol)->Replay(trace.text, options.of_traces, recording.outputs());
   if (!replayed.ok()) return RefuseInput(replayed.status(), trace.name);
-  status = recording.WriteFiles(**driver);
+  status = recording.WriteFiles(**protocol);
   if (status.ok()) status = recording.CheckShown(replayed->outcome);
   const int written = status.ok() ? kNothingFound : RefuseInput(status);
 

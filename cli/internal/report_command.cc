@@ -105,11 +105,11 @@ absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_def
     commands(made->run, "replay", std::to_string(*run.seed) + options.chosen->command_options);
     return made;
   }
-  const auto driver = ProtocolOf(run, options.context.protocols);
-  if (!driver.ok()) return driver.status();
+  const auto protocol = ProtocolOf(run, options.context.protocols);
+  if (!protocol.ok()) return protocol.status();
   const bool traced = TraceProtocol(run.text).ok();
-  auto made = traced ? report::ReportOfTrace(**driver, run.text, most)
-                     : report::ReportOfScenario(**driver, run.text, without_defect, most);
+  auto made = traced ? report::ReportOfTrace(**protocol, run.text, most)
+                     : report::ReportOfScenario(**protocol, run.text, without_defect, most);
   if (made.ok()) commands(made->run, traced ? "replay" : "run", ShellWord(run.name));
   return made;
 }
@@ -184,9 +184,9 @@ int ReportHunt(const ReportOptions& options) {
   if (!folders.ok()) return RefuseInput(folders.status());
   const auto merged = ReadHunts(options.runs, protocols, options.context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto driver = protocols.Find(merged->hunt.protocol);
-  const std::string title = "Hunt of " + (driver.ok() ? std::string((*driver)->title())
-                                                      : std::string(merged->hunt.protocol));
+  const auto protocol = protocols.Find(merged->hunt.protocol);
+  const std::string title = "Hunt of " + (protocol.ok() ? std::string((*protocol)->title())
+                                                        : std::string(merged->hunt.protocol));
   const std::string folder = options.out == "-" ? "" : fs::path(options.out).parent_path().string();
   const std::string text = HuntPage(
       *merged, folders->size() == 1 ? ReadProgress(folders->front()) : std::vector<HuntState>(),

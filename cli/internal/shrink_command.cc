@@ -57,7 +57,7 @@ absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
 }
 
 struct FailingRun {
-  const AnyProtocol* driver = nullptr;
+  const AnyProtocol* protocol = nullptr;
   scenario::Scenario scenario;
 };
 absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOptions& options) {
@@ -65,23 +65,23 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
   RunOutputs outputs;
   outputs.scenario = &failing.scenario;
   if (run.seed.has_value()) {
-    failing.driver = options.chosen->driver;
+    failing.protocol = options.chosen->protocol;
     options.chosen->runs->Record(*run.seed, outputs);
     return failing;
   }
   const auto unfit = [&run](const absl::Status& status) {
     return absl::InvalidArgumentError(run.name + ": " + std::string(status.message()));
   };
-  const auto driver = ProtocolOf(run, options.context.protocols);
-  if (!driver.ok()) return unfit(driver.status());
-  failing.driver = *driver;
+  const auto protocol = ProtocolOf(run, options.context.protocols);
+  if (!protocol.ok()) return unfit(protocol.status());
+  failing.protocol = *protocol;
   if (!TraceProtocol(run.text).ok()) {
-    auto scenario = ParseScenario(run.text, failing.driver->vocabulary());
+    auto scenario = ParseScenario(run.text, failing.protocol->vocabulary());
     if (!scenario.ok()) return unfit(scenario.status());
     failing.scenario = *std::move(scenario);
     return failing;
   }
-  const auto replayed = failing.driver->Replay(run.text, {}, outputs);
+  const auto replayed = failing.protocol->Replay(run.text, {}, outputs);
   if (!replayed.ok()) return unfit(replayed.status());
   if (!replayed->difference.empty()) {
     LogInfo(run.name + ": the run differs from its trace at step " +
@@ -100,11 +100,11 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
   limits.stop = &ListenForInterrupts();
   limits.children = variants.children();
-  const auto report = ShrinkWithin(limits, *failing->driver, failing->scenario);
+  const auto report = ShrinkWithin(limits, *failing->protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
   if (!report.ok()) return RefuseInput(report.status(), where);
-  const std::string file = ShrunkFile(*report, *failing->driver, run.name);
+  const std::string file = ShrunkFile(*report, *failing->protocol, run.name);
   char summary[160];
   std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
                 report->actions_before, CountActions(report->shrunk.scenario),

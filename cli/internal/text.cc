@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "absl/strings/str_replace.h"
+#include "stampede/core/internal/number_text.h"
 
 namespace stampede {
 namespace {
@@ -100,7 +101,7 @@ absl::StatusOr<std::chrono::milliseconds> ParseSpan(std::string_view text) {
                              : unit == "m" ? 60'000
                              : unit == "h" ? 3'600'000
                                            : 0;
-  if (scale == 0 || !TakeWhole(text.substr(0, letters), number) || number <= 0 ||
+  if (scale == 0 || !internal::ParseNumber(text.substr(0, letters), number) || number <= 0 ||
       number > 1'000'000'000) {
     return absl::InvalidArgumentError("'" + std::string(text) +
                                       "' is not a duration such as 60s, 500ms, 5m or 2h");
@@ -116,8 +117,8 @@ absl::StatusOr<std::vector<std::uint16_t>> ParseNumbers(std::string_view text) {
   std::uint16_t high = 0;
   const std::size_t dots = text.find("..");
   if (dots != std::string_view::npos) {
-    if (!TakeWhole(text.substr(0, dots), low) || !TakeWhole(text.substr(dots + 2), high) ||
-        low > high || high - low > 1000) {
+    if (!internal::ParseNumber(text.substr(0, dots), low) ||
+        !internal::ParseNumber(text.substr(dots + 2), high) || low > high || high - low > 1000) {
       return wrong;
     }
     for (int number = low; number <= high; ++number) {
@@ -127,7 +128,7 @@ absl::StatusOr<std::vector<std::uint16_t>> ParseNumbers(std::string_view text) {
   }
   while (true) {
     const std::size_t comma = text.find(',');
-    if (!TakeWhole(text.substr(0, comma), low)) return wrong;
+    if (!internal::ParseNumber(text.substr(0, comma), low)) return wrong;
     numbers.push_back(low);
     if (comma == std::string_view::npos) break;
     text.remove_prefix(comma + 1);
@@ -141,8 +142,9 @@ absl::StatusOr<RunRange> ParseRange(std::string_view text) {
   const std::size_t dots = text.find("..");
   const bool from_zero = dots == std::string_view::npos;
   RunRange range;
-  if ((from_zero || TakeWhole(text.substr(0, dots), range.from)) &&
-      TakeWhole(from_zero ? text : text.substr(dots + 2), range.to) && range.from <= range.to) {
+  if ((from_zero || internal::ParseNumber(text.substr(0, dots), range.from)) &&
+      internal::ParseNumber(from_zero ? text : text.substr(dots + 2), range.to) &&
+      range.from <= range.to) {
     return range;
   }
   return absl::InvalidArgumentError("'" + std::string(text) +
@@ -155,7 +157,7 @@ std::optional<absl::StatusOr<std::uint64_t>> ParseRunSeed(std::string_view text)
     return std::nullopt;
   }
   std::uint64_t seed = 0;
-  if (TakeWhole(text, seed)) return seed;
+  if (internal::ParseNumber(text, seed)) return seed;
   return absl::InvalidArgumentError(std::string(text) +
                                     " is not a run seed: run seeds are below 2^64");
 }

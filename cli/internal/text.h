@@ -22,13 +22,6 @@
 
 namespace stampede {
 
-// The whole of `text` as a decimal number. False where it is none, or does not fit.
-template <class T>
-bool TakeWhole(std::string_view text, T& number) {
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && stop == text.data() + text.size();
-}
-
 // As std::printf writes one number.
 std::string Decimal(const char* format, double value);
 

@@ -39,24 +39,6 @@ Units UnitsOf(std::string_view text) {
   return {};
 }
 
-void AddLetter(std::uint32_t letter, std::string& text) {
-  const auto add = [&text](std::uint32_t byte) { text += static_cast<char>(byte); };
-  if (letter < 0x80) return add(letter);
-  const auto add_rest = [&](int bits) {
-    for (bits -= 6; bits >= 0; bits -= 6) add(0x80 | (letter >> bits & 0x3F));
-  };
-  if (letter < 0x800) {
-    add(0xC0 | letter >> 6);
-    return add_rest(6);
-  }
-  if (letter < 0x10000) {
-    add(0xE0 | letter >> 12);
-    return add_rest(12);
-  }
-  add(0xF0 | letter >> 18);
-  add_rest(18);
-}
-
 absl::StatusOr<std::string> Decode(std::string_view bytes, Units units) {
   std::string text;
   text.reserve(bytes.size() / units.size + 1);
@@ -73,7 +55,7 @@ absl::StatusOr<std::string> Decode(std::string_view bytes, Units units) {
     }
     if (letter > 0x10FFFF || (letter >= 0xD800 && letter < 0xE000)) break;
     line += letter == '\n' ? 1 : 0;
-    AddLetter(letter, text);
+    AddUtf8(letter, text);
     if (bytes.empty()) return text;
   }
   const std::string name = "UTF-" + std::to_string(8 * units.size);
@@ -150,6 +132,24 @@ bool LinesNeedMending(std::string_view text) {
 }
 
 }  // namespace
+
+void AddUtf8(std::uint32_t letter, std::string& text) {
+  const auto add = [&text](std::uint32_t byte) { text += static_cast<char>(byte); };
+  if (letter < 0x80) return add(letter);
+  const auto add_rest = [&](int bits) {
+    for (bits -= 6; bits >= 0; bits -= 6) add(0x80 | (letter >> bits & 0x3F));
+  };
+  if (letter < 0x800) {
+    add(0xC0 | letter >> 6);
+    return add_rest(6);
+  }
+  if (letter < 0x10000) {
+    add(0xE0 | letter >> 12);
+    return add_rest(12);
+  }
+  add(0xF0 | letter >> 18);
+  add_rest(18);
+}
 
 absl::Status MakePlain(std::string& text) {
   if (const Units units = UnitsOf(text); units.size != 1) {

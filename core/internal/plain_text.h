@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_CORE_INTERNAL_PLAIN_TEXT_H_
 #define STAMPEDE_CORE_INTERNAL_PLAIN_TEXT_H_
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -9,6 +10,9 @@
 #include "absl/status/statusor.h"
 
 namespace stampede {
+
+// Appends a code point.
+void AddUtf8(std::uint32_t letter, std::string& text);
 
 // Makes UTF-8 with LF as line ends out of the bytes of a text file:
 // - UTF-16 and UTF-32 become UTF-8: where a byte-order mark says so, or where the NULs among the

@@ -1,10 +1,12 @@
 #include "stampede/histories/internal/notation.h"
 
-#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+
+#include "stampede/core/internal/number_text.h"
+#include "stampede/core/internal/plain_text.h"
 
 namespace stampede {
 
@@ -36,12 +38,7 @@ absl::Status RecordTooLong() {
 // --- Numbers -------------------------------------------------------------------------------------
 
 std::optional<std::int64_t> ParseInteger(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || stop != text.data() + text.size() || text.empty()) {
-    return std::nullopt;
-  }
-  return number;
+  return internal::ParseNumber(text);
 }
 
 namespace {
@@ -152,25 +149,6 @@ std::optional<std::uint32_t> TakeFourDigits(TextScanner& scanner) {
     scanner.Skip();
   }
   return number;
-}
-
-void AddUtf8(std::uint32_t letter, std::string& text) {
-  const auto add = [&](std::uint32_t byte) { text += static_cast<char>(byte); };
-  if (letter < 0x80) {
-    add(letter);
-  } else if (letter < 0x800) {
-    add(0xC0 | (letter >> 6));
-    add(0x80 | (letter & 0x3F));
-  } else if (letter < 0x10000) {
-    add(0xE0 | (letter >> 12));
-    add(0x80 | ((letter >> 6) & 0x3F));
-    add(0x80 | (letter & 0x3F));
-  } else {
-    add(0xF0 | (letter >> 18));
-    add(0x80 | ((letter >> 12) & 0x3F));
-    add(0x80 | ((letter >> 6) & 0x3F));
-    add(0x80 | (letter & 0x3F));
-  }
 }
 
 // Reads four digits of base 16 and, where they are the first half of a surrogate pair, the second

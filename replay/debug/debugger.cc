@@ -1,11 +1,11 @@
 #include "stampede/replay/debug/debugger.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
@@ -16,14 +16,6 @@
 
 namespace stampede {
 namespace {
-
-// Nothing where the text is no number.
-std::optional<std::uint64_t> NumberOf(const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 // The first word, and all behind it.
 std::pair<std::string, std::string> SplitWord(const std::string& text) {
@@ -191,7 +183,7 @@ absl::StatusOr<std::string> Debugger::Execute(std::string_view line) {
 
 absl::StatusOr<std::uint64_t> Debugger::ParseCount(const std::string& text, std::uint64_t usual) {
   if (text.empty()) return usual;
-  const auto number = NumberOf(text);
+  const auto number = internal::ParseNumber<std::uint64_t>(text);
   if (number.has_value() && *number > 0) return *number;
   return absl::InvalidArgumentError("'" + text + "' is not a number of steps");
 }
@@ -233,7 +225,7 @@ Debugger::Answer Debugger::DoBack(const std::string& arguments) {
 }
 
 Debugger::Answer Debugger::DoGoto(const std::string& arguments) {
-  const auto step = NumberOf(arguments);
+  const auto step = internal::ParseNumber<std::uint64_t>(arguments);
   if (!step.has_value()) {
     return absl::InvalidArgumentError("'" + arguments + "' is not the number of a step");
   }

@@ -1,11 +1,11 @@
 #include "stampede/scenarios/internal/migrate.h"
 
 #include <array>
-#include <charconv>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/node_id.h"
 
@@ -56,10 +56,7 @@ bool Take(std::string_view& text, std::string_view word) {
   return true;
 }
 bool Take(std::string_view& text, std::uint64_t& number) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc()) return false;
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return true;
+  return internal::TakeNumber(text, number);
 }
 
 // An entry as it was written: `c0#5 "put x 5" (epoch 1, view 0)`. Its client's number is the
