@@ -18,9 +18,15 @@ stampede_library(json
   HEADERS json.h internal/from_json.h internal/json_value.h internal/to_json.h
   SOURCES json.cc
   DEPENDS stampede::core nlohmann_json::nlohmann_json)
+# A project that asks for the component `invariants` links this library, through `histories`, but includes
+# none of its headers and has not looked for nlohmann/json.
+set_property(TARGET stampede_json PROPERTY INTERFACE_LINK_LIBRARIES
+  stampede::core $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
+  $<INSTALL_INTERFACE:$<TARGET_NAME_IF_EXISTS:nlohmann_json::nlohmann_json>>)
 
 stampede_test(core_test
   SOURCES
+    effects_test.cc visit_test.cc
     connectivity_test.cc field_types_test.cc fields_test.cc json_test.cc keyed_random_test.cc log/shared_log_test.cc
     node_id_test.cc plain_text_test.cc protocol_test.cc
   DEPENDS

@@ -98,6 +98,19 @@ TEST(Json, TheTypesOfALongVariantHaveNamesAtOnce) {
   EXPECT_EQ(read, Parts(Part<39>()));
 }
 
+TEST(Json, IntegersAreReadUpToTheLimitsOfTheirTypes) {
+  std::int8_t small = 0;
+  EXPECT_TRUE(FromJson(Json(-128), small).ok());
+  EXPECT_EQ(small, -128);
+  EXPECT_FALSE(FromJson(Json(-129), small).ok());
+  EXPECT_FALSE(FromJson(Json(128), small).ok());
+  std::uint64_t large = 0;
+  EXPECT_TRUE(FromJson(Json("18446744073709551615"), large).ok());
+  EXPECT_EQ(large, ~std::uint64_t{0});
+  EXPECT_FALSE(FromJson(Json("18446744073709551616"), large).ok());
+  EXPECT_FALSE(FromJson(Json(-1), large).ok());
+}
+
 TEST(Json, DeepNestingIsRefusedNotFollowed) {
   EXPECT_FALSE(ParseJson(std::string(100'000, '[')).ok());
   EXPECT_FALSE(ParseJson(std::string(1000, '[') + std::string(1000, ']')).ok());

@@ -28,7 +28,9 @@ endforeach()
 add_test(NAME package.Document.your-own-protocol
   COMMAND ${CMAKE_COMMAND} -DDOCUMENT=${PROJECT_SOURCE_DIR}/docs/your-own-protocol.md ${about}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/document.cmake)
-list(APPEND projects package.Document.your-own-protocol)
+add_test(NAME package.Components
+  COMMAND ${CMAKE_COMMAND} ${about} -P ${CMAKE_CURRENT_SOURCE_DIR}/components.cmake)
+list(APPEND projects package.Document.your-own-protocol package.Components)
 set_tests_properties(${projects} PROPERTIES FIXTURES_REQUIRED installed TIMEOUT 900)
 set_tests_properties(package.FindPackage package.PkgConfig PROPERTIES FIXTURES_REQUIRED installed)
 set_tests_properties(package.Install package.FindPackage package.AddSubdirectory
