@@ -92,9 +92,9 @@ class Answers {
 
   // Which requests are reads: they may be answered without a place.
   void Learn(const Observation<P>& seen) {
-    const auto& invoke = std::get<Invoke<P>>(seen.input.event);
-    if (!P::ReadsOnly(invoke.operation)) return;
-    const auto request = RequestOf<P>(seen.client(), invoke.number);
+    const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event);
+    if (invoke == nullptr || !P::ReadsOnly(invoke->operation)) return;
+    const auto request = RequestOf<P>(seen.client(), invoke->number);
     if (reads_.size() == kKept) {
       reads_.clear();
       forgot_ = true;
