@@ -1,4 +1,5 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
+.PHONY: train-pgo train-package test-old-programs
 .PHONY: help chaos large hunt test test-all configure build install bench bench-check pgo scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
         format-check lint tidy develop-tools clean report-page check-report-page test-browser
 
@@ -41,6 +42,7 @@ help:
 	@echo 'make large                     files as large as the limits allow, under 4 GB of memory'
 	@echo 'make deb                       Debian packages, in build/package'
 	@echo 'make test-deb                  installs them in a bare chroot and uses them there; as root'
+	@echo 'make test-old-programs         builds and tests the examples and new projects of commit 3059ddc'
 	@echo 'make test-slurm                hunts on a Slurm of one host that the test starts; as root'
 	@echo 'make nightly                   all that does not fit into CI: campaign, other builds, clang-tidy,'
 	@echo '                               fuzzers, benchmarks, packages; make -k goes on after a failure'
@@ -88,17 +90,23 @@ install: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
 	cmake --install build/release --prefix $(PREFIX) >/dev/null
 
-# Builds twice. Only runs in this process leave a profile: children end without writing theirs.
-pgo:
+# Builds the command, hunts with it, and sets the preset up to use the profile. Only runs in this process
+# leave a profile: children end without writing theirs.
+train-pgo train-package: train-%:
 	@tools/install-dependencies.sh build
-	@cmake --preset pgo -DCMAKE_CXX_FLAGS=-fprofile-generate --log-level=WARNING >/dev/null
-	@cmake --build build/pgo -j $(JOBS) --target stampede
-	@find build/pgo -name '*.gcda' -delete
+	@cmake --preset $* -DSTAMPEDE_PROFILE=generate --log-level=WARNING >/dev/null
+	@cmake --build build/$* -j $(JOBS) --target stampede
+	@find build/$* -name '*.gcda' -delete
 	for protocol in vsr raft abd; do \
-	  build/pgo/cli/stampede hunt $$protocol --runs 3000 --seed 1 --jobs 1 --in-process >/dev/null || exit; done
-	@cmake --preset pgo -DCMAKE_CXX_FLAGS='-fprofile-use -fprofile-partial-training -fprofile-correction' \
-	  --log-level=WARNING >/dev/null
+	  build/$*/cli/stampede hunt $$protocol --runs 3000 --seed 1 --jobs 1 --in-process >/dev/null || exit; done
+	@cmake --preset $* -DSTAMPEDE_PROFILE=use --log-level=WARNING >/dev/null
+
+pgo: train-pgo
 	@cmake --build build/pgo -j $(JOBS) --target stampede
+
+test-old-programs:
+	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
+	tests/package/old_programs.sh build/installed 3059ddc
 
 bench: build
 	build/release/bench/simulation_benchmark
@@ -133,11 +141,10 @@ random-histories: build
 nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check scoreboard \
-         pgo install deb test-browser test-deb test-slurm
+         pgo install deb test-old-programs test-browser test-deb test-slurm
 
-deb:
+deb: train-package
 	@tools/install-dependencies.sh package
-	@cmake --preset package --log-level=WARNING >/dev/null
 	@cmake --build --preset package -j $(JOBS)
 	@cpack --preset package
 test-deb:
@@ -183,7 +190,7 @@ CLANG_TIDY = xargs -r -n 1 -P $(JOBS) clang-tidy -quiet -warnings-as-errors='*'
 lint: develop-tools
 	@$(MAKE) --no-print-directory configure PRESET=clang
 	tools/sources_to_lint.sh $(BASE) build/clang | tools/lint.sh $(LINT_SECONDS) $(JOBS) build/clang
-# Eight sources at a time, as a unity build compiles them: the headers, which take longest, are read
+# All sources of a target at a time, as a unity build compiles them: the headers, which take longest, are read
 # once for all of these.
 tidy: develop-tools
 	@$(MAKE) --no-print-directory configure PRESET=clang-debug

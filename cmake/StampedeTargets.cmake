@@ -69,6 +69,31 @@ macro(stampede_dependency package target)
   endif()
 endmacro()
 
+# Links our own programs to Abseil's static libraries, if all of them lie beside the shared ones. Loading
+# those thirty takes 40% of the time in which the command starts. The package still names Abseil's targets.
+function(stampede_prefer_static_abseil)
+  get_directory_property(targets IMPORTED_TARGETS)
+  list(FILTER targets INCLUDE REGEX "^absl::")
+  foreach(pass check change)
+    foreach(target IN LISTS targets)
+      get_target_property(type ${target} TYPE)
+      if(NOT type STREQUAL "SHARED_LIBRARY")
+        continue()
+      endif()
+      get_target_property(configurations ${target} IMPORTED_CONFIGURATIONS)
+      foreach(configuration IN LISTS configurations)
+        get_target_property(shared ${target} IMPORTED_LOCATION_${configuration})
+        string(REGEX REPLACE "\\.so[.0-9]*$" ".a" static ${shared})
+        if(NOT EXISTS ${static})
+          return()
+        elseif(pass STREQUAL "change")
+          set_target_properties(${target} PROPERTIES IMPORTED_LOCATION_${configuration} ${static})
+        endif()
+      endforeach()
+    endforeach()
+  endforeach()
+endfunction()
+
 # What else one needs to link <name>, kept for the package: the CMake packages of what it links, its
 # own and those of our libraries below it.
 function(stampede_record_dependencies name)
@@ -102,9 +127,6 @@ function(stampede_library name)
   if(ARG_SOURCES)
     add_library(${target} STATIC ${ARG_SOURCES})
     set(scope PUBLIC)
-    # Nine of ten functions that a source compiles are templates of libraries, and its neighbors need the
-    # same ones. So a unity build compiles each library as one source.
-    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
     target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:stampede_build_flags>
                           ${ARG_PRIVATE_DEPENDS})
   else()
@@ -149,23 +171,23 @@ if(STAMPEDE_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
   set(STAMPEDE_TEST_TIMEOUT 1800)
 endif()
 
-# Tests run their code for moments: with -O1 they compile in two thirds of the time.
+# Tests run their code for moments: -Og compiles it soonest with the precompiled headers.
 add_library(stampede_test_flags INTERFACE)
 target_compile_options(stampede_test_flags INTERFACE
-  $<$<CONFIG:Release>:-O1>
-  # With -O1, gcc 12 sees writes behind the ends of short strings that are none.
+  $<$<CONFIG:Release>:-Og>
+  # Below -O2, gcc 12 sees writes behind the ends of short strings that are none.
   $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-array-bounds;-Wno-stringop-overflow>)
 
 # `make test` builds and runs all tests but those with the label `long`: they are for `make test-all`.
 add_custom_target(stampede_short_tests)
 
-# stampede_test(<name> [LONG] SOURCES ... DEPENDS ...): one binary of GoogleTest cases; nothing when
-# tests are off.
+# stampede_test(<name> [LONG] SOURCES ... DEPENDS ... [LONG_CASES <pattern>...]): one binary of GoogleTest
+# cases; nothing when tests are off. The patterns are those of --gtest_filter.
 function(stampede_test name)
   if(NOT STAMPEDE_BUILD_TESTS)
     return()
   endif()
-  cmake_parse_arguments(ARG "LONG" "" "SOURCES;DEPENDS" ${ARGN})
+  cmake_parse_arguments(ARG "LONG" "" "SOURCES;DEPENDS;LONG_CASES" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   set_target_properties(${name} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(${name} PRIVATE stampede_build_flags stampede_test_flags ${ARG_DEPENDS}
@@ -179,7 +201,12 @@ function(stampede_test name)
   else()
     add_dependencies(stampede_short_tests ${name})
   endif()
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
+  list(JOIN ARG_LONG_CASES ":" long_cases)
+  if(long_cases)
+    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_FILTER ${long_cases}
+                         PROPERTIES TIMEOUT ${STAMPEDE_TEST_TIMEOUT} LABELS long)
+  endif()
+  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_FILTER *-${long_cases}
                        PROPERTIES TIMEOUT ${STAMPEDE_TEST_TIMEOUT} LABELS ${label})
 endfunction()
 

@@ -38,6 +38,8 @@ stampede_test(histories_test
 stampede_test(offline_checker_test
   SOURCES
     conflict_test.cc offline_checker_test.cc offline_memory_test.cc unique_stack_test.cc
+  LONG_CASES
+    UniqueStack.AMillionOperationsAreDecided
   DEPENDS
     stampede::histories)
 

@@ -12,10 +12,7 @@ stampede_library(raft_driver
   HEADERS raft_driver.h raft_runs.h
   SOURCES raft_driver.cc raft_explorer.cc raft_runs.cc
   DEPENDS stampede::explore stampede::raft_invariants)
-# On two cores they take half of the time when each is compiled alone.
-set_target_properties(stampede_vsr_driver stampede_abd_driver stampede_raft_driver
-                      PROPERTIES UNITY_BUILD OFF)
-# JSON and text run for moments.
+# JSON and text run for moments. A unity build joins the other two, which share the invariants.
 set_source_files_properties(vsr_driver.cc abd_driver.cc raft_driver.cc
                             PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
 stampede_library(shipped_protocols

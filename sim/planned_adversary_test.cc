@@ -11,11 +11,11 @@ namespace {
 
 using On = Trigger::On;
 
-const SwarmShape kThree = {.replicas = 3,
-                           .clients = 1,
-                           .budget = {.restarts = true},
-                           .message_types = 2,
-                           .window = Milliseconds(10)};
+const SwarmShape kThreeReplicas = {.replicas = 3,
+                                   .clients = 1,
+                                   .budget = {.restarts = true},
+                                   .message_types = 2,
+                                   .window = Milliseconds(10)};
 
 NodeId Replica(std::uint16_t index) {
   return NodeId::Replica(index);
@@ -50,7 +50,7 @@ TEST_F(PlannedAdversaryTest, SilencesTheLeaderUntilAnotherLeads) {
   silent.end = {On::kLeader, 1};
   silent.holds = 1;
   silent.loses = true;
-  adversary_.Start({silent}, kThree);
+  adversary_.Start({silent}, kThreeReplicas);
   Receive(1);
   EXPECT_TRUE(Send(0, 1).quiet());
   Receive(1);
@@ -69,7 +69,7 @@ TEST_F(PlannedAdversaryTest, CrashesAReplicaInTheStepThatThePlanWaitsFor) {
   restart.end = {On::kServing, 1, Trigger::Whose::kStruck};
   restart.who = PlannedFault::Who::kThere;
   restart.crash.emplace().down = Milliseconds(1);
-  adversary_.Start({restart}, kThree);
+  adversary_.Start({restart}, kThreeReplicas);
   Receive(2, 1);
   Receive(2, 0);
   EXPECT_FALSE(adversary_.has_urgent_crash());

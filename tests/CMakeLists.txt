@@ -6,33 +6,43 @@ if(STAMPEDE_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(tidy_test PRIVATE -Wno-maybe-uninitialized)
 endif()
 
-stampede_test(abd_hunt_test SOURCES abd_hunt_test.cc
-  DEPENDS stampede::hunt stampede::abd_driver stampede::vsr_driver)
-stampede_test(raft_hunt_test SOURCES raft_hunt_test.cc DEPENDS stampede::hunt stampede::raft_driver)
-stampede_test(vsr_hunt_test SOURCES vsr_hunt_test.cc DEPENDS stampede::hunt stampede::vsr_driver)
-stampede_test(command_test SOURCES bench_command_test.cc command_line_test.cc debug_test.cc hunt_command_test.cc input_files_test.cc readme_test.cc replay_test.cc scenario_test.cc shards_test.cc shrink_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
+# Tests that need the same templates share a program, so that a unity build compiles those once.
+stampede_test(shipped_protocols_test
+  SOURCES abd_hunt_test.cc fork_test.cc large_cluster_test.cc raft_hunt_test.cc vsr_hunt_test.cc
+  DEPENDS stampede::hunt stampede::shipped_protocols
+  # Millions of events each. The scenarios of these defects are short tests.
+  LONG_CASES
+    */change_before_commit_in_term */lost_meta_means_term_0 */removed_node_may_not_stand
+    */renews_epoch_question */start_view_in_transfer */vote_forgotten_on_step_down
+    */backups_send_logs */start_view_commit_low VsrHunt.StatusesChangeAsTheRulesSay)
+stampede_test(concerns_test LONG SOURCES concerns_test.cc DEPENDS stampede::shipped_protocols)
+stampede_test(own_protocols_test
+  SOURCES
+    assertions_test.cc convergence_test.cc every_effect_test.cc knobs_test.cc log_lines_test.cc
+    newest_epoch_test.cc outstanding_test.cc random_peers_test.cc setting_text_test.cc
+  DEPENDS stampede::hunt stampede::histories)
+stampede_test(command_test
+  SOURCES
+    bench_command_test.cc command_line_test.cc debug_test.cc history_forms_test.cc hunt_command_test.cc
+    input_files_test.cc readme_test.cc replay_test.cc report_test.cc scenario_test.cc shards_test.cc
+    shrink_test.cc stored_files_test.cc
+  DEPENDS stampede::cli stampede::shipped_protocols
+  LONG_CASES
+    Replay.SurvivesDamageAnywhere Report.StatesAreThoseOfTheRun
+    Scenario.EveryRunIsAScenarioThatMakesItAgain Vsr/ShrinkTest.*/start_view_when_normal)
 # valijson is a library of headers; its own warnings are not ours.
 find_path(VALIJSON_INCLUDE_DIR valijson/schema.hpp REQUIRED)
-stampede_test(report_test SOURCES report_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(corpus_test SOURCES corpus_test.cc DEPENDS stampede::shipped_protocols stampede::hunt)
 target_include_directories(corpus_test SYSTEM PRIVATE ${VALIJSON_INCLUDE_DIR})
-stampede_test(stored_files_test SOURCES stored_files_test.cc DEPENDS stampede::shipped_protocols)
 stampede_test(determinism_test SOURCES determinism_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
-stampede_test(history_forms_test SOURCES history_forms_test.cc
-  DEPENDS stampede::histories stampede::hunt)
 stampede_test(explore_test SOURCES explore_test.cc
-  DEPENDS stampede::abd_driver stampede::raft_driver stampede::vsr_driver stampede::testing)
+  DEPENDS stampede::abd_driver stampede::raft_driver stampede::vsr_driver stampede::testing
+  LONG_CASES Explore.BestFirstFindsFigure8AndTheMembershipBugOf2015)
 # It replaces operator new, as sanitizers do.
 if(NOT STAMPEDE_SANITIZE)
   stampede_test(allocations_test SOURCES allocations_test.cc DEPENDS stampede::shipped_protocols)
 endif()
-stampede_test(fork_test SOURCES fork_test.cc DEPENDS stampede::vsr_driver stampede::vsr_invariants)
-stampede_test(large_cluster_test SOURCES large_cluster_test.cc
-  DEPENDS stampede::abd_driver stampede::abd_invariants)
-stampede_test(assertions_test SOURCES assertions_test.cc log_lines_test.cc setting_text_test.cc DEPENDS stampede::replay)
-stampede_test(convergence_test SOURCES convergence_test.cc newest_epoch_test.cc DEPENDS stampede::replay)
-stampede_test(every_effect_test SOURCES every_effect_test.cc random_peers_test.cc DEPENDS stampede::hunt)
 stampede_test(misbehaving_test LONG SOURCES misbehaving_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(hosted_test SOURCES hosted_hunt_test.cc hosted_test.cc DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
@@ -52,8 +62,6 @@ add_test(NAME pod_life COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pod_life_test.sh $<TA
 set_tests_properties(pod_life PROPERTIES LABELS long)
 add_test(NAME colors COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/colors_test.sh $<TARGET_FILE:stampede>)
 stampede_test(check_main_test SOURCES check_main_test.cc DEPENDS stampede::main)
-stampede_test(knobs_test SOURCES knobs_test.cc DEPENDS stampede::replay)
-stampede_test(outstanding_test SOURCES outstanding_test.cc DEPENDS stampede::hunt stampede::histories)
 add_test(NAME protocol_tables
          COMMAND ${PROJECT_SOURCE_DIR}/tools/protocol_tables.sh $<TARGET_FILE:stampede> --check)
 add_dependencies(stampede_short_tests stampede)

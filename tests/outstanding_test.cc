@@ -21,12 +21,12 @@ namespace {
 using testing::AnyOf;
 using testing::HasSubstr;
 
-const AnyProtocol& Driver() {
+const AnyProtocol& CounterProtocol() {
   static const auto& driver = *new TypedProtocolDriver<PipelinedCounter>();
   return driver;
 }
 
-RunChoices Choices(const std::string& defect = "") {
+RunChoices CounterChoices(const std::string& defect = "") {
   RunChoices choices;
   choices.replicas = {1};
   choices.defect = defect;
@@ -35,7 +35,7 @@ RunChoices Choices(const std::string& defect = "") {
 
 // The first of 300 runs that breaks an invariant.
 std::optional<RunOutcome> FirstViolation(const RunChoices& choices) {
-  const auto runs = Driver().Open(choices).value();
+  const auto runs = CounterProtocol().Open(choices).value();
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     const RunOutcome outcome = runs->Record(seed, {});
     if (outcome.violation.has_value()) return outcome;
@@ -60,25 +60,25 @@ std::string HistoryOfRun(const RunChoices& choices, std::uint64_t seed) {
   std::string history;
   RunOutputs outputs;
   outputs.history = &history;
-  Driver().Open(choices).value()->Record(seed, outputs);
+  CounterProtocol().Open(choices).value()->Record(seed, outputs);
   return history;
 }
 
 TEST(Outstanding, ACorrectProtocolBreaksNothing) {
-  const auto found = FirstViolation(Choices());
+  const auto found = FirstViolation(CounterChoices());
   EXPECT_FALSE(found.has_value()) << found->violation->summary;
 }
 
 TEST(Outstanding, EachDefectIsSeen) {
-  EXPECT_THAT(FirstViolation(Choices("mixes-up-answers"))->violation->invariant,
+  EXPECT_THAT(FirstViolation(CounterChoices("mixes-up-answers"))->violation->invariant,
               AnyOf("linearizability", "commit-order"));
-  EXPECT_EQ(FirstViolation(Choices("executes-twice"))->violation->invariant, "at-most-once");
-  EXPECT_EQ(FirstViolation(Choices("answers-twice"))->violation->invariant,
+  EXPECT_EQ(FirstViolation(CounterChoices("executes-twice"))->violation->invariant, "at-most-once");
+  EXPECT_EQ(FirstViolation(CounterChoices("answers-twice"))->violation->invariant,
             "an operation that a client is done with is outstanding");
 }
 
 TEST(Outstanding, AMixUpOfAnswersNeedsTwoOperationsUnderWay) {
-  RunChoices one = Choices("mixes-up-answers");
+  RunChoices one = CounterChoices("mixes-up-answers");
   one.workload.outstanding = 1;
   EXPECT_FALSE(FirstViolation(one).has_value());
 }
@@ -86,23 +86,23 @@ TEST(Outstanding, AMixUpOfAnswersNeedsTwoOperationsUnderWay) {
 TEST(Outstanding, EachRunDrawsHowMany) {
   std::set<std::size_t> drawn;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
-    drawn.insert(MostUnderWay(HistoryOfRun(Choices(), seed)));
+    drawn.insert(MostUnderWay(HistoryOfRun(CounterChoices(), seed)));
   }
   EXPECT_EQ(drawn, (std::set<std::size_t>{1, 2, 3, 4}));
 }
 
 TEST(Outstanding, CanBeChosenUpToWhatTheProtocolCanDo) {
-  RunChoices three = Choices();
+  RunChoices three = CounterChoices();
   three.workload.outstanding = 3;
   EXPECT_EQ(MostUnderWay(HistoryOfRun(three, 1)), 3u);
-  RunChoices five = Choices();
+  RunChoices five = CounterChoices();
   five.workload.outstanding = 5;
-  EXPECT_THAT(Driver().Open(five).status().message(),
+  EXPECT_THAT(CounterProtocol().Open(five).status().message(),
               HasSubstr("a client of this protocol has 1 to 4 operations outstanding, not 5"));
 }
 
 TEST(Outstanding, TheWrittenHistoryIsReadAndLinearizable) {
-  RunChoices four = Choices();
+  RunChoices four = CounterChoices();
   four.workload.outstanding = 4;
   const std::string text = HistoryOfRun(four, 7);
   auto history = ReadHistory(text);
@@ -113,13 +113,13 @@ TEST(Outstanding, TheWrittenHistoryIsReadAndLinearizable) {
 }
 
 TEST(Outstanding, AFindingIsReplayedShrunkAndWrittenAsAScenario) {
-  const RunChoices choices = Choices("mixes-up-answers");
+  const RunChoices choices = CounterChoices("mixes-up-answers");
   const std::uint64_t seed = FirstViolation(choices)->seed;
   scenario::Scenario scenario;
   RunOutputs outputs;
   outputs.scenario = &scenario;
-  Driver().Open(choices).value()->Record(seed, outputs);
-  const auto report = ShrinkWithin({.time = std::chrono::minutes(5)}, Driver(), scenario);
+  CounterProtocol().Open(choices).value()->Record(seed, outputs);
+  const auto report = ShrinkWithin({.time = std::chrono::minutes(5)}, CounterProtocol(), scenario);
   ASSERT_TRUE(report.ok()) << report.status();
   const scenario::Scenario& shrunk = report->shrunk.scenario;
   const auto invocations =
@@ -127,7 +127,7 @@ TEST(Outstanding, AFindingIsReplayedShrunkAndWrittenAsAScenario) {
         return std::holds_alternative<scenario::Invoke>(step.action);
       });
   EXPECT_EQ(invocations, 2);
-  const auto again = Driver().RunScenario(shrunk, false, {});
+  const auto again = CounterProtocol().RunScenario(shrunk, false, {});
   ASSERT_TRUE(again.ok()) << again.status();
   EXPECT_TRUE(again->run.violation.has_value());
 }
@@ -142,9 +142,9 @@ TEST(Outstanding, AScenarioSaysWhatEachOperationIsAnswered) {
       {"deliver": "Add#1 c0->r0"}, {"deliver": "Add#2 c0->r0"},
       {"deliver": "Sum#2 r0->c0"}, {"deliver": "Sum#1 r0->c0"}],
     "expect": "pass"})",
-                                      Driver().vocabulary());
+                                      CounterProtocol().vocabulary());
   ASSERT_TRUE(scenario.ok()) << scenario.status();
-  const auto result = Driver().RunScenario(*scenario, false, {});
+  const auto result = CounterProtocol().RunScenario(*scenario, false, {});
   ASSERT_TRUE(result.ok()) << result.status();
   EXPECT_TRUE(result->stuck.empty()) << result->stuck;
 }

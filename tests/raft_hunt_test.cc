@@ -16,13 +16,9 @@
 #include "stampede/protocols/raft_runs.h"
 #include "stampede/sim/fault_kinds.h"
 #include "stampede/sim/swarm_worker.h"
+#include "tests/print_defect.h"
 
 namespace stampede {
-
-// As GoogleTest shows one.
-inline void PrintTo(const DefectInfo& defect, std::ostream* out) {
-  *out << defect.name;
-}
 
 namespace {
 

@@ -29,8 +29,8 @@ using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-const std::string kScenarios = STAMPEDE_SOURCE_DIR "/scenarios";
-const std::string kTransfer = kScenarios + "/vsr/transfer-truncates-log-to-the-end.json";
+const std::string kScenarioFolder = STAMPEDE_SOURCE_DIR "/scenarios";
+const std::string kTransfer = kScenarioFolder + "/vsr/transfer-truncates-log-to-the-end.json";
 
 RecordedRun RunOf(const std::string& protocol, const std::string& scenario) {
   const auto driver = Shipped().Find(protocol);
@@ -41,7 +41,7 @@ RecordedRun RunOf(const std::string& protocol, const std::string& scenario) {
 
 TEST(Report, ANoteOfAScenarioStandsAtTheLastMessageOfItsStep) {
   const RecordedRun run =
-      RunOf("raft", TextOf(kScenarios + "/raft/change-before-commit-in-term.json"));
+      RunOf("raft", TextOf(kScenarioFolder + "/raft/change-before-commit-in-term.json"));
   const auto step = report::StepsInRun(*run.scenario, run).at(5);
   EXPECT_EQ(step.note, "r1 leads, three of four");
   EXPECT_EQ(run.steps.at(step.step - 1).name, "Vote#2 r3->r1");
@@ -364,7 +364,8 @@ TEST(Report, AHistoryThatIsNotLinearizableSaysWhy) {
   // Of a run: steps in place of lines.
   const std::string folder = NewFolder();
   const std::string page = folder + "/page.html";
-  ASSERT_EQ(Stampede("report " + kScenarios + "/abd/new-old-inversion.json -o " + page).code, 0);
+  ASSERT_EQ(Stampede("report " + kScenarioFolder + "/abd/new-old-inversion.json -o " + page).code,
+            0);
   const Json data = DataOf(TextOf(page))[0];
   const Json& history = data["history"];
   EXPECT_EQ(history["verdict"], "violation");
@@ -407,7 +408,7 @@ TEST(Report, SaysWhatItCannotShow) {
            Bad{"report " + folder, "no hunt"},
            Bad{"report " + folder + "/none.json", "cannot read it"},
            Bad{"report 1 --format svg --events 3000", "shrink the run first"},
-           Bad{"report " + kScenarios + "/README.md", "line 1"},
+           Bad{"report " + kScenarioFolder + "/README.md", "line 1"},
        }) {
     const Result result = Stampede(bad.line);
     EXPECT_EQ(result.code, 2) << bad.line;

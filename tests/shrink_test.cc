@@ -21,7 +21,7 @@ namespace {
 
 using testing::HasSubstr;
 
-const AnyProtocol& VsrRunner() {
+const AnyProtocol& VsrToShrink() {
   static const auto& driver = *NewProtocolDriver<Vsr>().release();
   return driver;
 }
@@ -30,7 +30,7 @@ const AnyProtocol& VsrRunner() {
 scenario::Scenario Found(const std::string& defect, std::uint64_t hunt_seed = 2) {
   RunChoices choices;
   choices.defect = defect;
-  const auto session = VsrRunner().Open(choices);
+  const auto session = VsrToShrink().Open(choices);
   HuntPlan plan;
   plan.seed = hunt_seed;
   plan.runs = 100'000;
@@ -46,7 +46,7 @@ scenario::Scenario Found(const std::string& defect, std::uint64_t hunt_seed = 2)
 }
 
 scenario::Scenario Shrunken(const scenario::Scenario& scenario) {
-  const auto report = ShrinkWithin({.time = std::chrono::minutes(5)}, VsrRunner(), scenario);
+  const auto report = ShrinkWithin({.time = std::chrono::minutes(5)}, VsrToShrink(), scenario);
   EXPECT_TRUE(report.ok()) << report.status();
   EXPECT_TRUE(report->shrunk.finished);
   return report->shrunk.scenario;
@@ -55,7 +55,7 @@ scenario::Scenario Shrunken(const scenario::Scenario& scenario) {
 ScenarioResult RunIt(const scenario::Scenario& scenario, std::ostream* trace = nullptr) {
   RunOutputs outputs;
   outputs.trace = trace;
-  const auto result = VsrRunner().RunScenario(scenario, false, outputs);
+  const auto result = VsrToShrink().RunScenario(scenario, false, outputs);
   EXPECT_TRUE(result.ok()) << result.status();
   return *result;
 }
@@ -67,19 +67,19 @@ scenario::Scenario ScenarioOf(const AnyProtocol& protocol, const std::string& te
 }
 
 TEST(Shrink, OneCutStandsForDropsInARowAndMakesTheSameRun) {
-  const scenario::Scenario drops = ScenarioOf(VsrRunner(), R"({"protocol": "vsr", "steps": [
+  const scenario::Scenario drops = ScenarioOf(VsrToShrink(), R"({"protocol": "vsr", "steps": [
       {"drop": "Commit#2 r0->r1"}, {"drop": "Commit#3 r0->r1"}, {"drop": "Commit#2 r0->r2"},
       {"drop": "Commit#3 r0->r2"}, {"drop": "Commit#5 r0->r2"}, {"run": "100ms"}], "expect": "pass"})");
-  const scenario::Scenario cut = WithDropsAsCuts(VsrRunner(), drops);
+  const scenario::Scenario cut = WithDropsAsCuts(VsrToShrink(), drops);
   EXPECT_EQ(cut.steps.size(), 3u);
   EXPECT_EQ(RunIt(cut).run.fingerprint, RunIt(drops).run.fingerprint);
 }
 
 TEST(Shrink, AFailureOfLivenessHasASchedule) {
-  const scenario::Scenario timed = ScenarioOf(VsrRunner(), R"({"protocol": "vsr",
+  const scenario::Scenario timed = ScenarioOf(VsrToShrink(), R"({"protocol": "vsr",
       "defect": "never-catches-up", "liveness_bound": "2s", "steps": [{"cut": "r0->r2", "for": "5ms"},
       {"invoke": "put x 1", "client": "c0"}, {"run": "100ms"}, {"settle": true}], "expect": "pass"})");
-  const auto schedule = VsrRunner().Schedule(timed, [] { return false; });
+  const auto schedule = VsrToShrink().Schedule(timed, [] { return false; });
   ASSERT_TRUE(schedule.has_value());
   EXPECT_LE(schedule->steps.size(), 6u);
   EXPECT_EQ(RunIt(*schedule).run.violation.value().invariant, "convergence");
@@ -111,8 +111,8 @@ TEST_P(ShrinkTest, ComesNearTheShortestScheduleKnownAndKeepsTheFailure) {
   EXPECT_LE(CountActions(shrunk), 2 * GetParam().actions);
 
   // Through its file, it is run as it was.
-  const std::string text = WriteScenario(shrunk, VsrRunner().vocabulary(), "");
-  const auto read = ParseScenario(text, VsrRunner().vocabulary());
+  const std::string text = WriteScenario(shrunk, VsrToShrink().vocabulary(), "");
+  const auto read = ParseScenario(text, VsrToShrink().vocabulary());
   ASSERT_TRUE(read.ok()) << read.status() << "\n" << text;
   std::ostringstream trace;
   const ScenarioResult result = RunIt(*read, &trace);
@@ -122,14 +122,14 @@ TEST_P(ShrinkTest, ComesNearTheShortestScheduleKnownAndKeepsTheFailure) {
   EXPECT_THAT(result.not_reached, testing::IsEmpty()) << text;
 
   // And through its trace.
-  const auto replayed = VsrRunner().Replay(trace.str(), {}, {});
+  const auto replayed = VsrToShrink().Replay(trace.str(), {}, {});
   ASSERT_TRUE(replayed.ok()) << replayed.status();
   EXPECT_EQ(replayed->difference, "");
   EXPECT_EQ(replayed->outcome.fingerprint, result.run.fingerprint);
   EXPECT_EQ(replayed->outcome.violation, result.run.violation);
 
   // Nothing about it is left to chance.
-  EXPECT_EQ(WriteScenario(Shrunken(found), VsrRunner().vocabulary(), ""), text);
+  EXPECT_EQ(WriteScenario(Shrunken(found), VsrToShrink().vocabulary(), ""), text);
 }
 
 // Lengths from the schedules in the catalogue of defects, the others counted by hand: an operation,
@@ -179,12 +179,12 @@ TEST(Shrink, AShrunkScenarioOutlivesAnUnrelatedChange) {
       digest.Add(std::string_view(line));
       resealed += line + "\n";
     }
-    const auto strict = VsrRunner().Replay(resealed, {}, {});
+    const auto strict = VsrToShrink().Replay(resealed, {}, {});
     ASSERT_TRUE(strict.ok()) << strict.status();
     EXPECT_NE(strict->difference, "") << defect;
     ReplayChoices tolerant;
     tolerant.tolerant = true;
-    const auto replayed = VsrRunner().Replay(resealed, tolerant, {});
+    const auto replayed = VsrToShrink().Replay(resealed, tolerant, {});
     ASSERT_TRUE(replayed.ok()) << replayed.status();
     EXPECT_NE(replayed->difference, "");
     EXPECT_GT(replayed->different_step, 0u);
@@ -212,7 +212,7 @@ scenario::Scenario ManualScenario(const std::string& defect, const std::string& 
           R"(", "options": {"recovery": ")" + recovery +
           R"("}, "network": {"delivery": "manual"}, "timers": "manual", "steps": [)" + steps +
           R"(], "expect": {"violation": ")" + violation + R"("}})",
-      VsrRunner().vocabulary());
+      VsrToShrink().vocabulary());
   EXPECT_TRUE(scenario.ok()) << scenario.status();
   return *scenario;
 }
@@ -229,7 +229,7 @@ TEST(Schedule, WhatANodeCrashedBeforeWritingIsNotDurable) {
       {"deliver": ["Request c0->r0", "Prepare#2 r0->r1"]})",
                                                   "log-match");
   ASSERT_EQ(Disagreement(found.expect, RunIt(found)), "");
-  const auto schedule = VsrRunner().Schedule(found, [] { return false; });
+  const auto schedule = VsrToShrink().Schedule(found, [] { return false; });
   ASSERT_TRUE(schedule.has_value());
   EXPECT_EQ(Disagreement(schedule->expect, RunIt(*schedule)), "");
 }
@@ -241,7 +241,7 @@ TEST(Schedule, WhatWasDurableWhenANodeCrashedIs) {
       {"restart": "r2"})",
                                                   "durable-term");
   ASSERT_EQ(Disagreement(found.expect, RunIt(found)), "");
-  const auto schedule = VsrRunner().Schedule(found, [] { return false; });
+  const auto schedule = VsrToShrink().Schedule(found, [] { return false; });
   ASSERT_TRUE(schedule.has_value());
   EXPECT_EQ(Disagreement(schedule->expect, RunIt(*schedule)), "");
   EXPECT_EQ(CountActions(*schedule), 3u);
@@ -282,7 +282,7 @@ TEST(Diff, AlignsByNameAndShowsWhereRunsPart) {
   EXPECT_GT(same->same, 10u);
 
   scenario.steps[0].action = scenario::Invoke{NodeId::Client(0), "\"put x 7\""};
-  const auto prepare = *ParseMessagePattern("Prepare#2 r0->r1", VsrRunner().vocabulary());
+  const auto prepare = *ParseMessagePattern("Prepare#2 r0->r1", VsrToShrink().vocabulary());
   add(scenario::InOrder{},
       scenario::OnMessages{scenario::OnMessages::Verb::kDrop, {prepare}, {}, {}});
   const auto other = DiffTraces(one, TraceOf(scenario));
@@ -303,13 +303,13 @@ TEST(Replay, PlaysAPrefixAndExploresFromThere) {
   std::ostringstream trace;
   RunOutputs outputs;
   outputs.trace = &trace;
-  const RunOutcome recorded = (*VsrRunner().Open(choices))->Record(12, outputs);
+  const RunOutcome recorded = (*VsrToShrink().Open(choices))->Record(12, outputs);
   ReplayChoices leave;
   leave.leave_after = 40;
   std::set<std::uint64_t> outcomes;
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     leave.then_random = seed;
-    const auto replayed = VsrRunner().Replay(trace.str(), leave, {});
+    const auto replayed = VsrToShrink().Replay(trace.str(), leave, {});
     ASSERT_TRUE(replayed.ok()) << replayed.status();
     EXPECT_EQ(replayed->difference, "");  // as far as the record goes
     outcomes.insert(replayed->outcome.fingerprint);
