@@ -9,11 +9,13 @@
 
 namespace {
 std::uint64_t allocations = 0;
+std::uint64_t allocated_bytes = 0;
 }  // namespace
 
 // Not inlined: gcc 12 would take what they do for a mistake.
 [[gnu::noinline]] void* operator new(std::size_t size) {
   ++allocations;
+  allocated_bytes += size;
   if (void* memory = std::malloc(size)) return memory;
   throw std::bad_alloc();
 }
@@ -45,6 +47,27 @@ TEST(Allocations, AreFewerThanEvents) {
   EXPECT_LE(AllocationsIn1000Events("vsr"), 260u);
   EXPECT_LE(AllocationsIn1000Events("abd"), 65u);
   EXPECT_LE(AllocationsIn1000Events("raft"), 520u);
+}
+
+std::uint64_t BytesAnEvent(std::string_view protocol, std::uint64_t fault_events) {
+  const ProtocolRegistry protocols = ShippedProtocols();
+  RunChoices choices;
+  choices.clients = {4};
+  choices.fault_events = fault_events;
+  choices.settings = {{protocol == "vsr" ? "checkpoint_interval" : "snapshot_interval", "1"}};
+  const auto runs = protocols.Find(protocol).value()->Open(choices).value();
+  const auto worker = runs->NewWorker();
+  allocated_bytes = 0;
+  std::uint64_t events = 0;
+  for (std::uint64_t seed = 0; seed < 12; ++seed) events += worker->Run(seed).steps;
+  return allocated_bytes / events;
+}
+
+// Each restart of a client adds a row to a table that every checkpoint holds.
+TEST(Allocations, DoNotGrowWithTheLengthOfARun) {
+  for (const std::string_view protocol : {"vsr", "raft"}) {
+    EXPECT_LE(BytesAnEvent(protocol, 150'000), BytesAnEvent(protocol, 10'000) * 3 / 2) << protocol;
+  }
 }
 
 }  // namespace

@@ -139,8 +139,8 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest, testing::ValuesIn(raft::DefectLis
 // Law 6: see tests/vsr_hunt_test.cc.
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
-  EXPECT_EQ(worker.Run(1).fingerprint, 6701623651237743453u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 15342555668069231588u);
+  EXPECT_EQ(worker.Run(1).fingerprint, 9158380200190563968u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 13761161183225390537u);
 }
 
 }  // namespace

@@ -141,7 +141,7 @@ void ReplicaStep::Execute(const Entry& entry) {
     case EntryKind::kLead: result = "ok"; break;
   }
   if (entry.request == 0) return;
-  self_.sessions[entry.client] = {entry.request, result};
+  self_.sessions.Set(entry.client, {entry.request, result});
   if (!IsLeader()) return;
   out_.Note(Mark::kCommitted);
   out_.SendNow(NodeId::Client(entry.node), Reply{entry.client, entry.request, std::move(result)});

@@ -35,6 +35,20 @@ std::string Log::ToString() const {
   return text + ", the last " + Show(At(size()));
 }
 
+void Sessions::Set(key_type client, ClientSession session) {
+  const std::size_t before = size();
+  value_type& row = rows_.Write(client);
+  if (size() == before) digest_ -= Fingerprint(row);
+  row = {client, std::move(session)};
+  digest_ += Fingerprint(row);
+}
+
+const ClientSession& Sessions::at(key_type client) const {
+  const auto row = find(client);
+  STAMPEDE_CHECK(row != end(), "the client has a session");
+  return row->second;
+}
+
 Snapshot::Body::Body(State all) : state(std::move(all)), digest(Fingerprint(state)) {}
 
 std::string Snapshot::ToString() const {

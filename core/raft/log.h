@@ -4,7 +4,7 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +12,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/internal/shared_rows.h"
 #include "stampede/core/kv/service.h"
 #include "stampede/core/log/shared_log.h"
 #include "stampede/core/payload.h"
@@ -90,7 +91,37 @@ struct ClientSession {
   std::string result;
   STAMPEDE_FIELDS(ClientSession, request, result)
 };
-using Sessions = std::map<std::uint64_t, ClientSession>;
+
+// By client. It is read, shown and stored like a std::map, but a copy and a fingerprint take
+// constant time.
+class Sessions {
+ public:
+  using key_type = std::uint64_t;
+  using key_compare = std::less<>;
+  using mapped_type = ClientSession;
+  using value_type = std::pair<key_type, ClientSession>;
+
+  void Set(key_type client, ClientSession session);
+
+  auto begin() const { return rows_.begin(); }
+  auto end() const { return rows_.end(); }
+  auto find(key_type client) const { return rows_.find(client); }
+  bool contains(key_type client) const { return find(client) != end(); }
+  std::size_t count(key_type client) const { return contains(client) ? 1 : 0; }
+  const ClientSession& at(key_type client) const;
+  std::size_t size() const { return rows_.size(); }
+  bool empty() const { return rows_.empty(); }
+  void AddTo(Hasher& hasher) const { hasher.Add(digest_); }
+  friend bool operator==(const Sessions&, const Sessions&) = default;
+
+ private:
+  struct ByClient {
+    key_type operator()(const value_type& row) const { return row.first; }
+  };
+
+  std::uint64_t digest_ = 0;  // the sum of the rows' fingerprints
+  internal::SharedRows<value_type, ByClient> rows_;
+};
 
 // An immutable snapshot that all copies share, or none: the state before the first entry.
 class Snapshot {

@@ -36,6 +36,8 @@ void ReplicaStep::SendEntries(NodeId to) {
   const auto term = TermAt(previous);
   if (peer.snapshot || !term.has_value()) return SendSnapshot(to);
   AppendEntries message{self_.term, self_.lead.round, {*term, previous}, {}, self_.commit};
+  if (previous < last())
+    message.entries.reserve(std::min<std::size_t>(last() - previous, MostEntries()));
   while (self_.log.first() <= peer.next && peer.next <= last() &&
          message.entries.size() < MostEntries()) {
     message.entries.push_back(self_.log[peer.next]);

@@ -6,17 +6,10 @@
 #include "stampede/core/fingerprint.h"
 
 namespace stampede::vsr {
-namespace {
-
-constexpr auto kByClient = [](const ClientTable::Row& row, ClientId client) {
-  return row.client < client;
-};
-
-}  // namespace
 
 const ClientTable::Row* ClientTable::Find(ClientId client) const {
-  const auto at = std::lower_bound(rows_.begin(), rows_.end(), client, kByClient);
-  return at != rows_.end() && at->client == client ? &*at : nullptr;
+  const auto row = rows_.find(client.value());
+  return row == rows_.end() ? nullptr : &*row;
 }
 
 void ClientTable::Record(ClientId client, RequestNumber request, OpNumber op, std::string result) {
@@ -36,14 +29,10 @@ void ClientTable::Register(ClientId client, OpNumber op) {
 }
 
 ClientTable::Row& ClientTable::RowOf(ClientId client) {
-  const auto at = std::lower_bound(rows_.begin(), rows_.end(), client, kByClient);
-  if (at == rows_.end() || at->client != client) {
-    Row& row = *rows_.emplace(at);
-    row.client = client;
-    return row;
-  }
-  digest_ -= at->digest;
-  return *at;
+  Row& row = rows_.Write(client.value());
+  row.client = client;
+  digest_ -= row.digest;
+  return row;
 }
 
 void ClientTable::Changed(Row& row) {
@@ -56,12 +45,12 @@ bool ClientTable::EvictOver(std::size_t most) {
   const auto oldest = std::min_element(rows_.begin(), rows_.end(),
                                        [](const Row& a, const Row& b) { return a.op < b.op; });
   digest_ -= oldest->digest;
-  rows_.erase(oldest);
+  rows_.Erase(oldest->client.value());
   return true;
 }
 
 void ClientTable::Clear() {
-  rows_.clear();
+  rows_ = {};
   digest_ = 0;
 }
 

@@ -5,10 +5,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <vector>
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/internal/shared_rows.h"
 #include "stampede/core/vsr/types.h"
 
 namespace stampede::vsr {
@@ -59,7 +59,11 @@ class ClientTable {
   Row& RowOf(ClientId client);
   void Changed(Row& row);
 
-  std::vector<Row> rows_;     // sorted by client
+  struct ByClient {
+    std::uint64_t operator()(const Row& row) const { return row.client.value(); }
+  };
+
+  internal::SharedRows<Row, ByClient> rows_;
   std::uint64_t digest_ = 0;  // the sum of the rows'
 };
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <string>
@@ -65,6 +66,7 @@ class LeaderCompleteness {
       Learn(seen, ghost, seen.node);
     } else {
       decided_ = ghost.decided.size();
+      decided_in_.erase(decided_in_.upper_bound(replica.term), decided_in_.end());
       decided_in_[replica.term] = decided_;
       for (const NodeId id : seen.all_replicas()) Learn(seen, ghost, id);
     }
@@ -112,11 +114,8 @@ class LeaderCompleteness {
   }
 
   std::uint64_t DecidedBefore(Term term) const {
-    std::uint64_t decided = 0;
-    for (const auto& [in, last] : decided_in_) {
-      if (in < term) decided = std::max(decided, last);
-    }
-    return decided;
+    const auto later = decided_in_.lower_bound(term);
+    return later == decided_in_.begin() ? 0 : std::prev(later)->second;
   }
 
   static bool CouldBeElected(const Observation<P>& seen, NodeId candidate) {
@@ -135,7 +134,7 @@ class LeaderCompleteness {
   }
 
   std::uint64_t decided_ = 0;
-  std::map<Term, std::uint64_t> decided_in_;  // the last entry that was decided in each term
+  std::map<Term, std::uint64_t> decided_in_;  // the last entry that was decided up to each term
   std::vector<std::uint64_t> held_;           // by replica: the last decided entry that it held
   std::vector<Index> committed_;              // by replica: its commit index
 };

@@ -124,11 +124,10 @@ class Recovered {
   }
 
   std::uint64_t DecidedUpTo(Epoch epoch, View view) const {
-    std::uint64_t last = 0;
-    for (const Decided& each : decided_) {
-      if (std::tuple(each.epoch, each.view) <= std::tuple(epoch, view)) last = each.last;
+    for (auto each = decided_.rbegin(); each != decided_.rend(); ++each) {
+      if (std::tuple(each->epoch, each->view) <= std::tuple(epoch, view)) return each->last;
     }
-    return last;
+    return 0;
   }
 
   std::optional<Violation> Check(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost,

@@ -1,0 +1,171 @@
+// Rows sorted by a number, as a value that is copied in constant time: a B+ tree whose nodes all
+// copies share until one of them writes. A table of clients grows with every restart of a client,
+// and every checkpoint holds a copy: with plain containers a run takes time that grows with the
+// square of its length.
+#ifndef STAMPEDE_CORE_INTERNAL_SHARED_ROWS_H_
+#define STAMPEDE_CORE_INTERNAL_SHARED_ROWS_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "absl/container/inlined_vector.h"
+#include "stampede/core/ref.h"
+
+namespace stampede::internal {
+
+// KeyOf()(row) is the row's number. Reading and writing take logarithmic time. A write invalidates
+// iterators and pointers to rows. All copies stay on one thread (see ref.h).
+template <class Row, class KeyOf>
+class SharedRows {
+  struct Node;
+
+ public:
+  using value_type = Row;
+
+  class Iterator {
+   public:
+    using iterator_category = std::forward_iterator_tag;
+    using value_type = Row;
+    using difference_type = std::ptrdiff_t;
+    using pointer = const Row*;
+    using reference = const Row&;
+
+    Iterator() = default;
+    Iterator(const Node* root, const Row* row) : root_(root), row_(row) {}
+    const Row& operator*() const { return *row_; }
+    const Row* operator->() const { return row_; }
+    Iterator& operator++() {
+      const std::uint64_t next = KeyOf()(*row_) + 1;
+      row_ = next == 0 ? nullptr : root_->AtLeast(next);
+      return *this;
+    }
+    Iterator operator++(int) { return std::exchange(*this, std::next(*this)); }
+    friend bool operator==(const Iterator& a, const Iterator& b) { return a.row_ == b.row_; }
+
+   private:
+    const Node* root_ = nullptr;
+    const Row* row_ = nullptr;
+  };
+
+  std::size_t size() const { return root_ ? size_ : 0; }  // none after a move
+  bool empty() const { return !root_; }
+  Iterator begin() const { return {root_.get(), root_ ? root_->AtLeast(0) : nullptr}; }
+  Iterator end() const { return {}; }
+  Iterator find(std::uint64_t key) const {
+    const Row* row = root_ ? root_->AtLeast(key) : nullptr;
+    return row != nullptr && KeyOf()(*row) == key ? Iterator(root_.get(), row) : end();
+  }
+
+  // The row of that number, to be written to. If there is none, it is Row(), and the caller gives
+  // it its number.
+  Row& Write(std::uint64_t key) {
+    if (!root_) {
+      root_ = Ref<Node>(new Node);
+      size_ = 0;
+    }
+    if (root_->full()) {
+      Ref<Node> above(new Node);
+      above->children.push_back({0, std::move(root_)});
+      root_ = std::move(above);
+    }
+    Node* node = &Own(root_);
+    while (!node->children.empty()) {
+      if (const auto child = ChildFor(*node, key); child->node->full()) {
+        Child upper = Own(child->node).SplitOff();
+        node->children.insert(child + 1, std::move(upper));
+      }
+      node = &Own(ChildFor(*node, key)->node);
+    }
+    const auto row = RowFor(*node, key);
+    if (row != node->rows.end() && KeyOf()(*row) == key) return *row;
+    ++size_;
+    return *node->rows.emplace(row);
+  }
+
+  // REQUIRES: there is such a row.
+  void Erase(std::uint64_t key) {
+    EraseIn(root_, key);
+    --size_;
+  }
+
+  friend bool operator==(const SharedRows& a, const SharedRows& b) {
+    return a.root_.get() == b.root_.get() || std::equal(a.begin(), a.end(), b.begin(), b.end());
+  }
+
+ private:
+  static constexpr std::size_t kMost = 12;  // rows or children of a node
+
+  struct Child {
+    std::uint64_t least = 0;  // smaller numbers belong to the child before, if there is one
+    Ref<Node> node;
+  };
+  // A leaf has rows, any other node has children. None is empty.
+  struct Node {
+    mutable std::uint32_t references = 0;
+    absl::InlinedVector<Row, kMost> rows;
+    std::vector<Child> children;
+
+    bool full() const { return rows.size() == kMost || children.size() == kMost; }
+    const Row* AtLeast(std::uint64_t key) const {
+      if (children.empty()) {
+        const auto row = RowFor(*this, key);
+        return row == rows.end() ? nullptr : &*row;
+      }
+      for (auto child = ChildFor(*this, key); child != children.end(); ++child) {
+        if (const Row* row = child->node->AtLeast(key)) return row;
+      }
+      return nullptr;
+    }
+    // Gives up the upper half.
+    Child SplitOff() {
+      Ref<Node> upper(new Node{0, UpperHalf(rows), UpperHalf(children)});
+      return {children.empty() ? KeyOf()(upper->rows[0]) : upper->children[0].least,
+              std::move(upper)};
+    }
+  };
+
+  static auto RowFor(auto& leaf, std::uint64_t key) {
+    auto row = leaf.rows.begin();
+    while (row != leaf.rows.end() && KeyOf()(*row) < key) ++row;
+    return row;
+  }
+  static auto ChildFor(auto& node, std::uint64_t key) {
+    auto child = node.children.end() - 1;
+    while (child != node.children.begin() && key < child->least) --child;
+    return child;
+  }
+  template <class List>
+  static List UpperHalf(List& all) {
+    const auto middle = all.begin() + std::ssize(all) / 2;
+    List upper(middle, all.end());
+    all.erase(middle, all.end());
+    return upper;
+  }
+  static Node& Own(Ref<Node>& node) {
+    if (!node.unique()) node = Ref<Node>(new Node{0, node->rows, node->children});
+    return *node;
+  }
+  // Nodes are not merged; one that becomes empty goes.
+  static void EraseIn(Ref<Node>& shared, std::uint64_t key) {
+    Node& node = Own(shared);
+    if (node.children.empty()) {
+      node.rows.erase(RowFor(node, key));
+    } else {
+      const auto child = ChildFor(node, key);
+      EraseIn(child->node, key);
+      if (!child->node) node.children.erase(child);
+    }
+    if (node.rows.empty() && node.children.empty()) shared = {};
+  }
+
+  Ref<Node> root_;
+  std::size_t size_ = 0;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_CORE_INTERNAL_SHARED_ROWS_H_
