@@ -83,6 +83,7 @@ class CheckpointFolder {
     std::error_code ignored;
     std::filesystem::create_directories(folder, ignored);
     if (auto status = lock_.Take(folder); !status.ok()) return status;
+    if (!lock_.warning().empty()) LogInfo(lock_.warning());
     path_ = folder + "/search";
     checkpoints.build = BuildId();
     checkpoints.save = [this](auto pieces) { return Save(pieces); };
