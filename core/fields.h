@@ -42,9 +42,9 @@
 
 namespace stampede {
 
-// How many names the preprocessor's text "a, b, c" holds. REQUIRES: at least one.
+// How many names the preprocessor's text "a, b, c" holds.
 constexpr std::size_t CountFieldNames(std::string_view list) {
-  std::size_t count = 1;
+  std::size_t count = list.empty() ? 0 : 1;
   for (const char letter : list) count += letter == ',' ? 1 : 0;
   return count;
 }
