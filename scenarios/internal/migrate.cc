@@ -7,6 +7,7 @@
 
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/keyed_random.h"
 #include "stampede/core/node_id.h"
 
 namespace stampede {
