@@ -71,13 +71,14 @@ class Run<P, Checks> {
   // False when it has ended.
   bool Step() {
     const std::uint64_t before = world_.steps();
-    while (!ended() && world_.steps() == before) GoOn();
+    while (!ended() && world_.steps() == before) GoOn(IsDriven());
     return !ended();
   }
 
   // Goes on to the end.
   RunOutcome Finish() {
-    while (!ended()) GoOn();
+    const bool driven = IsDriven();
+    while (!ended()) GoOn(driven);
     if (const auto node = world_.End(); node.has_value() && !outcome_.violation.has_value()) {
       const FatalStep& fatal = CurrentFatalStep();
       Violate({fatal.invariant, fatal.summary, fatal.details, fatal.step, world_.now(), *node});
@@ -119,7 +120,17 @@ class Run<P, Checks> {
   // Lets the world go on by itself by one step, or up to `end`. Where nothing will ever happen any
   // more, everything heals, or the run ends.
   void Wait(Time end) {
-    if (AdvanceBefore(end) || end != Time(Scheduled::kMostTime)) return;
+    if (!AdvanceBefore(end) && end == Time(Scheduled::kMostTime)) [[unlikely]]
+      HealOrEnd();
+  }
+
+ private:
+  virtual bool IsDriven() { return driver_.get() != nullptr; }
+  virtual DriverAct AskDriver() { return driver_.Next(); }
+  virtual bool IsDriverInCharge() const { return driver_.in_charge(); }
+
+  // Nothing will ever happen any more.
+  [[gnu::noinline]] void HealOrEnd() {
     if (!world_.healed()) return world_.Heal();
     if (checks_.at_rest()) return EndWith(Ending::kDone);
     if (const auto waiting = world_.SomeWaitingClient()) {
@@ -129,10 +140,6 @@ class Run<P, Checks> {
     }
     outcome_.ending = Ending::kStuck;
   }
-
- private:
-  virtual DriverAct AskDriver() { return driver_.Next(); }
-  virtual bool IsDriverInCharge() const { return driver_.in_charge(); }
 
   void Check(const Observation<P>& seen) {
     if (world_.is_fatal_step()) [[unlikely]] {
@@ -185,13 +192,13 @@ class Run<P, Checks> {
     outcome_.ending = Ending::kViolation;
   }
 
-  void GoOn() {
-    if (!IsDriverInCharge() && checks_.settled()) {
+  [[gnu::always_inline]] void GoOn(bool driven) {
+    if (checks_.settled() && !IsDriverInCharge()) {
       outcome_.ending = checks_.halted() ? Ending::kHalted : Ending::kDone;
       return;
     }
     if (!world_.healed() && world_.steps() >= world_.options().fault_events) world_.Heal();
-    switch (AskDriver()) {
+    switch (driven ? AskDriver() : DriverAct::kPassed) {
       case DriverAct::kPassed: return Wait(Time(Scheduled::kMostTime));
       case DriverAct::kActed: return;
       case DriverAct::kDone: return EndWith(checks_.halted() ? Ending::kHalted : Ending::kDone);

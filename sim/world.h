@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <new>
 #include <optional>
 #include <span>
 #include <utility>
@@ -147,6 +148,7 @@ class World<P> {
     Duration down;
   };
   struct Node {
+    NodeId id;
     bool up = true;
     bool returns = false;      // while down: it will restart by itself
     std::uint32_t starts = 0;  // so far
@@ -169,7 +171,13 @@ class World<P> {
     paused_events_.push_back(event);
     return true;
   }
+  bool WaitsForPausedNode(std::uint32_t message) const {
+    const std::size_t slot = slots_.SlotOf(network_[message].name.to);
+    return faults_.node(slot).paused && nodes_[slot].up && network_[message].in_flight;
+  }
+  void Resume(const Scheduled& event);
   void ResumePausedEvents();
+  void ResumeAtWindow();
 
   // A step, and its effects.
   void SetInput(NodeId from, Message&& message) {
@@ -180,7 +188,17 @@ class World<P> {
     receive->message = std::move(message);
   }
   void TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep after_step);
-  ReplicaSummary StepReplica(const Context<P>& context, std::size_t slot, RunPosition& position);
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline void BeginStep(std::size_t slot, std::uint64_t packed_name);
+  template <class State>
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline void Step(NodeId id, State& state);
+  ABSL_ATTRIBUTE_ALWAYS_INLINE inline void StepReplica(NodeId id);
+  bool Boots() const { return std::holds_alternative<Boot<P>>(input_.event); }
+  const ReplicaSummary& SummaryOf(std::size_t slot) const {
+    static constexpr ReplicaSummary kOfClient;
+    return slot < slots_.replicas ? summaries_[slot] : kOfClient;
+  }
+  bool ReactToChange(std::size_t slot, const ReplicaSummary& before);
+  ReleasePoint RoleChange(std::size_t slot) const;
   void CheckReceivers();
   ABSL_ATTRIBUTE_ALWAYS_INLINE inline void HashEffects(std::uint64_t packed_name);
   void MarkAnswered(std::size_t slot);
@@ -194,7 +212,7 @@ class World<P> {
   // Crashes.
   void Crash(std::size_t slot, DiskLoss loss, Duration down);
   bool IsWithinFaultModel(const CrashPoint& crash) const;
-  bool CrashesNow(std::size_t slot, std::uint64_t packed_name);
+  void CutOffAtCrash(std::size_t slot, std::uint64_t packed_name);
   void PlanCrashAt(const ReleasePoint& change);
   void PlanCrashes(const WindowStart& start);
 
@@ -300,7 +318,8 @@ void World<P>::Start(const RunOptions<P>& options, std::uint64_t seed) {
   workload_.Start(options_);
   paused_events_.clear();
   for (std::size_t slot = 0; slot < slots_.nodes(); ++slot) {
-    queue_.Schedule(now_, PackedName(NameKind::kBoot, slots_.IdOf(slot), 0, 1), EventKind::kBoot,
+    nodes_[slot].id = slots_.IdOf(slot);
+    queue_.Schedule(now_, PackedName(NameKind::kBoot, nodes_[slot].id, 0, 1), EventKind::kBoot,
                     static_cast<std::uint32_t>(slot));
   }
   BeginWindow(0);
@@ -420,13 +439,31 @@ bool World<P>::FinishSync(const Scheduled& event, AfterStep after_step) {
 }
 
 template <Protocol P>
+void World<P>::Resume(const Scheduled& event) {
+  if (event.kind() == EventKind::kTimer) timers_.KeepQueued(event.index(), now_);
+  if (event.kind() == EventKind::kDisk && !disks_.TryAgain(event.index(), now_)) return;
+  queue_.Push({now_, event.tie(), event.kind(), event.index()});
+}
+
+template <Protocol P>
 void World<P>::ResumePausedEvents() {
-  for (const Scheduled& event : paused_events_) {
-    if (event.kind() == EventKind::kTimer) timers_.KeepQueued(event.index(), now_);
-    if (event.kind() == EventKind::kDisk && !disks_.TryAgain(event.index(), now_)) continue;
-    queue_.Push({now_, event.tie(), event.kind(), event.index()});
-  }
+  for (const Scheduled& event : paused_events_) Resume(event);
   paused_events_.clear();
+}
+
+// Messages pile up while a pause lasts. Each window would queue them all, only to put them off
+// again.
+template <Protocol P>
+void World<P>::ResumeAtWindow() {
+  std::size_t kept = 0;
+  for (const Scheduled& event : paused_events_) {
+    if (event.kind() == EventKind::kMessage && WaitsForPausedNode(event.index())) {
+      paused_events_[kept++] = event;
+    } else {
+      Resume(event);
+    }
+  }
+  paused_events_.resize(kept);
 }
 
 // --- Steps: a node takes one, and its effects leave ----------------------------------------------
@@ -434,99 +471,105 @@ void World<P>::ResumePausedEvents() {
 template <Protocol P>
 void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep after_step) {
   Node& node = nodes_[slot];
-  const NodeId id = slots_.IdOf(slot);
-  RunPosition& position = *position_;
-  position.BeginStep(++step_, now_, id);
-  fatal_step_ = step_ == position.fatal_step;
-  cause_.packed_name = packed_name;
-  ++node.steps;
-  input_.now = clocks_[slot].At(now_);
-  input_.entropy = adversary_.Entropy(packed_name, Draw(options_.entropy_salt, packed_name));
-  effects_.Clear();
-
-  const Context<P> context(options_.cluster, id);
-  ReplicaSummary before;
-  if (fatal_step_) [[unlikely]] {
-    if (!id.is_client()) before = summaries_[slot];
-  } else if (id.is_client()) {
-    position.EnterStep();
-    StepNode<P>(context, clients_[id.index()], input_, effects_);
-    position.LeaveStep();
-  } else {
-    before = StepReplica(context, slot, position);
-  }
+  const ReplicaSummary before = SummaryOf(slot);
+  BeginStep(slot, packed_name);
+  if (!fatal_step_) [[likely]]
+    node.id.is_client() ? Step(node.id, clients_[node.id.index()]) : StepReplica(node.id);
   coverage_.OnEffects(effects_);
-  static constexpr ReplicaSummary kNone;
-  const ReplicaSummary& after = id.is_client() ? kNone : summaries_[slot];
-  const bool boots = std::holds_alternative<Boot<P>>(input_.event);
-  const bool role_changed = before.term != after.term || before.epoch != after.epoch ||
-                            before.serving != after.serving || (boots && node.starts > 1);
-  const auto change = [&] {
-    return ReleasePoint{window_,    true,          id,          after.epoch,
-                        after.term, after.serving, packed_name, after.leading};
-  };
-  if (adversary_.get().watches_replicas() && !healed_ && before != after) {
-    adversary_.get().OnReplicaChange(id, before, after);
-  }
-  if (role_changed && !healed_ && !boots) PlanCrashAt(change());
+  const bool role_changed = (before != SummaryOf(slot) || Boots()) && ReactToChange(slot, before);
   if (adversary_.has_urgent_crash()) [[unlikely]]
     PlanCrashes(window_start());
-  // Another leader, or a group of others, may be out of reach of other clients.
-  if (healed_ && (role_changed || before.leading != after.leading || MembersChanged()))
-    ExcuseClients();
-  if (!node.planned.empty() || !node.crashes.empty()) [[unlikely]] {
-    if (CrashesNow(slot, packed_name)) {
-      node.up = false;
-      if (!id.is_client()) up_.Remove(id);
-      effects_.CutAfter(node.crash.effect);
-    }
-  }
+  // Another group may be out of reach of other clients.
+  if (healed_ && MembersChanged()) ExcuseClients();
+  if (!node.planned.empty() || !node.crashes.empty()) [[unlikely]]
+    CutOffAtCrash(slot, packed_name);
   if (effects_.Answers()) MarkAnswered(slot);
-  CheckReceivers();
+  if (!effects_.SendsOnlyWithin(slots_.replicas, slots_.clients)) [[unlikely]]
+    CheckReceivers();
   HashEffects(packed_name);
 
-  after_step(Observation<P>{options_.cluster, step_, now_, id, input_, effects_, replicas_,
+  after_step(Observation<P>{options_.cluster, step_, now_, node.id, input_, effects_, replicas_,
                             summaries_, before, up_, clients_, healed_,
                             healed_ && workload_.AllDone(), !node.up,
                             disks_.durable().first(replicas_.size()), &connectivity_});
-  if (!effects_.items().empty()) EmitEffects(slot);
+
+  EmitEffects(slot);
   if (!node.up) Crash(slot, node.crash.loss, node.crash.down);
   if (role_changed && network_.held() > 0 && !healed_) {
-    network_.ReleaseHeld(change(), false, now_, adversary_, observer_, queue_);
+    network_.ReleaseHeld(RoleChange(slot), false, now_, adversary_, observer_, queue_);
   }
 }
 
-// Counts how statuses change; returns the replica's summary before the step.
+// Completes the input, whose event is set.
 template <Protocol P>
-ReplicaSummary World<P>::StepReplica(const Context<P>& context, std::size_t slot,
-                                     RunPosition& position) {
-  typename P::Replica& replica = replicas_[slot];
+void World<P>::BeginStep(std::size_t slot, std::uint64_t packed_name) {
+  position_->BeginStep(++step_, now_, nodes_[slot].id);
+  fatal_step_ = step_ == position_->fatal_step;
+  cause_.packed_name = packed_name;
+  ++nodes_[slot].steps;
+  input_.now = clocks_[slot].At(now_);
+  input_.entropy = adversary_.Entropy(packed_name, Draw(options_.entropy_salt, packed_name));
+  effects_.Clear();
+}
+
+template <Protocol P>
+template <class State>
+void World<P>::Step(NodeId id, State& state) {
+  RunPosition& position = *position_;
+  position.EnterStep();
+  StepNode<P>(Context<P>(options_.cluster, id), state, input_, effects_);
+  position.LeaveStep();
+}
+
+// Also counts how the replica's status changes, and sums it up anew.
+template <Protocol P>
+void World<P>::StepReplica(NodeId id) {
+  typename P::Replica& replica = replicas_[id.index()];
   if constexpr (kHasFiles<P>) {
-    const NodeFaults& faults = faults_.node(slot);
+    const NodeFaults& faults = faults_.node(id.index());
     P::SetFileFaults(replica, {faults.disk_full, faults.read_errors, faults.short_writes});
   }
   if constexpr (kHasStatus<P>) {
     const auto from = static_cast<std::size_t>(P::StatusOf(replica));
-    position.EnterStep();
-    StepNode<P>(context, replica, input_, effects_);
-    position.LeaveStep();
+    Step(id, replica);
     coverage_.OnStatus(from, static_cast<std::size_t>(P::StatusOf(replica)));
   } else {
-    position.EnterStep();
-    StepNode<P>(context, replica, input_, effects_);
-    position.LeaveStep();
+    Step(id, replica);
   }
-  const ReplicaSummary before = summaries_[slot];
-  summaries_[slot] = Summarize<P>(context, replica);
-  return before;
+  // Built in its place: a copy would stall until the narrow stores of the flags are done.
+  new (&summaries_[id.index()])
+      ReplicaSummary(Summarize<P>(Context<P>(options_.cluster, id), replica));
+}
+
+// The step was a boot, or has changed the replica's summary. Returns whether that is a role change.
+template <Protocol P>
+bool World<P>::ReactToChange(std::size_t slot, const ReplicaSummary& before) {
+  const ReplicaSummary& after = SummaryOf(slot);
+  const bool role_changed = before.term != after.term || before.epoch != after.epoch ||
+                            before.serving != after.serving || (Boots() && nodes_[slot].starts > 1);
+  if (healed_) {
+    // Another leader may be out of reach of other clients.
+    if (role_changed || before.leading != after.leading) ExcuseClients();
+    return role_changed;
+  }
+  if (adversary_.get().watches_replicas() && before != after) {
+    adversary_.get().OnReplicaChange(nodes_[slot].id, before, after);
+  }
+  if (role_changed && !Boots()) PlanCrashAt(RoleChange(slot));
+  return role_changed;
+}
+
+template <Protocol P>
+ReleasePoint World<P>::RoleChange(std::size_t slot) const {
+  const ReplicaSummary& after = SummaryOf(slot);
+  return {window_,    true,          nodes_[slot].id,    after.epoch,
+          after.term, after.serving, cause_.packed_name, after.leading};
 }
 
 // An effect that cannot be carried out is a claim that failed, so that it is reported and repeated
 // like any other: a protocol may emit it in a cluster of one size only.
 template <Protocol P>
 void World<P>::CheckReceivers() {
-  if (effects_.SendsOnlyWithin(slots_.replicas, slots_.clients)) [[likely]]
-    return;
   for (const auto& item : effects_.items()) {
     effects_.Assert(item.kind != EffectKind::kSend || slots_.Exists(item.to),
                     "messages go to nodes that exist");
@@ -615,7 +658,7 @@ void World<P>::KeepBehindSync(const typename Effects<P>::Item& item, WaitingEffe
 template <Protocol P>
 void World<P>::ApplyEffect(std::size_t slot, const typename Effects<P>::Item& item,
                            WaitingEffect<P>* waiting) {
-  const NodeId id = slots_.IdOf(slot);
+  const NodeId id = nodes_[slot].id;
   switch (item.kind) {
     case EffectKind::kSend:
       STAMPEDE_CHECK(slots_.Exists(item.to), "messages go to nodes that exist");
@@ -705,9 +748,10 @@ bool World<P>::EndReplica([[maybe_unused]] std::size_t slot, [[maybe_unused]] st
   return true;
 }
 
-// Whether the node crashes in the step that it has just taken; `node.crash` then says how.
+// If the node crashes in the step that it has just taken, it is down from here on, and the effects
+// behind the crash are gone. `node.crash` says how it crashed.
 template <Protocol P>
-bool World<P>::CrashesNow(std::size_t slot, std::uint64_t packed_name) {
+void World<P>::CutOffAtCrash(std::size_t slot, std::uint64_t packed_name) {
   Node& node = nodes_[slot];
   bool found = false;
   for (const PlannedCrash& planned : node.planned) {
@@ -725,9 +769,11 @@ bool World<P>::CrashesNow(std::size_t slot, std::uint64_t packed_name) {
     found = true;
   }
   std::erase_if(node.crashes, due);
-  if (!found || healed_) return false;
+  if (!found || healed_) return;
   observer_.OnCrash(node.crash);
-  return true;
+  node.up = false;
+  if (!node.id.is_client()) up_.Remove(node.id);
+  effects_.CutAfter(node.crash.effect);
 }
 
 // What a node that has crashed loses, and when it restarts.
@@ -808,7 +854,7 @@ void World<P>::BeginWindow(std::uint64_t window) {
   coverage_.OnFaults(faults_, earlier_faults_, ReplicasNow());
   observer_.OnWindow(window, faults_);
   ApplyClocks();
-  ResumePausedEvents();
+  ResumeAtWindow();
   PlanCrashes(start);
   if (network_.held() > 0) {
     network_.ReleaseHeld({.window = window_, .node = {}}, healed_, now_, adversary_, observer_,

@@ -103,6 +103,30 @@ TEST_F(WorldTest, APausedNodeTakesNoStepAndThenGoesOn) {
   EXPECT_GE(world_.replicas()[1].heard.size() + 1, world_.replicas()[0].ticks);  // none was lost
 }
 
+TEST_F(WorldTest, MessagesWaitThroughAPauseOfSeveralWindows) {
+  options_.cluster.config.syncs = false;
+  adversary_.on_window = [](std::uint64_t window, FaultState& faults) {
+    faults.node(1).paused = window >= 1 && window <= 4;
+  };
+  Run(Milliseconds(49));
+  EXPECT_LE(world_.replicas()[1].heard.size(), 10u);
+  GoOn(Milliseconds(2));
+  EXPECT_GE(world_.replicas()[1].heard.size(), 49u);
+}
+
+TEST_F(WorldTest, ACrashDuringAPauseLosesTheMessagesThatWait) {
+  options_.cluster.config.syncs = false;
+  adversary_.on_window = [](std::uint64_t window, FaultState& faults) {
+    faults.node(1).paused = window >= 1;
+  };
+  Run(Milliseconds(35));
+  ASSERT_GE(world_.network().in_flight(), 20u);
+  ASSERT_TRUE(world_.Do(CrashNode{NodeId::Replica(1), DiskLoss::kUnsynced, Duration()},
+                        [](const auto&) {}));
+  GoOn(Milliseconds(10));
+  EXPECT_LE(world_.network().in_flight(), 3u);
+}
+
 TEST_F(WorldTest, TimersCountTheNodesOwnClock) {
   adversary_.on_window = [](std::uint64_t, FaultState& faults) {
     faults.node(1).clock_rate = 2 * std::int64_t{kMillion};

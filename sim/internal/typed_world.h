@@ -106,6 +106,7 @@ class Run<P, A, Checks, D, O> : public internal::Typed<P, Run<P, Checks>, A, O> 
   D& driver() { return driver_; }
 
  private:
+  bool IsDriven() override { return true; }
   DriverAct AskDriver() override { return driver_.Next(*this); }
   bool IsDriverInCharge() const override { return driver_.in_charge(); }
 
