@@ -17,7 +17,7 @@ stampede_library(hunt
     machine.h merge.h output_file.h process_hunt.h profiles.h run_ranges.h scenario_files.h
     scenario_in_child.h scoreboard.h scoreboard_comparison.h scoreboard_file.h scoreboard_hunts.h
     second_process.h shrink_within.h text_style.h usable_machine.h internal/folders.h internal/hunt_job.h
-    internal/processor_time.h internal/shared_memory.h internal/value_text.h internal/write_all.h
+    internal/processor_time.h internal/shared_memory.h internal/json_text.h internal/write_all.h
   SOURCES
     child_process.cc corpus.cc demands.cc determinism.cc executor.cc files.cc finding_groups.cc
     finding_page.cc finding_report.cc folder_lock.cc internal/folders.cc history_page.cc hunt.cc hunt_description.cc

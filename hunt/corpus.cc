@@ -11,7 +11,7 @@
 #include "stampede/hunt/hunt_records.h"
 #include "stampede/hunt/hunt_state.h"
 #include "stampede/hunt/internal/folders.h"
-#include "stampede/hunt/internal/value_text.h"
+#include "stampede/hunt/internal/json_text.h"
 #include "stampede/hunt/scenario_in_child.h"
 #include "stampede/replay/shrink.h"
 

@@ -1,6 +1,6 @@
 #include "stampede/hunt/executor.h"
 
-#include "stampede/hunt/internal/value_text.h"
+#include "stampede/hunt/internal/json_text.h"
 #include "stampede/hunt/process_hunt.h"
 #include "stampede/hunt/scenario_in_child.h"
 

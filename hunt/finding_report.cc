@@ -9,7 +9,7 @@
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files.h"
 #include "stampede/hunt/finding_page.h"
-#include "stampede/hunt/internal/value_text.h"
+#include "stampede/hunt/internal/json_text.h"
 #include "stampede/hunt/output_file.h"
 
 namespace stampede {

@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "stampede/hunt/internal/folders.h"
-#include "stampede/hunt/internal/value_text.h"
+#include "stampede/hunt/internal/json_text.h"
 
 namespace stampede {
 namespace {

@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/hash.h"
 #include "stampede/hunt/internal/folders.h"
-#include "stampede/hunt/internal/value_text.h"
+#include "stampede/hunt/internal/json_text.h"
 #include "stampede/replay/shrink.h"
 
 namespace stampede {

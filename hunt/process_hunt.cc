@@ -10,9 +10,9 @@
 
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/internal/hunt_job.h"
+#include "stampede/hunt/internal/json_text.h"
 #include "stampede/hunt/internal/processor_time.h"
 #include "stampede/hunt/internal/shared_memory.h"
-#include "stampede/hunt/internal/value_text.h"
 
 namespace stampede {
 namespace {

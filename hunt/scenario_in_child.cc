@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/hunt/internal/value_text.h"
+#include "stampede/hunt/internal/json_text.h"
 
 namespace stampede {
 namespace {

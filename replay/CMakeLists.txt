@@ -1,6 +1,6 @@
 stampede_library(replay
   HEADERS
-    debug/debugger.h debug/recorded_run.h debug/run_timeline.h debug/stop_condition.h
+    debug/debugger.h debug/recorded_run.h debug/recording.h debug/run_timeline.h debug/stop_condition.h
     compression.h internal/client_history_text.h internal/json_difference.h internal/replayer.h
     internal/drops_as_cuts.h internal/runs_of.h internal/scenario_run.h
     internal/schedule_events.h internal/setting_text.h internal/value_text.h
@@ -9,7 +9,7 @@ stampede_library(replay
     split_protocol_driver.h state_text.h story_signature.h story_writer.h trace.h trace_diff.h
     trace_writer.h typed_protocol_driver.h typed_run.h
   SOURCES
-    debug/debugger.cc debug/recorded_run.cc debug/run_timeline.cc debug/stop_condition.cc
+    debug/debugger.cc debug/recording.cc debug/run_timeline.cc debug/stop_condition.cc
     internal/client_history_text.cc compression.cc internal/drops_as_cuts.cc internal/json_difference.cc protocol_driver.cc
     protocol_registry.cc readable.cc internal/replayer.cc run_difference.cc run_recorder.cc
     scenario_recorder.cc schedule_reducer.cc state_text.cc story_signature.cc

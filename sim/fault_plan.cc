@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/sim/internal/drawer.h"
+#include "stampede/sim/internal/named_draws.h"
 
 namespace stampede {
 namespace {
 
-using internal::Drawer;
+using internal::NamedDraws;
 using On = Trigger::On;
 using Who = PlannedFault::Who;
 using Whose = Trigger::Whose;
@@ -17,23 +17,23 @@ constexpr std::uint32_t kHalf = kMillion / 2;
 constexpr std::uint32_t kQuarter = kMillion / 4;
 constexpr std::uint32_t kEighth = kMillion / 8;
 
-std::uint32_t Count(const Drawer& draw, std::string_view name, std::int64_t low,
+std::uint32_t Count(const NamedDraws& draw, std::string_view name, std::int64_t low,
                     std::int64_t high) {
   return static_cast<std::uint32_t>(draw.Logarithmic(name, low, high));
 }
 
-std::uint64_t Bits(const Drawer& draw) {
+std::uint64_t Bits(const NamedDraws& draw) {
   return static_cast<std::uint64_t>(draw.Uniform("bits", 0, std::int64_t{1} << 62));
 }
 
 // Some steps into the run.
-Trigger Early(const Drawer& draw, const SwarmShape& shape) {
+Trigger Early(const NamedDraws& draw, const SwarmShape& shape) {
   const auto latest = static_cast<std::int64_t>(shape.fault_events / 2);
   return {On::kStep, Count(draw, "first", 1, std::max<std::int64_t>(1, latest))};
 }
 
 // The leader reaches nobody, or only some, until others have replaced it or longer.
-PlannedFault SilentLeader(const Drawer& draw) {
+PlannedFault SilentLeader(const NamedDraws& draw) {
   PlannedFault fault;
   fault.draw = Bits(draw);
   if (draw.Flip("any node", kEighth)) fault.who = Who::kDrawn;
@@ -53,7 +53,7 @@ PlannedFault SilentLeader(const Drawer& draw) {
 }
 
 // The next message of some type to a replica comes late.
-PlannedFault LateMessage(const Drawer& draw, const SwarmShape& shape) {
+PlannedFault LateMessage(const NamedDraws& draw, const SwarmShape& shape) {
   PlannedFault fault;
   fault.draw = Bits(draw);
   fault.who = Who::kDrawn;
@@ -68,7 +68,7 @@ PlannedFault LateMessage(const Drawer& draw, const SwarmShape& shape) {
 }
 
 // The node crashes and soon starts again. What it had sent, or was sent, comes when it is back.
-PlannedFault Restart(const Drawer& draw, const SwarmShape& shape) {
+PlannedFault Restart(const NamedDraws& draw, const SwarmShape& shape) {
   PlannedFault fault;
   fault.draw = Bits(draw);
   fault.who = draw.Flip("any node", kEighth) ? Who::kDrawn : Who::kThere;
@@ -100,7 +100,7 @@ PlannedFault Restart(const Drawer& draw, const SwarmShape& shape) {
 
 // Where a crash is likely to do harm. Behind another fault, that may be a role change, or the first
 // steps of the last victim after its crash.
-Trigger Place(const Drawer& draw, const SwarmShape& shape, bool behind_another) {
+Trigger Place(const NamedDraws& draw, const SwarmShape& shape, bool behind_another) {
   if (behind_another && draw.Flip("same node", kQuarter)) {
     return {On::kStep, Count(draw, "own steps", 1, 64), Whose::kStruck};
   }
@@ -118,11 +118,11 @@ Trigger Place(const Drawer& draw, const SwarmShape& shape, bool behind_another) 
 }  // namespace
 
 FaultPlan DrawExceptions(std::uint64_t seed, const SwarmShape& shape) {
-  const Drawer draw(SubKey(seed, "exceptions"));
+  const NamedDraws draw(SubKey(seed, "exceptions"));
   FaultPlan plan;
   const std::int64_t leaders = draw.Uniform("leaders", 1, 3);
   for (std::int64_t i = 0; i < leaders; ++i) {
-    const Drawer leader = draw.At(static_cast<std::uint64_t>(i));
+    const NamedDraws leader = draw.At(static_cast<std::uint64_t>(i));
     PlannedFault silent = SilentLeader(leader);
     silent.begin = {On::kLeader, 1};
     if (leader.Flip("later", kHalf)) silent.begin.after = Count(leader, "delay", 1, 64);
@@ -146,7 +146,7 @@ FaultPlan DrawExceptions(std::uint64_t seed, const SwarmShape& shape) {
 }
 
 FaultPlan DrawPlaces(std::uint64_t seed, const SwarmShape& shape) {
-  const Drawer draw(SubKey(seed, "places"));
+  const NamedDraws draw(SubKey(seed, "places"));
   FaultPlan plan;
   if (draw.Flip("suspected", kMillion - kQuarter)) {
     // One replica hears nobody until it suspects the leader, or all do. Then all is well again.
@@ -166,8 +166,8 @@ FaultPlan DrawPlaces(std::uint64_t seed, const SwarmShape& shape) {
   const bool alike = draw.Flip("alike", kHalf);
   const std::int64_t crashes = draw.Uniform("crashes", 1, 3);
   for (std::int64_t i = 0; i < crashes; ++i) {
-    const Drawer each = draw.At(static_cast<std::uint64_t>(i));
-    const Drawer style = alike ? draw.At(100) : each;
+    const NamedDraws each = draw.At(static_cast<std::uint64_t>(i));
+    const NamedDraws style = alike ? draw.At(100) : each;
     PlannedFault restart = Restart(style, shape);
     restart.draw = Bits(each);
     restart.begin = Place(style, shape, !plan.empty());

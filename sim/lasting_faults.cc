@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/sim/internal/drawer.h"
+#include "stampede/sim/internal/named_draws.h"
 
 namespace stampede {
 namespace {
@@ -180,7 +180,7 @@ std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape&
 
 std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
                                            const Healing& healing, FaultState& faults) {
-  const internal::Drawer draw(SubKey(seed, "lasting kind"));
+  const internal::NamedDraws draw(SubKey(seed, "lasting kind"));
   if (!draw.Flip("lasts", kMillion / 2)) return std::nullopt;
   SwarmPlan plan;
   const std::int64_t drift = Narrower(shape.faults.clocks, shape.budget.clocks).drift_per_million;

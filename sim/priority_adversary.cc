@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/sim/internal/drawer.h"
+#include "stampede/sim/internal/named_draws.h"
 
 namespace stampede {
 
 void PriorityAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   ResetCounts();
   key_ = SubKey(seed, "priorities");
-  const internal::Drawer draw(key_);
+  const internal::NamedDraws draw(key_);
   chain_ = static_cast<Chain>(draw.Uniform("chain", 0, 2));
   low_ = draw.Rate("low", kMillion / 4, kMillion - 1);
   // At most half a second, as in the swarm: healing does not end a delay.

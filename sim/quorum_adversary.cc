@@ -33,7 +33,7 @@ void QuorumAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   key_ = SubKey(seed, "quorums");
   shape_ = shape;
   members_ = ReplicaSet::First(shape.replicas);
-  const internal::Drawer draw(key_);
+  const internal::NamedDraws draw(key_);
   if (draw.Flip("holds", kMillion / 2)) style_.hold = draw.Rate("hold", kMillion / 8, kMillion);
   if (shape.budget.restarts && draw.Flip("restarts", kMillion / 3)) style_.restart = kMillion / 2;
   style_.echoes = !shape.ordered && draw.Flip("echoes", kMillion / 3);
@@ -45,8 +45,8 @@ void QuorumAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
 
 // --- Phases --------------------------------------------------------------------------------------
 
-internal::Drawer QuorumAdversary::NextPhase() {
-  const internal::Drawer draw = internal::Drawer(key_).At(++phases_);
+internal::NamedDraws QuorumAdversary::NextPhase() {
+  const internal::NamedDraws draw = internal::NamedDraws(key_).At(++phases_);
   PlanCrashes(draw);
   constexpr std::int64_t kTimeouts = 3;
   phase_.last_window = window_ + 1 +
@@ -57,7 +57,7 @@ internal::Drawer QuorumAdversary::NextPhase() {
   return draw;
 }
 
-void QuorumAdversary::PlanCrashes(const internal::Drawer& draw) {
+void QuorumAdversary::PlanCrashes(const internal::NamedDraws& draw) {
   if (draw.Flip("restart", style_.restart)) {
     CrashPoint& crash = crashes_.emplace_back();
     crash.node = AnyOf(phase_.group, draw.Bits("victim"));
@@ -75,7 +75,7 @@ void QuorumAdversary::PlanCrashes(const internal::Drawer& draw) {
 
 // A bare majority without the leader is connected.
 void QuorumAdversary::BeginElection() {
-  const internal::Drawer draw = NextPhase();
+  const internal::NamedDraws draw = NextPhase();
   ReplicaSet voters = members_;
   if (leader_.has_value()) voters.Remove(*leader_);
   phase_.group = FilledUp({}, Majority(), voters, draw.Bits("voters"));
@@ -91,7 +91,7 @@ void QuorumAdversary::BeginElection() {
 
 // The leader reaches some replicas, until it has got somewhere with them.
 void QuorumAdversary::BeginTerm() {
-  const internal::Drawer draw = NextPhase();
+  const internal::NamedDraws draw = NextPhase();
   ReplicaSet leader;
   leader.Add(*leader_);
   const std::uint64_t followers = draw.Bits("followers");
@@ -115,7 +115,7 @@ void QuorumAdversary::BeginTerm() {
 void QuorumAdversary::Reach(Until milestone) {
   if (phase_.until != milestone || --phase_.count > 0) return;
   const bool stays =
-      leader_.has_value() && internal::Drawer(key_).At(phases_).Flip("stays", kMillion / 3);
+      leader_.has_value() && internal::NamedDraws(key_).At(phases_).Flip("stays", kMillion / 3);
   stays ? BeginTerm() : BeginElection();
 }
 

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "stampede/core/node_id.h"
-#include "stampede/sim/internal/drawer.h"
+#include "stampede/sim/internal/named_draws.h"
 #include "stampede/sim/seeded_adversary.h"
 
 namespace stampede {
@@ -57,8 +57,8 @@ class QuorumAdversary final : public SeededAdversary {
     std::uint64_t last_window = 0;  // it ends there at the latest
   };
 
-  internal::Drawer NextPhase();
-  void PlanCrashes(const internal::Drawer& draw);
+  internal::NamedDraws NextPhase();
+  void PlanCrashes(const internal::NamedDraws& draw);
   void BeginElection();
   void BeginTerm();
   void Reach(Until milestone);

@@ -5,7 +5,7 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/fault_plan.h"
-#include "stampede/sim/internal/drawer.h"
+#include "stampede/sim/internal/named_draws.h"
 #include "stampede/sim/planned_adversary.h"
 #include "stampede/sim/priority_adversary.h"
 #include "stampede/sim/quorum_adversary.h"
@@ -50,7 +50,7 @@ Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen) {
 
 RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most) {
   if (strategy == Strategy::kSwarm || most < 32) return {most};
-  const internal::Drawer draw(SubKey(seed, "run shape"));
+  const internal::NamedDraws draw(SubKey(seed, "run shape"));
   const auto shortest = static_cast<std::int64_t>(most / 16);
   RunShape shape;
   shape.fault_events =

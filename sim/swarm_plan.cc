@@ -8,16 +8,16 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/decisions.h"
 #include "stampede/sim/fault_kinds.h"
-#include "stampede/sim/internal/drawer.h"
+#include "stampede/sim/internal/named_draws.h"
 
 namespace stampede {
 namespace {
 
-using internal::Drawer;
+using internal::NamedDraws;
 
 // In half of the runs a kind of message fault picks on some types of messages only: a schedule that
 // holds back nothing but, say, one kind of answer finds what a general rain of faults drowns.
-std::uint64_t TargetedTypes(const Drawer& draw, std::uint8_t types) {
+std::uint64_t TargetedTypes(const NamedDraws& draw, std::uint8_t types) {
   if (draw.Flip("all types", kMillion / 2)) return ~std::uint64_t{0};
   std::uint64_t mask = 0;
   for (std::uint8_t type = 0; type < types; ++type) {
@@ -26,12 +26,12 @@ std::uint64_t TargetedTypes(const Drawer& draw, std::uint8_t types) {
   return mask;
 }
 
-void DrawMessageRates(const Drawer& draw, const SwarmShape& shape, SwarmPlan& plan) {
+void DrawMessageRates(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan) {
   plan.message_rates.assign(shape.message_types, {});
   for (std::size_t i = 0; i < kMessageFaults.size(); ++i) {
     const FaultKind kind = kMessageFaults[i];
     if (!plan.IsOn(kind)) continue;
-    const Drawer of_kind = draw.Of(kind);
+    const NamedDraws of_kind = draw.Of(kind);
     const auto chosen = shape.faults.RateOf(kind);
     const std::uint64_t types =
         chosen ? ~std::uint64_t{0} : TargetedTypes(of_kind, shape.message_types);
@@ -67,7 +67,7 @@ void FitMessageRates(const FaultChoice& choice, SwarmPlan& plan) {
 
 // Which kinds are on. No run without some cut, where one may be drawn: nothing tests a protocol
 // more.
-void DrawKinds(const Drawer& draw, const SwarmShape& shape, SwarmPlan& plan) {
+void DrawKinds(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan) {
   const FaultChoice& choice = shape.faults;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     const auto kind = static_cast<FaultKind>(i);
@@ -107,7 +107,7 @@ std::optional<std::int64_t> BoundOf(FaultKind kind, const ClockBounds& clocks) {
 }
 
 // A kind of which the rate was chosen; or else, in half of the runs, one of those that are on.
-std::optional<FaultKind> DrawLasting(const Drawer& draw, const FaultChoice& choice,
+std::optional<FaultKind> DrawLasting(const NamedDraws& draw, const FaultChoice& choice,
                                      const ClockBounds& clocks, const SwarmPlan& plan) {
   auto pick = draw.Uniform("lasting rate", 0, kMillion - 1);
   std::vector<FaultKind> on;
@@ -127,7 +127,7 @@ std::optional<FaultKind> DrawLasting(const Drawer& draw, const FaultChoice& choi
 }
 
 // Each kind of loss in half of the runs.
-void DrawDiskLosses(const Drawer& draw, const SwarmShape& shape, SwarmPlan& plan) {
+void DrawDiskLosses(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan) {
   const auto rate = [&draw](std::string_view loss) {
     return draw.Flip(loss, kMillion / 2) ? draw.Rate(std::string(loss) + " rate", 20'000, 500'000)
                                          : 0;
@@ -142,7 +142,7 @@ void DrawDiskLosses(const Drawer& draw, const SwarmShape& shape, SwarmPlan& plan
 }  // namespace
 
 SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
-  const Drawer draw(SubKey(seed, "swarm plan"));
+  const NamedDraws draw(SubKey(seed, "swarm plan"));
   SwarmPlan plan;
   const FaultChoice& choice = shape.faults;
   const ClockBounds clocks = Narrower(choice.clocks, shape.budget.clocks);
@@ -155,7 +155,7 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
   const auto span = [](std::int64_t microseconds) { return Microseconds(microseconds); };
   plan.delay_max = span(draw.Of(FaultKind::kDelay).Logarithmic("max", 2'000, 500'000));
   plan.reorder_max = span(draw.Of(FaultKind::kReorder).Logarithmic("max", 300, 5'000));
-  const Drawer hold = draw.Of(FaultKind::kHold);
+  const NamedDraws hold = draw.Of(FaultKind::kHold);
   plan.release_at_window = hold.Rate("release at window", 5'000, 300'000);
   plan.release_at_role_change = hold.Rate("release at role change", 20'000, 900'000);
 
@@ -165,7 +165,7 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
   if (cuts) plan.partition_chance = draw.Rate("partition", 300'000, 900'000);
   plan.node_era_windows = static_cast<std::uint32_t>(draw.Logarithmic("node era", 1, 32));
   for (const SwarmFault& fault : kSwarmFaults) {
-    const Drawer of_kind = draw.Of(fault.kind);
+    const NamedDraws of_kind = draw.Of(fault.kind);
     SwarmPlan::NodeFault& drawn = plan.node_faults.emplace_back();
     drawn.chance = choice.RateOf(fault.kind)
                        .value_or(of_kind.Rate("chance", fault.chance_low, fault.chance_high));
@@ -174,7 +174,7 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
     if (fault.kind == FaultKind::kClockJump) plan.jump_max = span(drawn.max);
   }
 
-  const Drawer crash = draw.Of(FaultKind::kCrash);
+  const NamedDraws crash = draw.Of(FaultKind::kCrash);
   if (plan.IsOn(FaultKind::kCrash) && shape.budget.crashes > 0) {
     plan.crashes = static_cast<std::uint16_t>(crash.Uniform("crashes", 1, shape.budget.crashes));
     if (const auto rate = choice.RateOf(FaultKind::kCrash)) {
@@ -185,14 +185,14 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
     }
   }
   plan.crash_windows = static_cast<std::uint32_t>(crash.Logarithmic("windows", 8, 256));
-  const Drawer restart = draw.Of(FaultKind::kRestart);
+  const NamedDraws restart = draw.Of(FaultKind::kRestart);
   if (shape.budget.restarts) {
     plan.restart_chance =
         choice.RateOf(FaultKind::kRestart).value_or(restart.Rate("chance", 10'000, 200'000));
   }
   plan.restart_max = span(restart.Logarithmic("max", 1'000, 200'000));
   if (shape.budget.restarts && plan.IsOn(FaultKind::kTargetedCrash)) {
-    const Drawer target = draw.Of(FaultKind::kTargetedCrash);
+    const NamedDraws target = draw.Of(FaultKind::kTargetedCrash);
     plan.target_chance = target.Rate("chance", 20'000, 400'000);
     plan.target_at_role_change = target.Rate("at role change", 5'000, 500'000);
     plan.target_types = TargetedTypes(target, shape.message_types);
@@ -212,7 +212,7 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
   }
   if (shape.budget.restarts) DrawDiskLosses(draw, shape, plan);
   if (shape.budget.client_crashes) {
-    const Drawer client = draw.Of(FaultKind::kClientCrash);
+    const NamedDraws client = draw.Of(FaultKind::kClientCrash);
     plan.client_crash_chance =
         choice.RateOf(FaultKind::kClientCrash).value_or(client.Rate("chance", 5'000, 200'000));
     plan.client_down_max = span(client.Logarithmic("max", 1'000, 200'000));

@@ -3,7 +3,7 @@ stampede_library(vsr
     checkpoint.h client.h client_table.h config.h crash_vector.h defects.h group.h log.h messages.h
     replica.h replica_step.h types.h vsr.h
   SOURCES
-    checkpoint.cc checkpoints.cc client.cc client_table.cc defects.cc group.cc log.cc
+    checkpoint.cc checkpointing.cc client.cc client_table.cc defects.cc group.cc log.cc
     normal_operation.cc reconfiguration.cc recovery.cc replica_step.cc state_transfer.cc timers.cc
     view_change.cc vsr.cc
   DEPENDS

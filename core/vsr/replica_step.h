@@ -3,7 +3,7 @@
 //   normal_operation.cc  section 4.1
 //   view_change.cc       section 4.2
 //   recovery.cc          section 4.3
-//   checkpoints.cc       section 5.1
+//   checkpointing.cc     section 5.1
 //   state_transfer.cc    section 5.2
 //   reconfiguration.cc   section 7
 //   timers.cc            what a replica does when it has waited long enough

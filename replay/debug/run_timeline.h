@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/run_position.h"
-#include "stampede/replay/debug/recorded_run.h"
+#include "stampede/replay/debug/recording.h"
 
 namespace stampede {
 

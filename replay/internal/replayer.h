@@ -14,7 +14,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/time.h"
-#include "stampede/replay/debug/recorded_run.h"
+#include "stampede/replay/debug/recording.h"
 #include "stampede/replay/protocol_driver.h"
 #include "stampede/replay/trace.h"
 #include "stampede/sim/adversary.h"

@@ -1,4 +1,4 @@
-#include "stampede/replay/debug/recorded_run.h"
+#include "stampede/replay/debug/recording.h"
 
 #include <utility>
 

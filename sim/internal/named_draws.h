@@ -1,5 +1,5 @@
-#ifndef STAMPEDE_SIM_INTERNAL_DRAWER_H_
-#define STAMPEDE_SIM_INTERNAL_DRAWER_H_
+#ifndef STAMPEDE_SIM_INTERNAL_NAMED_DRAWS_H_
+#define STAMPEDE_SIM_INTERNAL_NAMED_DRAWS_H_
 
 #include <cstdint>
 #include <string_view>
@@ -11,16 +11,16 @@ namespace stampede::internal {
 
 // Draws the quantities of a plan, each under its own name: adding one changes no other. What
 // belongs to a kind of fault is drawn under the kind's number, so that its name may change.
-class Drawer {
+class NamedDraws {
  public:
-  explicit Drawer(std::uint64_t key) : key_(key) {}
+  explicit NamedDraws(std::uint64_t key) : key_(key) {}
 
-  Drawer Of(FaultKind kind) const {
-    return Drawer(Draw(SubKey(key_, "fault"), static_cast<std::uint64_t>(kind)));
+  NamedDraws Of(FaultKind kind) const {
+    return NamedDraws(Draw(SubKey(key_, "fault"), static_cast<std::uint64_t>(kind)));
   }
 
   // For the `number`-th of several alike.
-  Drawer At(std::uint64_t number) const { return Drawer(Draw(SubKey(key_, "at"), number)); }
+  NamedDraws At(std::uint64_t number) const { return NamedDraws(Draw(SubKey(key_, "at"), number)); }
 
   std::uint64_t Bits(std::string_view name) const { return SubKey(key_, name); }
   bool Flip(std::string_view name, std::uint32_t per_million) const {
@@ -42,4 +42,4 @@ class Drawer {
 
 }  // namespace stampede::internal
 
-#endif  // STAMPEDE_SIM_INTERNAL_DRAWER_H_
+#endif  // STAMPEDE_SIM_INTERNAL_NAMED_DRAWS_H_

@@ -1,6 +1,6 @@
 // Values as JSON texts: in files of ours, and between a child process and its parent.
-#ifndef STAMPEDE_HUNT_INTERNAL_VALUE_TEXT_H_
-#define STAMPEDE_HUNT_INTERNAL_VALUE_TEXT_H_
+#ifndef STAMPEDE_HUNT_INTERNAL_JSON_TEXT_H_
+#define STAMPEDE_HUNT_INTERNAL_JSON_TEXT_H_
 
 #include <string>
 
@@ -54,4 +54,4 @@ absl::StatusOr<T> ReadResult(const std::string& text) {
 
 }  // namespace stampede::internal
 
-#endif  // STAMPEDE_HUNT_INTERNAL_VALUE_TEXT_H_
+#endif  // STAMPEDE_HUNT_INTERNAL_JSON_TEXT_H_
