@@ -1,10 +1,10 @@
-// STAMPEDE_CHECK: a broken internal promise ends the process and says in which run it happened.
+// STAMPEDE_CHECK: an internal assertion. A failure names the current run and aborts the process.
 #ifndef STAMPEDE_CORE_CHECK_H_
 #define STAMPEDE_CORE_CHECK_H_
 
 namespace stampede {
 
-// Ends the process, with the run's seed and step (core/run_position.h) in its last words.
+// Prints the failed check with the run seed and step (core/run_position.h), and aborts.
 [[noreturn]] void CheckFailed(const char* file, int line, const char* condition,
                               const char* message);
 

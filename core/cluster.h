@@ -1,4 +1,4 @@
-// The group of nodes of a run, and what a step may see of it.
+// Cluster, the configuration of a run's nodes, and Context, the view that a step has of it.
 #ifndef STAMPEDE_CORE_CLUSTER_H_
 #define STAMPEDE_CORE_CLUSTER_H_
 
@@ -26,17 +26,17 @@ class KnobSet {
   std::uint64_t bits_ = 0;
 };
 
-// What is fixed for a run and the same for all of its nodes.
+// The settings that are fixed for a run and shared by all its nodes.
 template <class P>
 struct Cluster {
   ConfigOf<P> config;
-  std::uint16_t replicas = 3;  // r0 .. ; 1 to 64
-  std::uint16_t clients = 2;   // c0 .. ; 0 to 1000, 0 where P has none
+  std::uint16_t replicas = 3;  // 1 to 64, named r0, r1, ...
+  std::uint16_t clients = 2;   // 0 to 1000, named c0, c1, ...; 0 if P has no clients
   KnobSet<P> knobs = {};
   STAMPEDE_FIELDS(Cluster, config, replicas, clients, knobs)
 };
 
-// What a step may see beside its node's state and its input.
+// The data that a step may read besides its node's state and its input.
 template <class P>
 struct Context {
   const ConfigOf<P>& config;
@@ -55,15 +55,15 @@ struct Context {
   // Whether this knob of P is on, for the whole run.
   bool IsOn(KnobOf<P> knob) const { return knobs.IsOn(knob); }
 
-  // All replicas of the cluster, this node included where it is one.
+  // All replicas of the cluster, including this node if it is a replica.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas); }
 };
 
-// What a handler of one kind of input sees: the input's time and random bits, too.
+// The Context that handlers receive. It adds the input's time and random bits.
 template <class P>
 struct StepContext : Context<P> {
-  LocalTime now;              // what the node's own clock shows
-  std::uint64_t entropy = 0;  // 64 random bits, others for every step
+  LocalTime now;              // the time on the node's own clock
+  std::uint64_t entropy = 0;  // 64 random bits, different in every step
 
   StepContext(const Context<P>& context, LocalTime time, std::uint64_t bits)
       : Context<P>(context), now(time), entropy(bits) {}

@@ -54,7 +54,7 @@ ReplicaSet LedMajority(ReplicaSet members, const Connectivity& connectivity,
   ReplicaSet led;
   std::pair<std::uint64_t, std::uint64_t> latest;  // epoch and term
   for (const NodeId id : members& connectivity.running()) {
-    if (id.index() >= summaries.size()) break;  // nobody says who leads
+    if (id.index() >= summaries.size()) break;  // without summaries the leader is unknown
     const ReplicaSummary& summary = summaries[id.index()];
     const std::pair term(summary.epoch, summary.term);
     const ReplicaSet followers = connectivity.InTouchWith(id) & members;

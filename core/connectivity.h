@@ -1,5 +1,4 @@
-// Who can talk to whom, for good: what faults that last leave of a network after all others have
-// ended.
+// Connectivity: which nodes can still communicate after healing, when only lasting faults remain.
 #ifndef STAMPEDE_CORE_CONNECTIVITY_H_
 #define STAMPEDE_CORE_CONNECTIVITY_H_
 
@@ -13,30 +12,30 @@
 
 namespace stampede {
 
-// Sets of replicas hold only those that run, and each reaches itself.
+// The returned sets contain only running replicas. Every replica reaches itself.
 class Connectivity {
  public:
-  // All run, all reach all in time, and nothing lasts.
+  // Restores the fault-free state: all replicas run, and all messages arrive in time.
   void Reset(std::uint16_t replicas, std::uint16_t clients);
 
-  // Whether some fault lasts, and whether all that run reach each other in spite of it.
+  // Whether any fault lasts, and whether all running nodes still reach each other.
   bool anything_lasts() const { return anything_lasts_; }
   bool whole() const { return whole_; }
 
-  // Replicas that are neither down nor paused for good.
+  // The replicas that are neither permanently down nor permanently paused.
   ReplicaSet running() const { return running_; }
-  // Replicas that what the node sends reaches, sooner or later.
+  // The replicas that messages of `from` eventually reach.
   ReplicaSet ReachedBy(NodeId from) const { return At(from).reached & running_; }
-  // Replicas whose messages reach the node, sooner or later.
+  // The replicas whose messages eventually reach `to`.
   ReplicaSet HeardBy(NodeId to) const { return At(to).heard & running_; }
-  // Replicas that it reaches and hears within the protocol's timeouts.
+  // The replicas that `node` reaches and hears within the protocol's timeouts.
   ReplicaSet InTouchWith(NodeId node) const { return At(node).in_touch & running_; }
 
   void SetRunning(ReplicaSet running) { running_ = running; }
   void SetLasting() { anything_lasts_ = true; }
-  // What `from` sends to `to` is lost.
+  // Records that messages from `from` to `to` are lost.
   void Cut(NodeId from, NodeId to);
-  // What they send to each other takes longer than the protocol waits.
+  // Records that messages between `a` and `b` take longer than the protocol's timeouts.
   void Slow(NodeId a, NodeId b);
 
  private:
@@ -58,23 +57,22 @@ class Connectivity {
   std::vector<Node> nodes_;  // replicas, then clients
 };
 
-// At least so many of `among` of which each is in touch with each; none where there are not so
-// many. Where some are not in touch, those that miss most others are left out first, so that in a
-// network of many gaps some that there are may go unnoticed. One that is in touch with all is never
-// left out.
+// Returns at least `least` replicas of `among` that are all in touch with each other, or else the
+// empty set. The search is greedy: it repeatedly drops the replica with the fewest contacts, so it
+// can miss such a set if many links are broken. It never drops a replica that is in touch with all.
 ReplicaSet Connected(ReplicaSet among, int least, const Connectivity& connectivity);
 
-// Conditions of progress, for P::CanProgress (core/protocol.h); docs/your-own-protocol.md has a
-// picture of each.
+// Progress conditions for P::CanProgress (core/protocol.h). docs/your-own-protocol.md has a picture
+// of each.
 //
-// Any majority of `members` of which each is in touch with each, whoever leads: for protocols in
-// which anybody may take the lead from a leader that some do not hear (VSR, Paxos).
+// A majority of `members` that are all in touch with each other, regardless of the leader. Suits
+// protocols in which any replica can depose a leader that some replicas do not hear (VSR, Paxos).
 ReplicaSet ConnectedMajority(ReplicaSet members, const Connectivity& connectivity);
 
-// The latest leader that is in touch with a majority of `members`, and those that it is in touch
-// with: for protocols whose members stay with a leader that they hear, though others do not (Raft
-// with pre-vote and check-quorum). Where no such leader is, any of a connected majority may come to
-// lead, so that it is promised only where nobody else is in touch with one of them.
+// The latest leader that is in touch with a majority of `members`, and the members in touch with
+// it. Suits protocols whose members keep a leader that they hear, even if others do not (Raft with
+// pre-vote and check-quorum). Without such a leader, any replica of a connected majority may become
+// leader. That majority is then returned only if no outside replica is in touch with any of it.
 ReplicaSet LedMajority(ReplicaSet members, const Connectivity& connectivity,
                        std::span<const ReplicaSummary> summaries);
 

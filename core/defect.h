@@ -8,11 +8,11 @@ namespace stampede {
 
 struct DefectInfo {
   std::string_view name;         // stable: used in options and files
-  int number = 0;                // in the protocol's catalogue of mutants; 0 for one beyond it
+  int number = 0;                // number in the protocol's catalogue of mutants; 0 if not listed
   std::string_view what = {};    // the wrong decision, one sentence
-  std::string_view source = {};  // where it was seen, or why it is worth planting
-  // The invariant that is expected to see it first; empty where the change is harmless, planted to
-  // see that no check reports it.
+  std::string_view source = {};  // where the defect was seen, or why it is worth planting
+  // The invariant that should detect the defect first. Empty for a harmless change, which is
+  // planted to confirm that no check reports it.
   std::string_view invariant = {};
 };
 

@@ -1,4 +1,4 @@
-// What can go wrong with the disk of a node.
+// The faults of a node's disk and file system.
 #ifndef STAMPEDE_CORE_DISK_FAULTS_H_
 #define STAMPEDE_CORE_DISK_FAULTS_H_
 
@@ -8,13 +8,13 @@
 
 namespace stampede {
 
-// What a crash costs a node beside its memory, which it always loses.
+// The disk contents that a node loses in a crash. It always loses its memory.
 enum class DiskLoss : std::uint8_t {
-  kUnsynced,    // what was not synced
-  kNothing,     // nothing: even what was merely written has reached the disk
+  kUnsynced,    // all unsynced writes
+  kNothing,     // nothing: even unsynced writes have reached the disk
   kEverything,  // the whole disk
-  kTorn,        // of what was not synced the last write; those before it have reached the disk
-  kStale,       // what was synced last: that sync lied, and the record before is found
+  kTorn,        // the last unsynced write; earlier ones have reached the disk
+  kStale,       // the last synced write: the sync lied, and the node finds the previous record
   kCorrupted,   // the record cannot be read: the node starts as with an empty disk
 };
 constexpr auto EnumNames(DiskLoss) {
@@ -22,7 +22,7 @@ constexpr auto EnumNames(DiskLoss) {
       {"unsynced", "nothing", "everything", "torn", "stale", "corrupted"});
 }
 
-// The faults that calls of a file system meet in one step. Only hosted nodes make such calls.
+// The faults that file system calls suffer during one step. Only hosted nodes make such calls.
 struct FileFaults {
   bool full = false;
   bool read_errors = false;
@@ -31,7 +31,7 @@ struct FileFaults {
 
 // Whether the nodes of P have a file system. Then P has two more members:
 //   static void SetFileFaults(Replica&, FileFaults);  // before each step
-//   // Mends `left`, which a crash leaves of whole records, so that parts of writes survive.
+//   // `left` holds the whole records that survive a crash. Adds the surviving parts of writes.
 //   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss,
 //                         std::uint64_t key, Durable& left);
 template <class P>

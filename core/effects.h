@@ -1,4 +1,4 @@
-// What a step asks for, in order.
+// Effects: the ordered actions that a step requests, such as sends, timers and disk writes.
 #ifndef STAMPEDE_CORE_EFFECTS_H_
 #define STAMPEDE_CORE_EFFECTS_H_
 
@@ -38,13 +38,11 @@ constexpr auto EnumNames(EffectKind) {
       {"send", "set-timer", "cancel-timer", "write", "sync", "return", "give-up"});
 }
 
-// The ordered effects of one step. They leave the node in this order. Sync is a barrier: what
-// follows it, in this step or in a later one, leaves only when everything written before it is
-// durable (persist before send). Timers and SendNow do not wait for it. A crash can fall between
-// any two effects.
+// The effects of one step, which leave the node in order. Sync is a barrier: later effects, of this
+// step or a later one, leave only when all earlier writes are durable (persist before send). Timers
+// and SendNow do not wait for a Sync. A crash can fall between any two effects.
 //
-// The object is reused from step to step: Clear() keeps its memory, so that a warm one allocates
-// nothing.
+// The object is reused from step to step. Clear() keeps its memory, so later steps rarely allocate.
 template <class P>
 class Effects {
  public:
@@ -54,26 +52,26 @@ class Effects {
   using Result = ResultOf<P>;
   using Mark = MarkOf<P>;
 
-  // One effect; the larger parts stand in arrays of their own, found by `index`.
+  // One effect. Messages, records and answers are stored in separate arrays, at `index`.
   struct Item {
     EffectKind kind{};
-    Timer timer{};  // of kSetTimer and kCancelTimer
-    NodeId to;      // of kSend
+    Timer timer{};  // for kSetTimer and kCancelTimer
+    NodeId to;      // for kSend
     std::uint32_t index = 0;
-    Duration delay;        // of kSetTimer, on the node's own clock
-    SyncToken token;       // of kSync
-    bool at_once = false;  // of kSend: passes a sync
+    Duration delay;        // for kSetTimer, on the node's own clock
+    SyncToken token;       // for kSync
+    bool at_once = false;  // for kSend: the message does not wait for a sync
     STAMPEDE_FIELDS(Item, kind, timer, to, index, delay, token, at_once)
   };
 
-  // What becomes of an operation. `result` is that of a kReturn.
+  // The outcome of an operation. Only kReturn uses `result`.
   struct Answer {
     OperationNumber operation;
     Result result{};
     STAMPEDE_FIELDS(Answer, operation, result)
   };
 
-  // `message` is a Message, or one of the types that it may be.
+  // `message` is a Message or one of its alternatives.
   template <class M>
   void Send(NodeId to, M&& message) {
     Add(EffectKind::kSend, messages_.size()).to = to;
@@ -81,15 +79,15 @@ class Effects {
     std::uint16_t& end = receivers_end_[to.is_client()];
     end = std::max(end, static_cast<std::uint16_t>(to.index() + 1));
   }
-  // The same for a message that says nothing of what is being written: it leaves at once, also
-  // while a sync is under way. A leader's heartbeats do, so that a slow disk does not depose it.
+  // Like Send, but the message leaves at once, even during a sync. It must not reveal unsynced
+  // data. A leader sends heartbeats this way, so that a slow disk does not depose it.
   template <class M>
   void SendNow(NodeId to, M&& message) {
     Send(to, std::forward<M>(message));
     items_.back().at_once = true;
   }
-  // Sets the timer to run out `delay` from now, whatever is being written; a timer already set is
-  // moved.
+  // Sets the timer to expire after `delay`, without waiting for a sync. Replaces an earlier
+  // deadline of the same timer.
   void SetTimer(Timer timer, Duration delay) {
     Item& item = Add(EffectKind::kSetTimer, 0);
     item.timer = timer;
@@ -105,8 +103,8 @@ class Effects {
     Add(EffectKind::kSync, 0).token = token;
     syncs_ = true;
   }
-  // Puts Write(record) and Sync(token) before all effects so far: whatever this step sends leaves
-  // only when the record is durable.
+  // Inserts Write(record) and Sync(token) before all effects so far, so that the messages of this
+  // step leave only when the record is durable.
   void PersistFirst(Durable record, SyncToken token) {
     Write(std::move(record));
     Sync(token);
@@ -116,26 +114,26 @@ class Effects {
     items_[0] = write;
     items_[1] = sync;
   }
-  // Clients only: the operation of that number is done. Without a number, the only one that is
-  // outstanding.
+  // Clients only: completes the operation `number`. Without a number, completes the only
+  // outstanding operation.
   void Return(Result result) { Return(OperationNumber(), std::move(result)); }
   void Return(OperationNumber number, Result result) {
     Add(EffectKind::kReturn, answers_.size());
     answers_.push_back({number, std::move(result)});
   }
 
-  // Clients only: the operation will never be answered. It may have taken effect, or may yet, or
-  // not.
+  // Clients only: the operation will never be answered. It may have taken effect already, may take
+  // effect later, or never.
   void GiveUp(OperationNumber number = {}) {
     Add(EffectKind::kGiveUp, answers_.size());
     answers_.push_back({number, {}});
   }
 
-  // Not an effect: says that this point of the protocol was reached, for coverage counts and for
-  // the story of a run. Never influences one.
+  // Records that this point of the protocol was reached, for coverage counts and stories. A note is
+  // not an effect and never influences the run.
   void Note(Mark mark) { marks_.push_back(mark); }
-  // The same where `value` is at least `least`. Call it where the value is less, too: then a hunt
-  // also says how near its runs came.
+  // Notes the mark if `value` is at least `least`. Call it for smaller values too: a hunt then also
+  // reports how close its runs came.
   //   out.Note(Mark::kSnapshotToLaggard, last - follower.last, 100);
   template <std::integral N>
   void Note(Mark mark, N value, std::type_identity_t<N> least) {
@@ -144,36 +142,36 @@ class Effects {
     measures_.push_back({mark, number(value), number(least)});
   }
 
-  // Not an effect either: states what must hold at this point of a step. `claim`, a string literal,
-  // names what holds: it is the name of the violation where it does not. The step runs on, what it
-  // asks for does not leave the node, and the first failure of a step counts.
+  // Asserts a condition at this point of a step; not an effect. `claim` is a string literal that
+  // states the condition and names the violation. After a failure the step continues, but its
+  // effects do not leave the node. Only the first failure of a step is kept.
   void Assert(bool condition, std::string_view claim) {
     if (!condition && failed_claim_.empty()) [[unlikely]]
       failed_claim_ = claim;
   }
-  // What failed first in this step; empty where nothing did.
+  // The claim of the first failed Assert in this step; empty if none failed.
   std::string_view failed_claim() const { return failed_claim_; }
 
-  // Not an effect either: a line for whoever follows this step in a story, a trace or a report.
-  // Each {} stands for one value, written as Show() does (core/show.h), a text without quotes:
+  // Adds a line to this step in stories, traces and reports; not an effect. Each {} is replaced by
+  // one value, formatted by Show() (core/show.h), except that strings have no quotes:
   //   out.Log("suspects {}, asks for view {}", primary, view);
-  // Where nobody follows the run, as in a hunt, the values are not even looked at.
+  // If the run is not observed, as in a hunt, the values are not formatted.
   template <class... Values>
   void Log(internal::LogFormat<std::type_identity_t<Values>...> format, const Values&... values) {
     if (log_ == nullptr) [[likely]]
       return;
     log_->push_back(internal::LogLine(format.text(), {internal::LogValue(values)...}));
   }
-  // From now on, lines go there; nullptr: nowhere. A copy of the effects logs nowhere.
+  // Sends later log lines to `lines`; nullptr disables logging. A copy of Effects does not log.
   void LogTo(std::vector<std::string>* lines) { log_ = internal::LogTarget(lines); }
-  // Whether anybody follows the run, so that a line is looked at.
+  // Whether log lines are collected.
   bool logs() const { return log_ != nullptr; }
   std::span<const std::string> log() const {
     return log_ == nullptr ? std::span<const std::string>() : *log_;
   }
 
-  // These take constant time, so that an invariant's Concerns() can ask them. All but Syncs() also
-  // count effects that a crash has cut off.
+  // These queries take constant time, so that an invariant's Concerns() can call them. All but
+  // Syncs() also count effects that a crash has cut off.
   bool Sends() const { return !messages_.empty(); }
   bool SendsToClient() const { return receivers_end_[1] > 0; }
   bool SendsOnlyWithin(std::uint16_t replicas, std::uint16_t clients) const {
@@ -185,7 +183,7 @@ class Effects {
     constexpr std::uint64_t kTypes = (BitsOf<Types>(static_cast<Message*>(nullptr)) | ...);
     return (sent_types_ & kTypes) != 0;
   }
-  // Whether this step begins to make something durable.
+  // Whether this step starts a sync.
   bool Syncs() const { return syncs_; }
 
   const std::vector<Item>& items() const { return items_; }
@@ -201,7 +199,7 @@ class Effects {
   Message& message(const Item& item) { return messages_[item.index]; }
   const Durable& record(const Item& item) const { return writes_[item.index]; }
   const Result& result(const Item& item) const { return answers_[item.index].result; }
-  // Of kReturn and kGiveUp. What the World carries out and shows always names it.
+  // For kReturn and kGiveUp. The World fills in a missing number before it uses the effect.
   OperationNumber operation(const Item& item) const { return answers_[item.index].operation; }
   void NameOperation(const Item& item, OperationNumber number) {
     answers_[item.index].operation = number;
@@ -219,7 +217,7 @@ class Effects {
     receivers_end_ = {};
     syncs_ = false;
   }
-  // Keeps the first `count` effects: the node crashed behind them.
+  // Keeps only the first `count` effects, because the node crashed after them.
   void CutAfter(std::size_t count) {
     if (count < items_.size()) items_.resize(count);
     syncs_ = std::any_of(items_.begin(), items_.end(),
@@ -229,7 +227,7 @@ class Effects {
   STAMPEDE_FIELDS(Effects, items_, messages_, writes_, answers_)
 
  private:
-  // A std::vector<bool> has no bools that one could refer to.
+  // std::vector<bool> cannot return references to its elements.
   template <class T>
   using ListOf = std::conditional_t<std::same_as<T, bool>, std::deque<T>, std::vector<T>>;
 
@@ -243,7 +241,7 @@ class Effects {
     return bits;
   }
 
-  // Growing stands apart, so that the rest is a few instructions.
+  // Growth is a separate function, so that the common path of Add() is a few instructions.
   [[gnu::noinline, gnu::cold]] Item& Grow() { return items_.emplace_back(); }
   [[gnu::flatten]] Item& Add(EffectKind kind, std::size_t index) {
     Item& item = items_.size() == items_.capacity() ? Grow() : items_.emplace_back();
@@ -259,7 +257,7 @@ class Effects {
   std::vector<Mark> marks_;
   std::vector<Measured> measures_;
   std::uint64_t sent_types_ = 0;
-  std::array<std::uint16_t, 2> receivers_end_{};  // above the indices of replicas, and of clients
+  std::array<std::uint16_t, 2> receivers_end_{};  // highest receiver index + 1: replicas, clients
   bool syncs_ = false;
   std::string_view failed_claim_;
   internal::LogTarget log_;

@@ -1,6 +1,6 @@
-// Enumerators and their one stable name, the same in files and on screen.
+// Stable names for enumerators, used both in files and on screen.
 //
-// An enum E takes part by a function beside it, found by argument-dependent lookup:
+// To name the values of an enum E, define a function beside it (argument-dependent lookup):
 //   constexpr auto EnumNames(E) { return stampede::Names("normal", "recovering"); }
 // Its enumerators must count up from zero in the same order.
 #ifndef STAMPEDE_CORE_ENUM_NAMES_H_
@@ -35,7 +35,7 @@ constexpr std::string_view EnumName(E value) {
   return EnumNames(value)[static_cast<std::size_t>(value)];
 }
 
-// The enumerator called `name`; nothing when there is none.
+// The enumerator called `name`, or nullopt if there is none.
 template <NamedEnum E>
 constexpr std::optional<E> ParseEnum(std::string_view name) {
   const auto names = EnumNames(E{});

@@ -1,4 +1,4 @@
-// Equality of values as the framework asks for it.
+// Equal(): the comparison of values that the framework uses.
 #ifndef STAMPEDE_CORE_EQUAL_H_
 #define STAMPEDE_CORE_EQUAL_H_
 
@@ -16,15 +16,15 @@
 
 namespace stampede {
 
-// Whether `a` and `b` are equal as values of the run. It is a == b, except for types with a member
-// `bool EqualTo(const T&, const RunContext&) const`, which need to look at the run, and for field
-// lists, optionals, variants and containers that hold some. Linear in the size of the values.
+// Compares like a == b, except that a type which needs the run is compared by its member `bool
+// EqualTo(const T&, const RunContext&) const`. This also applies inside field lists, optionals,
+// variants and containers. Linear in the size of the values.
 template <class T>
 bool Equal(const T& a, const T& b, const RunContext& run = {}) {
   if constexpr (requires { a.EqualTo(b, run); }) {
     return a.EqualTo(b, run);
   } else if constexpr (requires(Hasher & hasher) { a.AddTo(hasher); }) {
-    return a == b;  // it has a digest of its own: comparing all of it may be slow
+    return a == b;  // T has its own digest; comparing it field by field may be slow
   } else if constexpr (HasFields<T>) {
     return WithFields(a, [&](const auto&... left) {
       return WithFields(b, [&](const auto&... right) { return (... && Equal(left, right, run)); });

@@ -1,4 +1,4 @@
-// Which types may be fields: the list at the head of core/fields.h, as a concept.
+// The concept FieldType: checks a type against the list at the top of core/fields.h.
 #ifndef STAMPEDE_CORE_FIELD_TYPE_H_
 #define STAMPEDE_CORE_FIELD_TYPE_H_
 
@@ -22,15 +22,15 @@ namespace internal {
 
 enum class FieldFault {
   kNone,
-  kPointer,    // refers to something that a copy, a file or another process does not have
-  kView,       // the same
+  kPointer,    // the target does not exist in a copy, a file or another process
+  kView,       // as kPointer
   kFloating,   // rounds differently from build to build
-  kUnordered,  // iterates in another order from process to process
+  kUnordered,  // iteration order differs from process to process
   kNamelessEnum,
   kNoFieldList,
 };
 
-// A type that says itself how it is compared, hashed and shown.
+// A type that defines its own comparison, hash and text.
 template <class T>
 concept SelfDescribed = std::equality_comparable<T> &&(
                             requires(const T& value, Hasher& hasher) { value.AddTo(hasher); } ||
@@ -52,7 +52,7 @@ concept PointerLike = std::is_pointer_v<T> || std::is_null_pointer_v<T> ||
   value.get();
 };
 
-// The first type below a type that cannot be a field.
+// Results of FindBadField. BadField names the first nested type that cannot be a field.
 struct GoodField {
   static constexpr FieldFault kFault = FieldFault::kNone;
 };
@@ -63,8 +63,8 @@ struct BadField {
   static constexpr FieldFault kFault = kWhy;
 };
 
-// Walks into a type. `Owners` are the structs that we are inside of, the innermost first: one that
-// holds itself in a container is not walked into again.
+// Searches T recursively. `Owners` are the enclosing structs, innermost first. They stop the
+// recursion for a struct that contains itself through a container.
 template <class T, class... Owners>
 constexpr auto FindBadField();
 
@@ -139,7 +139,7 @@ using BadFieldOf = decltype(FindBadField<T>());
 
 }  // namespace internal
 
-// T may be a field of a struct with a field list, and so may all that it is made of.
+// T, and every type nested in T, is allowed in a field list.
 template <class T>
 concept FieldType = internal::BadFieldOf<T>::kFault == internal::FieldFault::kNone;
 

@@ -1,4 +1,4 @@
-// One field list per struct (law 4). A struct says once what it consists of:
+// One field list per struct (law 4). A struct lists its fields once:
 //
 //   struct Commit {
 //     View view;
@@ -7,10 +7,9 @@
 //   };
 //
 // and gets equality here, its fingerprint from fingerprint.h, its text from show.h and its JSON
-// from json.h. Nothing that belongs to a struct can be compared but not hashed, or shown but not
-// compared.
+// from json.h. So comparison, hash and text always cover the same fields.
 //
-// What may be a field (field_type.h has it as a concept):
+// Allowed field types (field_type.h has the concept):
 // - bool, integers, Number<Tag>; not float or double, which round differently from build to build
 // - enums with EnumNames (enum_names.h)
 // - std::string, Payload; not string_view, span, pointers: a copy must stand alone
@@ -21,12 +20,12 @@
 // - std::map, std::set, absl::btree_map, absl::btree_set; not unordered_map, flat_hash_map, ...,
 //   whose order differs from process to process
 // - a class with operator== and the members AddTo and ToString: a value with a digest of its own
-// and all of these inside each other.
+// These types can be nested in any way.
 //
-// Such a class has
+// A class with its own digest has
 //   void AddTo(Hasher&) const          adds all that operator== compares
 //   std::string ToString() const       one line
-// or, where it refers to something of the run (run_context.h), in their place or beside them
+// If it refers to data of the run (run_context.h), it has, instead or in addition,
 //   void AddTo(Hasher&, const RunContext&) const
 //   std::string ToString(const RunContext&) const
 //   bool EqualTo(const T&, const RunContext&) const
@@ -42,7 +41,7 @@
 
 namespace stampede {
 
-// How many names the preprocessor's text "a, b, c" holds.
+// Counts the names in the stringified list "a, b, c".
 constexpr std::size_t CountFieldNames(std::string_view list) {
   std::size_t count = list.empty() ? 0 : 1;
   for (const char letter : list) count += letter == ',' ? 1 : 0;
@@ -82,7 +81,7 @@ struct TieFields {
   }
 };
 
-// The macro has written T's field list, and not that of a base which T's own Fields() hides.
+// T's field list comes from the macro in T itself, not from a base that T's own Fields() hides.
 template <class T>
 concept CallsWithFields = std::same_as<typename T::FieldsOwner, std::remove_const_t<T>>;
 
@@ -95,8 +94,8 @@ concept HasFields = internal::CallsWithFields<T> || requires(const T& value) {
   value.Fields();
 };
 
-// Returns call(fields...). It makes no std::tuple, as value.Fields() does: a compiler needs about
-// ten functions for each field of one.
+// Returns call(fields...). Unlike value.Fields() it builds no std::tuple, for which a compiler
+// instantiates about ten functions per field.
 template <class T, class Call>
 constexpr auto WithFields(T& value, const Call& call) {
   if constexpr (internal::CallsWithFields<T>) {
@@ -118,7 +117,7 @@ constexpr bool AllFieldsEqual(const T& a, const T& b) {
 }  // namespace internal
 }  // namespace stampede
 
-// The functions are templates so that only a source that calls one compiles it.
+// The functions are templates, so that each is compiled only in sources that call it.
 #define STAMPEDE_FIELDS(Type, ...)                                                               \
   using FieldsOwner = Type;                                                                      \
   [[maybe_unused]] static constexpr std::string_view kTypeName = #Type;                          \

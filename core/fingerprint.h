@@ -16,9 +16,9 @@
 
 namespace stampede {
 
-// Adds `value` to `hasher`. A type with a digest of its own (a log's chain hash) says so by a
-// member `void AddTo(Hasher&) const`, or `void AddTo(Hasher&, const RunContext&) const` where it
-// needs to look at the run; all else follows from its shape. Linear in the size of the value.
+// Adds `value` to `hasher`. A type with its own digest (such as a log's chain hash) defines `void
+// AddTo(Hasher&) const`, or `void AddTo(Hasher&, const RunContext&) const` if it needs the run.
+// Other types are hashed by their structure. Linear in the size of the value.
 template <class T>
 inline void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run = {}) {
   if constexpr (requires { value.AddTo(hasher, run); }) {

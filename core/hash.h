@@ -1,4 +1,4 @@
-// The one mixing function below fingerprints and keyed randomness. Its values are part of the
+// The mixing function behind all fingerprints and keyed randomness. Its values are part of the
 // format of traces and of golden fingerprints: changing a constant here changes every run.
 #ifndef STAMPEDE_CORE_HASH_H_
 #define STAMPEDE_CORE_HASH_H_

@@ -1,4 +1,4 @@
-// What a step is given. It sees its own state and one of these, nothing else (law 1).
+// The inputs of a step. A step sees only its node's state and one input (law 1).
 #ifndef STAMPEDE_CORE_INPUT_H_
 #define STAMPEDE_CORE_INPUT_H_
 
@@ -13,11 +13,11 @@
 
 namespace stampede {
 
-// Names one sync of a node's own choosing, returned in Synced.
+// Identifies a sync. The node chooses the token and gets it back in Synced.
 using SyncToken = Number<struct SyncTokenTag>;
 
-// The node starts, for the first time or again. `disk` is what its disk holds; `incarnation` counts
-// its starts from 0.
+// The node starts or restarts. `disk` is the content of its disk. `incarnation` counts its starts
+// from 0.
 template <class P>
 struct Boot {
   DurableOf<P> disk;
@@ -32,7 +32,7 @@ struct Receive {
   STAMPEDE_FIELDS(Receive, from, message)
 };
 
-// A timer that the node set has run out. It is no longer set.
+// A timer that the node set has expired. It is no longer set.
 template <class P>
 struct Expire {
   TimerOf<P> timer{};
@@ -45,10 +45,10 @@ struct Synced {
   STAMPEDE_FIELDS(Synced, token)
 };
 
-// Numbers the operations of one client, from 1; none comes twice, whatever the client forgets.
+// Numbers the operations of one client, from 1. No number repeats, even after a client restarts.
 using OperationNumber = Number<struct OperationNumberTag>;
 
-// Clients only: their user wants this done. The answer is a Return effect.
+// Clients only: the user requests an operation. The client answers with a Return effect.
 template <class P>
 struct Invoke {
   OperationOf<P> operation;
@@ -60,7 +60,7 @@ template <class P>
 struct Input {
   using Event = std::variant<Boot<P>, Receive<P>, Expire<P>, Synced, Invoke<P>>;
 
-  LocalTime now;              // what the node's own clock shows
+  LocalTime now;              // the time on the node's own clock
   std::uint64_t entropy = 0;  // 64 random bits, a function of the input's name (law 3)
   Event event;
   STAMPEDE_FIELDS(Input, now, entropy, event)

@@ -9,10 +9,10 @@
 namespace stampede {
 namespace {
 
-// Follows a parse and refuses what the library would silently accept. It stops where it refuses.
+// A SAX handler that rejects input which the library would accept. It stops at the first error.
 class Strictness final : public nlohmann::json_sax<Json> {
  public:
-  // Empty where the text is fine.
+  // The error message; empty if the text is valid.
   const std::string& complaint() const { return complaint_; }
 
   bool null() override { return true; }
@@ -71,7 +71,7 @@ class Strictness final : public nlohmann::json_sax<Json> {
 }  // namespace
 
 absl::StatusOr<Json> ParseJson(std::string_view text, bool comments) {
-  // Twice: a callback of the library's own parser takes quadratic time.
+  // Parses twice, because the library's parser takes quadratic time when it is given a callback.
   Strictness strictness;
   Json::sax_parse(text.begin(), text.end(), &strictness, nlohmann::detail::input_format_t::json,
                   /*strict=*/true, /*ignore_comments=*/comments);

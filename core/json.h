@@ -1,13 +1,13 @@
-// JSON of values, derived from their field lists. Not for hot loops, and slow to compile: include
-// it in files that read or write files. Part of stampede::json, which brings nlohmann/json.
+// Converts values to and from JSON, using their field lists. Not for hot loops, and slow to
+// compile: include it only for file I/O. Link stampede::json, which brings nlohmann/json.
 //
 // A struct with a field list is an object with its fields by name. Numbers beyond 2^53, which other
-// readers would round, are texts. Times are numbers of microseconds, nodes texts ("r0"), named
-// enumerators their names, sets of replicas lists of nodes. A variant is an object with one key,
-// the name of the alternative's type (its place in the variant, from 0, where that has no field
-// list). An optional is its value or null. Pairs, tuples, arrays, vectors and sets are lists. A map
-// is an object where its keys are texts, nodes, named enumerators or integers, else a list of [key,
-// value]. A type that has only a ToString() is written as that text, and cannot be read.
+// readers would round, are strings. Times are numbers of microseconds. Nodes ("r0") and named
+// enumerators are strings. A replica set is a list of nodes. A variant is an object with one key:
+// the alternative's type name, or its index from 0 if it has no field list. An optional is its
+// value or null. Pairs, tuples, arrays, vectors and sets are lists. A map is an object if its keys
+// are strings, nodes, named enumerators or integers, else a list of [key, value]. A type that has
+// only a ToString() is written as that string, and cannot be read.
 #ifndef STAMPEDE_CORE_JSON_H_
 #define STAMPEDE_CORE_JSON_H_
 
@@ -23,20 +23,20 @@
 
 namespace stampede {
 
-// Parses one JSON text from anywhere: an object that names a key twice, or nests more than 64 deep,
-// is an error like any other. Comments are allowed where `comments` is set.
+// Parses untrusted JSON. Duplicate keys and nesting deeper than 64 are errors. Comments are allowed
+// if `comments` is set.
 absl::StatusOr<Json> ParseJson(std::string_view text, bool comments = false);
 
-// A type that is shown to a person by its ToString() but to other tools as data has a member
-// `AsData() const`, which returns a value with a field list, or of another type that has JSON.
+// A type can give tools structured data instead of its ToString(): it defines `AsData() const`,
+// which returns a value with a field list or of another type that converts to JSON.
 template <class T>
 Json ToJson(const T& value, const RunContext& run = {}) {
   return internal::WriteJson(value, run);
 }
 
-// Reads into `value`. A key that is missing leaves its field as it is; one that is unknown, or a
-// value that does not fit, is an error that names its place as a JSON pointer. `where` is the place
-// of `json` itself. After an error `value` is unspecified.
+// Reads into `value`. A missing key leaves its field unchanged. An unknown key or an invalid value
+// is an error that gives its location as a JSON pointer. `where` is the location of `json` itself.
+// After an error `value` is unspecified.
 template <class T>
 absl::Status FromJson(const Json& json, T& value, const std::string& where = "",
                       const RunContext& run = {}) {

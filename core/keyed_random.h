@@ -1,6 +1,6 @@
-// Keyed randomness (law 3): a random decision is a hash of a key and of the name of what is
-// decided, never the next draw of a stream. Two decisions with different names are independent, and
-// asking about one never changes the answer about another.
+// Keyed randomness (law 3): a random decision is a hash of a key and of the decision's name, never
+// the next draw of a stream. Decisions with different names are independent, and drawing one never
+// changes another.
 #ifndef STAMPEDE_CORE_KEYED_RANDOM_H_
 #define STAMPEDE_CORE_KEYED_RANDOM_H_
 
@@ -16,8 +16,8 @@ constexpr std::uint64_t Draw(std::uint64_t key, std::uint64_t name) {
   return Mix(Mix(key, name), 0xE7037ED1A0B428DBu);
 }
 
-// A key for a sub-family of decisions, so that draws about pauses and draws about cuts do not share
-// draws even where their names are the same integers.
+// Derives a key for a family of decisions. Two families, such as pauses and cuts, then get
+// independent draws even for equal names.
 constexpr std::uint64_t SubKey(std::uint64_t key, std::string_view family) {
   std::uint64_t state = Mix(key, 0x8EBC6AF09C88C6E3u);
   for (const char letter : family) state = Mix(state, static_cast<unsigned char>(letter));

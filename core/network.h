@@ -1,4 +1,4 @@
-// What a protocol takes the network for.
+// The kind of network that a protocol assumes.
 #ifndef STAMPEDE_CORE_NETWORK_H_
 #define STAMPEDE_CORE_NETWORK_H_
 
@@ -9,8 +9,8 @@
 namespace stampede {
 
 enum class Network : std::uint8_t {
-  kUnordered,  // datagrams: each message may be lost, come twice, be overtaken
-  kOrdered,    // connections, as TCP's: in order and without loss, until one breaks
+  kUnordered,  // datagrams: messages may be lost, duplicated or reordered
+  kOrdered,    // connections as in TCP: no loss or reordering until the connection breaks
 };
 constexpr auto EnumNames(Network) {
   return std::to_array<std::string_view>({"unordered", "ordered"});

@@ -22,7 +22,7 @@ class NodeId {
     return NodeId(static_cast<std::uint16_t>(kClientBit | index));
   }
 
-  // The node whose code() this is.
+  // The inverse of code().
   static constexpr NodeId FromCode(std::uint16_t code) { return NodeId(code); }
 
   constexpr bool is_client() const { return (code_ & kClientBit) != 0; }
@@ -33,7 +33,7 @@ class NodeId {
 
   friend constexpr auto operator<=>(NodeId, NodeId) = default;
 
-  // "r2" or "c0", and back. `Parse` accepts exactly what `ToString` makes.
+  // Converts to and from "r2" or "c0". Parse accepts exactly the output of ToString.
   std::string ToString() const {
     std::string text(1, is_client() ? 'c' : 'r');
     return text.append(std::to_string(index()));
@@ -94,7 +94,7 @@ class ReplicaSet {
   friend constexpr ReplicaSet operator|(ReplicaSet a, ReplicaSet b) {
     return Of(a.bits_ | b.bits_);
   }
-  // Those of `a` that are not in `b`.
+  // Set difference.
   friend constexpr ReplicaSet operator-(ReplicaSet a, ReplicaSet b) {
     return Of(a.bits_ & ~b.bits_);
   }

@@ -1,4 +1,4 @@
-// Strong integers: a View is not an OpNumber, and the compiler knows it.
+// Strongly typed integers, so that the compiler rejects mixing a View with an OpNumber.
 #ifndef STAMPEDE_CORE_NUMBER_H_
 #define STAMPEDE_CORE_NUMBER_H_
 
@@ -7,9 +7,9 @@
 
 namespace stampede {
 
-// An integer of representation `Rep` that only mixes with its own kind. `Tag` is any type; it is
-// never instantiated. Arithmetic is with plain counts: `op + 1` is an OpNumber, `op - other` is how
-// far apart two of them are.
+// An integer, stored as `Rep`, that combines only with Numbers of the same `Tag`. `Tag` is any
+// type; it is never instantiated. Arithmetic uses plain counts: `op + 1` is an OpNumber, and `op -
+// other` is the distance between two OpNumbers.
 template <class Tag, class Rep = std::uint64_t>
 class Number {
  public:

@@ -1,4 +1,4 @@
-// What an observer of a run sees of one step: the step, and the replicas after it.
+// Observation: one step and the nodes after it, as invariants and observers see them.
 #ifndef STAMPEDE_CORE_OBSERVATION_H_
 #define STAMPEDE_CORE_OBSERVATION_H_
 
@@ -20,22 +20,22 @@ struct Observation {
   const Cluster<P>& cluster;
   std::uint64_t step;  // number of this step in the run, from 1
   Time now;
-  NodeId node;  // that took the step
+  NodeId node;  // the node that took the step
   const Input<P>& input;
-  const Effects<P>& effects;  // what leaves the node: cut short where it crashed in this step
+  const Effects<P>& effects;  // truncated if the node crashed in this step
 
-  std::span<const typename P::Replica> replicas;  // all of them, by index
-  std::span<const ReplicaSummary> summaries;      // theirs, after the step
-  ReplicaSummary before;                 // of the node before the step, where it is a replica
+  std::span<const typename P::Replica> replicas;  // all replicas, by index
+  std::span<const ReplicaSummary> summaries;      // their summaries after the step
+  ReplicaSummary before;                 // the node's summary before the step, if it is a replica
   ReplicaSet up;                         // replicas that have not crashed
-  std::span<const ClientOf<P>> clients;  // all of them, after the step
-  bool healed = false;                   // the faults have ended; from here on all must get well
-  bool clients_done = false;             // and every client has its last answer
-  bool crashed = false;                  // the node crashed in this step, behind the effects shown
-  std::span<const DurableOf<P>> disks = {};    // what a restart of each replica would find
-  const Connectivity* connectivity = nullptr;  // once healed: who still reaches whom
+  std::span<const ClientOf<P>> clients;  // all clients, after the step
+  bool healed = false;                   // the faults have ended; the cluster must now recover
+  bool clients_done = false;             // healed, and every client has its last answer
+  bool crashed = false;                  // the node crashed in this step, after `effects`
+  std::span<const DurableOf<P>> disks = {};    // each replica's disk, as a restart would find it
+  const Connectivity* connectivity = nullptr;  // after healing: which nodes still reach which
 
-  // r0 .. : those that `replicas` and `summaries` are of.
+  // The ids of the entries in `replicas` and `summaries`.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas.size()); }
   const typename P::Replica& replica() const { return replicas[node.index()]; }
   // REQUIRES: a client took the step.

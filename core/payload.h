@@ -1,4 +1,4 @@
-// An operation as a protocol sees it: bytes that it carries and never reads.
+// Payload: an operation as opaque bytes, which a protocol carries but never reads.
 #ifndef STAMPEDE_CORE_PAYLOAD_H_
 #define STAMPEDE_CORE_PAYLOAD_H_
 
@@ -11,8 +11,8 @@
 
 namespace stampede {
 
-// Immutable shared bytes. A copy is a pointer; equality and fingerprint are by content. The
-// services in core/kv write their operations as text ("put x 1"), so that a log reads as one.
+// Immutable shared bytes. Copying copies a pointer; equality and fingerprint use the content. The
+// services in core/kv write their operations as text ("put x 1"), so that logs are readable.
 class Payload {
  public:
   Payload() = default;

@@ -1,4 +1,4 @@
-// Which replicas a protocol promises progress of, while some faults last.
+// Determines which replicas must make progress while some faults last.
 #ifndef STAMPEDE_CORE_PROGRESS_H_
 #define STAMPEDE_CORE_PROGRESS_H_
 
@@ -13,15 +13,15 @@
 
 namespace stampede {
 
-// What must happen once a run has healed.
+// The liveness requirements of a run after healing.
 struct LivenessDemand {
-  Duration bound;  // until all must be well
-  // Every client must be answered, even where the protocol promises nothing.
+  Duration bound;  // time allowed for recovery
+  // Every client must be answered, even if the protocol promises no progress.
   bool progress = false;
 };
 
-// The members of the newest epoch that a replica of `up` knows of. A protocol whose groups change
-// names the members by `static ReplicaSet MembersOf(const Replica&)`.
+// The members of the newest epoch known to a replica in `up`. A protocol with changing membership
+// defines `static ReplicaSet MembersOf(const Replica&)`.
 template <class P>
 ReplicaSet NewestMembers(std::span<const typename P::Replica> replicas,
                          std::span<const ReplicaSummary> summaries, ReplicaSet up) {
@@ -40,8 +40,7 @@ ReplicaSet NewestMembers(std::span<const typename P::Replica> replicas,
   }
 }
 
-// `core`, and the replicas that are in touch with all of it: nothing keeps them from doing their
-// part.
+// The running replicas of `core`, plus the replicas that are in touch with every replica of `core`.
 inline ReplicaSet InTouchWithAll(ReplicaSet core, const Connectivity& connectivity) {
   ReplicaSet attached = core & connectivity.running();
   for (const NodeId id : connectivity.running()) {
@@ -50,10 +49,9 @@ inline ReplicaSet InTouchWithAll(ReplicaSet core, const Connectivity& connectivi
   return attached;
 }
 
-// The members of the newest epoch that must be well in the end: those that run where nothing keeps
-// replicas from reaching each other; else those that P::CanProgress says, without the help of those
-// that have lost their memory, and of the latter those that nothing keeps from any other. None
-// where the protocol promises nothing.
+// The `members` that must eventually make progress; empty if the protocol promises nothing. If the
+// network is whole, these are all running members. Otherwise P::CanProgress chooses them as if the
+// `recovering` replicas were down. Recovering members in touch with all running replicas are added.
 template <class P>
 ReplicaSet ProgressingReplicas(const Cluster<P>& cluster, ReplicaSet members, ReplicaSet recovering,
                                const Connectivity& connectivity,
@@ -70,8 +68,8 @@ ReplicaSet ProgressingReplicas(const Cluster<P>& cluster, ReplicaSet members, Re
   return core;
 }
 
-// Whether the protocol promises that all of `core` gets well, and survives that of the others only
-// those work that are in touch with it.
+// Whether the protocol promises that `core` makes progress. For its fault model, a replica outside
+// `core` counts as crashed unless it is in touch with all of `core`.
 template <class P>
 bool PromisesProgress(const Cluster<P>& cluster, std::span<const typename P::Replica> replicas,
                       ReplicaSet core, ReplicaSet recovering, const Connectivity& connectivity) {
@@ -81,7 +79,7 @@ bool PromisesProgress(const Cluster<P>& cluster, std::span<const typename P::Rep
   return (connectivity.whole() || !core.empty()) && WithinFaultModel<P>(cluster, replicas, losses);
 }
 
-// Replicas of `among` that have lost their memory and not got it back.
+// The replicas of `among` that have lost their memory and not yet recovered it.
 inline ReplicaSet Recovering(std::span<const ReplicaSummary> summaries, ReplicaSet among) {
   ReplicaSet recovering;
   for (const NodeId id : among) {

@@ -1,10 +1,10 @@
 // The contract of a protocol: everything that a type P must and may provide.
 //
-// P is a struct of types and static functions, usually with no state of its own. Only three things
-// are needed; a member that is left out has the default that stands beside it below. A member that
-// is there and does not fit is an error that names it.
+// P is a struct of types and static functions, usually with no state of its own. Only three members
+// are required. An omitted member has the default given below. A member with the wrong type or
+// signature causes a compile error that names it.
 //
-//   struct Counter {                                  // the least
+//   struct Counter {                                  // a minimal protocol
 //     struct Add { int by = 0; STAMPEDE_FIELDS(Add, by) };
 //     using Message = std::variant<Add>;
 //     struct Replica { int sum = 0; STAMPEDE_FIELDS(Replica, sum) };
@@ -13,11 +13,11 @@
 //   };
 //
 // Types that carry data (Message's alternatives, Replica, Client, Config, Durable, Operation,
-// Result) have a field list (core/fields.h) or are among the field types that it names. Their
-// equality, fingerprint, text and JSON follow from it and are always made by the framework.
+// Result) have a field list or are among the field types listed in core/fields.h. The framework
+// always derives their equality, fingerprint, text and JSON.
 //
-// What a user's own code and tests call: Next(), NewReplica() and the other functions of
-// core/internal/protocol_access.h, which know the defaults.
+// Your own code and tests call Next(), NewReplica() and the other functions of
+// core/internal/protocol_access.h, which apply the defaults.
 #ifndef STAMPEDE_CORE_PROTOCOL_H_
 #define STAMPEDE_CORE_PROTOCOL_H_
 
@@ -43,23 +43,23 @@
 namespace stampede {
 
 // -------------------------------------------------------------------------------------------------
-// The least
+// Required members
 //
 // using Message = std::variant<...>
-//     What nodes send to each other: structs with a field list.
+//     The messages between nodes: structs with a field list.
 //
 // struct Replica
 //     The state of one node; default constructible. May be a variant of several kinds (a master and
-//     servers); then Step takes each of them, or the variant.
+//     servers). Step then takes the variant, or has an overload for each kind.
 //
 // static void Step(const Context<P>&, Replica& self, const Input<P>&, Effects<P>& out)
-//     Advances one node in place by one input. It touches nothing but `self` and `out`, and the
-//     same state and input give the same result, always and everywhere.
+//     Advances one node in place by one input. It changes only `self` and `out`. The same state and
+//     input must give the same result, on every machine and in every process.
 //
-// In place of a Step, handlers: one overload for each message, and one for each other kind of
-// input. `context` also has the input's `now` and `entropy`. A node ignores inputs that it has no
-// handler for; a message that no node takes is an error. Replicas, their kinds and clients choose
-// each for itself, and where there is a Step for a node, that one is called.
+// Instead of Step, P may define handlers: one overload for each message, and one for each other
+// kind of input. Their `context` also has the input's `now` and `entropy`. A node ignores inputs
+// that it has no handler for. A message that no node handles is a compile error. Each node type
+// (replica, kind of replica, client) can use either style. If it has both, Step is called.
 //
 // static void OnMessage(const StepContext<P>& context, Replica& self, NodeId from, const Add&,
 //                       Effects<P>& out)
@@ -69,51 +69,51 @@ namespace stampede {
 // static void OnInvoke(context, Client& self, const Invoke<P>& invoke, out)
 
 // -------------------------------------------------------------------------------------------------
-// Hunted; all optional
+// Members for hunts; all optional
 //
 // static constexpr std::string_view kName
-//     In files and on the command line. Default: the type's name in lower case.
+//     The name in files and on the command line. Default: the type's name in lower case.
 // using Config
-//     Fixed options of a run, with defaults. Default: a field `defect` where P has a Defect.
+//     Fixed options of a run, with defaults. Default: a field `defect` if P has a Defect.
 // enum class Timer, with EnumNames
 //     Default: no timers.
 // using Durable
-//     What the disk of one node holds. Default: nothing.
+//     The content of one node's disk. Default: nothing.
 // static Replica NewReplica(const Context<P>&)
-//     A replica before its first Boot; where Replica is a variant, its kind. Default: Replica().
+//     Creates a replica before its first Boot, and picks a variant's kind. Default: Replica().
 // static absl::Status Validate(const Cluster<P>&)
-//     Why this cannot be run. Default: everything can.
+//     Returns an error if the cluster cannot be run. Default: every cluster is valid.
 // static void Vary(std::uint64_t key, Cluster<P>&)
-//     Varies what a hunt should vary. Default: nothing.
+//     Randomizes the settings that a hunt should vary between runs. Default: does nothing.
 // enum class Knob, with EnumNames; up to 64
-//     Ways in which a run may be unusual and yet must be right: small batches, a cache that is
-//     always empty, an eager timeout. A hunt draws for each run which of them are on, by their
-//     names; Validate, Vary and steps ask: context.IsOn(Knob::kSmallBatches). Default: none.
+//     Unusual settings under which the protocol must still be correct: small batches, an always
+//     empty cache, an eager timeout. A hunt draws by name which knobs are on in each run. Validate,
+//     Vary and steps can query them: context.IsOn(Knob::kSmallBatches). Default: none.
 // static FaultBudget Budget(const Cluster<P>&)
-//     Default: any minority of replicas crashes for good, any replica restarts with its disk.
+//     Default: any minority of replicas crashes permanently, any replica restarts with its disk.
 // static bool WithinFaultModel(const Cluster<P>&, std::span<const Replica>, const ReplicaLosses&)
-//     Whether the protocol promises to survive these losses at once. Default: as many have crashed
-//     for good as Budget allows.
+//     Whether the protocol promises to survive these losses at once. Default: true if no more
+//     replicas have crashed permanently than Budget allows.
 // static ReplicaSet CanProgress(const Cluster<P>&, ReplicaSet members, const Connectivity&
 //                               [, std::span<const ReplicaSummary>])
-//     While faults last for good: those of `members`, the newest group, that must make progress
-//     together, for the clients that are in touch with all of them; none where nothing is promised.
-//     Among them terms then stop growing, and leaders stop changing. The usual conditions have
-//     names in core/connectivity.h: ConnectedMajority, the default, and LedMajority.
+//     Under lasting faults: the replicas of `members` (the newest group) that must make progress
+//     together; empty if nothing is promised. They must serve the clients that are in touch with
+//     all of them, and their terms and leaders must stop changing. core/connectivity.h has the
+//     usual conditions: ConnectedMajority (the default) and LedMajority.
 // static Duration Timeout(const Cluster<P>&)
-//     How long a node waits at most, where nothing is wrong, until it does something about another
-//     that it does not hear. Faults that last are drawn by it, and calm is judged. Default: 100 ms.
+//     The longest time that a node normally waits before it reacts to a silent node. It scales
+//     lasting faults, and the time for which terms and leaders must stay stable. Default: 100 ms.
 // static std::string_view Pending(const Context<P>&, const Replica&)
-//     A duty that the replica has yet to do, and that must end after healing ("let go of its log");
-//     empty where it has none. Default: none.
+//     A duty that the replica has yet to do and must finish after healing ("let go of its log");
+//     empty if it has none. Default: none.
 //
 // static constexpr Network kNetwork
-//     Network::kOrdered: over connections as TCP's (core/network.h). Default: Network::kUnordered.
-// static int Score(std::span<const Replica>): `explore --order best` prefers a higher one.
+//     Network::kOrdered gives connections as in TCP (core/network.h). Default: Network::kUnordered.
+// static int Score(std::span<const Replica>): `explore --order best` prefers higher scores.
 // static constexpr std::uint32_t kBehaviour: raised when steps change (replay/trace.h). Default: 0.
 // static std::string_view NeedsDurations(const Cluster<P>&)
-//     What is only right where clocks measure real time ("leases"); empty where nothing is. An
-//     exhaustive search has no time, and refuses such clusters. Default: nothing.
+//     Names a feature that is correct only if clocks measure real time ("leases"), or is empty. An
+//     exhaustive search does not model time, and refuses such clusters. Default: empty.
 //
 // Clients; default: a protocol has none (gossip, leader election, membership)
 //
@@ -121,19 +121,19 @@ namespace stampede {
 //     The state of one client; default constructible.
 // static void Step(const Context<P>&, Client&, const Input<P>&, Effects<P>&)
 // using Operation, using Result
-//     What a user asks and is answered.
+//     A user's request, and the answer to it.
 // static constexpr std::uint16_t kMostOutstanding
-//     How many operations one client can have outstanding, up to 64; steps tell them apart by their
-//     numbers (Invoke::number, Effects::Return). Each run draws how many it has. Default: 1.
+//     How many operations a client can have outstanding, up to 64. Steps identify them by number
+//     (Invoke::number, Effects::Return). Each run draws its own limit up to this. Default: 1.
 // static Operation DrawOperation(const Cluster<P>&, std::uint64_t key, std::uint16_t client,
 //                                std::uint64_t index)
 //     The index-th operation (from 1) of a client, a function of its arguments.
 // enum class OperationKind, with EnumNames, and static Operation DrawOperation(const Cluster<P>&,
 //     std::uint64_t key, std::uint16_t client, std::uint64_t index, OperationKind kind)
-//     Such an operation of that kind. In place of the function above: then each run has some of the
-//     kinds, in a mix of its own. Beside it: then some runs do, and those with --mix.
+//     Draws an operation of the given kind. If P has only this overload, each run draws its own mix
+//     of some kinds. If P has both overloads, only some runs do, and all runs with --mix.
 // static absl::Status ValidateOperation(const Cluster<P>&, const Operation&)
-//     Why a user cannot ask for this, as a scenario does. Default: everything can be asked for.
+//     Returns an error if a user or scenario may not request the operation. Default: all are valid.
 
 // Whether P has clients.
 template <class P>
@@ -141,7 +141,7 @@ inline constexpr bool kHasClients = requires {
   typename P::Client;
 };
 
-// Whether P makes operations by itself, and of a given kind.
+// Whether P has DrawOperation without a kind, and with a kind.
 template <class P>
 inline constexpr bool kDrawsOperations = requires(const Cluster<P>& cluster, std::uint64_t number,
                                                   std::uint16_t client) {
@@ -154,38 +154,37 @@ inline constexpr bool kHasOperationKinds = internal::kDrawsOperationOfKind<P>;
 // A replicated log; optional
 //
 // using LoggedOperation
-//     What an entry holds. Where it is there, the generic invariants on logs apply, and all of
-//     these are needed:
+//     The content of a log entry. If P defines it, the generic log invariants apply, and all these
+//     members are required:
 // using RequestId
-//     What two copies of a request share; compared with ==.
+//     Identifies a request: copies of a request have the same id. Compared with ==.
 // static std::uint64_t ChainAt(const Replica&, std::uint64_t n)
 //     A hash of entries 1..n, for n from FirstHeld - 1 on.
 // static std::uint64_t FirstHeld(const Replica&)
-//     The first entry that has not been dropped; behind the last one where all were. Executed
-//     entries can be dropped in the step that executes them. Where no replica holds them then, the
-//     run counts as undecided.
+//     The first entry that has not been dropped; one past the last if all were dropped. A step may
+//     drop the entries that it executes. If no replica holds them then, the run is undecided.
 // static std::uint64_t StateDigest(const Replica&)
-//     Of the state that the executed entries made.
+//     A digest of the state that the executed entries produced.
 // static LoggedOperation OperationAt(const Replica&, std::uint64_t n)
 // static RequestId RequestAt(const Replica&, std::uint64_t n)
-//     Of entry n.
+//     The operation and the request id of entry n.
 // static RequestId RequestOf(const Client&)
-//     Of the client's latest operation.
+//     The request id of the client's latest operation.
 // static RequestId RequestOf(const Client&, OperationNumber)
-//     In place of it where a client has several outstanding: of that one, just invoked.
+//     Replaces the above if a client has several outstanding: the id of the operation just invoked.
 // static bool ReadsOnly(const Operation&)
-//     Whether the operation changes nothing, so that it may be answered without a place in the log.
-// and, optional:
+//     Whether the operation changes nothing, so that it may be answered without a log entry.
+// Optional:
 // static std::optional<Answer<P>> AnswerIn(const Message&)
-//     The answer to a client that the message carries, so that every answer is judged where it is
-//     sent. Default: answers are judged where clients take them.
-// and, beside P's invariants, a SpecificationOf<P> (invariants/decided_log.h).
+//     Extracts the answer to a client from a message, so that every answer is checked when it is
+//     sent. Default: answers are checked when clients accept them.
+// Also required, beside P's invariants: a SpecificationOf<P> (invariants/decided_log.h).
 
 // An answer on its way to a client.
 template <class P>
 struct Answer {
   typename P::RequestId request;
-  const ResultOf<P>* result = nullptr;  // as long as the message
+  const ResultOf<P>* result = nullptr;  // valid as long as the message
 };
 
 // Whether P has a replicated log.
@@ -195,33 +194,33 @@ inline constexpr bool kHasLog = requires {
 };
 
 // -------------------------------------------------------------------------------------------------
-// Shown; all optional
+// Members that describe a run; all optional
 //
 // static ReplicaSummary Summarize(const Context<P>&, const Replica&)
-//     Default: it serves, in term 0.
+//     Default: the replica is serving, in term 0.
 // static constexpr std::string_view kTitle
 //     Default: kName.
 // enum class Mark, with EnumNames
-//     Points of the protocol that runs should reach, noted by Effects::Note, some with a number. A
-//     hunt says which never came up, and fails for them where it is told to (--require). Default:
-//     none.
+//     Points of the protocol that runs should reach. Effects::Note records them, some with a
+//     number. A hunt lists the marks that no run reached, and fails on them with --require.
+//     Default: none.
 // kHighlights, a range of pairs of mark and label
-//     What a progress line counts. Default: none.
+//     The marks that the progress line counts. Default: none.
 // enum class Status, with EnumNames, and static Status StatusOf(const Replica&)
-//     Counted by their changes. Default: none.
+//     Runs count the changes of status. Default: none.
 // struct ObservableState, and static ObservableState Observe(const Replica&)
-//     All of a replica that invariants look at, in a few numbers, compared with ==: a step that
-//     leaves it as it was is not checked again. Default: every step is checked.
+//     A few numbers, compared with ==, that cover all replica state which invariants read. A step
+//     that leaves them unchanged is not checked. Default: every step is checked.
 // static ReplicaSet MembersOf(const Replica&)
-//     Where groups change: the members of the replica's group. Where there is Pending, too, a
-//     replica must not go on to be a member of an earlier epoch. Default: all replicas.
+//     For changing membership: the members of the replica's group. If P also has Pending, a replica
+//     must not remain a member of an earlier epoch after healing. Default: all replicas.
 // static std::uint64_t StateDigest(const Replica&)
-//     Without a log, too: after healing, all replicas that are up must come to the same digest.
-//     Default: they need not agree.
+//     Also usable without a log: after healing, all replicas that are up must reach the same
+//     digest. Default: they need not agree.
 // static bool KeepsTerm(const Cluster<P>&)
-//     Whether a term is durable before it is named. Default: no.
+//     Whether a replica makes its term durable before other nodes hear of it. Default: no.
 // kHoldsBeyondFaultModel, a range of names
-//     Invariants that hold even where disks lose or falsify what was synced. Default: none.
+//     Invariants that hold even if disks lose or corrupt synced data. Default: none.
 
 // Whether P names the status of its replicas.
 template <class P>
@@ -230,7 +229,7 @@ inline constexpr bool kHasStatus = requires(const typename P::Replica& replica) 
   { P::StatusOf(replica) } -> NamedEnum;
 };
 
-// Whether P sums up its replicas.
+// Whether P defines Summarize.
 template <class P>
 inline constexpr bool kHasSummary = requires(const Context<P>& context,
                                              const typename P::Replica& replica) {
@@ -241,21 +240,21 @@ inline constexpr bool kHasSummary = requires(const Context<P>& context,
 // Planted defects; optional
 //
 // enum class Defect, with EnumNames; its first name is "none"
-//     A P with other options, too, has a Config with a field `defect` of that type.
+//     If P also defines Config, it needs a field `defect` of this type.
 // static std::span<const DefectInfo> Defects()
-//     Says more of each. Default: their names.
+//     Describes each defect. Default: only their names.
 
 // -------------------------------------------------------------------------------------------------
 // Live objects; optional
 //
 // static constexpr bool kForkable = false
-//     Of states that can be copied, although a copy would share something that steps change (by a
-//     shared_ptr, an index into a pool). Where a run would be forked, it is made again.
+//     For states that are copyable, but whose copies would share data that steps change (through a
+//     shared_ptr, an index into a pool). Runs are then repeated from the start instead of forked.
 // static void End(Replica&)
-//     Ends what lives in a replica, before its node starts again and when the run is over. It
-//     counts as a step of the node: a crash in it is the protocol's. Default: nothing.
+//     Destroys a replica's live objects before its node restarts and when the run ends. The call
+//     counts as a step of the node: a crash in it is blamed on the protocol. Default: does nothing.
 
-// Forkable: states that can be copied. Asked for only where a run forks.
+// P's node states can be copied. Required only for forking a run.
 template <class P>
 concept Forkable = std::copyable<typename P::Replica> && std::copyable<ClientOf<P>> && !requires {
   requires !P::kForkable;
@@ -263,14 +262,14 @@ concept Forkable = std::copyable<typename P::Replica> && std::copyable<ClientOf<
 
 // -------------------------------------------------------------------------------------------------
 
-// A protocol that the World can run. For constraining what only works with one: where P breaks the
-// contract, asking is an error that says what is missing, and does not choose between overloads. A
-// function that users call first asks `if constexpr (internal::MeetsContract<P>())` around its
-// body: then that error is the only one.
+// A protocol that the World can run. If P breaks the contract, evaluating this concept is a compile
+// error that says what is missing, so it cannot select between overloads. A function that users
+// call should wrap its body in `if constexpr (internal::MeetsContract<P>())`, so that this error is
+// the only one.
 template <class P>
 concept Protocol = internal::MeetsContract<P>();
 
-// A protocol that hunts can draw runs of, with the invariants that its capabilities ask for.
+// A protocol that can be hunted: it has the members to draw runs and to check its invariants.
 template <class P>
 concept HuntedProtocol = Protocol<P> && internal::MeetsHuntContract<P>();
 

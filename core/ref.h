@@ -1,7 +1,7 @@
 // Ref<T>: shared ownership by an intrusive, non-atomic count.
 //
-// Values that share structure (logs, payloads) belong to one thread, as a run does: the count costs
-// an increment, not a locked one. T must have a public `mutable std::uint32_t references = 0`.
+// Values that share structure (logs, payloads) belong to one thread, as a run does, so the count
+// needs no atomic increment. T must have a public `mutable std::uint32_t references = 0`.
 #ifndef STAMPEDE_CORE_REF_H_
 #define STAMPEDE_CORE_REF_H_
 
@@ -33,7 +33,7 @@ class Ref {
   bool unique() const { return object_ != nullptr && object_->references == 1; }
 
  private:
-  // Apart, so that the destructor is small enough to be inlined.
+  // A separate function, so that the destructor is small enough to be inlined.
   [[gnu::noinline]] static void Delete(T* object) { delete object; }
   void Retain() {
     // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDelete)

@@ -1,4 +1,4 @@
-// A replica in terms that every protocol has.
+// Protocol-independent descriptions of a replica's state and of the faults that replicas survive.
 #ifndef STAMPEDE_CORE_REPLICA_SUMMARY_H_
 #define STAMPEDE_CORE_REPLICA_SUMMARY_H_
 
@@ -10,34 +10,34 @@
 
 namespace stampede {
 
-// A protocol without logs or leaders leaves those at zero. Generic invariants, adversaries and
-// progress displays look at this and at nothing else.
+// Generic invariants, adversaries and progress displays read only this summary of a replica. A
+// protocol without logs or leaders leaves the fields for them at zero.
 struct ReplicaSummary {
-  std::uint64_t epoch = 0;      // grows when the members of the group change; terms begin anew then
+  std::uint64_t epoch = 0;      // grows when the membership changes; terms then start over
   std::uint64_t term = 0;       // grows with every change of leader (a view, a ballot)
   bool member = true;           // belongs to the group of its epoch
   bool serving = false;         // takes part in normal operation
   bool leading = false;         // believes itself to be the leader
-  bool recovering = false;      // lost its memory in a crash and has not got it back
+  bool recovering = false;      // lost its memory in a crash and has not recovered it
   std::uint64_t last = 0;       // length of its log
   std::uint64_t committed = 0;  // length of the prefix that it executed
   STAMPEDE_FIELDS(ReplicaSummary, epoch, term, member, serving, leading, recovering, last,
                   committed)
 };
 
-// What a protocol promises to survive, safe and live: what an adversary may plan.
+// The faults under which a protocol promises safety and liveness. An adversary may plan them.
 struct FaultBudget {
-  int crashes = 0;             // so many replicas may crash for good,
-  bool restarts = false;       // any may crash and restart with its disk,
-  bool wipes = false;          // or without it
-  bool client_crashes = true;  // clients may crash and restart, knowing nothing
-  ClockBounds clocks = {};     // node clocks may be wrong by so much
+  int crashes = 0;             // how many replicas may crash permanently
+  bool restarts = false;       // any replica may crash and restart with its disk
+  bool wipes = false;          // any replica may crash and restart with an empty disk
+  bool client_crashes = true;  // clients may crash and restart without their state
+  ClockBounds clocks = {};     // the allowed errors of node clocks
 };
 
-// Replicas that are not what they were.
+// The replicas that are currently out of service.
 struct ReplicaLosses {
-  ReplicaSet crashed;      // down for good
-  ReplicaSet unavailable;  // down, for good or not, or recovering
+  ReplicaSet crashed;      // permanently down
+  ReplicaSet unavailable;  // down, permanently or not, or recovering
 };
 
 }  // namespace stampede

@@ -1,5 +1,5 @@
-// Where a thread is in a run, kept up to date by the World, so that whoever finds the process dead
-// or hanging can say in which step; and steps that are known to end the process.
+// RunPosition: a thread's current run and step, which the World updates so that a crash or hang can
+// be attributed to a step. FatalStep: a step that is known to end the process.
 #ifndef STAMPEDE_CORE_RUN_POSITION_H_
 #define STAMPEDE_CORE_RUN_POSITION_H_
 
@@ -15,27 +15,26 @@
 
 namespace stampede {
 
-// Written by the thread that makes the run, read by a parent process through shared memory, and by
-// failed checks. Nothing in a step reads it, so it cannot leak into its outcome.
+// Written by the thread that executes the run. Read by failed checks, and by a parent process
+// through shared memory. No step reads it, so it cannot affect the outcome of a run.
 struct RunPosition {
   static constexpr std::uint64_t kNoStep = ~std::uint64_t{0};
 
   std::atomic<std::uint64_t> seed{0};
-  std::atomic<std::uint64_t> runs{0};  // begun on this thread so far, this one included
+  std::atomic<std::uint64_t> runs{0};  // runs begun on this thread, including the current one
   std::atomic<std::uint64_t> step{0};
-  std::atomic<std::int64_t> at{0};     // its virtual time, in microseconds
-  std::atomic<std::uint16_t> node{0};  // that takes it: NodeId::code()
+  std::atomic<std::int64_t> at{0};     // the step's virtual time, in microseconds
+  std::atomic<std::uint16_t> node{0};  // NodeId::code() of the node that takes the step
   std::atomic<bool> in_step{false};    // the protocol's step has been entered and not left
-  std::uint64_t fatal_step = kNoStep;  // of this run, see FatalStep
+  std::uint64_t fatal_step = kNoStep;  // the number of this run's FatalStep, if any
 
-  // A run begins.
   void BeginRun(std::uint64_t run_seed);
   void BeginStep(std::uint64_t number, Time now, NodeId id) {
     step.store(number, std::memory_order_relaxed);
     at.store(now.microseconds(), std::memory_order_relaxed);
     node.store(id.code(), std::memory_order_relaxed);
   }
-  // Around the protocol's own code. The fences keep the compiler from moving that code out.
+  // Call these around protocol code. The fences keep the compiler from moving that code outside.
   void EnterStep() {
     in_step.store(true, std::memory_order_relaxed);
     std::atomic_signal_fence(std::memory_order_seq_cst);
@@ -46,15 +45,15 @@ struct RunPosition {
   }
 };
 
-// Of the calling thread.
+// The position of the calling thread.
 RunPosition& CurrentRunPosition();
-// From now on, that of the calling thread is kept there.
+// From now on, stores the calling thread's position in `shared`.
 void KeepRunPositionIn(RunPosition& shared);
 
-// A step that ended a process which took it, or did not return. To tell its story a run is made
-// again in which the step is not taken: the run ends there, with this violation.
+// A step that ended its process or did not return. To produce its story, the run is repeated up to
+// this step. The step is then skipped, and the run ends with this violation.
 struct FatalStep {
-  std::uint64_t run = 0;  // the so many-th that the thread begins, from 1
+  std::uint64_t run = 0;  // which of the thread's runs, counted from 1
   std::uint64_t step = 0;
   std::string invariant;
   std::string summary;
@@ -62,17 +61,17 @@ struct FatalStep {
   STAMPEDE_FIELDS(FatalStep, run, step, invariant, summary, details)
 };
 
-// The violations that stand for such steps.
+// The violation names for fatal steps.
 inline constexpr std::string_view kCrashName = "crash";
 inline constexpr std::string_view kHangName = "hang";
 inline constexpr std::string_view kMemoryName = "memory";
 inline constexpr std::string_view kInternalErrorName = "internal-error";
-// Whether a run with this violation ends, or holds up, the process that makes it.
+// Whether a run with this violation ends or hangs its process.
 bool IsFatal(std::string_view invariant);
 
-// Those of runs that this process begins from now on, on one thread.
+// Sets the fatal steps for the runs that this process begins from now on, on one thread.
 void SetFatalSteps(std::vector<FatalStep> steps);
-// That of the calling thread's run. REQUIRES: it has one.
+// The fatal step of the calling thread's run. REQUIRES: the run has one.
 const FatalStep& CurrentFatalStep();
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// What a person sees of a value, derived from its field list: Prepare{view 1, op 3, commit 2}.
+// Show(): readable text for a value, derived from its field list: Prepare{view 1, op 3, commit 2}.
 #ifndef STAMPEDE_CORE_SHOW_H_
 #define STAMPEDE_CORE_SHOW_H_
 
@@ -30,11 +30,11 @@ template <class T>
 void ShowField(std::string& text, std::string_view name, const T& field, const RunContext& run);
 }  // namespace internal
 
-// One line of text for `value`. A type with a better way to show itself has a member
-// `std::string ToString() const`, or `std::string ToString(const RunContext&) const` where it needs
-// to look at the run. A type with many fields, most of them usual ones, says
-// `static constexpr bool kShowsWhatDiffers = true`, and fields that are as in T() are left out; so
-// is a field whose own IsPlain() says that there is nothing to see. Times are in microseconds.
+// One line of text for `value`. A type can define its own text with `std::string ToString() const`,
+// or `std::string ToString(const RunContext&) const` if it needs the run. A type with many fields
+// that usually have their defaults can declare `static constexpr bool kShowsWhatDiffers = true`.
+// Fields that equal those of T() are then omitted. A field whose IsPlain() returns true is always
+// omitted. Times are in microseconds.
 template <class T>
 std::string Show(const T& value, const RunContext& run = {}) {
   if constexpr (requires {

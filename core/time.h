@@ -1,4 +1,4 @@
-// Virtual time. Nothing below hunt/ ever reads a real clock.
+// Virtual time. The simulation never reads a real clock.
 #ifndef STAMPEDE_CORE_TIME_H_
 #define STAMPEDE_CORE_TIME_H_
 
@@ -40,9 +40,9 @@ constexpr Duration Seconds(std::int64_t count) {
   return Duration(count * 1'000'000);
 }
 
-// A point on one clock, in microseconds since that clock's zero. Points of different clocks do not
-// compare: what the world calls now (`Time`) and what a node's own clock shows (`LocalTime`) differ
-// by the offset and drift that an adversary chose.
+// A point on one clock, in microseconds since that clock's zero. Points of different clocks cannot
+// be compared: the world's clock (`Time`) and a node's own clock (`LocalTime`) differ by the offset
+// and drift that an adversary chose.
 template <class Clock>
 class TimePoint {
  public:
@@ -64,7 +64,7 @@ class TimePoint {
 };
 
 using Time = TimePoint<struct WorldClockTag>;      // the world's virtual time
-using LocalTime = TimePoint<struct NodeClockTag>;  // what one node's clock shows
+using LocalTime = TimePoint<struct NodeClockTag>;  // the time on one node's clock
 
 }  // namespace stampede
 

@@ -1,4 +1,4 @@
-// What an invariant says when it does not hold.
+// Violation: the report of an invariant that does not hold.
 #ifndef STAMPEDE_CORE_VIOLATION_H_
 #define STAMPEDE_CORE_VIOLATION_H_
 
@@ -14,10 +14,10 @@
 namespace stampede {
 
 struct Violation {
-  std::string invariant;             // its stable name
-  std::string summary;               // what disagrees with what, one sentence
-  std::vector<std::string> details;  // the values that disagree, one a line
-  std::uint64_t step = 0;            // the step after which it did not hold
+  std::string invariant;             // the invariant's stable name
+  std::string summary;               // the contradiction, in one sentence
+  std::vector<std::string> details;  // the values that disagree, one per line
+  std::uint64_t step = 0;            // the step after which the invariant failed
   Time at;
   NodeId node;  // the node that took that step
   STAMPEDE_FIELDS(Violation, invariant, summary, details, step, at, node)

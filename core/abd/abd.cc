@@ -34,7 +34,7 @@ Abd::Operation Abd::DrawOperation(const Cluster<Abd>& cluster, std::uint64_t key
 Abd::Operation Abd::DrawOperation(const Cluster<Abd>&, std::uint64_t, std::uint16_t client,
                                   std::uint64_t index, OperationKind kind) {
   if (kind == OperationKind::kRead) return Payload("read");
-  return Payload(absl::StrCat("write c", client, ".", index));  // unique: tells writes apart
+  return Payload(absl::StrCat("write c", client, ".", index));  // every written value is unique
 }
 
 absl::Status Abd::ValidateOperation(const Cluster<Abd>&, const Operation& operation) {

@@ -22,7 +22,7 @@
 namespace stampede {
 namespace abd {
 
-// When a value was written: later ones are larger, and no two writers share one.
+// The logical time of a write. Later writes have larger stamps, and no two writers share a stamp.
 struct Stamp {
   std::uint64_t number = 0;
   std::uint32_t writer = 0;  // 0: the initial value, which no client wrote
@@ -30,15 +30,15 @@ struct Stamp {
   friend constexpr auto operator<=>(const Stamp&, const Stamp&) = default;
 };
 
-// A client numbers its phases from 1. A restart makes it forget them, so each incarnation has a
-// range of numbers of its own: a late answer to an earlier phase must not count in a later one.
+// A client numbers its phases from 1 and forgets the count in a restart. Each incarnation has its
+// own range of numbers, so that a late answer to an earlier phase cannot count in a later one.
 using Phase = Number<struct PhaseTag>;
 constexpr Phase NoPhaseYet(std::uint32_t incarnation) {
   return Phase(std::uint64_t{incarnation} << 32);
 }
 
-// The writer in a stamp: one incarnation of a client. After a restart a client has forgotten which
-// stamps it has given, and values with those stamps may still be in flight.
+// The writer id in a stamp identifies one incarnation of a client. A restarted client has forgotten
+// which stamps it issued, and values with those stamps may still be in flight.
 constexpr std::uint32_t WriterOf(NodeId client, std::uint32_t incarnation) {
   return incarnation << 16 | (client.index() + 1u);
 }
@@ -49,7 +49,7 @@ struct Query {
   STAMPEDE_FIELDS(Query, phase)
 };
 struct Held {
-  Phase phase;  // of the Query
+  Phase phase;  // copied from the Query
   Stamp stamp;
   std::string value;
   STAMPEDE_FIELDS(Held, phase, stamp, value)
@@ -62,7 +62,7 @@ struct Store {
   STAMPEDE_FIELDS(Store, phase, stamp, value)
 };
 struct Stored {
-  Phase phase;  // of the Store
+  Phase phase;  // copied from the Store
   STAMPEDE_FIELDS(Stored, phase)
 };
 
@@ -116,7 +116,7 @@ constexpr int Quorum(std::uint16_t replicas) {
   return replicas - Tolerated(replicas);
 }
 
-// What a replica holds, in memory and on its disk.
+// A replica's state in memory (Replica) and on disk (Record).
 struct Replica {
   Stamp stamp;
   std::string value;
@@ -129,23 +129,23 @@ struct Record {
   STAMPEDE_FIELDS(Record, stamp, value)
 };
 
-// Has at most one operation outstanding: a query phase, then a store phase.
+// A client has at most one operation outstanding. It runs a query phase, then a store phase.
 struct Client {
-  std::uint32_t writer = 0;  // signs its stamps
+  std::uint32_t writer = 0;  // the writer id in this client's stamps
   bool waiting = false;
-  bool writes = false;  // else it reads
+  bool writes = false;  // the operation is a write, not a read
   bool storing = false;
   Phase phase;
-  ReplicaSet answered;  // in this phase
-  Stamp stamp;          // the latest heard of, or the one to be stored
+  ReplicaSet answered;  // the replicas that have answered in this phase
+  Stamp stamp;          // the latest stamp received, or the stamp to store
   std::string value;
-  std::string written;  // what is to be written
+  std::string written;  // the value that a write operation will store
   STAMPEDE_FIELDS(Client, writer, waiting, writes, storing, phase, answered, stamp, value, written)
 };
 
 }  // namespace abd
 
-// Operations are texts: `read` and `write VALUE`. A read answers the value, "" before any write.
+// Operations are strings: `read` and `write VALUE`. A read returns "" before the first write.
 struct Abd {
   static constexpr std::string_view kName = "abd";
   static constexpr std::string_view kTitle = "the atomic register of Attiya, Bar-Noy and Dolev";
@@ -175,7 +175,7 @@ struct Abd {
   static FaultBudget Budget(const Cluster<Abd>& cluster) {
     return {.crashes = abd::Tolerated(cluster.replicas), .restarts = true};
   }
-  // Disks hold all state: only replicas that are down for good count.
+  // All state is on disk, so only permanently crashed replicas count as lost.
   static bool WithinFaultModel(const Cluster<Abd>& cluster, std::span<const Replica>,
                                const ReplicaLosses& losses) {
     return losses.crashed.size() <= abd::Tolerated(cluster.replicas);

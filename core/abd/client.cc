@@ -1,4 +1,4 @@
-// The client's side: it drives both phases of its operation.
+// The ABD client, which drives both phases of an operation.
 #include <string_view>
 #include <variant>
 
@@ -28,7 +28,7 @@ class ClientStep {
         self_(self),
         out_(out) {}
 
-  // The query phase: which value is the latest?
+  // Starts the query phase, which finds the latest value.
   void On(const Invoke<Abd>& invoke) {
     STAMPEDE_CHECK(!self_.waiting, "a client has one operation outstanding at most");
     const std::string_view operation = invoke.operation.bytes();
@@ -43,7 +43,7 @@ class ClientStep {
   void On(const Receive<Abd>& receive) {
     internal::Visit([&](const auto& message) { On(receive.from, message); }, receive.message);
   }
-  // Asks the replicas that have not answered once more.
+  // Resends to the replicas that have not answered.
   void On(const Expire<Abd>&) {
     if (!self_.waiting) return;
     out_.Note(Mark::kClientRetried);
@@ -89,8 +89,8 @@ class ClientStep {
     BeginStoring();
   }
 
-  // The store phase: a writer gives its value a later stamp than any; a reader makes sure that
-  // no later read answers an older value than this one will.
+  // Starts the store phase. A writer stamps its value later than any stamp it has seen. A reader
+  // writes its value back, so that no later read returns an older value.
   void BeginStoring() {
     if (self_.writes) {
       const bool signs = config_.defect != Defect::kStampWithoutWriter;

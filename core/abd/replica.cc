@@ -1,4 +1,4 @@
-// The replica's side: it keeps the latest value that was stored, and answers queries.
+// The ABD replica, which keeps the latest stored value and answers queries.
 #include <variant>
 
 #include "stampede/core/abd/abd.h"
@@ -19,7 +19,7 @@ class ReplicaStep {
   ReplicaStep(const Context<Abd>& context, abd::Replica& self, Effects<Abd>& out)
       : config_(context.config), self_(self), out_(out) {}
 
-  // What it has acknowledged is on its disk.
+  // Reloads the disk, which holds the latest value that the replica has acknowledged.
   void On(const Boot<Abd>& boot) {
     if (boot.incarnation > 0) out_.Note(Mark::kRestarted);
     if (boot.incarnation > 0 && config_.defect == Defect::kRestartsEmpty) return;
@@ -38,7 +38,7 @@ class ReplicaStep {
     out_.Send(from, Held{query.phase, self_.stamp, self_.value});
   }
 
-  // The answer leaves once the value, or the later one that is held, is durable.
+  // The answer leaves only when this value, or the replica's later value, is durable.
   void On(NodeId from, const Store& store) {
     if (store.stamp > self_.stamp) {
       out_.Note(Mark::kStored);

@@ -1,4 +1,4 @@
-// How values are read from JSON; core/json.h says what is accepted.
+// Reads values from JSON. core/json.h describes the format.
 #ifndef STAMPEDE_CORE_INTERNAL_FROM_JSON_H_
 #define STAMPEDE_CORE_INTERNAL_FROM_JSON_H_
 
@@ -30,18 +30,18 @@
 
 namespace stampede::internal {
 
-// These are no templates, so that they are compiled once.
+// These functions are not templates, so that they are compiled once.
 
-// Reads an integer from `least` to `most`; a negative one in two's complement.
+// Reads an integer from `least` to `most`. A negative value is returned in two's complement.
 absl::Status ReadInteger(const Json& json, const std::string& where, std::int64_t least,
                          std::uint64_t most, std::uint64_t& value);
-// Reads one of the names.
+// Reads one of `names` and returns its index.
 absl::Status ReadName(const Json& json, const std::string& where,
                       std::span<const std::string_view> names, std::size_t& index);
 // An error unless `json` is an object whose keys are among the names.
 absl::Status CheckKeys(const Json& json, const std::string& where,
                        std::span<const std::string_view> names);
-// The value of a key, or null, and its place.
+// The value of a key (null if missing), and the key's JSON pointer.
 const Json* FindKey(const Json& object, std::string_view key);
 std::string PlaceOfKey(const std::string& where, std::string_view key);
 
@@ -66,7 +66,7 @@ template <class T>
   if (json != nullptr) status = ReadJson(*json, field, PlaceOfKey(where, name), run);
 }
 
-// A list with one element for each of `parts`.
+// Reads a list with one element for each of `parts`.
 template <class... Parts>
 absl::Status ReadParts(const Json& json, const std::string& where, const RunContext& run,
                        Parts&... parts) {
@@ -83,7 +83,7 @@ absl::Status ReadParts(const Json& json, const std::string& where, const RunCont
   return status;
 }
 
-// An object with one key, which names the alternative.
+// Reads an object with one key, which names the alternative.
 template <class Variant, std::size_t... kIndex>
 absl::Status ReadVariant(const Json& json, Variant& value, const std::string& where,
                          const RunContext& run, std::index_sequence<kIndex...>) {

@@ -1,5 +1,5 @@
-// How a node takes a step: by P::Step, or by P's handlers, one overload for each kind of input.
-// core/protocol.h says what they are.
+// Dispatches a node's input to P::Step, or to P's handler for that kind of input. core/protocol.h
+// describes both.
 #ifndef STAMPEDE_CORE_INTERNAL_HANDLERS_H_
 #define STAMPEDE_CORE_INTERNAL_HANDLERS_H_
 
@@ -54,14 +54,14 @@ template <class P, class Node, class... Messages>
 inline constexpr bool kHandlesOneOf<P, Node, std::variant<Messages...>> =
     (HandlesMessage<P, Node, Messages> || ...);
 
-// Whether P has handlers for a node of this type, and no Step: a function that only happens to be
-// called OnTimer does not take the place of a Step.
+// Whether P has handlers and no Step for this node type. Step has priority, so that a function
+// which happens to be called OnTimer does not replace it.
 template <class P, class Node>
 concept HandlesInputs =
     !StepsNode<P, Node> && (kHandlesOneOf<P, Node, typename P::Message> || HandlesStart<P, Node> ||
                             HandlesTimer<P, Node> || HandlesInvoke<P, Node>);
 
-// Calls the handler of the input; one that P does not have for this node does nothing.
+// Calls P's handler for the input. Ignores the input if P has no such handler for this node.
 template <class P, class Node>
 class InputHandler {
  public:

@@ -1,4 +1,4 @@
-// The part of the contract's check that hunts ask for besides; see protocol_check.h.
+// Checks the additional members that a protocol needs for hunts; see protocol_check.h.
 #ifndef STAMPEDE_CORE_INTERNAL_HUNT_CONTRACT_CHECK_H_
 #define STAMPEDE_CORE_INTERNAL_HUNT_CONTRACT_CHECK_H_
 
@@ -11,7 +11,6 @@
 
 namespace stampede::internal {
 
-// What a hunt needs besides.
 template <class P, bool kNever = false>
 constexpr bool MeetsHuntContract() {
   if constexpr (!(!kHasClient<P> || kDrawsOperationOfKind<P> ||

@@ -1,4 +1,4 @@
-// What reading and writing JSON of values share.
+// Definitions shared by the JSON reader and writer.
 #ifndef STAMPEDE_CORE_INTERNAL_JSON_VALUE_H_
 #define STAMPEDE_CORE_INTERNAL_JSON_VALUE_H_
 
@@ -23,7 +23,7 @@ using Json = nlohmann::ordered_json;
 // One line of JSON. Bytes that are not UTF-8 are replaced: operations may hold anything.
 std::string JsonLine(const Json& json);
 
-// How a message about a place of a JSON text begins: "/a/b: ", or nothing for all of it.
+// The prefix of an error message at this JSON pointer: "/a/b: ", or "" for the root.
 std::string JsonPlace(const std::string& where);
 
 // "WHERE: expected EXPECTED, found FOUND". `where` is a JSON pointer.
@@ -31,7 +31,7 @@ absl::Status JsonMisfit(const std::string& where, std::string_view expected, con
 
 namespace internal {
 
-// A map with such keys is an object; any other is a list of [key, value].
+// A map with such keys is written as an object, any other map as a list of [key, value].
 template <class K>
 concept JsonKey = std::same_as<K, std::string> || std::same_as<K, NodeId> || NamedEnum<K> ||
     kIsNumber<K> ||(std::integral<K> && !std::same_as<K, bool>);
@@ -42,8 +42,8 @@ bool HasTypeName(std::string_view name) {
   return false;
 }
 
-// What a variant's alternative is called: its type's name; where that is no struct with a field
-// list, or an earlier one has the same name, its place in the variant, from 0.
+// The JSON name of a variant's alternative: its type name. Falls back to its index, from 0, if the
+// type has no field list or an earlier alternative has the same name.
 template <class Variant, std::size_t kIndex>
 std::string AlternativeName() {
   using Alternative = std::variant_alternative_t<kIndex, Variant>;

@@ -1,4 +1,4 @@
-// Which standard shape a type has: what fingerprint, equality, text and JSON tell apart.
+// Type traits for the standard shapes that fingerprint, equality, text and JSON distinguish.
 #ifndef STAMPEDE_CORE_INTERNAL_KINDS_H_
 #define STAMPEDE_CORE_INTERNAL_KINDS_H_
 
@@ -42,7 +42,7 @@ inline constexpr bool kIsVariant = false;
 template <class... Ts>
 inline constexpr bool kIsVariant<std::variant<Ts...>> = true;
 
-// std::pair and std::tuple: a fixed number of values of types of their own.
+// True for std::pair and std::tuple.
 template <class T>
 inline constexpr bool kIsTuple = false;
 template <class... Ts>

@@ -1,4 +1,4 @@
-// How a line of Effects::Log is made.
+// Formats the lines of Effects::Log.
 #ifndef STAMPEDE_CORE_INTERNAL_LOG_LINE_H_
 #define STAMPEDE_CORE_INTERNAL_LOG_LINE_H_
 
@@ -13,7 +13,7 @@
 
 namespace stampede::internal {
 
-// Not constexpr: a call of it in a constant expression is a compile error that shows its name.
+// Deliberately not constexpr: calling it at compile time gives an error that shows its name.
 inline void AFormatHasOneBracePairForEachValue() {}
 
 // A string literal with as many {} as there are values.
@@ -46,7 +46,7 @@ std::string LogValue(const T& value) {
 
 std::string LogLine(std::string_view format, std::initializer_list<std::string> values);
 
-// Where lines go, or nowhere. A copy goes nowhere: a fork of a run is not part of its story.
+// The destination of log lines, or null. A copy is null: a fork of a run is not part of its story.
 class LogTarget {
  public:
   LogTarget() = default;

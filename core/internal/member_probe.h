@@ -1,14 +1,14 @@
-// Whether a class has a member of some name, whatever it is: a type, a function with any signature,
-// a constant. So a member that is there and does not fit can be told from one that is left out.
+// Detects whether a class has a member of a given name: a type, a function with any signature or a
+// constant. This distinguishes a member with the wrong signature from an omitted one.
 #ifndef STAMPEDE_CORE_INTERNAL_MEMBER_PROBE_H_
 #define STAMPEDE_CORE_INTERNAL_MEMBER_PROBE_H_
 
 #include <type_traits>
 
-// STAMPEDE_MEMBER_PROBE(Vary); kNames_Vary<P> is whether P has a member Vary. False for a class
-// that is final.
+// After STAMPEDE_MEMBER_PROBE(Vary), kNames_Vary<P> is true if P has a member Vary. It is always
+// false for a final class.
 //
-// A class that inherits a name from two bases cannot name it: that it cannot shows that P has it.
+// The probe inherits from P and from a class that has the name. If the name is ambiguous, P has it.
 #define STAMPEDE_MEMBER_PROBE(Name)                            \
   struct Probe_##Name {                                        \
     int Name;                                                  \

@@ -11,7 +11,7 @@
 
 namespace stampede::internal {
 
-// Takes the number at the front of `text` off it. False if there is none, or it does not fit.
+// Reads a number and removes it from the front of `text`. False if there is none, or it overflows.
 template <class T>
 bool TakeNumber(std::string_view& text, T& number) {
   const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -20,7 +20,7 @@ bool TakeNumber(std::string_view& text, T& number) {
   return true;
 }
 
-// These read the whole text.
+// ParseNumber fails unless the whole text is the number.
 template <class T>
 bool ParseNumber(std::string_view text, T& number) {
   return TakeNumber(text, number) && text.empty();

@@ -11,7 +11,7 @@ constexpr std::string_view kMark = "\xEF\xBB\xBF";  // the byte-order mark in UT
 constexpr std::string_view kPadding = std::string_view("\0\x1A", 2);  // NUL and Ctrl-Z
 constexpr std::uint32_t kMarkLetter = 0xFEFF;
 
-// How many bytes a unit of the text has, and which of them comes first.
+// The size of a code unit in bytes, and its byte order.
 struct Units {
   std::size_t size = 1;
   bool big_endian = false;
@@ -26,7 +26,7 @@ std::uint32_t UnitAt(std::string_view bytes, Units units) {
   return unit;
 }
 
-// Text has no NULs, and files that we read begin with ASCII: so two letters tell what it is in.
+// Detects the encoding from the first four bytes: text has no NULs, and our files begin with ASCII.
 Units UnitsOf(std::string_view text) {
   for (const Units units : {Units{4, false}, Units{4, true}, Units{2, false}, Units{2, true}}) {
     if (text.size() < units.size) continue;
@@ -64,8 +64,8 @@ absl::StatusOr<std::string> Decode(std::string_view bytes, Units units) {
                                     "; was it cut short, or joined with a file in UTF-8?");
 }
 
-// Follows the quotes of a table (RFC 4180): a cell may hold line ends. JSON and EDN write line ends
-// in texts as \r and \n, so there quotes say nothing.
+// Tracks the quotes of a table (RFC 4180), where a quoted cell may hold line ends. JSON and EDN
+// escape line ends in strings as \r and \n, so their quotes are ignored.
 class Quotes {
  public:
   explicit Quotes(std::string_view text) {
@@ -73,10 +73,10 @@ class Quotes {
     is_table_ = first != text.npos && std::string_view("{[(").find(text[first]) == text.npos;
   }
 
-  // Whether the next letter stands in quotes.
+  // Consumes the next character and returns whether it is inside quotes.
   bool Surround(char letter) {
     if (letter == '"' && is_table_) {
-      // A quote opens a cell where the cell begins. A doubled one closes it and opens it again.
+      // A quote opens only at the start of a cell. A doubled quote closes and reopens the cell.
       quoted_ = !quoted_ && std::string_view("\n\r,;\t|\"").find(before_) != std::string_view::npos;
     }
     before_ = letter;
@@ -97,7 +97,7 @@ bool HasLineFeeds(std::string_view text) {
   return false;
 }
 
-// In place: the text only gets shorter.
+// Normalizes line ends and removes byte-order marks. Works in place: the text only gets shorter.
 void MendLines(std::string& text) {
   const bool line_feeds = HasLineFeeds(text);
   Quotes quotes(text);
@@ -111,7 +111,7 @@ void MendLines(std::string& text) {
     }
     char letter = text[i];
     if (!quotes.Surround(letter) && letter == '\r') {
-      // Python's csv module ends lines with CR CR LF where its file is opened as text on Windows.
+      // On Windows, Python's csv module ends lines with CR CR LF if the file is opened as text.
       if (rest.starts_with("\r\n") || rest == "\r\r\n") continue;
       if (!line_feeds) letter = '\n';
     }
@@ -121,7 +121,7 @@ void MendLines(std::string& text) {
   text.resize(size);
 }
 
-// Without what may stand around a text.
+// Removes a leading byte-order mark and trailing padding.
 std::string_view Trimmed(std::string_view text) {
   if (text.starts_with(kMark)) text.remove_prefix(kMark.size());
   return text.substr(0, text.find_last_not_of(kPadding) + 1);

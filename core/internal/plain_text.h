@@ -1,4 +1,4 @@
-// Text files as systems write them: with byte-order marks, in UTF-16, with other line ends.
+// Normalizes text files that have byte-order marks, UTF-16 or UTF-32, or other line ends than LF.
 #ifndef STAMPEDE_CORE_INTERNAL_PLAIN_TEXT_H_
 #define STAMPEDE_CORE_INTERNAL_PLAIN_TEXT_H_
 
@@ -14,19 +14,18 @@ namespace stampede {
 // Appends a code point.
 void AddUtf8(std::uint32_t letter, std::string& text);
 
-// Makes UTF-8 with LF as line ends out of the bytes of a text file:
-// - UTF-16 and UTF-32 become UTF-8: where a byte-order mark says so, or where the NULs among the
-//   first four bytes do (RFC 4627, section 3);
-// - byte-order marks are removed, also those between files that were joined;
-// - CRLF becomes LF, and so does CR in a file without LF. In a quoted cell of a table they are
-//   text, and stay;
+// Converts the bytes of a text file to UTF-8 with LF line ends:
+// - UTF-16 and UTF-32 become UTF-8. They are detected by a byte-order mark, or by the NULs among
+//   the first four bytes (RFC 4627, section 3).
+// - Byte-order marks are removed, including marks between concatenated files.
+// - CRLF becomes LF, and so does CR in a file without LF. Quoted cells of a table are unchanged.
 // - NULs and Ctrl-Z at the end are removed.
-// All else stays, even if it is not UTF-8. An error where UTF-16 or UTF-32 is broken.
+// All other bytes stay, even invalid UTF-8. Invalid UTF-16 or UTF-32 is an error.
 //
-// A text that is plain already is looked through and not copied.
+// A text that is already plain is scanned but not copied.
 absl::Status MakePlain(std::string& text);
 
-// The same for a text that belongs to the caller: the result is `text`, or a view of `copy`.
+// Like MakePlain, but leaves `text` unchanged. The result is a view of `text` or of `copy`.
 absl::StatusOr<std::string_view> PlainText(std::string_view text, std::string& copy);
 
 }  // namespace stampede

@@ -1,5 +1,5 @@
-// How the framework reaches the members of a protocol: through these functions, which know the
-// defaults of those that it leaves out. Part of core/protocol.h, which says what they mean.
+// Accessors for the members of a protocol, which supply the defaults for omitted members. The
+// framework calls a protocol through them. Part of core/protocol.h, which describes the members.
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_ACCESS_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_ACCESS_H_
 
@@ -66,7 +66,7 @@ constexpr std::uint16_t MostOutstanding() {
   }
 }
 
-// The request that stands for this operation of the client. REQUIRES: P has a log.
+// The request id of this operation of the client. REQUIRES: P has a log.
 template <class P>
 auto RequestOf(const ClientOf<P>& client, OperationNumber number) {
   if constexpr (requires { P::RequestOf(client, number); }) {
@@ -88,7 +88,7 @@ void StepNode(const Context<P>& context, Node& self, const Input<P>& input, Effe
   }
 }
 
-// The pure face of a step: (state, input) to (state, effects).
+// A step as a pure function from (state, input) to (state, effects).
 template <class P, class Node>
 std::pair<Node, Effects<P>> Next(const Context<P>& context, Node before, const Input<P>& input) {
   Effects<P> out;
@@ -156,7 +156,7 @@ bool WithinFaultModel(const Cluster<P>& cluster, std::span<const typename P::Rep
   }
 }
 
-// The replicas among `members` that must make progress together; none where none must.
+// The replicas among `members` that must make progress together; empty if nothing is promised.
 template <class P>
 ReplicaSet CanProgress(const Cluster<P>& cluster, ReplicaSet members,
                        const Connectivity& connectivity,
@@ -179,7 +179,7 @@ Duration TimeoutOf(const Cluster<P>& cluster) {
   }
 }
 
-// What is only right where clocks measure real time; empty where nothing is.
+// The name of a feature that is correct only if clocks measure real time; empty if there is none.
 template <class P>
 std::string_view NeedsDurations(const Cluster<P>& cluster) {
   if constexpr (requires { P::NeedsDurations(cluster); }) {
@@ -189,7 +189,7 @@ std::string_view NeedsDurations(const Cluster<P>& cluster) {
   }
 }
 
-// The duty that the replica has yet to do; empty where it has none.
+// The duty that the replica has yet to do; empty if it has none.
 template <class P>
 std::string_view PendingDuty(const Context<P>& context, const typename P::Replica& replica) {
   if constexpr (requires { P::Pending(context, replica); }) {
@@ -225,7 +225,7 @@ std::span<const DefectInfo> DefectsOf() {
   }
 }
 
-// The index of an alternative in P's messages is a message's type in its name.
+// A message's name identifies its type by the index of the alternative in P::Message.
 template <class P>
 constexpr std::size_t MessageTypeCount() {
   return std::variant_size_v<typename P::Message>;

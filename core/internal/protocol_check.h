@@ -1,8 +1,8 @@
-// The contract of core/protocol.h as one readable error: the first thing that P lacks, or that does
-// not fit, fails a static_assert which names it.
+// Checks the contract of core/protocol.h and gives one readable error: the first missing or
+// mismatched member of P fails a static_assert that names it.
 //
-// Each check is one function, and its static_asserts are of a template parameter that is false: so
-// compilers say the least beside the message.
+// Each check is a single function whose static_asserts test a false template parameter. This keeps
+// the compiler's output around the message short.
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_CHECK_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_CHECK_H_
 
@@ -27,7 +27,7 @@
 
 namespace stampede::internal {
 
-// Whether some node takes the message. The error names it, as an argument of this function.
+// Whether some node handles the message. The compile error shows its type as a template argument.
 template <class P, class Message, bool kNever = false>
 constexpr bool IsTaken() {
   if constexpr (kTakesMessage<P, typename P::Replica, Message> ||
@@ -45,8 +45,8 @@ inline constexpr bool kAllAreTaken = false;
 template <class P, class... Messages>
 inline constexpr bool kAllAreTaken<P, std::variant<Messages...>> = (IsTaken<P, Messages>() && ...);
 
-// What the World needs, and that the optional members which are there fit. `Bad` names the first
-// type that cannot be a field.
+// Checks that P has the members which the World needs, and that its optional members have the right
+// signatures. `Bad` names the first type that cannot be a field.
 template <class P, class Bad = BadFieldOf<typename DataOf<P>::Type>, bool kNever = false>
 constexpr bool MeetsContract() {
   if constexpr (!(requires { typename P::Message; })) {

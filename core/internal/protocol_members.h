@@ -1,4 +1,4 @@
-// What the check of a protocol (protocol_check.h) asks of its members.
+// Traits that protocol_check.h uses to inspect the members of a protocol.
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_MEMBERS_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_MEMBERS_H_
 
@@ -54,7 +54,7 @@ inline constexpr bool kDrawsOperationOfKind = requires(const Cluster<P>& cluster
   { P::DrawOperation(cluster, number, client, number, kind) } -> std::same_as<OperationOf<P>>;
 };
 
-// Whether a node of this type takes steps: itself, or each kind of node that it may be.
+// Whether P has a Step or handlers for this node type, or for every alternative if it is a variant.
 template <class P, class Node>
 inline constexpr bool kTakesSteps = StepsNode<P, Node> || HandlesInputs<P, Node>;
 template <class P, class... Kinds>
@@ -62,7 +62,7 @@ inline constexpr bool kTakesSteps<P, std::variant<Kinds...>> =
     StepsNode<P, std::variant<Kinds...>> || HandlesInputs<P, std::variant<Kinds...>> ||
     (kTakesSteps<P, Kinds> && ...);
 
-// Whether a node of this type does something with the message; a Step may do so with any.
+// Whether this node type handles the message. A Step counts as handling every message.
 template <class P, class Node, class Message>
 inline constexpr bool kTakesMessage = StepsNode<P, Node> || HandlesMessage<P, Node, Message>;
 template <class P, class... Kinds, class Message>
@@ -70,7 +70,7 @@ inline constexpr bool kTakesMessage<P, std::variant<Kinds...>, Message> =
     StepsNode<P, std::variant<Kinds...>> || HandlesMessage<P, std::variant<Kinds...>, Message> ||
     (kTakesMessage<P, Kinds, Message> || ...);
 
-// The same of timers.
+// Whether this node type handles timers.
 template <class P, class Node>
 inline constexpr bool kTakesTimers = StepsNode<P, Node> || HandlesTimer<P, Node>;
 template <class P, class... Kinds>
@@ -83,7 +83,7 @@ inline constexpr bool kAllHaveFields = false;
 template <class... Ts>
 inline constexpr bool kAllHaveFields<std::variant<Ts...>> = (HasFields<Ts> && ...);
 
-// All types of P that carry data; none where P lacks the least.
+// All types of P that carry data; empty if P lacks Message or Replica.
 template <class P>
 struct DataOf {
   using Type = std::tuple<>;

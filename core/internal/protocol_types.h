@@ -1,5 +1,4 @@
-// The types of a protocol, and what stands in for those that it leaves out. core/protocol.h says
-// what each of them means.
+// The types of a protocol, and placeholders for omitted types. core/protocol.h describes each type.
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_TYPES_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_TYPES_H_
 
@@ -80,7 +79,7 @@ STAMPEDE_OPTIONAL_TYPE(Status, NoStatus);
 
 #undef STAMPEDE_OPTIONAL_TYPE
 
-// P::Config; where P has none, one with P::Defect, or nothing.
+// P::Config if it exists, else DefectConfig if P has a Defect, else NoConfig.
 template <class P>
 struct ConfigOr {
   using Type = NoConfig;

@@ -1,7 +1,6 @@
-// Rows sorted by a number, as a value that is copied in constant time: a B+ tree whose nodes all
-// copies share until one of them writes. A table of clients grows with every restart of a client,
-// and every checkpoint holds a copy: with plain containers a run takes time that grows with the
-// square of its length.
+// SharedRows: rows sorted by a numeric key, copied in constant time. It is a copy-on-write B+ tree.
+// A client table grows with every restart of a client, and every checkpoint holds a copy of it.
+// With plain containers, the time of a run would be quadratic in its length.
 #ifndef STAMPEDE_CORE_INTERNAL_SHARED_ROWS_H_
 #define STAMPEDE_CORE_INTERNAL_SHARED_ROWS_H_
 
@@ -17,8 +16,8 @@
 
 namespace stampede::internal {
 
-// KeyOf()(row) is the row's number. Reading and writing take logarithmic time. A write invalidates
-// iterators and pointers to rows. All copies stay on one thread (see ref.h).
+// KeyOf()(row) is the row's key. Reading and writing take logarithmic time. A write invalidates
+// iterators and pointers to rows. All copies must stay on one thread (see ref.h).
 template <class Row, class KeyOf>
 class SharedRows {
   struct Node;
@@ -51,7 +50,7 @@ class SharedRows {
     const Row* row_ = nullptr;
   };
 
-  std::size_t size() const { return root_ ? size_ : 0; }  // none after a move
+  std::size_t size() const { return root_ ? size_ : 0; }  // 0 after a move
   bool empty() const { return !root_; }
   Iterator begin() const { return {root_.get(), root_ ? root_->AtLeast(0) : nullptr}; }
   Iterator end() const { return {}; }
@@ -60,8 +59,8 @@ class SharedRows {
     return row != nullptr && KeyOf()(*row) == key ? Iterator(root_.get(), row) : end();
   }
 
-  // The row of that number, to be written to. If there is none, it is Row(), and the caller gives
-  // it its number.
+  // Returns the row with this key for writing. If there is none, inserts Row(), and the caller must
+  // set its key.
   Row& Write(std::uint64_t key) {
     if (!root_) {
       root_ = Ref<Node>(new Node);
@@ -97,13 +96,13 @@ class SharedRows {
   }
 
  private:
-  static constexpr std::size_t kMost = 12;  // rows or children of a node
+  static constexpr std::size_t kMost = 12;  // maximum rows or children of a node
 
   struct Child {
-    std::uint64_t least = 0;  // smaller numbers belong to the child before, if there is one
+    std::uint64_t least = 0;  // smaller keys belong to the previous child, if there is one
     Ref<Node> node;
   };
-  // A leaf has rows, any other node has children. None is empty.
+  // A leaf has rows, any other node has children. No node is empty.
   struct Node {
     mutable std::uint32_t references = 0;
     absl::InlinedVector<Row, kMost> rows;
@@ -120,7 +119,7 @@ class SharedRows {
       }
       return nullptr;
     }
-    // Gives up the upper half.
+    // Moves the upper half into a new node and returns it.
     Child SplitOff() {
       Ref<Node> upper(new Node{0, UpperHalf(rows), UpperHalf(children)});
       return {children.empty() ? KeyOf()(upper->rows[0]) : upper->children[0].least,
@@ -149,7 +148,7 @@ class SharedRows {
     if (!node.unique()) node = Ref<Node>(new Node{0, node->rows, node->children});
     return *node;
   }
-  // Nodes are not merged; one that becomes empty goes.
+  // Nodes are never merged. A node that becomes empty is removed.
   static void EraseIn(Ref<Node>& shared, std::uint64_t key) {
     Node& node = Own(shared);
     if (node.children.empty()) {

@@ -1,4 +1,4 @@
-// "Did you mean ...?"
+// Builds the "did you mean ...?" part of error messages about unknown names.
 #ifndef STAMPEDE_CORE_INTERNAL_SUGGEST_H_
 #define STAMPEDE_CORE_INTERNAL_SUGGEST_H_
 
@@ -27,7 +27,7 @@ inline std::size_t EditDistance(std::string_view a, std::string_view b) {
   return row.back();
 }
 
-// "; one of vsr, abd" with all of `names`; "" where there are none.
+// Lists all `names` as "; one of vsr, abd". Returns "" if there are none.
 template <class Names>
 std::string OneOf(const Names& names) {
   std::string list;
@@ -37,9 +37,9 @@ std::string OneOf(const Names& names) {
   return list;
 }
 
-// What follows "there is no 'NAME'": ", did you mean 'vsr'?" with the closest of `names` where one
-// is close, and then what there is, but of a long list only where nothing is close. Only the first
-// 64 letters of a name count: it may come from anywhere.
+// The text that follows "there is no 'NAME'": ", did you mean 'vsr'?" if one of `names` is close,
+// then the list of all names. A list of more than 32 names is omitted if there is a suggestion.
+// Only the first 64 characters of `name` are compared, because it is untrusted input.
 template <class Names>
 std::string Suggestion(std::string_view name, const Names& names) {
   constexpr std::size_t kShort = 32;

@@ -10,7 +10,7 @@ namespace {
 struct Unit {
   std::string_view name;
   std::int64_t microseconds;
-  int decimals;  // that a microsecond needs
+  int decimals;  // decimal places needed to show one microsecond
 };
 constexpr Unit kUnits[] = {{"us", 1, 0}, {"ms", 1'000, 3}, {"s", 1'000'000, 6}};
 

@@ -10,11 +10,11 @@
 
 namespace stampede {
 
-// The shortest text that ParseDuration reads back exactly.
+// Formats `span` without rounding, in the largest unit that gives a number of at least 1.
 std::string ShowDuration(Duration span);
 
-// Nothing where the text is not a number with at most microsecond precision and a unit (us, ms, s),
-// or is longer than an hour. Never negative.
+// Parses a non-negative number with a unit (us, ms, s) and at most microsecond precision. Returns
+// nullopt for any other text, and for a span longer than an hour.
 std::optional<Duration> ParseDuration(std::string_view text);
 
 // A point of virtual time as "7.382 ms".

@@ -1,4 +1,4 @@
-// How values are written as JSON; core/json.h says what they look like.
+// Writes values as JSON. core/json.h describes the format.
 #ifndef STAMPEDE_CORE_INTERNAL_TO_JSON_H_
 #define STAMPEDE_CORE_INTERNAL_TO_JSON_H_
 
@@ -24,7 +24,7 @@ inline constexpr std::uint64_t kExactInJson = std::uint64_t{1} << 53;
 
 void SetKey(Json& object, std::string_view key, Json&& value);
 
-// Other readers keep numbers as doubles: what is beyond 2^53 is written as a string.
+// Other readers keep numbers as doubles, so integers beyond 2^53 are written as strings.
 template <class I>
 Json IntegerToJson(I value) {
   if constexpr (std::is_signed_v<I>) {

@@ -1,4 +1,4 @@
-// The name of a type as its source has it, without its namespaces.
+// The name of a type as written in the source, without its namespaces.
 #ifndef STAMPEDE_CORE_INTERNAL_TYPE_NAME_H_
 #define STAMPEDE_CORE_INTERNAL_TYPE_NAME_H_
 
@@ -10,7 +10,7 @@ namespace stampede::internal {
 
 template <class T>
 constexpr std::string_view TypeName() {
-  // "... [with T = ns::Chain; ...]" of gcc, "... [T = ns::Chain]" of clang.
+  // gcc gives "... [with T = ns::Chain; ...]", clang gives "... [T = ns::Chain]".
   std::string_view name = __PRETTY_FUNCTION__;
   name.remove_prefix(name.find("T = ") + 4);
   name = name.substr(0, name.find_first_of(";]"));

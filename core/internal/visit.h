@@ -9,8 +9,8 @@
 
 namespace stampede::internal {
 
-// With more than 11 alternatives the library of gcc 12 calls through a table, so that it inlines
-// nothing. It also compiles five functions for each alternative of each visit.
+// Beyond 11 alternatives, the std::visit of gcc 12 calls through a table, which prevents inlining.
+// It also instantiates five functions for each alternative of each visit.
 template <std::size_t kFirst = 0, class Visitor, class Variant>
 [[gnu::always_inline]] constexpr decltype(auto) Visit(Visitor&& visitor, Variant& variant) {
   constexpr std::size_t kSize = std::variant_size_v<std::remove_const_t<Variant>>;

@@ -1,4 +1,4 @@
-// The smallest service worth replicating: one number.
+// Accumulator: a minimal service to replicate, whose state is one number.
 #ifndef STAMPEDE_CORE_KV_ACCUMULATOR_H_
 #define STAMPEDE_CORE_KV_ACCUMULATOR_H_
 
@@ -18,7 +18,7 @@ class Accumulator final : public Service {
  public:
   std::string Apply(std::string_view operation) override;
   static constexpr std::string_view kOperations = "add N, sub N";
-  // Whether the text is one of these.
+  // Whether the text is one of kOperations.
   static bool Knows(std::string_view operation);
   std::uint64_t Digest() const override { return Mix(static_cast<std::uint64_t>(sum_), 0); }
   std::unique_ptr<Service> Clone() const override { return std::make_unique<Accumulator>(*this); }

@@ -21,7 +21,7 @@ std::optional<std::string> TakeQuoted(std::string_view& text) {
 
 }  // namespace
 
-// Operations are short and plain words the rule: one pass by hand beats searching.
+// Operations are short and rarely quoted, so one hand-written pass is faster than searching.
 std::optional<Words> Words::Split(std::string_view text) {
   Words words;
   std::size_t begin = 0;

@@ -1,5 +1,5 @@
-// The text of operations: `put x 1`, `cas name "old value" new`. Words are separated by spaces; a
-// word with spaces, quotes or nothing in it stands in double quotes with \" and \\ escaped.
+// The text of operations: `put x 1`, `cas name "old value" new`. Spaces separate words. A word that
+// is empty or contains spaces or quotes is double-quoted, with the escapes \" and \\ inside.
 #ifndef STAMPEDE_CORE_KV_OPERATION_H_
 #define STAMPEDE_CORE_KV_OPERATION_H_
 
@@ -12,12 +12,12 @@
 
 namespace stampede::kv {
 
-// The words of one operation. Plain words are views into the text; only an escaped one is copied.
+// The words of one operation. They are views into the text, or copies if any word is quoted.
 class Words {
  public:
   static constexpr std::size_t kMost = 4;
 
-  // Nothing when the text has more than kMost words, or is not well formed.
+  // Returns nullopt if the text has more than kMost words or is malformed.
   static std::optional<Words> Split(std::string_view text);
 
   std::size_t size() const { return size_; }
@@ -30,11 +30,11 @@ class Words {
   static std::optional<Words> SplitQuoted(std::string_view text);
 
   std::array<std::string_view, kMost> plain_;
-  std::vector<std::string> unescaped_;  // all words, where any of them was quoted
+  std::vector<std::string> unescaped_;  // all words, if any of them was quoted
   std::size_t size_ = 0;
 };
 
-// `word` as it must stand in an operation's text.
+// Quotes and escapes `word`, if necessary, for use in an operation's text.
 std::string Quoted(std::string_view word);
 
 }  // namespace stampede::kv

@@ -21,19 +21,19 @@ class Service {
   Service& operator=(const Service&) { return *this; }
   virtual ~Service() = default;
 
-  // Executes one operation and answers. Total: an operation that makes no sense is answered with an
-  // error text and changes nothing, for a log may hold anything that a client sent.
+  // Executes one operation and returns its result. An invalid operation must return an error text
+  // and change nothing, because a log may hold anything that a client sent.
   virtual std::string Apply(std::string_view operation) = 0;
 
-  // A digest of the whole state: equal states, equal digests. Constant time, kept up by Apply.
+  // A digest of the whole state; equal states have equal digests. O(1): Apply keeps it up to date.
   virtual std::uint64_t Digest() const = 0;
 
   virtual std::unique_ptr<Service> Clone() const = 0;
 
-  mutable std::uint32_t references = 0;  // handles that hold it
+  mutable std::uint32_t references = 0;  // the number of handles that hold this service
 };
 
-// A service as a value: copying is a pointer until one of the copies executes something.
+// A service as a copy-on-write value: copies share the service until one of them calls Apply.
 class ServiceHandle {
  public:
   ServiceHandle() = default;
@@ -46,7 +46,7 @@ class ServiceHandle {
   }
   const Service& operator*() const { return *service_; }
 
-  // 0 without a service, as in a replica that is down: such states are compared and shown, too.
+  // 0 without a service, as in a replica that is down. Such states are also compared and shown.
   std::uint64_t Digest() const { return service_ ? service_->Digest() : 0; }
 
   friend bool operator==(const ServiceHandle& a, const ServiceHandle& b) {

@@ -9,7 +9,7 @@ namespace stampede::kv {
 namespace {
 
 std::uint64_t PairHash(std::string_view key, std::string_view value) {
-  if (value.empty()) return 0;  // a key that holds "" is like one never written
+  if (value.empty()) return 0;  // a key that holds "" equals a key that was never written
   Hasher hasher;
   hasher.Add(key);
   hasher.Add(value);

@@ -16,29 +16,29 @@ namespace stampede::kv {
 //   get KEY            answers the value
 //   put KEY VALUE      answers "ok"
 //   append KEY VALUE   adds to the end of the value; answers "ok"
-//   cas KEY OLD NEW    writes NEW where the value is OLD: "ok", otherwise "no"
+//   cas KEY OLD NEW    if the value is OLD, writes NEW and answers "ok"; else answers "no"
 // Any other text is answered with "error: ..." and changes nothing.
 class Store final : public Service {
  public:
   std::string Apply(std::string_view operation) override;
   static constexpr std::string_view kOperations =
       "get KEY, put KEY VALUE, append KEY VALUE, cas KEY OLD NEW";
-  // Whether the text is one of these.
+  // Whether the text is one of kOperations.
   static bool Knows(std::string_view operation);
   std::uint64_t Digest() const override { return digest_; }
   std::unique_ptr<Service> Clone() const override { return std::make_unique<Store>(*this); }
 
-  // The value of `key`, "" where never written. O(log keys).
+  // The value of `key`; "" if it was never written. O(log keys).
   std::string_view Get(std::string_view key) const;
 
  private:
   struct Item {
     std::string key;
     std::string value;
-    std::uint64_t hash = 0;  // of both; 0 while the value is ""
+    std::uint64_t hash = 0;  // hash of key and value; 0 while the value is ""
   };
 
-  Item& Find(std::string_view key);  // makes it where there is none
+  Item& Find(std::string_view key);  // inserts the key if it is missing
   void Changed(Item& item);
 
   std::vector<Item> items_;   // sorted by key

@@ -1,13 +1,13 @@
-// SharedLog: a replicated log as a value. Copying one, cutting it short and telling whether two are
-// equal take constant time, however long they are, so messages can carry whole logs.
+// SharedLog: a replicated log as a value. Copying and comparing take constant time and truncating
+// at most logarithmic time, so messages can carry whole logs.
 //
-// Entries live in immutable-once-written chunks that all copies share. A log is a pointer to its
-// last chunk and a length. The first copy to append writes into the free room of the shared chunk
-// (the others do not see beyond their length); a copy that then appends something else forks that
-// one chunk. Every entry stores the chain hash of the log up to it: two logs with equal chain
-// hashes at n hold the same first n entries.
+// Entries live in chunks that all copies share, and never change once written. A log is a pointer
+// to its last chunk and a length. The first copy to append writes into the free space of the shared
+// chunk, which other copies do not see beyond their length. A copy that then appends a different
+// entry forks that one chunk. Every entry stores the chain hash of the log up to it: two logs with
+// equal chain hashes at n hold the same first n entries.
 //
-// The first entries can be dropped: the log keeps their number and their chain hash.
+// A prefix of the entries can be dropped. The log keeps the prefix's length and chain hash.
 #ifndef STAMPEDE_CORE_LOG_SHARED_LOG_H_
 #define STAMPEDE_CORE_LOG_SHARED_LOG_H_
 
@@ -30,10 +30,10 @@ namespace stampede {
 template <class Entry>
 class SharedLog {
  public:
-  // Dropped entries count.
+  // Includes dropped entries.
   std::uint64_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  // So many of the first entries are not there any more.
+  // The length of the dropped prefix.
   std::uint64_t dropped() const { return dropped_; }
 
   // REQUIRES: dropped() < position <= size(). O(log(distance to the end / chunk size)).
@@ -44,7 +44,7 @@ class SharedLog {
   }
 
   // The hash of entries 1..position; 0 for position 0. REQUIRES: dropped() <= position <= size().
-  // As At().
+  // Costs the same as At().
   std::uint64_t ChainAt(std::uint64_t position) const {
     if (position == dropped_) return dropped_chain_;
     STAMPEDE_CHECK(dropped_ < position && position <= size_,
@@ -58,7 +58,7 @@ class SharedLog {
 
   void Append(const Entry& entry) { Append(entry, Mix(chain(), Fingerprint(entry))); }
 
-  // Drops every entry beyond `size`; nothing to do when there is none. REQUIRES: dropped() <= size.
+  // Removes all entries beyond `size`, if there are any. REQUIRES: dropped() <= size.
   void Truncate(std::uint64_t size) {
     if (size >= size_) return;
     STAMPEDE_CHECK(dropped_ <= size, "a log is cut where it has entries");
@@ -66,10 +66,9 @@ class SharedLog {
     size_ = size;
   }
 
-  // Drops the first `count` entries; nothing to do when so many are dropped already. Once the
-  // dropped ones fill some chunks, what is left moves to chunks of its own, so that their memory
-  // can go. O(entries left). REQUIRES:
-  // count <= size().
+  // Drops the first `count` entries, unless they are already dropped. Once the dropped entries fill
+  // two chunks, the remaining entries are copied to new chunks, so that the old ones can be freed.
+  // O(entries left). REQUIRES: count <= size().
   void DropFirst(std::uint64_t count) {
     if (count <= dropped_) return;
     if (tail_ && count - tail_->first_base < 2 * kChunkSize) {
@@ -92,8 +91,8 @@ class SharedLog {
   }
 
   // Appends source's entries size()+1 .. last. REQUIRES: size() <= last <= source.size(), and
-  // source.dropped() <= size(). Constant time where both logs agree so far (one then is the other's
-  // prefix) and the source has dropped no more than this one, else O(entries).
+  // source.dropped() <= size(). Costs the same as At() if this log is a prefix of `source` and
+  // `source` has dropped no more than this log; else O(entries).
   void ExtendFrom(const SharedLog& source, std::uint64_t last) {
     if (source.dropped_ <= dropped_ && source.ChainAt(size_) == chain()) {
       const std::uint64_t dropped = dropped_;
@@ -106,8 +105,8 @@ class SharedLog {
     while (size_ < last) Append(source.At(size_ + 1));
   }
 
-  // Whether one is a prefix of the other, as far as can be told: where one has dropped all that the
-  // other has, nothing speaks against it.
+  // Whether one log is a prefix of the other. Also true if they cannot be compared, because one has
+  // dropped more entries than the other has.
   friend bool Comparable(const SharedLog& a, const SharedLog& b) {
     if (a.tail_ && a.tail_.get() == b.tail_.get()) return true;  // both end in the same chunk
     const std::uint64_t shorter = std::min(a.size_, b.size_);
@@ -141,15 +140,15 @@ class SharedLog {
 
     mutable std::uint32_t references = 0;
     std::uint32_t filled = 0;
-    std::uint64_t base = 0;        // entries before this chunk
-    std::uint64_t first_base = 0;  // that of the earliest chunk which it keeps alive
+    std::uint64_t base = 0;        // the number of entries before this chunk
+    std::uint64_t first_base = 0;  // `base` of the earliest chunk that this one keeps alive
     Ref<Chunk> previous;           // keeps all earlier chunks alive
-    Chunk* jump = nullptr;         // an earlier one, further back
+    Chunk* jump = nullptr;         // an earlier chunk, for skipping; see NewChunk
     std::array<std::uint64_t, kChunkSize> chain = {};
     std::array<Entry, kChunkSize> entries = {};
   };
 
-  // `link` is the chain hash with the entry.
+  // `link` is the chain hash up to and including the entry.
   void Append(const Entry& entry, std::uint64_t link) {
     std::size_t used = tail_ ? size_ - tail_->base : 0;
     if (tail_ && used < tail_->filled && tail_->chain[used] == link) {  // already written by a copy
@@ -209,7 +208,7 @@ class SharedLog {
   Ref<Chunk> tail_;
   std::uint64_t size_ = 0;
   std::uint64_t dropped_ = 0;
-  std::uint64_t dropped_chain_ = 0;  // of the entries dropped
+  std::uint64_t dropped_chain_ = 0;  // the chain hash of the dropped entries
 };
 
 }  // namespace stampede
