@@ -1,4 +1,4 @@
-// Bytes of hosted code: what a message or a record holds.
+// Bytes: the content of a hosted node's message or record.
 #ifndef STAMPEDE_HOSTED_BYTES_H_
 #define STAMPEDE_HOSTED_BYTES_H_
 
@@ -11,14 +11,14 @@
 
 namespace stampede::hosted {
 
-// Immutable and shared: a copy is a pointer. They may be anything, and are shown as text, in which
-// \x1f stands for a byte that is no printable character. Where they are many, the first are shown.
+// Arbitrary bytes, immutable and shared: copying copies a pointer. They are shown as text, with
+// unprintable bytes escaped as in \x1f. Only the first 240 bytes are shown.
 class Bytes {
  public:
   Bytes() = default;
   explicit Bytes(std::string bytes) : payload_(std::move(bytes)) {}
 
-  // As long as some copy exists.
+  // Valid as long as any copy of this object exists.
   std::string_view view() const { return payload_.bytes(); }
 
   friend bool operator==(const Bytes&, const Bytes&) = default;

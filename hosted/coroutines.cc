@@ -31,7 +31,7 @@ void Coroutines::Spawn(Task<> task) {
   tasks_.emplace(number, Supervise(std::move(task), number));
 }
 
-// A coroutine cannot destroy itself, and its exception would stay in it.
+// Posted callbacks rethrow the task's exception and destroy the task: a coroutine can do neither.
 Task<> Coroutines::Supervise(Task<> task, std::uint64_t number) {
   try {
     co_await task;
@@ -41,7 +41,7 @@ Task<> Coroutines::Supervise(Task<> task, std::uint64_t number) {
   env_.Post([this, number] { tasks_.extract(number); });
 }
 
-// The latest first: it may use variables of the task that spawned it.
+// Destroys the newest task first, because it may use variables of the task that spawned it.
 void Coroutines::EndTasks() {
   while (!tasks_.empty()) tasks_.extract(std::prev(tasks_.end()));
 }
@@ -52,7 +52,7 @@ Task<> Coroutines::Sleep(Duration time) {
   co_await due.Wait();
 }
 
-// A message holds the number of its call, whether it is the reply, and its bytes.
+// A message holds its call number, a flag that marks replies, and its bytes.
 void Coroutines::Send(std::uint16_t to, std::string_view name, std::string_view bytes) {
   env_.Send(to, name, Pack(std::uint64_t{0}, false, bytes));
 }

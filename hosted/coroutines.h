@@ -46,9 +46,9 @@ class Signal {
   Signal& operator=(const Signal&) = delete;
   ~Signal();
 
-  // The coroutine goes on when the call at hand has returned.
+  // Resumes the waiting coroutine after the current callback has returned.
   void Set() { Setter()(); }
-  // Calls Set(), if the signal still exists.
+  // Returns a callback that calls Set() if the signal still exists.
   Env::Callback Setter();
   void SetAfter(Duration time);
   // REQUIRES: the signal is a local variable of the coroutine that waits.
@@ -73,7 +73,7 @@ class Signal {
   Env::TimerId timer_;
 };
 
-// A queue between the coroutines of one node. Each value goes to one of those that wait.
+// A queue between the coroutines of one node. Each value goes to one waiting coroutine.
 template <class T>
 class Channel {
  public:
@@ -81,11 +81,11 @@ class Channel {
 
   void Push(T value) {
     values_.push_back(std::move(value));
-    // All wake up: the first of them may be cancelled before its turn.
+    // Wakes all waiters, because the first one may be cancelled before it runs.
     for (const Env::Callback& wake : std::exchange(waiting_, {})) wake();
   }
   Task<T> Pop() { co_return *co_await Pop(std::nullopt); }
-  // Nothing if no value comes in time.
+  // Returns nullopt if no value arrives in time.
   Task<std::optional<T>> Pop(std::optional<Duration> timeout) {
     const LocalTime deadline = env_.Now() + timeout.value_or(Duration());
     while (values_.empty()) {
@@ -111,11 +111,11 @@ struct Received {
   std::uint16_t from = 0;
   std::string_view name;
   std::string bytes;
-  std::uint64_t call = 0;  // names the Call() that sent it; 0 for a Send()
+  std::uint64_t call = 0;  // identifies the Call() that sent the message; 0 for a Send()
 };
 
-// The base of a node's class. Such a node sends through these functions, and not through its Env:
-// its messages begin with the number of their call.
+// The base class of a coroutine node. The node must send through these functions, not through its
+// Env, because its messages begin with a call number.
 class Coroutines {
  public:
   explicit Coroutines(Env& env) : env_(env), inbox_(env) {}
@@ -124,28 +124,28 @@ class Coroutines {
 
   Env& env() const { return env_; }
 
-  // Keeps the task until it is done or the node crashes. Its exception is a finding.
+  // Keeps the task until it is done or the node crashes. An uncaught exception is a finding.
   void Spawn(Task<> task);
 
   Task<> Sleep(Duration time);
 
   void Send(std::uint16_t to, std::string_view name, std::string_view bytes);
-  // The next message that is no reply; nothing if none comes in time.
+  // Returns the next message that is not a reply, or nullopt after the timeout.
   Task<Received> Receive() { return inbox_.Pop(); }
   Task<std::optional<Received>> Receive(Duration timeout) { return inbox_.Pop(timeout); }
-  // Sends a message once, and gives its first reply; nothing if none comes in time.
+  // Sends a message once. Returns the first reply, or nullopt after the timeout.
   Task<std::optional<Received>> Call(std::uint16_t to, std::string_view name,
                                      std::string_view bytes, Duration timeout);
   void Reply(const Received& request, std::string_view name, std::string_view bytes);
 
-  // Appends the record, and ends when it is durable.
+  // Appends the record, and completes when it is durable.
   Task<> Write(File& file, std::string record);
-  // Each ends when the sync of Env or FileSystem is done.
+  // Each task completes when the corresponding sync of Env or FileSystem is done.
   Task<> Sync();
   Task<absl::Status> SyncFile(std::string_view path);
   Task<> SyncFolder(std::string_view folder);
 
-  // For Hosted.
+  // Called by Hosted.
   void OnMessage(const Message& message);
   void EndTasks();
 
@@ -157,9 +157,9 @@ class Coroutines {
 
   Env& env_;
   Channel<Received> inbox_;
-  // A reply to a call from before a crash must not answer a call of today.
+  // Starts at the incarnation, so that a reply to a call before a crash matches no later call.
   std::uint64_t calls_made_ = std::uint64_t{env_.incarnation()} << 32;
-  std::map<std::uint64_t, Channel<Received>*> calls_;  // those that wait for their replies
+  std::map<std::uint64_t, Channel<Received>*> calls_;  // the calls that are waiting for a reply
   std::uint64_t spawned_ = 0;
   std::map<std::uint64_t, Task<>> tasks_;
 };

@@ -10,10 +10,10 @@ namespace stampede::hosted {
 
 namespace {
 
-// So many syncs may queue up at the disk. Those that come on top are done as one.
+// The most syncs that may be pending at the disk. Further requests are merged into one sync.
 constexpr std::uint64_t kMostSyncs = 4;
 
-// The place of a name; the number of names where it is none.
+// The index of `name` in `names`, or names.size() if it is missing.
 std::size_t PlaceOf(std::string_view name, std::span<const std::string_view> names) {
   return static_cast<std::size_t>(std::find(names.begin(), names.end(), name) - names.begin());
 }
@@ -141,7 +141,7 @@ const Disk::Files& Disk::files() const {
   return body_ ? body_->files : none;
 }
 
-// No file is ever removed, so as many files have the same names.
+// Files are never removed, so an equal number of files implies equal names.
 bool Disk::Holds(const std::map<std::string, File>& files) const {
   return std::equal(files.begin(), files.end(), this->files().begin(), this->files().end(),
                     [](const auto& a, const auto& b) { return a.second == b.second; });
@@ -193,14 +193,14 @@ void Host::Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy, FileFault
   env_.failed_claim_.clear();
 }
 
-// One callback: those that are due at the same time get a step each.
+// Runs one callback. Timers that are due at the same time get a step each.
 void Host::Expire(std::size_t timer_kind) {
   auto& [set, next] = env_.timers_[timer_kind];
   next.reset();
   if (set.empty()) return;
   const auto first = set.begin();
   if (const Duration early = first->first.first - env_.now_; early > Duration()) {
-    env_.ahead_ = env_.ahead_ + early;  // it was fired by hand
+    env_.ahead_ = env_.ahead_ + early;  // the timer was fired early, by a command
     env_.now_ = env_.now_ + early;
   }
   const Env::Callback callback = std::move(first->second);
@@ -225,7 +225,7 @@ void Host::End() {
     callback();
   }
   IssueWantedSync();
-  if (!env_.sync_wanted_) WriteChanges();  // they may survive by chance
+  if (!env_.sync_wanted_) WriteChanges();  // unsynced writes may still survive a crash
   TellTimers();
   env_.outlet_ = nullptr;
 }
@@ -240,7 +240,7 @@ void Host::IssueWantedSync() {
   if (env_.sync_wanted_ && env_.issued_ - env_.synced_ < kMostSyncs) IssueSync();
 }
 
-// Of all that was written so far. What was held back for it may go to the world, which holds it
+// Syncs all writes so far. Then hands the held messages and answers to the World, which delays them
 // until the sync is done.
 void Host::IssueSync() {
   env_.sync_wanted_ = false;
@@ -249,7 +249,7 @@ void Host::IssueSync() {
   for (Env::Held& held : std::exchange(env_.held_, {})) env_.Leave(std::move(held));
 }
 
-// The world has one timer for each name: the next one that runs out.
+// The World has one timer per name. Sets it to the earliest of the node's timers with that name.
 void Host::TellTimers() {
   for (std::size_t kind = 0; kind < env_.timers_.size(); ++kind) {
     auto& [set, next] = env_.timers_[kind];

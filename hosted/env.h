@@ -1,7 +1,7 @@
-// What a hosted node has of the world.
+// Env: a hosted node's interface to the simulated network, clock and disk.
 //
-// A hosted node is a live object with callbacks: a class as servers have them, or a library in C.
-// hosted/hosted.h says what such a class looks like, and makes a protocol of it.
+// A hosted node is a live object with callbacks, such as a server's class or a C library.
+// hosted/hosted.h describes such a class and turns it into a protocol.
 #ifndef STAMPEDE_HOSTED_ENV_H_
 #define STAMPEDE_HOSTED_ENV_H_
 
@@ -36,31 +36,31 @@ class Outlet;
 
 struct Message {
   std::uint16_t from = 0;
-  std::size_t type = 0;   // place of its name in Node::kMessages
-  std::string_view name;  // that one
+  std::size_t type = 0;   // index of the message's name in Node::kMessages
+  std::string_view name;  // Node::kMessages[type]
   std::string_view bytes;
 };
 
-// What a client asks where a node names no operations of its own: to write this number, or to read
-// the one that was written last. The answer is the number that is there then.
+// The default client operation, for nodes that define none: write this number, or read if it is
+// empty. The answer is the register's value after the operation.
 using Operation = std::optional<std::uint64_t>;
 
-// Where the answer to an operation goes. A client repeats a request until it has the answer. Then
-// it goes on to a request with a greater number.
+// Identifies a client's request, for Env::Answer. A client repeats a request until it is answered.
+// Its next request has a greater number.
 struct Request {
   std::uint16_t client = 0;
   std::uint64_t number = 0;
 };
 
-// A command that a node has executed as the `index`-th of all.
+// A command that a node has executed at position `index` of the replicated log.
 struct Execution {
   std::uint64_t index = 0;
   Bytes command;
   STAMPEDE_FIELDS(Execution, index, command)
 };
 
-// Of one start of one node: after a crash, another object with another Env goes on with what was on
-// the disk. What an object does to it while it is destroyed has no effect.
+// The environment of one incarnation of a node. After a crash, a new object with a new Env starts
+// from the surviving disk contents. Calls made while the object is being destroyed have no effect.
 class Env {
  public:
   using Callback = std::function<void()>;
@@ -68,11 +68,11 @@ class Env {
   Env(const Env&) = delete;
   Env& operator=(const Env&) = delete;
 
-  std::uint16_t self() const { return self_; }                // from 0
-  std::uint16_t nodes() const { return nodes_; }              // so many there are
-  std::uint32_t incarnation() const { return incarnation_; }  // how often it has started before
-  // The node's own clock: it begins anywhere and may be wrong, but does not go back. A timer that
-  // a scenario fires before its time is due all the same: the clock leaps to that time.
+  std::uint16_t self() const { return self_; }                // this node's index, from 0
+  std::uint16_t nodes() const { return nodes_; }              // the number of nodes
+  std::uint32_t incarnation() const { return incarnation_; }  // the number of earlier starts
+  // The node's own clock. It starts at any value and may be wrong, but never goes back. If a
+  // scenario fires a timer early, the clock jumps to that timer's deadline.
   LocalTime Now() const { return now_; }
   std::uint64_t Random();
   std::int64_t Random(std::int64_t low, std::int64_t high);  // both included
@@ -89,10 +89,10 @@ class Env {
 
   // ------------------------------------------------------------------------------- Messages ---
 
-  // To another node, or to itself. `name` is one of Node::kMessages, or its place there.
+  // Sends to any node, including this one. `name` is in Node::kMessages; `type` is an index there.
   void Send(std::uint16_t to, std::string_view name, std::string bytes);
   void Send(std::uint16_t to, std::size_t type, std::string bytes);
-  // To the client, which takes it for the result of its operation.
+  // Sends the result of an operation to the client.
   template <class Result>
   void Answer(const Request& request, Result result) {
     if constexpr (std::integral<Result>) {
@@ -104,44 +104,44 @@ class Env {
 
   // ------------------------------------------------------------------------------ Callbacks ---
 
-  // Calls it when the call at hand has returned, before anything else happens to the node.
+  // Runs the callback after the current call returns, before the node's next input.
   void Post(Callback callback);
 
-  // Names one timer; a default one names none.
+  // Identifies a timer. A default-constructed id identifies none.
   struct TimerId {
     std::size_t kind = 0;
     LocalTime at;
     std::uint64_t number = 0;
   };
-  // Calls it `after` so long, once. Any number of timers may be set. `name` is one of
-  // Node::kTimers; scenarios and reports know the timers by it.
+  // Runs the callback once, when `after` has passed. Any number of timers may be set. `name` is one
+  // of Node::kTimers, and identifies the timer in scenarios and reports.
   TimerId SetTimer(std::string_view name, Duration after, Callback callback);
-  // A timer of the first name.
+  // Uses the first name in Node::kTimers.
   TimerId SetTimer(Duration after, Callback callback);
-  // Nothing happens where it has run out or was cancelled.
+  // Does nothing if the timer has expired or was cancelled.
   void CancelTimer(const TimerId& timer);
 
   // ----------------------------------------------------------------------------------- Disk ---
 
-  // The file of that name, new where there is none. The reference stays valid. Changes are seen at
-  // once; a crash loses those that were not synced, or some of the latest of them, or none.
+  // Opens the file, creating it if necessary. The reference stays valid. Changes are visible at
+  // once. A crash loses all unsynced changes, only the latest of them, or none.
   File& OpenFile(const std::string& name) { return files_[name]; }
-  // Files of bytes, which a crash can tear. They are apart from the files of records above.
+  // Files of bytes, which a crash can tear. They are separate from the record files above.
   FileSystem& file_system() { return file_system_; }
-  // Calls `done` when all that was written until now is durable. The node goes on meanwhile.
+  // Calls `done` when all writes so far are durable. The node keeps running meanwhile.
   void Sync(Callback done);
-  // Returns when all that was written until now is durable. (So the node seems to do what follows
-  // at once, but nobody hears of it before that time.)
+  // A blocking sync of all writes so far. The call returns at once, but the node's later messages
+  // and answers are held until the writes are durable.
   void SyncNow();
 
   // -------------------------------------------------------------------------------- Findings ---
 
-  // Says that the node executes this command of a replicated log, as the `index`-th of all. No two
-  // nodes may execute different ones at one place.
+  // Reports that the node executes this command at position `index` of a replicated log. No two
+  // nodes may execute different commands at the same position.
   void Execute(std::uint64_t index, std::string_view command);
-  // A finding: `claim`, which should hold, does not.
+  // Reports a violation: `claim` should hold but does not.
   void Fail(std::string_view claim);
-  // As Effects::Log: a line for whoever follows the run, free where nobody does.
+  // Like Effects::Log: adds a line to the story. Costs nothing if the run is not observed.
   template <class... Values>
   void Log(stampede::internal::LogFormat<std::type_identity_t<Values>...> format,
            const Values&... values) {
@@ -149,9 +149,9 @@ class Env {
       AddLine(
           stampede::internal::LogLine(format.text(), {stampede::internal::LogValue(values)...}));
   }
-  // Whether anybody follows the run.
+  // Whether log lines are collected.
   bool Logs() const;
-  // A point of Node::Mark was reached; see docs/your-own-protocol.md.
+  // Records that a point of Node::Mark was reached; see docs/your-own-protocol.md.
   template <class Mark>
   void Note(Mark mark) {
     NoteMark(static_cast<std::size_t>(mark));
@@ -167,12 +167,12 @@ class Env {
     std::size_t type = 0;
     Bytes bytes;
     Request request;
-    std::any result;  // of an answer
+    std::any result;  // set only for an answer
   };
   // Timers of one name.
   struct Timers {
     std::map<std::pair<LocalTime, std::uint64_t>, Callback> set;
-    std::optional<LocalTime> next;  // what the world knows
+    std::optional<LocalTime> next;  // the deadline that was last given to the World
   };
 
   Env() = default;
@@ -196,9 +196,9 @@ class Env {
   std::span<const std::string_view> timer_names_;
 
   LocalTime now_;
-  Duration ahead_;  // of the clock that the world gives the node
+  Duration ahead_;  // how far Now() is ahead of the clock that the World gives the node
   std::uint64_t entropy_ = 0;
-  std::uint64_t draws_ = 0;  // in this step
+  std::uint64_t draws_ = 0;  // Random() calls in this step
 
   std::vector<Timers> timers_;  // by name
   std::uint64_t timers_set_ = 0;
@@ -207,11 +207,11 @@ class Env {
   std::map<std::string, File> files_;
   FileSystem file_system_{*this};
   std::uint64_t synced_ = 0;   // number of the last sync that is done
-  std::uint64_t issued_ = 0;   // of the last one that the world knows
-  std::uint64_t barrier_ = 0;  // what leaves waits for this one
-  bool sync_wanted_ = false;   // one more, for what was written since
+  std::uint64_t issued_ = 0;   // number of the last sync that was given to the World
+  std::uint64_t barrier_ = 0;  // outgoing messages and answers wait for the sync with this number
+  bool sync_wanted_ = false;   // a further sync is requested but not yet issued
   std::deque<std::pair<std::uint64_t, Callback>> syncs_;
-  std::vector<Held> held_;  // behind a barrier that is not issued yet
+  std::vector<Held> held_;  // held until the sync `barrier_` is issued
   std::vector<Execution> executed_;
   std::string failed_claim_;
 };

@@ -1,4 +1,4 @@
-// A file of a hosted node.
+// File: a hosted node's file of numbered records.
 #ifndef STAMPEDE_HOSTED_FILE_H_
 #define STAMPEDE_HOSTED_FILE_H_
 
@@ -14,8 +14,8 @@
 
 namespace stampede::hosted {
 
-// Records with numbers that grow by one. Records can be added behind the last one, and dropped at
-// both ends. A copy costs nothing, however long the file is.
+// A sequence of consecutively numbered records. Records can be appended, and dropped at both ends.
+// Copying takes constant time.
 class File {
  public:
   // The numbers of the first and the last record. An empty file has first() == last() + 1.
@@ -26,26 +26,26 @@ class File {
   // REQUIRES: there is such a record. Valid until the file changes.
   std::string_view At(std::uint64_t number) const { return records_.At(number - before_).view(); }
 
-  // All of them, in order.
+  // All records, in order.
   std::vector<std::string> Records() const;
 
   void Append(std::string record) { records_.Append(Bytes(std::move(record))); }
-  // Drops the records behind `last`, or those before `first`.
+  // Drops the records after `last`, or before `first`.
   void DropAfter(std::uint64_t last);
   void DropBefore(std::uint64_t first);
   // Drops all records. The next one gets the number `next`.
   void Clear(std::uint64_t next = 1);
-  // This record takes the place of all others, as number 1.
+  // Replaces all records with this one, which gets number 1.
   void Replace(std::string record);
 
   friend bool operator==(const File&, const File&) = default;
   void AddTo(Hasher& hasher) const;
-  // How many records there are, and the last one.
+  // Shows the range of record numbers and the last record.
   std::string ToString() const;
 
  private:
   SharedLog<Bytes> records_;
-  std::uint64_t before_ = 0;  // the number before that of the first record of records_
+  std::uint64_t before_ = 0;  // offset from a position in records_ to a record's number
 };
 
 }  // namespace stampede::hosted

@@ -118,7 +118,7 @@ void FileSystem::SyncFolder(std::string_view folder, std::function<void()> done)
   Sync({.kind = ChangeKind::kSyncFolder, .path = BytesOf(folder)}, std::move(done));
 }
 
-// The journal of a node without such files stays empty, and costs nothing.
+// If the node never uses the FileSystem, its journal stays empty and costs nothing.
 void FileSystem::Sync(const internal::Change& change, std::function<void()> done) {
   if (!journal_.empty()) {
     Do(change);

@@ -1,5 +1,5 @@
-// The file system of a hosted node: bytes in files, with no more promises than POSIX makes.
-// docs/bring-your-code.md says what a crash leaves of them.
+// The file system of a hosted node: files of bytes, with only the guarantees of POSIX.
+// docs/bring-your-code.md describes which data survives a crash.
 #ifndef STAMPEDE_HOSTED_FILE_SYSTEM_H_
 #define STAMPEDE_HOSTED_FILE_SYSTEM_H_
 
@@ -23,7 +23,7 @@ class Host;
 }  // namespace internal
 
 // Paths are names with slashes: "wal/3" is in the folder "wal", "meta" in the folder "". Folders
-// need not be made. A call on a missing file returns NotFound, unless it writes.
+// need not be created. A call on a missing file returns NotFound, except for Write and Append.
 class FileSystem {
  public:
   static constexpr std::uint64_t kLargestFile = std::uint64_t{64} << 20;
@@ -35,25 +35,25 @@ class FileSystem {
   absl::StatusOr<std::uint64_t> Size(std::string_view path) const;
   // The paths of the files in the folder, sorted.
   std::vector<std::string> List(std::string_view folder) const;
-  // At most `size` bytes. Unavailable under the fault `read-errors`.
+  // Reads at most `size` bytes. Returns Unavailable under the fault `read-errors`.
   absl::StatusOr<std::string> Read(std::string_view path, std::uint64_t offset = 0,
                                    std::uint64_t size = kLargestFile) const;
 
-  // Both make a missing file, and return how many bytes they wrote: half of them under the fault
-  // `short-writes`. ResourceExhausted if the file would grow under the fault `full-disk`.
+  // Both create a missing file and return the number of bytes written, only half under the fault
+  // `short-writes`. Under `full-disk` they return ResourceExhausted if the file would grow.
   absl::StatusOr<std::size_t> Write(std::string_view path, std::uint64_t offset,
                                     std::string_view bytes);
   absl::StatusOr<std::size_t> Append(std::string_view path, std::string_view bytes);
-  // A longer file is filled with zeros.
+  // If the file grows, the new part is filled with zeros.
   absl::Status Truncate(std::string_view path, std::uint64_t size);
-  // Replaces `to` in one step, also for a crash. A sync of the folder of `to` makes that durable.
+  // Replaces `to` atomically, even across a crash. Syncing the folder of `to` makes this durable.
   absl::Status Rename(std::string_view from, std::string_view to);
   absl::Status Remove(std::string_view path);
 
-  // Makes the bytes and the size of a file durable, but not its name. With `done` the node goes on
-  // meanwhile, as in Env::Sync. Without it the call blocks, as Env::SyncNow does.
+  // Makes the bytes and the size of a file durable, but not its name. With `done` the node keeps
+  // running, as in Env::Sync. Without it the call blocks, as Env::SyncNow does.
   absl::Status SyncFile(std::string_view path, std::function<void()> done = nullptr);
-  // The same for the names in a folder.
+  // Makes the names in a folder durable. `done` works as in SyncFile.
   void SyncFolder(std::string_view folder, std::function<void()> done = nullptr);
 
  private:
@@ -67,7 +67,7 @@ class FileSystem {
 
   Env& env_;
   internal::Journal journal_;
-  internal::Image image_;  // of the whole journal
+  internal::Image image_;  // the result of applying the whole journal
   FileFaults faults_;
 };
 

@@ -8,10 +8,10 @@
 
 namespace stampede::hosted {
 
-// Each block comes from malloc alone, so that sanitizers see what a library does with it.
+// Each block is a separate malloc, so that sanitizers can check the library's use of it.
 struct alignas(std::max_align_t) Heap::Block {
   Block* next = nullptr;
-  Block** link = nullptr;  // that points to this block
+  Block** link = nullptr;  // the pointer that points to this block
   std::size_t size = 0;
 };
 
@@ -25,7 +25,7 @@ void Heap::Use() {
 
 void* Heap::Allocate(std::size_t size) {
   STAMPEDE_CHECK(current != nullptr, "a heap is used in steps of hosted nodes");
-  // The calloc of glibc 2.36 passes by the thread's cache of small blocks.
+  // Uses malloc and memset, because calloc in glibc 2.36 bypasses the thread cache of small blocks.
   auto* block = static_cast<Block*>(std::malloc(sizeof(Block) + size));
   if (block == nullptr) return nullptr;
   std::memset(static_cast<void*>(block + 1), 0, size);

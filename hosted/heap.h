@@ -1,4 +1,4 @@
-// Memory for libraries in C that let their user choose where it comes from.
+// Heap: per-node memory for C libraries that accept a custom allocator.
 #ifndef STAMPEDE_HOSTED_HEAP_H_
 #define STAMPEDE_HOSTED_HEAP_H_
 
@@ -6,19 +6,18 @@
 
 namespace stampede::hosted {
 
-// All that a library allocates while it runs in one node. A crash drops it as a whole, as a power
-// failure does: the library need not be closed, and may be in the middle of something. Each node
-// has a heap of its own for each of its starts; the functions below use that of the node whose step
-// is being taken.
+// Owns all memory that a library allocates in one node. A crash frees it all at once, like a power
+// failure, so the library need not be closed and may be in mid-operation. Each incarnation of a
+// node has its own heap. The static functions use the heap of the node that is taking a step.
 class Heap {
  public:
-  // As calloc, realloc and free. All memory is zero at first, so that what a library leaves unset
-  // is the same in each process. REQUIRES: a hosted node takes a step.
+  // Like calloc, realloc and free. New memory is zeroed, so that bytes which a library leaves
+  // uninitialized are the same in every process. REQUIRES: a hosted node is taking a step.
   static void* Allocate(std::size_t size);
   static void* Reallocate(void* block, std::size_t size);
   static void Free(void* block);
 
-  // The same as libraries take them, with a pointer of the user's first.
+  // Variants for allocator hooks whose first argument is a user-data pointer.
   static void* HookMalloc(void*, std::size_t size) { return Allocate(size); }
   static void* HookCalloc(void*, std::size_t n, std::size_t size) { return Allocate(n * size); }
   static void* HookRealloc(void*, void* block, std::size_t size) { return Reallocate(block, size); }
@@ -29,12 +28,12 @@ class Heap {
   Heap& operator=(const Heap&) = delete;
   ~Heap();
 
-  // From here on this thread uses this one.
+  // Makes this the current heap of the calling thread.
   void Use();
 
  private:
   struct Block;
-  Block* blocks_ = nullptr;  // a list
+  Block* blocks_ = nullptr;  // head of the list of allocated blocks
 };
 
 }  // namespace stampede::hosted

@@ -1,5 +1,5 @@
-// Live objects as a protocol: classes with callbacks, or a library in C, under the same World,
-// faults, checks and reports as protocols that are pure functions.
+// Hosted<Node> turns a class with callbacks, or a C library, into a protocol. It runs under the
+// same World, faults, checks and reports as protocols that are pure functions.
 //
 //   class Counter {
 //    public:
@@ -9,33 +9,33 @@
 //   };
 //   return stampede::Main<stampede::Hosted<Counter>>(argc, argv);   // in main()
 //
-// What else such a class may have:
+// Optional members of such a class:
 //
 //   static constexpr auto kTimers = Names(...)      names for Env::SetTimer; default: one, "timer"
 //   void OnRequest(const Request&, const Operation&)
-//                                    a client asks; without it there are no clients
-//   ReplicaSummary Summary() const   who leads and how long its log is, for strategies, checks
-//                                    and reports; default: it serves, in term 0
-//   State()                          a struct with a field list: what reports, scenarios and
-//                                    invariants of your own see of it (replica.state)
+//                                    handles a client's request; without it there are no clients
+//   ReplicaSummary Summary() const   leadership and log length, for strategies, checks and
+//                                    reports; default: serving, in term 0
+//   State()                          returns a struct with a field list, which reports, scenarios
+//                                    and your own invariants see as replica.state
 //   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
-//   Operation, Result, and static Operation DrawOperation(key, client, index): other operations
-//                                    than those of a register
-//   kName, kNetwork                  as those of a protocol
+//   Operation, Result, and static Operation DrawOperation(key, client, index): your own operations
+//                                    instead of the default register operations
+//   kName, kNetwork                  as in core/protocol.h
 //
-// Checked are: no term has two leaders; no two nodes execute different commands at one place
-// (Env::Execute); what clients are answered is linearizable; and what must happen after healing.
-// For other members of core/protocol.h, such as Budget or CanProgress, and for invariants of your
-// own, give the protocol a name:
+// The default checks are: no term has two leaders; no two nodes execute different commands at one
+// position (Env::Execute); the clients' history is linearizable; and liveness after healing. To add
+// other members of core/protocol.h, such as Budget or CanProgress, or your own invariants, derive a
+// struct:
 //
 //   struct CounterCluster : stampede::Hosted<Counter, CounterCluster> {
 //     static stampede::FaultBudget Budget(const stampede::Cluster<CounterCluster>&);
 //   };
 //
-// An object is one start of its node. A crash destroys it without effect on anything outside of it,
-// and a restart makes another one, with the files that are left. What its constructor and
-// destructor do counts as a step. Objects are never copied: where the debugger goes back, or a
-// finding is shrunk, the run is made again.
+// An object is one incarnation of its node. A crash destroys it without any outside effect. A
+// restart creates a new object with the surviving files. The constructor and the destructor each
+// count as a step. Objects are never copied: the run is repeated from the start when the debugger
+// goes back or a finding is shrunk.
 #ifndef STAMPEDE_HOSTED_HOSTED_H_
 #define STAMPEDE_HOSTED_HOSTED_H_
 
@@ -69,7 +69,7 @@
 
 namespace stampede {
 
-// `Self` is the struct that derives from this, where there is one.
+// `Self` is the derived struct, if there is one.
 template <class Node, class Self = void>
 struct Hosted : hosted::internal::ClientsOf<Node>,
                 hosted::internal::KnobOf<Node>,
@@ -90,7 +90,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     STAMPEDE_FIELDS(Durable, disk)
   };
 
-  // The timers of a node, and that of a client.
+  // The node's timers, followed by the client's retry timer.
   enum class Timer : std::uint8_t {};
   friend constexpr auto EnumNames(Timer) {
     std::array<std::string_view, kTimerNames.size() + 1> names;
@@ -105,7 +105,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     Process& operator=(const Process&) = delete;
     ~Process() {
       host.DropCallbacks();
-      if constexpr (requires { node->EndTasks(); }) {  // they may use the node's members
+      if constexpr (requires { node->EndTasks(); }) {  // tasks may use the node's members
         if (node != nullptr) node->EndTasks();
       }
       node.reset();
@@ -115,7 +115,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     hosted::internal::Host host;
     std::unique_ptr<Node> node;
   };
-  // Where a step is known to end the process, that may be the object's own end.
+  // Leaks the process if the run has a fatal step, because that step may be the node's destructor.
   struct EndProcess {
     void operator()(Process* process) const {
       if (CurrentRunPosition().fatal_step == RunPosition::kNoStep) delete process;
@@ -123,11 +123,11 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
   };
   struct Replica {
     ReplicaSummary summary;
-    std::vector<hosted::Execution> executed;  // in the latest step
+    std::vector<hosted::Execution> executed;  // commands executed in the latest step
     typename hosted::internal::StateOf<Node>::Type state;
     std::unique_ptr<Process, EndProcess>
-        process;             // no field: what can be seen of it are the others
-    FileFaults file_faults;  // of the step at hand
+        process;             // not in the field list, which holds only the observable state
+    FileFaults file_faults;  // faults of the current step
     STAMPEDE_FIELDS(Replica, summary, executed, state)
   };
 
@@ -146,13 +146,13 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     hosted::internal::RealCallWatch watch;
     try {
       TakeStep(context, self, input, out);
-    } catch (const std::system_error&) {  // as std::thread throws when it is refused
+    } catch (const std::system_error&) {  // std::thread throws this if pthread_create is refused
       if (watch.failed_claim().empty()) throw;
     }
     out.Assert(watch.failed_claim().empty(), watch.failed_claim());
   }
 
-  // A client; see hosted::internal::Asking.
+  // The step of a client; see hosted::internal::Asking.
   template <class C>
   requires(hosted::internal::TakesRequests<Node>&&
                std::same_as<C, typename hosted::internal::Asking<
@@ -168,7 +168,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
       out.SetTimer(kAskAgain, Milliseconds(40));
     };
     if (const auto* boot = std::get_if<Boot<P>>(&input.event)) {
-      self.number = std::uint64_t{boot->incarnation} << 32;  // beyond those that it has forgotten
+      self.number = std::uint64_t{boot->incarnation} << 32;  // above all numbers used before
     } else if (const auto* invoke = std::get_if<Invoke<P>>(&input.event)) {
       ++self.number;
       self.waits = true;
@@ -190,7 +190,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
  private:
   static constexpr auto kAskAgain = static_cast<Timer>(kTimerNames.size());
 
-  // What a node sends, as the effects of a step.
+  // Turns a node's output into the effects of a step.
   class OutletTo final : public hosted::internal::Outlet {
    public:
     explicit OutletTo(Effects<P>& out) : out_(out) {}
@@ -294,8 +294,8 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
         receive.message);
   }
 
-  // What the node is like now. While it waits for a blocking sync, it is as it was: a crash would
-  // undo what it did since.
+  // Copies the node's observable state into `self`. Not called while the node waits for a blocking
+  // sync, because a crash would undo everything that the node did after starting the sync.
   static void Show(Process& process, Replica& self) {
     Node& node = *process.node;
     self.executed = process.host.TakeExecuted();
@@ -310,7 +310,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
 
 namespace hosted {
 
-// No two nodes, whatever has become of them since, execute different commands at one place.
+// No two nodes execute different commands at the same position, even if one has since crashed.
 template <class P>
 class SameCommands {
  public:
@@ -340,13 +340,13 @@ class SameCommands {
   }
 
  private:
-  // By place: who executed what. Never iterated.
+  // The first node and command that were seen at each position. Never iterated.
   absl::flat_hash_map<std::uint64_t, std::pair<NodeId, Bytes>> first_;
 };
 
 }  // namespace hosted
 
-// Those of a hosted node where its protocol names none.
+// The default invariants of a hosted protocol that defines no Invariants.
 template <class P>
 requires(
     requires { typename P::HostedNode; } &&

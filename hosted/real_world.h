@@ -1,5 +1,5 @@
-// A step of hosted code that reads the real clock or real random numbers, or starts a thread, is a
-// finding that names the call. internal/real_calls.h lists the calls.
+// Detects hosted code that reads the real clock or real random numbers, or starts a thread. Such a
+// step is a violation that names the call. internal/real_calls.h lists the calls.
 #ifndef STAMPEDE_HOSTED_REAL_WORLD_H_
 #define STAMPEDE_HOSTED_REAL_WORLD_H_
 
@@ -9,7 +9,7 @@ namespace stampede::hosted {
 
 namespace internal {
 
-// Watches this thread for such calls while it exists.
+// Watches the current thread for such calls during its lifetime.
 class RealCallWatch {
  public:
   RealCallWatch() : outer_(current_) { current_ = this; }
@@ -17,13 +17,13 @@ class RealCallWatch {
   RealCallWatch& operator=(const RealCallWatch&) = delete;
   ~RealCallWatch() { current_ = outer_; }
 
-  // Whether a call must not be made, because it breaks `claim`, a string literal.
+  // Returns true if the call is forbidden, and then records `claim`, a string literal.
   static bool Refuses(const char* claim) {
     if (current_ == nullptr || current_->allows_) return false;
     if (current_->failed_claim_.empty()) current_->failed_claim_ = claim;
     return true;
   }
-  // That of the first refused call; empty if there was none.
+  // The claim of the first refused call; empty if there was none.
   std::string_view failed_claim() const { return failed_claim_; }
   void Allow() { allows_ = true; }
 
@@ -36,7 +36,7 @@ class RealCallWatch {
 
 }  // namespace internal
 
-// Allows those calls while it exists: for code that has no effect on the run, such as a logger.
+// Allows such calls during its lifetime. For code that does not affect the run, such as a logger.
 class AllowRealWorld {
  public:
   AllowRealWorld() { watch_.Allow(); }

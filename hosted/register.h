@@ -1,4 +1,4 @@
-// What hosted nodes may replicate where they bring no service of their own.
+// Register: a default service to replicate, for hosted nodes that have none of their own.
 #ifndef STAMPEDE_HOSTED_REGISTER_H_
 #define STAMPEDE_HOSTED_REGISTER_H_
 
@@ -12,23 +12,23 @@
 
 namespace stampede::hosted {
 
-// One number. Clients repeat their requests, so a command can stand in a log more than once: the
-// register does it the first time, and then only repeats the result.
+// Holds one number. Clients repeat their requests, so a log can hold a command more than once. The
+// register executes it the first time, and afterwards only repeats the result.
 class Register {
  public:
-  // A request as a command for a log.
+  // Encodes a request as a log command.
   static std::string CommandOf(const Request& request, const Operation& operation) {
     return Pack(request.client, request.number, operation.has_value(), operation.value_or(0));
   }
 
-  // Whose command it is.
+  // Decodes the client and request number of a command.
   static Request RequestOf(std::string_view command) {
     Request request;
     Unpack(command, request.client, request.number);
     return request;
   }
 
-  // Executes a command; returns the number that is there then. Valid until the next call.
+  // Executes a command and returns the resulting value. The reference is valid until the next call.
   const std::uint64_t& Apply(std::string_view command) {
     std::uint16_t client = 0;
     std::uint64_t number = 0;
@@ -62,7 +62,7 @@ class Register {
 
  private:
   struct Latest {
-    std::uint64_t number = 0;  // of the latest request
+    std::uint64_t number = 0;  // the number of the client's latest request
     std::uint64_t result = 0;
   };
 

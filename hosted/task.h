@@ -25,8 +25,8 @@ struct TaskResult<void> {
 
 }  // namespace internal
 
-// A task starts when it is called, and runs until it must wait. `co_await` gives its result or its
-// exception, once. Destroying a task cancels it. Only the coroutine that owns a task awaits it.
+// A task starts when it is called, and runs until it must wait. `co_await` yields its result or
+// exception, once. Destroying a task cancels it. Only the coroutine that owns a task may await it.
 // NOLINTBEGIN(readability-identifier-naming): the language has chosen these names.
 template <class T = void>
 class [[nodiscard]] Task {

@@ -1,4 +1,4 @@
-// One hosted node without a World, for tests: the test says when timers run out and syncs end.
+// Runs one hosted node without a World, for tests. The test fires timers and finishes syncs.
 #ifndef STAMPEDE_HOSTED_TEST_HOST_H_
 #define STAMPEDE_HOSTED_TEST_HOST_H_
 
@@ -21,7 +21,7 @@ class TestHost final : internal::Outlet {
   Env& env() { return host_->env(); }
   FileSystem& files() { return env().file_system(); }
 
-  // Ends the step at hand, and begins the next.
+  // Ends the current step and begins the next.
   void NextStep(FileFaults faults = {}) {
     host_->End();
     host_->Begin(*this, LocalTime(), 0, faults);

@@ -1,9 +1,9 @@
-// Numbers and texts as one text, and back: for hosted code that has no format of its own.
+// Serializes numbers and strings, for hosted code that has no wire format of its own.
 //
 //   env.Send(0, "Stored", Pack(place, command));
 //   Unpack(message.bytes, place, command);
 //
-// One function can do both for a type of a library, where it takes a Writer or a Reader:
+// A function that takes either a Writer or a Reader can both write and read a library's type:
 //
 //   template <class Archive>
 //   void Carry(Archive& archive, Entry& entry) { archive(entry.term, entry.data); }
@@ -24,7 +24,7 @@
 
 namespace stampede::hosted {
 
-// A buffer of a library in C: a pointer `base` and a length `len`.
+// A C library's buffer type: a pointer `base` and a length `len`.
 template <class T>
 concept Buffer = requires(T& buffer) {
   requires std::is_pointer_v<decltype(buffer.base)>;
@@ -34,7 +34,7 @@ template <Buffer B>
 std::string_view View(const B& buffer) {
   return {static_cast<const char*>(buffer.base), buffer.len};
 }
-// With a copy of the bytes, in memory of the node's heap.
+// Returns a buffer with a copy of `bytes`, allocated on the node's heap.
 template <Buffer B>
 B NewBuffer(std::string_view bytes) {
   B buffer{};
@@ -72,7 +72,7 @@ void WithMembers(T& s, F&& use) {
 
 }  // namespace internal
 
-// A number is written as "12 ", a text or a buffer as "5:hello ", a C struct as its numbers.
+// Writes a number as "12 ", a string or buffer as "5:hello ", and a C struct as its numbers.
 class Writer {
  public:
   static constexpr bool kReads = false;
@@ -85,7 +85,7 @@ class Writer {
   std::string Take() { return std::move(text_); }
 
  private:
-  static constexpr std::size_t kUsualSize = 100;  // with texts in it
+  static constexpr std::size_t kUsualSize = 100;  // capacity reserved when a string is added
 
   template <class Part>
   void Add(const Part& part) {
@@ -112,7 +112,7 @@ class Writer {
   std::string text_;
 };
 
-// Reads what a Writer wrote, into parts of the same kinds. What is missing becomes 0 or "".
+// Reads a Writer's output into parts of the same kinds. Missing parts become 0 or "".
 class Reader {
  public:
   static constexpr bool kReads = true;

@@ -13,8 +13,8 @@
 
 namespace stampede::hosted {
 
-// As in asio, each handler is called exactly once, and never from inside a call of the timer: with
-// no error at the expiry, or with std::errc::operation_canceled.
+// As in asio, each handler is called exactly once, and never from inside a call of the timer. It
+// gets no error if the timer expired, else std::errc::operation_canceled.
 class SteadyTimer {
  public:
   using Handler = std::function<void(std::error_code)>;
@@ -24,12 +24,12 @@ class SteadyTimer {
   SteadyTimer& operator=(const SteadyTimer&) = delete;
   ~SteadyTimer() { Cancel(); }
 
-  // Cancels the waits under way.
+  // Cancels pending waits.
   void ExpiresAfter(Duration time) {
     Cancel();
     expiry_ = env_.Now() + time;
   }
-  // The Env owns the handlers: one that owns its timer would else outlive a crash.
+  // The Env owns the handlers. Otherwise a handler that owns its timer would outlive a crash.
   void AsyncWait(Handler handler) {
     std::shared_ptr<Handlers> handlers = handlers_.lock();
     if (handlers == nullptr) {

@@ -1,4 +1,4 @@
-// How the world drives an Env: one input goes into the node, and what it brings about comes out.
+// Host connects the World to an Env: it delivers one input to the node and collects the effects.
 #ifndef STAMPEDE_HOSTED_INTERNAL_HOST_H_
 #define STAMPEDE_HOSTED_INTERNAL_HOST_H_
 
@@ -19,7 +19,7 @@
 
 namespace stampede::hosted::internal {
 
-// All files of a node, as a value that costs nothing to copy.
+// All files of a node, as a value that is copied in constant time.
 class Disk {
  public:
   using Files = std::vector<std::pair<std::string, File>>;
@@ -29,9 +29,9 @@ class Disk {
 
   const Files& files() const;
   const Journal& journal() const { return journal_; }
-  // After a crash: see kHasFiles.
+  // Applies a crash to the journal; see kHasFiles in core/disk_faults.h.
   void KeepParts(const Disk& synced, const Disk& latest, DiskLoss loss, std::uint64_t key);
-  // Whether these are the files, with what is in them.
+  // Whether the disk holds exactly these files, with the same contents.
   bool Holds(const std::map<std::string, File>& files) const;
 
   friend bool operator==(const Disk& a, const Disk& b) { return a.digest() == b.digest(); }
@@ -47,13 +47,13 @@ class Disk {
   std::uint64_t digest() const { return (body_ ? body_->digest : 0) + journal_.chain(); }
 
   Ref<const Body> body_;
-  Journal journal_;  // of the file system
+  Journal journal_;  // the changes of the FileSystem
 };
 
-// Where the effects of a step go.
+// Receives the effects of a step.
 class Outlet {
  public:
-  // `at_once`: past a sync that is under way.
+  // `at_once`: the message does not wait for a pending sync.
   virtual void Send(std::uint16_t to, std::size_t type, Bytes bytes, bool at_once) = 0;
   virtual void Answer(const Request& request, const std::any& result, bool at_once) = 0;
   virtual void SetTimer(std::size_t kind, Duration after) = 0;
@@ -68,7 +68,7 @@ class Outlet {
   ~Outlet() = default;
 };
 
-// What is fixed for one start of a node.
+// The values that are fixed for one incarnation of a node.
 struct Start {
   std::uint16_t self = 0;
   std::uint16_t nodes = 0;
@@ -80,31 +80,31 @@ struct Start {
   Disk disk;
 };
 
-// One start of a node, without the object itself: its Env, and its heap.
+// The Env and the heap of one incarnation of a node. It does not own the node object.
 class Host {
  public:
   explicit Host(const Start& start);
 
   Env& env() { return env_; }
 
-  // A step begins. Effects go to `outlet` until End().
+  // Begins a step. Effects go to `outlet` until End().
   void Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy, FileFaults faults);
-  // An input of the step; others are calls of the node itself.
+  // Deliver an expired timer or a finished sync. Other inputs are direct calls of the node object.
   void Expire(std::size_t timer_kind);
   void Synced(std::uint64_t number);
-  // Calls what was posted. Then the step is over.
+  // Runs the posted callbacks and ends the step.
   void End();
-  // Makes durable all that was written so far.
+  // Starts a sync of all writes so far.
   void IssueSync();
 
-  // Whether the node does what follows a blocking sync that is not done yet: nobody may see that.
+  // Whether the node has run past an unfinished blocking sync. Its state must then stay hidden.
   bool blocked() const { return env_.barrier_ > env_.synced_; }
-  // What was executed and not taken yet.
+  // Returns the commands executed since the last call.
   std::vector<Execution> TakeExecuted() { return std::exchange(env_.executed_, {}); }
-  // Of this step; "" where none failed.
+  // The first failed claim of this step; "" if none failed.
   const std::string& failed_claim() const { return env_.failed_claim_; }
 
-  // Before the node is destroyed and after it. Callbacks may own what is the node's.
+  // Call before and after destroying the node, because callbacks may own parts of the node.
   void DropCallbacks();
 
  private:
@@ -114,7 +114,7 @@ class Host {
 
   Heap heap_;
   Env env_;
-  Disk written_;  // the latest that was given to the world
+  Disk written_;  // the latest disk content that was given to the World
 };
 
 }  // namespace stampede::hosted::internal

@@ -11,8 +11,8 @@ namespace {
 
 using Kind = Change::Kind;
 
-// By place in the journal: whether a sync that is done covers the change. The sync of a file does
-// not cover its name: see fsync(2).
+// For each position in the journal: whether a completed sync covers the change. Syncing a file does
+// not cover its name; see fsync(2).
 std::vector<bool> Covered(const Journal& journal, std::uint64_t done) {
   std::vector<bool> covered(journal.size() + 1);
   std::set<std::uint64_t> files;
@@ -37,7 +37,7 @@ std::vector<bool> Covered(const Journal& journal, std::uint64_t done) {
   return covered;
 }
 
-// Few changes that make the image, all durable. Files without a name are gone.
+// Returns a short, fully synced journal that produces the image. Files without a name are dropped.
 Journal JournalOf(Image image) {
   Journal journal;
   for (const auto& [path, inode] : image.inodes) {
@@ -64,7 +64,7 @@ void Image::Apply(const Change& change) {
   } else if (change.kind == Kind::kResize) {
     contents[change.inode].resize(change.offset);
   } else if (change.kind == Kind::kName) {
-    // After a crash it may have an earlier name than `data`: a file never has two.
+    // After a crash the inode may have an older name than `data`. A file never has two names.
     if (!data.empty()) {
       std::erase_if(inodes, [&](const auto& named) { return named.second == change.inode; });
     }
@@ -82,7 +82,7 @@ Image ImageOf(const Journal& journal) {
 Journal AfterCrash(const Journal& journal, std::uint64_t done, DiskLoss loss, std::uint64_t key) {
   const std::vector<bool> covered = Covered(journal, done);
   Image image;
-  // A sector holds what it held at some moment: behind a lost write to it, all are lost.
+  // A sector holds one of its earlier states: after one lost write, its later writes are lost too.
   std::set<std::pair<std::uint64_t, std::uint64_t>> stale;
   std::uint64_t unsynced = 0;
   for (std::uint64_t place = 1; place <= journal.size(); ++place) {

@@ -1,4 +1,4 @@
-// A file system as the list of its changes, and what a crash leaves of them.
+// A file system as a journal of changes, and the rules for which changes survive a crash.
 #ifndef STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 #define STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 
@@ -20,11 +20,11 @@ inline constexpr std::uint64_t kSectorSize = 512;
 // A change reaches the disk as a whole or not at all.
 struct Change {
   enum class Kind : std::uint8_t {
-    kWrite,       // `data` at `offset`, within one sector
-    kResize,      // to `offset` bytes
+    kWrite,       // writes `data` at `offset`, within one sector
+    kResize,      // resizes the file to `offset` bytes
     kName,        // the inode loses the name `data` and gets the name `path`; either may be empty
-    kSyncFile,    // of the inode
-    kSyncFolder,  // `path`
+    kSyncFile,    // syncs the inode
+    kSyncFolder,  // syncs the folder `path`
     kSyncAll,
     kBlock,  // the node waits here until the syncs before it are done
   };
@@ -35,10 +35,10 @@ struct Change {
   Bytes path = {};
   STAMPEDE_FIELDS(Change, kind, inode, offset, data, path)
 };
-// A copy costs nothing, so every step can hand the journal to the World.
+// Copying takes constant time, so every step can hand the journal to the World.
 using Journal = SharedLog<Change>;
 
-// The files that some changes make.
+// The files that result from applying changes.
 struct Image {
   std::map<std::string, std::uint64_t, std::less<>> inodes;  // by path
   std::map<std::uint64_t, std::string> contents;             // by inode
@@ -47,11 +47,11 @@ struct Image {
 };
 Image ImageOf(const Journal& journal);
 
-// "a/b" of "a/b/c"; "" of "c".
+// Returns "a/b" for "a/b/c", and "" for "c".
 std::string_view FolderOf(std::string_view path);
 
-// The journal that a restart finds. The syncs among the first `done` changes were done. Changes
-// that these do not cover all survive kNothing, survive kTorn as `key` decides, and else are lost.
+// The journal that a restart finds. The syncs among the first `done` changes have completed.
+// Unsynced changes all survive kNothing, survive kTorn as `key` decides, and are otherwise lost.
 Journal AfterCrash(const Journal& journal, std::uint64_t done, DiskLoss loss, std::uint64_t key);
 
 }  // namespace stampede::hosted::internal

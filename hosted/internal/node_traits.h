@@ -1,4 +1,4 @@
-// What a hosted class provides, and what stands in for that which it leaves out.
+// Traits that detect the members of a hosted class and supply defaults for omitted ones.
 #ifndef STAMPEDE_HOSTED_INTERNAL_NODE_TRAITS_H_
 #define STAMPEDE_HOSTED_INTERNAL_NODE_TRAITS_H_
 
@@ -30,7 +30,7 @@ struct OperationsOf {
   using Operation = hosted::Operation;
   using Result = std::uint64_t;
 
-  // None is written twice, so that each answer says which write it has seen.
+  // No value is written twice, so each answer identifies the write that it saw.
   static Operation Draw(std::uint64_t key, std::uint16_t client, std::uint64_t index) {
     const std::uint64_t value = index * 1000 + client;
     return stampede::Draw(key, value) % 2 == 0 ? Operation(value) : std::nullopt;
@@ -54,7 +54,7 @@ concept TakesRequests = requires(Node& node, const Request& request,
   node.OnRequest(request, operation);
 };
 
-// --- Types that a protocol has only where the node has them ---
+// --- Types that the protocol defines only if the node does ---
 
 template <class Node>
 struct KnobOf {};
@@ -95,7 +95,7 @@ constexpr auto TimerNames() {
   }
 }
 
-// Bytes with the name of the `kType`-th message.
+// A message type that holds bytes and is named Node::kMessages[kType].
 template <class Node, std::size_t kType>
 struct Named {
   Bytes bytes;
@@ -124,9 +124,9 @@ struct Asking {
     Result result{};
     STAMPEDE_FIELDS(Answer, number, result)
   };
-  // Asks the node that has answered last. Where there is none, or that is silent, it asks all.
+  // The client asks the node that answered last. If there is none, or it is silent, it asks all.
   struct Client {
-    std::uint64_t number = 0;  // of the latest request
+    std::uint64_t number = 0;  // the number of the latest request
     bool waits = false;
     Operation operation;
     std::optional<NodeId> answered;
@@ -161,7 +161,7 @@ struct MessageOf<Node, std::index_sequence<kTypes...>> {
                             typename Asking<Node>::Answer>;
 };
 
-// --- What can be seen of a node ---
+// --- Observable state of a node ---
 
 struct NoState {
   STAMPEDE_NO_FIELDS(NoState)

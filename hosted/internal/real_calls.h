@@ -1,8 +1,8 @@
-// The program's own definitions of the calls that real_world.h watches. The dynamic linker prefers
-// them to those of the C library, also for calls from shared libraries. They stand in a header so
-// that only programs with hosted nodes have them.
+// Overrides the C library calls that real_world.h watches. The dynamic linker prefers these
+// definitions to the C library's, even for calls from shared libraries. They are in a header so
+// that only programs with hosted nodes contain them.
 //
-// A refused call returns a constant, so that the run with the finding repeats.
+// A refused call returns a constant, so that the run with the violation is reproducible.
 #ifndef STAMPEDE_HOSTED_INTERNAL_REAL_CALLS_H_
 #define STAMPEDE_HOSTED_INTERNAL_REAL_CALLS_H_
 
@@ -13,7 +13,7 @@
 
 #include "stampede/hosted/real_world.h"
 
-// A program that is linked statically has no other definition to forward to.
+// A statically linked program must define the macro below: it has no definition to forward to.
 #if defined(__GLIBC__) && !defined(STAMPEDE_NO_REAL_CALL_WATCH)
 
 #include <dlfcn.h>
@@ -24,7 +24,7 @@
 
 namespace stampede::hosted::internal {
 
-// The definition that the program's own hides: a sanitizer's, or else the library's.
+// Finds the definition that the override hides: a sanitizer's, or else the C library's.
 inline void* HiddenDefinition(const char* of_sanitizer, const char* name) {
   void* const found = dlsym(RTLD_DEFAULT, of_sanitizer);
   return found != nullptr ? found : dlsym(RTLD_NEXT, name);
@@ -42,7 +42,7 @@ inline void* HiddenDefinition(const char* of_sanitizer, const char* name) {
 
 extern "C" {
 
-// The clocks of std::chrono call this one.
+// The clocks of std::chrono call clock_gettime.
 [[gnu::weak]] int clock_gettime(clockid_t which, timespec* now) noexcept {
   STAMPEDE_FORWARD_UNLESS_WATCHED(clock_gettime, "reads no real clock", (which, now));
   *now = {};
@@ -99,7 +99,7 @@ extern "C" {
 #undef STAMPEDE_FORWARD_UNLESS_WATCHED
 
 #ifdef __GLIBCXX__
-// It asks the processor, and calls none of the above.
+// std::random_device reads from the processor directly, and calls none of the functions above.
 [[gnu::weak]] unsigned std::random_device::_M_getval() {
   using stampede::hosted::internal::RealCallWatch;
   if (RealCallWatch::Refuses("hosted code reads no real random numbers: std::random_device")) {
