@@ -1,4 +1,4 @@
-// What searches all schedules of ABD.
+// Instantiates the exhaustive search for ABD.
 #include "stampede/core/abd/abd.h"
 #include "stampede/explore/typed_explorer.h"
 #include "stampede/invariants/abd/invariants.h"

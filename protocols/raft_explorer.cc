@@ -1,4 +1,4 @@
-// What searches all schedules of Raft.
+// Instantiates the exhaustive search for Raft.
 #include "stampede/core/raft/raft.h"
 #include "stampede/explore/typed_explorer.h"
 #include "stampede/invariants/raft/invariants.h"

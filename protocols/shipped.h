@@ -1,3 +1,4 @@
+// The protocols that come with Stampede, and their explorers for the exhaustive search.
 #ifndef STAMPEDE_PROTOCOLS_SHIPPED_H_
 #define STAMPEDE_PROTOCOLS_SHIPPED_H_
 
@@ -6,9 +7,7 @@
 
 namespace stampede {
 
-// All protocols that come with Stampede.
 ProtocolRegistry ShippedProtocols();
-// What searches their schedules.
 Explorers ShippedExplorers();
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// What searches all schedules of VSR.
+// Instantiates the exhaustive search for VSR.
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/explore/typed_explorer.h"
 #include "stampede/invariants/vsr/invariants.h"
