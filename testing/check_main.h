@@ -1,10 +1,10 @@
-// A program that checks recorded histories of a type of your own:
+// CheckMain builds a program that checks recorded histories of your own data type:
 //
 //   int main(int argc, char** argv) { return stampede::CheckMain<Semaphore>(argc, argv); }
 //
-// It has all that `stampede check` has: the formats of docs/history-format.md, folders and
-// compressed files, objects checked at the same time, limits, explanations, pages. The members that
-// the type needs are listed in stampede/histories/own_model.h. Link stampede::main.
+// It has all features of `stampede check`: the formats of docs/history-format.md, folders and
+// compressed files, parallel checks of objects, limits, explanations, pages. The members that the
+// type needs are listed in stampede/histories/own_model.h. Link stampede::main.
 #ifndef STAMPEDE_TESTING_CHECK_MAIN_H_
 #define STAMPEDE_TESTING_CHECK_MAIN_H_
 

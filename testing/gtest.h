@@ -1,4 +1,4 @@
-// GoogleTest assertions that make hunts and run scenarios:
+// GoogleTest assertions that run hunts and scenarios:
 //
 //   TEST(Chain, SurvivesItsFaults) { EXPECT_SURVIVES(Chain, {.runs = 1000}); }
 //   TEST(Chain, ReachesWhatItShould) { EXPECT_REACHES(Chain, "all", {.runs = 1000}); }
@@ -8,10 +8,10 @@
 //   STAMPEDE_SCENARIO_TESTS(Chain, "scenarios");   // one test for each file below the folder
 //   TEST(Chain, SmallWorld) { EXPECT_HOLDS_EVERYWHERE(Chain, {.budget = {.timer = 1}}); }
 //
-// A failure prints the shrunk scenario, and writes it and a trace below the folder
-// stampede-findings of the working directory (TEST_UNDECLARED_OUTPUTS_DIR where that is set). It
-// names the run seed: with STAMPEDE_SEED set to it, a hunt makes just that run. STAMPEDE_RUNS sets
-// the number of runs of all hunts, for nightly tests.
+// A failure prints the shrunk scenario and the run seed. It writes the scenario and a trace to
+// stampede-findings in the working directory, or in TEST_UNDECLARED_OUTPUTS_DIR if that is set. If
+// STAMPEDE_SEED is set to a run seed, a hunt executes only that run. STAMPEDE_RUNS sets the number
+// of runs of all hunts, for nightly tests.
 //
 // Link stampede::testing and GTest::gtest.
 #ifndef STAMPEDE_TESTING_GTEST_H_
@@ -28,43 +28,43 @@
 #include "stampede/testing/hunt.h"
 #include "stampede/testing/internal/test_support.h"
 
-// No run of a hunt violates an invariant. What follows the protocol are HuntOptions in braces.
+// Passes if no run of a hunt violates an invariant. Arguments: the protocol, HuntOptions in braces.
 #define EXPECT_SURVIVES(Protocol, ...) \
   EXPECT_TRUE(::stampede::internal::FindsNothing<Protocol>(__VA_ARGS__))
 #define ASSERT_SURVIVES(Protocol, ...) \
   ASSERT_TRUE(::stampede::internal::FindsNothing<Protocol>(__VA_ARGS__))
 
-// The same, and every mark and fault that is named came up in some run: names with commas between
-// them, or "all" for what the protocol declares and the faults that its runs may have. What follows
-// are HuntOptions in braces.
+// Like EXPECT_SURVIVES, but each named mark and fault must also occur in some run. Arguments: the
+// protocol, the names, HuntOptions in braces. The names are separated by commas; "all" means every
+// mark that the protocol declares and every fault that its runs may have.
 #define EXPECT_REACHES(Protocol, ...) \
   EXPECT_TRUE(::stampede::internal::Reaches<Protocol>(__VA_ARGS__))
 #define ASSERT_REACHES(Protocol, ...) \
   ASSERT_TRUE(::stampede::internal::Reaches<Protocol>(__VA_ARGS__))
 
-// Some run of a hunt with the planted defect of that name violates an invariant. What follows are
-// HuntOptions in braces.
+// Passes if some run of a hunt with the planted defect violates an invariant. Arguments: the
+// protocol, the defect's name, HuntOptions in braces.
 #define EXPECT_FINDS(Protocol, ...) EXPECT_TRUE(::stampede::internal::Finds<Protocol>(__VA_ARGS__))
 #define ASSERT_FINDS(Protocol, ...) ASSERT_TRUE(::stampede::internal::Finds<Protocol>(__VA_ARGS__))
 
-// The same for each planted defect of the protocol that is not harmless.
+// Applies EXPECT_FINDS to each planted defect of the protocol, except harmless ones.
 #define EXPECT_FINDS_EVERY_DEFECT(Protocol, ...) \
   EXPECT_TRUE(::stampede::internal::FindsEveryDefect<Protocol>(__VA_ARGS__))
 
-// No schedule of a small world violates an invariant, and all were searched. What follows the
-// protocol are ExploreOptions in braces.
+// Passes if the exhaustive search of a small world completes without a violation. Arguments: the
+// protocol, ExploreOptions in braces.
 #define EXPECT_HOLDS_EVERYWHERE(Protocol, ...) \
   EXPECT_TRUE(::stampede::internal::HoldsEverywhere<Protocol>(__VA_ARGS__))
 
-// The scenario of a file ends as the file expects. A relative path is looked up from the working
+// Passes if the scenario ends as its file expects. A relative path is looked up from the working
 // directory, then from the folder of the source file.
 #define EXPECT_SCENARIO(Protocol, path) \
   EXPECT_TRUE(::stampede::internal::EndsAsExpected<Protocol>(path, __FILE__))
 #define ASSERT_SCENARIO(Protocol, path) \
   ASSERT_TRUE(::stampede::internal::EndsAsExpected<Protocol>(path, __FILE__))
 
-// At namespace scope: a test for each scenario file (*.json) below a folder, found as above. The
-// test suite is called "Scenarios"; one test that fails stands for a folder without any.
+// Use at namespace scope. Registers a test in the suite "Scenarios" for each *.json file below the
+// folder, which is looked up as above. A folder without such files gives one failing test.
 #define STAMPEDE_SCENARIO_TESTS(Protocol, folder)                         \
   [[maybe_unused]] static const bool stampede_scenario_tests_##Protocol = \
       ::stampede::internal::RegisterScenarioTests<Protocol>(folder, __FILE__, __LINE__)
@@ -76,7 +76,7 @@ inline testing::AssertionResult ResultOf(const TestVerdict& verdict) {
          << verdict.message;
 }
 
-// As GoogleTest knows the test that runs: "Suite.Test".
+// The name of the running test: "Suite.Test".
 inline std::string CurrentTestName() {
   const testing::TestInfo* test = testing::UnitTest::GetInstance()->current_test_info();
   if (test == nullptr) return "";

@@ -27,7 +27,7 @@ HuntPlan PlanOf(const HuntOptions& options) {
   return plan;
 }
 
-// One run, as a hunt that makes no other.
+// Executes one run, and returns it as the result of a hunt.
 absl::StatusOr<HuntResult> MakeRun(const SeededRuns& runs, std::uint64_t run_seed,
                                    const Executor& executor) {
   auto made = executor.MakeRun(runs, run_seed);
@@ -38,15 +38,15 @@ absl::StatusOr<HuntResult> MakeRun(const SeededRuns& runs, std::uint64_t run_see
   return result;
 }
 
-// A fork of this process that repeats runs; null where other threads run, of which a fork would
-// know nothing.
+// Forks this process to repeat runs. Returns null if other threads are running, because a fork
+// would not contain them.
 std::unique_ptr<DeterminismPeer> NewPeer(const SeededRuns& runs) {
   if (RunsOtherThreads()) return nullptr;
   auto peer = ForkPeer(runs);
   return peer.ok() ? *std::move(peer) : nullptr;
 }
 
-// Why finding nothing would mean little; "" where it means something.
+// The reason why a hunt without findings is inconclusive; "" if it is conclusive.
 std::string BlindnessOf(const HuntResult& result, const UndecidedAllowance& allowance) {
   const RunTotals& totals = result.totals;
   for (const UnfinishedRun& run : result.unfinished) {

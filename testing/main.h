@@ -1,9 +1,9 @@
-// The whole command for your own protocols:
+// The full command line for your own protocols:
 //
 //   int main(int argc, char** argv) { return stampede::Main<Chain>(argc, argv); }
 //
-// makes a program with all that `stampede` has: hunt, replay, run, shrink, diff, check, list,
-// bench, and completion for a shell. Link stampede::main.
+// builds a program with all commands of `stampede`, such as hunt, replay, run, shrink, diff, check,
+// list, bench, and shell completion. Link stampede::main.
 #ifndef STAMPEDE_TESTING_MAIN_H_
 #define STAMPEDE_TESTING_MAIN_H_
 
@@ -23,15 +23,15 @@ void AddExplorer([[maybe_unused]] Explorers& explorers) {
 }  // namespace internal
 
 // Runs the command that the arguments name, and returns its exit code: 0 nothing found, 1 a
-// violation, 2 bad usage or input, 3 nondeterminism or an internal defect, 4 undecided,
-// 5 something that was required never came up, 130 interrupted. The first protocol is the one that
-// a user need not name. What a protocol does not name (invariants, defects, settings, marks) has
-// the defaults of core/protocol.h and InvariantsOf.
+// violation, 2 bad usage or input, 3 nondeterminism or an internal defect, 4 undecided, 5 a
+// required mark or fault never occurred, 130 interrupted. The first protocol is the default.
+// Members that a protocol omits (invariants, defects, settings, marks) get the defaults of
+// core/protocol.h and InvariantsOf.
 //
-// What it compiles (World, steps, checks, JSON) takes some seconds for each protocol that is not
-// declared by STAMPEDE_DECLARE_DRIVER. Keep it in a file that seldom changes: steps are best
-// defined in a file of their own. `explore` takes some seconds more, and is there for protocols
-// with a STAMPEDE_DECLARE_EXPLORER (explore/explorer.h).
+// Compiling Main (World, steps, checks, JSON) takes some seconds for each protocol that is not
+// declared by STAMPEDE_DECLARE_DRIVER. Keep it in a file that seldom changes, and define the steps
+// in another file. `explore` takes some seconds more to compile, and is available only for
+// protocols with a STAMPEDE_DECLARE_EXPLORER (explore/explorer.h).
 template <class... P>
 int Main(int argc, const char* const* argv) {
   static_assert(sizeof...(P) > 0, "Main needs a protocol");

@@ -25,7 +25,7 @@ std::optional<std::string> Environment(const char* name) {
   return value;
 }
 
-// An error where the variable is set to something else than a whole number.
+// Returns an error if the variable is set to anything but a whole number.
 absl::StatusOr<std::optional<std::uint64_t>> NumberFromEnvironment(const char* name) {
   const auto text = Environment(name);
   if (!text.has_value()) return std::nullopt;
@@ -48,8 +48,8 @@ absl::Status ApplyEnvironment(HuntOptions& options) {
   return absl::OkStatus();
 }
 
-// What runs a test alone. Where it has parameters, CTest lists it under another name, which follows
-// from how the test was added: the test's own program knows it by its own.
+// The command that runs only this test. CTest lists a parameterized test under a name that depends
+// on how it was added, so such a test is run through its own program with --gtest_filter.
 std::string CommandFor(const std::string& test) {
   if (test.find('/') == std::string::npos) return "ctest -R '^" + test + "$' --output-on-failure";
   std::error_code error;
@@ -126,7 +126,7 @@ std::string PathFromTest(const std::string& path, const std::string& source_file
   std::error_code error;
   if (fs::exists(path, error)) return path;
   const fs::path beside = fs::path(source_file).parent_path() / path;
-  // The compiler may have seen a relative path, from a folder above the one that the test runs in.
+  // `source_file` may be relative to a folder above the test's working directory.
   for (fs::path from = fs::current_path(error); from != from.root_path();
        from = from.parent_path()) {
     if (fs::exists(from / beside, error)) return (from / beside).string();

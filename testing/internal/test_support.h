@@ -1,4 +1,4 @@
-// What assertions of a test framework do, without the test framework.
+// The implementation of the test assertions, independent of any test framework.
 #ifndef STAMPEDE_TESTING_INTERNAL_TEST_SUPPORT_H_
 #define STAMPEDE_TESTING_INTERNAL_TEST_SUPPORT_H_
 
@@ -16,25 +16,25 @@ struct TestVerdict {
   std::string message;
 };
 
-// Hunts, with what the environment says (STAMPEDE_SEED, STAMPEDE_RUNS) over `options`. `test` is
-// the name by which GoogleTest knows the test.
+// Runs a hunt. STAMPEDE_SEED, STAMPEDE_RUNS and STAMPEDE_IN_PROCESS override `options`. `test` is
+// the test's name in GoogleTest.
 TestVerdict HuntInTest(const AnyProtocol& protocol, HuntOptions options, const std::string& test);
 
-// Hunts, and passes where something was found.
+// Runs a hunt, and passes if it has a finding.
 TestVerdict HuntForDefectInTest(const AnyProtocol& protocol, HuntOptions options);
 
 TestVerdict RunScenarioInTest(std::unique_ptr<AnyProtocol> protocol, const std::string& path);
 
-// `path` where it is absolute or exists; else as seen from the folder of `source_file`.
+// Returns `path` if it is absolute or exists; else resolves it from the folder of `source_file`.
 std::string PathFromTest(const std::string& path, const std::string& source_file);
 
 struct ScenarioCase {
-  std::string name;  // of a test: letters, digits and underscores
+  std::string name;  // the test's name: letters, digits and underscores
   std::string path;
 };
 
-// A case for each scenario file below the folder, sorted. Where there are none, one whose path
-// cannot be read.
+// Returns a case for each scenario file below the folder, sorted. If there are none, returns one
+// case whose path cannot be read.
 std::vector<ScenarioCase> ScenariosBelow(const std::string& folder);
 
 }  // namespace stampede::internal
