@@ -1,6 +1,6 @@
-// The Adversary decides what goes wrong (law 2). A random strategy, a recorded trace and a scenario
-// all implement this one interface. Where nothing is decided, the network is quiet: every message
-// arrives once, after its usual latency, and every node runs.
+// The Adversary interface decides all faults (law 2). Random strategies, recorded traces and
+// scenarios implement it. Without a decision the run is quiet: every message arrives once, after
+// its usual latency, and every node runs.
 #ifndef STAMPEDE_SIM_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARY_H_
 
@@ -19,12 +19,12 @@
 
 namespace stampede {
 
-// When a held message may be released: a window began, or a replica had a role change: its epoch or
-// term changed, it began or ceased to serve, or it restarted.
+// A moment at which held messages may be released: the start of a window, or a role change. In a
+// role change a replica changes its epoch or term, starts or stops serving, or restarts.
 struct ReleasePoint {
   std::uint64_t window = 0;
   bool role_change = false;
-  NodeId node;  // of a role change, and what it has come to
+  NodeId node;  // the replica whose role changed; the fields below describe its new role
   std::uint64_t epoch = 0;
   std::uint64_t term = 0;
   bool serving = false;
@@ -32,43 +32,43 @@ struct ReleasePoint {
   bool leading = false;
 };
 
-// Where a run stands when a window begins.
+// The position of a run at the start of a window.
 struct WindowStart {
   std::uint64_t window = 0;
   std::uint64_t step = 0;                     // steps of the run so far
   const std::uint64_t* node_steps = nullptr;  // per node
 };
 
-// Where a run stands as it heals.
+// The state of a run at the moment of healing.
 struct Healing {
   const NodeSlots& slots;
   ReplicaSet up;
   std::span<const ReplicaSummary> summaries;
-  // Whether the protocol promises progress where these faults last.
+  // Whether the protocol promises progress if the given faults last.
   absl::FunctionRef<bool(const FaultState&)> promises_progress;
 };
 
 class Adversary {
  public:
   virtual ~Adversary() = default;
-  // A copy that decides as this one would; null where there is none. For forks of a run.
+  // For forks: a copy that makes the same decisions, or null if the adversary cannot be copied.
   virtual std::unique_ptr<Adversary> Clone() const = 0;
 
-  // Decides on one send. Called once for every message, in the order of sends.
+  // Decides the fault of each message, in sending order. Not called on a cut link or after healing.
   virtual MessageFault OnSend(const MessageName& message) = 0;
 
-  // Says which faults of nodes and links hold in the window that begins; `faults` comes in quiet.
+  // Sets the faults of nodes and links for the new window. `faults` is empty on entry.
   virtual void OnWindow(const WindowStart& start, FaultState& faults) = 0;
 
-  // Asked repeatedly as each window begins: returns true with the next crash to be scheduled, false
-  // when there is no more. The crash point must lie ahead.
+  // Called repeatedly at the start of each window. Sets `crash` to the next crash to schedule and
+  // returns true, or returns false if none is left. The crash point must be in the future.
   virtual bool NextCrash(const WindowStart& start, CrashPoint& crash) = 0;
-  // Whether NextCrash() has one for which the next window would be too late. Then it is asked in
-  // the step at hand, which may be the one in which the node crashes.
+  // Whether a crash cannot wait for the next window. If so, the World calls NextCrash() during the
+  // current step, and the node may crash in that same step.
   bool has_urgent_crash() const { return has_urgent_crash_; }
 
-  // Asked at a role change (not at a restart), before the step's effects leave the node: returns
-  // true with the point at which the node crashes, in this step or later.
+  // Called at a role change other than a restart, before the step's effects leave the node. Sets
+  // `crash` and returns true to crash the node in this step or a later one.
   virtual bool CrashAtRoleChange(const ReleasePoint&, std::uint64_t /*node_step*/, CrashPoint&) {
     return false;
   }
@@ -82,14 +82,14 @@ class Adversary {
   // A replica has restarted after a crash.
   virtual void OnRestart(NodeId) {}
 
-  // Whether a held message goes on its way now.
+  // Whether to release a held message at `point`.
   virtual bool Releases(const MessageName& message, const ReleasePoint& point) = 0;
 
-  // The run heals: says which faults of nodes and links last for good; `faults` comes in quiet.
+  // Called at healing. Sets the faults of nodes and links that last. `faults` is empty on entry.
   virtual void OnHeal(const Healing&, FaultState& /*faults*/) {}
 
-  // The random bits of the step that this input, a packed name, brings about. `drawn` is what the
-  // run's salt makes of the name. Asked as each step begins.
+  // Returns the random bits for the step caused by `input`, a packed name. `drawn` is the default,
+  // drawn from the run's salt and that name. Called at the start of each step.
   virtual std::uint64_t Entropy(std::uint64_t /*input*/, std::uint64_t drawn) { return drawn; }
 
  protected:
@@ -97,7 +97,7 @@ class Adversary {
   bool watches_replicas_ = false;
 };
 
-// Decides nothing.
+// An adversary that injects no faults.
 class QuietAdversary final : public Adversary {
  public:
   std::unique_ptr<Adversary> Clone() const override {
@@ -109,7 +109,7 @@ class QuietAdversary final : public Adversary {
   bool Releases(const MessageName&, const ReleasePoint&) override { return true; }
 };
 
-// Any adversary as a value: a copy decides as the original would.
+// Holds any adversary as a value: a copy makes the same decisions as the original.
 class AnyAdversary {
  public:
   AnyAdversary() : adversary_(std::make_unique<QuietAdversary>()) {}

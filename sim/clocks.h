@@ -13,7 +13,7 @@
 
 namespace stampede {
 
-// Maps virtual time to what the node sees. A rate of one million is true time; two million runs
+// Maps virtual time to a node's local time. A rate of one million is true time; two million runs
 // twice as fast.
 class NodeClock {
  public:
@@ -25,8 +25,7 @@ class NodeClock {
       return local_base_ + (now - world_base_);
     return local_base_ + Scale(now - world_base_, rate_, std::int64_t{kMillion});
   }
-  // How long, in virtual time, until the node's clock has advanced by `span`. At least as long as
-  // it takes: never early by rounding.
+  // The virtual time until the node's clock has advanced by `span`. Never too short by rounding.
   Duration Until(Duration span) const {
     if (rate_ == std::int64_t{kMillion}) return span;
     return Scale(span, std::int64_t{kMillion}, rate_) + Microseconds(1);
@@ -34,8 +33,7 @@ class NodeClock {
 
   std::int64_t rate() const { return rate_; }
 
-  // From `now` on the clock runs at `rate`, starting `jump` ahead of where it was. REQUIRES:
-  // rate > 0.
+  // From `now` on the clock runs at `rate`, after jumping ahead by `jump`. REQUIRES: rate > 0.
   void Change(Time now, std::int64_t rate, Duration jump) {
     local_base_ = At(now) + jump;
     world_base_ = now;

@@ -1,6 +1,6 @@
-// What can be done to a run from outside, between two of its steps. A scenario's driver acts by
-// these, and a trace records them. Decisions about messages yet to be sent and about windows of
-// virtual time are the adversary's (adversary.h).
+// Commands change a run from outside, between two steps. A scenario's driver issues them, and a
+// trace records them. The adversary (adversary.h), not a command, decides the faults of future
+// messages and of windows.
 #ifndef STAMPEDE_SIM_COMMAND_H_
 #define STAMPEDE_SIM_COMMAND_H_
 
@@ -16,27 +16,27 @@
 
 namespace stampede {
 
-// The client's user asks for this. It is invoked at once, or when the client has its answer to what
-// was asked before.
+// Gives the client an operation. The client invokes it at once, or when an earlier operation is
+// answered.
 struct InvokeOperation {
   NodeId client;
   std::string operation;  // JSON
 };
 
-// A timer that is set runs out now.
+// Expires a set timer now.
 struct FireTimer {
   NodeId node;
   std::uint8_t timer = 0;  // index in the protocol's timers
 };
 
-// A message in flight, held or not, ...
-struct DeliverMessage {  // ... arrives now
+// Commands for a message in flight, held or not.
+struct DeliverMessage {  // delivers the message now
   MessageName message;
 };
-struct ReleaseMessage {  // ... goes on its way, when it was held
+struct ReleaseMessage {  // releases the message, which must be held
   MessageName message;
 };
-struct DropMessage {  // ... never arrives
+struct DropMessage {  // drops the message
   MessageName message;
 };
 
@@ -44,7 +44,7 @@ struct DropMessage {  // ... never arrives
 struct CrashNode {
   NodeId node;
   DiskLoss loss = DiskLoss::kUnsynced;
-  Duration down;  // until it restarts by itself; zero: it does not
+  Duration down;  // time until the restart; zero: no restart
 };
 
 // A node that is down restarts with what its disk holds.
@@ -52,7 +52,7 @@ struct RestartNode {
   NodeId node;
 };
 
-// The node crashes in the step that this input brings about, after `effect` of its effects.
+// The node crashes in the step that `input` causes, after `effect` of its effects have left.
 struct CrashDuringStep {
   std::uint64_t input = 0;  // packed name
   NodeId node;
@@ -61,12 +61,12 @@ struct CrashDuringStep {
   Duration down;
 };
 
-// From now on these faults of nodes and links hold instead, until the next window begins.
+// Replaces the faults of nodes and links until the next window begins.
 struct ChangeFaults {
   FaultState faults;
 };
 
-// World::Heal().
+// Calls World::Heal().
 struct HealAll {};
 
 using Command =

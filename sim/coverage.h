@@ -1,5 +1,5 @@
-// What a run has reached, counted: points of the protocol, messages, changes of status, and in
-// which status faults struck replicas.
+// Coverage counters of a run: protocol marks reached, messages received, status transitions, and
+// the status of each replica that a fault struck.
 #ifndef STAMPEDE_SIM_COVERAGE_H_
 #define STAMPEDE_SIM_COVERAGE_H_
 
@@ -22,10 +22,10 @@
 
 namespace stampede {
 
-// How near runs came to a mark that is noted with a number.
+// How close runs came to a mark that the protocol notes with a value and a threshold.
 struct MarkMeasure {
-  std::uint64_t greatest = 0;  // value
-  std::uint64_t least = 0;     // value that reaches the mark; 0: it is noted without a number
+  std::uint64_t greatest = 0;  // the greatest value noted
+  std::uint64_t least = 0;     // the threshold of the mark; 0 if the mark is noted without a value
   STAMPEDE_FIELDS(MarkMeasure, greatest, least)
 
   void Add(const MarkMeasure& other) {
@@ -34,7 +34,7 @@ struct MarkMeasure {
   }
 };
 
-// How often something happened in a run, by its number.
+// The counters of one run.
 struct Coverage {
   std::vector<std::uint64_t> marks;        // points of the protocol, by P::Mark
   std::vector<std::uint64_t> received;     // messages received, by type
@@ -44,11 +44,11 @@ struct Coverage {
   STAMPEDE_FIELDS(Coverage, marks, received, transitions, struck, measures)
 };
 
-// Counts it. The World says what happens; nothing of it depends on the counts.
+// Counts the events that the World reports. The counts never influence the run.
 template <class P>
 class CoverageCounter {
  public:
-  // The replicas of the run, as they are when something happens.
+  // The replicas at the time of an event.
   struct Replicas {
     std::span<const typename P::Replica> states;
     std::span<const ReplicaSummary> summaries;
@@ -77,7 +77,7 @@ class CoverageCounter {
     }
   }
 
-  // The adversary does something to a message, which strikes both of its ends.
+  // Counts a message fault for both the sender and the receiver.
   void OnMessageFault(NodeId from, NodeId to, const MessageFault& fault, const Replicas& replicas) {
     const auto count = [&](bool strikes, StruckBy by) {
       if (!strikes) return;
@@ -96,8 +96,8 @@ class CoverageCounter {
     Count(StruckBy::kDiskLoss, slot, replicas);
   }
 
-  // Faults of nodes and links hold now, and others held before. A node that is down notices none.
-  // Most nodes have none in most windows.
+  // Counts the faults of nodes and links that are new since `before`, for replicas that are up.
+  // Most nodes have no fault in most windows.
   void OnFaults(const FaultState& faults, const FaultState& before, const Replicas& replicas) {
     if constexpr (!kHasStatus<P>) return;
     for (std::size_t slot = 0; slot < slots_.replicas; ++slot) {
@@ -114,7 +114,7 @@ class CoverageCounter {
     }
   }
 
-  // All faults have ended but these.
+  // Counts the replicas that are up and struck by a lasting fault.
   void OnHeal(const FaultState& lasting, const Replicas& replicas) {
     if (lasting.IsNone()) return;
     for (std::size_t slot = 0; slot < slots_.replicas; ++slot) {

@@ -1,4 +1,4 @@
-// What is decided about one message, and about one crash.
+// An adversary's decisions about one message (MessageFault) and one crash (CrashPoint).
 #ifndef STAMPEDE_SIM_DECISIONS_H_
 #define STAMPEDE_SIM_DECISIONS_H_
 
@@ -14,11 +14,11 @@
 
 namespace stampede {
 
-// What happens to one message that was sent.
+// The fault of one sent message.
 struct MessageFault {
   bool drop = false;
-  bool hold = false;       // kept back until it is released; so is its copy
-  bool duplicate = false;  // one copy more, `copy_delay` later than the first would arrive
+  bool hold = false;       // the message and its copy wait until they are released
+  bool duplicate = false;  // a copy arrives `copy_delay` after the original would
   Duration delay;          // on top of the usual latency; never negative
   Duration copy_delay;
   STAMPEDE_FIELDS(MessageFault, drop, hold, duplicate, delay, copy_delay)
@@ -28,11 +28,11 @@ struct MessageFault {
   }
 };
 
-// A crash of a node at an exact point: in its `step`-th step (from 1), after `effect` of that
-// step's effects have left. After `down` it restarts with what its disk still holds; where that is
-// zero, never. With `within_fault_model` the node is spared where the crash, beside what is broken
-// by then, would be more than the protocol promises to survive. With `settled` the crash waits for
-// the first step from there on in which nothing of the node waits for its disk.
+// A crash at an exact point: in the node's `step`-th step (from 1), after `effect` of that step's
+// effects have left. The node restarts from its disk after `down`, or never if `down` is zero. With
+// `within_fault_model`, the crash is skipped if, together with the existing losses, it exceeds what
+// the protocol promises to survive. With `settled`, the crash waits for the first step from `step`
+// on in which the node neither has nor starts a sync.
 struct CrashPoint {
   NodeId node;
   std::uint64_t step = 0;

@@ -1,4 +1,4 @@
-// The disks of the nodes, and what waits for them: a sync is a barrier for the effects behind it.
+// The disks of the nodes. A sync is a barrier: later effects wait until it completes.
 #ifndef STAMPEDE_SIM_DISKS_H_
 #define STAMPEDE_SIM_DISKS_H_
 
@@ -29,21 +29,21 @@ struct WaitingEffect {
 // The disk of one node: one record, which is replaced as a whole.
 template <class P>
 struct DiskState {
-  DurableOf<P> before;                 // what the durable record replaced
-  std::vector<DurableOf<P>> unsynced;  // written since, in order
+  DurableOf<P> before;                 // the previous durable record
+  std::vector<DurableOf<P>> unsynced;  // records written since the last sync, in order
   bool syncing = false;
-  bool put_off = false;     // the sync under way waits for room, or for its node to go on
-  Time sync_done;           // when the sync under way is done
-  SyncToken token;          // of the sync under way
-  std::uint64_t count = 0;  // syncs so far; names go on across restarts
+  bool put_off = false;     // the sync is deferred: the disk is full or the node is paused
+  Time sync_done;           // when the current sync completes
+  SyncToken token;          // of the current sync
+  std::uint64_t count = 0;  // syncs so far, counted across restarts; names the sync
   std::uint64_t sync_in_step = 0;
-  std::vector<WaitingEffect<P>> waiting;  // in order, behind the sync under way
+  std::vector<WaitingEffect<P>> waiting;  // effects that wait for the current sync, in order
 };
 
 template <class P>
 class Disks {
  public:
-  // Every sync takes `latency`, and longer where the disk is slow.
+  // Every sync takes `latency`, plus the delay of a slow disk.
   void Start(const NodeSlots& slots, Duration latency) {
     slots_ = slots;
     latency_ = latency;
@@ -55,10 +55,10 @@ class Disks {
   const DiskState<P>& operator[](std::size_t slot) const { return disks_[slot]; }
   std::size_t size() const { return disks_.size(); }
 
-  // What a restart of each node would find.
+  // For each node, the record that a restart would read.
   std::span<const DurableOf<P>> durable() const { return durable_; }
 
-  // The record that the node wrote last, wherever it is now.
+  // The record that the node wrote last, whether it is waiting, unsynced or durable.
   const DurableOf<P>& Latest(std::size_t slot) const {
     const DiskState<P>& disk = disks_[slot];
     for (auto effect = disk.waiting.rbegin(); effect != disk.waiting.rend(); ++effect) {
@@ -67,7 +67,7 @@ class Disks {
     return disk.unsynced.empty() ? durable_[slot] : disk.unsynced.back();
   }
 
-  // As Lose(). `key` decides which parts of writes to a file system survive.
+  // Like Lose(), but `key` also decides which parts of writes to a file system survive.
   void Crash(std::size_t slot, DiskLoss loss, [[maybe_unused]] std::uint64_t key) {
     if constexpr (kHasFiles<P>) {
       const DurableOf<P> synced = durable_[slot];
@@ -79,7 +79,7 @@ class Disks {
     }
   }
 
-  // The node has crashed, at this cost.
+  // Discards the current sync, the waiting effects, and the records that `loss` selects.
   void Lose(std::size_t slot, DiskLoss loss) {
     DiskState<P>& disk = disks_[slot];
     disk.syncing = disk.put_off = false;
@@ -100,7 +100,7 @@ class Disks {
     return PackedName(NameKind::kSync, slots_.IdOf(slot), 0, disks_[slot].count);
   }
 
-  // Begins a sync, in step `step`. What is emitted from here on waits.
+  // Begins a sync in step `step`. Later effects wait for it.
   void StartSync(std::size_t slot, SyncToken token, Time now, std::uint64_t step,
                  const FaultState& faults, EventQueue& queue) {
     DiskState<P>& disk = disks_[slot];
@@ -113,8 +113,8 @@ class Disks {
                    static_cast<std::uint32_t>(slot));
   }
 
-  // Whether the sync whose event comes up at `now` gets done then. One that cannot (the disk is
-  // full, the node paused) is put off; its event is to come up again.
+  // Completes the sync whose event is due at `now`. If the disk is full or the node is paused,
+  // returns kPutOff, and the caller must queue the event again.
   enum class Sync { kGone, kPutOff, kDone };
   Sync Finish(std::size_t slot, Time now, const FaultState& faults) {
     DiskState<P>& disk = disks_[slot];
@@ -127,7 +127,7 @@ class Disks {
     disk.syncing = false;
     return Sync::kDone;
   }
-  // A sync that was put off is tried again at `now`. False where it is gone with its node.
+  // Retries a deferred sync at `now`. Returns false if a crash has discarded the sync.
   bool TryAgain(std::size_t slot, Time now) {
     if (!std::exchange(disks_[slot].put_off, false)) return false;
     disks_[slot].sync_done = now;
@@ -135,7 +135,7 @@ class Disks {
   }
 
  private:
-  // The first `writes` of those not synced reach the disk; the others never do.
+  // Makes the first `writes` unsynced records durable and discards the others.
   void Keep(std::size_t slot, std::size_t writes) {
     DiskState<P>& disk = disks_[slot];
     if (writes > 0) {

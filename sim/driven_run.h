@@ -1,4 +1,4 @@
-// The name that programs know for the one kind of run: see sim/run.h.
+// DrivenRun, an alias of Run (sim/run.h) for programs that use this name.
 #ifndef STAMPEDE_SIM_DRIVEN_RUN_H_
 #define STAMPEDE_SIM_DRIVEN_RUN_H_
 

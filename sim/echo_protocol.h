@@ -1,4 +1,4 @@
-// A protocol for tests of the world: one durable counter behind a sync, a timer, nothing else.
+// Echo, a protocol for tests of the World: one durable counter, a sync and a timer.
 #ifndef STAMPEDE_SIM_ECHO_PROTOCOL_H_
 #define STAMPEDE_SIM_ECHO_PROTOCOL_H_
 
@@ -17,14 +17,14 @@
 namespace stampede {
 
 // A client asks replica 0, the leader, which writes, syncs and only then answers. Every replica
-// sends a Tick to the next one at each tick. What the nodes saw of time is kept for the tests.
+// sends a Tick to the next replica at each tick. Replicas record their local time for the tests.
 struct Echo {
   static constexpr std::string_view kName = "echo";
 
   struct Config {
     Duration tick = Milliseconds(1);
     bool syncs = true;
-    std::uint64_t sync_every = 1;  // ask
+    std::uint64_t sync_every = 1;  // sync after every so many Asks
     STAMPEDE_FIELDS(Config, tick, syncs, sync_every)
   };
   struct Ask {

@@ -1,4 +1,4 @@
-// The queue of what is going to happen, ordered by virtual time.
+// The queue of future events, ordered by virtual time.
 #ifndef STAMPEDE_SIM_EVENT_QUEUE_H_
 #define STAMPEDE_SIM_EVENT_QUEUE_H_
 
@@ -16,17 +16,17 @@ namespace stampede {
 enum class EventKind : std::uint32_t { kMessage, kTimer, kBoot, kInvoke, kWindow, kDisk };
 
 // One scheduled event, 16 bytes. Events of the same time are ordered by `tie`, a keyed hash of the
-// event's name: one event less does not reorder the others. Two of equal tie are ordered by kind
-// and index, which say what comes up: a message in flight, a timer, a node.
+// event's name, so removing one event does not reorder the others. Equal ties are ordered by kind
+// and index, which identify the message, timer or node.
 class Scheduled {
  public:
   static constexpr int kTieBits = 20;
   static constexpr std::int64_t kMostTime = (std::int64_t{1} << 44) - 1;  // microseconds
 
-  // Comes after all events.
+  // A sentinel that sorts after all events.
   constexpr Scheduled() = default;
-  // REQUIRES: 0 <= at < 2^44 microseconds, which is 203 days; index < 2^28. Of `tie` the low 20
-  // bits count.
+  // REQUIRES: 0 <= at < 2^44 microseconds, which is 203 days; index < 2^28. Only the low 20 bits of
+  // `tie` are used.
   constexpr Scheduled(Time at, std::uint32_t tie, EventKind kind, std::uint32_t index)
       : key_(static_cast<std::uint64_t>(at.microseconds()) << kTieBits |
              (tie & ((1u << kTieBits) - 1))),
@@ -40,7 +40,7 @@ class Scheduled {
   }
 
   friend bool operator<(const Scheduled& a, const Scheduled& b) {
-    // Without a branch, which no processor could predict.
+    // Branch-free, because a branch here would be unpredictable.
     return (Uint128{a.key_} << 64 | a.event_) < (Uint128{b.key_} << 64 | b.event_);
   }
 
@@ -51,12 +51,12 @@ class Scheduled {
   std::uint64_t event_ = ~std::uint64_t{0};
 };
 
-// Most events are messages, which come up before nearly all timers. So the earliest events stand in
-// a short sorted list, where such an event passes few others and leaves at no cost. A heap holds
+// Most events are messages, which are due before nearly all timers. So a short sorted array holds
+// the earliest events: inserting a message moves few entries, and popping moves none. A heap holds
 // the rest, so that a large cluster still takes logarithmic time.
 class EventQueue {
  public:
-  // Begins anew; ties are drawn under `salt`.
+  // Empties the queue. Ties are drawn under `salt`.
   void Start(std::uint64_t salt) {
     near_size_ = 0;
     far_.clear();
@@ -73,14 +73,13 @@ class EventQueue {
       BringNear();
   }
 
-  // The draw about an event of this name: its tie, and for a message its latency.
+  // The random draw for the named event. It determines the tie and, for a message, the latency.
   std::uint64_t DrawOf(std::uint64_t packed_name) const { return Draw(salt_, packed_name); }
 
-  // `packed_name` is that of what is to happen.
   void Schedule(Time at, std::uint64_t packed_name, EventKind kind, std::uint32_t index) {
     ScheduleDrawn(at, DrawOf(packed_name), kind, index);
   }
-  // A window begins before anything else that happens at its time: its tie alone is zero.
+  // Only a window has tie zero, so it begins before all other events of the same time.
   [[gnu::always_inline]] void ScheduleDrawn(Time at, std::uint64_t draw, EventKind kind,
                                             std::uint32_t index) {
     const std::uint32_t tie =
@@ -123,9 +122,9 @@ class EventQueue {
 
   std::uint64_t salt_ = 0;
   std::size_t near_size_ = 0;  // 0 only if `far_` is empty
-  // The earliest comes last. The first is no event: it ends the search for a place.
+  // Sorted with the earliest event last. Entry 0 is a sentinel that ends the insertion loop.
   std::array<Scheduled, 1 + kMostNear> near_;
-  std::vector<Scheduled> far_;  // none is before any of `near_`
+  std::vector<Scheduled> far_;  // a heap; none of its events is earlier than any in `near_`
 };
 
 }  // namespace stampede

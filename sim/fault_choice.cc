@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kNone = "none";
 
-// A run in which all nodes stand still most of the time comes to no end.
+// The highest rate of pauses and full disks. A run whose nodes are mostly stalled never ends.
 constexpr std::uint32_t kMostStandstill = 900'000;
 
 absl::StatusOr<FaultKind> ParseFaultKind(std::string_view name) {
@@ -178,7 +178,7 @@ absl::StatusOr<std::uint32_t> ParseRate(std::string_view text) {
 }
 
 absl::StatusOr<std::uint32_t> ParseDrift(std::string_view text) {
-  // A percentage has two digits more before its dot than the same rate, and two fewer behind it.
+  // Four decimals of a percentage are parts per million.
   const bool percent = text.ends_with('%');
   const std::string_view number = text.substr(0, text.size() - (percent ? 1 : 0));
   const std::size_t dot = std::min(number.find('.'), number.size());

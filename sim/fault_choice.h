@@ -1,4 +1,4 @@
-// Which kinds of faults a swarm may draw, and which it has in every run.
+// The user's choice of faults: which kinds a swarm may draw, and which are on in every run.
 #ifndef STAMPEDE_SIM_FAULT_CHOICE_H_
 #define STAMPEDE_SIM_FAULT_CHOICE_H_
 
@@ -23,16 +23,16 @@ struct FaultRate {
   STAMPEDE_FIELDS(FaultRate, kind, per_million)
 };
 
-// A kind is in one of three states: it is drawn, as usual; it is off; or it has a rate, and is then
-// on in every run at that rate, or off where the rate is 0. What a rate counts is what the swarm
-// would draw: a message; for cuts, an era; for pauses, slowness, disks and clocks, a node or link
-// and an era; for restarts and crashes of clients, a node and a window; for targeted crashes, a
-// window and a role change; for crashes for good, each that the protocol promises to survive; for
-// lasting faults, a run.
+// A kind is drawn for each run (the default), is off, or has a rate. A kind with a rate is on in
+// every run at that rate; rate 0 turns it off. A rate is a probability per unit that the swarm
+// draws. Message faults: per message. Cuts: per era. Pauses, slowness, disks and clocks: per node
+// or link and era. Restarts and client crashes: per node and window. Targeted crashes: per window
+// and per role change. Permanent crashes: per crash that the protocol promises to survive. Lasting
+// faults: per run.
 struct FaultChoice {
   std::vector<FaultKind> off;    // ascending
-  std::vector<FaultRate> rates;  // ascending; of no kind that is off
-  // How wrong clocks go at most, where the protocol survives so much.
+  std::vector<FaultRate> rates;  // ascending; never for a kind in `off`
+  // The largest clock errors. The protocol's own bounds apply too.
   ClockBounds clocks;
   STAMPEDE_FIELDS(FaultChoice, off, rates, clocks)
 
@@ -42,38 +42,38 @@ struct FaultChoice {
     }
     return std::nullopt;
   }
-  // Whether the kind may occur at all, be it by itself or as a part of another.
+  // Whether the kind may occur at all, alone or as part of another kind.
   bool Allows(FaultKind kind) const {
     if (const auto rate = RateOf(kind)) return *rate > 0;
     return std::find(off.begin(), off.end(), kind) == off.end();
   }
 
-  // Of the kinds without a rate, only these are drawn.
+  // Turns off every kind that is not in `kinds` and has no rate.
   void DrawOnly(const std::vector<FaultKind>& kinds);
-  // These do not occur; a rate that one had is forgotten.
+  // Turns `kinds` off and removes their rates.
   void SwitchOff(const std::vector<FaultKind>& kinds);
-  // This kind is on in every run.
+  // Gives the kind this rate in every run.
   void SetRate(const FaultRate& rate);
 };
 
-// An error where the rates of kinds that exclude each other (of one message, of one cut at a time)
-// add up to more than 1, or nothing could go on.
+// Fails if a rate or clock bound is out of range, if the rates of mutually exclusive kinds add up
+// to more than 1, or if pauses or full disks would stall the run.
 absl::Status Validate(const FaultChoice& choice);
 
-// The kinds of "drop,crash", and none of "none". An error lists what there is.
+// Parses a list such as "drop,crash", or "none". An error suggests valid names.
 absl::StatusOr<std::vector<FaultKind>> ParseFaultKinds(std::string_view text);
 std::string ShowFaultKinds(const std::vector<FaultKind>& kinds);
 // The kinds that are not among `kinds`, ascending.
 std::vector<FaultKind> OtherFaultKinds(const std::vector<FaultKind>& kinds);
 
-// The rates of "drop=0.02,crash=0.5": between 0 and 1, with up to six digits.
+// Parses "drop=0.02,crash=0.5". Each rate is between 0 and 1, with up to six decimals.
 absl::StatusOr<std::vector<FaultRate>> ParseFaultRates(std::string_view text);
 std::string ShowFaultRates(const std::vector<FaultRate>& rates);
-// One of them without its kind: "0.02".
+// Parses one rate without its kind, such as "0.02".
 absl::StatusOr<std::uint32_t> ParseRate(std::string_view text);
 std::string ShowRate(std::uint32_t per_million);
 
-// How fast or slow clocks may run, in parts per million: "1%", "0.02%"; 100% is twice as fast.
+// Parses a clock drift such as "1%" or "0.02%" into parts per million. 100% is twice as fast.
 absl::StatusOr<std::uint32_t> ParseDrift(std::string_view text);
 std::string ShowDrift(std::uint32_t per_million);
 

@@ -1,4 +1,4 @@
-// The kinds of faults that a swarm draws, and how it draws those of nodes and links.
+// The kinds of faults that a swarm draws, and the parameters for faults of nodes and links.
 #ifndef STAMPEDE_SIM_FAULT_KINDS_H_
 #define STAMPEDE_SIM_FAULT_KINDS_H_
 
@@ -14,7 +14,7 @@
 
 namespace stampede {
 
-// Random draws are keyed by the number: it never changes, and a new kind gets a new one.
+// Random draws are keyed by these numbers. Never change one; give a new kind a new number.
 enum class FaultKind : std::uint8_t {
   kDrop = 0,
   kDuplicate = 1,
@@ -77,7 +77,7 @@ constexpr auto EnumNames(FaultKind) {
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
-// What a kind does, one sentence for a list.
+// A one-sentence description of the kind, for lists.
 constexpr std::string_view Describe(FaultKind kind) {
   constexpr std::array<std::string_view, kFaultKindCount> kText = {
       "a message is lost",
@@ -132,7 +132,7 @@ constexpr bool IsOfFiles(FaultKind kind) {
   return kind == FaultKind::kReadErrors || kind == FaultKind::kShortWrites;
 }
 
-// The kinds that last when all else heals; a run has one of them at most.
+// The kinds that last after healing. A run has at most one of them.
 inline constexpr std::array kLastingFaults = {
     FaultKind::kLastingPause,    FaultKind::kLastingIsolation, FaultKind::kLastingOneWayIsolation,
     FaultKind::kLastingSlowNode, FaultKind::kLastingCuts,      FaultKind::kLastingDrift};
@@ -143,7 +143,7 @@ constexpr bool IsLasting(FaultKind kind) {
   return false;
 }
 
-// The faults of nodes and links that a swarm draws while they come and go, one row each.
+// One row of kSwarmFaults: how a swarm draws a temporary fault of nodes or links.
 struct SwarmFault {
   enum class Strikes : std::uint8_t { kNodes, kReplicas, kLinks };  // links: between replicas
   enum class Lasts : std::uint8_t { kEra, kNodeEra, kWindow };
@@ -151,26 +151,26 @@ struct SwarmFault {
   FaultKind kind{};
   Strikes strikes{};
   Lasts lasts{};
-  // A run's chance, per million for each node or link and each era, is drawn between these.
+  // Each run draws its chance from this range, per million for each node or link and each era.
   std::int64_t chance_low = 0;
   std::int64_t chance_high = 0;
-  // So is the largest amount of it, in microseconds, of a drift in parts per million; 0 where it
-  // has none.
+  // Each run draws its largest amount from this range: microseconds, or parts per million for a
+  // drift. 0 if the fault has no amount.
   std::int64_t max_low = 0;
   std::int64_t max_high = 0;
-  // Makes it hold of a node, or of the link to another. Its amount is drawn from `draw`.
+  // Applies the fault to `node`, or to the link from `node` to `to`. `draw` selects the amount.
   void (*strike)(FaultState& faults, std::size_t node, std::size_t to, std::uint64_t draw,
                  std::int64_t max) = nullptr;
 };
 
 namespace internal {
 
-// An amount for a fault whose largest is `max`.
+// A random duration from 1 to `max` microseconds.
 inline Duration UpTo(std::int64_t max, std::uint64_t draw) {
   return Duration(Between(draw, 1, max));
 }
 
-// How many microseconds a clock shows for a million. It gains as much as it can lose.
+// A clock rate in local microseconds per second, fast or slow by up to the same factor.
 inline std::int64_t ClockRate(std::int64_t max, std::uint64_t draw) {
   constexpr std::int64_t kTrue = kMillion;
   return Between(draw, kTrue * kTrue / (kTrue + max), kTrue + max);
@@ -178,7 +178,7 @@ inline std::int64_t ClockRate(std::int64_t max, std::uint64_t draw) {
 
 }  // namespace internal
 
-// In any order: draws are keyed by kinds.
+// The order of the rows does not matter, because draws are keyed by kind.
 inline constexpr std::array kSwarmFaults = {
     SwarmFault{FaultKind::kPause, SwarmFault::Strikes::kNodes, SwarmFault::Lasts::kNodeEra, 10'000,
                200'000, 0, 0,

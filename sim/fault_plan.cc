@@ -26,13 +26,13 @@ std::uint64_t Bits(const NamedDraws& draw) {
   return static_cast<std::uint64_t>(draw.Uniform("bits", 0, std::int64_t{1} << 62));
 }
 
-// Some steps into the run.
+// A trigger at a random step in the first half of the steps before healing.
 Trigger Early(const NamedDraws& draw, const SwarmShape& shape) {
   const auto latest = static_cast<std::int64_t>(shape.fault_events / 2);
   return {On::kStep, Count(draw, "first", 1, std::max<std::int64_t>(1, latest))};
 }
 
-// The leader reaches nobody, or only some, until others have replaced it or longer.
+// Cuts the leader off from all or some replicas, typically until it is replaced or longer.
 PlannedFault SilentLeader(const NamedDraws& draw) {
   PlannedFault fault;
   fault.draw = Bits(draw);
@@ -52,7 +52,7 @@ PlannedFault SilentLeader(const NamedDraws& draw) {
   return fault;
 }
 
-// The next message of some type to a replica comes late.
+// Holds the next messages of one type to one replica.
 PlannedFault LateMessage(const NamedDraws& draw, const SwarmShape& shape) {
   PlannedFault fault;
   fault.draw = Bits(draw);
@@ -67,7 +67,7 @@ PlannedFault LateMessage(const NamedDraws& draw, const SwarmShape& shape) {
   return fault;
 }
 
-// The node crashes and soon starts again. What it had sent, or was sent, comes when it is back.
+// Crashes a node and restarts it soon. Messages from or to it arrive after the restart.
 PlannedFault Restart(const NamedDraws& draw, const SwarmShape& shape) {
   PlannedFault fault;
   fault.draw = Bits(draw);
@@ -98,8 +98,8 @@ PlannedFault Restart(const NamedDraws& draw, const SwarmShape& shape) {
   return fault;
 }
 
-// Where a crash is likely to do harm. Behind another fault, that may be a role change, or the first
-// steps of the last victim after its crash.
+// A trigger at which a crash is likely to do harm. After another fault, it may be a role change or
+// one of the previous victim's first steps after its crash.
 Trigger Place(const NamedDraws& draw, const SwarmShape& shape, bool behind_another) {
   if (behind_another && draw.Flip("same node", kQuarter)) {
     return {On::kStep, Count(draw, "own steps", 1, 64), Whose::kStruck};
@@ -149,7 +149,7 @@ FaultPlan DrawPlaces(std::uint64_t seed, const SwarmShape& shape) {
   const NamedDraws draw(SubKey(seed, "places"));
   FaultPlan plan;
   if (draw.Flip("suspected", kMillion - kQuarter)) {
-    // One replica hears nobody until it suspects the leader, or all do. Then all is well again.
+    // One replica, or all, stop hearing the leader until they suspect it. Then the fault ends.
     PlannedFault silent = SilentLeader(draw);
     if (draw.Flip("one suspects", kMillion - kQuarter)) {
       silent.who = Who::kDrawn;
@@ -162,7 +162,7 @@ FaultPlan DrawPlaces(std::uint64_t seed, const SwarmShape& shape) {
     silent.begin = Early(draw, shape);
     plan.push_back(silent);
   }
-  // In half of the runs all crashes are alike: one mistake made twice is worse than two.
+  // In half of the runs all crashes are alike: a repeated mistake is worse than two different ones.
   const bool alike = draw.Flip("alike", kHalf);
   const std::int64_t crashes = draw.Uniform("crashes", 1, 3);
   for (std::int64_t i = 0; i < crashes; ++i) {

@@ -1,6 +1,6 @@
-// A short plan of faults. Each waits for its moment, which is counted from where the one before has
-// begun; all else stays quiet. So rare events come in an order, which independent draws hardly ever
-// give.
+// A short plan of faults for an otherwise quiet run. Each fault waits for its trigger, counted from
+// the start of the previous fault. This produces sequences of rare events, which independent draws
+// hardly ever do.
 #ifndef STAMPEDE_SIM_FAULT_PLAN_H_
 #define STAMPEDE_SIM_FAULT_PLAN_H_
 
@@ -13,64 +13,64 @@
 
 namespace stampede {
 
-// What a plan waits for: the `count`-th time that something happens; never, where that is 0.
+// Fires at the `count`-th matching event, or never if `count` is 0.
 struct Trigger {
   enum class On : std::uint8_t {
-    kNow,         // nothing: with the fault before
+    kNow,         // together with the previous fault
     kStep,        // a node begins a step
     kWindow,      // a window begins
-    kRoleChange,  // a replica has a role change,
-    kServing,     // and serves,
-    kLeader,      // and leads
+    kRoleChange,  // a replica has a role change
+    kServing,     // a replica serves after a role change
+    kLeader,      // a replica leads after a role change
     kMessage,     // a node receives a message of `type`
-    kWrite,       // what a node has written is durable
+    kWrite,       // a node's sync completes
     kFault,       // a fault of the plan begins
   };
   enum class Whose : std::uint8_t {
     kAny,
-    kStruck,  // that of the node which the fault strikes; of a beginning, the fault before
-    kOther,   // that of a replica which has not crashed yet
+    kStruck,  // events of the struck node; for `begin`, the node of the previous fault
+    kOther,   // events of a replica that has not crashed yet
   };
   On on = On::kStep;
   std::uint32_t count = 1;
   Whose whose = Whose::kAny;
   std::uint8_t type = 0;
-  std::uint32_t after = 0;  // it comes so many steps later
-  bool happened = false;    // and these are running
+  std::uint32_t after = 0;  // the trigger fires this many steps after the event
+  bool happened = false;    // the event has occurred; only the steps of `after` remain
 };
 
-// A node is struck: some of its messages are held or lost until the fault ends, and it may crash.
+// A fault of one node: some of its messages are held or lost until `end`, and it may crash.
 struct PlannedFault {
   static constexpr std::uint8_t kAllTypes = 0xFF;
-  // kThere: the node to which `begin` happened.
+  // kThere: the node whose event triggered `begin`.
   enum class Who : std::uint8_t { kLeader, kThere, kDrawn };
-  enum class Spares : std::uint8_t { kNobody, kOneOther, kSome };  // replicas that it still reaches
+  enum class Spares : std::uint8_t { kNobody, kOneOther, kSome };  // replicas exempt from the fault
 
   Trigger begin;
   Trigger end;
   Who who = Who::kLeader;
-  std::uint64_t draw = 0;  // says what kDrawn and `spares` leave open
+  std::uint64_t draw = 0;  // selects the replicas for kDrawn, `spares` and `one_hears`
 
-  bool from = true;  // the messages that the node sends
-  bool to = false;   // and those that it is sent
+  bool from = true;  // strikes the messages that the node sends
+  bool to = false;   // strikes the messages sent to the node
   std::uint8_t type = kAllTypes;
   Spares spares = Spares::kNobody;
-  bool clients = false;     // those of clients, too
-  std::uint32_t holds = 0;  // the first so many of them are held until the end;
-  bool loses = false;       // the others are lost, or else arrive
-  bool one_hears = false;   // at the end one replica gets what was held for it, the others later
+  bool clients = false;     // also strikes messages from and to clients
+  std::uint32_t holds = 0;  // the first `holds` struck messages are held until the end
+  bool loses = false;       // later struck messages are lost; if false, they arrive
+  bool one_hears = false;   // at the end one replica gets its held messages, the others later
 
-  std::optional<CrashPoint> crash;  // without its node and step
+  std::optional<CrashPoint> crash;  // `node` and `step` are filled in when the fault begins
 };
 
 using FaultPlan = std::vector<PlannedFault>;
 
-// Leaders that reach nobody, or only some: one after the other is replaced, and what they said
-// comes late. Some messages of one type are held, and in some runs one node restarts.
+// Cuts successive leaders off from all or some replicas, so that each is replaced and its messages
+// arrive late. Also holds some messages of one type, and in some runs restarts one node.
 FaultPlan DrawExceptions(std::uint64_t seed, const SwarmShape& shape);
 
-// One to three crashes where something has just happened: a role change, a message of some type, a
-// write. What the victim had said comes when it is back.
+// Plans one to three crashes, each right after an event such as a role change, a message of some
+// type or a write. The victim's earlier messages arrive after its restart.
 FaultPlan DrawPlaces(std::uint64_t seed, const SwarmShape& shape);
 
 }  // namespace stampede

@@ -1,5 +1,5 @@
-// Which faults of nodes and links hold, and since when: what an observer of a run makes of the
-// states of faults that it is shown, window by window.
+// FaultSpans tracks which faults of nodes and links are active, and since when. An observer feeds
+// it the FaultState of each window.
 #ifndef STAMPEDE_SIM_FAULT_SPANS_H_
 #define STAMPEDE_SIM_FAULT_SPANS_H_
 
@@ -13,7 +13,7 @@ namespace stampede {
 
 class FaultSpans {
  public:
-  // A fault of one node or link, and since when it holds.
+  // A fault of one node or link, and its start time.
   struct Span {
     TimedFault fault;
     Time since;
@@ -21,14 +21,14 @@ class FaultSpans {
   struct Change {
     std::vector<TimedFault> begun;
     std::vector<Span> ended;
-    std::vector<TimedFault> instants;  // over as soon as they have struck
+    std::vector<TimedFault> instants;  // faults without a duration
   };
 
-  // From `at` on these hold, and no others.
+  // Makes `faults` the active faults from `at` on, and returns the difference.
   Change Set(Time at, const FaultState& faults);
-  // All of them end.
+  // Ends all active faults and returns their spans.
   std::vector<Span> Clear() { return std::exchange(holding_, {}); }
-  // Forgets those that `which` is true of.
+  // Removes the spans for which `which` returns true.
   template <class F>
   void Forget(F&& which) {
     std::erase_if(holding_, which);

@@ -1,5 +1,5 @@
-// The faults of nodes and links that hold at one virtual time, as the World reads them: plain state
-// for each node and link, no variant (law 2). Compiled from the faults of faults.h.
+// The active faults of nodes and links in the form that the World reads: plain state for each node
+// and link, without variants (law 2). The faults of faults.h are compiled into this state.
 #ifndef STAMPEDE_SIM_FAULT_STATE_H_
 #define STAMPEDE_SIM_FAULT_STATE_H_
 
@@ -16,30 +16,30 @@
 
 namespace stampede {
 
-// Of one node, at one virtual time.
+// The faults of one node at one virtual time.
 struct NodeFaults {
-  bool paused = false;                 // it takes no step; what comes up for it waits
-  bool disk_full = false;              // no sync of it gets done
+  bool paused = false;                 // the node takes no steps; its events wait
+  bool disk_full = false;              // no sync of the node completes
   Duration slow;                       // added to the latency of all messages to and from it
-  Duration disk_slow;                  // added to the latency of syncs that begin
+  Duration disk_slow;                  // added to the latency of new syncs
   std::int64_t clock_rate = kMillion;  // per million
-  Duration clock_jump;                 // once, as this state begins to hold; not negative
-  bool read_errors = false;            // of its file system, if it has one
+  Duration clock_jump;                 // applied once, with this state; not negative
+  bool read_errors = false;            // reads of the node's file system fail, if it has one
   bool short_writes = false;
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
                   read_errors, short_writes)
 
-  bool IsNone() const {  // without branches: asked for every node and window
+  bool IsNone() const {  // branch-free: called for every node in every window
     return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} |
             int{slow != Duration()} | int{disk_slow != Duration()} |
             int{clock_rate != std::int64_t{kMillion}} | int{clock_jump != Duration()}) == 0;
   }
 };
 
-// Of all nodes and links, at one virtual time.
+// The faults of all nodes and links at one virtual time.
 class FaultState {
  public:
-  // No fault anywhere. Keeps its memory.
+  // Removes all faults and keeps the allocated memory.
   void Reset(const NodeSlots& slots) {
     slots_ = slots;
     static constexpr NodeFaults kNone;  // copies of a temporary would wait for its narrow stores
@@ -54,7 +54,7 @@ class FaultState {
   NodeFaults& node(std::size_t slot) { return nodes_[slot]; }
   const NodeFaults& node(std::size_t slot) const { return nodes_[slot]; }
 
-  // Whether what `from` sends to `to` is lost.
+  // Whether messages from `from` to `to` are lost.
   bool IsCut(std::size_t from, std::size_t to) const {
     return (cut_[from * row_words_ + to / 64] >> (to % 64) & 1) != 0;
   }
@@ -67,7 +67,7 @@ class FaultState {
 
   // Whether the same links are cut. REQUIRES: both have the same slots.
   bool SameCuts(const FaultState& other) const { return cut_ == other.cut_; }
-  // Calls visit(from, to) for links that are cut here and not there. REQUIRES: the same slots.
+  // Calls visit(from, to) for each link that is cut here but not in `other`. REQUIRES: same slots.
   template <class F>
   void ForEachNewCut(const FaultState& other, F&& visit) const {
     for (std::size_t i = 0; i < cut_.size(); ++i) {
@@ -78,7 +78,7 @@ class FaultState {
     }
   }
 
-  // Added to the latency of what `from` sends to `to`. Linear in the number of slow links.
+  // The extra latency from `from` to `to`. Linear in the number of slow links.
   Duration SlownessOf(std::size_t from, std::size_t to) const {
     for (const SlowLinkState& link : slow_links_) {
       if (link.from == from && link.to == to) return link.by;
@@ -98,8 +98,8 @@ class FaultState {
   };
   const std::vector<SlowLinkState>& slow_links() const { return slow_links_; }
 
-  // Makes the faults of `other` hold as well: of two delays the longer, of two clock rates the
-  // other's. Jumps of clocks are not taken over. REQUIRES: both have the same slots.
+  // Merges in the faults of `other`, except clock jumps. The longer of two delays wins, and a drift
+  // in `other` replaces the clock rate. REQUIRES: both have the same slots.
   void Add(const FaultState& other) {
     for (std::size_t i = 0; i < cut_.size(); ++i) cut_[i] |= other.cut_[i];
     for (const SlowLinkState& link : other.slow_links_) SlowLink(link.from, link.to, link.by);
@@ -115,7 +115,6 @@ class FaultState {
       if (added.clock_rate != std::int64_t{kMillion}) node.clock_rate = added.clock_rate;
     }
   }
-  // Whether nothing is wrong.
   bool IsNone() const {
     const auto healthy = [](const NodeFaults& node) { return node == NodeFaults(); };
     return slow_links_.empty() && std::all_of(nodes_.begin(), nodes_.end(), healthy) &&

@@ -19,8 +19,7 @@ void AppendAll(const FaultState& state, std::vector<TimedFault>& all,
   (append(Fs::In(state)), ...);
 }
 
-// Whether two faults of one type differ in the nodes or links that they strike, and in nothing
-// else.
+// Whether two faults of one type are equal apart from the nodes or links that they strike.
 template <class F>
 bool SameAmounts(const F& a, const F& b) {
   F aligned = b;

@@ -1,10 +1,9 @@
-// Faults of nodes and links, as data (law 2). One struct per fault says what it strikes and how
-// much; from its field list follow its form in files and on screen, and how it is recorded, edited
-// and shrunk. For the World it is compiled into a FaultState. (Decisions about single messages and
-// about crashes are in decisions.h.)
+// Faults of nodes and links, as data (law 2). Each fault is a struct with its targets and amounts.
+// Its field list determines how it is stored, shown, recorded, edited and shrunk. The World reads
+// faults compiled into a FaultState. decisions.h has message faults and crashes.
 //
-// To add one: a struct here; its part of the state (fault_state.h); the part of the World that
-// carries it out; a number and a row of the swarm (fault_kinds.h); a test.
+// To add a fault, write a struct here, its state (fault_state.h), the part of the World that
+// applies it, a number and a swarm row (fault_kinds.h), and a test.
 #ifndef STAMPEDE_SIM_FAULTS_H_
 #define STAMPEDE_SIM_FAULTS_H_
 
@@ -26,14 +25,13 @@
 
 namespace stampede {
 
-// Faults of nodes and links. The first field of each says which nodes or links it strikes,
-// the others how much. How long it lasts stands beside it: in a scenario's step, or in the window
-// of a trace. Each has
+// The first field of each fault lists the nodes or links that it strikes, and the other fields are
+// amounts. The duration is stored outside, in a scenario's step or a trace's window. Each fault has
 //   kName               its name in files and on screen
-//   Apply(state)        makes it hold in `state`
-//   In(state)           those that hold in `state`, one for each node or link struck; a partition
-//                       is seen as the links that it cuts
-// and may have a bool IsValid(): whether the amounts are ones that can be.
+//   Apply(state)        adds the fault to `state`
+//   In(state)           the faults of this type in `state`, one for each node or link struck;
+//                       a partition appears as the links that it cuts
+// and may have bool IsValid(), which checks the range of the amounts.
 namespace fault {
 
 template <class F>
@@ -43,7 +41,7 @@ void ForEachNode(const std::vector<NodeId>& nodes, FaultState& state, F&& strike
   }
 }
 
-// A fault of type T for each node of which `describe` makes one: it returns whether it did.
+// Returns a fault of type T for each node for which `describe` fills one in and returns true.
 template <class T, class F>
 std::vector<T> OfNodes(const FaultState& state, F&& describe) {
   std::vector<T> found;
@@ -60,7 +58,7 @@ constexpr bool IsDelay(Duration span) {
   return Duration() <= span && span <= Seconds(3600);
 }
 
-struct Cut {  // what is sent there is lost
+struct Cut {  // messages on the links are lost
   static constexpr std::string_view kName = "cut";
   std::vector<LinkPattern> links;
   STAMPEDE_FIELDS(Cut, links)
@@ -80,8 +78,8 @@ struct Cut {  // what is sent there is lost
   }
 };
 
-struct Partition {  // nodes of different groups do not reach each other; nodes of no group reach
-                    // all
+// Nodes of different groups cannot reach each other. A node in no group reaches all nodes.
+struct Partition {
   static constexpr std::string_view kName = "partition";
   std::vector<std::vector<NodeId>> groups;
   STAMPEDE_FIELDS(Partition, groups)
@@ -102,7 +100,7 @@ struct Partition {  // nodes of different groups do not reach each other; nodes 
   static std::vector<Partition> In(const FaultState&) { return {}; }
 };
 
-struct Pause {  // the nodes take no steps; what comes up for them waits
+struct Pause {  // the nodes take no steps; their events wait
   static constexpr std::string_view kName = "pause";
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(Pause, nodes)
@@ -115,7 +113,7 @@ struct Pause {  // the nodes take no steps; what comes up for them waits
   }
 };
 
-struct SlowNode {  // all messages to and from the nodes take so much longer
+struct SlowNode {  // messages to and from the nodes take `by` longer
   static constexpr std::string_view kName = "slow-node";
   std::vector<NodeId> nodes;
   Duration by;
@@ -132,7 +130,7 @@ struct SlowNode {  // all messages to and from the nodes take so much longer
   bool IsValid() const { return IsDelay(by); }
 };
 
-struct SlowLink {  // what is sent there takes so much longer
+struct SlowLink {  // messages on the links take `by` longer
   static constexpr std::string_view kName = "slow-link";
   std::vector<LinkPattern> links;
   Duration by;
@@ -152,7 +150,7 @@ struct SlowLink {  // what is sent there takes so much longer
   }
 };
 
-struct SlowDisk {  // their syncs take so much longer
+struct SlowDisk {  // syncs of the nodes take `by` longer
   static constexpr std::string_view kName = "slow-disk";
   std::vector<NodeId> nodes;
   Duration by;
@@ -170,7 +168,7 @@ struct SlowDisk {  // their syncs take so much longer
   bool IsValid() const { return IsDelay(by); }
 };
 
-struct FullDisk {  // nothing that they write becomes durable
+struct FullDisk {  // nothing that the nodes write becomes durable
   static constexpr std::string_view kName = "full-disk";
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(FullDisk, nodes)
@@ -184,7 +182,7 @@ struct FullDisk {  // nothing that they write becomes durable
   }
 };
 
-struct ReadErrors {  // reads of their file systems fail
+struct ReadErrors {  // reads of the nodes' file systems fail
   static constexpr std::string_view kName = "read-errors";
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(ReadErrors, nodes)
@@ -198,7 +196,7 @@ struct ReadErrors {  // reads of their file systems fail
   }
 };
 
-struct ShortWrites {  // writes to their file systems take only half of the bytes
+struct ShortWrites {  // writes to the nodes' file systems accept only half of the bytes
   static constexpr std::string_view kName = "short-writes";
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(ShortWrites, nodes)
@@ -212,7 +210,7 @@ struct ShortWrites {  // writes to their file systems take only half of the byte
   }
 };
 
-struct ClockDrift {  // their clocks advance by `rate` microseconds in a second
+struct ClockDrift {  // the nodes' clocks advance by `rate` microseconds per second
   static constexpr std::string_view kName = "clock-drift";
   std::vector<NodeId> nodes;
   std::int64_t rate = kMillion;
@@ -229,7 +227,7 @@ struct ClockDrift {  // their clocks advance by `rate` microseconds in a second
   bool IsValid() const { return 1 <= rate && rate <= 1000 * std::int64_t{kMillion}; }
 };
 
-struct ClockJump {  // their clocks leap ahead, once
+struct ClockJump {  // the nodes' clocks jump ahead once
   static constexpr std::string_view kName = "clock-jump";
   std::vector<NodeId> nodes;
   Duration by;
@@ -253,18 +251,18 @@ using TimedFault =
                  fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
                  fault::ReadErrors, fault::ShortWrites>;
 
-// Whether the fault is over as soon as it has struck: it has no end to record or to choose.
+// Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {
   return std::holds_alternative<fault::ClockJump>(fault);
 }
 
-// Makes the fault hold. Nodes that do not exist are passed over.
+// Adds the fault to `state`. Nodes that do not exist are skipped.
 void Apply(const TimedFault& fault, FaultState& state);
 
-// All faults that hold, one for each node or link struck, in a fixed order.
+// All active faults, one for each node or link struck, in a fixed order.
 std::vector<TimedFault> FaultsIn(const FaultState& state);
 
-// The faults with those of the same kind and amount united, in the order of their first ones.
+// Merges faults of the same kind and amounts, in the order of their first occurrence.
 std::vector<TimedFault> Unite(const std::vector<TimedFault>& faults);
 
 // The nodes, links or groups that a fault strikes: its first field.

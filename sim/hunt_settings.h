@@ -1,4 +1,4 @@
-// What a hunt may vary, and what one seed makes of it.
+// The settings of a hunt, and the functions that draw a run's options from them and a run seed.
 #ifndef STAMPEDE_SIM_HUNT_SETTINGS_H_
 #define STAMPEDE_SIM_HUNT_SETTINGS_H_
 
@@ -24,14 +24,14 @@ namespace stampede {
 template <class P>
 struct HuntSettings {
   ConfigOf<P> config;
-  // What the user has fixed: applied over what a seed varies.
+  // The user's fixed settings, applied after the seed has varied the config.
   std::vector<std::function<void(ConfigOf<P>&)>> overrides;
   std::vector<std::uint16_t> replicas = {3, 5, 7};  // one is drawn per run
   std::vector<std::uint16_t> clients = {1, 2, 3, 4};
   std::uint64_t fault_events = 2000;
   bool beyond_fault_model = false;  // disks may lose more than protocols are built to survive
   Profile profile;
-  std::optional<Strategy> strategy = Strategy::kSwarm;  // of all runs; none: as each seed says
+  std::optional<Strategy> strategy = Strategy::kSwarm;  // for all runs; none: the run seed names it
   // Knobs that are on, or off, in every run; the others are drawn.
   KnobSet<P> knobs_on;
   KnobSet<P> knobs_off;
@@ -39,7 +39,7 @@ struct HuntSettings {
   bool exact_events = false;  // no run is shorter than `fault_events`
 };
 
-// The mix of operations of one run: each kind is there in half of the runs, and some kind always.
+// Draws a run's mix of operations. Each kind occurs in half of the runs; the mix has at least one.
 template <class P>
 std::vector<OperationWeight> DrawMix(std::uint64_t key) {
   std::vector<OperationWeight> mix;
@@ -55,7 +55,7 @@ std::vector<OperationWeight> DrawMix(std::uint64_t key) {
   return mix;
 }
 
-// Each knob is drawn under its name: another one changes no draw.
+// Each knob is drawn under its name, so adding a knob changes no other draw.
 template <class P>
 KnobSet<P> DrawKnobs(std::uint64_t key, const HuntSettings<P>& settings) {
   KnobSet<P> knobs;
@@ -89,7 +89,7 @@ RunOptions<P> DrawRunOptions(std::uint64_t seed, const HuntSettings<P>& settings
   VaryCluster<P>(Draw(key, 8), options.cluster);
   for (const auto& override_field : settings.overrides) override_field(options.cluster.config);
   options.workload.salt = Draw(key, 3);
-  // From clients that hardly stop to ones that leave whole view changes between two operations.
+  // Think times range from almost no pause to pauses long enough for whole view changes.
   options.workload.think_max =
       shape.think_max.value_or(Microseconds(LogBetween(Draw(key, 4), 2'000, 512'000)));
   const bool drawn = settings.workload.mix == WorkloadChoice::Mix::kDrawn ||
@@ -113,7 +113,7 @@ RunOptions<P> DrawRunOptions(std::uint64_t seed, const HuntSettings<P>& settings
   return options;
 }
 
-// What the swarm must know of such a run.
+// The facts about a run that a random adversary needs.
 template <class P>
 SwarmShape ShapeOf(const RunOptions<P>& options, bool beyond_fault_model = false) {
   return SwarmShape{.replicas = options.cluster.replicas,

@@ -12,7 +12,7 @@
 namespace stampede {
 namespace {
 
-// One run's faults. Everything is drawn under the kind's number.
+// Draws the lasting faults of one run. All draws are keyed by the kind's number.
 class Lasting {
  public:
   Lasting(FaultKind kind, std::uint64_t seed, const SwarmShape& shape, const SwarmPlan& plan,
@@ -24,7 +24,7 @@ class Lasting {
         healing_(healing),
         faults_(faults) {}
 
-  // Whether anything lasts.
+  // Applies the faults. Returns whether any fault lasts.
   bool Strike() {
     switch (kind_) {
       case FaultKind::kLastingCuts: return StrikeLinks();
@@ -36,7 +36,7 @@ class Lasting {
  private:
   bool IsPromised() const { return healing_.promises_progress(faults_); }
 
-  // Some replicas in an order of their own; in half of the runs a leader comes first.
+  // The replicas that are up, in random order. In half of the runs leaders come first.
   std::vector<std::size_t> Victims() const {
     std::vector<std::size_t> victims;
     for (const NodeId id : healing_.up) victims.push_back(id.index());
@@ -49,7 +49,7 @@ class Lasting {
     return victims;
   }
 
-  // As many as were drawn, or fewer.
+  // Strikes a drawn number of replicas, or fewer if the protocol would promise no progress.
   bool StrikeNodes() {
     const std::vector<std::size_t> victims = Victims();
     const int most = std::min<int>(shape_.budget.crashes, static_cast<int>(victims.size()));
@@ -83,8 +83,7 @@ class Lasting {
       }
     }
   }
-  // What is sent to the victim is lost, or what it sends; in half of the runs only between
-  // replicas.
+  // Cuts the links to or from the victim. In half of the cases its links with clients stay intact.
   void CutOff(std::size_t victim, bool inward, bool outward, std::uint64_t draw) {
     const std::size_t others =
         (Mix(draw, 1) & 1) != 0 ? healing_.slots.nodes() : healing_.slots.replicas;
@@ -95,7 +94,7 @@ class Lasting {
     }
   }
 
-  // Links between replicas, in one of several shapes. Where that is too much, some are mended.
+  // Cuts links in one of several shapes, then mends some until the protocol promises progress.
   bool StrikeLinks() {
     std::vector<std::pair<std::size_t, std::size_t>> links = LinksToCut();
     Shuffle(links, Draw(key_, 4));

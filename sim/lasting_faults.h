@@ -12,9 +12,9 @@
 
 namespace stampede {
 
-// Makes faults of the plan's kind of lasting fault hold in `faults`, which is quiet: as many as
-// were drawn, or as the protocol promises progress with. Returns the kind; nothing where none
-// lasts.
+// Adds faults of the kind `plan.lasting` to `faults`, which must be empty. Adds fewer than were
+// drawn if the protocol would otherwise promise no progress. Returns the kind, or nothing if no
+// fault lasts.
 std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
                                            const SwarmPlan& plan, const Healing& healing,
                                            FaultState& faults);

@@ -1,6 +1,6 @@
-// Stable names of what happens in a run. They are what a random decision is keyed by and what a
-// recorded one is found by; see "Names of decisions" in docs/ARCHITECTURE.md. On the hot path a
-// name is a few integers; text is made of it only for files and the screen.
+// Stable names of the events of a run. Random decisions are keyed by name, and recorded decisions
+// are looked up by name; see "Names of decisions" in docs/ARCHITECTURE.md. On the hot path a name
+// is a few integers. It is converted to text only for files and the screen.
 #ifndef STAMPEDE_SIM_NAMES_H_
 #define STAMPEDE_SIM_NAMES_H_
 
@@ -27,7 +27,7 @@ struct MessageName {
   std::uint8_t copy = 0;    // 0: the message itself
   STAMPEDE_FIELDS(MessageName, type, from, to, count, copy)
 
-  // Different names, different numbers: 8 bits of type, 12 for each node, 4 of copy, 28 of count.
+  // A unique number for the name: 8 bits of type, 12 for each node, 4 of copy, 28 of count.
   std::uint64_t Packed() const {
     const auto node = [](NodeId id) {
       return (std::uint64_t{id.is_client()} << 11) | (id.index() & 0x7FFu);
@@ -39,7 +39,7 @@ struct MessageName {
   static MessageName Unpack(std::uint64_t packed_name);
 };
 
-// What else has a name. The kind keeps `election#5 r2` apart from `boot#5 r2`.
+// The kinds of names other than messages. The kind distinguishes `election#5 r2` from `boot#5 r2`.
 enum class NameKind : std::uint8_t { kTimer = 0xE0, kBoot, kInvoke, kSync, kWindow };
 
 constexpr std::uint64_t PackedName(NameKind kind, NodeId node, std::uint8_t which,
@@ -48,16 +48,15 @@ constexpr std::uint64_t PackedName(NameKind kind, NodeId node, std::uint8_t whic
          std::uint64_t{which} << 32 | (count & 0xFFFFFFFFu);
 }
 
-// The node that takes the step which this input, a packed name, brings about.
+// The node that takes the step caused by `input`, a packed name.
 NodeId TakerOf(std::uint64_t input);
 
-// The words of a protocol that names are made of.
+// The protocol's words from which names are built.
 struct Vocabulary {
   std::span<const std::string_view> messages;  // names of its message types
   std::span<const std::string_view> timers;
 };
 
-// Those of protocol P.
 template <class P>
 Vocabulary VocabularyOf() {
   static constexpr auto kMessages = MessageTypeNames<P>();
@@ -65,11 +64,11 @@ Vocabulary VocabularyOf() {
   return {kMessages, kTimers};
 }
 
-// Text of message names, and back.
+// Convert a message name to and from text.
 std::string ShowName(const MessageName& name, const Vocabulary& vocabulary);
 std::optional<MessageName> ParseMessageName(std::string_view text, const Vocabulary& vocabulary);
 
-// Text of the packed name of an input, and back: `Prepare#3 r0->r2`, `view#5 r2`, `c0#4`,
+// Convert the packed name of an input to and from text: `Prepare#3 r0->r2`, `view#5 r2`, `c0#4`,
 // `sync#7 r1`, `boot#1 r0`.
 std::string ShowInputName(std::uint64_t packed_name, const Vocabulary& vocabulary);
 std::optional<std::uint64_t> ParseInputName(std::string_view text, const Vocabulary& vocabulary);

@@ -1,12 +1,12 @@
-// The network: names every message that is sent, carries out what the adversary decides about it,
-// and keeps it until it arrives.
+// The network names every sent message, applies the adversary's decision, and stores the message
+// until it arrives.
 //
-// An ordered network is made of connections, one for each pair of nodes, as TCP makes them. Each
-// direction is first in, first out: what is delayed or held also keeps back what follows it, and
-// nothing comes twice. A message that is dropped, or is sent into a cut, breaks the connection: all
-// that is in flight on it is lost, in both directions, and the next message begins a new one. So
-// does a message that finds its receiver down. A crash loses what was on its way to the node; what
-// the node had sent still arrives, ahead of what its next incarnation sends.
+// An ordered network has one TCP-like connection for each pair of nodes. Each direction is first
+// in, first out: a delayed or held message blocks later ones, and no message is duplicated. A
+// connection breaks if a message is dropped, is sent over a cut link, or finds its receiver down.
+// Then all its messages in flight are lost, in both directions, and the next message opens a new
+// connection. A crash loses the messages on their way to the node. Messages that the node had sent
+// still arrive, before those of its next incarnation.
 #ifndef STAMPEDE_SIM_NETWORK_H_
 #define STAMPEDE_SIM_NETWORK_H_
 
@@ -41,9 +41,9 @@ class SimulatedNetwork {
     MessageName name;
     std::uint64_t packed_name = 0;
     std::uint64_t sent_in_step = 0;
-    bool in_flight = false;  // not if it was delivered or dropped ahead of its event in the queue
+    bool in_flight = false;  // false once delivered or dropped, even if its event is still queued
     bool held = false;
-    bool follows = false;  // held only since one before it on its link is
+    bool follows = false;  // held only because an earlier message on its link is held
     Message message;
   };
 
@@ -58,7 +58,7 @@ class SimulatedNetwork {
   }
   bool ordered() const { return options_.ordered; }
 
-  // What a send depends on beside the message.
+  // The state of the run that Send() needs.
   struct SendContext {
     Time now;
     std::uint64_t step = 0;
@@ -66,7 +66,7 @@ class SimulatedNetwork {
     const FaultState& faults;
   };
 
-  // A message leaves its node. Returns what the adversary does to it. REQUIRES: both nodes exist.
+  // Sends a message and returns the fault that the adversary chose. REQUIRES: both nodes exist.
   ABSL_ATTRIBUTE_ALWAYS_INLINE MessageFault Send(NodeId from, NodeId to, Message&& message,
                                                  const SendContext& at, AnyAdversary& adversary,
                                                  ObserverRef& observer, EventQueue& queue) {
@@ -111,8 +111,8 @@ class SimulatedNetwork {
   InFlight& operator[](std::uint32_t index) { return messages_[index]; }
   const InFlight& operator[](std::uint32_t index) const { return messages_[index]; }
 
-  // The message's event has come up: it is gone from the network, and its place is free. Its
-  // content stays there until the next message is sent. False where it had gone before.
+  // Removes a message whose event is due and frees its slot. The content stays valid until the next
+  // send. Returns false if the message was already removed.
   bool Arrive(std::uint32_t index) {
     messages_.Free(index);
     if (!messages_[index].in_flight) return false;
@@ -120,8 +120,8 @@ class SimulatedNetwork {
     messages_[index].in_flight = false;
     return true;
   }
-  // Takes it out ahead of its event. A message that was not held has an event in the queue, which
-  // gives its place back.
+  // Removes a message before its event is due. A held message has no event, so its slot is freed
+  // now. Any other slot is freed by Arrive().
   void TakeOut(std::uint32_t index) {
     --in_flight_;
     messages_[index].in_flight = false;
@@ -129,7 +129,7 @@ class SimulatedNetwork {
     std::erase(held_, index);
     messages_.Free(index);
   }
-  // As TakeOut(), for a message that a command loses.
+  // Like TakeOut(), for a message that a command drops. Breaks an ordered connection.
   void Lose(std::uint32_t index, ObserverRef& observer) {
     if (options_.ordered) {
       const MessageName name = messages_[index].name;
@@ -142,21 +142,20 @@ class SimulatedNetwork {
 
   // For ordered networks:
 
-  // A message's event has come up: makes it the event of the oldest message on its link, and that
-  // one leaves its connection. REQUIRES: it is in flight.
+  // Called when the event of `index` is due. Swaps the oldest message of the link into slot `index`
+  // and removes it from the connection. REQUIRES: the message at `index` is in flight.
   void PutOldestFirst(std::uint32_t index);
-  // Whether nothing is in flight ahead of it.
+  // Whether the message is the oldest in flight on its link.
   bool IsOldest(std::uint32_t index) const;
-  // As TakeOut(), for the oldest on its link, which is delivered by hand: those that were kept back
-  // behind it go on their way.
+  // Like TakeOut(), for the oldest message of a link when a command delivers it. Releases the
+  // messages that it blocked.
   void TakeOutOldest(std::uint32_t index, Time now, EventQueue& queue);
-  // The connection breaks: what is in flight on it, in both directions, is lost.
+  // Breaks the connection: its messages in flight are lost, in both directions.
   void Break(NodeId a, NodeId b, ObserverRef& observer);
-  // The node crashes.
+  // Loses all messages in flight to a node that crashes.
   void LoseAllTo(NodeId node, ObserverRef& observer);
 
-  // Lets those held messages go that may: all where the run has healed, else what the adversary
-  // releases.
+  // Releases all held messages if the run has healed, else those that the adversary releases.
   void ReleaseHeld(const ReleasePoint& point, bool healed, Time now, AnyAdversary& adversary,
                    ObserverRef& observer, EventQueue& queue) {
     std::size_t kept = 0;
@@ -177,7 +176,7 @@ class SimulatedNetwork {
     }
     held_.resize(kept);
   }
-  // Lets one held message go; on an ordered network once those ahead of it have gone.
+  // Releases one held message. On an ordered network it still waits for earlier held messages.
   void Release(std::uint32_t index, Time now, EventQueue& queue) {
     if (options_.ordered) {
       messages_[index].follows = true;
@@ -194,7 +193,7 @@ class SimulatedNetwork {
     }
     return std::nullopt;
   }
-  // Calls visit(name, held, step that sent it) for every one, in no order that means anything.
+  // Calls visit(name, held, step that sent it) for every message in flight, in no particular order.
   template <class F>
   void ForEachInFlight(F&& visit) const {
     for (std::uint32_t i = 0; i < messages_.size(); ++i) {
@@ -204,19 +203,19 @@ class SimulatedNetwork {
     }
   }
 
-  // For programs written before: the World has always emptied this list by the end of a step.
+  // Kept for source compatibility: the list is always empty, and ForgetFaults() does nothing.
   const std::vector<std::pair<MessageName, MessageFault>>& faults() const {
     static const auto& none = *new std::vector<std::pair<MessageName, MessageFault>>();
     return none;
   }
   void ForgetFaults() {}
 
-  // Held ones included.
+  // The number of messages in flight, including held ones.
   std::size_t in_flight() const { return in_flight_; }
   std::size_t held() const { return held_.size(); }
 
  private:
-  // On the hot path, and too long for the compiler to inline by itself: 1 % of a hunt.
+  // Hot, but too long for the compiler to inline by itself. Inlining saves 1 % of a hunt's time.
   ABSL_ATTRIBUTE_ALWAYS_INLINE
   std::uint32_t StoreInFlight(const MessageName& name, std::uint64_t packed_name, Message&& message,
                               std::uint64_t step, bool held) {
@@ -260,9 +259,9 @@ class SimulatedNetwork {
   void SendInOrder(const MessageName& name, Message&& message, const MessageFault& fault,
                    std::uint64_t draw, Time arrival, std::uint64_t step, ObserverRef& observer,
                    EventQueue& queue);
-  // Whether one ahead of this held message is held.
+  // Whether an earlier message on this held message's link is held.
   bool IsKeptBack(std::uint32_t index);
-  // Those on the link that nothing holds any more go on their way.
+  // Releases the messages on the link that are no longer blocked by a held message.
   void SendFollowers(const MessageName& name, Time now, EventQueue& queue);
   void LoseAll(NodeId from, NodeId to, ObserverRef& observer);
 

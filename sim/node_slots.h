@@ -1,4 +1,4 @@
-// Nodes as indices: replicas first, then clients.
+// Maps nodes to indices (slots): replicas first, then clients.
 #ifndef STAMPEDE_SIM_NODE_SLOTS_H_
 #define STAMPEDE_SIM_NODE_SLOTS_H_
 

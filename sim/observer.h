@@ -1,4 +1,4 @@
-// What can be observed of a run beside its steps.
+// Interfaces for observing a run: its messages, faults, commands and steps.
 #ifndef STAMPEDE_SIM_OBSERVER_H_
 #define STAMPEDE_SIM_OBSERVER_H_
 
@@ -24,20 +24,20 @@ constexpr auto EnumNames(Loss) {
       {"dropped", "link cut", "receiver down", "connection broken"});
 }
 
-// What brought a step about.
+// The cause of a step.
 struct Cause {
   std::uint64_t packed_name = 0;  // of the input
   std::uint64_t step = 0;         // the step that sent the message or set the timer; 0: none
 };
 
-// Recorders of traces and scenarios are such observers.
+// Observes the events between steps. The recorders of traces and scenarios implement it.
 class WorldObserver {
  public:
   virtual ~WorldObserver() = default;
-  // A message left its node. `arrival` is when it will be there, where its fault lets it.
+  // A message left its node. It will arrive at `arrival` unless it is dropped or held.
   virtual void OnSent(const MessageName&, const MessageFault&, Time /*arrival*/) {}
   virtual void OnLost(const MessageName&, Loss) {}
-  // By the adversary, not by healing.
+  // The adversary released a held message. Not called for releases by healing.
   virtual void OnReleased(const MessageName&, const ReleasePoint&) {}
   virtual void OnWindow(std::uint64_t /*window*/, const FaultState&) {}
   virtual void OnCrashPlanned(const CrashPoint&) {}
@@ -56,8 +56,8 @@ class StepObserver {
   virtual void OnStep(const Observation<P>& seen) = 0;
 };
 
-// Hands on to an observer, or to none. A copy observes nothing until it is given an observer: a
-// fork of a run is not part of what is recorded of the original.
+// Forwards calls to an observer, if one is set. A copy starts without an observer, so a fork does
+// not write into the recording of the original run.
 class ObserverRef {
  public:
   ObserverRef() = default;
@@ -100,7 +100,7 @@ class ObserverRef {
   WorldObserver* observer_ = nullptr;
 };
 
-// The same for an observer that also sees steps.
+// An ObserverRef that also forwards steps.
 template <class P>
 class StepObserverRef : public ObserverRef {
  public:
@@ -113,7 +113,7 @@ class StepObserverRef : public ObserverRef {
   }
 
  private:
-  StepObserver<P>* steps_ = nullptr;  // meaningless where nothing observes
+  StepObserver<P>* steps_ = nullptr;  // ignored unless observes()
 };
 
 }  // namespace stampede

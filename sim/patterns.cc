@@ -15,7 +15,7 @@ absl::Status NotAPattern(std::string_view text) {
       std::string(text.substr(0, 64)) + "\"");
 }
 
-// A node, or nothing for `*`. False where it is neither.
+// Parses a node, or `*`, which leaves `node` empty. Returns false for any other text.
 bool ParseEnd(std::string_view text, std::optional<NodeId>& node) {
   if (text == "*") return true;
   node = NodeId::Parse(text);

@@ -1,5 +1,5 @@
-// Messages as scenarios speak of them: `Prepare#3 r0->r2` is one message, `Prepare r0->r2`,
-// `Prepare r0->*` and `* r0->r2` are kinds.
+// Patterns of messages and links, as written in scenarios. `Prepare#3 r0->r2` names one message.
+// `Prepare r0->r2`, `Prepare r0->*` and `* r0->r2` match many.
 #ifndef STAMPEDE_SIM_PATTERNS_H_
 #define STAMPEDE_SIM_PATTERNS_H_
 
@@ -17,13 +17,13 @@
 
 namespace stampede {
 
-// Nothing for a part that may be anything.
+// An empty field matches anything.
 struct MessagePattern {
   std::optional<std::uint8_t> type;
   std::optional<NodeId> from;
   std::optional<NodeId> to;
   std::optional<std::uint32_t> count;
-  std::uint8_t copy = 0;  // of the message called by its number: which copy
+  std::uint8_t copy = 0;  // which copy of the message; used only with `count`
   STAMPEDE_FIELDS(MessagePattern, type, from, to, count, copy)
 
   bool Matches(const MessageName& name) const {
@@ -38,7 +38,7 @@ struct MessagePattern {
 
 MessagePattern PatternOf(const MessageName& name);
 
-// Errors say what a pattern reads like, and suggest a type of message for a misspelt one.
+// An error shows the syntax of a pattern, or suggests a message type for a misspelt one.
 absl::StatusOr<MessagePattern> ParseMessagePattern(std::string_view text,
                                                    const Vocabulary& vocabulary);
 std::string ShowPattern(const MessagePattern& pattern, const Vocabulary& vocabulary);
@@ -54,7 +54,7 @@ struct LinkPattern {
 absl::StatusOr<LinkPattern> ParseLinkPattern(std::string_view text);
 std::string ShowLink(const LinkPattern& link);
 
-// Calls visit(a, b) for the slots of every link that one of the patterns means.
+// Calls visit(a, b) with the slots of every link that one of the patterns matches.
 template <class F>
 void ForEachLink(const NodeSlots& slots, const std::vector<LinkPattern>& links, F&& visit) {
   const auto is = [&slots](const std::optional<NodeId>& end, std::size_t slot) {

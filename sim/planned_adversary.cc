@@ -10,7 +10,7 @@
 namespace stampede {
 namespace {
 
-// A plan that waits longer than this for its next moment, in steps of the run, goes on without it.
+// After this many steps of the run, the next fault begins even if its trigger has not fired.
 constexpr std::uint64_t kPatience = 512;
 
 constexpr std::uint32_t Bit(Trigger::On on) {
@@ -41,7 +41,7 @@ void PlannedAdversary::Start(FaultPlan plan, const SwarmShape& shape) {
   healed_ = false;
 }
 
-// --- What happens --------------------------------------------------------------------------------
+// --- Events of the run ---------------------------------------------------------------------------
 
 std::uint64_t PlannedAdversary::Entropy(std::uint64_t input, std::uint64_t drawn) {
   if (healed_) return drawn;
@@ -63,7 +63,7 @@ void PlannedAdversary::OnWindow(const WindowStart&, FaultState&) {
   Happen({Bit(Trigger::On::kWindow), std::nullopt});
 }
 
-// A crash that this brings about is an urgent one.
+// Returns false: a crash triggered here is urgent and is reported through NextCrash().
 bool PlannedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t, CrashPoint&) {
   Event event{Bit(Trigger::On::kRoleChange), point.node};
   if (point.serving) event.on |= Bit(Trigger::On::kServing);
@@ -118,7 +118,7 @@ bool PlannedAdversary::Comes(Trigger& moment, const Event& event,
   return false;
 }
 
-// Another replica, if there is one.
+// A random replica other than `node`, if there is one.
 NodeId PlannedAdversary::OtherThan(NodeId node, std::uint64_t draw) const {
   if (node.is_client() || shape_.replicas < 2) {
     return NodeId::Replica(static_cast<std::uint16_t>(Below(draw, shape_.replicas)));
@@ -147,7 +147,7 @@ void PlannedAdversary::Begin(const PlannedFault& fault, const Event& event) {
   if (fault.crash.has_value()) PlanCrash(fault, node, event);
 }
 
-// In the step at hand, if the node takes it, or else in its next one.
+// Plans the crash for the current step if `node` is taking it, else for the node's next step.
 void PlannedAdversary::PlanCrash(const PlannedFault& fault, NodeId node, const Event& event) {
   if (node.is_client() ? !shape_.budget.client_crashes : !shape_.budget.restarts) return;
   CrashPoint crash = *fault.crash;
@@ -204,7 +204,7 @@ MessageFault PlannedAdversary::Strike(const MessageName& message) {
   return decided;
 }
 
-// A message is held as long as a fault concerns it.
+// A message stays held as long as an active fault matches it.
 bool PlannedAdversary::Releases(const MessageName& message, const ReleasePoint&) {
   return std::none_of(holding_.begin(), holding_.end(), [&](const Holding& holding) {
     return Concerns(holding, message) && holding.hears != message.to;

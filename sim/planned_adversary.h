@@ -1,4 +1,4 @@
-// Carries out a short plan of faults (fault_plan.h), in an otherwise quiet run.
+// The adversary that executes a short plan of faults (fault_plan.h) in an otherwise quiet run.
 #ifndef STAMPEDE_SIM_PLANNED_ADVERSARY_H_
 #define STAMPEDE_SIM_PLANNED_ADVERSARY_H_
 
@@ -24,7 +24,7 @@ class PlannedAdversary final : public SeededAdversary {
     return std::make_unique<PlannedAdversary>(*this);
   }
   void Start(std::uint64_t seed, const SwarmShape& shape) override;
-  // Begins a run with this plan. No fault lasts when it heals.
+  // Begins a run with the given plan. No fault lasts after healing.
   void Start(FaultPlan plan, const SwarmShape& shape);
 
   MessageFault OnSend(const MessageName& message) override {
@@ -39,7 +39,7 @@ class PlannedAdversary final : public SeededAdversary {
   std::uint64_t Entropy(std::uint64_t input, std::uint64_t drawn) override;
 
  private:
-  // What happens, as moments count it.
+  // An event of the run that triggers can match.
   struct Event {
     std::uint32_t on = 0;  // bit per Trigger::On
     std::optional<NodeId> node;
@@ -50,7 +50,7 @@ class PlannedAdversary final : public SeededAdversary {
     PlannedFault fault;
     NodeId node;
     ReplicaSet spared;
-    std::optional<NodeId> hears;  // it has ended, and this replica gets what was held for it
+    std::optional<NodeId> hears;  // set when the fault ends: this replica gets its held messages
   };
 
   void Happen(const Event& event);
@@ -58,7 +58,7 @@ class PlannedAdversary final : public SeededAdversary {
   void Begin(const PlannedFault& fault, const Event& event);
   NodeId OtherThan(NodeId node, std::uint64_t draw) const;
   void PlanCrash(const PlannedFault& fault, NodeId node, const Event& event);
-  // Whether the fault ends without leaving anything behind.
+  // Whether `event` ends the fault so that `holding` can be removed.
   bool Ends(Holding& holding, const Event& event) const;
   MessageFault Strike(const MessageName& message);
   static bool Concerns(const Holding& holding, const MessageName& message);
@@ -68,15 +68,15 @@ class PlannedAdversary final : public SeededAdversary {
   SwarmShape shape_;
   NodeSlots slots_;
   FaultPlan plan_;
-  std::size_t next_ = 0;      // of the plan
-  std::uint64_t waited_ = 0;  // for its moment, in steps
+  std::size_t next_ = 0;      // index of the next fault in `plan_`
+  std::uint64_t waited_ = 0;  // steps spent waiting for that fault's trigger
   std::vector<Holding> holding_;
-  std::vector<CrashPoint> crashes_;        // to be planned
+  std::vector<CrashPoint> crashes_;        // not yet returned by NextCrash()
   std::vector<std::uint64_t> node_steps_;  // by slot
-  NodeId leader_ = NodeId::Replica(0);     // until another one is seen to lead
-  NodeId there_ = NodeId::Replica(0);      // to which the latest moment happened
-  NodeId latest_ = NodeId::Replica(0);     // that a fault has struck
-  ReplicaSet crashed_;                     // so far
+  NodeId leader_ = NodeId::Replica(0);     // the latest leader seen; r0 at first
+  NodeId there_ = NodeId::Replica(0);      // the node whose event matched the latest trigger
+  NodeId latest_ = NodeId::Replica(0);     // the node that the latest fault struck
+  ReplicaSet crashed_;                     // replicas with a crash planned so far
   bool healed_ = false;
 };
 

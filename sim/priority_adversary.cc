@@ -13,7 +13,7 @@ void PriorityAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   const internal::NamedDraws draw(key_);
   chain_ = static_cast<Chain>(draw.Uniform("chain", 0, 2));
   low_ = draw.Rate("low", kMillion / 4, kMillion - 1);
-  // At most half a second, as in the swarm: healing does not end a delay.
+  // Delays stay within about half a second, as in the swarm, because healing does not end them.
   const auto timeout = std::clamp<std::int64_t>(shape.timeout.microseconds(), 4, 125'000);
   longest_ = Microseconds(draw.Logarithmic("longest", timeout / 4, 4 * timeout));
   era_steps_ = static_cast<std::uint64_t>(draw.Logarithmic("era", 16, 255));

@@ -1,9 +1,9 @@
 // The strategy `priorities`: no message is lost, and the order of messages is random.
 //
 // Each chain of messages has a random priority, and all priorities change at a few random steps, as
-// in PCTCP (Ozkan et al., OOPSLA 2018). A chain is a link, or one type of message on a link. Or
-// each message has a priority of its own, as in partial-order sampling (Yuan et al., CAV 2018). The
-// World has time, so a low priority is a long delay: the papers' bounds do not carry over.
+// in PCTCP (Ozkan et al., OOPSLA 2018). A chain is a link, or one type of message on a link. In
+// other runs each message has its own priority, as in partial-order sampling (Yuan et al., CAV
+// 2018). The World has time, so a low priority is a long delay and the papers' bounds do not apply.
 #ifndef STAMPEDE_SIM_PRIORITY_ADVERSARY_H_
 #define STAMPEDE_SIM_PRIORITY_ADVERSARY_H_
 
@@ -32,7 +32,7 @@ class PriorityAdversary final : public SeededAdversary {
   std::uint64_t key_ = 0;
   Chain chain_ = Chain::kLink;
   std::uint32_t low_ = 0;  // the chance of a low priority, per million
-  Duration longest_;       // delay
+  Duration longest_;       // the longest delay
   std::uint64_t era_steps_ = 1;
   std::uint64_t era_ = 0;  // how often the priorities have changed
 };

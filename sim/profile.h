@@ -1,4 +1,4 @@
-// What surrounds the nodes in all runs of a hunt, as far as it is not left to the seed.
+// A profile fixes parts of the environment for all runs of a hunt: faults, latency and link order.
 #ifndef STAMPEDE_SIM_PROFILE_H_
 #define STAMPEDE_SIM_PROFILE_H_
 
@@ -26,7 +26,7 @@ struct Profile {
   bool ordered = false;                 // links are ordered, whatever the protocol declares
   friend bool operator==(const Profile&, const Profile&) = default;
 
-  // Puts over what a seed has drawn what is fixed here.
+  // Overrides the drawn settings with the profile's values.
   void ApplyTo(RunSettings& settings) const {
     settings.faults = faults;
     settings.network.ordered |= ordered;
@@ -36,7 +36,7 @@ struct Profile {
   }
 };
 
-// "1ms..50ms", or "5ms" where all messages take the same time.
+// Parses "1ms..50ms", or "5ms" for a constant latency.
 absl::StatusOr<LatencyRange> ParseLatency(std::string_view text);
 std::string ShowLatency(const LatencyRange& latency);
 

@@ -16,7 +16,7 @@ NodeId AnyOf(ReplicaSet from, std::uint64_t draw) {
   return *at;
 }
 
-// `group` and replicas of `from`: `size` in all, if there are so many.
+// Adds random replicas of `from` to `group` until it has `size` replicas or `from` is used up.
 ReplicaSet FilledUp(ReplicaSet group, int size, ReplicaSet from, std::uint64_t key) {
   while (group.size() < size && !(from - group).empty()) {
     group.Add(AnyOf(from - group, Draw(key, group.bits())));
@@ -65,7 +65,7 @@ void QuorumAdversary::PlanCrashes(const internal::NamedDraws& draw) {
     if (draw.Flip("torn", kMillion / 4)) crash.loss = DiskLoss::kTorn;
     if (shape_.budget.wipes && draw.Flip("wiped", kMillion / 4)) crash.loss = DiskLoss::kEverything;
   }
-  // Budget() counts losses of the first group. The fault model may allow that of all of it.
+  // Budget() counts losses among the initial members only. The fault model may allow all to crash.
   if (style_.scraps) {
     for (const NodeId id : std::exchange(replaced_, {}) - members_)
       crashes_.emplace_back().node = id;
@@ -73,23 +73,23 @@ void QuorumAdversary::PlanCrashes(const internal::NamedDraws& draw) {
   has_urgent_crash_ = !crashes_.empty();
 }
 
-// A bare majority without the leader is connected.
+// Begins a phase whose group is a bare majority without the leader.
 void QuorumAdversary::BeginElection() {
   const internal::NamedDraws draw = NextPhase();
   ReplicaSet voters = members_;
   if (leader_.has_value()) voters.Remove(*leader_);
   phase_.group = FilledUp({}, Majority(), voters, draw.Bits("voters"));
   if (phase_.group.empty()) phase_.group = ReplicaSet::First(shape_.replicas);
-  // A protocol that has shown no leader so far may have none.
+  // If no leader has appeared so far, the protocol may have none: end the phase by steps.
   phase_.until = leader_.has_value() ? Until::kLeader : Until::kStep;
   phase_.count = draw.Logarithmic("steps", 4, 63);
   if (style_.hurries) hurried_.Add(AnyOf(phase_.group, draw.Bits("hurried")));
-  // Or all stand at once, and split the vote.
+  // Sometimes all members become candidates at once and split the vote.
   if (leader_.has_value() && !members_.empty() && draw.Flip("contest", kMillion / 8))
     hurried_ = phase_.group = members_;
 }
 
-// The leader reaches some replicas, until it has got somewhere with them.
+// Begins a phase in which the leader reaches some replicas, for some appends, commits or steps.
 void QuorumAdversary::BeginTerm() {
   const internal::NamedDraws draw = NextPhase();
   ReplicaSet leader;
@@ -119,7 +119,7 @@ void QuorumAdversary::Reach(Until milestone) {
   stays ? BeginTerm() : BeginElection();
 }
 
-// --- What happens --------------------------------------------------------------------------------
+// --- Events of the run ---------------------------------------------------------------------------
 
 std::uint64_t QuorumAdversary::Entropy(std::uint64_t, std::uint64_t drawn) {
   role_changed_ = false;
@@ -173,8 +173,9 @@ void QuorumAdversary::OnHeal(const Healing& healing, FaultState& faults) {
 
 // --- Messages ------------------------------------------------------------------------------------
 
-// Clients reach everybody, also a leader that is cut off. So do replicas that are no members.
-// Without a leader the clients may gather the quorums: each reaches a bare majority, or one less.
+// Whether the message crosses the split. Clients and non-members reach every replica, even an
+// isolated leader. If no leader has appeared, clients may be the ones that gather quorums, so each
+// client reaches only a bare majority, or one replica fewer.
 bool QuorumAdversary::Crosses(const MessageName& message) const {
   const auto [replica, client] = std::minmax(message.from, message.to);
   if (client.is_client()) {

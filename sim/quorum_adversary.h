@@ -1,9 +1,9 @@
-// The strategy `quorums`: only one group of replicas is connected at a time, and the group changes
-// at the very step in which the protocol gets somewhere.
+// The strategy `quorums` splits the replicas into one group and the rest. The group changes at the
+// exact step in which the protocol elects a leader, appends or commits.
 //
-// Proofs of consensus rest on quorums that overlap in a single replica. So a bare majority elects
-// each leader, and the leader then reaches other replicas than its voters, or too few. Figure 8 of
-// the Raft paper is three such terms:
+// Proofs of consensus rely on quorums that overlap in a single replica. So a bare majority elects
+// each leader, and the leader then reaches a different set of replicas, or too few. Figure 8 of the
+// Raft paper has three such terms:
 //   1. {r0 r1} elect r0, which reaches nobody until it has appended a.
 //   2. {r1 r2} elect r2, which reaches nobody until it has appended b.
 //   3. {r0 r1} elect r0, which reaches r1 until it has committed a. r2 can still be elected.
@@ -39,22 +39,22 @@ class QuorumAdversary final : public SeededAdversary {
   std::uint64_t Entropy(std::uint64_t input, std::uint64_t drawn) override;
 
  private:
-  // What holds for a whole run. Chances are per million.
+  // Choices that hold for a whole run. Chances are per million.
   struct Style {
-    std::uint32_t hold = 0;     // a message between the groups is held, and not lost
-    std::uint32_t restart = 0;  // a replica restarts as a phase begins
-    std::uint32_t seep = 0;     // a held message arrives as a window begins
-    bool echoes = false;        // messages of a role change come again at a later one
-    bool hurries = false;       // a clock leaps, so that an election begins at once
-    bool scraps = false;        // replicas that have left the group crash for good
+    std::uint32_t hold = 0;     // chance that a message across the split is held, not dropped
+    std::uint32_t restart = 0;  // chance that a replica restarts when a phase begins
+    std::uint32_t seep = 0;     // chance that a held message is released when a window begins
+    bool echoes = false;        // messages sent at a role change are repeated at a later one
+    bool hurries = false;       // a clock jumps, so that an election begins at once
+    bool scraps = false;        // replicas that are no longer members crash for good
   };
-  // A new leader ends every phase.
+  // The event that ends a phase. A new leader ends any phase but the first.
   enum class Until : std::uint8_t { kLeader, kAppend, kCommit, kStep };
   struct Phase {
     ReplicaSet group;
     Until until = Until::kLeader;
-    std::int64_t count = 1;         // how often that must still happen
-    std::uint64_t last_window = 0;  // it ends there at the latest
+    std::int64_t count = 1;         // how many more `until` events end the phase
+    std::uint64_t last_window = 0;  // the phase ends after this window at the latest
   };
 
   internal::NamedDraws NextPhase();
@@ -70,15 +70,15 @@ class QuorumAdversary final : public SeededAdversary {
   SwarmShape shape_;
   Style style_;
   Phase phase_;
-  std::uint64_t phases_ = 0;  // so far; names the draws of the one at hand
+  std::uint64_t phases_ = 0;  // phases so far; keys the draws of the current phase
   std::uint64_t window_ = 0;
   ReplicaSet members_;
-  ReplicaSet replaced_;              // they were members
-  std::optional<NodeId> leader_;     // the latest
-  ReplicaSet hurried_;               // their clocks leap in the next window
-  std::vector<CrashPoint> crashes_;  // each in the next step of its node
-  int held_ = 0;                     // in this phase
-  bool role_changed_ = false;        // in the step at hand
+  ReplicaSet replaced_;              // former members
+  std::optional<NodeId> leader_;     // the latest leader
+  ReplicaSet hurried_;               // replicas whose clocks jump in the next window
+  std::vector<CrashPoint> crashes_;  // each is due in the next step of its node
+  int held_ = 0;                     // messages held in this phase
+  bool role_changed_ = false;        // in the current step
   bool healed_ = false;
 };
 

@@ -1,4 +1,4 @@
-// One run from start to end, whatever drives it: faults, healing, and getting well again.
+// Run executes one run from start to end, with any driver: faults, healing and recovery.
 #ifndef STAMPEDE_SIM_RUN_H_
 #define STAMPEDE_SIM_RUN_H_
 
@@ -19,21 +19,21 @@
 
 namespace stampede {
 
-// Faults for options.fault_events steps, then healing, then until `Checks` are settled, or until
-// the driver is done. Ends at the first violation. `Checks` are asked after every step:
+// A run has faults for options.fault_events steps and then heals. It ends when `Checks` are
+// settled, when the driver is done, or at the first violation. It calls `Checks` after every step:
 //   void Start(const Cluster<P>&, const LivenessDemand&);
 //   bool CheckAfterStep(const Observation<P>&);   const Violation& violation() const;
 //   bool settled() const;    // healed, and nothing left to wait for
-//   bool halted() const;     // and that because more was lost than the protocol can survive
-//   bool at_rest() const;    // healed, and settled unless something happens yet
+//   bool halted() const;     // settled because more was lost than the protocol can survive
+//   bool at_rest() const;    // healed, and settled if nothing more happens
 //   bool undecided() const;  // some check gave up
 //   std::optional<Violation> CheckStuck(NodeId client, std::uint64_t step, Time now);
-//                            // this client waits, and nothing will ever happen any more
+//                            // called if `client` waits and no event is left
 //
-// A run is a value: a copy is a fork, which goes on by itself, on the same thread.
+// A run is a value: a copy is a fork, which continues independently on the same thread.
 //
-// Run<P, Checks> is what hunts, scenarios, traces, the shrinker and the debugger make. More types
-// name the classes of a program's own adversary, driver and observer: see internal/typed_world.h.
+// Hunts, scenarios, traces, the shrinker and the debugger use Run<P, Checks>. Further arguments
+// name a program's own adversary, driver and observer classes: see internal/typed_world.h.
 template <class P, class... Own>
 class Run;
 
@@ -47,7 +47,7 @@ class Run<P, Checks> {
   Run& operator=(const Run&) = default;
   virtual ~Run() = default;
 
-  // Before Start(): what decides, checks and drives. They belong to the run.
+  // Set these before Start(). The run owns its adversary, checks and driver.
   AnyAdversary& adversary() { return world_.adversary(); }
   StepObserverRef<P>& observer() { return world_.observer(); }
   Checks& checks() { return checks_; }
@@ -67,15 +67,15 @@ class Run<P, Checks> {
     world_.Start(options, seed);
   }
 
-  // Lets the run go on until a node has taken a step, which the observer sees after the checks.
-  // False when it has ended.
+  // Advances the run until a node has taken a step. The observer sees the step after the checks.
+  // Returns false if the run has ended.
   bool Step() {
     const std::uint64_t before = world_.steps();
     while (!ended() && world_.steps() == before) GoOn(IsDriven());
     return !ended();
   }
 
-  // Goes on to the end.
+  // Executes the rest of the run.
   RunOutcome Finish() {
     const bool driven = IsDriven();
     while (!ended()) GoOn(driven);
@@ -86,13 +86,13 @@ class Run<P, Checks> {
     return outcome();
   }
 
-  // Ends the run as interrupted, after the step at hand.
+  // Ends the run as interrupted, after the current step.
   void Interrupt() {
     if (!ended()) outcome_.ending = Ending::kInterrupted;
   }
 
   bool ended() const { return outcome_.ending != Ending::kNone; }
-  // As the run is now.
+  // The outcome so far.
   RunOutcome outcome() const {
     RunOutcome outcome = outcome_;
     outcome.steps = world_.steps();
@@ -103,8 +103,7 @@ class Run<P, Checks> {
   }
   const TheWorld& world() const { return world_; }
 
-  // For drivers, and for stepping through a run by hand: each as in World, with the step that it
-  // makes a node take checked.
+  // For drivers and manual stepping: like the functions of World, but each step is checked.
   bool AdvanceBefore(Time end) {
     return world_.AdvanceBefore(end, [this](const Observation<P>& seen) { Check(seen); });
   }
@@ -117,8 +116,8 @@ class Run<P, Checks> {
   }
   TheWorld& mutable_world() { return world_; }
 
-  // Lets the world go on by itself by one step, or up to `end`. Where nothing will ever happen any
-  // more, everything heals, or the run ends.
+  // Advances the World by one step, or up to `end`. If `end` is unlimited and no event is left, the
+  // run heals, or ends if it has already healed.
   void Wait(Time end) {
     if (!AdvanceBefore(end) && end == Time(Scheduled::kMostTime)) [[unlikely]]
       HealOrEnd();
@@ -129,7 +128,7 @@ class Run<P, Checks> {
   virtual DriverAct AskDriver() { return driver_.Next(); }
   virtual bool IsDriverInCharge() const { return driver_.in_charge(); }
 
-  // Nothing will ever happen any more.
+  // Called when no event is left.
   [[gnu::noinline]] void HealOrEnd() {
     if (!world_.healed()) return world_.Heal();
     if (checks_.at_rest()) return EndWith(Ending::kDone);
@@ -152,7 +151,7 @@ class Run<P, Checks> {
     world_.observer().OnStep(seen);
     if (holds && seen.step >= next_look_) [[unlikely]]
       CheckThatItEnds(seen);
-    // What a step does after an assertion of it has failed means nothing.
+    // The effects of a step that failed an assertion are meaningless.
     if (!holds && !seen.effects.failed_claim().empty()) world_.DiscardEffects();
   }
   void CheckThatItEnds(const Observation<P>& seen) {
@@ -178,7 +177,7 @@ class Run<P, Checks> {
     }
     const std::uint64_t steps = seen.step - latest_step_;
     if (steps < most_steps_at_once_ || ended()) return;
-    // What has piled up for a paused node comes up at once, but was brought about before.
+    // Events deferred during a pause all arrive at once. They were caused earlier: no livelock.
     if (world_.cause().step < latest_step_) return;
     Violate({std::string(kLivelockName),
              "virtual time stands still: steps bring about steps at the same moment for ever",
@@ -209,8 +208,8 @@ class Run<P, Checks> {
     if (!ended()) outcome_.ending = ending;
   }
 
-  // More than the nodes take at one moment, even where all messages take the same time: each node
-  // then hears of each replica at once.
+  // More steps than a correct run takes at one virtual time. Even with constant latency, each node
+  // only receives from every replica at once.
   static std::uint64_t MostStepsAtOnce(const Cluster<P>& cluster) {
     const std::uint64_t nodes = std::uint64_t{cluster.replicas} + cluster.clients;
     return 1'000 + 4 * nodes * cluster.replicas;
@@ -218,8 +217,8 @@ class Run<P, Checks> {
 
   std::uint64_t most_steps_at_once_ = 0;
   Time latest_;
-  std::uint64_t latest_step_ = 0;  // when it was first seen
-  std::uint64_t next_look_ = 0;    // at whether the run will end: the step
+  std::uint64_t latest_step_ = 0;  // the step at which the time `latest_` was first seen
+  std::uint64_t next_look_ = 0;    // the next step at which CheckThatItEnds() runs
   internal::StormWatch storm_;
   RunOutcome outcome_;
   Checks checks_;

@@ -1,5 +1,5 @@
-// A run of any protocol behind an interface without templates. Scenarios, replay, shrinking,
-// reports and a debugger work through it; they are compiled once.
+// Template-free interfaces to a run of any protocol. Scenarios, replay, shrinking, reports and the
+// debugger use them, and so are compiled only once.
 #ifndef STAMPEDE_SIM_RUN_CONTROL_H_
 #define STAMPEDE_SIM_RUN_CONTROL_H_
 
@@ -24,15 +24,15 @@
 
 namespace stampede {
 
-// What a run offers to its driver.
+// The operations that a driver can perform on a run.
 class RunControl {
  public:
   virtual ~RunControl() = default;
 
-  // Each as in World or Run; steps are checked, and shown to the run's observer.
+  // Like the functions of World or Run. Steps are checked and shown to the run's observer.
   virtual bool AdvanceBefore(Time end) = 0;
   virtual void Wait(Time end) = 0;
-  virtual bool Do(const Command& command) = 0;  // InvokeOperation, too
+  virtual bool Do(const Command& command) = 0;  // also accepts InvokeOperation
   virtual void DrainDisks() = 0;
 
   virtual Adversary& adversary() = 0;
@@ -51,19 +51,19 @@ class RunControl {
   virtual bool IsUp(NodeId node) const = 0;
   virtual bool IsTimerSet(NodeId node, std::uint8_t timer) const = 0;
   virtual bool IsWaiting(std::uint16_t client) const = 0;
-  // Whether a client can have one operation more under way.
+  // Whether the client may have one more outstanding operation.
   virtual bool HasRoom(std::uint16_t client) const = 0;
   virtual std::size_t in_flight() const = 0;  // messages, held ones included
   virtual std::size_t held() const = 0;
   using VisitMessage = std::function<void(const MessageName&, bool held, std::uint64_t sent_in)>;
   virtual void ForEachInFlight(const VisitMessage& visit) const = 0;
-  // `due` is when the timer runs out as its node's clock goes now.
+  // `due` is when the timer expires at the current rate of its node's clock.
   using VisitTimer = std::function<void(NodeId node, std::uint64_t packed_name, Time due)>;
-  virtual void ForEachTimer(const VisitTimer& visit) const = 0;  // that is set
+  virtual void ForEachTimer(const VisitTimer& visit) const = 0;  // only timers that are set
   // The node's state as JSON.
   virtual std::string StateOf(NodeId node) const = 0;
-  // The operations that were answered so far, in that order: only the end is new to a driver that
-  // has asked before. Nothing where the run is so long that the beginning was forgotten.
+  // The operations answered so far, in the order of their answers. New entries are appended. Empty
+  // if the run is so long that the start of its history was discarded.
   struct Answered {
     std::uint16_t client = 0;
     std::uint64_t number = 0;  // among the client's operations, from 1
@@ -71,31 +71,31 @@ class RunControl {
   };
   virtual std::span<const Answered> answered() const = 0;
   virtual std::string Answer(const Answered& operation) const = 0;  // JSON
-  // What the client was answered to its operation of that number, as JSON; nothing as long as there
-  // is no answer. Linear in the number of answers.
+  // The answer to the client's operation `number`, as JSON, or nothing if it has no answer yet.
+  // Linear in the number of answers.
   std::optional<std::string> AnswerTo(std::uint16_t client, std::uint64_t number) const {
     for (const Answered& one : answered()) {
       if (one.client == client && one.number == number) return Answer(one);
     }
     return std::nullopt;
   }
-  // What the clients asked and were answered, as a file that can be checked; "" where the protocol
-  // does not say how its operations are written there.
+  // The clients' operations and answers, as the text of a history file. Empty if the protocol does
+  // not define how its operations are written in such a file.
   virtual std::string History() const = 0;
 };
 
-// Drives a run: a scenario, a recorded trace, a schedule.
+// Drives a run from a scenario, a recorded trace or a schedule.
 class RunDriver {
  public:
   virtual ~RunDriver() = default;
   virtual std::unique_ptr<RunDriver> Clone() const = 0;  // for forks
-  // Asked before the world goes on by itself.
+  // Called each time before the World advances by itself.
   virtual DriverAct Next(RunControl& run) = 0;
-  // Whether the run ends when the driver is done, not when the checks are.
+  // Whether the run ends when the driver is done, rather than when the checks are settled.
   virtual bool in_charge() const { return false; }
 };
 
-// Any driver as a value, or none: a copy drives as the original would, once it has its own run.
+// Holds any driver, or none, as a value. A copy drives like the original after SetRun().
 class AnyRunDriver {
  public:
   AnyRunDriver() = default;
@@ -110,7 +110,7 @@ class AnyRunDriver {
   void SetRun(RunControl* run) { run_ = run; }
   RunDriver* get() { return driver_.get(); }
   DriverAct Next() { return driver_ == nullptr ? DriverAct::kPassed : driver_->Next(*run_); }
-  // As a driver of internal/typed_world.h.
+  // The overload that internal/typed_world.h calls on a driver.
   template <class R>
   DriverAct Next(R&) {
     return Next();
@@ -130,10 +130,10 @@ struct EffectView {
   NodeId to;              // of a send
   std::uint8_t type = 0;  // of its message
   SyncToken token;        // of a sync
-  bool at_once = false;   // of a send: passes a sync
+  bool at_once = false;   // of a send: it does not wait for a sync
 };
 
-// One step, as data. What is text is made only when it is asked for. Valid during the call.
+// One step as data, valid only during the observer's call. Text is produced only on request.
 struct StepView {
   std::uint64_t step = 0;
   Time at;
@@ -141,12 +141,12 @@ struct StepView {
   Cause cause;
   std::uint64_t fingerprint = 0;  // of the run, after the step
   InputKind input{};
-  std::uint64_t entropy = 0;  // as the step was given it
+  std::uint64_t entropy = 0;  // the random bits that the step received
   std::uint8_t timer = 0;     // of kExpire
   SyncToken synced;           // of kSynced
   std::span<const EffectView> effects;
   std::span<const std::uint8_t> marks;  // by number, in the order in which they were reached
-  bool crashed = false;                 // the node crashed in this step, behind the effects shown
+  bool crashed = false;                 // the node crashed in this step, after `effects`
 
   class Text {
    public:
@@ -157,14 +157,13 @@ struct StepView {
     virtual std::string State() const = 0;  // of the node, after the step: JSON
   };
   const Text* text = nullptr;
-  LocalTime local;  // what the node's own clock shows
+  LocalTime local;  // the time on the node's own clock
 
   std::string TraceLine() const { return text->TraceLine(*this); }
   std::string Show() const { return text->Show(*this); }
 };
 
-// Observes a run: its steps, after they were checked and before their effects leave, and what the
-// world does beside them.
+// Observes the World's events and each step, after its checks and before its effects leave.
 class RunObserver : public WorldObserver {
  public:
   virtual void OnStep(const StepView&) {}
@@ -173,25 +172,25 @@ class RunObserver : public WorldObserver {
 // A run that has begun.
 class AnyRun : public RunControl {
  public:
-  // Lets the run go on until a node has taken a step. False when it has ended.
+  // Advances the run until a node has taken a step. Returns false if the run has ended.
   virtual bool Step() = 0;
   virtual RunOutcome Finish() = 0;
   virtual void Interrupt() = 0;
   virtual RunOutcome outcome() const = 0;
-  virtual RunDriver* driver() = 0;  // null where none drives it
-  // A fork: goes on as this run would, by itself, unobserved, on the same thread. Null where the
-  // protocol's states cannot be copied.
+  virtual RunDriver* driver() = 0;  // null if the run has no driver
+  // Returns a fork, which continues like this run, without an observer and on the same thread.
+  // Returns null if the protocol's states cannot be copied.
   virtual std::unique_ptr<AnyRun> Fork() const = 0;
-  // From now on `observer` observes the run in place of the one before; null: nobody. It outlives
-  // the run, or is replaced first. REQUIRES: no step is being taken.
+  // Replaces the run's observer; null removes it. `observer` must outlive the run or be replaced
+  // first. REQUIRES: no step is in progress.
   virtual void Observe(RunObserver* observer) = 0;
-  // What the invariants keep about the run, for people: what it is about, and a few words.
+  // The invariants' ghost state for people to read, as pairs of a topic and a short text.
   virtual std::vector<std::pair<std::string, std::string>> GhostFacts() const = 0;
 };
 
-// What begins a run. The observer, which may be null, outlives it.
+// The arguments for starting a run. The observer may be null; otherwise it must outlive the run.
 struct RunStart {
-  std::uint64_t seed = 0;  // only named
+  std::uint64_t seed = 0;  // only for reports; nothing is drawn from it
   std::unique_ptr<Adversary> adversary;
   std::unique_ptr<RunDriver> driver;
   RunObserver* observer = nullptr;

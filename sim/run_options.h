@@ -1,4 +1,4 @@
-// Everything that fixes a run but for its adversary's decisions.
+// The options that, together with the adversary's decisions, determine a run.
 #ifndef STAMPEDE_SIM_RUN_OPTIONS_H_
 #define STAMPEDE_SIM_RUN_OPTIONS_H_
 
@@ -20,53 +20,52 @@ namespace stampede {
 inline constexpr std::uint16_t kMostReplicas = 64;
 inline constexpr std::uint16_t kMostClients = 1000;
 
-// The quiet network: every message takes between `latency_min` and `latency_max`, spread by the
-// hash of its name under `salt`; events of the same time are ordered by that hash too.
+// Without faults, a message takes between `latency_min` and `latency_max`, chosen by the hash of
+// its name under `salt`. That hash also orders events of the same time.
 struct NetworkOptions {
   Duration latency_min = Microseconds(300);
   Duration latency_max = Microseconds(700);
   std::uint64_t salt = 0;
-  bool ordered = false;  // connections as TCP's, see sim/network.h
+  bool ordered = false;  // TCP-like connections; see sim/network.h
   STAMPEDE_FIELDS(NetworkOptions, latency_min, latency_max, salt, ordered)
 };
 
-// Clients work in a closed loop: think, invoke, wait for the answer. Thinking time and operation
-// are drawn under `salt` by the client and the number of the operation. With an `interval` the loop
-// is open: operations arrive at each client so far apart on average, whether or not it has the last
-// answer. At most `outstanding` operations of a client are under way at a time; those beyond wait
-// their turn. Where `scripted` is not empty it says for each client
-// how many operations it will be given; it does those and no other.
+// Clients work in a closed loop: think, invoke, wait for the answer. Think times and operations are
+// drawn under `salt`, keyed by client and operation number. With an `interval` the loop is open:
+// operations arrive at each client at that mean interval, regardless of answers. A client has at
+// most `outstanding` operations in progress; further ones wait. If `scripted` is not empty, it
+// holds the number of operations that each client will be given, and clients do no others.
 struct WorkloadOptions {
   Duration think_min = Microseconds(0);
   Duration think_max = Milliseconds(5);
   std::uint64_t salt = 0;
   std::vector<std::uint64_t> scripted;
   Duration interval;
-  std::vector<OperationWeight> mix;  // kinds of operations; empty: as the protocol has it
-  std::uint16_t outstanding = 1;     // of one client; at most MostOutstanding<P>()
+  std::vector<OperationWeight> mix;  // weights by kind; empty: the protocol's default
+  std::uint16_t outstanding = 1;     // per client; at most MostOutstanding<P>()
   STAMPEDE_FIELDS(WorkloadOptions, think_min, think_max, salt, scripted, interval, mix, outstanding)
 };
 
-// What does not depend on the protocol.
+// The options that do not depend on the protocol.
 struct RunSettings {
   NetworkOptions network;
   WorkloadOptions workload;
   std::uint64_t entropy_salt = 0;      // of the 64 random bits in every input
   Duration clock_offset_max;           // node clocks start up to this far from zero
-  Duration window = Milliseconds(10);  // in which faults of nodes and links hold
+  Duration window = Milliseconds(10);  // faults of nodes and links are decided per window
   Duration disk_latency = Microseconds(100);
   std::uint64_t fault_events = 2000;      // steps before everything heals
-  Duration liveness_bound = Seconds(30);  // from healing until all must be well
-  bool manual_timers = false;             // until healing, a timer runs out only when it is fired
-  FaultChoice faults;                     // what a swarm may draw, where one decides
-  // Every client must be answered, whatever lasts and whatever the protocol promises then.
+  Duration liveness_bound = Seconds(30);  // time allowed for recovery after healing
+  bool manual_timers = false;             // until healing, only FireTimer expires a timer
+  FaultChoice faults;                     // the faults that a swarm adversary may draw
+  // Every client must be answered, even if the protocol promises no progress under lasting faults.
   bool demand_progress = false;
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress)
 };
 
-// Why these settings cannot be run with so many replicas and clients; OK when they can.
+// Returns an error if the settings or the numbers of replicas and clients are invalid.
 absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replicas,
                               std::uint16_t clients);
 
@@ -75,11 +74,11 @@ struct RunOptions : RunSettings {
   Cluster<P> cluster;
 };
 
-// An error where `mix` names other kinds of operations than `kinds`.
+// Returns an error if `mix` names a kind that is not in `kinds`, or if all its weights are 0.
 absl::Status ValidateMix(const std::vector<OperationWeight>& mix,
                          std::span<const std::string_view> kinds);
 
-// An error unless a client of a protocol can have so many operations under way.
+// Returns an error unless `outstanding` is between 1 and `most`, the protocol's limit.
 absl::Status ValidateOutstanding(std::uint16_t outstanding, std::uint16_t most);
 
 template <class P>

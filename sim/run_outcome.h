@@ -1,4 +1,4 @@
-// How a run ended, and what a driver says when it is asked.
+// The outcome of a run, and the results of RunDriver::Next().
 #ifndef STAMPEDE_SIM_RUN_OUTCOME_H_
 #define STAMPEDE_SIM_RUN_OUTCOME_H_
 
@@ -16,12 +16,12 @@ namespace stampede {
 
 // How a run ended.
 enum class Ending : std::uint8_t {
-  kNone,         // it goes on
-  kDone,         // it did all that it should, and nothing was wrong
-  kViolation,    // something that must hold did not
-  kHalted,       // more is lost than the protocol promises to survive, and it came to rest in order
-  kStuck,        // its driver cannot go on: what it waits for never came
-  kInterrupted,  // it was told to end
+  kNone,         // the run has not ended
+  kDone,         // the run completed without a violation
+  kViolation,    // an invariant or assertion failed
+  kHalted,       // losses exceeded the fault model, and the protocol stopped safely
+  kStuck,        // the driver or the run waited for something that never happened
+  kInterrupted,  // Interrupt() was called
 };
 constexpr auto EnumNames(Ending) {
   return std::to_array<std::string_view>(
@@ -35,23 +35,23 @@ struct RunOutcome {
   Time end;
   Ending ending = Ending::kNone;
   std::optional<Violation> violation;
-  bool undecided = false;  // nothing was found, but some check gave up before it could tell
+  bool undecided = false;  // no violation was found, but some check gave up without a verdict
   STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided)
 
   bool halted() const { return ending == Ending::kHalted; }
 };
 
-// The violation of a run whose virtual time stands still, and of one that does not end although
-// time passes.
+// Violation names. In a livelock virtual time stands still. In a storm time passes, but the run
+// does not end.
 inline constexpr std::string_view kLivelockName = "livelock";
 inline constexpr std::string_view kStormName = "storm";
 
-// What a driver did when it was asked.
+// What a driver did in one call of Next().
 enum class DriverAct : std::uint8_t {
-  kPassed,  // nothing: the run goes on by itself
-  kActed,   // it carried out a command, or let the run go on for a while
-  kDone,    // it has no more to do, and the run ends with it
-  kStuck,   // it cannot go on, and the run ends with it
+  kPassed,  // nothing; the run advances by itself
+  kActed,   // the driver executed a command or advanced the run
+  kDone,    // the driver has finished, which ends the run
+  kStuck,   // the driver cannot continue, which ends the run
 };
 
 }  // namespace stampede

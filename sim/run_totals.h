@@ -1,4 +1,4 @@
-// Sums over the runs of one thread or of a whole hunt, and the interface of what makes runs.
+// Totals over the runs of one thread or of a whole hunt, and the RunWorker interface.
 #ifndef STAMPEDE_SIM_RUN_TOTALS_H_
 #define STAMPEDE_SIM_RUN_TOTALS_H_
 
@@ -38,14 +38,14 @@ struct RunTotals {
   std::uint64_t events = 0;
   std::uint64_t fewest_events = ~std::uint64_t{0};  // of a run without a violation
   std::uint64_t undecided = 0;       // runs without a violation in which a check gave up
-  std::uint64_t undecided_seed = 0;  // the highest run seed of these
-  std::uint64_t halted = 0;          // runs that rightly stopped: beyond the fault model
+  std::uint64_t undecided_seed = 0;  // the highest run seed among the undecided runs
+  std::uint64_t halted = 0;          // runs that stopped safely beyond the fault model
   Duration virtual_time;
   std::uint64_t fingerprint = 0;  // of all runs together
   std::array<Tally, kFaultKindCount> faults{};
   Tally cuts;                         // partitions of any kind, and cut links
   std::vector<Tally> marks;           // by the protocol's marks
-  std::vector<MarkMeasure> measures;  // likewise
+  std::vector<MarkMeasure> measures;  // by the protocol's marks
   std::vector<Tally> received;        // by message type
   std::vector<Tally> transitions;     // of replicas' statuses, at index from * statuses + to
   std::vector<Tally> struck;          // replicas, by fault and status: see struck_by.h
@@ -56,14 +56,14 @@ struct RunTotals {
   void Add(const RunTotals& other);
 };
 
-// Makes runs one after the other on one thread. Each thread needs a worker of its own.
+// Executes runs in sequence on one thread. Each thread needs its own worker.
 class RunWorker {
  public:
   virtual ~RunWorker() = default;
-  // Makes the run of this run seed and adds it to the totals.
+  // Executes the run of this run seed and adds it to the totals.
   virtual RunOutcome Run(std::uint64_t seed) = 0;
   virtual const RunTotals& totals() const = 0;
-  // Of the states in which the last run left its nodes. Linear in their size.
+  // The fingerprint of the nodes' states after the last run. Linear in their size.
   virtual std::uint64_t StateFingerprint() const = 0;
 };
 

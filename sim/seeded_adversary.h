@@ -1,4 +1,4 @@
-// What all random adversaries have in common: a run seed says all that they will decide.
+// The base class of random adversaries, whose decisions all follow from the run seed.
 #ifndef STAMPEDE_SIM_SEEDED_ADVERSARY_H_
 #define STAMPEDE_SIM_SEEDED_ADVERSARY_H_
 

@@ -14,12 +14,12 @@
 namespace stampede {
 namespace {
 
-// A run of the swarm takes three times as long as the others, so it has a quarter of the time.
+// A swarm run takes three times as long as the others, so the swarm gets a quarter of the time.
 constexpr std::array<std::uint32_t, kStrategyCount> kShares = {100'000, 50'000,  100'000,
                                                                200'000, 450'000, 100'000};
 static_assert(std::accumulate(kShares.begin(), kShares.end(), 0u) == kMillion);
 
-// The first 16 bits of a seed that names a strategy are this plus the strategy's number.
+// The top 16 bits of a seed that names a strategy are kFirstTag plus the strategy's number.
 constexpr std::uint64_t kFirstTag = 0x57A0;
 constexpr int kTagShift = 48;
 

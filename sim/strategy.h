@@ -1,4 +1,4 @@
-// Strategies: ways in which random runs go wrong. Each run of a hunt has one, and a shape.
+// Strategies are the ways to choose a random run's faults. Each run has a strategy and a RunShape.
 #ifndef STAMPEDE_SIM_STRATEGY_H_
 #define STAMPEDE_SIM_STRATEGY_H_
 
@@ -14,7 +14,7 @@
 
 namespace stampede {
 
-// Run seeds hold the number: it never changes, and a new strategy gets a new one.
+// Run seeds contain these numbers. Never change one; give a new strategy a new number.
 enum class Strategy : std::uint8_t {
   kSwarm,       // swarm_adversary.h
   kExceptions,  // planned_adversary.h, DrawExceptions
@@ -29,22 +29,22 @@ constexpr auto EnumNames(Strategy) {
 }
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 
-// A mix of strategies: the seed of each run names its own.
+// A mix of strategies: each run seed names the strategy of its run.
 inline constexpr std::string_view kPortfolio = "portfolio";
 
-// The runs of the portfolio that have the strategy, per million.
+// The strategy's share of the portfolio's runs, per million.
 std::uint32_t ShareOf(Strategy strategy);
 
-// `plain` with first 16 bits that name the strategy, so that the seed alone makes the run again. A
-// seed that names none belongs to the swarm.
+// Returns `plain` with the strategy encoded in its top 16 bits, so that the seed alone reproduces
+// the run. A seed that names no strategy belongs to the swarm.
 std::uint64_t SeedNaming(Strategy strategy, std::uint64_t plain);
-// The same with a strategy that is drawn by its share.
+// Like SeedNaming(), with a strategy drawn according to the shares.
 std::uint64_t PortfolioSeed(std::uint64_t plain);
 
 // The strategy of the run of `seed`: the chosen one, or else the one that the seed names.
 Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen);
 
-// How a run differs from a long one with idle clients. It stays within what the user has chosen.
+// How a run differs from a long run with mostly idle clients, within the user's settings.
 struct RunShape {
   std::uint64_t fault_events = 0;
   std::optional<Duration> think_max = {};  // of clients
@@ -52,7 +52,7 @@ struct RunShape {
   bool most_clients = false;
   bool drawn_mix = false;  // of operations
 };
-// The shape of such a run, with at most `most` steps before it heals.
+// Draws the shape of the run of `seed`, with at most `most` steps before healing.
 RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most);
 inline std::uint64_t FaultEventsOf(Strategy strategy, std::uint64_t seed, std::uint64_t most) {
   return DrawRunShape(strategy, seed, most).fault_events;

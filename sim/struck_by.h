@@ -1,5 +1,5 @@
-// What befalls replicas, as coverage pairs it with their statuses: by what it does to a replica,
-// not by the strategy behind it (fault_kinds.h), so that it is the same whoever decides.
+// The faults that coverage pairs with replica statuses. They are classified by their effect on a
+// replica, not by how they were drawn (fault_kinds.h), so they are the same for every adversary.
 #ifndef STAMPEDE_SIM_STRUCK_BY_H_
 #define STAMPEDE_SIM_STRUCK_BY_H_
 
@@ -12,8 +12,8 @@
 
 namespace stampede {
 
-// A fault strikes a replica when it takes effect: a message's as it is sent, both of its ends; one
-// that lasts for a while as it begins.
+// A message fault strikes both sender and receiver when the message is sent. A fault with a
+// duration strikes a replica when it begins.
 enum class StruckBy : std::uint8_t {
   kDrop,
   kDuplicate,
@@ -29,9 +29,9 @@ enum class StruckBy : std::uint8_t {
   kClockDrift,
   kClockJump,
   kCrash,     // for good
-  kRestart,   // a crash from which it comes back
-  kDiskLoss,  // a crash of either kind that cost more than what was not synced
-  kLasting,   // any fault that is left when all else heals
+  kRestart,   // a crash followed by a restart
+  kDiskLoss,  // a crash of either kind with more damage than the loss of unsynced writes
+  kLasting,   // any fault that lasts after healing
 };
 constexpr auto EnumNames(StruckBy) {
   return std::to_array<std::string_view>({"drop", "duplicate", "delay", "hold", "cut", "partition",
@@ -41,8 +41,8 @@ constexpr auto EnumNames(StruckBy) {
 }
 inline constexpr std::size_t kStruckByCount = EnumCount<StruckBy>();
 
-// Pairs are counted in a table of a row for each StruckBy, and a column for each status of the
-// protocol. Replicas that lead count in a column more, beside that of their status.
+// The table of counts has a row for each StruckBy and a column for each status of the protocol. A
+// leader is counted both under its status and in one extra column.
 constexpr std::size_t StruckColumns(std::size_t statuses) {
   return statuses == 0 ? 0 : statuses + 1;
 }

@@ -83,8 +83,8 @@ bool SwarmAdversary::Releases(const MessageName& message, const ReleasePoint& po
   return Chance(Draw(Mix(key, 1), NameOf(point)), plan_.release_at_role_change);
 }
 
-// The sender, which serves again, has been a victim, perhaps. Of what it said before, one node
-// hears now.
+// The sender serves again, perhaps after a targeted crash. One drawn replica gets the sender's held
+// messages: now, which marks it as a likely target, or after a period of isolation.
 bool SwarmAdversary::MarksReceiver(const MessageName& message, const ReleasePoint& point) {
   const std::uint64_t draw = Draw(release_key_, NameOf(point));
   const std::uint64_t heard_by = Below(draw, shape_.replicas);
@@ -119,7 +119,7 @@ void SwarmAdversary::OnHeal(const Healing& healing, FaultState& faults) {
   if (const auto kind = DrawLastingFaults(seed_, shape_, plan_, healing, faults)) Count(*kind);
 }
 
-// The style of cut in an era: one whose rate was chosen, or else one of those that were drawn.
+// The kind of cut in an era: a kind with a user's rate, or else one that the plan drew.
 std::optional<FaultKind> SwarmAdversary::CutStyle(std::uint64_t draw) const {
   if (plan_.chosen_cuts) {
     std::uint64_t pick = Below(Mix(draw, 7), kMillion);
@@ -134,7 +134,7 @@ std::optional<FaultKind> SwarmAdversary::CutStyle(std::uint64_t draw) const {
   return kCuts[choice];
 }
 
-// At most one partition at a time, for an era.
+// Applies the era's partition or cut link. An era has at most one.
 void SwarmAdversary::Partition(std::uint64_t window, FaultState& faults) {
   const std::uint64_t era = window / plan_.era_windows;
   const std::uint64_t draw = Draw(era_key_, era);
@@ -149,7 +149,7 @@ void SwarmAdversary::Partition(std::uint64_t window, FaultState& faults) {
     faults.Cut(lone, to);
     return Count(*style);
   }
-  // Every second partition sets a single replica apart: the smallest cut that does harm.
+  // Half of the partitions isolate a single replica: the smallest cut that does harm.
   const bool sets_one_apart = (Mix(draw, 4) & 1) != 0;
   const bool outward = (Mix(draw, 5) & 1) != 0;
   const auto in_group = [&](std::size_t node) {
@@ -171,8 +171,8 @@ void SwarmAdversary::Partition(std::uint64_t window, FaultState& faults) {
   if (!group_.empty() && !others_.empty()) Count(*style);
 }
 
-// One kind after the other, and only those that are on: most windows of most runs have none of
-// most.
+// Loops over the kinds and skips those that are off, because most kinds are absent from most
+// windows.
 void SwarmAdversary::DrawNodeFaults(std::uint64_t window, FaultState& faults) {
   const auto era_of = [&](SwarmFault::Lasts lasts) {
     switch (lasts) {
@@ -214,7 +214,7 @@ void SwarmAdversary::DrawEra(const SwarmFault& fault, std::uint64_t era, std::ui
   }
 }
 
-// Crash number i hits a replica of its own in a window of its own, shortly after its beginning and
+// Each permanent crash strikes a different replica, shortly after the start of a drawn window and
 // anywhere among the effects of a step.
 bool SwarmAdversary::NextCrash(const WindowStart& start, CrashPoint& crash) {
   while (crash_cursor_ < plan_.crashes) {
@@ -232,7 +232,7 @@ bool SwarmAdversary::NextCrash(const WindowStart& start, CrashPoint& crash) {
   return NextRestart(start, crash);
 }
 
-// Any replica may stop for a while.
+// Any replica may crash and restart later.
 bool SwarmAdversary::NextRestart(const WindowStart& start, CrashPoint& crash) {
   const bool on = plan_.IsOn(FaultKind::kRestart) && plan_.restart_chance > 0;
   while (on && restart_cursor_ < shape_.replicas) {
@@ -247,7 +247,7 @@ bool SwarmAdversary::NextRestart(const WindowStart& start, CrashPoint& crash) {
   return NextClientCrash(start, crash);
 }
 
-// So may any client, and always starts again. It has no disk to lose anything from.
+// Any client may crash, and always restarts. It has no disk contents to lose.
 bool SwarmAdversary::NextClientCrash(const WindowStart& start, CrashPoint& crash) {
   const bool on = plan_.IsOn(FaultKind::kClientCrash) && plan_.client_crash_chance > 0;
   while (on && client_cursor_ < shape_.clients) {
@@ -266,8 +266,8 @@ bool SwarmAdversary::NextClientCrash(const WindowStart& start, CrashPoint& crash
   return NextTargetedCrash(start, crash);
 }
 
-// Chooses the target of a crash in this window. It crashes soon; or its clock jumps, so that it
-// suspects the others although nothing is wrong with them, and it crashes at its role change.
+// Chooses this window's target of a crash. Either the target crashes soon, or its clock jumps so
+// that it wrongly suspects the others, and it is likely to crash at its role change.
 void SwarmAdversary::ChooseTarget(std::uint64_t window, FaultState& faults) {
   target_.reset();
   if (plan_.target_chance == 0) return;
@@ -283,8 +283,8 @@ void SwarmAdversary::ChooseTarget(std::uint64_t window, FaultState& faults) {
   marked_ |= std::uint64_t{1} << victim;
 }
 
-// The target restarts at once, while messages are held that it sent or was sent last. What it
-// promised in them reaches the others later, and the target itself may have forgotten it.
+// The target restarts at once, while the last messages from and to it are held. Its promises in
+// those messages reach the others later, when the target may have forgotten them.
 bool SwarmAdversary::NextTargetedCrash(const WindowStart& start, CrashPoint& crash) {
   if (!target_.has_value()) return false;
   const std::uint16_t victim = *std::exchange(target_, std::nullopt);
@@ -311,7 +311,7 @@ bool SwarmAdversary::HoldsForTarget(const MessageName& message) {
   return true;
 }
 
-// The same, as the victim has joined or left a view.
+// A targeted crash just after the victim has joined or left a view.
 bool SwarmAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t node_step,
                                        CrashPoint& crash) {
   if (plan_.target_at_role_change == 0) return false;
@@ -325,7 +325,7 @@ bool SwarmAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t 
       std::max(plan_.target_at_role_change, marked ? plan_.target_marked : 0);
   if (!Chance(draw, chance)) return false;
   crash = CrashSoon(point.node.index(), node_step, draw, 3);
-  crash.effect += 2u * shape_.replicas;  // in most steps that is behind all of them
+  crash.effect += 2u * shape_.replicas;  // in most steps, after all effects
   crash.settled = (Mix(draw, 10) & 1) != 0;
   crash.down = Microseconds(LogBetween(Mix(draw, 4), 100, 3'000));
   targets_ |= self;
@@ -334,7 +334,7 @@ bool SwarmAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t 
   return true;
 }
 
-// A crash in one of `within` steps of the victim from `first` on, unless that is beyond the budget.
+// A crash in one of the victim's `within` steps from `first` on, if the fault model allows it.
 CrashPoint SwarmAdversary::CrashSoon(std::uint16_t victim, std::uint64_t first, std::uint64_t draw,
                                      std::uint64_t within) const {
   CrashPoint crash;
@@ -347,7 +347,7 @@ CrashPoint SwarmAdversary::CrashSoon(std::uint16_t victim, std::uint64_t first, 
   return crash;
 }
 
-// What the crash that was drawn by `draw` costs the victim's disk.
+// Draws what the victim's disk loses in the crash of `draw`.
 DiskLoss SwarmAdversary::LossOf(std::uint64_t draw) const {
   if (Chance(Mix(draw, 6), plan_.torn_chance)) return DiskLoss::kTorn;
   if (Chance(Mix(draw, 7), plan_.wipe_chance)) return DiskLoss::kEverything;

@@ -1,5 +1,5 @@
-// The random adversary of the hunt: carries out the plan of a seed, every decision a hash of the
-// seed and of the decision's name (law 3).
+// The swarm adversary executes the SwarmPlan of a seed. Every decision is a hash of the seed and
+// the decision's name (law 3).
 #ifndef STAMPEDE_SIM_SWARM_ADVERSARY_H_
 #define STAMPEDE_SIM_SWARM_ADVERSARY_H_
 
@@ -67,7 +67,7 @@ class SwarmAdversary final : public SeededAdversary {
   std::uint64_t NodeDraw(FaultKind fault, std::size_t node, std::uint64_t era) const {
     return Draw(node_keys_[static_cast<std::size_t>(fault)], era << 24 | node);
   }
-  // The nodes that a fault strikes in an era: drawn once, and it holds in all windows of the era.
+  // The nodes that a fault strikes in an era. They are drawn once for all windows of the era.
   struct DrawnFaults {
     static constexpr std::uint64_t kNone = ~std::uint64_t{0};
     struct Struck {
@@ -90,13 +90,13 @@ class SwarmAdversary final : public SeededAdversary {
   std::uint64_t era_key_ = 0;
   std::array<std::uint64_t, kFaultKindCount> node_keys_{};  // by fault
   std::array<DrawnFaults, kSwarmFaults.size()> drawn_faults_;
-  std::vector<std::size_t> group_;  // a partition's two sides, while it is being made
+  std::vector<std::size_t> group_;  // the two sides of a partition; scratch space
   std::vector<std::size_t> others_;
   std::uint64_t crash_key_ = 0;
   std::uint16_t crash_cursor_ = 0;  // the next planned crash to look at in this window
   std::uint16_t restart_cursor_ = 0;
   std::uint16_t client_cursor_ = 0;
-  // `node` receives nothing until that window, and then first what `other` sent before it crashed.
+  // `node` receives nothing until window `until`, and then first what `other` sent before crashing.
   struct Isolated {
     NodeId node;
     NodeId other;
@@ -104,11 +104,11 @@ class SwarmAdversary final : public SeededAdversary {
   };
 
   std::uint64_t window_ = 0;
-  std::optional<std::uint16_t> target_;  // for it a crash is to be planned in this window
+  std::optional<std::uint16_t> target_;  // the replica to crash in this window, until planned
   std::optional<Isolated> isolated_;
-  std::uint64_t targets_ = 0;                     // the victims' bits, in this window
-  std::array<std::uint64_t, 64> target_draws_{};  // names the latest of each victim
-  std::uint64_t marked_ = 0;                      // bits of those that may be the next
+  std::uint64_t targets_ = 0;                     // a bit for each target in this window
+  std::array<std::uint64_t, 64> target_draws_{};  // by replica: the draw of its latest crash
+  std::uint64_t marked_ = 0;                      // a bit for each likely next target
 };
 
 }  // namespace stampede

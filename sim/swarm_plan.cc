@@ -15,8 +15,8 @@ namespace {
 
 using internal::NamedDraws;
 
-// In half of the runs a kind of message fault picks on some types of messages only: a schedule that
-// holds back nothing but, say, one kind of answer finds what a general rain of faults drowns.
+// In half of the runs a kind of message fault strikes only some message types. Holding just one
+// type of answer, for example, finds defects that faults on all types would hide.
 std::uint64_t TargetedTypes(const NamedDraws& draw, std::uint8_t types) {
   if (draw.Flip("all types", kMillion / 2)) return ~std::uint64_t{0};
   std::uint64_t mask = 0;
@@ -46,7 +46,7 @@ void DrawMessageRates(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan
   }
 }
 
-// Where rates were chosen, the drawn ones beside them share what is left of all messages.
+// If the rates exceed 1 in total, scales the drawn rates down to fit beside the user's rates.
 void FitMessageRates(const FaultChoice& choice, SwarmPlan& plan) {
   for (SwarmPlan::Rates& rates : plan.message_rates) {
     std::uint64_t chosen = 0;
@@ -65,8 +65,8 @@ void FitMessageRates(const FaultChoice& choice, SwarmPlan& plan) {
   }
 }
 
-// Which kinds are on. No run without some cut, where one may be drawn: nothing tests a protocol
-// more.
+// Draws which kinds are on. Every run has some kind of cut if one is allowed, because cuts test a
+// protocol most.
 void DrawKinds(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan) {
   const FaultChoice& choice = shape.faults;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
@@ -97,7 +97,7 @@ void DrawKinds(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan)
   }
 }
 
-// The largest amount of a fault of clocks.
+// The bound on the amount of a clock fault; nothing for other kinds.
 std::optional<std::int64_t> BoundOf(FaultKind kind, const ClockBounds& clocks) {
   switch (kind) {
     case FaultKind::kClockDrift: return clocks.drift_per_million;
@@ -106,7 +106,7 @@ std::optional<std::int64_t> BoundOf(FaultKind kind, const ClockBounds& clocks) {
   }
 }
 
-// A kind of which the rate was chosen; or else, in half of the runs, one of those that are on.
+// Picks a lasting kind by the user's rates, or else, in half of the runs, among those that are on.
 std::optional<FaultKind> DrawLasting(const NamedDraws& draw, const FaultChoice& choice,
                                      const ClockBounds& clocks, const SwarmPlan& plan) {
   auto pick = draw.Uniform("lasting rate", 0, kMillion - 1);
@@ -126,7 +126,7 @@ std::optional<FaultKind> DrawLasting(const NamedDraws& draw, const FaultChoice& 
       draw.Uniform("lasting kind", 0, static_cast<std::int64_t>(on.size()) - 1))];
 }
 
-// Each kind of loss in half of the runs.
+// Each kind of disk loss is on in half of the runs.
 void DrawDiskLosses(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan) {
   const auto rate = [&draw](std::string_view loss) {
     return draw.Flip(loss, kMillion / 2) ? draw.Rate(std::string(loss) + " rate", 20'000, 500'000)

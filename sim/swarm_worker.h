@@ -1,4 +1,4 @@
-// Makes random runs of one protocol, with its invariants checked.
+// SwarmWorker executes random runs of one protocol and checks its invariants.
 #ifndef STAMPEDE_SIM_SWARM_WORKER_H_
 #define STAMPEDE_SIM_SWARM_WORKER_H_
 
@@ -40,7 +40,7 @@ class SwarmWorker final : public RunWorker {
     totals_.transitions.resize(StatusCount<P>() * StatusCount<P>());
     totals_.struck.resize(StruckCells(StatusCount<P>()));
   }
-  // A copy's adversaries would not be its own.
+  // A copy's `adversaries_` would point into the original.
   SwarmWorker(const SwarmWorker&) = delete;
   SwarmWorker& operator=(const SwarmWorker&) = delete;
 
@@ -102,9 +102,9 @@ class SwarmWorker final : public RunWorker {
 
   const HuntSettings<P> settings_;
   stampede::Run<P, Checks> run_;
-  std::array<SeededAdversary*, kStrategyCount> adversaries_{};  // belong to the run or to idle_
+  std::array<SeededAdversary*, kStrategyCount> adversaries_{};  // owned by run_ or idle_
   std::array<AnyAdversary, kStrategyCount> idle_;
-  std::size_t strategy_ = 0;  // whose adversary the run has
+  std::size_t strategy_ = 0;  // the strategy whose adversary is in run_
   RunTotals totals_;
 };
 

@@ -1,4 +1,4 @@
-// What tests of the world share: an adversary put together by the test, and a world of Echo.
+// Shared by tests of the World: a scripted adversary, and a fixture with a World of Echo.
 #ifndef STAMPEDE_SIM_TEST_WORLD_H_
 #define STAMPEDE_SIM_TEST_WORLD_H_
 
@@ -14,10 +14,10 @@
 
 namespace stampede {
 
-// The number of Echo's Tick among its messages.
+// The index of Tick in Echo::Message.
 inline constexpr std::uint8_t kTickType = 2;
 
-// An adversary that a test puts together.
+// An adversary whose decisions the test supplies.
 class Scripted final : public Adversary {
  public:
   std::unique_ptr<Adversary> Clone() const override { return std::make_unique<Scripted>(*this); }

@@ -1,4 +1,4 @@
-// The timers of all nodes. They count their node's own clock.
+// The timers of all nodes. Each timer follows its node's clock.
 #ifndef STAMPEDE_SIM_TIMERS_H_
 #define STAMPEDE_SIM_TIMERS_H_
 
@@ -15,19 +15,19 @@
 
 namespace stampede {
 
-// One timer. Moving a timer only changes `deadline`; the queue holds one live entry per timer,
-// which is put off when it comes up early. Most timers are moved many times before they run out.
+// One timer. Most timers are postponed many times before they expire, so postponing only changes
+// `deadline`. The queue holds one live entry per timer, which is requeued if it is due too early.
 struct TimerState {
   bool set = false;
   Time deadline;
-  std::optional<Time> queued;  // when its live queue entry comes up
+  std::optional<Time> queued;  // the time of the timer's live queue entry
   std::uint32_t count = 0;     // how often it was set; part of its name
   std::uint64_t set_in_step = 0;
 };
 
 class Timers {
  public:
-  // `kinds` timers for each node. Where they are manual, none runs out by itself until Enable().
+  // Creates `kinds` timers for each node. Manual timers do not expire by themselves until Enable().
   void Start(const NodeSlots& slots, std::size_t kinds, bool manual) {
     slots_ = slots;
     kinds_ = kinds;
@@ -41,7 +41,7 @@ class Timers {
   }
   bool manual() const { return manual_; }
 
-  // The index of an event of the queue, taken apart.
+  // The slot and the timer that a queue event's index encodes.
   std::size_t SlotOf(std::uint32_t index) const { return index / kinds_; }
   std::size_t TimerOf(std::uint32_t index) const { return index % kinds_; }
 
@@ -60,7 +60,7 @@ class Timers {
     }
   }
 
-  // Sets the timer to run out at `deadline`, in step `step`.
+  // Sets the timer, in step `step`, to expire at `deadline`.
   void Set(std::size_t slot, std::size_t timer, Time deadline, std::uint64_t step,
            EventQueue& queue) {
     TimerState& state = at(slot, timer);
@@ -75,8 +75,8 @@ class Timers {
     for (std::size_t i = 0; i < kinds_; ++i) Cancel(slot, i);
   }
 
-  // A queue entry has come up. Whether its timer runs out now; one that was moved is queued again.
-  // `up`: its node is.
+  // Handles a due queue entry and returns whether its timer expires now. A postponed timer is
+  // queued again. `up` is whether the timer's node is up.
   bool IsDue(const Scheduled& event, bool up, EventQueue& queue) {
     TimerState& timer = timers_[event.index()];
     if (timer.queued != event.at()) return false;  // replaced by an earlier entry
@@ -88,19 +88,19 @@ class Timers {
                    EventKind::kTimer, event.index());
     return false;
   }
-  // Its entry is kept elsewhere and comes up again at `at`: no other must be made.
+  // Records that the caller keeps the timer's entry for time `at`, so that no duplicate is queued.
   void KeepQueued(std::uint32_t index, Time at) { timers_[index].queued = at; }
 
-  // The clock of the node was `old` and is `clock` from `now` on, after leaping by `jump`: what is
-  // left of each timer counts on the new clock.
+  // Recomputes the node's deadlines after its clock changed from `old` to `clock` at `now`, with a
+  // jump of `jump`. The remaining time of each timer elapses on the new clock.
   void FollowClock(std::size_t slot, const NodeClock& old, const NodeClock& clock, Duration jump,
                    Time now, EventQueue& queue);
 
-  // From `now` on the timers run out by themselves.
+  // Ends manual mode: from `now` on the timers expire by themselves.
   void Enable(Time now, EventQueue& queue);
 
  private:
-  // Makes an entry for the timer's deadline, unless there is one that comes up by then.
+  // Queues an entry for the timer's deadline, unless its live entry is due by then.
   void Queue(std::size_t slot, std::size_t timer, EventQueue& queue) {
     TimerState& state = at(slot, timer);
     if (state.queued.has_value() && *state.queued <= state.deadline) return;

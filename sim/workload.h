@@ -1,4 +1,4 @@
-// What the clients' users want: operation after operation, each a function of its name.
+// The workload gives clients their operations. Each operation is a function of its name.
 #ifndef STAMPEDE_SIM_WORKLOAD_H_
 #define STAMPEDE_SIM_WORKLOAD_H_
 
@@ -15,8 +15,8 @@
 
 namespace stampede {
 
-// Tracks, for every client, how far it got. Operation c#n is the same in every run with the same
-// salt, whatever happened before.
+// Tracks the progress of every client. Operation c#n is the same in every run with the same salt,
+// whatever happened before.
 template <class P>
 class Workload {
  public:
@@ -32,13 +32,13 @@ class Workload {
 
   // Whether the clients do the operations of their scripts and no others.
   bool scripted() const { return !options_.scripted.empty(); }
-  // One operation more for the client to do. REQUIRES: scripted().
+  // Appends an operation to the client's script. REQUIRES: scripted().
   void Enqueue(std::uint16_t client, OperationOf<P> operation) {
     clients_[client].script.push_back(std::move(operation));
   }
 
-  // Marks the client as thinking about its next operation. False when it is thinking already, has
-  // as many operations outstanding as it can, or has nothing more to do.
+  // Marks the client as thinking about its next operation. Returns false if it is already thinking,
+  // has the maximum of outstanding operations, or has nothing more to do.
   bool Claim(std::uint16_t client) {
     Progress& progress = clients_[client];
     if (progress.thinking || !HasRoom(client)) return false;
@@ -47,12 +47,12 @@ class Workload {
     progress.thinking = true;
     return true;
   }
-  // Whether the client can have one operation more under way.
+  // Whether the client may have one more outstanding operation.
   bool HasRoom(std::uint16_t client) const {
     const std::uint16_t most = scripted() ? MostOutstanding<P>() : options_.outstanding;
     return clients_[client].outstanding.size() < most;
   }
-  // When the client asks for its next operation. REQUIRES: it was claimed.
+  // The time of the client's next invocation. REQUIRES: Claim() returned true.
   Time NextInvocation(std::uint16_t client, Time now) {
     if (scripted()) return now;
     const std::uint64_t draw = Draw(think_key_, Name(client));
@@ -69,8 +69,8 @@ class Workload {
     return {scripted() ? progress.script[index - 1] : DrawOperation(client, index), number};
   }
 
-  // The client is done with this operation as soon as what it has just asked for leaves it. Without
-  // a number, its only one is meant. Nothing where there is no such operation.
+  // Marks an operation as answered and returns its number, or nothing if no such operation is open.
+  // Number 0 means the only open one. Returned() follows when the effect leaves the client.
   std::optional<OperationNumber> Answered(std::uint16_t client, OperationNumber number) {
     auto& outstanding = clients_[client].outstanding;
     const auto is_open = [](const Outstanding& operation) { return !operation.answered; };
@@ -91,18 +91,18 @@ class Workload {
                   [number](const Outstanding& operation) { return operation.number == number; });
   }
 
-  // The client has crashed: what it asked will never be answered. Where that was for good, nothing
-  // more is expected of it.
+  // The client has crashed, so its outstanding operations will never be answered. After a crash
+  // `for_good`, AllDone() no longer waits for it.
   void Crashed(std::uint16_t client, bool for_good) {
     clients_[client].returned = clients_[client].invoked;
     clients_[client].outstanding.clear();
     clients_[client].gone = for_good;
   }
   void Restarted(std::uint16_t client) { clients_[client].gone = false; }
-  // It was down when it would have invoked its next operation.
+  // Cancels Claim(): the client was down when its next invocation was due.
   void Forget(std::uint16_t client) { clients_[client].thinking = false; }
 
-  // Whether the client need not get an answer.
+  // An excused client need not get an answer.
   void Excuse(std::uint16_t client, bool excused = true) { clients_[client].excused = excused; }
   bool IsExcused(std::uint16_t client) const { return clients_[client].excused; }
 
@@ -135,17 +135,17 @@ class Workload {
     bool thinking = false;
     bool gone = false;
     bool excused = false;
-    std::uint64_t arrived = 0;  // in an open loop: operations so far
+    std::uint64_t arrived = 0;  // operations that have arrived, in an open loop
     Time latest_arrival;
     std::uint64_t limit = std::numeric_limits<std::uint64_t>::max();
-    std::vector<OperationOf<P>> script;  // where scripted: all so far
+    std::vector<OperationOf<P>> script;  // if scripted: all operations enqueued so far
   };
 
   std::uint64_t Name(std::uint16_t client) const {
     return std::uint64_t{client} << 48 | clients_[client].invoked;
   }
 
-  // In an open loop an operation arrives once, even if the client is down then and asks later.
+  // In an open loop each operation arrives once, even if the client is down and invokes it later.
   Time NextArrival(std::uint16_t client, std::uint64_t draw) {
     Progress& progress = clients_[client];
     if (progress.arrived == progress.invoked) {
@@ -156,7 +156,7 @@ class Workload {
     return progress.latest_arrival;
   }
 
-  // How often each kind of operation comes up.
+  // Computes the weight of each kind of operation.
   void StartMix() {
     weights_.clear();
     total_weight_ = 0;

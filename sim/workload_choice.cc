@@ -8,7 +8,7 @@ namespace {
 constexpr std::string_view kDrawn = "drawn";
 constexpr std::uint32_t kMostWeight = 1'000'000;
 
-// The whole text as a number from 1 to `most`; 0 where it is none.
+// Parses the whole text as a number from 1 to `most`. Returns 0 for any other text.
 std::uint32_t NumberUpTo(std::uint32_t most, std::string_view text) {
   std::uint32_t number = 0;
   return internal::ParseNumber(text, number) && number <= most ? number : 0;

@@ -1,4 +1,4 @@
-// What a user chooses about what clients ask for, and when.
+// The user's choice of workload: which operations clients invoke, and when.
 #ifndef STAMPEDE_SIM_WORKLOAD_CHOICE_H_
 #define STAMPEDE_SIM_WORKLOAD_CHOICE_H_
 
@@ -13,7 +13,7 @@
 
 namespace stampede {
 
-// How often operations of a kind come up, compared with the others.
+// The relative frequency of one kind of operation.
 struct OperationWeight {
   std::string kind;  // an OperationKind of the protocol, by name
   std::uint32_t weight = 0;
@@ -22,15 +22,15 @@ struct OperationWeight {
 
 struct WorkloadChoice {
   enum class Mix : std::uint8_t {
-    kAsDeclared,  // the protocol's own; where it only makes operations of a given kind, drawn
-    kDrawn,       // each run draws which kinds it has, and how often each comes up
+    kAsDeclared,  // the protocol's own mix; kDrawn if the protocol only makes a given kind
+    kDrawn,       // each run draws its kinds and their weights
     kFixed,       // `weights` in every run
   };
   Mix mix = Mix::kAsDeclared;
   std::vector<OperationWeight> weights;
-  // Open loop: so many operations a second arrive at each client. 0: it thinks, asks and waits.
+  // Operations that arrive at each client per second, in an open loop. 0: a closed loop.
   std::uint64_t per_second = 0;
-  // So many operations of a client may be under way in every run. 0: each run draws it.
+  // The limit of outstanding operations per client. 0: each run draws its own limit.
   std::uint16_t outstanding = 0;
   friend bool operator==(const WorkloadChoice&, const WorkloadChoice&) = default;
 
@@ -41,11 +41,11 @@ struct WorkloadChoice {
   }
 };
 
-// "drawn", or weights such as "get=3,put=1".
+// Parses "drawn", or weights such as "get=3,put=1".
 absl::StatusOr<WorkloadChoice> ParseMix(std::string_view text);
 std::string ShowMix(const WorkloadChoice& choice);
 
-// "100/s": between 1 and 1000000 a second.
+// Parses a rate such as "100/s", from 1 to 1000000 per second.
 absl::StatusOr<std::uint64_t> ParsePerSecond(std::string_view text);
 
 }  // namespace stampede

@@ -1,14 +1,13 @@
-// The World: virtual time, and the nodes of one protocol with their network, disks, timers and
-// clocks. It knows no protocol by name and decides nothing by itself: what goes wrong is its
-// adversary's doing (law 2).
+// The World simulates virtual time and the nodes of one protocol, with their network, disks, timers
+// and clocks. It names no protocol. Its adversary decides every fault (law 2).
 //
 //   World<P> world;
 //   world.adversary() = AnyAdversary(std::make_unique<SwarmAdversary>(...));  // quiet without one
 //   world.Start(options, seed);
 //   while (world.Advance([](const Observation<P>& step) { ... })) {}
 //
-// A World serves many runs, one after the other, and keeps its memory between them. It is a value:
-// a copy is a fork of the run, and stays on its thread.
+// One World serves many runs in sequence and reuses its memory. It is a value: a copy is a fork of
+// the run, and must stay on the same thread.
 #ifndef STAMPEDE_SIM_WORLD_H_
 #define STAMPEDE_SIM_WORLD_H_
 
@@ -50,8 +49,7 @@
 
 namespace stampede {
 
-// Further types name the classes of a program's own adversary and observer: see
-// internal/typed_world.h.
+// `Own` names a program's own adversary and observer classes: see internal/typed_world.h.
 template <Protocol P, class... Own>
 class World;
 
@@ -59,52 +57,51 @@ template <Protocol P>
 class World<P> {
  public:
   using Message = typename P::Message;
-  // Is shown a step before its effects leave.
+  // Called after each step, before the step's effects leave the node.
   using AfterStep = absl::FunctionRef<void(const Observation<P>&)>;
 
-  // Decides and observes from the next Start() on, or at once.
+  // The adversary and the observer can be set before Start() or during a run.
   AnyAdversary& adversary() { return adversary_; }
   StepObserverRef<P>& observer() { return observer_; }
 
-  // Begins a run. REQUIRES: Validate(options) is OK. `seed` is only named in the message of a
-  // failed check.
+  // Begins a run. REQUIRES: Validate(options) is OK. `seed` is used only in the message of a failed
+  // check.
   void Start(const RunOptions<P>& options, std::uint64_t seed);
 
-  // Lets virtual time go on until one node has taken a step. False when nothing will ever happen
-  // any more by itself. REQUIRES: held messages are released at some time.
+  // Advances virtual time until one node has taken a step. Returns false if nothing more can happen
+  // without a command. REQUIRES: held messages are eventually released.
   bool Advance(AfterStep after_step) {
     return AdvanceBefore(Time(Scheduled::kMostTime), after_step);
   }
 
-  // As Advance(), for what happens before `end`. False when nothing more does; then it is `end`.
+  // Like Advance(), for events before `end`. If none is left, returns false with now() at `end`.
   bool AdvanceBefore(Time end, AfterStep after_step);
 
-  // Lets time go on until no disk is syncing, or ended() is true, or the nodes have taken more
-  // steps for it than makes sense. REQUIRES: manual timers, and all messages held.
+  // Advances time until no disk is syncing, ended() is true, or the nodes have taken 1,000 steps.
+  // REQUIRES: timers are manual, and all messages are held.
   void DrainDisks(AfterStep after_step, absl::FunctionRef<bool()> ended);
 
-  // Carries out a command other than InvokeOperation; a step that it makes a node take is shown to
-  // `after_step`. False, and nothing happened, where it cannot be: no such message is in flight,
-  // the node is down or paused, the timer is not set.
+  // Executes a command other than InvokeOperation, and calls `after_step` if a node takes a step.
+  // Returns false and changes nothing if the command is impossible: the message is not in flight,
+  // the node is down or paused, or the timer is not set.
   bool Do(const Command& command, AfterStep after_step);
 
-  // Carries out InvokeOperation. False where clients work by themselves, or there is no such
-  // client.
+  // Executes InvokeOperation. Returns false if clients are not scripted or the client is unknown.
   bool Invoke(const InvokeOperation& command, OperationOf<P> operation);
 
-  // Ends all faults for good but those that the adversary lets last, and a crashed node stays down:
-  // otherwise the network is quiet, clocks run true, held messages go on their way. Every client
-  // does one more operation, then stops.
+  // Ends all faults except those that the adversary makes lasting. A node that crashed for good
+  // stays down. The network becomes quiet, clocks run at the true rate, and held messages are
+  // released. Every client does one more operation, then stops.
   void Heal();
 
-  // The run is over: ends what lives in its replicas (P::End), as a further step of each. Returns
-  // the node whose step is known to end the process, and is not taken.
+  // Calls P::End on each replica after the run, as one more step of that replica. If such a step is
+  // known to end the process, End() skips it and returns its node.
   std::optional<NodeId> End();
 
   Time now() const { return now_; }
   std::uint64_t steps() const { return step_; }
   bool healed() const { return healed_; }
-  // Of everything that has happened in the run so far (law 6).
+  // The hash of everything that has happened in the run so far (law 6).
   std::uint64_t fingerprint() const { return fingerprint_; }
   const RunOptions<P>& options() const { return options_; }
   const Cause& cause() const { return cause_; }  // of the latest step
@@ -114,14 +111,14 @@ class World<P> {
   const Coverage& coverage() const { return coverage_.counts(); }
   const SimulatedNetwork<Message>& network() const { return network_; }
   const Timers& timers() const { return timers_; }
-  // For `after_step`: nothing of what the step at hand asks for leaves its node.
+  // For use in `after_step`: discards all effects of the current step.
   void DiscardEffects() { effects_.Clear(); }
-  // For `after_step`: the step at hand would end the process, and was not taken.
+  // For use in `after_step`: whether the current step was skipped as it would end the process.
   bool is_fatal_step() const { return fatal_step_; }
-  // Lines of Effects::Log go there from now on, until a copy is made; they stay until they are
-  // cleared.
+  // Effects::Log appends to `lines` from now on, and the caller clears them. A copy of the World
+  // logs nowhere.
   void LogTo(std::vector<std::string>* lines) { effects_.LogTo(lines); }
-  // The window as it is now; valid until the next step.
+  // The current window and step counts; valid until the next step.
   WindowStart window_start();
   bool IsUp(NodeId node) const { return nodes_[slots_.SlotOf(node)].up; }
   bool IsTimerSet(NodeId node, std::uint8_t timer) const {
@@ -129,9 +126,9 @@ class World<P> {
   }
   // Whether the client waits for an answer.
   bool IsWaiting(std::uint16_t client) const { return workload_.IsWaiting(client); }
-  // Whether it can have one operation more under way.
+  // Whether the client may have one more outstanding operation.
   bool HasRoom(std::uint16_t client) const { return workload_.HasRoom(client); }
-  // A client that waits for an answer that it must get; nothing where none does.
+  // A client that waits for an answer and is not excused, if there is one.
   std::optional<NodeId> SomeWaitingClient() const {
     for (std::uint16_t c = 0; c < slots_.clients; ++c) {
       if (workload_.IsWaiting(c) && !workload_.IsExcused(c)) return NodeId::Client(c);
@@ -140,7 +137,7 @@ class World<P> {
   }
 
  private:
-  // A crash in the step that an input will bring about.
+  // A crash in the step that `input` will cause.
   struct PlannedCrash {
     std::uint64_t input = 0;  // packed name
     std::uint32_t effect = 0;
@@ -150,22 +147,22 @@ class World<P> {
   struct Node {
     NodeId id;
     bool up = true;
-    bool returns = false;      // while down: it will restart by itself
-    std::uint32_t starts = 0;  // so far
+    bool returns = false;      // while down: whether a restart is scheduled
+    std::uint32_t starts = 0;  // boots so far
     std::uint64_t steps = 0;
-    std::vector<CrashPoint> crashes;    // planned
-    std::vector<PlannedCrash> planned;  // those in steps that are known by their inputs
-    CrashPoint crash;                   // the latest that came
+    std::vector<CrashPoint> crashes;    // planned crashes, by step number
+    std::vector<PlannedCrash> planned;  // planned crashes, by input
+    CrashPoint crash;                   // the latest crash in a step
   };
 
-  // What comes up in the queue. Each returns whether a node took a step.
+  // Handlers of queue events. Each returns whether a node took a step.
   ABSL_ATTRIBUTE_ALWAYS_INLINE inline bool Deliver(const Scheduled& event, AfterStep after_step);
   bool ExpireTimer(const Scheduled& event, AfterStep after_step);
   bool InvokeNext(const Scheduled& event, AfterStep after_step);
   bool FinishSync(const Scheduled& event, AfterStep after_step);
   bool BootNode(std::size_t slot, AfterStep after_step);
   bool EndReplica(std::size_t slot, std::uint64_t step);
-  // A paused node notices nothing; what was meant for it comes up again when the faults change.
+  // Defers an event of a paused node. The event is queued again when the faults change.
   bool PutOffWhilePaused(const Scheduled& event, std::size_t slot) {
     if (!faults_.node(slot).paused) return false;
     paused_events_.push_back(event);
@@ -220,7 +217,7 @@ class World<P> {
   void BeginWindow(std::uint64_t window);
   void ApplyClocks();
 
-  // What lasts after healing.
+  // Faults that last after healing.
   void FindConnectivity(const FaultState& faults, Connectivity& connectivity) const;
   ReplicaSet Running() const;
   typename CoverageCounter<P>::Replicas ReplicasNow() const { return {replicas_, summaries_, up_}; }
@@ -254,7 +251,7 @@ class World<P> {
   std::uint64_t fingerprint_ = 0;
   bool healed_ = false;
   bool fatal_step_ = false;
-  RunPosition* position_ = nullptr;  // of the thread that makes the run
+  RunPosition* position_ = nullptr;  // belongs to the thread that executes the run
   Cause cause_;
 
   std::vector<typename P::Replica> replicas_;
@@ -270,14 +267,14 @@ class World<P> {
   Clocks clocks_;
   Workload<P> workload_;
   std::vector<Scheduled> paused_events_;
-  std::vector<WaitingEffect<P>> leaving_;  // empty but while a sync is finished
+  std::vector<WaitingEffect<P>> leaving_;  // empty except inside FinishSync()
 
   std::uint64_t window_ = 0;
   FaultState faults_;
-  FaultState earlier_faults_;              // those of the window before
-  Connectivity connectivity_;              // once healed
+  FaultState earlier_faults_;              // the faults before the latest change
+  Connectivity connectivity_;              // valid after healing
   ReplicaSet excused_for_;                 // the members when clients were last excused
-  std::vector<std::uint64_t> node_steps_;  // as WindowStart shows them
+  std::vector<std::uint64_t> node_steps_;  // the storage of WindowStart::node_steps
 
   Input<P> input_;
   Effects<P> effects_;
@@ -349,7 +346,7 @@ bool World<P>::AdvanceBefore(Time end, AfterStep after_step) {
         if (healed_) break;
         if (queue_.empty() && network_.held() == 0 && paused_events_.empty() &&
             end == Time(Scheduled::kMostTime)) {
-          queue_.Push(event);  // windows alone would go on for ever
+          queue_.Push(event);  // otherwise windows would begin forever
           return false;
         }
         BeginWindow(window_ + 1);
@@ -403,7 +400,7 @@ bool World<P>::InvokeNext(const Scheduled& event, AfterStep after_step) {
   const auto client = static_cast<std::uint16_t>(event.index());
   const NodeId id = NodeId::Client(client);
   const std::size_t slot = slots_.SlotOf(id);
-  if (!nodes_[slot].up || nodes_[slot].starts == 0) {  // it asks when it has started
+  if (!nodes_[slot].up || nodes_[slot].starts == 0) {  // BootNode() schedules it again
     workload_.Forget(client);
     return false;
   }
@@ -415,7 +412,7 @@ bool World<P>::InvokeNext(const Scheduled& event, AfterStep after_step) {
   return true;
 }
 
-// What was written is durable; what waited leaves, up to the next sync; the node gets Synced.
+// Makes the writes durable, emits waiting effects up to the next sync, and gives the node Synced.
 template <Protocol P>
 bool World<P>::FinishSync(const Scheduled& event, AfterStep after_step) {
   const std::size_t slot = event.index();
@@ -451,8 +448,8 @@ void World<P>::ResumePausedEvents() {
   paused_events_.clear();
 }
 
-// Messages pile up while a pause lasts. Each window would queue them all, only to put them off
-// again.
+// Keeps messages to paused nodes out of the queue. They pile up during a pause, and each window
+// would otherwise queue and defer them all again.
 template <Protocol P>
 void World<P>::ResumeAtWindow() {
   std::size_t kept = 0;
@@ -479,7 +476,7 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
   const bool role_changed = (before != SummaryOf(slot) || Boots()) && ReactToChange(slot, before);
   if (adversary_.has_urgent_crash()) [[unlikely]]
     PlanCrashes(window_start());
-  // Another group may be out of reach of other clients.
+  // After a change of members, different clients may be cut off from the replicas.
   if (healed_ && MembersChanged()) ExcuseClients();
   if (!node.planned.empty() || !node.crashes.empty()) [[unlikely]]
     CutOffAtCrash(slot, packed_name);
@@ -500,7 +497,7 @@ void World<P>::TakeStep(std::size_t slot, std::uint64_t packed_name, AfterStep a
   }
 }
 
-// Completes the input, whose event is set.
+// Fills in the time and entropy of `input_`. The caller has set its event.
 template <Protocol P>
 void World<P>::BeginStep(std::size_t slot, std::uint64_t packed_name) {
   position_->BeginStep(++step_, now_, nodes_[slot].id);
@@ -521,7 +518,7 @@ void World<P>::Step(NodeId id, State& state) {
   position.LeaveStep();
 }
 
-// Also counts how the replica's status changes, and sums it up anew.
+// Steps the replica, counts its status transition, and recomputes its summary.
 template <Protocol P>
 void World<P>::StepReplica(NodeId id) {
   typename P::Replica& replica = replicas_[id.index()];
@@ -536,19 +533,19 @@ void World<P>::StepReplica(NodeId id) {
   } else {
     Step(id, replica);
   }
-  // Built in its place: a copy would stall until the narrow stores of the flags are done.
+  // Constructed in place: a copy would stall until the narrow stores of the flags are done.
   new (&summaries_[id.index()])
       ReplicaSummary(Summarize<P>(Context<P>(options_.cluster, id), replica));
 }
 
-// The step was a boot, or has changed the replica's summary. Returns whether that is a role change.
+// Called after a boot or a change of the replica's summary. Returns whether the role changed.
 template <Protocol P>
 bool World<P>::ReactToChange(std::size_t slot, const ReplicaSummary& before) {
   const ReplicaSummary& after = SummaryOf(slot);
   const bool role_changed = before.term != after.term || before.epoch != after.epoch ||
                             before.serving != after.serving || (Boots() && nodes_[slot].starts > 1);
   if (healed_) {
-    // Another leader may be out of reach of other clients.
+    // After a change of leader, different clients may be cut off from the leader.
     if (role_changed || before.leading != after.leading) ExcuseClients();
     return role_changed;
   }
@@ -566,8 +563,8 @@ ReleasePoint World<P>::RoleChange(std::size_t slot) const {
           after.term, after.serving, cause_.packed_name, after.leading};
 }
 
-// An effect that cannot be carried out is a claim that failed, so that it is reported and repeated
-// like any other: a protocol may emit it in a cluster of one size only.
+// A send to a nonexistent node fails an assertion, so it is reported and reproduced like any other
+// violation. A protocol may emit such a send at only one cluster size.
 template <Protocol P>
 void World<P>::CheckReceivers() {
   for (const auto& item : effects_.items()) {
@@ -604,7 +601,7 @@ void World<P>::HashEffects(std::uint64_t packed_name) {
   fingerprint_ = hasher.value();
 }
 
-// Marks the operations that a client is done with, and writes their numbers into its effects.
+// Marks a client's returned or given-up operations, and writes their numbers into its effects.
 template <Protocol P>
 void World<P>::MarkAnswered(std::size_t slot) {
   for (const auto& item : effects_.items()) {
@@ -622,8 +619,8 @@ void World<P>::MarkAnswered(std::size_t slot) {
   }
 }
 
-// In order. Once a sync is under way, everything behind it waits but timers, which are no promise
-// to anybody, and what the protocol sends at once.
+// Emits the effects in order. During a sync they wait, except for sends marked `at_once` and for
+// timer effects, which promise nothing to other nodes.
 template <Protocol P>
 void World<P>::EmitEffects(std::size_t slot) {
   DiskState<P>& disk = disks_[slot];
@@ -654,7 +651,7 @@ void World<P>::KeepBehindSync(const typename Effects<P>::Item& item, WaitingEffe
   }
 }
 
-// Carries out one effect: of the step just taken, or one that waited behind a sync.
+// Applies one effect of the current step or, if `waiting` is set, one that waited for a sync.
 template <Protocol P>
 void World<P>::ApplyEffect(std::size_t slot, const typename Effects<P>::Item& item,
                            WaitingEffect<P>* waiting) {
@@ -699,13 +696,13 @@ void World<P>::ScheduleInvoke(std::uint16_t client) {
 
 // --- Crashes and restarts ------------------------------------------------------------------------
 
-// The node starts, for the first time or again: with a new memory, and its disk.
+// Boots the node, for the first time or after a crash, with fresh memory and its durable state.
 template <Protocol P>
 bool World<P>::BootNode(std::size_t slot, AfterStep after_step) {
   Node& node = nodes_[slot];
   const NodeId id = slots_.IdOf(slot);
   if (node.starts > 0) {
-    if (node.up) return false;  // a command has restarted it before
+    if (node.up) return false;  // a command has already restarted the node
     node.up = true;
     if (id.is_client()) {
       clients_[id.index()] = {};
@@ -735,7 +732,7 @@ std::optional<NodeId> World<P>::End() {
   return fatal;
 }
 
-// As a step of that number. False where that is known to end the process: it is not taken.
+// Calls P::End as step `step`. Returns false instead if that step is known to end the process.
 template <Protocol P>
 bool World<P>::EndReplica([[maybe_unused]] std::size_t slot, [[maybe_unused]] std::uint64_t step) {
   if constexpr (requires { P::End(replicas_[slot]); }) {
@@ -748,8 +745,8 @@ bool World<P>::EndReplica([[maybe_unused]] std::size_t slot, [[maybe_unused]] st
   return true;
 }
 
-// If the node crashes in the step that it has just taken, it is down from here on, and the effects
-// behind the crash are gone. `node.crash` says how it crashed.
+// If a crash is due in the node's current step, marks the node as down and discards the effects
+// after the crash point. `node.crash` then describes the crash.
 template <Protocol P>
 void World<P>::CutOffAtCrash(std::size_t slot, std::uint64_t packed_name) {
   Node& node = nodes_[slot];
@@ -776,7 +773,7 @@ void World<P>::CutOffAtCrash(std::size_t slot, std::uint64_t packed_name) {
   effects_.CutAfter(node.crash.effect);
 }
 
-// What a node that has crashed loses, and when it restarts.
+// Discards what the node loses in a crash, and schedules its restart unless `down` is zero.
 template <Protocol P>
 void World<P>::Crash(std::size_t slot, DiskLoss loss, Duration down) {
   Node& node = nodes_[slot];
@@ -788,7 +785,7 @@ void World<P>::Crash(std::size_t slot, DiskLoss loss, Duration down) {
   disks_.Crash(slot, loss,
                Draw(options_.entropy_salt, PackedName(NameKind::kBoot, id, 1, node.starts)));
   if (network_.ordered()) network_.LoseAllTo(id, observer_);
-  // What waited for the disk to be done has no meaning for the next incarnation.
+  // Planned crashes that waited for a sync to finish do not apply to the next incarnation.
   std::erase_if(node.crashes, [&](const CrashPoint& planned) {
     return planned.settled && planned.step <= node.steps;
   });
@@ -821,7 +818,7 @@ void World<P>::PlanCrashes(const WindowStart& start) {
   }
 }
 
-// Whether the protocol promises to survive this crash beside what is broken already.
+// Whether the protocol promises to survive this crash in addition to the existing losses.
 template <Protocol P>
 bool World<P>::IsWithinFaultModel(const CrashPoint& crash) const {
   if (crash.node.is_client()) return true;
@@ -864,7 +861,7 @@ void World<P>::BeginWindow(std::uint64_t window) {
                   EventKind::kWindow, 0);
 }
 
-// Timers count their node's clock: when it changes its rate or leaps, their deadlines move.
+// Timers follow their node's clock: when it changes its rate or jumps, their deadlines move.
 template <Protocol P>
 void World<P>::ApplyClocks() {
   clocks_.Apply(faults_, now_, [this](std::size_t slot, const NodeClock& old, Duration jump) {
@@ -894,13 +891,13 @@ void World<P>::Heal() {
   for (std::uint16_t c = 0; c < slots_.clients; ++c) ScheduleInvoke(c);
 }
 
-// Who reaches whom where these faults last.
+// Computes which nodes reach each other if `faults` last.
 template <Protocol P>
 void World<P>::FindConnectivity(const FaultState& faults, Connectivity& connectivity) const {
   connectivity.Reset(slots_.replicas, slots_.clients);
   if (faults.IsNone()) return;
   connectivity.SetLasting();
-  // There and back takes less than half a timeout.
+  // A link counts as slow unless a round trip takes less than half a timeout.
   const Duration late(TimeoutOf<P>(options_.cluster).microseconds() / 4);
   for (std::size_t a = 0; a < slots_.nodes(); ++a) {
     const std::size_t others = a < slots_.replicas ? slots_.nodes() : slots_.replicas;
@@ -927,8 +924,8 @@ ReplicaSet World<P>::Running() const {
   return running;
 }
 
-// Whether the protocol promises progress where these faults last. Replicas that will restart do
-// their part, but may have lost their memory.
+// Whether the protocol promises progress if `faults` last. Replicas that will restart count as
+// running, but may have lost their memory.
 template <Protocol P>
 bool World<P>::PromisesProgress(const FaultState& faults) {
   Connectivity connectivity;
@@ -947,10 +944,9 @@ bool World<P>::PromisesProgress(const FaultState& faults) {
   return stampede::PromisesProgress<P>(options_.cluster, replicas_, core, recovering, connectivity);
 }
 
-// A client that is cut off from the replicas that make progress need not be answered, unless the
-// run demands it; nor one that is cut off from their leader alone. In a group of three with r2->r0
-// and c0->r0 cut for good, r0 rightly goes on to lead with r1 and never hears c0, though c0 reaches
-// r1.
+// Excuses clients that are cut off from the replicas that make progress, or just from their leader,
+// unless the run demands progress. Example with three replicas: r2->r0 and c0->r0 are cut for good.
+// r0 correctly keeps leading with r1 and never hears c0, although c0 reaches r1.
 template <Protocol P>
 void World<P>::ExcuseClients() {
   if (connectivity_.whole() || options_.demand_progress) return;
@@ -967,9 +963,10 @@ void World<P>::ExcuseClients() {
   }
 }
 
-// The leader of the latest term that may stay: it is in touch with all of `core`, or with a
-// majority while all of `core` hear it. With r3->r0 and r6->r0 cut in a group of seven, r0 keeps
-// its majority and nobody suspects it, even if `core` holds r3 and r6.
+// The leader with the latest term among those that can stay leader. A leader can stay if it is in
+// touch with all of `core`, or with a majority while all of `core` hear it. Example with seven
+// replicas: r3->r0 and r6->r0 are cut. r0 keeps its majority and no replica suspects it, even if
+// `core` contains r3 and r6.
 template <Protocol P>
 std::optional<NodeId> World<P>::LeaderOf(ReplicaSet core, ReplicaSet members) const {
   std::optional<NodeId> leader;
@@ -996,7 +993,7 @@ bool World<P>::Do(const Command& command, AfterStep after_step) {
 
 template <Protocol P>
 void World<P>::DrainDisks(AfterStep after_step, absl::FunctionRef<bool()> ended) {
-  // A node that writes whenever a sync of it is done never comes to rest.
+  // The limit is needed because a node may write again after every sync.
   constexpr int kMostSteps = 1'000;
   for (int steps = 0; !ended() && steps < kMostSteps;) {
     std::size_t slot = 0;
@@ -1010,7 +1007,7 @@ void World<P>::DrainDisks(AfterStep after_step, absl::FunctionRef<bool()> ended)
   }
 }
 
-// The observer hears of a command once it is certain to be carried out, and before its step.
+// The observer is notified of a command once it is certain to be executed, and before its step.
 
 template <Protocol P>
 bool World<P>::Invoke(const InvokeOperation& command, OperationOf<P> operation) {

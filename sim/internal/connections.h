@@ -1,4 +1,4 @@
-// The connections of an ordered network: what is in flight on each, in the order of sending.
+// The connections of an ordered network, each with its messages in flight in the order of sending.
 #ifndef STAMPEDE_SIM_INTERNAL_CONNECTIONS_H_
 #define STAMPEDE_SIM_INTERNAL_CONNECTIONS_H_
 
@@ -14,10 +14,10 @@ namespace stampede {
 
 class Connections {
  public:
-  // One direction of a connection. Messages are known by their places in the slab.
+  // One direction of a connection. Messages are identified by their slab indices.
   struct Link {
-    std::vector<std::uint32_t> in_flight;  // the oldest first; those that are held come last
-    Time last_arrival;                     // of those that are scheduled
+    std::vector<std::uint32_t> in_flight;  // oldest first; held messages come last
+    Time last_arrival;                     // the latest scheduled arrival
 
     std::size_t PlaceOf(std::uint32_t message) const {
       return static_cast<std::size_t>(std::find(in_flight.begin(), in_flight.end(), message) -

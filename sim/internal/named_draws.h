@@ -9,8 +9,8 @@
 
 namespace stampede::internal {
 
-// Draws the quantities of a plan, each under its own name: adding one changes no other. What
-// belongs to a kind of fault is drawn under the kind's number, so that its name may change.
+// Draws each quantity of a plan under its own name, so adding one changes no other. The quantities
+// of a fault kind are drawn under the kind's number, so the kind can be renamed.
 class NamedDraws {
  public:
   explicit NamedDraws(std::uint64_t key) : key_(key) {}
@@ -19,7 +19,7 @@ class NamedDraws {
     return NamedDraws(Draw(SubKey(key_, "fault"), static_cast<std::uint64_t>(kind)));
   }
 
-  // For the `number`-th of several alike.
+  // The draws for the `number`-th of several similar items.
   NamedDraws At(std::uint64_t number) const { return NamedDraws(Draw(SubKey(key_, "at"), number)); }
 
   std::uint64_t Bits(std::string_view name) const { return SubKey(key_, name); }

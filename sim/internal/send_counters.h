@@ -1,4 +1,4 @@
-// How many messages of each type each node has sent to each other: the counts in messages' names.
+// Counts sent messages by sender, receiver and type. The counts are the numbers in message names.
 #ifndef STAMPEDE_SIM_INTERNAL_SEND_COUNTERS_H_
 #define STAMPEDE_SIM_INTERNAL_SEND_COUNTERS_H_
 
@@ -10,8 +10,8 @@
 
 namespace stampede {
 
-// A table where the cluster is small, else a map of what was used: nothing is cleared for each run
-// that grows with the square of the nodes.
+// Uses a table for a small cluster, else a map of the used entries. So no run has to clear a large
+// table that is quadratic in the number of nodes.
 class SendCounters {
  public:
   void Start(std::size_t nodes, std::size_t types) {
@@ -22,7 +22,7 @@ class SendCounters {
     sparse_.clear();
   }
 
-  // Counts one send more; returns its number, from 1.
+  // Counts one send and returns its number, from 1.
   std::uint32_t Next(std::size_t from, std::size_t to, std::size_t type) {
     const std::size_t place = (from * nodes_ + to) * types_ + type;
     return dense_ ? ++counts_[place] : NextSparse(place);

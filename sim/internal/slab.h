@@ -7,11 +7,11 @@
 
 namespace stampede {
 
-// Indices are reused, last freed first; a warm slab allocates nothing.
+// Indices are reused, last freed first. Once the slab has grown, it allocates nothing.
 template <class T>
 class Slab {
  public:
-  // A place for one more object, which may hold what an earlier one left behind.
+  // Returns the index of a free slot. The slot may still contain an earlier object.
   std::uint32_t Add() {
     if (free_.empty()) {
       objects_.emplace_back();
@@ -22,11 +22,11 @@ class Slab {
     return index;
   }
 
-  // REQUIRES: `index` is of an object that was added and not yet taken.
+  // REQUIRES: Add() has returned `index`. A freed object stays readable until Add() reuses it.
   T& operator[](std::uint32_t index) { return objects_[index]; }
   const T& operator[](std::uint32_t index) const { return objects_[index]; }
 
-  // Places that there are, taken or free; indices are below it.
+  // The number of slots, used or free. All indices are below it.
   std::uint32_t size() const { return static_cast<std::uint32_t>(objects_.size()); }
 
   void Free(std::uint32_t index) { free_.push_back(index); }

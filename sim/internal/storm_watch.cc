@@ -7,7 +7,7 @@
 namespace stampede::internal {
 namespace {
 
-// The lower half of a packed name says which of its kind it is.
+// The lower half of a packed name is the input's sequence number.
 constexpr int kNumberBits = 32;
 
 }  // namespace

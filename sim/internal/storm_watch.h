@@ -1,4 +1,4 @@
-// Notices a run that does not end: after healing, it takes far more steps than it took before.
+// Detects a storm: a run that takes far more steps after healing than before, and does not end.
 #ifndef STAMPEDE_SIM_INTERNAL_STORM_WATCH_H_
 #define STAMPEDE_SIM_INTERNAL_STORM_WATCH_H_
 
@@ -11,13 +11,13 @@
 
 namespace stampede::internal {
 
-// It counts steps and looks at no clock, so that every repetition of the run ends at the same step.
+// StormWatch counts steps and reads no clock, so every repetition of a run ends at the same step.
 class StormWatch {
  public:
-  // After healing a run may take so many times the steps that it took until then, or that a short
-  // run of a cluster of its size asks for. A healthy one takes about a tenth of them once.
+  // After healing, a run may take kMultiple times its steps before healing, or kMultiple times a
+  // minimum for its cluster size if that is more. A healthy run needs a factor of about 0.1.
   static constexpr std::uint64_t kMultiple = 100;
-  // What repeats is counted in the last steps of this many.
+  // Inputs are counted during this many steps before the limit.
   static constexpr std::uint64_t kCounted = 20'000;
 
   StormWatch() = default;
@@ -25,18 +25,18 @@ class StormWatch {
       : least_(2'000 + 50 * replicas * (replicas + clients)) {}
 
   enum class Sees : std::uint8_t { kNothing, kItComing, kIt };
-  // REQUIRES: the run has healed. `input` is the packed name of what brought about the step. Once
-  // it sees the storm coming, it must see every step.
+  // REQUIRES: the run has healed. `input` is the packed name of the step's input. After Watch() has
+  // returned kItComing, it must be called for every step.
   Sees Watch(std::uint64_t step, std::uint64_t input);
 
-  // What repeated most, the most frequent first: "Heartbeat r0->r1: 12,000 times in the last 20,000
+  // The most frequent inputs, in descending order: "Heartbeat r0->r1: 12000 times in the last 20000
   // steps".
   std::vector<std::string> Describe(const Vocabulary& vocabulary) const;
 
  private:
   std::uint64_t least_ = 0;
-  std::uint64_t end_ = 0;  // the step at which it is a storm; 0: not known yet
-  std::map<std::uint64_t, std::uint64_t> times_;  // by name, without the number in it
+  std::uint64_t end_ = 0;  // the step at which a storm is reported; 0: not known yet
+  std::map<std::uint64_t, std::uint64_t> times_;  // counts by input name without its number
 };
 
 }  // namespace stampede::internal

@@ -1,6 +1,6 @@
-// World and Run for programs that name classes of their own for what decides, drives and observes:
-//   World<P, A>   World<P, A, O>   Run<P, A, Checks>   Run<P, A, Checks, D>   Run<P, A, Checks, D,
-//   O>
+// World and Run for programs that supply their own adversary, driver and observer classes:
+//   World<P, A>   World<P, A, O>
+//   Run<P, A, Checks>   Run<P, A, Checks, D>   Run<P, A, Checks, D, O>
 // A is an Adversary. D and O have the functions of NoRunDriver and NoObserver.
 #ifndef STAMPEDE_SIM_INTERNAL_TYPED_WORLD_H_
 #define STAMPEDE_SIM_INTERNAL_TYPED_WORLD_H_
@@ -27,7 +27,7 @@ struct NoObserver {
   void OnHeal(const FaultState&) {}
   void OnCommand(const Command&, Time) {}
   template <class Step>
-  void OnStep(const Step&) {}  // only of a Run
+  void OnStep(const Step&) {}  // called only by a Run
 };
 
 struct NoRunDriver {
