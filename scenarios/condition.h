@@ -1,4 +1,4 @@
-// What a scenario can wait for: `r1 is primary`, `all committed >= 2`, `quiet`.
+// Conditions that a scenario can wait for: `r1 is primary`, `all committed >= 2`, `quiet`.
 #ifndef STAMPEDE_SCENARIOS_CONDITION_H_
 #define STAMPEDE_SCENARIOS_CONDITION_H_
 
@@ -16,14 +16,14 @@
 
 namespace stampede {
 
-// One claim about the run as it is now.
+// A predicate on the current state of a run.
 struct Condition {
   enum class Kind : std::uint8_t {
-    kQuiet,        // nothing is under way but what is held
+    kQuiet,        // no message is in flight except held ones
     kClientsDone,  // no client waits for an answer
     kState,        // `node` is in `state`
-    kNumber,       // `field` of `node`, of any replica or of all compares so with `number`
-    kSent,         // a message like `message` has been sent
+    kNumber,       // `field` of `node`, of any replica or of all has `relation` to `number`
+    kSent,         // a message that matches `message` has been sent
   };
   enum class State : std::uint8_t { kPrimary, kServing, kUp, kDown, kWaiting };
   enum class Field : std::uint8_t { kTerm, kLast, kCommitted };
@@ -31,7 +31,7 @@ struct Condition {
 
   Kind kind = Kind::kQuiet;
   std::optional<NodeId> node;
-  bool all = false;      // every replica that is up; else, without a node, any
+  bool all = false;      // without `node`: true means every replica that is up, false any
   bool negated = false;  // of kState
   State state = State::kPrimary;
   Field field = Field::kTerm;
@@ -50,7 +50,7 @@ constexpr auto EnumNames(Condition::Relation) {
   return std::to_array<std::string_view>({">=", "<=", "==", ">", "<"});
 }
 
-// Errors list what a condition can say.
+// An error lists the valid forms of a condition.
 absl::StatusOr<Condition> ParseCondition(std::string_view text, const Vocabulary& vocabulary);
 std::string ShowCondition(const Condition& condition, const Vocabulary& vocabulary);
 

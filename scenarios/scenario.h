@@ -1,7 +1,7 @@
-// A scenario: a run as the list of exceptions to quiet. See README.md here for the format.
+// A scenario describes a run by its deviations from a quiet run. README.md here has the format.
 //
-// It knows a protocol only by its Vocabulary: what belongs to the protocol itself (its
-// configuration, operations, the state of a node) is kept as JSON text.
+// A scenario knows a protocol only by its Vocabulary. The protocol's configuration, operations and
+// node states are kept as JSON text.
 #ifndef STAMPEDE_SCENARIOS_SCENARIO_H_
 #define STAMPEDE_SCENARIOS_SCENARIO_H_
 
@@ -34,35 +34,35 @@ inline constexpr int kScenarioVersion = 2;
 
 namespace stampede::scenario {
 
-// When a step is done.
-struct InOrder {  // when the step in order before it is done
+// Triggers: when a step of the scenario is executed.
+struct InOrder {  // after the previous in-order step has finished
   STAMPEDE_NO_FIELDS(InOrder)
 };
 struct AtTime {  // at this virtual time
   Time at;
   STAMPEDE_FIELDS(AtTime, at)
 };
-struct AfterInput {         // so long after a node has taken the step that this input caused
+struct AfterInput {         // `plus` after a node has taken the step that `input` caused
   std::uint64_t input = 0;  // packed name
   Duration plus;
   STAMPEDE_FIELDS(AfterInput, input, plus)
 };
-struct AfterStep {  // so long after the scenario's step of that name is done
+struct AfterStep {  // `plus` after the scenario's step `name` has finished
   std::string name;
   Duration plus;
   STAMPEDE_FIELDS(AfterStep, name, plus)
 };
-struct When {  // when this has become true
+struct When {  // when `condition` has become true
   Condition condition;
   STAMPEDE_FIELDS(When, condition)
 };
 using Trigger = std::variant<InOrder, AtTime, AfterInput, AfterStep, When>;
 
-// What a step does.
+// Actions: what a step of the scenario does.
 struct Invoke {
   NodeId client;
   std::string operation;  // JSON
-  // What it must be answered, JSON as in Check; nothing: anything, or never.
+  // The expected answer, as JSON like Check::fields. If unset, any answer or none is accepted.
   std::optional<std::string> answers = std::nullopt;
   STAMPEDE_FIELDS(Invoke, client, operation, answers)
 };
@@ -71,21 +71,22 @@ struct Fire {
   std::uint8_t timer = 0;
   STAMPEDE_FIELDS(Fire, node, timer)
 };
-// Decides about messages. One that is named is decided on whenever it comes up.
+// Acts on messages. Without a trigger, a fault of named messages applies whenever they are sent.
 struct OnMessages {
   enum class Verb : std::uint8_t { kDrop, kDuplicate, kDelay, kHold, kRelease, kDeliver };
+  // kDuplicate, kDelay and kHold act only on messages sent later; for them kAll means kEvery.
   enum class Which : std::uint8_t {
-    kOldest,  // the oldest that is under way, or else the next that is sent
-    kAll,     // all that are under way
-    kEvery,   // all that are under way, and all that will be sent
+    kOldest,  // the oldest matching message in flight, or else the next one sent
+    kAll,     // all matching messages in flight
+    kEvery,   // all matching messages, in flight or sent later
   };
   Verb verb = Verb::kDrop;
   std::vector<MessagePattern> messages;
   Which which = Which::kOldest;
-  Duration by;  // of kDelay, and how much later the copy of kDuplicate comes
+  Duration by;  // the delay of kDelay, or of the copy of kDuplicate
   STAMPEDE_FIELDS(OnMessages, verb, messages, which, by)
 };
-// A fault of nodes or links begins, for so long; without a span, until healed, or for good.
+// Begins a fault of nodes or links for `span`. Without a span it ends at healing, unless `lasts`.
 struct Inject {
   TimedFault fault;
   std::optional<Duration> span;
@@ -97,16 +98,16 @@ struct Resume {
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(Resume, nodes)
 };
-// Without an input between two steps, else in the step that it brings about.
+// Crashes a node in the step that `input` causes or, without an input, between two steps.
 struct Crash {
   NodeId node;
   std::optional<std::uint64_t> input;
-  std::uint32_t effects = 0;  // so many of that step still leave
+  std::uint32_t effects = 0;  // how many effects of that step still leave the node
   DiskLoss loss = DiskLoss::kUnsynced;
-  std::optional<Duration> span;  // until it restarts by itself
+  std::optional<Duration> span;  // time until the restart; unset: no restart
   STAMPEDE_FIELDS(Crash, node, input, effects, loss, span)
 };
-// The random bits of the step that this input brings about, in place of those that the salt makes.
+// Sets the random bits of the step that `input` causes, replacing those drawn from the salt.
 struct Entropy {
   std::uint64_t input = 0;  // packed name
   std::uint64_t bits = 0;
@@ -116,7 +117,7 @@ struct Restart {
   NodeId node;
   STAMPEDE_FIELDS(Restart, node)
 };
-// Ends cuts of these links; without any, all faults for good.
+// Ends the cuts of these links. Without links, heals the whole run.
 struct Heal {
   std::vector<LinkPattern> links;
   STAMPEDE_FIELDS(Heal, links)
@@ -132,10 +133,10 @@ struct Until {
 };
 struct Check {
   NodeId node;
-  std::string fields;  // a JSON object: some of the node's fields and what they are
+  std::string fields;  // a JSON object: some of the node's fields and their expected values
   STAMPEDE_FIELDS(Check, node, fields)
 };
-// All faults end, and everything must get well.
+// Heals the run and waits until the checks are settled.
 struct Settle {
   STAMPEDE_NO_FIELDS(Settle)
 };
@@ -152,27 +153,27 @@ struct Step {
 
 struct Expectation {
   std::string violation;       // the invariant's name; empty: none
-  std::optional<NodeId> node;  // whose step breaks it
-  std::string says;            // what its summary contains
-  // After all steps, and healed but for what lasts: every client must be answered, whatever the
-  // protocol promises; or must not be, within that time, which is the violation "progress".
+  std::optional<NodeId> node;  // the node whose step violates the invariant
+  std::string says;            // text that the violation's summary contains
+  // Both apply after all steps and healing. `progress`: every client must be answered, whatever the
+  // protocol promises. `no_progress_within`: the violation "progress" must occur with that bound.
   bool progress = false;
   std::optional<Duration> no_progress_within;
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };
 
-// Clients that work by themselves.
+// A workload in which clients draw their own operations.
 struct OwnWorkload {
   Duration think_min;
   Duration think_max = Milliseconds(5);
   std::uint64_t salt = 0;
   Duration interval;  // between arrivals; zero: a closed loop
   std::vector<OperationWeight> mix;
-  std::uint16_t outstanding = 1;  // operations of a client under way at a time
+  std::uint16_t outstanding = 1;  // the limit of outstanding operations per client
   friend bool operator==(const OwnWorkload&, const OwnWorkload&) = default;
 };
 
-// The random swarm on top of what the scenario says.
+// Random swarm faults in addition to the scenario's steps.
 struct RandomFaults {
   std::uint64_t seed = 0;
   std::uint64_t steps = 2000;  // of the run, before it heals
@@ -193,19 +194,19 @@ struct Scenario {
   Duration latency_min = Microseconds(300);
   Duration latency_max = Microseconds(700);
   std::uint64_t network_salt = 0;
-  std::optional<bool> ordered;  // links, as TCP's; otherwise as the protocol declares
+  std::optional<bool> ordered;  // TCP-like links; unset: as the protocol declares
   bool manual_timers = false;
   Duration clock_offset_max;
   std::uint64_t entropy_salt = 0;
   Duration disk_latency = Microseconds(100);
   Duration liveness_bound = Seconds(30);
-  std::optional<OwnWorkload> workload;  // without one, clients do what steps say
+  std::optional<OwnWorkload> workload;  // if unset, clients do only the Invoke steps
   std::optional<RandomFaults> random;
   std::vector<std::string> disable;  // invariants that are not checked
   std::vector<Step> steps;
   Expectation expect;
-  // The scenario is also run with nothing planted. Steps that find nothing to act on are then
-  // passed over, and the run must end well.
+  // The scenario is also run without the planted defect. Steps with nothing to act on are then
+  // skipped, and the run must pass.
   bool passes_without_defect = false;
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
@@ -214,14 +215,14 @@ struct Scenario {
 
 namespace stampede {
 
-// The protocol that a scenario is about; an error where `text` is no scenario at all.
+// The name of the scenario's protocol, or an error if `text` is not a scenario.
 absl::StatusOr<std::string> ScenarioProtocol(std::string_view text);
 
-// Reads a scenario. The text is hostile: errors name line or JSON pointer, and what was expected.
+// Parses an untrusted scenario. An error names the line or JSON pointer, and what was expected.
 absl::StatusOr<scenario::Scenario> ParseScenario(std::string_view text,
                                                  const Vocabulary& vocabulary);
 
-// The file of a scenario, one step a line. `schema`, a path or address, is named for editors.
+// The text of a scenario file, one step per line. `schema` is a path or URL for editors.
 std::string WriteScenario(const scenario::Scenario& scenario, const Vocabulary& vocabulary,
                           std::string_view schema);
 

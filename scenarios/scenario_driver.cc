@@ -13,7 +13,7 @@
 namespace stampede {
 namespace {
 
-// What the step decides about a message. REQUIRES: it drops, duplicates, delays or holds.
+// The fault that the action gives a message. REQUIRES: it drops, duplicates, delays or holds.
 MessageFault MessageFaultOf(const scenario::OnMessages& action) {
   using Verb = scenario::OnMessages::Verb;
   MessageFault fault;
@@ -29,7 +29,7 @@ MessageFault MessageFaultOf(const scenario::OnMessages& action) {
   return fault;
 }
 
-// Whether the step decides about named messages yet to be sent: it holds from the start.
+// Whether the action is a fault of named messages. Without a trigger, it applies from the start.
 bool IsAboutNames(const scenario::OnMessages& action) {
   using Verb = scenario::OnMessages::Verb;
   if (action.verb == Verb::kDeliver || action.verb == Verb::kRelease) return false;
@@ -37,8 +37,8 @@ bool IsAboutNames(const scenario::OnMessages& action) {
                      [](const MessagePattern& pattern) { return pattern.IsName(); });
 }
 
-// Of a check: `is` says of some fields, at any depth, what they are, and of lists what each element
-// is. A text for everything that is something else; "" where all fits.
+// Describes each difference between `found` and the expected `is`; "" if none. `is` may omit fields
+// of objects at any depth, but must list every element of a list.
 std::string Misfits(const Json& is, const Json& found, const std::string& where) {
   std::string text;
   const auto add = [&text](const std::string& misfit) {
@@ -60,7 +60,7 @@ std::string Misfits(const Json& is, const Json& found, const std::string& where)
   return text;
 }
 
-// The values of those fields as they were found.
+// The values in `found` of the fields that `is` names.
 Json FoundFor(const Json& is, const Json& found) {
   if (is.is_array() && found.is_array() && is.size() == found.size()) {
     Json json = Json::array();
@@ -144,7 +144,7 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
 
 ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run) {
   if (outcome.violation.has_value() && next_in_order_ < in_order_.size()) {
-    done_[in_order_[next_in_order_]] = true;  // the run had come to it
+    done_[in_order_[next_in_order_]] = true;  // the run had reached this step
   }
   for (const auto& [rule, step] : rules_) {
     done_[step] = done_[step] || AdversaryOf(run).Used(rule);
@@ -177,7 +177,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
   return std::move(result_);
 }
 
-// What each step waits for.
+// Files each step under its trigger, and sets up the steps that apply from the start.
 void ScenarioDriver::Arrange(RunControl& run) {
   const auto& steps = scenario_->steps;
   ScenarioAdversary& adversary = AdversaryOf(run);
@@ -210,7 +210,7 @@ void ScenarioDriver::Arrange(RunControl& run) {
   }
 }
 
-// Whether a greater number makes the condition easier.
+// Whether a greater number makes the condition easier to satisfy.
 bool ScenarioDriver::IsAtMost(const Condition& condition) {
   return condition.relation == Condition::Relation::kAtMost ||
          condition.relation == Condition::Relation::kLess;
@@ -234,7 +234,7 @@ void ScenarioDriver::ArmNamed(const scenario::OnMessages& on, std::size_t index,
   }
 }
 
-// Does what is due now, one thing at a time. Whether it did something.
+// Executes one step or fault end that is due now. Returns whether there was one.
 bool ScenarioDriver::DoDue(RunControl& run) {
   if (due_.empty() || due_.begin()->first.first > run.now()) return false;
   const Due due = due_.begin()->second;
@@ -251,7 +251,7 @@ bool ScenarioDriver::DoDue(RunControl& run) {
   return true;
 }
 
-// Whether the wait of step `index` is over; where it never will be, why_ says so.
+// Whether the wait of step `index` is over. If the wait has timed out, why_ gives the reason.
 bool ScenarioDriver::IsWaitOver(std::size_t index, bool begins, RunControl& run) {
   const scenario::Action& action = scenario_->steps[index].action;
   if (const auto* wait = std::get_if<scenario::Run>(&action)) {
@@ -270,7 +270,7 @@ bool ScenarioDriver::IsWaitOver(std::size_t index, bool begins, RunControl& run)
   return run.settled();
 }
 
-// Goes on with the steps in order.
+// Executes the current in-order step, or continues its wait.
 ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
   const std::size_t index = in_order_[next_in_order_];
   const scenario::Action& action = scenario_->steps[index].action;
@@ -291,7 +291,7 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
     why_.clear();
     if (!IsWaitOver(index, begins, run)) return why_.empty() ? Progress::kWaits : stuck();
   } else {
-    if (run.now() == Time()) {  // the nodes start first
+    if (run.now() == Time()) {  // let the nodes boot first
       while (!run.ended() && run.AdvanceBefore(Time(1))) {
       }
       if (run.ended()) return Progress::kWaits;
@@ -299,7 +299,7 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
     }
     const bool did =
         internal::Visit([&](const auto& what) { return Perform(what, index, run); }, action);
-    if (did && std::holds_alternative<scenario::Invoke>(action)) {  // it is invoked at once
+    if (did && std::holds_alternative<scenario::Invoke>(action)) {  // let the client invoke it now
       while (!run.ended() && run.AdvanceBefore(run.now() + Microseconds(1))) {
       }
     }
@@ -311,7 +311,7 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
   return progress;
 }
 
-// Whether the next step in order is a crash: it finds the disk as the step before has left it.
+// Whether the next in-order step is a crash, which must see the disk as this step leaves it.
 bool ScenarioDriver::CrashesNext() const {
   if (next_in_order_ + 1 >= in_order_.size()) return false;
   const auto* crash =
@@ -319,13 +319,13 @@ bool ScenarioDriver::CrashesNext() const {
   return crash != nullptr && !crash->input.has_value();
 }
 
-// In an exact schedule, disks are done with what one step has made them write before the next step,
-// unless that is a crash.
+// In an exact schedule, the syncs of one step complete before the next step, unless that is a
+// crash.
 void ScenarioDriver::DrainDisks(RunControl& run) const {
   if (scenario_->manual_timers && scenario_->manual_delivery) run.DrainDisks();
 }
 
-// Lets the run go on by one step, or up to what is due next.
+// Advances the run by one step, or up to the next due step or deadline.
 void ScenarioDriver::Wait(RunControl& run) {
   Time end(Scheduled::kMostTime);
   if (next_in_order_ < in_order_.size()) end = std::min(end, deadline_);
@@ -333,7 +333,7 @@ void ScenarioDriver::Wait(RunControl& run) {
   run.Wait(end);
 }
 
-// A node has taken a step: which steps of the scenario waited for it?
+// Schedules the scenario's steps that the latest step of a node has triggered.
 void ScenarioDriver::NoticeStep(RunControl& run) {
   seen_steps_ = run.steps();
   const auto [first, last] = after_input_.equal_range(run.cause().packed_name);
@@ -357,7 +357,7 @@ void ScenarioDriver::NoticeStep(RunControl& run) {
   for (const std::size_t step : begin) Schedule(step, Duration(), run);
 }
 
-// Whether the answers so far are those that were expected; where one is not, the scenario is stuck.
+// Whether all answers so far are as expected. A wrong answer makes the scenario stuck.
 bool ScenarioDriver::AnswersFit(RunControl& run) {
   if (unanswered_.empty()) return true;
   for (const auto answered = run.answered(); seen_answers_ < answered.size();) {
@@ -493,7 +493,7 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, const MessagePatt
     AdversaryOf(run).Rule(pattern, MessageFaultOf(action), action.which != Which::kOldest);
     return true;
   }
-  DrainDisks(run);  // for the message before
+  DrainDisks(run);  // finish the syncs that the previous message caused
   std::vector<MessageName> names = InFlight(pattern, action.verb == Verb::kRelease, run);
   const bool none = names.empty();
   if (action.which == Which::kOldest && names.size() > 1) names.resize(1);
@@ -522,7 +522,7 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, const MessagePatt
   return false;
 }
 
-// Oldest first.
+// The matching messages in flight, oldest first.
 std::vector<MessageName> ScenarioDriver::InFlight(const MessagePattern& pattern, bool held_only,
                                                   const RunControl& run) {
   std::vector<std::tuple<std::uint64_t, std::uint64_t, MessageName>> found;

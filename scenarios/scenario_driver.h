@@ -1,4 +1,4 @@
-// Drives a run as a scenario says.
+// ScenarioDriver executes the steps of a scenario in a run.
 #ifndef STAMPEDE_SCENARIOS_SCENARIO_DRIVER_H_
 #define STAMPEDE_SCENARIOS_SCENARIO_DRIVER_H_
 
@@ -17,18 +17,18 @@ namespace stampede {
 
 class ScenarioAdversary;
 
-// The settings of the run that a scenario is about.
+// The run settings that the scenario specifies.
 RunSettings SettingsOf(const scenario::Scenario& scenario);
 
-// The adversary that goes with the driver: what the scenario decides, with `beneath` for the rest
-// (the swarm of its random faults).
+// The adversary for a ScenarioDriver. It applies the scenario's decisions and leaves the rest to
+// `beneath`, the swarm of the scenario's random faults.
 std::unique_ptr<Adversary> AdversaryOf(const scenario::Scenario& scenario, AnyAdversary beneath);
 
-// The steps of the scenario in order, the others beside them. REQUIRES of the run: SettingsOf() and
-// AdversaryOf() the same scenario.
+// Executes the in-order steps in sequence, and the other steps when their triggers fire. REQUIRES:
+// the run uses SettingsOf() and AdversaryOf() of the same scenario.
 //
-// With `tolerant`, a step that finds nothing to act on is passed over, checks are not made, and in
-// the end everything must get well.
+// With `tolerant`, the driver skips Check steps and steps with nothing to act on, and at the end
+// heals the run and waits until it settles.
 class ScenarioDriver final : public RunDriver {
  public:
   ScenarioDriver(std::shared_ptr<const scenario::Scenario> scenario, const Vocabulary& vocabulary,
@@ -40,7 +40,7 @@ class ScenarioDriver final : public RunDriver {
   DriverAct Next(RunControl& run) override;
   bool in_charge() const override { return true; }
 
-  // What came of the scenario, after the run has ended with `outcome`.
+  // The result of the scenario, after the run has ended with `outcome`.
   ScenarioResult Result(const RunOutcome& outcome, RunControl& run);
 
  private:
@@ -69,7 +69,7 @@ class ScenarioDriver final : public RunDriver {
     due_.emplace(std::pair(run.now() + plus, sequence_++), Due{index, 0});
   }
 
-  // Each action; false where there was nothing to act on, with why_ saying so. `index` is its step.
+  // Perform the action of step `index`. On failure they return false, with the reason in why_.
   bool Perform(const scenario::Invoke& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Fire& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::OnMessages& action, std::size_t index, RunControl& run);
@@ -80,13 +80,13 @@ class ScenarioDriver final : public RunDriver {
   bool Perform(const scenario::Resume& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Heal& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Check& action, std::size_t index, RunControl& run);
-  // These three are waits.
+  // These three actions only wait; IsWaitOver() handles them.
   bool Perform(const scenario::Run&, std::size_t, RunControl&) { return true; }
   bool Perform(const scenario::Until&, std::size_t, RunControl&) { return true; }
   bool Perform(const scenario::Settle&, std::size_t, RunControl&) { return true; }
 
   bool ActOn(const scenario::OnMessages& action, const MessagePattern& pattern, RunControl& run);
-  // Makes the faults that last hold now, and those of `instant` once.
+  // Applies the adversary's active faults to the run now, plus `instant` once if it is not null.
   void ApplyFaults(const TimedFault* instant, RunControl& run);
   static std::vector<MessageName> InFlight(const MessagePattern& pattern, bool held_only,
                                            const RunControl& run);
@@ -103,24 +103,24 @@ class ScenarioDriver final : public RunDriver {
   std::vector<bool> done_;             // by step
   std::vector<std::size_t> in_order_;  // steps that are run in order
   std::size_t next_in_order_ = 0;
-  bool waiting_ = false;  // the step in order is a wait that has begun
+  bool waiting_ = false;  // the current in-order step is a wait that has begun
   Time deadline_;         // of that wait
   std::multimap<std::pair<Time, std::uint64_t>, Due> due_;
   std::uint64_t sequence_ = 0;
   std::multimap<std::uint64_t, std::size_t> after_input_;
   std::multimap<std::string, std::size_t> after_step_;
-  // Steps that wait for conditions that differ in their number alone: where one does not hold,
-  // those behind it do not hold either.
+  // Steps whose conditions differ only in their number, weakest condition first. If one condition
+  // does not hold, the later ones do not hold either.
   struct Waiting {
     Condition condition;
     std::size_t watch;
-    std::multimap<std::uint64_t, std::size_t> steps;  // by number, or by what is left of the most
+    std::multimap<std::uint64_t, std::size_t> steps;  // by number, or by ~number if IsAtMost()
   };
   std::map<std::string, Waiting> when_;         // by the text of the condition without its number
   std::map<std::size_t, std::size_t> rules_;    // by rule: the step that made it
-  std::map<std::size_t, std::size_t> watches_;  // by step in order: what it waits to be sent
+  std::map<std::size_t, std::size_t> watches_;  // by in-order step: its number for Sent()
   std::uint64_t seen_steps_ = 0;
-  std::map<std::uint16_t, std::uint64_t> asked_;  // how many operations, by client
+  std::map<std::uint16_t, std::uint64_t> asked_;  // operations given so far, by client
   // Steps whose operation must be answered, by client and number of the operation.
   std::map<std::pair<std::uint16_t, std::uint64_t>, std::size_t> unanswered_;
   std::size_t seen_answers_ = 0;

@@ -17,12 +17,12 @@ namespace {
 
 using namespace scenario;  // NOLINT(google-build-using-namespace): the vocabulary of the format
 
-// More than a person can read; a file may come from anywhere.
+// Limits untrusted files. No person could read this many steps.
 constexpr std::size_t kMostSteps = 100'000;
-// The invariant that is broken where clients are not answered in time.
+// The invariant that is violated if clients are not answered in time.
 constexpr const char* kProgress = "progress";
 
-// Reads one step: which keys it has says what it does.
+// Reads one step. The keys that are present determine its action.
 class StepReader {
  public:
   StepReader(const Json& json, std::string where, const Vocabulary& vocabulary)
@@ -249,7 +249,7 @@ class StepReader {
     step_.action = std::move(check);
   }
 
-  // Whether the step does that, and notes that it does.
+  // Whether the step has the key `action`. If so, records the action in actions_.
   bool Is(std::string_view action) {
     if (fields_.Find(action) == nullptr) return false;
     actions_.push_back(action);
@@ -267,8 +267,7 @@ class StepReader {
   std::vector<std::string_view> actions_;
 };
 
-// An error where a step refers to a node that the cluster does not have, or to a step that the
-// scenario does not have.
+// Checks that every node and step that a step refers to exists in the scenario.
 class References {
  public:
   explicit References(const Scenario& scenario) : scenario_(scenario) {}
@@ -317,7 +316,7 @@ class References {
   }
 
   const Scenario& scenario_;
-  std::set<std::string> names_;  // of steps, once one is looked for
+  std::set<std::string> names_;  // the names of all steps; filled on first use
   std::string where_;
   absl::Status status_;
 };
@@ -424,7 +423,7 @@ absl::Status ReadSteps(const Json* json, const Vocabulary& vocabulary, Scenario&
   return absl::OkStatus();
 }
 
-// The file as one of today's version.
+// Parses the file and migrates it to the current version.
 absl::StatusOr<Json> ReadJson(std::string_view text) {
   auto json = ParseJson(text, /*comments=*/true);
   if (!json.ok()) return json;
@@ -452,7 +451,7 @@ absl::StatusOr<Scenario> ParseScenario(std::string_view text, const Vocabulary& 
   if (!json.ok()) return json.status();
   Scenario scenario;
   ObjectReader fields(*json, "");
-  fields.Find("version");  // ReadJson has looked at it
+  fields.Find("version");  // ReadJson has checked it
   std::string schema;
   fields.Get("$schema", schema);
   fields.Get("title", scenario.title);

@@ -1,4 +1,4 @@
-// What came of running a scenario.
+// The result of running a scenario, and its comparison with the expectation.
 #ifndef STAMPEDE_SCENARIOS_SCENARIO_RESULT_H_
 #define STAMPEDE_SCENARIOS_SCENARIO_RESULT_H_
 
@@ -13,24 +13,24 @@
 
 namespace stampede {
 
-// The run, whatever was expected of it.
+// What happened in the run, independent of the expectation.
 struct ScenarioResult {
   static constexpr std::size_t kNoStep = ~std::size_t{0};
 
   RunOutcome run;
-  // Why the scenario could not be run to its end; empty where it was, or a violation ended it.
+  // Why the scenario could not be finished. Empty if it finished or a violation ended it.
   std::string stuck;
   std::size_t stuck_at = kNoStep;
-  // Steps whose trigger never came, or that found nothing to act on.
+  // Steps whose trigger never fired, or that found nothing to act on.
   std::vector<std::size_t> idle;
-  // Steps that the run ended before it came to.
+  // Steps that were still pending when the run ended early.
   std::vector<std::size_t> not_reached;
-  // By step that checks: what the fields that it names were, as JSON; of an invocation, its answer.
+  // By step, as JSON: the actual values of the fields that a Check names, or an Invoke's answer.
   std::map<std::size_t, std::string> checked;
   STAMPEDE_FIELDS(ScenarioResult, run, stuck, stuck_at, idle, not_reached, checked)
 };
 
-// What was expected and what came instead, as a sentence; empty where they agree.
+// A sentence that says how the result differs from the expectation; empty if they agree.
 std::string Disagreement(const scenario::Expectation& expect, const ScenarioResult& result);
 
 }  // namespace stampede

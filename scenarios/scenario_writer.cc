@@ -97,7 +97,7 @@ Json StepToJson(const Step& step, const Vocabulary& vocabulary) {
   return json;
 }
 
-// One line, with a space after each comma and colon as people write it.
+// Formats JSON on one line, with a space after each comma and colon.
 std::string Spaced(const Json& json) {
   std::string text;
   if (json.is_object() || json.is_array()) {

@@ -10,7 +10,7 @@
 namespace stampede {
 namespace {
 
-// A list of kinds; false where there is no such key.
+// Reads a list of fault kinds. Returns false if the key is missing.
 bool ReadKinds(ObjectReader& fields, std::string_view key, std::vector<FaultKind>& kinds) {
   return fields.GetAll(key, kinds, [](const std::string& name) -> absl::StatusOr<FaultKind> {
     const auto parsed = ParseFaultKinds(name);
@@ -44,7 +44,7 @@ void ReadFaultChoice(ObjectReader& fields, FaultChoice& choice) {
         JsonMisfit(fields.At("fault_rates"), "an object such as {\"drop\": 0.02}", *rates));
   }
   for (const auto& [name, value] : rates->items()) {
-    // A number as it is written: what becomes of it is decided in whole numbers.
+    // Parse a number from its text, so that only integer arithmetic determines the rate.
     const std::string rate = value.is_string() ? value.get<std::string>() : JsonLine(value);
     const auto parsed = ParseFaultRates(name + "=" + rate);
     if (!parsed.ok() || parsed->size() != 1) {

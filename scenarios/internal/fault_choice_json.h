@@ -1,4 +1,4 @@
-// Which faults a swarm may draw, as keys of a scenario's "random" or of a profile.
+// Reads and writes a FaultChoice as JSON keys of a scenario's "random" or of a profile.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_FAULT_CHOICE_JSON_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_FAULT_CHOICE_JSON_H_
 
@@ -8,11 +8,11 @@
 
 namespace stampede {
 
-// Reads "faults", "no_faults", "fault_rates", "clock_offset", "clock_drift" and "clock_jump";
-// reports what does not fit to `fields`.
+// Reads "faults", "no_faults", "fault_rates", "clock_offset", "clock_drift" and "clock_jump".
+// Reports errors to `fields`.
 void ReadFaultChoice(ObjectReader& fields, FaultChoice& choice);
 
-// Adds those keys where the choice is not the usual one.
+// Adds the keys whose values differ from the defaults.
 void WriteFaultChoice(const FaultChoice& choice, Json& json);
 
 }  // namespace stampede

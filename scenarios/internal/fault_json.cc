@@ -65,7 +65,7 @@ void ReadStruck(ObjectReader& fields, std::string_view key,
   }
 }
 
-// Calls visit(name, field) for the fields that say how much.
+// Calls visit(name, field) for the fault's amounts: all fields but the first.
 template <class F, class Visit>
 void ForEachAmount(F& fault, Visit&& visit) {
   const auto names = std::decay_t<F>::FieldNames();

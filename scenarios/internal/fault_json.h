@@ -1,5 +1,5 @@
-// Faults of nodes and links as JSON, the same in scenarios and traces: the fault's name with the
-// nodes or links that it strikes, and its other fields, such as
+// The JSON form of faults of nodes and links, in scenarios and traces. The fault's name is the key
+// of the nodes or links that it strikes, and each other field has its own key:
 //   {"slow-disk": ["r1", "r2"], "by": "5ms"}
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_FAULT_JSON_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_FAULT_JSON_H_
@@ -43,23 +43,23 @@ void VisitNodes(const T& value, F&& visit) {
   }
 }
 
-// One text alone stands without a list around it.
+// A single node or link is written as a string, not as a list.
 Json NodesToJson(const std::vector<NodeId>& nodes);
 Json LinksToJson(const std::vector<LinkPattern>& links);
 
 // Adds the fault's keys to an object.
 void WriteFault(const TimedFault& fault, Json& json);
 
-// Reads the fault whose name is a key; returns the names of all faults that are.
+// Reads the fault whose name is a key of the object. Returns all fault names found among the keys.
 std::vector<std::string_view> ReadFaults(ObjectReader& fields, TimedFault& fault);
 
-// All that hold, as a list of a trace: [{"cut": ["r0->r2"]}, {"slow-disk": ...}].
+// The active faults as a list for a trace: [{"cut": ["r0->r2"]}, {"slow-disk": ...}].
 Json FaultsToJson(const FaultState& faults);
 // `where` is the list's place in the file.
 absl::StatusOr<FaultState> FaultsFromJson(const Json& json, const std::string& where,
                                           const NodeSlots& slots);
 
-// The JSON Schemas of steps that are faults, one for each: what scenario.schema.json holds of them.
+// The JSON Schema of each fault's step, as it appears in scenario.schema.json.
 Json FaultSchemas();
 
 }  // namespace stampede

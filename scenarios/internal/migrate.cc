@@ -26,7 +26,7 @@ std::string_view NameToday(const std::array<NewName, kSize>& names, std::string_
   return name;
 }
 
-// Of invariants that every protocol had.
+// The old and new names of generic invariants.
 constexpr std::array<NewName, 3> kInvariants = {{{"one-leader", "election-safety"},
                                                  {"kept-term", "durable-term"},
                                                  {"replies", "commit-order"}}};
@@ -37,7 +37,7 @@ void RenameInvariants(Json& names) {
   for (Json& name : names) RenameInvariants(name);
 }
 
-// The same object, its keys in the same order, with `rename(key)` for each.
+// Replaces each key with `rename(key)` and keeps the order of the keys.
 template <class F>
 void RenameKeys(Json& object, F&& rename) {
   Json renamed = Json::object();
@@ -50,7 +50,7 @@ void RenameKey(Json& object, std::string_view old, std::string_view now) {
   RenameKeys(object, [&](std::string_view key) { return key == old ? now : key; });
 }
 
-// Takes `word` off the front of `text`, or a number; false where something else stands there.
+// Removes `word`, or a number, from the front of `text`. Returns false if it is not there.
 bool Take(std::string_view& text, std::string_view word) {
   if (!text.starts_with(word)) return false;
   text.remove_prefix(word.size());
@@ -60,8 +60,8 @@ bool Take(std::string_view& text, std::uint64_t& number) {
   return internal::TakeNumber(text, number);
 }
 
-// An entry as it was written: `c0#5 "put x 5" (epoch 1, view 0)`. Its client's number is the
-// client's place only until that restarts, so it is left out.
+// Parses a version 1 log entry: `c0#5 "put x 5" (epoch 1, view 0)`. The client's number is omitted,
+// because it equals the client's index only until the client restarts.
 std::optional<Json> EntryOf(std::string_view text) {
   std::uint64_t number = 0;
   Json entry = Json::object();
@@ -86,7 +86,7 @@ std::optional<Json> EntryOf(std::string_view text) {
   return entry;
 }
 
-// A log as it was written: `5 entries, the first 2 dropped, the last c0#5 "put x 5" (view 0)`.
+// Parses a version 1 log: `5 entries, the first 2 dropped, the last c0#5 "put x 5" (view 0)`.
 std::optional<Json> LogOf(std::string_view text) {
   if (text == "empty") return Json{{"size", 0}};
   std::uint64_t size = 0;
@@ -109,7 +109,7 @@ std::optional<Json> LogOf(std::string_view text) {
   return log;
 }
 
-// What a node's state held as text and holds as data today: logs, checkpoints, sets of replicas.
+// Converts the logs, checkpoints and replica sets in a node's state from version 1 text to JSON.
 void MakeData(Json& fields) {
   if (!fields.is_object()) return;
   for (auto& [key, value] : fields.items()) {
@@ -135,7 +135,7 @@ void MakeData(Json& fields) {
   }
 }
 
-// A step whose clock both goes wrong and jumps does two things: the second is returned.
+// Migrates a step. A step with both clock drift and a jump is split, and the jump is returned.
 std::optional<Json> MigrateStep(Json& step, bool texts) {
   constexpr std::array<NewName, 4> kKeys = {{{"slow", "slow-node"},
                                              {"slow_disk", "slow-disk"},
@@ -164,19 +164,19 @@ std::optional<Json> MigrateStep(Json& step, bool texts) {
   return second;
 }
 
-// Invariants that are not checked, of scenarios and traces.
+// Migrates the list of disabled invariants in a scenario or trace.
 void MigrateDisabled(Json& file) {
   if (!file.contains("without")) return;
   RenameInvariants(file["without"]);
   RenameKey(file, "without", "disable");
 }
 
-// {"pause": ["r1"], "slow": {"r1": 900}, "clock": {"r2": {"rate": 1500000, "jump": 20000}}} as a
-// list of faults.
+// Converts a version 1 window to a list of faults. Example of a window:
+// {"pause": ["r1"], "slow": {"r1": 900}, "clock": {"r2": {"rate": 1500000, "jump": 20000}}}
 Json FaultsOf(const Json& window) {
   const auto span = [](const Json& microseconds) -> Json {
     std::int64_t count = 0;
-    if (!FromJson(microseconds, count).ok()) return microseconds;  // the reader says what is wrong
+    if (!FromJson(microseconds, count).ok()) return microseconds;  // the reader reports the error
     return ShowDuration(Duration(count));
   };
   Json faults = Json::array();
@@ -252,8 +252,8 @@ absl::Status CheckVersion(const Json& version, int latest, const std::string& wh
 
 void MigrateScenario(Json& scenario) {
   if (!scenario.is_object()) return;
-  // A protocol of a user may have an invariant or a text of an old name today. Version 1 did not
-  // state its number; the protocols that came with it did not have such names since.
+  // A user's protocol may use an old invariant name or text today, so these are converted only in
+  // version 1 files and in files without a version for vsr or abd, which no longer use them.
   const Json version = scenario.value("version", Json());
   const Json protocol = scenario.value("protocol", Json());
   const bool was_known =

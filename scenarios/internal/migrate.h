@@ -1,5 +1,5 @@
-// Files of version 1 as files of version 2: JSON in, JSON out. Whoever reads a file calls this
-// first, so that nothing behind it knows what version 1 was like.
+// Converts the JSON of version 1 scenarios and traces to version 2. Readers migrate first, so no
+// other code needs to know version 1.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_MIGRATE_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_MIGRATE_H_
 
@@ -11,15 +11,15 @@
 
 namespace stampede {
 
-// An error unless this program reads files of that version, which stands at `where`. `what`:
-// "scenario", "trace".
+// Returns an error unless `version` is from 1 to `latest`. `where` is its place in the file. `what`
+// is "scenario" or "trace".
 absl::Status CheckVersion(const Json& version, int latest, const std::string& where,
                           const std::string& what);
 
-// A scenario. Words of version 1 are understood in any: they mean nothing else today.
+// Migrates a scenario. Keys of version 1 are accepted in any version: they have no other meaning.
 void MigrateScenario(Json& scenario);
 
-// A line of a trace of version 1; the first is its header.
+// Migrates one line of a version 1 trace, including the header line.
 void MigrateTraceLine(Json& line);
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// Reads one JSON object key by key and reports what is left over.
+// Reads one JSON object key by key and reports unknown keys.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_OBJECT_READER_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_OBJECT_READER_H_
 
@@ -15,8 +15,8 @@
 
 namespace stampede {
 
-// The first error is kept and ends nothing: every getter may be called after it, and gives its
-// default. So a reader asks for all it knows, then looks at Finish() once.
+// The reader keeps the first error, and every getter can still be called after it. So a caller
+// reads all keys that it knows, then checks Finish() once.
 class ObjectReader {
  public:
   // REQUIRES: `json` outlives this.
@@ -27,7 +27,7 @@ class ObjectReader {
   const std::string& where() const { return where_; }
   std::string At(std::string_view key) const { return where_ + "/" + std::string(key); }
 
-  // The value at `key`; null where there is none.
+  // The value at `key`, or null if the key is missing.
   const Json* Find(std::string_view key) {
     known_.emplace_back(key);
     if (!json_.is_object()) return nullptr;
@@ -35,7 +35,7 @@ class ObjectReader {
     return found == json_.end() ? nullptr : &*found;
   }
 
-  // Reads what FromJson can read; leaves `value` as it is where there is no such key.
+  // Reads any type that FromJson supports. If the key is missing, returns false and keeps `value`.
   template <class T>
   bool Get(std::string_view key, T& value) {
     const Json* json = Find(key);
@@ -60,7 +60,7 @@ class ObjectReader {
     span = value;
     return true;
   }
-  // Reads a text that `parse` turns into a StatusOr.
+  // Reads a string and converts it with `parse`, which returns a StatusOr.
   template <class T, class Parse>
   bool Get(std::string_view key, T& value, Parse&& parse) {
     const Json* json = Find(key);
@@ -68,7 +68,7 @@ class ObjectReader {
     ParseText(*json, At(key), value, parse);
     return true;
   }
-  // The same of one text or a list of them.
+  // Like Get() with `parse`, for one string or a list of strings.
   template <class T, class Parse>
   bool GetAll(std::string_view key, std::vector<T>& values, Parse&& parse) {
     const Json* json = Find(key);
@@ -83,12 +83,12 @@ class ObjectReader {
     return true;
   }
 
-  // Keeps the first.
+  // Only the first error is kept.
   void ReportError(absl::Status status) {
     if (status_.ok()) status_ = std::move(status);
   }
 
-  // The first error; without any, an error about a key that was not read.
+  // Returns the first error, or else an error for a key that was never read, or else OK.
   absl::Status Finish() {
     if (!status_.ok() || !json_.is_object()) return status_;
     for (const auto& [key, value] : json_.items()) {

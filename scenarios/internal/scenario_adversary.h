@@ -1,5 +1,5 @@
-// The adversary of a scenario: decides about messages by name and by kind, and keeps the faults of
-// nodes and links that the scenario's steps have begun and not ended.
+// The adversary of a scenario. It applies rules to messages by name or by pattern, and keeps the
+// active faults of nodes and links that the scenario's steps have begun.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_SCENARIO_ADVERSARY_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_SCENARIO_ADVERSARY_H_
 
@@ -19,16 +19,16 @@ namespace stampede {
 
 class ScenarioAdversary final : public Adversary {
  public:
-  // `beneath` decides where the scenario says nothing. With `hold_all` every message waits to be
-  // delivered by a step of the scenario.
+  // `beneath` decides whatever the scenario does not. With `hold_all` every message is held until a
+  // step of the scenario delivers it.
   ScenarioAdversary(AnyAdversary beneath, bool hold_all)
       : beneath_(std::move(beneath)), hold_all_(hold_all) {}
   std::unique_ptr<Adversary> Clone() const override {
     return std::make_unique<ScenarioAdversary>(*this);
   }
 
-  // What happens to the next message that the pattern matches, or to every one from now on. What
-  // rules say about one message that they name happens together. Returns the rule's number.
+  // Adds a rule that applies `fault` to the next matching message, or with `every` to all later
+  // ones. Rules that name the same message are combined. Returns the rule's number.
   std::size_t Rule(const MessagePattern& pattern, const MessageFault& fault, bool every) {
     const std::size_t number = rules_.size();
     rules_.push_back({pattern, fault, every, false, std::nullopt});
@@ -41,7 +41,7 @@ class ScenarioAdversary final : public Adversary {
     return number;
   }
 
-  // Whether a message like this is sent; returns a number for Sent().
+  // Watches for a matching message to be sent. Returns a number for Sent().
   std::size_t Watch(const MessagePattern& pattern) {
     const std::size_t number = seen_.size();
     if (pattern.IsName()) {
@@ -55,16 +55,16 @@ class ScenarioAdversary final : public Adversary {
   }
 
   bool Sent(std::size_t watch) const { return seen_[watch]; }
-  // Whether the rule ever decided about a message.
+  // Whether the rule was ever applied to a message.
   bool Used(std::size_t rule) const { return rules_[rule].used; }
 
-  // The bits of the step that this input will bring about.
+  // Sets the random bits of the step that `input` will cause.
   void FixEntropy(std::uint64_t input, std::uint64_t bits) { entropy_[input] = {bits, false}; }
-  // Whether that step was taken. REQUIRES: FixEntropy().
+  // Whether the step of `input` was taken. REQUIRES: FixEntropy() was called for `input`.
   bool UsedEntropy(std::uint64_t input) const { return entropy_.at(input).used; }
 
-  // A fault that holds until it is ended or, unless it `lasts`, all heal; each has a number. It
-  // holds from the next window or ChangeFaults on.
+  // Begins a fault and returns its number for End(). Healing also ends the fault, unless `lasts`.
+  // The fault takes effect at the next window or ChangeFaults.
   std::size_t Begin(const TimedFault& fault, bool lasts, const NodeSlots& slots) {
     const std::size_t number = begun_++;
     if (IsInstant(fault)) return number;
@@ -103,7 +103,7 @@ class ScenarioAdversary final : public Adversary {
     sum_.reset();
   }
 
-  // All faults that hold, but for jumps of clocks: those are over.
+  // All active faults, without clock jumps, which have already been applied.
   FaultState Current(const WindowStart& start, const NodeSlots& slots) {
     FaultState faults;
     faults.Reset(slots);
@@ -128,7 +128,7 @@ class ScenarioAdversary final : public Adversary {
     const auto is_over = [this](std::size_t number) {
       return rules_[number].used && !rules_[number].every;
     };
-    // Most rules are over in the order in which they were made.
+    // Most rules are used up in the order in which they were added.
     while (first_by_kind_ < by_kind_.size() && is_over(by_kind_[first_by_kind_])) ++first_by_kind_;
     for (std::size_t i = first_by_kind_; rule == nullptr && i < by_kind_.size(); ++i) {
       const std::size_t number = by_kind_[i];
@@ -183,7 +183,7 @@ class ScenarioAdversary final : public Adversary {
     MessageFault fault;
     bool every = false;
     bool used = false;
-    std::optional<std::size_t> with;  // the rule about this message that it has taken in
+    std::optional<std::size_t> with;  // an earlier rule for the same message, merged into this one
   };
   struct Watched {
     MessagePattern pattern;
@@ -193,13 +193,13 @@ class ScenarioAdversary final : public Adversary {
     std::uint64_t bits = 0;
     bool used = false;
   };
-  // What is left of a fault that has begun and not ended.
+  // The remaining effect of an active fault.
   struct BegunFault {
     std::size_t number = 0;
     bool lasts = false;
     FaultState effect;
   };
-  // Of two delays the later one's.
+  // Merges rule `earlier` into `rule`. If both have a delay, that of `rule` wins.
   void TakeIn(std::size_t earlier, MessageRule& rule) const {
     const MessageFault& before = rules_[earlier].fault;
     MessageFault& fault = rule.fault;
@@ -212,7 +212,7 @@ class ScenarioAdversary final : public Adversary {
     if (fault.delay == Duration()) fault.delay = before.delay;
   }
 
-  // All of them together. Linear in their number where one has ended since.
+  // The union of the active faults. Cached; linear in their number after one has ended.
   const FaultState& Sum(const NodeSlots& slots) {
     if (!sum_.has_value()) {
       sum_.emplace();
@@ -227,15 +227,15 @@ class ScenarioAdversary final : public Adversary {
   std::vector<MessageRule> rules_;
   absl::flat_hash_map<std::uint64_t, std::size_t> by_name_;  // rules about one named message
   std::vector<std::size_t> by_kind_;                         // the other rules
-  std::size_t first_by_kind_ = 0;                            // those before it do nothing any more
-  absl::flat_hash_map<std::uint64_t, bool> held_here_;       // held by a rule, not from beneath
-  std::vector<bool> seen_;                                   // by watch
+  std::size_t first_by_kind_ = 0;                       // earlier entries of by_kind_ are used up
+  absl::flat_hash_map<std::uint64_t, bool> held_here_;  // messages held here, not by beneath_
+  std::vector<bool> seen_;                              // by watch
   absl::flat_hash_map<std::uint64_t, std::size_t> watched_names_;
-  std::vector<Watched> watched_kinds_;                        // none of which was seen
+  std::vector<Watched> watched_kinds_;                        // patterns not matched yet
   absl::flat_hash_map<std::uint64_t, FixedEntropy> entropy_;  // by input
   std::size_t begun_ = 0;                                     // faults so far
   std::vector<BegunFault> begun_faults_;                      // by number
-  std::optional<FaultState> sum_;  // of them; nothing where that is to be found out anew
+  std::optional<FaultState> sum_;  // the cache of Sum(); empty if it must be recomputed
 };
 
 }  // namespace stampede
