@@ -12,7 +12,7 @@
 
 namespace stampede::linearizability {
 
-// The operations of the types in models.h. `a` and `b` are those of Event.
+// The operations of all object types. `a` and `b` are the fields of Event.
 enum class Function : std::uint8_t {
   kRead,    // answers the value
   kWrite,   // sets the value to `a`
@@ -20,27 +20,27 @@ enum class Function : std::uint8_t {
   kAppend,  // adds the text `a` to the end of the value
   kAdd,     // adds the number `a` to the value; answers the sum
   kDelete,  // sets the value to ""
-  // Of the types that only the check of whole histories knows (histories/offline_checker.h):
+  // Operations that only the offline checker supports (histories/offline_checker.h):
   kRemove,    // removes the element `a`
   kContains,  // answers whether the element `a` is there, as 1 or 0
-  kEnqueue,   // puts `a` in
-  kDequeue,   // takes one out and answers it, or nil where there is none
+  kEnqueue,   // inserts `a`
+  kDequeue,   // removes an element and answers it, or nil if there is none
   kPush,
   kPop,
-  kAcquire,   // `a` takes the lock, which is free
-  kRelease,   // `a` gives back the lock that it holds
+  kAcquire,   // `a` takes the lock, which must be free
+  kRelease,   // `a` releases the lock that it holds
   kRenew,     // `a` still holds the lease
   kExpire,    // the lease ends, whoever holds it
   kTransfer,  // lists[a] is {from, to, amount}
-  kTxn,       // the steps transactions[a] at once, on keys of a store
-  kOwn,       // of a user's type: the numbers `a` are those of History::own
+  kTxn,       // runs the steps transactions[a] atomically on keys of a store
+  kOwn,       // an operation of a user's type: `a` is an index into History::own
 };
 
-// A step of a transaction: read, write, append or delete, or, where it is the only one, cas.
+// A step of a transaction: read, write, append or delete. A cas must be the only step.
 struct TxnStep {
   Function function = Function::kRead;
   ValueId key = ValueTable::kEmpty;  // a text
-  ValueId a = ValueTable::kNil;      // that of Event; of a read, what it was answered
+  ValueId a = ValueTable::kNil;      // as in Event; for a read, its answer
   ValueId b = ValueTable::kNil;
 };
 
@@ -69,17 +69,17 @@ struct History {
   ValueTable values;
   std::vector<std::vector<ValueId>> lists;
   std::vector<std::vector<TxnStep>> transactions;
-  std::shared_ptr<const OwnCalls> own;  // the operations and answers of a user's type, or null
-  // What an object holds at first, where it is not what its type says.
+  std::shared_ptr<const OwnCalls> own;  // operations and answers of a user's type, or null
+  // The objects' initial value, if it differs from the default of their type.
   std::optional<ValueId> initial;
-  bool any_initial = false;             // it is not known what an object holds at first
+  bool any_initial = false;             // the objects' initial values are unknown
   std::vector<std::string> keys;        // names of the objects
   std::vector<std::uint32_t> lines;     // for each event its line in the file, from 1; or empty
-  std::vector<std::string> clients;     // their names, or empty
+  std::vector<std::string> clients;     // names of the clients, or empty
   std::vector<std::uint32_t> invokers;  // for each operation its client; or empty
 };
 
-// All that its events refer to, without them and without any object.
+// A copy of the tables that the events refer to, without the events and the objects.
 inline History WithoutEvents(const History& history) {
   History empty;
   empty.values = history.values;

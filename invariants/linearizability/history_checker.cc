@@ -18,11 +18,11 @@ namespace stampede::linearizability {
 // All objects (keys) of one history, each with a checker of its own: a history is linearizable if
 // and only if that of each object is (Herlihy and Wing 1990, locality).
 //
-// A search that takes long is suspended, and later events of its object wait, so that a hard object
-// does not hide a violation of an easy one. `Translator` translates events:
+// A long search is suspended and the later events of its object wait, so that a hard object does
+// not hide a violation in an easy one. `Translator` translates events, and has:
 //   typename Translator::Model
 //   Model MakeModel(); Operation OperationOf(const Event&); Observation ObservationOf(const Event&)
-//   static constexpr bool kMayBeUnique: the model is a register as long as it is read and written
+//   static constexpr bool kMayBeUnique: with only reads and writes, the model is a register
 template <class Translator>
 class Objects {
  public:
@@ -30,7 +30,7 @@ class Objects {
 
   explicit Objects(Translator translator) : translator_(std::move(translator)) { Start(); }
 
-  // Forgets everything; memory is kept.
+  // Resets all state, but keeps the allocated memory.
   void Start() {
     count_ = 0;
     operations_.clear();
@@ -40,17 +40,17 @@ class Objects {
     if constexpr (Translator::kMayBeUnique) register_.Start(translator_.initial);
   }
 
-  // Looks at the events from number `number` up to `end`. Returns the number of the first event
-  // that was not looked at: `end`, or that after an event that used some of the budget or was a
-  // violation. Where the budget, which is for one event, does not suffice, the object's search is
-  // suspended. REQUIRES: all events before `number` were looked at, and none was a violation.
+  // Checks the events from `number` up to `end`, and returns the number of the first unchecked
+  // event. Stops early after an event that used some of the budget or was a violation. The budget
+  // is for one event; if it runs out, the object's search is suspended. REQUIRES: all events before
+  // `number` were checked, and none was a violation.
   std::uint32_t OnEvents(const std::vector<Event>& events, std::uint32_t number, std::uint32_t end,
                          Budget& budget) {
     MakeRoom(events, number, end);
     if (Translator::kMayBeUnique && unique_) {
       number = OnRegister(events, number, end);
       if (unique_) return number;
-      // The object is no register, or a value was written twice: check all events again.
+      // The object is not a register, or a value was written twice: check all events again.
       number = 0;
     }
     const std::uint64_t before = budget.configurations;
@@ -60,8 +60,8 @@ class Objects {
     return number;
   }
 
-  // Goes on with the searches that wait, each by at most `slice` configurations; `budget` is for
-  // all of them, and its bytes for all that this object holds.
+  // Continues each suspended search by at most `slice` configurations. `budget` covers all searches
+  // together, and its bytes cover all memory of this class.
   void Work(const std::vector<Event>& events, Budget& budget, std::uint64_t slice) {
     for (std::size_t key = 0; key < count_; ++key) {
       Object& object = objects_[key];
@@ -88,9 +88,9 @@ class Objects {
     }
   }
 
-  // The first event, among those looked at, after which the history is not linearizable.
+  // The first checked event after which the history is not linearizable.
   std::optional<std::uint32_t> first_violation() const { return first_violation_; }
-  // Whether a search is suspended that may find a violation, or an earlier one than is known.
+  // Whether a suspended search may still find a violation, or an earlier one than the known one.
   bool waits() const {
     return std::any_of(
         objects_.begin(), objects_.begin() + static_cast<std::ptrdiff_t>(count_),
@@ -100,7 +100,7 @@ class Objects {
   // Whether any search is suspended. Constant time.
   bool some_wait() const { return waiting_ > 0; }
 
-  // The states that the object may be in. REQUIRES: no violation, and it does not wait.
+  // The states that the object may be in. REQUIRES: no violation was found, and !waits(key).
   Reachable<typename Model::State> ReachableStates(std::uint32_t key, Budget& budget) const {
     if constexpr (Translator::kMayBeUnique) {
       if (unique_) return {register_.FinalValues(), true};
@@ -110,8 +110,8 @@ class Objects {
   }
   bool waits(std::uint32_t key) const { return key < count_ && objects_[key].waits; }
 
-  // What this history needs. Memory that is kept from earlier ones does not count: else a history
-  // would be given up because of those that were checked before it.
+  // The memory used for this history. Memory kept from earlier histories does not count, or they
+  // could make the checker give up on this one.
   std::size_t bytes() const {
     std::size_t sum = operations_.size() * sizeof(Operation) + register_.bytes();
     for (std::size_t key = 0; key < count_; ++key) {
@@ -128,11 +128,11 @@ class Objects {
     explicit Object(Model model) : checker(std::move(model)) {}
     OnlineChecker<Model> checker;
     bool waits = false;
-    Index collect_at = kCollectAt;       // when its checker has so many operations
-    std::vector<std::uint32_t> backlog;  // events that wait; the search is for the first
+    Index collect_at = kCollectAt;       // Collect() runs at this many operations
+    std::vector<std::uint32_t> backlog;  // waiting events; the search is for the first
   };
   struct Operation {
-    std::uint32_t id = 0;  // its number in the checker; in register_: the time of its invocation
+    std::uint32_t id = 0;  // number in the checker; for register_, the time of invocation
     ValueId written = ValueTable::kNil;
   };
 
@@ -148,7 +148,7 @@ class Objects {
     if (progress == Progress::kViolation && !IsPast(number)) first_violation_ = number;
   }
 
-  // Operations are numbered by their invocations.
+  // Grows operations_. Operations are numbered in invocation order, so the last one gives the size.
   void MakeRoom(const std::vector<Event>& events, std::uint32_t number, std::uint32_t end) {
     for (; end > number; --end) {
       const Event& event = events[end - 1];
@@ -159,7 +159,7 @@ class Objects {
     }
   }
 
-  // OnEvents for a register whose values are written once; sets unique_ to whether it still is one.
+  // OnEvents for a register whose values are each written once. Clears unique_ if that is not so.
   std::uint32_t OnRegister(const std::vector<Event>& events, std::uint32_t number,
                            std::uint32_t end) {
     UniqueRegister local = std::move(register_);
@@ -173,7 +173,7 @@ class Objects {
     return number;
   }
 
-  // Gives the event to the register; kNotUnique also for events that a register does not have.
+  // Passes the event to the register. Also returns kNotUnique if it is not a register's event.
   static UniqueRegister::Result OnRegister(const Event& event, UniqueRegister& cell,
                                            Operation* operations) {
     const bool writes = event.function == Function::kWrite;
@@ -224,8 +224,8 @@ class Objects {
     }
   }
 
-  // Replaces a long past by the states that it may have led to, where nothing is open and these are
-  // few. The budget keeps the cost small against that of checking the past.
+  // Replaces a long history prefix by its possible end states, if no operation is open and the
+  // states are few. The budget keeps the cost small compared with that of checking the prefix.
   static void Collect(Object& object) {
     if (!object.checker.quiescent()) return;
     Budget budget;
@@ -247,23 +247,23 @@ class Objects {
   }
 
   Translator translator_;
-  std::vector<Object> objects_;  // by key; those from count_ on are kept for their memory
+  std::vector<Object> objects_;  // by key; entries from count_ on are kept for reuse
   std::size_t count_ = 0;
   std::size_t waiting_ = 0;
   std::vector<Operation> operations_;
-  UniqueRegister register_;  // of the only object, while unique_
+  UniqueRegister register_;  // checks the only object, while unique_
   bool unique_ = false;
   std::optional<std::uint32_t> first_violation_;
 };
 
 namespace {
 
-// What a search may take at once while events come in: a tenth of a millisecond or so.
+// Configurations that a search may try per incoming event: about a tenth of a millisecond.
 constexpr std::uint64_t kSlice = 1 << 10;
-// Configurations for the final states of one object: some histories have more of them than can be
-// read.
+// The limit on configurations for finding one object's final states. Some histories have more final
+// states than anyone can read.
 constexpr std::uint64_t kForFinalStates = 1 << 15;
-// How often memory is looked at.
+// How often memory use is checked.
 constexpr std::uint32_t kEventsBetweenChecks = 1 << 12;
 constexpr std::uint64_t kConfigurationsBetweenChecks = 1 << 16;
 
@@ -324,8 +324,8 @@ class HistoryChecker::EngineOf final : public HistoryChecker::Engine {
   std::size_t bytes() const override { return objects_.bytes() + translator_.values->bytes(); }
 
  private:
-  // Takes in the next events, up to `end`, or some of them; at none where a violation was found or
-  // the limits are reached: then it returns false.
+  // Checks some or all of the events up to `end`. Returns false without checking any if a violation
+  // was found or a limit was reached.
   bool Advance(std::uint32_t end) {
     if (gave_up_ || objects_.first_violation().has_value()) return false;
     const std::uint32_t pause = next_ - next_ % kEventsBetweenChecks + kEventsBetweenChecks;
@@ -336,7 +336,7 @@ class HistoryChecker::EngineOf final : public HistoryChecker::Engine {
     return true;
   }
 
-  // Goes on with the searches that wait. Returns whether the limits let any go on.
+  // Continues the suspended searches. Returns whether the limits allowed any work.
   bool Work(std::uint64_t slice) {
     Budget budget{left_, limits_.bytes};
     objects_.Work(history_.events, budget, slice);
@@ -345,7 +345,7 @@ class HistoryChecker::EngineOf final : public HistoryChecker::Engine {
     return spent > 0;
   }
 
-  // Counts what a search took, and deals out the next slice.
+  // Subtracts the configurations that a search used, and sets the budget for the next event.
   void Spend(std::uint64_t configurations) {
     left_ -= configurations;
     slice_ = {std::min(kSlice, left_), limits_.bytes};
@@ -359,9 +359,9 @@ class HistoryChecker::EngineOf final : public HistoryChecker::Engine {
   const Limits limits_;
   Objects<Translator> objects_;
   std::uint32_t next_ = 0;
-  Budget slice_;                      // for the next event
-  std::uint64_t left_ = 0;            // configurations
-  std::uint64_t check_bytes_at_ = 0;  // at memory, when so many are left
+  Budget slice_;                      // budget for the next event
+  std::uint64_t left_ = 0;            // configurations left
+  std::uint64_t check_bytes_at_ = 0;  // memory is checked when left_ falls below this
   bool gave_up_ = false;
 };
 

@@ -17,13 +17,13 @@
 
 namespace stampede::linearizability {
 
-// The types that are ready to be checked. A history may speak of many objects of one type.
+// The built-in object types. A history may have many objects of one type.
 enum class ModelKind : std::uint8_t {
   kRegister,     // read, write; nil at first
   kCasRegister,  // read, write, cas; nil at first
   kKv,           // read (get), write (put), append, cas; "" at first; offline also txn
   kAccumulator,  // read, add, which answers the sum; 0 at first
-  // Only whole histories of these are checked (histories/offline_checker.h), not event by event:
+  // These types are only checked offline (histories/offline_checker.h), not event by event:
   kCounter,         // read, add, answered with the sum or with nothing; 0 at first
   kSet,             // add, remove, contains, read of all; empty at first
   kQueue,           // enqueue, dequeue: first in, first out
@@ -33,7 +33,7 @@ enum class ModelKind : std::uint8_t {
   kMutex,           // acquire, release; free at first
   kLease,           // acquire, renew, release, expire, read of the holder; free at first
   kBank,            // transfer, read of all
-  kOwn,             // a user's: History::own says what it does. It has no name here
+  kOwn,             // a user's type, defined by History::own; it has no name in EnumNames
 };
 constexpr auto EnumNames(ModelKind) {
   return std::array<std::string_view, 13>{
@@ -44,7 +44,7 @@ constexpr auto EnumNames(ModelKind) {
 bool Supports(ModelKind model, Function function);
 // Whether HistoryChecker knows the type.
 bool IsCheckedOnline(ModelKind model);
-// The value that objects hold at first, where it is known: the history's, or that of the type.
+// The objects' initial value, if known: History::initial, or else the default of the type.
 ValueId InitialOf(ModelKind model, const History& history);
 
 enum class Verdict : std::uint8_t { kOk, kViolation, kUnknown };
@@ -52,19 +52,19 @@ constexpr auto EnumNames(Verdict) {
   return std::array<std::string_view, 3>{"ok", "violation", "unknown"};
 }
 
-// What checking may cost, all objects together. Where the limits end it, the verdict is kUnknown,
-// unless a violation was found before.
+// Limits on the cost of a check, for all objects together. If a limit is reached, the verdict is
+// kUnknown, unless a violation was found first.
 struct Limits {
-  std::uint64_t configurations = 50'000'000;       // that searches try
-  std::uint64_t bytes = std::uint64_t{256} << 20;  // of memory, about
+  std::uint64_t configurations = 50'000'000;       // tried by all searches
+  std::uint64_t bytes = std::uint64_t{256} << 20;  // approximate memory
 };
 
-// The same for one object of a whole history, which a search may look at from both ends.
+// Limits for one object in an offline check, where the search sees the whole history.
 struct OfflineLimits {
   std::uint64_t configurations = 50'000'000;
-  std::uint64_t bytes = std::uint64_t{256} << 20;  // of memory, beside the history
-  std::function<bool()> must_stop;                 // asked now and then; may be empty
-  // Only the verdict is asked for: that of a violation names some answer, not the first.
+  std::uint64_t bytes = std::uint64_t{256} << 20;  // memory, not counting the history
+  std::function<bool()> must_stop;                 // polled periodically; may be empty
+  // Only the verdict is needed. A violation may then name any answer, not the earliest.
   bool verdict_only = false;
 };
 
@@ -79,7 +79,7 @@ struct Finding {
   // The number of the first event after which the history is not linearizable: the events before it
   // are the longest linearizable prefix. Nothing unless the verdict is kViolation.
   std::optional<std::uint32_t> violation;
-  // Whether all searches were finished that could have found an earlier violation.
+  // Whether every search that could have found an earlier violation has finished.
   bool exact = true;
 };
 
@@ -92,28 +92,28 @@ struct FinalStates {
 // Checks one history, event by event.
 class HistoryChecker {
  public:
-  // `history` may grow between the calls, and must outlive the checker. REQUIRES: the model is
-  // checked online, and what objects hold at first is known.
+  // `history` may grow between calls, and must outlive the checker. REQUIRES:
+  // IsCheckedOnline(model), and the objects' initial value is known.
   HistoryChecker(ModelKind model, History& history, const Limits& limits = {});
 
-  // Forgets what was looked at, and begins again with the first event.
+  // Resets the checker to the first event.
   void Start() { engine_->Start(); }
 
-  // Looks at the next event. Returns kViolation as soon as a violation is certain, and kUnknown
-  // while a search is suspended: each later call continues it a little, Finish to its end.
-  // Amortized constant time where the operations overlap little. REQUIRES: there is one more event;
-  // the model supports its function; a kReturn or kAbandon is of an operation that is open.
+  // Checks the next event. Returns kViolation as soon as a violation is certain. Returns kUnknown
+  // while a search is suspended; each later call continues it a little, and Finish completes it.
+  // Amortized constant time if operations overlap little. REQUIRES: there is another event; the
+  // model supports its function; a kReturn or kAbandon belongs to an open operation.
   Verdict Next() { return engine_->Next(); }
 
-  // Looks at all events that are left, and finishes all searches if the limits allow. Events that
-  // are added to the history later may be checked by further calls.
+  // Checks all remaining events, and finishes all searches if the limits allow. Further calls can
+  // check events that are added to the history later.
   Finding Finish() { return engine_->Finish(); }
 
-  // The states that object number `key` may be in after all events that were looked at; incomplete
-  // where finding all would take too long. REQUIRES: no violation was found.
+  // The states that object `key` may be in after the events checked so far. The result is
+  // incomplete if finding all would take too long. REQUIRES: no violation was found.
   FinalStates StatesOf(std::uint32_t key) { return engine_->StatesOf(key); }
 
-  // What this history needs, with its values and without its events. Memory that is kept from
+  // The memory used for this history, including its values but not its events. Memory kept from
   // earlier histories does not count.
   std::size_t bytes() const { return engine_->bytes(); }
 

@@ -1,4 +1,4 @@
-// How a protocol's operations and answers are written in a history that can be checked.
+// Translates a protocol's operations and answers into the events of a checkable history.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_HISTORY_OF_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_HISTORY_OF_H_
 
@@ -12,7 +12,7 @@
 
 namespace stampede {
 
-// Says how P's operations and answers are written as those of a ModelKind. A specialization has
+// Maps P's operations and answers to those of a ModelKind. A specialization has
 //   static linearizability::ModelKind Model(const Cluster<P>&);
 //   // Fills in function, key, a and b. Returns false for an operation that the type does not have:
 //   // it is then left out of the check.
@@ -21,8 +21,9 @@ namespace stampede {
 //   // Fills in a and done.
 //   static void Answered(const ResultOf<P>&, linearizability::History&,
 //                        linearizability::Event& answer);
-// Without one, P is a register where its operations are std::optional<T>, which write the value or
-// read, and its results are T, a text or a number: what was read, T() before any write.
+// Without a specialization, P is a register if its operations are std::optional<T> and its results
+// are T, a text or a number. An operation with a value writes it; an empty one reads. A read
+// returns T() before any write.
 template <class P>
 struct HistoryOf;
 

@@ -23,7 +23,7 @@
 
 namespace stampede {
 
-// Where P has no log, there is no such witness.
+// Replaces LogWitness if P has no log.
 struct NoLogWitness {
   template <class Cluster>
   void Start(const Cluster&) {}
@@ -43,9 +43,9 @@ struct LogWitnessOf<P> {
 // "Linearizability: A Correctness Condition for Concurrent Objects", TOPLAS 1990). An operation
 // that is not answered may have taken effect or not.
 //
-// Where the protocol has a log, the order of the log is tried first (log_witness.h), which takes
-// constant time for each answer. From the first answer that it does not explain, the history is
-// searched for another order. With kSearchAlways it is searched from the beginning.
+// If the protocol has a log, the log order is tried first (log_witness.h), in constant time per
+// answer. Once the log order fails to explain an answer, the checker searches the history for
+// another order. With kSearchAlways it searches from the start.
 template <class P, bool kSearchAlways = false>
 class Linearizability {
  public:
@@ -74,7 +74,7 @@ class Linearizability {
     if constexpr (kHasLog<P>) {
       if (!searching_) {
         if (undecided_ || witness_.Explains(seen, ghost)) return std::nullopt;
-        undecided_ = !ghost.history.complete();  // then it cannot be searched
+        undecided_ = !ghost.history.complete();  // a truncated history cannot be searched
         if (undecided_) return std::nullopt;
         searching_ = true;
       }
@@ -83,7 +83,7 @@ class Linearizability {
     return Search(seen, ghost);
   }
 
-  // Whether the search ran into its limits in this run: violations after that are not found.
+  // Whether the search reached its limits in this run. Later violations are then not found.
   bool undecided() const { return undecided_; }
 
   void AddTo(Hasher& hasher) const {
@@ -92,14 +92,14 @@ class Linearizability {
   }
 
  private:
-  // An operation that is neither answered nor abandoned, while the history is searched.
+  // An operation that is neither answered nor abandoned. Tracked only during the search.
   struct Open {
     NodeId client;
     OperationNumber number;
     linearizability::Event invocation;
   };
 
-  // Gives the checker the events of the history that are new.
+  // Passes the new events of the clients' history to the checker.
   std::optional<Violation> Search(const Observation<P>& seen, const GhostState<P>& ghost) {
     const auto& events = ghost.history.events();
     if (!search_.IsOn()) {
@@ -118,8 +118,8 @@ class Linearizability {
     return std::nullopt;
   }
 
-  // Gives the checker one event; false where it is none for it. An operation that is abandoned just
-  // stays without an answer.
+  // Adds one event to the checker's history. Returns false if the checker does not need the event.
+  // An abandoned operation simply stays unanswered.
   bool Take(const typename ClientHistory<P>::Event& event) {
     if (const auto* asked = std::get_if<Asked>(&event.what)) {
       linearizability::Event invocation;
@@ -211,19 +211,19 @@ class Linearizability {
     }
     const linearizability::ModelKind model;
     linearizability::History history;
-    const std::size_t nothing;  // values of an empty history
+    const std::size_t nothing;  // size of the value table of an empty history
     linearizability::HistoryChecker checker;
     void Add(const linearizability::Event& event) {
       history.events.push_back(event);
       origins.push_back(fed);
     }
     std::vector<std::size_t> origins;  // for each event its number in the clients' history
-    std::size_t fed = 0;               // how many events of the clients' history were taken
+    std::size_t fed = 0;               // number of events taken from the clients' history
     std::uint32_t operations = 0;
   };
 
-  // The search of this run, if it has begun. It is not copied: a copy of the invariant searches
-  // from the beginning of the history when it needs to.
+  // The search of this run, if it has begun. The search is not copied: a copy of the invariant
+  // searches again from the start of the history when needed.
   class OwnSearch {
    public:
     OwnSearch() = default;
@@ -233,7 +233,7 @@ class Linearizability {
       return *this;
     }
 
-    void Stop() { on_ = false; }  // its memory is kept for the next run
+    void Stop() { on_ = false; }  // keeps the memory for the next run
     void Begin(linearizability::ModelKind model) {
       if (running_ == nullptr || running_->model != model) {
         running_ = std::make_unique<Running>(model);

@@ -1,5 +1,5 @@
-// The states that objects went through while the operations of a replicated log were executed, and
-// where a read that has no place in the log fits between them.
+// Records the states that objects had while a replicated log was executed, and finds where a read
+// that is not in the log fits between them.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_LOG_STATES_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_LOG_STATES_H_
 
@@ -13,31 +13,31 @@
 
 namespace stampede::linearizability {
 
-// A copy goes on independently. Of each object only the latest states are kept.
+// Copies are independent. Only the latest states of each object are kept.
 class LogStates {
  public:
-  // Nothing is executed. REQUIRES: IsCheckedOnline(model).
+  // Resets to an empty log. REQUIRES: IsCheckedOnline(model).
   void Start(ModelKind model);
 
-  // What the events given below refer to.
+  // The tables that the events passed to Execute() and PlaceOf() refer to.
   History& history() { return history_; }
 
-  // Executes the operation at `place` of the log. Places grow, and begin with 1.
+  // Executes the operation at log position `place`. Positions start at 1 and must grow.
   void Execute(const Event& invocation, std::uint64_t place);
 
-  // The first place from `floor` on after which the object gives that answer; nothing where it did
-  // not do so until now. The first is the best: it leaves the most room to what is invoked later.
-  // O(changes of the object since `floor`).
+  // The first position from `floor` on after which the object gives `answer`; nullopt if there is
+  // none so far. The first is best because it leaves the most room for later invocations. O(changes
+  // of the object since `floor`).
   std::optional<std::uint64_t> PlaceOf(const Event& invocation, const Event& answer,
                                        std::uint64_t floor);
 
  private:
-  // The state of an object from one place on, until its next version.
+  // The state of an object from position `place` until its next version.
   struct Version {
     std::uint64_t place;
     std::int64_t state;  // a ValueId, or the sum of an accumulator
   };
-  // So many are kept at least.
+  // At least this many of an object's latest versions are kept.
   static constexpr std::size_t kKept = 1 << 12;
 
   std::vector<Version>& VersionsOf(std::uint32_t key);

@@ -19,15 +19,16 @@
 
 namespace stampede {
 
-// An operation in the log takes effect at its place. Its answer must be the specification's there,
-// and the place must come after all that was answered before the operation was invoked.
+// An operation in the log takes effect at its position. Its answer must be the specification's
+// answer there. Its position must be later than that of every operation answered before its
+// invocation.
 //
-// A read that was answered without a place, as by a leader that has made sure that it still leads
-// (ReadIndex, Ongaro's thesis, section 6.4), takes effect between two places. It takes the first
-// that its interval allows and that gives its answer: so the order of the log stays the witness,
-// and no search begins. The states between places are followed from the first such read on.
+// A read may be answered without a log entry, for example by a leader that has confirmed that it
+// still leads (ReadIndex, Ongaro's thesis, section 6.4). It takes effect in the first gap between
+// positions that its interval allows and that gives its answer. So the log order remains the
+// witness, and no search begins. Object states are tracked from the first such read on.
 //
-// Constant time for each answer, and for such a read O(changes of its object while it was open).
+// Constant time per answer; for such a read, O(changes of its object while it was open).
 template <class P>
 class LogWitness {
  public:
@@ -46,7 +47,7 @@ class LogWitness {
     return seen.node.is_client() || seen_rows_ < ghost.decided.size();
   }
 
-  // Takes in a step. Whether the order of the log still explains all answers.
+  // Processes a step. Returns whether the log order still explains all answers.
   bool Explains(const Observation<P>& seen, const GhostState<P>& ghost) {
     while (seen_rows_ < ghost.decided.size()) {
       if (!Decide(ghost.decided.at(++seen_rows_), ghost)) return false;
@@ -71,7 +72,7 @@ class LogWitness {
     return true;
   }
 
-  // What does not follow from the ghost state.
+  // Hashes the data that does not follow from the ghost state.
   void AddTo(Hasher& hasher) const {
     requests_.AddTo(hasher);
     hasher.Add(latest_answered_);
@@ -117,14 +118,14 @@ class LogWitness {
                                            const ResultOf<P>& result, const GhostState<P>& ghost) {
     if (!request.reads_only || !FollowStates(ghost)) return std::nullopt;
     const auto operation = Find(NameOf(seen.node.index(), request.number));
-    if (operation == operations_.end()) return request.floor;  // the type does not have it
+    if (operation == operations_.end()) return request.floor;  // not an operation of the type
     const linearizability::Event invocation = operation->invocation;
     operations_.erase(operation);
     const auto answer = AnswerTo<P>(invocation, result, states_.history());
     return states_.PlaceOf(invocation, answer, request.floor);
   }
 
-  // Follows the states of the objects from here on; false where it is too late for that.
+  // Starts tracking the objects' states. Returns false if the history is already truncated.
   bool FollowStates(const GhostState<P>& ghost) {
     if (follows_states_) return true;
     if (!ghost.history.complete()) return false;
@@ -150,7 +151,7 @@ class LogWitness {
     return true;
   }
 
-  // Remembers an operation that was invoked, until it is executed or, a read, answered.
+  // Remembers an invoked operation until it is executed or, if it is a read, answered.
   void Follow(const Name& name, const OperationOf<P>& operation) {
     linearizability::Event invocation;
     if (!HistoryOf<P>::Asked(operation, states_.history(), invocation)) return;
@@ -165,7 +166,7 @@ class LogWitness {
     operations_.erase(operation);
   }
 
-  // The latest of that name: a client that restarts counts from the beginning.
+  // Finds the latest operation with this name, because a restarted client reuses numbers.
   typename std::vector<Operation>::iterator Find(const Name& name) {
     const auto found = std::find_if(operations_.rbegin(), operations_.rend(),
                                     [&](const Operation& one) { return one.name == name; });
@@ -173,18 +174,18 @@ class LogWitness {
   }
 
   static constexpr Name kNobody = {~std::size_t{0}, 0};
-  // Operations that were given up and not decided stay; of so many the oldest is forgotten.
+  // Limits operations_, in which given-up, undecided operations pile up. The oldest is dropped.
   static constexpr std::size_t kMostFollowed = 1024;
 
   linearizability::ModelKind model_{};
   OutstandingRequests<P> requests_;
-  std::uint64_t latest_answered_ = 0;  // the last place of any answer
-  std::uint64_t seen_rows_ = 0;        // of the decided log
-  // The operation at each place of the log, until states are followed.
+  std::uint64_t latest_answered_ = 0;  // highest position of any answered operation
+  std::uint64_t seen_rows_ = 0;        // rows of the decided log processed so far
+  // The operation at each log position. Filled only until state tracking starts.
   std::vector<Name> decided_;
   bool follows_states_ = false;
   linearizability::LogStates states_;
-  std::vector<Operation> operations_;  // invoked and not executed, once states are followed
+  std::vector<Operation> operations_;  // invoked, not executed; only while states are tracked
 };
 
 }  // namespace stampede

@@ -45,7 +45,7 @@ concept Model = std::copyable<M> && std::copyable<typename M::State> &&
   { model.Hash(state) } -> std::same_as<std::uint64_t>;
 };
 
-// The IsRead of the model, or false where it has none.
+// Calls the model's IsRead; false if the model has none.
 template <Model M>
 bool IsRead(const M& model, const typename M::Operation& operation,
             const typename M::Observation* seen) {

@@ -1,5 +1,5 @@
-// The models that Stampede has: CellModel for a register, a register with compare-and-set and one
-// key of a key-value store, and AccumulatorModel.
+// The built-in models: CellModel for a register, a register with compare-and-set or one key of a
+// key-value store, and AccumulatorModel.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_MODELS_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_MODELS_H_
 
@@ -58,8 +58,8 @@ class CellModel {
            (operation.function == Function::kCas && seen != nullptr && !seen->done);
   }
 
-  // A read or a successful compare-and-set says what the value was: the state must be that value,
-  // or become it by appending.
+  // A read or a successful compare-and-set reveals the value before it. The state must be that
+  // value, or become it by appending.
   bool CanReach(State state, const Operation& operation, const Observation& seen) const {
     const std::optional<ValueId> wanted = Wanted(operation, seen);
     return !wanted.has_value() || Precedes(state, *wanted);
@@ -72,7 +72,7 @@ class CellModel {
     if (other.function == Function::kDelete) return Precedes(ValueTable::kEmpty, *wanted);
     return other.function == Function::kCas && Precedes(other.b, *wanted);
   }
-  // A read, a write or a successful compare-and-set says what the value is afterwards.
+  // A read, a write, a delete or a successful compare-and-set determines the value after it.
   std::optional<State> Pins(const Operation& operation, const Observation& seen) const {
     switch (operation.function) {
       case Function::kRead: return seen.value;
@@ -106,7 +106,7 @@ class AccumulatorModel {
   using State = std::int64_t;
   struct Operation {
     bool reads = false;       // a read; `amount` is then 0
-    std::int64_t amount = 0;  // to add
+    std::int64_t amount = 0;  // the number to add
     friend bool operator==(const Operation&, const Operation&) = default;
   };
   struct Observation {

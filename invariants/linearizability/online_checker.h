@@ -17,30 +17,28 @@
 
 namespace stampede::linearizability {
 
-// Decides after every answer whether the history so far is linearizable (Herlihy and Wing 1990):
-// exactly, unless a budget ends first.
+// Decides after every answer whether the history so far is linearizable (Herlihy and Wing 1990).
+// The verdict is exact unless the budget runs out first.
 //
-// The worst case is exponential in the number of operations open at once. Memory: a few words for
-// each operation, and for each configuration that the search knows to lead nowhere. A copy goes on
-// independently.
+// The worst case is exponential in the number of operations open at once. Memory is a few words per
+// operation and per dead configuration (one from which no order exists). Copies are independent.
 //
-// It keeps one order that explains all answers, the witness: a stack of nodes, each an operation
-// that changed the state, with the reads that saw the state after it. An answer that fits the
-// witness, at its end or (a read) in between, costs amortized constant time where the operations
-// overlap little. Only where an answer does not fit does the depth-first search go on (Wing and
-// Gong 1993, with the memory of Lowe 2017): the witness is that search's stack, so nodes are taken
-// back and others are tried.
+// The checker keeps one order that explains all answers, the witness. The witness is a stack of
+// nodes; each holds an operation that changed the state and the reads that saw the new state. An
+// answer that fits at the end of the witness (or, for a read, inside it) costs amortized constant
+// time if operations overlap little. Only an answer that does not fit resumes the depth-first
+// search (Wing and Gong 1993, with the memoization of Lowe 2017). The witness is that search's
+// stack, so the search pops nodes and tries others.
 //
-// A configuration from which no order was found stays dead, since more answers only add
-// constraints. So over all answers the search does about the work of one search of the whole
-// history. But a node that the search comes back to may have new alternatives: operations that were
-// invoked since, and open ones that were answered since. So a node that an earlier search left is
-// tried from the start, its reads too: an open read may now have the answer that fits the node's
-// state.
+// A dead configuration stays dead, because more answers only add constraints. So the total work is
+// about that of one search of the whole history. But a node that the search backtracks to may have
+// new alternatives: operations that were invoked or answered in the meantime. So the search retries
+// a node from an earlier search from the start, including its reads: a read that was open may now
+// have an answer that fits the node's state.
 //
 // Most wrong answers are stale: another answer, given before the operation was invoked, shows a
-// state from which this answer cannot be reached any more. Where the model can tell, that takes no
-// search.
+// state from which this answer can no longer be reached. If the model has Pins, the checker detects
+// this without a search.
 //
 // The search does not branch on a read whose answer fits (it changes nothing, so the first place is
 // the best), on an open operation that would leave the state as it is, or on which of several equal
@@ -55,7 +53,7 @@ class OnlineChecker {
 
   explicit OnlineChecker(M model = M()) : model_(std::move(model)) { Start(); }
 
-  // Forgets everything; memory is kept for the next history.
+  // Resets all state, but keeps the allocated memory for the next history.
   void Start() {
     timeline_.Clear();
     abandoned_.Clear();
@@ -68,8 +66,8 @@ class OnlineChecker {
     goal_ = kNoIndex;
   }
 
-  // An operation is invoked. Returns its number, counted from 0 since Start or Collect. Amortized
-  // constant time. REQUIRES, as Return and Abandon do: the last Return or Continue gave
+  // Records an invocation. Returns the operation's number, counted from 0 since Start or Collect.
+  // Amortized constant time. REQUIRES, as Return and Abandon do: the last Return or Continue gave
   // kLinearizable.
   Index Invoke(const Operation& operation) {
     return timeline_.Invoke(operation, IsRead(model_, operation, nullptr));
@@ -82,20 +80,20 @@ class OnlineChecker {
   // same as if it stayed open; the check is cheaper. REQUIRES: it is open.
   void Abandon(Index id);
 
-  // Goes on with a suspended search. REQUIRES: the last result was kSuspended.
+  // Continues a suspended search. REQUIRES: the last result was kSuspended.
   Progress Continue(Budget& budget) { return Explore(budget, nullptr); }
 
-  // The states that the object may be in after all events so far; incomplete where the budget ends
-  // first, or where there are thousands. Searches all orders since the last Collect. REQUIRES: the
-  // last result was kLinearizable.
+  // The states that the object may be in after all events so far. The result is incomplete if the
+  // budget runs out or there are thousands. Searches all orders since the last Collect. REQUIRES:
+  // the last result was kLinearizable.
   Reachable<State> ReachableStates(Budget& budget) const;
 
-  // Whether all operations are answered or abandoned. What the past means for the future is then
-  // said by the states that it may have led to, and by the abandoned operations.
+  // Whether all operations are answered or abandoned. Later checks then depend only on the possible
+  // end states and on the abandoned operations.
   bool quiescent() const { return timeline_.complete() && timeline_.open() == Bits(); }
 
-  // Replaces the past by those states. Where the budget does not suffice to find all of them,
-  // changes nothing and returns false. REQUIRES: quiescent(), and the last result was
+  // Replaces the history so far by its possible end states. If the budget is too small to find them
+  // all, changes nothing and returns false. REQUIRES: quiescent(), and the last result was
   // kLinearizable.
   bool Collect(Budget& budget);
 
@@ -109,19 +107,19 @@ class OnlineChecker {
  private:
   // One operation of the witness that changed the state. Node 0 is the start.
   struct Node {
-    State state;                // after it
+    State state;                // the state after the operation
     Index operation;            // kNoIndex for the start and for abandoned operations
-    Index kind;                 // of an abandoned operation; otherwise kNoIndex
+    Index kind;                 // kind of an abandoned operation; otherwise kNoIndex
     Index reads;                // the first read that saw this state, linked by next_here
-    std::uint64_t tried_up_to;  // in the order of NextChild, in this search
+    std::uint64_t tried_up_to;  // `turn` of the last child tried in this search
   };
   // Values of Node::tried_up_to before the first child:
   static constexpr std::uint64_t kNothingTried = 0;
   static constexpr std::uint64_t kNotHopeless = 1;  // nothing tried, and IsHopeless was false
-  // A search of all orders stops after so many ends.
+  // A search of all orders stops after this many end configurations.
   static constexpr std::size_t kMostEnds = 4096;
-  // A search that has tried kForesightAfter configurations looks so many answers ahead for one that
-  // cannot be reached any more. In shorter searches that costs more than it saves.
+  // After kForesightAfter configurations, a search also checks whether one of the next kForesight
+  // answers has become unreachable. In shorter searches that costs more than it saves.
   static constexpr Index kForesight = 16;
   static constexpr std::uint64_t kForesightAfter = 1024;
   // How many answers IsStale looks back.
@@ -169,15 +167,15 @@ class OnlineChecker {
   Abandoned<Operation> abandoned_;
   DeadSet<State> dead_;
   std::vector<Node> nodes_;
-  Configurations roots_;       // that the last Collect found; empty: the model's initial state
+  Configurations roots_;       // found by the last Collect; empty: the model's initial state
   std::size_t next_root_ = 0;  // the first root that is not tried yet
-  Index goal_ = kNoIndex;      // the operation whose answer this search is to explain
-  std::uint64_t hope_ = 0;     // operations without a place that could prepare that answer
-  std::uint64_t tried_ = 0;    // configurations, in this search
+  Index goal_ = kNoIndex;      // the operation whose answer this search must explain
+  std::uint64_t hope_ = 0;     // unplaced operations that could prepare that answer
+  std::uint64_t tried_ = 0;    // configurations tried in this search
   Index fresh_ = 0;            // nodes below this one were made by earlier searches
 };
 
-// --- Events: what is invoked and answered --------------------------------------------------------
+// --- Events: invocations and answers -------------------------------------------------------------
 
 template <Model M>
 Progress OnlineChecker<M>::Return(Index id, const Observation& seen, Budget& budget) {
@@ -198,11 +196,11 @@ Progress OnlineChecker<M>::Return(Index id, const Observation& seen, Budget& bud
   return Explore(budget, nullptr);
 }
 
-// Whether the answer fits the witness as it is; then its operation has its place.
+// Whether the answer fits the current witness. If so, its operation is placed.
 template <Model M>
 bool OnlineChecker<M>::Fits(Entry& entry, Index id) {
   if (entry.position != kNoIndex) {
-    // It got its place while it was open: does the answer agree?
+    // The operation was placed while it was open. Check that its answer agrees.
     const auto after = Step(nodes_[entry.position - 1].state, entry);
     return after.has_value() && *after == nodes_[entry.position].state;
   }
@@ -213,15 +211,15 @@ bool OnlineChecker<M>::Fits(Entry& entry, Index id) {
   return true;
 }
 
-// Whether the last answer, that of `id`, is out of date in every order: another answer, given
-// before `id` was invoked, shows a state from which this answer cannot be reached, and no operation
-// that could prepare this answer can have taken effect since. False means not known.
+// Whether the last answer, that of `id`, is stale in every order: another answer, given before `id`
+// was invoked, shows a state from which this answer cannot be reached, and no operation that could
+// prepare this answer can have taken effect since. False means unknown.
 template <Model M>
 bool OnlineChecker<M>::IsStale(Index id) const {
   if constexpr (kPins<M>) {
     const Entry& late = timeline_.at(id);
-    // The end of the witness comes after all answers: an answer that can be reached from there is
-    // not out of date.
+    // The end of the witness follows all other answers, so an answer that is reachable from there
+    // is not stale.
     if (model_.CanReach(nodes_.back().state, late.operation, late.seen)) return false;
     const auto prepares = [&](const Operation& operation) {
       return model_.CanPrepare(operation, late.operation, late.seen);
@@ -267,7 +265,7 @@ void OnlineChecker<M>::Abandon(Index id) {
   abandoned_.Use(kind);
 }
 
-// The first state that fits is the best, since it leaves the most room for later operations.
+// Places a read at the first state that fits, which leaves the most room for later operations.
 template <Model M>
 bool OnlineChecker<M>::PlaceRead(Entry& entry, Index id) {
   for (Index at = timeline_.Floor(entry); at <= top(); ++at) {
@@ -280,17 +278,17 @@ bool OnlineChecker<M>::PlaceRead(Entry& entry, Index id) {
   return false;
 }
 
-// A configuration that a search of all orders comes to.
+// Visits a configuration in a search of all orders, and adds it to `all` if it is an end.
 template <Model M>
 void OnlineChecker<M>::Arrive(Configurations& all) {
   const std::uint64_t hash = Hash();
   if (IsDead(hash)) return;
-  Bury(hash);  // once is enough
+  Bury(hash);  // do not visit it again
   if (!timeline_.complete()) return;
   all.push_back({timeline_.frontier(), nodes_.back().state, timeline_.placed(), abandoned_.used()});
 }
 
-// Returns whether `all` has all of them.
+// Adds the end configurations of all orders to `all`. Returns false if the search was cut short.
 template <Model M>
 bool OnlineChecker<M>::AllEnds(Budget& budget, Configurations& all) {
   while (top() > 0) Pop();
@@ -310,7 +308,7 @@ auto OnlineChecker<M>::ReachableStates(Budget& budget) const -> Reachable<State>
   OnlineChecker copy = *this;
   Reachable<State> reachable;
   Configurations ends;
-  ends.push_back({0, nodes_.back().state, Bits(), Bits()});  // the witness's, whatever the budget
+  ends.push_back({0, nodes_.back().state, Bits(), Bits()});  // the witness's end needs no budget
   reachable.complete = copy.AllEnds(budget, ends);
   DeadSet<State> seen;
   for (const Configuration<State>& end : ends) {
@@ -377,7 +375,7 @@ void OnlineChecker<M>::Pop() {
   nodes_.pop_back();
 }
 
-// Takes all reads that fit the last state, and moves the frontier on.
+// Places all reads that fit the last state, and advances the frontier.
 template <Model M>
 void OnlineChecker<M>::Settle() {
   do {
@@ -394,8 +392,8 @@ void OnlineChecker<M>::Settle() {
   } while (timeline_.Advance());
 }
 
-// The order in which children are tried: answered operations by the time of their answers, open
-// operations by the time of their invocations, abandoned ones. What must come soon is tried soon.
+// Children are tried in this order: answered operations by time of answer, open operations by time
+// of invocation, then abandoned ones. So the most urgent operation is tried first.
 template <Model M>
 auto OnlineChecker<M>::NextChild(const Node& node) const -> std::optional<Child> {
   const auto turn_of = [](Index first, Index second) {
@@ -421,8 +419,8 @@ auto OnlineChecker<M>::NextChild(const Node& node) const -> std::optional<Child>
   return std::nullopt;
 }
 
-// Whether an equal operation that was invoked earlier is open and has no place: then only that one
-// is tried.
+// Whether an equal operation that was invoked earlier is open and unplaced. If so, only the earlier
+// one is tried.
 template <Model M>
 bool OnlineChecker<M>::HasTwin(Index id) const {
   bool found = false;
@@ -434,8 +432,8 @@ bool OnlineChecker<M>::HasTwin(Index id) const {
   return found;
 }
 
-// Sets the goal of a search. The operations without a place are those open now; Push and Pop keep
-// hope_ up to date.
+// Sets the goal of a search and counts hope_. All unplaced operations are open at this point. Push
+// and Pop keep hope_ up to date.
 template <Model M>
 void OnlineChecker<M>::Aim(Index goal) {
   goal_ = goal;
@@ -463,8 +461,8 @@ bool OnlineChecker<M>::CanPrepareGoal(const Operation& operation) const {
   }
 }
 
-// Whether the operation can get its answer in that state, or after operations without a place that
-// were invoked before the answer. REQUIRES: the answer is not before the frontier.
+// Whether operation `id` can get its answer in `state`, or after unplaced operations that were
+// invoked before that answer. REQUIRES: the answer is not before the frontier.
 template <Model M>
 bool OnlineChecker<M>::CanComeTo(const State& state, Index id) const {
   const Entry& entry = timeline_.at(id);
@@ -500,8 +498,8 @@ bool OnlineChecker<M>::MissesWhatComes(const State& state) const {
   return false;
 }
 
-// Whether no order goes on from this configuration, because the next answers or the goal of the
-// search cannot be reached.
+// Whether no order can continue from this configuration, because the next answers or the goal of
+// the search cannot be reached.
 template <Model M>
 bool OnlineChecker<M>::IsHopeless(const State& state) const {
   if constexpr (kForesees<M>) {
@@ -555,7 +553,7 @@ void OnlineChecker<M>::Bury(std::uint64_t hash) {
                {timeline_.frontier(), nodes_.back().state, timeline_.placed(), abandoned_.used()});
 }
 
-// Starts again from the next root; false where there is none.
+// Restarts from the next root. Returns false if there is none.
 template <Model M>
 bool OnlineChecker<M>::NextRoot() {
   if (next_root_ >= roots_.size()) return false;
@@ -570,8 +568,8 @@ bool OnlineChecker<M>::NextRoot() {
   return true;
 }
 
-// The depth-first search, from the last node on: to the first order of all answers where `all` is
-// null, otherwise through all orders, and their ends are added to `all`.
+// Runs the depth-first search from the last node. If `all` is null, stops at the first order that
+// explains all answers. Otherwise visits all orders and adds their ends to `all`.
 template <Model M>
 Progress OnlineChecker<M>::Explore(Budget& budget, Configurations* all) {
   while (true) {

@@ -57,7 +57,7 @@ ValueId ValueTable::Text(std::string_view text) {
     text_ += text;
     return Add(value);
   }
-  if (!values_[known].flat) {  // met before as a concatenation: comparing is cheaper from now on
+  if (!values_[known].flat) {  // was a concatenation; a flat copy is cheaper to compare
     values_[known].flat = true;
     values_[known].offset = text_.size();
     text_ += text;
@@ -104,7 +104,7 @@ ValueId ValueTable::Concat(ValueId first, ValueId second) {
   return whole;
 }
 
-// Whether the text `known` is `text`. From the end, where texts that grew by appending differ.
+// Whether `known` equals `text`. Compares from the end, where texts built by appending differ.
 bool ValueTable::EndsAs(const Value& known, std::string_view text) const {
   const Value* rest = &known;
   while (!rest->flat) {
@@ -116,7 +116,7 @@ bool ValueTable::EndsAs(const Value& known, std::string_view text) const {
   return Flat(*rest) == text;
 }
 
-// REQUIRES: both have the same hash. `text` is the value's where it is flat.
+// REQUIRES: both values have the same hash. If `value` is flat, `text` holds its bytes.
 bool ValueTable::Equals(ValueId known, const Value& value, std::string_view text) const {
   const Value& other = values_[known];
   if (other.kind != value.kind) return false;
@@ -206,7 +206,7 @@ void ValueTable::Truncate(std::size_t size) {
     if (value.kind == Kind::kText && value.flat) end = std::max(end, value.offset + value.length);
   }
   text_.resize(end);
-  // The tables of a long history are not kept: clearing them would cost each short one after it.
+  // Shrink large tables: clearing them would slow down every later short history.
   const auto slots_for = [](std::size_t in_use, std::size_t kept) {
     return std::max({kFewestSlots, std::min(kept, kMostSlotsKept), std::bit_ceil(2 * in_use + 2)});
   };

@@ -27,7 +27,7 @@ class ValueTable {
   // O(length).
   ValueId Text(std::string_view text);
   // `first` followed by `second`. Nil counts as "", a number as its digits. Amortized O(1), except
-  // for the first time that a text is made in a second way: that compares it in full.
+  // when new parts give a text that already exists: the two are then compared in full.
   ValueId Concat(ValueId first, ValueId second);
 
   bool IsNumber(ValueId value) const { return values_[value].kind == Kind::kNumber; }
@@ -36,23 +36,23 @@ class ValueTable {
   std::int64_t AsNumber(ValueId value) const { return values_[value].number; }
   std::int64_t NumberOrZero(ValueId value) const { return IsNumber(value) ? AsNumber(value) : 0; }
 
-  // Whether `whole` begins with `prefix`. O(length of `prefix`) if so, nearly always O(1) if not.
-  // REQUIRES: both are texts.
+  // Whether `whole` begins with `prefix`. O(length of `prefix`), or O(length of `whole`) if `whole`
+  // is stored as a concatenation. REQUIRES: both are texts.
   bool IsPrefix(ValueId prefix, ValueId whole) const;
 
-  // How many bytes a text has; 0 of what is none.
+  // The length of a text in bytes; 0 for nil and numbers.
   std::uint64_t LengthOf(ValueId value) const { return values_[value].length; }
 
-  // As in JSON: null, 12, "text".
+  // The value for display: nil, 12, "text".
   std::string Show(ValueId value) const;
-  // The bytes of a text; the digits of a number; "" of nil. O(length).
+  // The bytes of a text, the digits of a number, or "" for nil. O(length).
   std::string Bytes(ValueId id) const;
 
   std::size_t size() const { return values_.size(); }
   // Forgets all values from number `size` on. O(number of values).
   void Truncate(std::size_t size);
 
-  // Memory in use, about.
+  // Approximate memory in use.
   std::size_t bytes() const;
 
  private:
@@ -65,12 +65,12 @@ class ValueTable {
     Kind kind = Kind::kNil;
     bool flat = true;          // the bytes are in text_
     std::uint64_t length = 0;  // of a text
-    std::uint64_t hash = 0;    // of a text: a polynomial, so that it can be concatenated
-    std::uint64_t power = 1;   // of the polynomial's base, to the length
+    std::uint64_t hash = 0;    // of a text; polynomial, so that two hashes can be concatenated
+    std::uint64_t power = 1;   // the polynomial's base to the power of `length`
     union {
       std::int64_t number = 0;
-      std::size_t offset;  // of a flat text: in text_
-      Parts parts;         // of another text
+      std::size_t offset;  // start of a flat text in text_
+      Parts parts;         // the parts of a text that is not flat
     };
   };
 
@@ -92,10 +92,10 @@ class ValueTable {
     ValueId whole = kNil;  // nil: free
   };
 
-  // A place of the hash table. The tag, half of the hash, spares a look at most values that are not
-  // meant: they lie anywhere in memory.
+  // A slot of the hash table. The tag is half of the hash. Comparing it first avoids loading most
+  // non-matching values, which are scattered in memory.
   struct Slot {
-    ValueId value = kNil;  // nil: free, as nil is not looked up
+    ValueId value = kNil;  // nil marks a free slot; nil itself is never looked up
     std::uint32_t tag = 0;
   };
   static std::uint32_t TagOf(std::uint64_t key) { return static_cast<std::uint32_t>(key >> 32); }

@@ -13,13 +13,13 @@
 namespace stampede::linearizability {
 namespace {
 
-// A person waits for the answer, and shrinking asks for many.
+// The limits are low because a person waits for the result, and shrinking needs many results.
 constexpr std::size_t kMostEvents = 20'000;
 constexpr std::uint64_t kMostWork = 3'000'000;  // events in all tries
 constexpr std::uint64_t kForOneTry = 1'000;     // configurations
 constexpr std::uint64_t kForAllTries = 10'000;  // configurations
 
-// Some events of a history, of which answers may be taken away.
+// A subset of a history's events, from which answers can be removed.
 class WeakenedHistory {
  public:
   WeakenedHistory(const History& history, const std::vector<std::uint32_t>& events)
@@ -39,8 +39,8 @@ class WeakenedHistory {
 
   bool IsAnswer(std::size_t i) const { return events_[i].kind == Event::Kind::kReturn; }
 
-  // The history with the answers in `kept` (by place). An operation whose answer is left out counts
-  // as abandoned as soon as it was invoked, which allows more orders, never fewer.
+  // The history with only the answers in `kept` (indexed like events_). An operation whose answer
+  // is removed counts as abandoned right after its invocation, which can only allow more orders.
   const History& With(const std::vector<bool>& kept) {
     std::vector<bool> answered(clients_.size(), false);
     for (std::size_t i = 0; i < events_.size(); ++i) {
@@ -74,15 +74,15 @@ class WeakenedHistory {
 
 }  // namespace
 
-// Leaves out what can be left out, first in large pieces. One round for each size is enough: what
-// could not be left out beside more answers cannot be beside fewer.
+// Removes as many answers as possible, large chunks first. One pass per chunk size is enough: an
+// answer that is needed in a larger set is also needed in a smaller one.
 std::vector<std::uint32_t> SmallestConflict(
     const History& history, const std::vector<std::uint32_t>& events,
     std::optional<std::uint32_t> always, const std::function<bool()>& must_stop,
     const std::function<bool(const History&)>& contradicts) {
   if (events.size() > kMostEvents) return {};
   WeakenedHistory weakened(history, events);
-  std::vector<std::size_t> answers;  // that may be left out, by place
+  std::vector<std::size_t> answers;  // indexes of the answers that may be removed
   std::vector<bool> kept(events.size(), false);
   for (std::size_t i = 0; i < events.size(); ++i) {
     kept[i] = weakened.IsAnswer(i);
@@ -118,7 +118,7 @@ std::vector<std::uint32_t> SmallestConflict(
 std::vector<std::uint32_t> ConflictAt(const History& history, std::uint32_t violation,
                                       const std::function<bool()>& must_stop,
                                       const ViolatesFunction& violates) {
-  std::vector<std::uint32_t> events;  // of the object, up to the violation
+  std::vector<std::uint32_t> events;  // the object's events up to the violation
   for (std::uint32_t i = 0; i <= violation; ++i) {
     if (history.events[i].key == history.events[violation].key) events.push_back(i);
   }

@@ -1,4 +1,4 @@
-// Explains violations: which answers contradict each other.
+// Explains a violation by finding the answers that contradict each other.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_CONFLICT_SEARCH_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_CONFLICT_SEARCH_H_
 
@@ -11,29 +11,29 @@
 
 namespace stampede::linearizability {
 
-// A minimal set of answers that no order explains together: if any one of them is treated as if its
-// operation had never been answered, some order explains the others. Returns the numbers of their
-// events, in order, of those in `events`; `always` is one of them in any case.
+// Finds a minimal set of answers that no order explains together: if any one of them is treated as
+// never given, some order explains the others. Returns their event numbers in order, a subset of
+// `events` that includes `always`. The result is empty if there are more than 20,000 events.
 //
-// `contradicts` says whether no order explains a history with fewer answers; where it cannot
-// decide, it says no, and the set may not be minimal. Nor is it once the tries have looked at
-// millions of events, or `must_stop` says so. It is empty where there are more than 20,000 events.
+// `contradicts` returns whether no order explains a history with fewer answers, and false if it
+// cannot decide. The set may not be minimal in that case, or once the tries have processed millions
+// of events, or once `must_stop` returns true.
 std::vector<std::uint32_t> SmallestConflict(const History& history,
                                             const std::vector<std::uint32_t>& events,
                                             std::optional<std::uint32_t> always,
                                             const std::function<bool()>& must_stop,
                                             const std::function<bool(const History&)>& contradicts);
 
-// The same for the first event after which the history is not linearizable, and its object.
-// `violates` says whether the object with these events, all of the history, is not linearizable,
-// and counts the configurations of the limits down: 1,000 are for one try, and 10,000 for all.
+// ConflictAt is SmallestConflict for the object of `violation`, the first event after which the
+// history is not linearizable. `violates` gets all events of a history and returns whether it is
+// not linearizable. It counts limits.configurations down: 1,000 per try, and 10,000 in total.
 using ViolatesFunction = std::function<bool(
     const History& history, const std::vector<std::uint32_t>& events, OfflineLimits& limits)>;
 std::vector<std::uint32_t> ConflictAt(const History& history, std::uint32_t violation,
                                       const std::function<bool()>& must_stop,
                                       const ViolatesFunction& violates);
 
-// The same for types that are checked online, as hunts ask for it. For all types:
+// ConflictAt for the types that are checked online; hunts use it. For all types, see
 // ConflictingAnswers in histories/offline_checker.h.
 std::vector<std::uint32_t> OnlineConflict(ModelKind model, const History& history,
                                           std::uint32_t violation);

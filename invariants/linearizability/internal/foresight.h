@@ -1,4 +1,4 @@
-// What the operations that are left to place need, and whether anything left can make it.
+// Prunes the offline search: checks that the states needed by unplaced operations are reachable.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_FORESIGHT_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_FORESIGHT_H_
 
@@ -15,14 +15,14 @@
 
 namespace stampede::linearizability {
 
-// A state that an operation needs is urgent when no operation is left that leaves a state which
-// leads to it: from then on the object must be in a state that leads to it until that operation has
-// its place. Where the object is in another state, the search has gone wrong, however far away the
-// operation is. With values that are written once this leaves hardly anything to try (Gibbons and
-// Korach 1997 show that a register is then easy).
+// A needed state is urgent when no unplaced operation produces a state that leads to it. From then
+// on the object must stay in states that lead to it, until the operation that needs it is placed.
+// In any other state the branch is dead, however far ahead that operation is. If each value is
+// written once, this leaves almost nothing to try (Gibbons and Korach 1997 show that a register is
+// then easy).
 class Foresight {
  public:
-  // `known[call]`: whether its answer is to be explained.
+  // `known[call]`: whether the search must explain the call's answer.
   Foresight(StateNeeds& model, const std::vector<bool>& known) : model_(model) {
     const std::size_t calls = known.size();
     needs_.assign(calls, kNoIndex);
@@ -80,7 +80,7 @@ class Foresight {
     }
   }
 
-  // Whether no order of what is left can begin in that state.
+  // Whether no order of the unplaced operations can begin in `state`.
   bool IsHopeless(StateId state) const {
     if (wild_ > 0 || urgent_.empty()) return false;
     const StateId shortest = states_[urgent_.begin()->second].id;
@@ -89,12 +89,12 @@ class Foresight {
     return longest != shortest && !model_.LeadsTo(shortest, longest);
   }
 
-  // Whether something that is left needs this state.
+  // Whether an unplaced operation needs `state`.
   bool IsWanted(StateId state) const {
     const auto known = numbers_.find(state);
     return known != numbers_.end() && states_[known->second].wanted > 0;
   }
-  // Whether what an operation leaves can be told from the state that it leaves, and by that alone.
+  // Whether each operation's result state is known: none leaves kAnyState or kLongerState.
   bool exact() const { return wild_ == 0 && !leads_; }
 
   std::size_t bytes() const {
@@ -108,11 +108,11 @@ class Foresight {
 
   struct State {
     StateId id = kNoState;
-    std::uint32_t wanted = 0;   // operations left that need it
-    std::uint32_t makers = 0;   // operations left that leave it
-    std::uint32_t sources = 0;  // states with makers that lead to it
+    std::uint32_t wanted = 0;   // unplaced operations that need this state
+    std::uint32_t makers = 0;   // unplaced operations that produce this state
+    std::uint32_t sources = 0;  // states that have makers and lead to this state
     bool urgent = false;
-    std::vector<std::uint32_t> targets;  // the states that it leads to, of those that are needed
+    std::vector<std::uint32_t> targets;  // the needed states that this state leads to
   };
 
   std::uint32_t NumberOf(StateId id) {
@@ -122,7 +122,7 @@ class Foresight {
     return known->second;
   }
 
-  // Finds what leads to what.
+  // Computes `targets` and `sources` for all states.
   void Connect(std::size_t wanted) {
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
       if (states_[i].makers == 0) continue;
@@ -154,17 +154,17 @@ class Foresight {
   std::vector<std::uint32_t> needs_;   // by call
   std::vector<std::uint32_t> leaves_;  // by call
   std::vector<State> states_;
-  // It is never iterated.
+  // This map is never iterated.
   absl::flat_hash_map<StateId, std::uint32_t> numbers_;
   std::set<std::pair<std::uint64_t, std::uint32_t>> urgent_;  // by length
-  std::uint64_t wild_ = 0;  // operations left that may leave any state
-  bool leads_ = false;      // some operations leave a longer state
+  std::uint64_t wild_ = 0;  // unplaced operations that may produce any state
+  bool leads_ = false;      // some operation leaves kLongerState
 };
 
-// Foresight for each part of the states.
+// A Foresight for each part of the state.
 //
-// An order of all operations is one of those of each part: where none of these can begin in the
-// part that is at hand, the search has gone wrong. Costs nothing where states have no parts.
+// An order of all operations contains an order of each part's operations. So a branch is dead if
+// some part has no order from its current state. Costs nothing if states have no parts.
 class PartsForesight {
  public:
   PartsForesight(OfflineModel& model, const std::vector<bool>& known) : model_(model) {
@@ -208,7 +208,7 @@ class PartsForesight {
   OfflineModel& model_;
   std::vector<std::unique_ptr<StateNeeds>> needs_;  // by part
   std::vector<Foresight> foresights_;               // by part
-  // By call: the parts that it concerns, and its place in each.
+  // By call: the parts that the call touches, and its index in each.
   std::vector<std::vector<std::pair<std::uint32_t, CallId>>> places_;
 };
 

@@ -1,4 +1,4 @@
-// Tables by hash, of things that are kept elsewhere and of states.
+// Hash tables: an index of items that are stored elsewhere, and a table of states.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_HASH_SLOTS_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_HASH_SLOTS_H_
 
@@ -12,12 +12,12 @@
 
 namespace stampede::linearizability {
 
-// Finds the numbers of things by their hashes: open addressing, linear probing. The table is cut
-// into parts that grow one at a time, so that growing takes hardly any memory beside the table: a
-// search can fill what it is allowed, and no more. Numbers are below 2^40 - 1.
+// Maps hashes to item numbers, with open addressing and linear probing. The table is split into
+// parts that grow one at a time, so growing needs almost no extra memory. A search can therefore
+// use its whole memory limit without exceeding it. Numbers are below 2^40 - 1.
 class HashSlots {
  public:
-  // The number of a thing with that hash of which `is_it(number)` holds.
+  // The number of an item that has this hash and for which `is_it(number)` is true.
   template <class IsIt>
   std::optional<std::uint64_t> Find(std::uint64_t hash, IsIt is_it) const {
     const std::vector<std::uint64_t>& slots = parts_[PartOf(hash)].slots;
@@ -31,8 +31,8 @@ class HashSlots {
     return std::nullopt;
   }
 
-  // `hash_of(number)` is the hash of what was inserted before; 32 bits of it are enough. REQUIRES:
-  // the thing is not found.
+  // `hash_of(number)` returns the hash of an item inserted earlier; its low 32 bits are enough.
+  // REQUIRES: the item is not in the table.
   template <class HashOf>
   void Insert(std::uint64_t hash, std::uint64_t number, HashOf hash_of) {
     Part& part = parts_[PartOf(hash)];
@@ -47,7 +47,7 @@ class HashSlots {
  private:
   static constexpr std::size_t kParts = 64;
   static constexpr std::size_t kFewest = 16;  // slots of a part
-  // A slot holds a number from 1 and, in its highest bits, those of the hash; 0 is free.
+  // A slot holds number + 1, and in its high bits the high bits of the hash. 0 marks a free slot.
   static constexpr std::uint64_t kTag = std::uint64_t{0xFFFFFF} << 40;
 
   struct Part {
@@ -55,7 +55,7 @@ class HashSlots {
     std::size_t count = 0;
   };
 
-  // By bits that neither the tag nor a place in a part has: these use the lowest 32.
+  // Uses hash bits that are in neither the tag nor the slot index, which uses the lowest 32.
   static std::size_t PartOf(std::uint64_t hash) { return hash >> 33 & (kParts - 1); }
 
   static void Link(std::vector<std::uint64_t>& slots, std::uint64_t hash, std::uint64_t number) {
@@ -77,12 +77,12 @@ class HashSlots {
   }
 
   std::array<Part, kParts> parts_;
-  std::size_t slots_ = 0;  // of all parts
+  std::size_t slots_ = 0;  // total over all parts
   std::size_t size_ = 0;
 };
 
-// The memory that a vector has beside itself: an allocation takes a header and is rounded up, as
-// usual allocators do it.
+// Estimates a vector's heap memory. As in common allocators, an allocation has a header and is
+// rounded up.
 template <class T>
 std::size_t AllocatedBy(const std::vector<T>& items) {
   return (items.size() * sizeof(T) + 8 + 15) / 16 * 16;
@@ -94,7 +94,7 @@ class StateTable {
  public:
   explicit StateTable(HashOf hash_of = HashOf()) : hash_of_(std::move(hash_of)) {}
 
-  // `allocated`: the memory that the state has beside itself.
+  // `allocated` is the heap memory that the state owns.
   std::uint32_t NumberOf(const State& state, std::size_t allocated = 0) {
     const std::uint64_t hash = hash_of_(state);
     const auto known = numbers_.Find(hash, [&](std::uint64_t id) { return states_[id] == state; });
@@ -113,8 +113,8 @@ class StateTable {
 
  private:
   HashOf hash_of_;
-  std::deque<State> states_;  // grows without a copy
-  HashSlots numbers_;         // of states
+  std::deque<State> states_;  // a deque grows without copying
+  HashSlots numbers_;         // index of states_
   std::size_t allocated_ = 0;
 };
 

@@ -1,5 +1,5 @@
-// One object of a whole history: its operations, and its type as the search for an order sees it.
-// The operations are numbered, and so are the states.
+// One object of a complete history: its operations, and the model that the offline search uses.
+// Operations and states are identified by numbers.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_OFFLINE_MODEL_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_OFFLINE_MODEL_H_
 
@@ -16,8 +16,8 @@ namespace stampede::linearizability {
 
 inline constexpr std::uint32_t kNever = std::numeric_limits<std::uint32_t>::max();
 
-// The events of one object are strewn over the history: asks memory for one that is due soon, when
-// the one at `place` of their numbers is looked at.
+// Prefetches an event shortly after events[place]. The events of one object are scattered over the
+// history.
 inline void AskAhead(const History& history, const std::vector<std::uint32_t>& events,
                      std::size_t place) {
   constexpr std::size_t kAhead = 16;
@@ -27,77 +27,76 @@ inline void AskAhead(const History& history, const std::vector<std::uint32_t>& e
 struct ObjectCall {
   Function function = Function::kRead;
   bool done = true;              // as in Event
-  ValueId a = ValueTable::kNil;  // of the invocation
+  ValueId a = ValueTable::kNil;  // arguments of the invocation
   ValueId b = ValueTable::kNil;
   ValueId seen = ValueTable::kNil;  // the answer
   std::uint32_t invoked = 0;        // number of the event
   std::uint32_t returned = kNever;  // number of the event
 };
 
-// The operations of one object, in the order of their invocations, by the numbers of its events.
+// Builds one object's operations, in invocation order, from the numbers of its events.
 std::vector<ObjectCall> CallsOf(const History& history, const std::vector<std::uint32_t>& events);
 
 using StateId = std::uint32_t;
-using CallId = std::uint32_t;  // operations of one object, in the order of their invocations
+using CallId = std::uint32_t;  // index of an object's operation, in invocation order
 
 inline constexpr StateId kNoState = std::numeric_limits<StateId>::max();
-// What an operation needs or leaves where that is not one state:
-inline constexpr StateId kAnyState = kNoState - 1;     // it may need or leave any
-inline constexpr StateId kSameState = kNoState - 2;    // it leaves the state as it was
-inline constexpr StateId kLongerState = kNoState - 3;  // it leaves one that LeadsTo still judges
+// Results of Needs() and Leaves() that are not a single state:
+inline constexpr StateId kAnyState = kNoState - 1;     // the operation may need or leave any state
+inline constexpr StateId kSameState = kNoState - 2;    // it leaves the state unchanged
+inline constexpr StateId kLongerState = kNoState - 3;  // it extends the state, as LeadsTo describes
 
-// What operations need and leave.
+// The states that operations need before them and leave after them.
 class StateNeeds {
  public:
   virtual ~StateNeeds() = default;
 
-  // The one state in which the operation is answered so, or kAnyState. An operation without an
-  // answer has such a state only if it must take effect, and can there alone.
+  // The only state in which the operation gets its answer, or kAnyState. An unanswered operation
+  // has such a state only if it must take effect and can do so only in that state.
   virtual StateId Needs(CallId call, bool known) = 0;
-  // The one state that it leaves, kSameState, kLongerState, or kAnyState.
+  // The only state that the operation can leave, or kSameState, kLongerState or kAnyState.
   virtual StateId Leaves(CallId call, bool known) = 0;
-  // Whether operations that leave a longer state can lead from one state to the other. Transitive,
-  // and true of equal states.
+  // Whether operations that leave kLongerState can lead from `from` to `to`. The relation is
+  // transitive, and true for equal states.
   virtual bool LeadsTo(StateId from, StateId to) const { return from == to; }
-  // Orders states such that one that leads to another is not behind it.
+  // A sort key for states: if LeadsTo(a, b), then LengthOf(a) <= LengthOf(b).
   virtual std::uint64_t LengthOf(StateId) const { return 0; }
 };
 
-// A part of the state that operations need and leave alone, such as one key of a store.
+// A part of the state that operations need and change independently, such as one key of a store.
 struct StatePart {
-  std::vector<CallId> calls;  // those that look at the part or change it, in order
-  std::unique_ptr<StateNeeds>
-      needs;  // of the part; operations are known by their places in `calls`
+  std::vector<CallId> calls;          // the calls that read or change the part, in order
+  std::unique_ptr<StateNeeds> needs;  // identifies operations by their index in `calls`
 };
 
 class OfflineModel : public StateNeeds {
  public:
-  // A search begins that explains the answers of these operations. Where `forget` is set, states
-  // that nothing needs may be taken for one.
+  // Called before a search that must explain the answers of the `known` operations. With `forget`,
+  // the model may merge the states that no operation needs into one.
   virtual void Prepare(const std::vector<bool>& /*known*/, bool /*forget*/) {}
 
-  // From now on all states are told apart.
+  // Stops merging states.
   virtual void StopForgetting() {}
 
   virtual StateId Initial() = 0;
 
-  // The state after the operation, or kNoState where it is answered otherwise in that state. Where
-  // `known` is not set the answer is not looked at, and there is always a state.
+  // The state after the operation, or kNoState if it gives a different answer in `state`. If
+  // `known` is false, the answer is ignored and there is always a state.
   virtual StateId Step(StateId state, CallId call, bool known) = 0;
 
-  // Of an operation without an answer: the one state that it may change, or kAnyState.
+  // For an unanswered operation: the only state that it may change, or kAnyState.
   virtual StateId ActsIn(CallId /*call*/) { return kAnyState; }
 
   // Whether the operation, with its answer if `known`, leaves every state as it is.
   virtual bool IsRead(CallId call, bool known) const = 0;
 
-  // The operation's answer depends on the state without needing one: the state must be another than
-  // some one, or the like.
+  // Whether the operation's answer depends on the state although Needs() names no single state. For
+  // example, a failed cas needs any value but one.
   virtual bool IsDelicate(CallId call, bool known) = 0;
 
-  // Where the state is made of parts: what is seen of each, after Prepare.
+  // The parts of the state, if it has any. Call after Prepare.
   virtual std::vector<StatePart> Parts() { return {}; }
-  // The part of that number in a state.
+  // The state of part number `part` within `state`.
   virtual StateId PartOf(StateId state, std::size_t /*part*/) const { return state; }
 
   virtual std::string Show(StateId state) const = 0;

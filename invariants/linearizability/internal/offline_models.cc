@@ -19,21 +19,21 @@
 namespace stampede::linearizability {
 namespace {
 
-// --- Which appends a text that was read consists of ----------------------------------------------
+// --- Splitting texts that were read into appends -------------------------------------------------
 
-// A text that is read is some text that was put, or that was there at first, and behind it texts
-// that were appended. Where there is one way only to take it apart so, each append of it came when
-// the value was the part before it: it is fixed. If that holds of all texts, an append that is in
-// none of them came when the value was not read any more: it is unseen.
+// A text that is read consists of a written or initial text, followed by appended texts. If it can
+// be split in only one way, each of its appends took effect when the value was the preceding
+// prefix. Such an append is fixed. If all texts split in only one way, an append that occurs in
+// none of them took effect on a value that was never read again. Such an append is unseen.
 class TextPieces {
  public:
   enum class Role : std::uint8_t {
     kOpen,    // nothing is known
-    kFixed,   // it takes effect in one state
-    kUnseen,  // no text that is needed tells of it
+    kFixed,   // the append takes effect in one known state
+    kUnseen,  // no needed text contains the append
   };
 
-  // Looks at what is known of one object that holds `initial` at first.
+  // Finds the roles of the appends to one object whose initial value is `initial`.
   void Find(ValueTable& table, const std::vector<ObjectCall>& calls, const std::vector<bool>& known,
             ValueId initial);
 
@@ -41,9 +41,9 @@ class TextPieces {
   // REQUIRES: kFixed.
   StateId before(CallId call) const { return before_[call]; }
   StateId after(CallId call) const { return after_[call]; }
-  // Whether no append is open.
+  // Whether no append has the role kOpen.
   bool complete() const { return complete_; }
-  // Whether the value is the beginning of a text that is needed, up to some append.
+  // Whether the value is a prefix of a needed text that ends at the boundary of an append.
   bool IsPart(ValueId value) const { return parts_.contains(value); }
 
  private:
@@ -51,14 +51,14 @@ class TextPieces {
   std::vector<StateId> before_;  // by call
   std::vector<StateId> after_;   // by call
   bool complete_ = true;
-  // It is never iterated.
+  // This set is never iterated.
   absl::flat_hash_set<ValueId> parts_;
 };
 
-// Longer texts, taken together, are not taken apart.
+// If the texts are longer than this in total, they are not split.
 constexpr std::uint64_t kMostLetters = 50'000'000;
 
-// The texts that were appended, as a tree of their letters.
+// A trie of the appended texts.
 class Words {
  public:
   Words() : nodes_(1) {}
@@ -107,13 +107,13 @@ class Words {
 struct Word {
   ValueId value = ValueTable::kEmpty;
   CallId call = kNever;
-  std::uint32_t uses = 0;  // appends of it
+  std::uint32_t uses = 0;  // number of appends of this text
 };
 
-// One way to take a text apart, and whether there are others.
+// One way to split a text, and whether there are others.
 struct Parse {
-  std::size_t ways = 0;  // 2: or more
-  std::size_t head = 0;  // length of what was put
+  std::size_t ways = 0;  // 2 means two or more
+  std::size_t head = 0;  // length of the written or initial text
   std::vector<std::uint32_t> words;
 };
 
@@ -124,7 +124,7 @@ Parse TakeApart(std::string_view text, const Words& words,
     std::uint32_t word = kNever;
     std::size_t length = 0;
   };
-  std::vector<Rest> rests(text.size() + 1);  // by where the rest begins
+  std::vector<Rest> rests(text.size() + 1);  // by the offset at which the suffix begins
   rests[text.size()].ways = 1;
   for (std::size_t at = text.size(); at-- > 0;) {
     words.ForEachAtStart(text.substr(at), [&](std::size_t length, std::uint32_t word) {
@@ -159,12 +159,12 @@ void TextPieces::Find(ValueTable& table, const std::vector<ObjectCall>& calls,
   std::vector<Word> words;
   std::map<ValueId, std::uint32_t> numbers;
   std::set<std::string, std::less<>> heads = {table.Bytes(initial)};
-  std::map<ValueId, bool> texts;  // whether it must be there at some time
+  std::map<ValueId, bool> texts;  // true if the object must hold the text at some time
   const auto give_up = [this] {
     std::fill(roles_.begin(), roles_.end(), Role::kOpen);
     complete_ = false;
   };
-  // A number is another value than its digits, until something is appended to it.
+  // A number differs from the text of its digits until something is appended to it.
   if (!table.IsText(initial)) return give_up();
   for (CallId id = 0; id < known.size(); ++id) {
     const ObjectCall& call = calls[id];
@@ -202,7 +202,7 @@ void TextPieces::Find(ValueTable& table, const std::vector<ObjectCall>& calls,
   for (const auto& [text, must] : texts) {
     const std::string bytes = table.Bytes(text);
     const Parse parse = TakeApart(bytes, tree, heads);
-    if (parse.ways == 0) continue;  // it can never be there
+    if (parse.ways == 0) continue;  // the object can never hold this text
     if (parse.ways > 1) return give_up();
     if (parse.words.empty()) continue;
     ValueId part = table.Text(std::string_view(bytes).substr(0, parse.head));
@@ -225,7 +225,7 @@ void TextPieces::Find(ValueTable& table, const std::vector<ObjectCall>& calls,
 
 // --- Registers and keys of a store ---------------------------------------------------------------
 
-// States are values.
+// The model of a register or a key. A StateId is a ValueId.
 class Cell : public OfflineModel {
  public:
   Cell(const ValueTable& values, const std::vector<ObjectCall>& calls, ValueId initial)
@@ -292,11 +292,11 @@ class Cell : public OfflineModel {
   std::size_t bytes() const override { return 0; }
 
  protected:
-  // Stands for all values that nothing needs: no answer tells them apart.
+  // Stands for all values that no operation needs. No answer distinguishes them.
   static constexpr StateId kForgotten = kLongerState - 1;
 
   virtual StateId Appended(StateId state, CallId) { return state; }
-  // Whether some operation may tell the value from others.
+  // Whether some operation may distinguish `value` from other values.
   virtual bool IsNeeded(ValueId value) const { return needed_.contains(value); }
   StateId Remembered(ValueId value) const {
     return !forget_ || IsNeeded(value) ? value : kForgotten;
@@ -309,11 +309,11 @@ class Cell : public OfflineModel {
   const std::vector<ObjectCall>& calls_;
   const ValueId initial_;
   bool forget_ = false;
-  // It is never iterated.
+  // This set is never iterated.
   absl::flat_hash_set<ValueId> needed_;
 };
 
-// Its appends need a table of values of its own: that of the history may be used by others.
+// A private value table for AppendCell. Appends add values, and others may use the history's table.
 struct OwnValues {
   OwnValues(const ValueTable& values, const std::vector<ObjectCall>& from, ValueId initial)
       : calls(from) {
@@ -339,13 +339,13 @@ struct OwnValues {
   ValueTable table;
   std::vector<ObjectCall> calls;
   ValueId first = ValueTable::kNil;
-  // It is never iterated.
+  // This map is never iterated.
   absl::flat_hash_map<ValueId, ValueId> numbers;
 };
 
-// With texts that differ, what is read tells where each append was: the text has one way to be put
-// together from what was put and appended (TextPieces), and so the append needs the text before
-// it. An append that no text tells of leaves a value that nothing needs.
+// A Cell with appends. If the appended texts are distinct, a text that is read splits in only one
+// way (TextPieces), so each of its appends needs the preceding prefix. An append that occurs in no
+// such text leaves a value that no operation needs.
 class AppendCell final : private OwnValues, public Cell {
  public:
   AppendCell(const ValueTable& values, const std::vector<ObjectCall>& from, ValueId initial)
@@ -418,7 +418,7 @@ class SumModel final : public OfflineModel {
     return sums_.NumberOf(sum);
   }
   bool IsRead(CallId id, bool) const override { return calls_[id].amount == 0; }
-  // An answer tells the state before and behind it.
+  // An answer determines the sums before and after the operation.
   StateId Needs(CallId id, bool known) override {
     const SumCall& call = calls_[id];
     return known && call.tells ? sums_.NumberOf(Minus(call.sum, call.amount)) : kAnyState;

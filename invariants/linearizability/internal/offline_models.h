@@ -1,5 +1,5 @@
-// The types that are checked online, as the search over a whole history sees them: registers, keys
-// of a store, and sums. Of the other types: histories/internal/object_models.h.
+// Offline models for the types that are also checked online: registers, keys of a store, and sums.
+// For the other types see histories/internal/object_models.h.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_OFFLINE_MODELS_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_OFFLINE_MODELS_H_
 
@@ -32,7 +32,7 @@ inline std::int64_t Minus(std::int64_t a, std::int64_t b) {
 
 // An operation on a sum.
 struct SumCall {
-  bool tells = false;  // its answer says the sum
+  bool tells = false;  // the answer reports the sum
   std::int64_t amount = 0;
   std::int64_t sum = 0;
 };

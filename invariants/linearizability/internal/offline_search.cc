@@ -12,7 +12,7 @@ namespace stampede::linearizability {
 std::vector<ObjectCall> CallsOf(const History& history, const std::vector<std::uint32_t>& events) {
   std::vector<ObjectCall> calls;
   calls.reserve(events.size() / 2);
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> open;  // operation, call; few
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> open;  // (operation, call); a short list
   for (std::size_t i = 0; i < events.size(); ++i) {
     AskAhead(history, events, i);
     const std::uint32_t number = events[i];
@@ -65,9 +65,9 @@ OfflineSearch::OfflineSearch(OfflineModel& model, const std::vector<ObjectCall>&
       foresight_(model, known_),
       parts_(model, known_) {
   const auto count = static_cast<CallId>(known_.size());
-  // It is never iterated.
+  // This map is never iterated.
   absl::flat_hash_map<std::tuple<Function, bool, ValueId, ValueId, ValueId>, std::uint32_t> kinds;
-  // It is never iterated.
+  // This map is never iterated.
   absl::flat_hash_map<std::tuple<Function, StateId, ValueId, ValueId>, std::uint32_t> open_kinds;
   next_.assign(count + std::size_t{1}, 0);
   previous_.assign(count + std::size_t{1}, 0);
@@ -90,7 +90,7 @@ OfflineSearch::OfflineSearch(OfflineModel& model, const std::vector<ObjectCall>&
       last = call;
       continue;
     }
-    // Writes of values that nothing needs are the same.
+    // All writes of values that no operation needs share one kind.
     const StateId after = its.function == Function::kWrite ? model.Leaves(call, false) : kAnyState;
     const auto [kind, added] =
         open_kinds.try_emplace({its.function, after, after < kLongerState ? 0 : its.a, its.b},
@@ -156,8 +156,8 @@ CallId OfflineSearch::Unplace() {
   return call;
 }
 
-// Whether an open operation, which need not take effect, can be left out here: what it leaves is
-// needed by nothing.
+// Whether an open operation can be skipped here. It need not take effect, so it is useless if it
+// changes nothing or if no operation needs the state that it leaves.
 bool OfflineSearch::IsUseless(CallId call, StateId after) const {
   if (Answered(call)) return false;
   return after == state_ ||
@@ -191,8 +191,8 @@ bool OfflineSearch::Settle() {
   return true;
 }
 
-// The operations that may come next: those that real time and the state allow, of the same ones
-// that which ends first.
+// Fills candidates_ with the operations that real time and the state allow next. Among equal
+// operations, only the one answered first is a candidate.
 void OfflineSearch::Gather() {
   candidates_.clear();
   const auto head = static_cast<CallId>(known_.size());
@@ -210,7 +210,7 @@ void OfflineSearch::Gather() {
     }
   }
   for (CallId& call : candidates_) call = best_of_kind_[kind_[call]];
-  // Those without an answer may be thousands, but few of them can change this state.
+  // There may be thousands of unanswered operations, but few of them can change this state.
   for (const StateId state : {state_, kAnyState}) {
     const auto kinds = open_in_.find(state);
     if (kinds == open_in_.end()) continue;
@@ -221,13 +221,13 @@ void OfflineSearch::Gather() {
       if (invoked_[call] < until) candidates_.push_back(call);
     }
   }
-  // What is answered soon comes first: most systems take effect in about that order.
+  // Try the earliest answers first: most systems apply operations in about that order.
   std::sort(candidates_.begin(), candidates_.end(), [this](CallId a, CallId b) {
     return returned_[a] != returned_[b] ? returned_[a] < returned_[b] : a < b;
   });
 }
 
-// Remembers the order at hand where it is the longest so far.
+// Saves the current order if it is the longest so far.
 void OfflineSearch::Note() {
   if (frontier_ < best_frontier_ || (frontier_ == best_frontier_ && best_missing_ != kNever)) {
     return;
@@ -252,7 +252,7 @@ std::vector<StateId> OfflineSearch::FindEnds(OfflineLimits& limits, bool& comple
   return ends;
 }
 
-// Counts a configuration; kFound while the limits allow more.
+// Counts one configuration. Returns kFound while the limits allow more.
 SearchEnd OfflineSearch::Spend(OfflineLimits& limits) const {
   constexpr std::uint64_t kBetweenLooks = 256;
   if (limits.configurations == 0) return SearchEnd::kConfigurations;
@@ -262,7 +262,7 @@ SearchEnd OfflineSearch::Spend(OfflineLimits& limits) const {
   return SearchEnd::kFound;
 }
 
-// False where there are too many.
+// Adds the current state to `ends`. Returns false if there are too many.
 bool OfflineSearch::AddEnd(std::vector<StateId>& ends) const {
   constexpr std::size_t kMostEnds = 1024;
   ends.push_back(state_);
@@ -272,7 +272,7 @@ bool OfflineSearch::AddEnd(std::vector<StateId>& ends) const {
   return ends.size() < kMostEnds;
 }
 
-// Goes back to the last choice; false where there is none.
+// Backtracks to the last choice. Returns false if there is none.
 bool OfflineSearch::Retreat() {
   while (nodes_.size() > 1 && nodes_.back().sure) Unplace();
   if (nodes_.size() == 1) return false;
@@ -282,7 +282,7 @@ bool OfflineSearch::Retreat() {
 
 SearchEnd OfflineSearch::Explore(OfflineLimits& limits, std::vector<StateId>* ends) {
   if (bytes() > limits.bytes) return SearchEnd::kMemory;
-  bool fresh = true;  // nothing was tried behind the last place
+  bool fresh = true;  // no successor of the last node was tried yet
   while (true) {
     bool dead = false;
     if (fresh) {

@@ -1,4 +1,4 @@
-// The search for an order of one object's operations, with the whole history before it.
+// The offline search for an order of one object's operations. It sees the whole history.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_OFFLINE_SEARCH_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_OFFLINE_SEARCH_H_
 
@@ -17,18 +17,17 @@
 
 namespace stampede::linearizability {
 
-// The configurations that a search knows to lead nowhere: which operations have a place, and the
-// state.
+// A 128-bit hash of a configuration: the set of placed operations, and the state. The search
+// records dead configurations (those that lead to no order) by this hash.
 //
-// A configuration by 128 bits of hash, kept up to date as operations get their place and lose it. A
-// history may have thousands of operations that are never answered: to write down which of them
-// have a place would cost more, the longer the history is. Of 10^9 configurations two are alike by
-// accident in one search of 10^20.
+// The hash is updated as operations are placed and unplaced. Storing the set itself would cost more
+// as the history grows, because thousands of operations may never be answered. Among 10^9
+// configurations, a collision occurs in one search out of 10^20.
 struct ConfigurationHash {
   std::uint64_t low = 0;
   std::uint64_t high = 0;
 
-  // Places the operation, or takes its place away.
+  // Adds the operation to the placed set, or removes it.
   void Toggle(CallId call) {
     low ^= Mix(call, 0x5EED);
     high ^= Mix(call, 0xFEED);
@@ -43,7 +42,7 @@ class ConfigurationSet {
     return slots_.Find(configuration.low, [&](std::uint64_t at) { return At(at) == configuration; })
         .has_value();
   }
-  // REQUIRES: it is not contained.
+  // REQUIRES: !Contains(configuration).
   void Insert(const ConfigurationHash& configuration) {
     if (count_ % kBlock == 0) blocks_.push_back(std::make_unique<Block>());
     (*blocks_.back())[count_ % kBlock] = configuration;
@@ -62,13 +61,12 @@ class ConfigurationSet {
     return (*blocks_[at / kBlock])[at % kBlock];
   }
 
-  HashSlots slots_;  // by hash: numbers of configurations
+  HashSlots slots_;  // maps a hash to a configuration's number
   std::vector<std::unique_ptr<Block>> blocks_;
   std::size_t count_ = 0;
 };
 
-// How a search ended: with what it looked for, with the knowledge that there is none, or at a
-// limit.
+// How a search ended: it found an order, proved that none exists, or reached a limit.
 enum class SearchEnd : std::uint8_t { kFound, kNothing, kConfigurations, kMemory, kTime };
 constexpr HitLimit LimitOf(SearchEnd end) {
   switch (end) {
@@ -79,54 +77,51 @@ constexpr HitLimit LimitOf(SearchEnd end) {
   }
 }
 
-// Depth first, one operation after the other in all orders that real time allows (Wing and Gong
-// 1993), with configurations kept that lead nowhere (Lowe 2017). Of what can be tried:
-// - an operation that leaves the state as it is, and fits, has its place at once: it fits before
-//   whatever comes next, since nothing is changed by it;
-// - of operations that are the same, and answered the same, only that which ends first: two of them
-//   may change places in any order that has them the other way round;
-// - what leaves a state that nothing left needs, where the state it takes away is not needed
-// either,
-//   has its place at once;
-// - a state from which something that is left cannot be reached any more ends the branch
+// A depth-first search over all orders that real time allows (Wing and Gong 1993) that remembers
+// dead configurations (Lowe 2017). It prunes by these rules:
+// - An operation that fits and does not change the state is placed at once. It cannot affect any
+//   later operation.
+// - Among equal operations with equal answers, only the one answered first is tried. Any order that
+//   has two of them the other way round stays valid if they are swapped.
+// - An operation is placed at once if no unplaced operation needs the state before or after it.
+// - A branch ends in a state from which an unplaced operation can no longer get its answer
 //   (foresight.h).
 class OfflineSearch {
  public:
-  // Explains the answers of the events before number `end`; an operation that is answered later is
-  // open. `calls` are by invocation. `for_ends`: FindEnds will be called. One search of a model at
-  // a time.
+  // The search explains the answers before event number `end`; operations answered later count as
+  // open. `calls` are in invocation order. Set `for_ends` to call FindEnds. A model supports only
+  // one search at a time.
   OfflineSearch(OfflineModel& model, const std::vector<ObjectCall>& calls,
                 std::uint32_t end = kNever, bool for_ends = false);
 
-  // Looks for an order. Counts the configurations of the limits down, as FindEnds does.
+  // Searches for an order. Like FindEnds, it counts limits.configurations down.
   SearchEnd Find(OfflineLimits& limits);
 
-  // All states that the object may be in behind all answers. `complete` is set to whether they are
-  // all. REQUIRES: `for_ends`; otherwise Find is called.
+  // The states that the object may be in after all answers. Sets `complete` to whether all were
+  // found. REQUIRES: `for_ends` was set; otherwise call Find.
   std::vector<StateId> FindEnds(OfflineLimits& limits, bool& complete);
 
-  // The last operations of the longest order that was found, and the state before them: of an order
-  // of all answers, or of one of which the next answer could not be explained.
+  // The last operations of the longest order found, and the state before them. That order explains
+  // either all answers, or all answers before that of best_missing().
   const std::vector<CallId>& best_order() const { return best_order_; }
   StateId best_before() const { return best_before_; }
-  // The operation whose answer none of the orders explained that came farthest; kNever where there
-  // is none.
+  // The operation whose answer the longest orders could not explain; kNever if there is none.
   CallId best_missing() const { return best_missing_; }
   std::size_t bytes() const;
 
-  // Operations kept of the longest order.
+  // The maximum length of best_order().
   static constexpr std::size_t kMostOrder = 400;
 
  private:
   struct Node {
-    CallId placed = kNever;      // the operation whose place made this node
+    CallId placed = kNever;      // the operation that this node placed
     StateId before = kNoState;   // the state before it
-    std::uint32_t frontier = 0;  // before it
-    std::uint32_t tried = 0;     // candidates behind it that were tried
-    bool sure = false;           // there was nothing else to try in its place
+    std::uint32_t frontier = 0;  // frontier_ before it
+    std::uint32_t tried = 0;     // number of successors tried
+    bool sure = false;           // placed without any alternative to try
   };
 
-  // Operations without an answer that are the same: the earliest get their places first.
+  // Equal unanswered operations. The earliest are placed first.
   struct OpenKind {
     std::vector<CallId> calls;
     std::uint32_t placed = 0;
@@ -136,7 +131,7 @@ class OfflineSearch {
   bool Complete() const { return frontier_ == answers_.size(); }
   void Place(CallId call, StateId after, bool sure);
   CallId Unplace();
-  // Places what has to be placed anyway. Returns false where the branch is at its end.
+  // Places the operations that need no choice. Returns false if the branch is dead.
   bool Settle();
   bool PlaceOneSure();
   void Gather();
@@ -152,27 +147,27 @@ class OfflineSearch {
   std::vector<bool> known_;              // by call
   std::vector<std::uint32_t> invoked_;   // by call: number of the event
   std::vector<std::uint32_t> returned_;  // by call; kNever where it is open
-  // By call: the same number for the same operations, among those with an answer or those without.
+  // By call: a number shared by equal operations. Answered and open calls are numbered separately.
   std::vector<std::uint32_t> kind_;
   std::vector<OpenKind> open_kinds_;
-  // By the state that they may change; never iterated.
+  // Indexes into open_kinds_, by the state that they may change; never iterated.
   absl::flat_hash_map<StateId, std::vector<std::uint32_t>> open_in_;
-  std::vector<CallId> answers_;  // by the order of answers
-  // Calls with an answer and without a place, linked; the head is at the end.
+  std::vector<CallId> answers_;  // answered calls, in the order of their answers
+  // A doubly linked list of the answered, unplaced calls. The last index is the list head.
   std::vector<CallId> next_;
   std::vector<CallId> previous_;
   std::vector<std::uint64_t> placed_;  // bit set
   std::vector<bool> reads_;            // by call
   std::vector<StateId> needs_;         // by call
-  std::uint32_t frontier_ = 0;         // the first answer whose call has no place
-  std::uint32_t delicate_ = 0;         // left
+  std::uint32_t frontier_ = 0;         // the first answer whose call is unplaced
+  std::uint32_t delicate_ = 0;         // number of unplaced calls with IsDelicate()
   StateId state_;
   ConfigurationHash placed_hash_;
   std::vector<Node> nodes_;
   Foresight foresight_;
   PartsForesight parts_;
   ConfigurationSet dead_;
-  // Scratch of Gather: by kind, the candidate that ends first, of that round.
+  // Scratch for Gather. By kind: the last round that saw it, and its earliest-answered candidate.
   std::vector<std::uint64_t> round_of_kind_;
   std::vector<CallId> best_of_kind_;
   std::uint64_t round_ = 0;

@@ -1,5 +1,5 @@
-// What the search of OnlineChecker knows of operations: which were open when, which will never be
-// answered, and which configurations lead nowhere.
+// The data structures of OnlineChecker's search: when each operation was open, which operations are
+// abandoned, and which configurations are dead.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_TIMELINE_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_TIMELINE_H_
 
@@ -17,8 +17,8 @@
 
 namespace stampede::linearizability {
 
-// A set of small numbers that grows as needed. The first 64 stand in one word, and most sets are
-// that word: the rest has memory of its own. Words that are not there count as zero.
+// A growable set of small numbers. The first 64 bits are stored inline, which is enough for most
+// sets; the rest are on the heap. Missing words count as zero.
 class Bits {
  public:
   Bits() = default;
@@ -104,7 +104,7 @@ class Bits {
   static std::unique_ptr<Words> Copied(const Bits& other) {
     return other.rest_ == nullptr ? nullptr : std::make_unique<Words>(*other.rest_);
   }
-  // Kept out of the way of the common case, which is a few instructions.
+  // Not inlined, so that the common case stays a few instructions.
   [[gnu::noinline]] void SetInRest(std::size_t bit) {
     if (rest_ == nullptr) rest_ = std::make_unique<Words>();
     if (bit / 64 > rest_->size()) rest_->resize(bit / 64, 0);
@@ -121,24 +121,24 @@ class Bits {
 using Index = std::uint32_t;
 inline constexpr Index kNoIndex = std::numeric_limits<Index>::max();
 
-// The operations of one history in real time, and which of them have a place in the order that a
+// The operations of one history in real time, and which of them are placed in the order that the
 // search is trying.
 //
-// Time is counted in answers. An operation that was invoked after i answers comes after all
-// operations with answers number 0 to i - 1, and is concurrent with those that were open with it.
-// The frontier is the first answer whose operation has no place: all operations answered before it
-// have one, and none invoked after it can have one. So the operations with a place are known from
-// the frontier and from those with a place among the operations open there. Each open operation has
-// a lane: a small number, unique while it is open.
+// Time is counted in answers. An operation that was invoked after i answers follows the operations
+// with answers 0 to i - 1, and is concurrent with the operations that were open at the same time.
+// The frontier is the first answer whose operation is unplaced. All operations answered before the
+// frontier are placed, and none invoked after it can be. So the frontier and the placed operations
+// that are open at it determine the whole placed set. Each open operation has a lane: a small
+// number that is unique while the operation is open.
 template <class Operation, class Observation>
 class Timeline {
  public:
   struct Entry {
     Operation operation;
-    Observation seen;            // once it is answered
+    Observation seen;            // valid once the operation is answered
     Index invoked;               // how many answers came before its invocation
     Index returned = kNoIndex;   // number of its answer
-    Index position = kNoIndex;   // where it has its place: the node of the search
+    Index position = kNoIndex;   // the search node at which it is placed
     Index next_here = kNoIndex;  // links the reads of a node
     Index lane;
     bool read = false;       // leaves every state as it is (once answered: with that answer)
@@ -189,12 +189,12 @@ class Timeline {
   Index returns() const { return static_cast<Index>(answers_.size()); }
   Index frontier() const { return frontier_; }
   bool complete() const { return frontier() == returns(); }
-  // How many operations were invoked up to the frontier. They are those with the lowest numbers.
+  // The number of operations invoked up to the frontier. These have the lowest ids.
   Index entered() const { return entered_; }
-  // The operation answered by number `number`.
+  // The operation that got answer number `number`.
   Index returned(Index number) const { return answers_[number].id; }
 
-  // The lanes of operations open at the frontier, and of those among them that have a place.
+  // The lanes of the operations that are open at the frontier, and of the placed ones among them.
   const Bits& open() const { return open_; }
   const Bits& placed() const { return placed_; }
   Index InLane(std::size_t lane) const { return lanes_[lane]; }
@@ -204,18 +204,18 @@ class Timeline {
     return entry.invoked == 0 ? 0 : answers_[entry.invoked - 1].highest;
   }
 
-  // Gives an operation that is open at the frontier a place.
+  // Places an operation that is open at the frontier.
   void Place(Entry& entry, Index position) {
     entry.position = position;
     placed_.Set(entry.lane);
   }
-  // Takes it away; Rewind must follow, to no later than entry.returned.
+  // Undoes Place. The caller must then Rewind to entry.returned or earlier.
   void Unplace(Entry& entry) {
     entry.position = kNoIndex;
     if (entry.returned >= frontier()) placed_.Clear(entry.lane);
   }
 
-  // Moves the frontier on as far as places were given. Returns whether it moved.
+  // Advances the frontier past all placed operations. Returns whether it moved.
   bool Advance() {
     bool moved = false;
     while (!complete()) {
@@ -230,8 +230,8 @@ class Timeline {
     return moved;
   }
 
-  // Advance() for the answer just reported, whose operation has a place: it is the last answer, and
-  // nothing was invoked after it.
+  // Advance() for the answer just reported. Its operation must be placed, it must be the last
+  // answer, and nothing may have been invoked after it.
   void PassLast(const Entry& entry) { Pass(entry); }
 
   // Moves the frontier back.
@@ -252,10 +252,10 @@ class Timeline {
  private:
   struct Answer {
     Index id;       // the operation
-    Index highest;  // before the frontier: the highest position up to here
+    Index highest;  // highest position up to this answer; valid before the frontier
   };
 
-  // The operation answered at the frontier has a place: the frontier moves behind it.
+  // Moves the frontier past its answer, whose operation is placed.
   void Pass(const Entry& entry) {
     Leave(entry);
     const Index before = frontier_ == 0 ? 0 : answers_[frontier_ - 1].highest;
@@ -275,7 +275,7 @@ class Timeline {
   }
 
   std::vector<Entry> entries_;   // in the order of their invocations
-  std::vector<Answer> answers_;  // in their order
+  std::vector<Answer> answers_;  // in the order of the answers
   Index frontier_ = 0;
   std::vector<Index> lanes_;  // the operation in each lane that is set in open_
   Bits open_;
@@ -283,9 +283,9 @@ class Timeline {
   Index entered_ = 0;  // operations invoked up to the frontier
 };
 
-// Operations that will never be answered: each may take effect at any point after its invocation,
-// or never. Equal operations, a kind, are interchangeable: only how many of a kind took effect is
-// kept, and the one invoked first is used first.
+// Operations that will never be answered. Each may take effect at any point after its invocation,
+// or never. Equal operations form a kind and are interchangeable. So only the number that took
+// effect is kept for each kind, and the earliest invocation is used first.
 template <class Operation>
 class Abandoned {
  public:
@@ -295,7 +295,7 @@ class Abandoned {
     count_ = 0;
   }
 
-  // Adds one that was invoked after `invoked` answers; returns its kind. O(kinds).
+  // Adds an operation that was invoked after `invoked` answers, and returns its kind. O(kinds).
   std::size_t Add(const Operation& operation, std::uint32_t invoked) {
     std::size_t kind = 0;
     while (kind < kinds_.size() && !(kinds_[kind].operation == operation)) ++kind;
@@ -306,7 +306,6 @@ class Abandoned {
     return kind;
   }
 
-  // Number of kinds.
   std::size_t kinds() const { return kinds_.size(); }
   const Operation& operation(std::size_t kind) const { return kinds_[kind].operation; }
 
@@ -319,15 +318,15 @@ class Abandoned {
   std::size_t unused(std::size_t kind) const {
     return kinds_[kind].invoked.size() - kinds_[kind].used;
   }
-  // REQUIRES: fewer have been used than there are.
+  // Marks one more operation of the kind as having taken effect. REQUIRES: unused(kind) > 0.
   void Use(std::size_t kind) { used_.Set(kinds_[kind].bits[kinds_[kind].used++]); }
-  // Takes back the last use. REQUIRES: one has been used.
+  // Undoes the last Use(kind). REQUIRES: there was one.
   void Unuse(std::size_t kind) { used_.Clear(kinds_[kind].bits[--kinds_[kind].used]); }
 
-  // One bit for each that took effect, the same for the same numbers of all kinds.
+  // One bit for each operation that took effect. Equal counts for all kinds give equal bits.
   const Bits& used() const { return used_; }
 
-  // Makes the set of those used equal to `used`, one that used() returned before.
+  // Restores a set that used() returned earlier.
   void Restore(const Bits& used) {
     used_ = used;
     for (Kind& kind : kinds_) {
@@ -335,7 +334,7 @@ class Abandoned {
       while (kind.used < kind.bits.size() && used.Test(kind.bits[kind.used])) ++kind.used;
     }
   }
-  // Makes all of them older than any answer, for a timeline that starts again.
+  // Marks all operations as invoked before any answer. Call when the timeline restarts.
   void Age() {
     for (Kind& kind : kinds_) std::fill(kind.invoked.begin(), kind.invoked.end(), 0);
   }
@@ -345,7 +344,7 @@ class Abandoned {
  private:
   struct Kind {
     Operation operation;
-    absl::InlinedVector<std::uint32_t, 4> invoked;  // answers before each, sorted
+    absl::InlinedVector<std::uint32_t, 4> invoked;  // invocation times, sorted
     absl::InlinedVector<std::uint32_t, 4> bits;  // in used_: bits[i] is set when i + 1 took effect
     std::size_t used = 0;
   };
@@ -355,9 +354,9 @@ class Abandoned {
   std::uint32_t count_ = 0;
 };
 
-// A point of a search, with all that its future depends on: the operations that have a place are
-// those answered before number `frontier`, those of the lanes in `placed`, and the abandoned ones
-// in `used`.
+// A point in a search, with everything that the rest of the search depends on. The placed
+// operations are those answered before `frontier`, those in the lanes `placed`, and the abandoned
+// ones in `used`.
 template <class State>
 struct Configuration {
   std::uint32_t frontier = 0;
@@ -381,8 +380,8 @@ class DeadSet {
     long_words_ = 0;
   }
 
-  // Whether the configuration, or a better one, is in the set. `hash` is of everything in it but
-  // `used`.
+  // Whether the set has this configuration, or one that differs only by using a subset of `used`.
+  // `hash` covers every field except `used`.
   bool Contains(std::uint64_t hash, std::uint32_t frontier, const State& state, const Bits& placed,
                 const Bits& used) const {
     for (std::size_t i = hash & Mask(); slots_[i] != 0; i = (i + 1) & Mask()) {
@@ -432,7 +431,7 @@ class DeadSet {
 
   std::vector<Record> records_;
   std::vector<std::uint32_t> slots_;  // numbers of records, from 1; 0 is free
-  std::size_t long_words_ = 0;        // of bit sets too long to stand in their record
+  std::size_t long_words_ = 0;        // heap words of the bit sets in records_
 };
 
 }  // namespace stampede::linearizability

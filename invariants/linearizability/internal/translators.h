@@ -1,5 +1,5 @@
-// Translate the events of a history into the operations and answers of the models that are checked
-// event by event.
+// Translators turn the events of a history into the operations and answers of the models that are
+// checked event by event.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_TRANSLATORS_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_TRANSLATORS_H_
 
@@ -51,7 +51,7 @@ struct AccumulatorTranslator {
   static std::string Show(std::int64_t state) { return std::to_string(state); }
 };
 
-// What `make` gives, called with the translator of `kind`. REQUIRES: IsCheckedOnline(kind).
+// Calls `make` with the translator for `kind`; returns its result. REQUIRES: IsCheckedOnline(kind).
 template <class Make>
 auto WithTranslator(ModelKind kind, History& history, Make make) {
   if (kind == ModelKind::kAccumulator) return make(AccumulatorTranslator::Of(kind, history));

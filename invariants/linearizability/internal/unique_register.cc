@@ -8,9 +8,9 @@ namespace stampede::linearizability {
 std::optional<UniqueFinding> CheckUniqueRegister(const History& history,
                                                  const std::vector<std::uint32_t>& events,
                                                  ValueId initial) {
-  // The register's memory is as large as the largest value: those of this object, counted from 0.
+  // Renumber this object's values from 0: UniqueRegister's memory grows with the largest id.
   std::vector<ValueId> values;
-  // It is never iterated.
+  // This map is never iterated.
   absl::flat_hash_map<ValueId, ValueId> numbers;
   const auto own = [&](ValueId value) {
     const auto [known, added] = numbers.try_emplace(value, static_cast<ValueId>(values.size()));
@@ -21,7 +21,7 @@ std::optional<UniqueFinding> CheckUniqueRegister(const History& history,
     std::uint32_t invoked = 0;
     ValueId written = 0;
   };
-  // It is never iterated.
+  // This map is never iterated.
   absl::flat_hash_map<std::uint32_t, Open> open;  // by operation
   UniqueRegister cell;
   cell.Start(own(initial));
@@ -45,8 +45,8 @@ std::optional<UniqueFinding> CheckUniqueRegister(const History& history,
     if (result == UniqueRegister::Result::kNotUnique) return std::nullopt;
     if (result == UniqueRegister::Result::kViolation) {
       found.violation = number;
-      // A value may still be written twice behind it: the violation is one all the same, since it
-      // is decided by what came before.
+      // A later duplicate write does not matter, because the violation depends only on the events
+      // so far.
       return found;
     }
   }

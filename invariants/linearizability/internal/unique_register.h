@@ -1,4 +1,4 @@
-// A register that is decided without a search.
+// Checks the history of a register without a search, if every written value is unique.
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_UNIQUE_REGISTER_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_INTERNAL_UNIQUE_REGISTER_H_
 
@@ -16,12 +16,11 @@ namespace stampede::linearizability {
 // Checks a register to which no value is written twice, in almost linear time: the zones of Gibbons
 // and Korach (1997), online.
 //
-// A write and the reads of its value are adjacent in any order that explains the history. So there
-// is such an order if and only if no two values must each come before the other, where v must come
-// before w if some operation on v was answered before one on w was invoked. Time is counted in
-// values that were answered for the first time: `rank` is a value's place among them, `latest` is
-// how many there were when the last of its operations was invoked. Then v must come before w if
-// rank(v) < latest(w).
+// In any order that explains the history, a write and the reads of its value are adjacent. Say that
+// value v must precede w if an operation on v was answered before one on w was invoked. An order
+// exists if and only if no two values must each precede the other. Time advances whenever a value
+// gets its first answer. `rank` is the time of a value's first answer, and `latest` is the time at
+// which its last operation was invoked. Then v must precede w if rank(v) < latest(w).
 class UniqueRegister {
  public:
   enum class Result {
@@ -37,10 +36,10 @@ class UniqueRegister {
     At(initial) = {0, 0};
   }
 
-  // The time now, to be kept with an operation that is invoked.
+  // The current time. The caller stores it at an invocation and passes it to Return().
   std::uint32_t now() const { return static_cast<std::uint32_t>(ranked_.size()); }
 
-  // An operation is invoked; `written` is what a write writes. Constant time.
+  // Records an invocation. For a write, `written` is its value. Constant time.
   Result Invoke(bool writes, ValueId written) {
     if (!writes) return Result::kFits;
     Value& value = At(written);
@@ -69,9 +68,9 @@ class UniqueRegister {
     return Result::kFits;
   }
 
-  // The values that the register may hold now. O(values). REQUIRES: nothing but kFits was found.
+  // The values that the register may hold now. O(values). REQUIRES: every result was kFits.
   std::vector<ValueId> FinalValues() const {
-    ValueId last = ranked_.front();  // must stand after the most others
+    ValueId last = ranked_.front();  // the value that must follow the most others
     std::uint32_t second = 0;
     for (const ValueId value : ranked_) {
       if (values_[value].latest > values_[last].latest) last = value;
@@ -103,7 +102,7 @@ class UniqueRegister {
 
   Value& At(ValueId value) {
     if (value >= values_.size()) [[unlikely]] {
-      // Not one by one: most values are new when they are written.
+      // Grow by doubling, because most writes bring a new value.
       values_.resize(std::max(std::size_t{value} + 1, 2 * values_.size()));
     }
     return values_[value];
@@ -113,14 +112,14 @@ class UniqueRegister {
   std::vector<ValueId> ranked_;  // in the order of their first answers
 };
 
-// Of one object of a whole history.
+// The result of CheckUniqueRegister.
 struct UniqueFinding {
   std::optional<std::uint32_t> violation;  // the first event that cannot be explained
-  std::vector<ValueId> finals;             // where there is no violation
+  std::vector<ValueId> finals;             // the possible final values, if there is no violation
 };
 
-// Decides a register to which no value is written twice, nor the one that it holds at first, in
-// almost linear time. Nothing where the object is no such register.
+// Checks a register in almost linear time if no value is written twice; the initial value counts as
+// written. Returns nullopt if the object is not such a register.
 std::optional<UniqueFinding> CheckUniqueRegister(const History& history,
                                                  const std::vector<std::uint32_t>& events,
                                                  ValueId initial);
