@@ -16,15 +16,15 @@
 
 namespace stampede {
 
-// Whether P says which of its messages are answers.
+// Whether P has AnswerIn(), which identifies the messages that answer clients.
 template <class P>
 inline constexpr bool kNamesAnswers = kHasLog<P>&& requires(const typename P::Message& message) {
   P::AnswerIn(message);
 };
 
-// An answer is judged where it is sent, whether or not its client will take it: it is what the
-// specification answers at its request's place in the decided order. Constant time per answer and
-// per decided operation. An answer to a read that has no place is left to linearizability.
+// Checks each answer when it is sent, even if its client never accepts it. The answer must equal
+// the specification's at the request's position in the decided log. Constant time per answer and
+// per decided operation. Answers to reads that are not in the log are left to Linearizability.
 template <class P>
 class Answers {
  public:
@@ -43,7 +43,7 @@ class Answers {
     forgot_ = false;
   }
 
-  // An operation was decided, a read was invoked, or an answer may be sent.
+  // True if an operation was decided or invoked, or if the step sends to a client.
   bool Concerns(const Observation<P>& seen, const GhostState<P>& ghost) const {
     if constexpr (!kAsks) {
       return false;
@@ -74,13 +74,13 @@ class Answers {
     return std::nullopt;
   }
 
-  // The name of a read depends on its client's incarnation, which the ghost state does not hold.
+  // A read's request id depends on its client's incarnation, which the ghost state does not hold.
   void AddTo(Hasher& hasher) const { hasher.Add(reads_digest_); }
 
  private:
   using Name = std::pair<std::uint64_t, std::uint64_t>;  // client and request
 
-  // Of a long run only the latest places are kept, as in the decided log.
+  // Records the request's log position. Like DecidedLog, keeps only the latest ones in a long run.
   void Remember(const Name& name) {
     if (!places_.insert_or_assign(name, seen_rows_).second) return;
     oldest_.push_back(name);
@@ -90,7 +90,7 @@ class Answers {
     forgot_ = true;
   }
 
-  // Which requests are reads: they may be answered without a place.
+  // Records which requests are reads. A read may be answered without a log position.
   void Learn(const Observation<P>& seen) {
     const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event);
     if (invoke == nullptr || !P::ReadsOnly(invoke->operation)) return;
@@ -131,11 +131,11 @@ class Answers {
   static constexpr std::size_t kKept = 1 << 15;
 
   absl::flat_hash_map<Name, std::uint64_t> places_;  // never iterated
-  std::deque<Name> oldest_;                          // of those, the oldest first
+  std::deque<Name> oldest_;                          // keys of places_, the oldest first
   absl::flat_hash_set<Name> reads_;                  // never iterated
   std::uint64_t seen_rows_ = 0;
   std::uint64_t reads_digest_ = 0;
-  bool forgot_ = false;  // some place or read: what is unknown may have been known
+  bool forgot_ = false;  // entries were dropped, so an unknown request proves nothing
 };
 
 }  // namespace stampede

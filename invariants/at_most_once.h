@@ -12,9 +12,9 @@
 
 namespace stampede {
 
-// A client's request is decided once, and no log holds it twice. Where a client has one request
-// outstanding, its decided request numbers must grow. Requests of number 0 are not operations of a
-// user and are not looked at.
+// A client's request is decided at most once, and no log holds it twice. If a client has only one
+// request outstanding, its decided request numbers must grow. Requests with number 0 are not user
+// operations and are ignored.
 template <class P>
 class AtMostOnce {
  public:
@@ -55,8 +55,8 @@ class AtMostOnce {
     std::uint64_t position = 0;
   };
 
-  // An entry just appended must not be in the log already: neither in the part that is not yet
-  // executed, nor in the decided part, where the client's latest place is known.
+  // Checks that a newly appended entry is not already in the log. Scans the part that is not yet
+  // executed, and looks up the client's latest position in the decided part.
   std::optional<Violation> CheckAppended(const Observation<P>& seen) const {
     const std::uint64_t last = seen.summary().last;
     if (last != seen.before.last + 1 || last <= seen.summary().committed) return std::nullopt;
@@ -81,7 +81,7 @@ class AtMostOnce {
                     {});
   }
 
-  // A client's latest decided request; where it may have several outstanding, each of them.
+  // latest_ has an entry per client, or per request if a client may have several outstanding.
   static constexpr bool kSeveral = MostOutstanding<P>() > 1;
   using Name = std::conditional_t<kSeveral, std::pair<std::uint64_t, std::uint64_t>, std::uint64_t>;
   static Name NameOf(std::uint64_t client, [[maybe_unused]] std::uint64_t request) {

@@ -1,4 +1,4 @@
-// What the clients asked and were answered, as they saw it. Linearizability judges this history.
+// The clients' invocations and answers, as the clients saw them. Linearizability checks them.
 #ifndef STAMPEDE_INVARIANTS_CLIENT_HISTORY_H_
 #define STAMPEDE_INVARIANTS_CLIENT_HISTORY_H_
 
@@ -14,8 +14,8 @@
 
 namespace stampede {
 
-// Grows by one entry for each invocation, one for each answer, and one where a client will never be
-// answered, in the order in which they happened. Of a very long run only the latest part is kept.
+// Records one event for each invocation, each answer and each operation that will never be
+// answered, in the order in which they happened. A very long run keeps only its latest events.
 template <class P>
 class ClientHistory {
  public:
@@ -34,7 +34,7 @@ class ClientHistory {
   struct Event {
     NodeId client;
     OperationNumber operation;
-    std::uint64_t step = 0;  // of the run
+    std::uint64_t step = 0;  // step number in the run
     Time at;
     std::variant<Invocation, Answer, Abandoned> what;
     STAMPEDE_FIELDS(Event, client, operation, step, at, what)
@@ -46,13 +46,13 @@ class ClientHistory {
     complete_ = true;
   }
 
-  // REQUIRES: the step is a client's.
+  // REQUIRES: a client took the step.
   void Learn(const Observation<P>& seen) {
     if (events_.size() >= kMost) {
       events_.erase(events_.begin(), events_.begin() + kMost / 2);
       complete_ = false;
     }
-    // Built in place: in some protocols gcc 12 takes a temporary's alternatives for uninitialized.
+    // Built in place: in some protocols gcc 12 wrongly warns that a temporary is uninitialized.
     const auto add = [&]<class What>(OperationNumber operation, What what) {
       Event& event = events_.emplace_back();
       event.client = seen.node;
@@ -89,7 +89,7 @@ class ClientHistory {
   // "7 asked, 5 done, open: c0#3 c1#4".
   std::string Describe() const {
     std::string text;
-    if (complete_) {  // each that is done is two events
+    if (complete_) {  // a finished operation has two events
       const std::size_t done = (events_.size() - open_.size()) / 2;
       text = std::to_string(done + open_.size()) + " asked, " + std::to_string(done) + " done, ";
     }

@@ -11,12 +11,11 @@
 
 namespace stampede {
 
-// The decided order itself is a linearization of the clients' history: the commit-order witness.
-// Every answer that a client gets is the specification's answer at the operation's decided place,
-// and an operation invoked after another was answered has a later place. Constant time per
-// operation. A history for which this fails may still be linearizable in another order, but not by
-// a protocol whose commit order is the order that counts. A read that is answered without a place
-// is left to linearizability.
+// Checks that the decided order itself is a linearization of the clients' history. Every answer
+// that a client gets must be the specification's answer at the operation's log position. An
+// operation invoked after another was answered must have a later position. Constant time per
+// operation. A history that fails may still be linearizable in another order, but that is wrong for
+// a protocol that promises commit order. Reads that bypass the log are left to Linearizability.
 template <class P>
 class CommitOrderWitness {
  public:
@@ -57,7 +56,7 @@ class CommitOrderWitness {
  private:
   using Request = typename OutstandingRequests<P>::Request;
 
-  // Records where the clients' current operations were decided.
+  // Records the log positions of the clients' newly decided operations.
   std::optional<Violation> Place(const Observation<P>& seen, const GhostState<P>& ghost) {
     while (seen_rows_ < ghost.decided.size()) {
       const auto& row = ghost.decided.at(++seen_rows_);
@@ -78,7 +77,7 @@ class CommitOrderWitness {
 
   std::optional<Violation> Answered(const Observation<P>& seen, const GhostState<P>& ghost,
                                     const Request& request, const ResultOf<P>& result) {
-    if (request.position == 0 && request.reads_only) return std::nullopt;  // linearizability judges
+    if (request.position == 0 && request.reads_only) return std::nullopt;  // see Linearizability
     if (request.position == 0 && ghost.decided.incomplete()) return std::nullopt;
     if (request.position == 0) {
       return Violated(kInfo, seen,

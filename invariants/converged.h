@@ -1,4 +1,4 @@
-// Whether replicas have come to the same state.
+// Tests whether replicas have converged to the same state.
 #ifndef STAMPEDE_INVARIANTS_CONVERGED_H_
 #define STAMPEDE_INVARIANTS_CONVERGED_H_
 
@@ -11,8 +11,8 @@
 
 namespace stampede {
 
-// Whether these replicas serve in one epoch and term, have executed all they hold, hold equally
-// much, and are in the same state.
+// Whether all `replicas` serve in the same epoch and term, have executed their whole logs, have
+// logs of equal length, and are in the same state.
 template <class P>
 bool LogsConverged(const Observation<P>& seen, ReplicaSet replicas) {
   const ReplicaSummary* first = nullptr;
@@ -44,8 +44,7 @@ bool StatesConverged(const Observation<P>& seen, ReplicaSet replicas) {
   return true;
 }
 
-// Whether the replicas have converged; always true of a protocol without a log and without a
-// StateDigest.
+// Whether the replicas have converged. Always true if P has neither a log nor a StateDigest.
 template <class P>
 bool Converged(const Observation<P>& seen, ReplicaSet replicas) {
   if constexpr (kHasLog<P>) {

@@ -1,5 +1,5 @@
-// What the group has decided so far: the operations in the order in which they were first executed
-// anywhere, run once through the specification.
+// The decided log: the operations in the order in which any replica first executed them. The
+// specification executes each of them once.
 #ifndef STAMPEDE_INVARIANTS_DECIDED_LOG_H_
 #define STAMPEDE_INVARIANTS_DECIDED_LOG_H_
 
@@ -13,33 +13,33 @@
 
 namespace stampede {
 
-// What the operations of P's log mean, written a second time without replicas. A specialization has
+// A second implementation of P's logged operations, without replicas. A specialization has
 //   void Start(const Cluster<P>&);
-//   std::string Execute(const typename P::LoggedOperation&);   // the next one; its answer
+//   std::string Execute(const typename P::LoggedOperation&);   // returns the answer
 //   std::uint64_t StateDigest() const;                         // as P::StateDigest of a replica
-//   std::uint64_t ClientsDigest() const;   // of what the replicas remember of clients
+//   std::uint64_t ClientsDigest() const;   // digest of what replicas remember about clients
 template <class P>
 struct SpecificationOf;
 
-// Needs of P what core/protocol.h lists for replicated logs: ChainAt, FirstHeld, OperationAt.
+// P must have the log functions that core/protocol.h lists: ChainAt, FirstHeld, OperationAt.
 //
-// A step may execute operations and drop them from its log at once. Then another replica's log says
-// what they were, if it is the same up to there. Where no replica holds them any more, nothing is
-// known of the log from there on: the run is undecided.
+// A replica may execute operations and drop them from its log in the same step. They are then read
+// from another replica whose log is equal up to that point. If no replica holds them any more, the
+// rest of the log is unknown and the run is undecided.
 //
-// Of a long run only the latest part is kept. A row goes when every replica has executed its
-// operation and many more.
+// A long run keeps only the latest rows. A row is dropped when every replica has executed its
+// operation and many later ones.
 template <class P>
 class DecidedLog {
  public:
   struct Row {
     std::uint64_t chain = 0;         // hash of the decided log up to here
-    std::uint64_t state_digest = 0;  // of the service, after this operation
+    std::uint64_t state_digest = 0;  // digest of the service after this operation
     std::uint64_t clients_digest = 0;
     typename P::LoggedOperation logged;
-    std::string result;      // what the specification answers
+    std::string result;      // the specification's answer
     NodeId by;               // the replica that executed it first
-    std::uint64_t step = 0;  // and when
+    std::uint64_t step = 0;  // the step in which it did so
   };
 
   void Start(const Cluster<P>& cluster) {
@@ -52,7 +52,7 @@ class DecidedLog {
     beginning_.clients_digest = specification_[0].ClientsDigest();
   }
 
-  // Records what the node that just stepped has executed before all others.
+  // Records the operations that the stepping replica is the first to execute.
   void Learn(const Observation<P>& seen) {
     const std::uint64_t known = std::min(seen.summary().committed, seen.summary().last);
     while (size() < known && !incomplete_) {
@@ -76,13 +76,13 @@ class DecidedLog {
   }
 
   std::uint64_t size() const { return size_; }
-  // Whether operations were executed that no replica could show: later ones are not recorded.
+  // Whether an executed operation was in no replica's log. Later operations are not recorded.
   bool incomplete() const { return incomplete_; }
-  // Whether there is a row of `position`. The beginning, position 0, always is there.
+  // Whether a row exists for `position`. Position 0, the initial state, always has one.
   bool Knows(std::uint64_t position) const {
     return position == 0 || (position > forgotten_ && position <= size());
   }
-  // REQUIRES: Knows(position). At position 0: what there is before all.
+  // REQUIRES: Knows(position). Row 0 is the state before any operation.
   const Row& at(std::uint64_t position) const {
     return position == 0 ? beginning_ : rows_[position - forgotten_ - 1];
   }
@@ -100,7 +100,7 @@ class DecidedLog {
  private:
   static constexpr std::size_t kKept = 1 << 15;
 
-  // A replica that holds the operation which the node that just stepped executed at `position`.
+  // A replica that holds the operation that the stepping replica executed at `position`, or null.
   static const typename P::Replica* HolderOf(std::uint64_t position, const Observation<P>& seen) {
     if constexpr (requires { P::FirstHeld(seen.replica()); }) {
       return HolderOfDropped(position, seen);
@@ -113,7 +113,7 @@ class DecidedLog {
     const std::uint64_t first = P::FirstHeld(seen.replica());
     if (first <= position) [[likely]]
       return &seen.replica();
-    // One that has crashed still shows what it held then.
+    // Crashed replicas count too: they keep the log that they had at the crash.
     for (const NodeId id : seen.all_replicas()) {
       const typename P::Replica& other = seen.replica(id);
       const std::uint64_t held = P::FirstHeld(other);
@@ -137,12 +137,12 @@ class DecidedLog {
   }
 
   std::vector<Row> rows_;
-  std::uint64_t forgotten_ = 0;  // rows that were, before those
-  std::uint64_t size_ = 0;       // both together
+  std::uint64_t forgotten_ = 0;  // number of rows dropped before rows_
+  std::uint64_t size_ = 0;       // forgotten_ + rows_.size()
   bool incomplete_ = false;
   Row beginning_;
-  // One. In a vector, since its type may be incomplete here: an invariant that reads this may stand
-  // above SpecificationOf<P> in its header.
+  // Has one element. A vector allows an incomplete type: a header may define an invariant that
+  // reads the decided log before it defines SpecificationOf<P>.
   std::vector<SpecificationOf<P>> specification_;
 };
 

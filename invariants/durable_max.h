@@ -1,5 +1,5 @@
-// The largest value that a node has sent, as far as it has left the node: a message behind a sync
-// leaves when the sync is done, and never where the node crashes before.
+// Tracks the largest value that a node has sent and that has really left the node. A message that
+// waits for a sync leaves when the sync is done, and never if the node crashes first.
 #ifndef STAMPEDE_INVARIANTS_DURABLE_MAX_H_
 #define STAMPEDE_INVARIANTS_DURABLE_MAX_H_
 
@@ -17,23 +17,23 @@
 
 namespace stampede {
 
-// The largest T that one node has sent; T() at first. REQUIRES: the node's tokens grow.
+// The largest T that one node has sent; T() at first. REQUIRES: the node's sync tokens grow.
 template <class T>
 class DurableMax {
  public:
-  // Whether it must see this step: others neither send, nor change what has left.
+  // Whether DurableMax must see this step. Other steps neither send nor release a message.
   template <class P>
   static bool Concerns(const Observation<P>& seen) {
     return seen.effects.Sends() || ConcernsDisk(seen);
   }
-  // Whether it must see this step even if the step sends nothing larger.
+  // Whether DurableMax must see this step even if the step sends no larger value.
   template <class P>
   static bool ConcernsDisk(const Observation<P>& seen) {
     return std::holds_alternative<Synced>(seen.input.event) ||
            std::holds_alternative<Boot<P>>(seen.input.event) || seen.effects.Syncs();
   }
 
-  // A step of the node begins. A new incarnation has sent only what had left the one before.
+  // Call first in each step. After a restart, only values that had left the node count as sent.
   template <class P>
   void Begin(const Observation<P>& seen) {
     if (std::holds_alternative<Boot<P>>(seen.input.event)) {
@@ -49,12 +49,12 @@ class DurableMax {
       waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(leave));
     }
   }
-  // An effect of that step, in order.
+  // Call for each effect of the step, in order.
   template <class Item>
   void Pass(const Item& item) {
     if (item.kind == EffectKind::kSync) latest_ = item.token;
   }
-  // The node sends `value`; `at_once`: past a sync under way.
+  // Records that the node sends `value`. With `at_once` the message does not wait for a sync.
   void Raise(const T& value, bool at_once = false) {
     if (said_ < value) said_ = value;
     if (at_once) {
@@ -68,9 +68,9 @@ class DurableMax {
     }
   }
 
-  // The largest that has left the node.
+  // The largest value that has left the node.
   const T& left() const { return left_; }
-  // The largest that this incarnation has sent, or that has left an earlier one.
+  // The largest value that this incarnation has sent, or that has left an earlier one.
   const T& latest() const { return said_; }
 
   void AddTo(Hasher& hasher) const {
@@ -86,12 +86,12 @@ class DurableMax {
  private:
   struct Waiting {
     SyncToken behind;
-    T value{};  // the largest sent up to there
+    T value{};  // the largest value sent before the next sync
   };
 
   T left_{};
   T said_{};
-  absl::InlinedVector<Waiting, 2> waiting_;  // in order
+  absl::InlinedVector<Waiting, 2> waiting_;  // in the order of their syncs
   SyncToken latest_;
   SyncToken done_;
 };

@@ -15,10 +15,10 @@
 
 namespace stampede {
 
-// Where a replica's term is durable before it is named, no incarnation starts
-// below a term that an earlier one has named. Needs of P: static bool KeepsTerm(const Cluster<P>&).
-// What is sent at once promises no epoch that is still being written: a leader of Raft may know
-// that a change of its group is committed, on the disks of others, before its own holds it.
+// For protocols that make a term durable before they send a message in it: a replica never restarts
+// in a term below one in which it has sent. P must have static bool KeepsTerm(const Cluster<P>&). A
+// message sent with SendNow does not promise an epoch that is still being written. A Raft leader
+// may know that the others' disks have committed a group change before its own disk holds it.
 template <class P>
 class DurableTerm {
  public:

@@ -12,7 +12,7 @@
 
 namespace stampede {
 
-// A term has one leader, ever. Two replicas may lead at the same moment, but not the same term.
+// A term never has two leaders. Two replicas may lead at the same moment, but in different terms.
 template <class P>
 class ElectionSafety {
  public:

@@ -6,20 +6,20 @@
 //   static constexpr Scope kScope;
 //   // A step was taken.
 //   std::optional<Violation> After(const Observation<P>&, const GhostState<P>&);
-// After() is called in order after every step of the run that its scope covers, and costs no more
-// than what the step changed. The first violation ends the run. One that must see many steps, few
-// of which concern it, may have `bool Concerns(seen, ghost) const`, which is cheap and asked first:
-// `seen.effects.SendsAnyOf<Vote>()`, or `seen.summary().last != seen.before.last`.
-// An invariant that may have to give up also has `bool undecided() const`: whether it did in this
-// run. One that asks nothing of some protocols says so by `static constexpr bool kAsks`, and is not
-// listed for those. One that keeps something worth to be seen in a report or a debugger may say
-// what that is now, in a few words, by `std::string Describe(const GhostState<P>&) const`; hunts
-// never ask for it.
+// After() is called, in order, after every step that kScope covers. Its cost must be bounded by
+// what the step changed. The first violation ends the run. These members are optional:
+// - `bool Concerns(seen, ghost) const`: a cheap filter, called before After(). Examples:
+//   `seen.effects.SendsAnyOf<Vote>()`, `seen.summary().last != seen.before.last`.
+// - `bool undecided() const`: whether the invariant gave up checking in this run.
+// - `static constexpr bool kAsks`: false if the invariant does not apply to P; List() omits it.
+// - `std::string Describe(const GhostState<P>&) const`: a few words on its current state,
+//   for reports and the debugger. Hunts never call it.
 //
-// An exhaustive search (explore/) must know what an invariant remembers of a run. One with data
-// members adds that by `void AddTo(Hasher&) const`. `static constexpr bool kFollowsGhostState =
-// true` says that all else that it remembers follows from the ghost state. One that has neither is
-// taken to remember all that it has seen, in order: that is right, and makes many more states.
+// An exhaustive search (explore/) must know what an invariant remembers about a run. An invariant
+// with data members hashes them in `void AddTo(Hasher&) const`. `static constexpr bool
+// kFollowsGhostState = true` declares that all its other data follows from the ghost state. With
+// neither member, the search assumes that the invariant remembers every step that it has seen, in
+// order. That is sound, but gives many more states.
 #ifndef STAMPEDE_INVARIANTS_INVARIANT_H_
 #define STAMPEDE_INVARIANTS_INVARIANT_H_
 
@@ -37,9 +37,9 @@ namespace stampede {
 
 // Which steps an invariant must see.
 enum class Scope {
-  kState,     // a replica's, where they changed what P::Observe shows: the claim is about states
-  kReplicas,  // all of a replica's: the claim is about what it sends, too
-  kAll,       // all of every node's, clients too
+  kState,     // replica steps that change the result of P::Observe: for claims about states
+  kReplicas,  // all replica steps: for claims that are also about sent messages
+  kAll,       // all steps, including those of clients
 };
 
 struct InvariantInfo {
@@ -47,11 +47,11 @@ struct InvariantInfo {
   std::string_view claim;  // what must hold, one sentence
 };
 
-// In place of the decided log of a protocol that has none.
+// Replaces the decided log if the protocol has no log.
 struct NoLog {};
 
-// Ghost state: facts about a run that no node of it knows, kept for the invariants to judge by. All
-// invariants of a run share it.
+// Ghost state: facts about a run that none of its nodes knows. All invariants of the run share it
+// and check against it.
 template <class P, bool = kHasLog<P>>
 struct GhostState {
   NoLog decided;

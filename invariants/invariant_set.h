@@ -20,7 +20,7 @@
 
 namespace stampede {
 
-// The type in which P shows invariants a replica's state; empty where P has none.
+// P::ObservableState, the part of a replica that invariants look at; an empty type if P has none.
 template <class P>
 struct ObservableStateOf {
   struct Type {};
@@ -33,16 +33,16 @@ struct ObservableStateOf<P> {
   using Type = typename P::ObservableState;
 };
 
-// The invariants `Is` on protocol P, in the order in which they are asked, and liveness. Where one
-// step breaks several, the first of them is reported.
+// Checks the invariants `Is` of protocol P in the order given, and then liveness. If one step
+// violates several invariants, the first is reported.
 template <class P, class... Is>
 class InvariantSet {
  public:
-  // What a protocol asserts by Effects::Assert; a violation is named after the claim that failed.
+  // Stands for the protocol's Effects::Assert calls. A violation is named after the failed claim.
   static constexpr InvariantInfo kAssertions = {"assertions",
                                                 "what a step of the protocol asserts holds"};
 
-  // Those that ask something of P.
+  // The invariants that apply to P.
   static std::vector<InvariantInfo> List() {
     std::vector<InvariantInfo> list;
     (List<Is>(list), ...);
@@ -51,9 +51,8 @@ class InvariantSet {
     return list;
   }
 
-  // Does not check the invariant called `name` in all runs to come. False when there is none. The
-  // claim of an assertion, which is a sentence of more than one word, disables that assertion
-  // alone.
+  // Disables the invariant `name` in all later runs. Returns false if there is no such invariant. A
+  // name with a space is taken as the claim of an assertion, and disables only that assertion.
   bool Disable(std::string_view name) {
     if (name == kAssertions.name) return assertions_off_ = true;
     if (name.find(' ') != std::string_view::npos) {
@@ -66,7 +65,7 @@ class InvariantSet {
     return found;
   }
 
-  // The names of those that are not checked.
+  // The names of the disabled invariants and assertions.
   std::vector<std::string> disabled() const {
     std::vector<std::string> names = claims_off_;
     if (assertions_off_) names.emplace_back(kAssertions.name);
@@ -84,7 +83,7 @@ class InvariantSet {
     liveness_.Start(demand);
   }
 
-  // Whether everything still holds after the step; if not, violation() says what does not.
+  // Whether all invariants hold after the step. If not, violation() describes the failure.
   bool CheckAfterStep(const Observation<P>& seen) {
     const Scope scope = ScopeOf(seen);
     if constexpr (kHasLog<P>) {
@@ -106,7 +105,7 @@ class InvariantSet {
   bool halted() const { return liveness_.halted(); }
   bool at_rest() const { return liveness_.at_rest(); }
 
-  // Whether some invariant gave up looking in this run, and could not say that it holds.
+  // Whether some invariant gave up in this run without a verdict.
   bool undecided() const {
     if constexpr (kHasLog<P>) {
       if (ghost_.decided.incomplete()) return true;
@@ -115,7 +114,7 @@ class InvariantSet {
                       invariants_);
   }
 
-  // The run has come to an end in which this client waits and nothing will ever happen any more.
+  // Call when `client` still waits but the run has no events left. Reports a progress violation.
   std::optional<Violation> CheckStuck(NodeId client, std::uint64_t step, Time now) const {
     if (!liveness_.Demands(Liveness<P>::kProgress)) return std::nullopt;
     return Violation{
@@ -128,7 +127,7 @@ class InvariantSet {
   }
   const GhostState<P>& ghost() const { return ghost_; }
 
-  // All that is remembered of a run, for a search that goes from state to state (explore/).
+  // Everything that the set remembers about a run. An exhaustive search saves and loads it.
   struct Memory {
     GhostState<P>& ghost;
     std::vector<std::optional<typename ObservableStateOf<P>::Type>>& observed;
@@ -136,9 +135,9 @@ class InvariantSet {
   };
   Memory memory() { return {ghost_, observed_, invariants_}; }
 
-  // For people who look at a run: what the ghost state is now ("decided", "operations"), what the
-  // invariants by name say that they keep, and how far healing is ("healing"). Each has its place,
-  // also where there is nothing to say.
+  // Named facts for people who inspect a run: the ghost state ("decided", "operations"), the state
+  // of each invariant that has Describe(), and the progress of healing ("healing"). An entry is
+  // present even if its text is empty.
   std::vector<std::pair<std::string, std::string>> Describe() const {
     std::vector<std::pair<std::string, std::string>> facts;
     if constexpr (kHasLog<P>) {
@@ -169,7 +168,7 @@ class InvariantSet {
     list.push_back(I::kInfo);
   }
 
-  // The widest kind of invariant that need not look at this step is one narrower than this.
+  // The narrowest scope that covers this step. Invariants with a narrower kScope skip the step.
   Scope ScopeOf(const Observation<P>& seen) {
     if (seen.node.is_client()) return Scope::kAll;
     if constexpr (!requires { typename P::ObservableState; }) {
@@ -187,7 +186,7 @@ class InvariantSet {
     return Scope::kState;
   }
 
-  // The invariants are silent about this step, and say more where they are not.
+  // Called only if no invariant is violated by this step, because an invariant gives more detail.
   bool IsAssertionBroken(const Observation<P>& seen) {
     const std::string claim(seen.effects.failed_claim());
     const auto off = std::find(claims_off_.begin(), claims_off_.end(), claim);

@@ -6,10 +6,10 @@
 
 namespace stampede {
 
-// A protocol names its own as `using Invariants = InvariantSet<P, ...>`. Where the protocol's
-// header includes nothing of invariants, as ours do not, a specialization beside them does, as
-// `using Type = InvariantSet<P, ...>`. Without either, what a protocol asserts in its steps and
-// what must happen after healing are checked.
+// A protocol names its invariants with `using Invariants = InvariantSet<P, ...>`. If its header
+// does not include invariants/, as with the shipped protocols, specialize this template beside the
+// invariants with `using Type = InvariantSet<P, ...>`. Without either, only the protocol's
+// assertions and liveness are checked.
 template <class P>
 struct InvariantsOf {
   using Type = InvariantSet<P>;

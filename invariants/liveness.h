@@ -1,4 +1,4 @@
-// What must happen once all faults have ended.
+// The liveness invariants: what must happen after a run has healed.
 #ifndef STAMPEDE_INVARIANTS_LIVENESS_H_
 #define STAMPEDE_INVARIANTS_LIVENESS_H_
 
@@ -24,16 +24,16 @@ inline constexpr std::string_view kConvergenceName = "convergence";
 inline constexpr std::string_view kStabilityName = "stability";
 inline constexpr std::string_view kDutiesName = "duties";
 
-// Whether the invariant of that name is about what must happen once a run has healed.
+// Whether `invariant` names a liveness invariant.
 constexpr bool IsOfLiveness(std::string_view invariant) {
   return invariant == kProgressName || invariant == kConvergenceName ||
          invariant == kStabilityName || invariant == kDutiesName;
 }
 
 // Within a bound after healing, every pending operation is answered ("progress"), and the replicas
-// converge ("convergence") and have done what they must ("duties"). While faults last, this is
-// asked of the replicas that the protocol promises progress of (core/progress.h), and their terms
-// and leaders come to rest ("stability").
+// converge ("convergence") and finish their pending work ("duties"). Under lasting faults this
+// applies only to the replicas for which the protocol promises progress (core/progress.h). Their
+// terms and leaders must then also stop changing ("stability").
 template <class P>
 class Liveness {
  public:
@@ -48,7 +48,7 @@ class Liveness {
   static constexpr InvariantInfo kDuties = {kDutiesName,
                                             "after healing every duty of a replica ends"};
 
-  // Those that ask something of P.
+  // The liveness invariants that apply to P.
   static std::vector<InvariantInfo> List() {
     std::vector<InvariantInfo> list;
     if (kHasClients<P>) list.push_back(kProgress);
@@ -58,7 +58,7 @@ class Liveness {
     return list;
   }
 
-  // Stops demanding one of them in all runs to come. False where `name` is none.
+  // Disables a liveness invariant in all later runs. Returns false if `name` is not one.
   bool Disable(std::string_view name) {
     if (!IsOfLiveness(name)) return false;
     off_.emplace_back(name);
@@ -78,7 +78,7 @@ class Liveness {
     at_rest_ = false;
   }
 
-  // `changed` is false where the step left as they were all states that invariants look at.
+  // `changed` is false if the step changed no state that invariants observe.
   std::optional<Violation> After(const Observation<P>& seen, bool changed) {
     if (!seen.healed) return std::nullopt;
     if (!healed_at_.has_value()) Begin(seen);
@@ -88,7 +88,7 @@ class Liveness {
       at_rest_ = seen.clients_done && Converged(seen, core_) && !FindDuty(seen).has_value();
     }
     settled_ = at_rest_ && seen.now >= last_change_ + calm_;
-    // A group that has lost too much to go on makes no progress long before the bound.
+    // Detect long before the bound that the group has lost too much to make progress.
     const Duration patience = Duration(bound_.microseconds() / 8);
     if (!settled_ && seen.now > *healed_at_ + patience) {
       if (!Demands(Missed(seen)) || PromisesNothing(seen)) settled_ = halted_ = true;
@@ -97,15 +97,15 @@ class Liveness {
     return Report(seen);
   }
 
-  // Nothing is left to wait for: all is demanded and done, or the group has halted.
+  // Whether the run can end: all demands are met, or the group has halted.
   bool settled() const { return settled_; }
-  // More replicas are down, cut off or without memory than the protocol promises to survive, and it
-  // makes no progress, as it should.
+  // Whether the group has stopped with good reason: more replicas are down, cut off or without
+  // memory than the protocol promises to survive.
   bool halted() const { return halted_; }
-  // All is done, but it is to be seen whether terms and leaders stay as they are.
+  // Whether all demands are met, except perhaps that terms and leaders must stay stable for longer.
   bool at_rest() const { return at_rest_; }
 
-  // "" before healing.
+  // The progress of healing in a few words; "" before healing.
   std::string Describe() const {
     if (!healed_at_.has_value()) return "";
     const std::string until = ShowMilliseconds(*healed_at_ + bound_);
@@ -122,7 +122,7 @@ class Liveness {
   };
   void Begin(const Observation<P>& seen) {
     healed_at_ = last_change_ = seen.now;
-    // Where not everybody can lead, terms pass by until the turn of one that can has come.
+    // If some replicas cannot lead, terms pass until it is the turn of a replica that can.
     if (seen.connectivity->anything_lasts() && !progress_demanded_) bound_ = bound_ * 2;
     watched_ = seen.connectivity->anything_lasts() && kHasSummary<P> && Demands(kStability);
     changes_ = 0;
@@ -134,14 +134,14 @@ class Liveness {
     FindReplicas(seen);
   }
 
-  // Whether the replica has got another group, the lead, or its memory back.
+  // Whether the step changed the replica's epoch, or whether it leads, or whether it is recovering.
   static bool HasMoved(const Observation<P>& seen) {
     return !seen.node.is_client() && (seen.before.epoch != seen.summary().epoch ||
                                       seen.before.leading != seen.summary().leading ||
                                       seen.before.recovering != seen.summary().recovering);
   }
 
-  // Of which replicas progress is asked.
+  // Finds the replicas that must make progress.
   void FindReplicas(const Observation<P>& seen) {
     up_ = seen.up;
     recovering_ = Recovering(seen.summaries, seen.up);
@@ -159,8 +159,7 @@ class Liveness {
     highest_ = std::max(highest_, std::pair(now.epoch, now.term));
     last_change_ = seen.now;
     changed_ = seen.node;
-    // With each change they must stay as they are for twice as long, as protocols wait longer and
-    // longer.
+    // Each change doubles the required stable time, because protocols back off.
     constexpr int kMostDoublings = 5;
     if (watched_ && changes_++ < kMostDoublings) calm_ = calm_ * 2;
   }
@@ -169,7 +168,7 @@ class Liveness {
     NodeId node;
     std::string_view what;
   };
-  // Of those that must make progress, and those that nothing keeps from any other.
+  // A pending duty of a replica that must make progress or is in touch with all running replicas.
   std::optional<Duty> FindDuty(const Observation<P>& seen) const {
     if constexpr (kHasDuties) {
       if (!Demands(kDuties)) return std::nullopt;
@@ -184,8 +183,8 @@ class Liveness {
     return std::nullopt;
   }
 
-  // Whether the replica takes itself for a member of a group whose place another has taken. One
-  // that does not hear of that will never do what a replaced replica must.
+  // Whether the replica believes that it is a member of a group that a newer epoch has replaced.
+  // Until it learns of that epoch, it cannot do the duties of a replaced replica.
   bool MissesEpoch(const Observation<P>& seen, NodeId id) const {
     if constexpr (requires { P::MembersOf(seen.replicas[0]); }) {
       const ReplicaSummary& summary = seen.summary(id);
@@ -197,7 +196,7 @@ class Liveness {
     return false;
   }
 
-  // What keeps the run from being settled.
+  // The invariant that keeps the run from being settled.
   InvariantInfo Missed(const Observation<P>& seen) const {
     if (!seen.clients_done) return kProgress;
     if (seen.now < last_change_ + calm_) return kStability;
@@ -239,7 +238,7 @@ class Liveness {
   std::vector<std::string> ShowReplicas(const Observation<P>& seen) const {
     std::vector<std::string> details;
     for (const NodeId id : seen.all_replicas()) {
-      // Without a summary of its own, a replica's state is what there is to see.
+      // If P has no summary, show the replica's whole state.
       const std::string shown = [&] {
         if constexpr (kHasSummary<P>) {
           return Show(seen.summary(id));
@@ -267,14 +266,14 @@ class Liveness {
   bool at_rest_ = false;
   std::vector<std::string> off_;
 
-  ReplicaSet up_;  // when the next were found
+  ReplicaSet up_;  // the replicas that were up at the last FindReplicas()
   ReplicaSet recovering_;
   ReplicaSet core_;      // the replicas that must make progress
-  ReplicaSet attached_;  // and those in touch with all of them
+  ReplicaSet attached_;  // core_ and the replicas in touch with all of it
   bool watched_ = false;
-  Duration calm_;     // how long terms and leaders must stay as they are
-  Time last_change_;  // of the highest term or of a leader, or when the run healed
-  NodeId changed_;    // whose it was
+  Duration calm_;     // how long terms and leaders must stay unchanged
+  Time last_change_;  // when the highest term or a leader last changed, or the run healed
+  NodeId changed_;    // the replica that made that change
   int changes_ = 0;
   std::pair<std::uint64_t, std::uint64_t> highest_;  // epoch and term
 };

@@ -11,8 +11,8 @@
 
 namespace stampede {
 
-// No replica executes at a place in the log anything but what was first executed there.
-// Compares one chain hash per step: equal at n, equal everywhere up to n.
+// At each log position, every replica executes the operation that was first executed there. One
+// chain hash is compared per step: hashes that are equal at n imply equal logs up to n.
 template <class P>
 class LogAgreement {
  public:
@@ -24,18 +24,18 @@ class LogAgreement {
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     const std::uint64_t committed = seen.summary().committed;
-    if (committed > seen.summary().last) return std::nullopt;  // monotone-numbers says so
-    if (!ghost.decided.Knows(committed)) return std::nullopt;  // long ago, and checked then
+    if (committed > seen.summary().last) return std::nullopt;  // MonotoneNumbers reports this
+    if (!ghost.decided.Knows(committed)) return std::nullopt;  // an old position, checked earlier
     if (P::ChainAt(seen.replica(), committed) == ghost.decided.ChainAt(committed)) {
       return std::nullopt;
     }
     const auto agrees = [&](std::uint64_t place) {
       return P::ChainAt(seen.replica(), place) == ghost.decided.ChainAt(place);
     };
-    std::uint64_t first = P::FirstHeld(seen.replica());  // the first place that differs
+    std::uint64_t first = P::FirstHeld(seen.replica());  // will be the first position that differs
     while (first <= committed && !ghost.decided.Knows(first)) ++first;
     if (first > committed || (ghost.decided.Knows(first - 1) && !agrees(first - 1))) {
-      // Its log no longer shows which place that is.
+      // The replica has dropped the first differing position from its log.
       const std::string dropped = std::to_string(std::min(first - 1, committed));
       return Violated(kInfo, seen,
                       seen.node.ToString() + " executed other operations up to " + dropped +

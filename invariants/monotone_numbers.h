@@ -9,8 +9,8 @@
 
 namespace stampede {
 
-// A replica's epoch, the term in its epoch, and its commit number never go back, and it has
-// executed no more than it holds.
+// A replica's epoch, its term within an epoch, and its commit number never decrease. The replica
+// never executes more operations than its log holds.
 template <class P>
 class MonotoneNumbers {
  public:

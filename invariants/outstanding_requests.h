@@ -1,4 +1,4 @@
-// Where the requests that stand for clients' operations are decided in the log.
+// Tracks the log positions at which the requests for clients' operations are decided.
 #ifndef STAMPEDE_INVARIANTS_OUTSTANDING_REQUESTS_H_
 #define STAMPEDE_INVARIANTS_OUTSTANDING_REQUESTS_H_
 
@@ -13,18 +13,17 @@
 
 namespace stampede {
 
-// A client's requests, as long as they are outstanding, and the latest that were given up: the log
-// may still decide those. For protocols with a log; elsewhere it is empty. Constant time for each
-// operation.
+// Keeps each client's outstanding requests, and the latest given-up requests, which the log may
+// still decide. Only for protocols with a log; otherwise it is empty. Constant time per operation.
 template <class P>
 class OutstandingRequests {
  public:
   struct Request {
     OperationNumber number;
     typename P::RequestId id;
-    std::uint64_t floor = 0;     // the highest place of an operation answered before it was invoked
-    std::uint64_t position = 0;  // where it was decided; 0: not yet
-    bool reads_only = false;     // it may be answered without a place
+    std::uint64_t floor = 0;     // highest position answered before this request was invoked
+    std::uint64_t position = 0;  // position in the decided log; 0: not decided yet
+    bool reads_only = false;     // it may be answered without a log position
     bool done = true;
   };
 
@@ -33,7 +32,7 @@ class OutstandingRequests {
     given_up_.clear();
   }
 
-  // Takes in what a client was asked to do. REQUIRES: a client took the step.
+  // Records a client's invocation or restart. REQUIRES: a client took the step.
   void Learn(const Observation<P>& seen, std::uint64_t latest_answered) {
     auto& requests = Of(seen.node.index());
     if (std::holds_alternative<Boot<P>>(seen.input.event)) {
@@ -58,7 +57,7 @@ class OutstandingRequests {
              false};
   }
 
-  // The request of this name that has no place yet; nullptr where no client asked for it lately.
+  // The undecided request with this id; nullptr if the client has not made it recently.
   Request* Undecided(std::size_t client, const typename P::RequestId& id) {
     for (Request& request : Of(client)) {
       if (request.id == id && request.position == 0) return &request;
@@ -70,8 +69,8 @@ class OutstandingRequests {
     return nullptr;
   }
 
-  // The request of an operation that its client is done with, in the step seen; nullptr where none
-  // is outstanding, which is the protocol's fault and reported as such.
+  // Marks the request of operation `number` as done and returns it. Returns nullptr if the
+  // operation is not outstanding; that is a protocol error and is reported elsewhere.
   const Request* Finish(const Observation<P>& seen, OperationNumber number) {
     for (Request& request : Of(seen.node.index())) {
       if (request.number != number || request.done) continue;
@@ -81,7 +80,7 @@ class OutstandingRequests {
     return nullptr;
   }
 
-  // Those that matter from here on.
+  // Hashes only the requests that can still affect later checks.
   void AddTo(Hasher& hasher) const {
     const auto add = [&hasher](std::size_t client, const Request& request) {
       if (request.done && request.position != 0) return;
@@ -89,7 +88,7 @@ class OutstandingRequests {
            {std::uint64_t{client}, request.number.value(), request.floor, request.position}) {
         hasher.Add(part);
       }
-      // A client that restarts is done with its operation, and names the next one differently.
+      // A restarted client is done with its operation, and gives the next one a different id.
       hasher.Add(std::uint64_t{request.done});
       if constexpr (requires { Mix(request.id.client, request.id.request); }) {
         hasher.Add(Mix(request.id.client, request.id.request));
@@ -111,8 +110,8 @@ class OutstandingRequests {
     std::size_t client;
     Request request;
   };
-  // More than the clients of a usual run can give up. The oldest may still stand in a log: if it is
-  // forgotten and then decided, the log explains no read of it, and a costly search begins.
+  // More than the clients of a usual run can give up. The oldest request may still be in a log. If
+  // it is forgotten and then decided, the log explains no read of it, and a costly search begins.
   static constexpr std::size_t kMostGivenUp = 1024;
 
   std::vector<std::vector<Request>> clients_;

@@ -1,4 +1,4 @@
-// How the operations of the services in core/kv read to the linearizability checker.
+// Translates the operations of the services in core/kv for the linearizability checker.
 #ifndef STAMPEDE_INVARIANTS_SERVICE_HISTORY_H_
 #define STAMPEDE_INVARIANTS_SERVICE_HISTORY_H_
 
@@ -14,7 +14,7 @@
 
 namespace stampede {
 
-// For a HistoryOf<P>, which adds the model: the store or the accumulator.
+// A base for HistoryOf<P>. The derived class adds Model(): the store or the accumulator.
 struct ServiceHistory {
   static bool Asked(const Payload& operation, linearizability::History& history,
                     linearizability::Event& asked) {

@@ -9,9 +9,8 @@
 
 namespace stampede {
 
-// The service's state is what the decided operations, each executed once, make of it. Catches
-// what log agreement cannot see: an operation executed twice, or a service that is not
-// deterministic.
+// A replica's service state equals the result of executing each decided operation once. This
+// catches what LogAgreement cannot: an operation executed twice, or a nondeterministic service.
 template <class P>
 class StateAgreement {
  public:
@@ -23,8 +22,8 @@ class StateAgreement {
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     const std::uint64_t committed = seen.summary().committed;
-    if (committed > ghost.decided.size()) return std::nullopt;  // monotone-numbers says so
-    if (!ghost.decided.Knows(committed)) return std::nullopt;   // long ago, and checked then
+    if (committed > ghost.decided.size()) return std::nullopt;  // MonotoneNumbers reports this
+    if (!ghost.decided.Knows(committed)) return std::nullopt;   // an old position, checked earlier
     const std::uint64_t digest = P::StateDigest(seen.replica());
     if (digest == ghost.decided.StateAt(committed)) return std::nullopt;
     const std::string position = std::to_string(committed);

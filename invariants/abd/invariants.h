@@ -1,4 +1,4 @@
-// The invariants of the atomic register: what its clients see.
+// The invariants of the atomic register (ABD). They check only what its clients see.
 #ifndef STAMPEDE_INVARIANTS_ABD_INVARIANTS_H_
 #define STAMPEDE_INVARIANTS_ABD_INVARIANTS_H_
 

@@ -13,23 +13,23 @@
 
 namespace stampede::raft {
 
-// Whether a log holds the first `index` entries of `original`, as far as can be told. REQUIRES:
-// index <= original.last().
+// Whether `log` holds the first `index` entries of `original`. Entries that either log has dropped
+// count as equal. REQUIRES: index <= original.last().
 inline bool HoldsCopy(const Log& log, const Log& original, Index index) {
   if (log.last() < index) return false;
   if (index.value() < log.dropped() || index.value() < original.dropped()) return true;
   return log.ChainAt(index.value()) == original.ChainAt(index.value());
 }
 
-// Whether a disk has lost what it held: then nothing can be said of what it should hold.
+// Whether a replica's disk has lost its contents. The invariants then expect nothing of the disk.
 template <class P>
 bool IsDiskLost(const Observation<P>& seen, NodeId id) {
   const Record& disk = seen.disks[id.index()];
   return disk.lost || (!disk.started && seen.cluster.config.disks_fail);
 }
 
-// What a leader counts as a copy is one: it is on the follower's disk, and the follower keeps it as
-// long as it follows.
+// Every entry that a leader counts as replicated to a follower is on that follower's disk. The
+// follower keeps the entry as long as it follows that leader.
 template <class P>
 class Copies {
  public:
@@ -73,7 +73,7 @@ class Copies {
       if (match < before) return Report(seen, seen.node, id, before, "has acknowledged them");
       before = match;
       const Record& disk = seen.disks[id.index()];
-      if (disk.term > leader.term || IsDiskLost(seen, id)) continue;  // it may follow another now
+      if (disk.term > leader.term || IsDiskLost(seen, id)) continue;  // may have a new leader
       if (match > leader.log.last() || !HoldsCopy(disk.log, leader.log, match)) {
         return Report(seen, seen.node, id, match, "does not hold them on its disk");
       }

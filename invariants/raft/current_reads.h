@@ -12,8 +12,8 @@
 
 namespace stampede::raft {
 
-// A read sees all that was committed when its client asked, be it about this key or another, and
-// whether or not a client knows of it. So this sees a stale read that happens to do no harm.
+// A read sees every entry that was committed when its client invoked it, whatever the entry's key
+// and whether or not any client knows of it. So this also catches stale reads that did no harm.
 template <class P>
 class CurrentReads {
  public:
@@ -64,9 +64,9 @@ class CurrentReads {
  private:
   struct Asked {
     RequestId request;
-    std::uint64_t committed = 0;  // so many entries, when it was asked; 0: it does not read
+    std::uint64_t committed = 0;  // entries committed at the invocation; 0 if it is not a read
   };
-  std::vector<Asked> asked_;  // by client: its latest
+  std::vector<Asked> asked_;  // the latest request of each client
 };
 
 }  // namespace stampede::raft

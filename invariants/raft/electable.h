@@ -1,4 +1,4 @@
-// Who could win an election, if one were held now.
+// Helpers that decide which replicas could win an election now.
 #ifndef STAMPEDE_INVARIANTS_RAFT_ELECTABLE_H_
 #define STAMPEDE_INVARIANTS_RAFT_ELECTABLE_H_
 
@@ -8,7 +8,7 @@
 
 namespace stampede::raft {
 
-// The replicas whose votes the log of `candidate` would win, each by what is on its disk.
+// The replicas that would vote for `candidate`, judged by the logs on their disks.
 template <class P>
 ReplicaSet WouldVoteFor(const Observation<P>& seen, NodeId candidate) {
   ReplicaSet voters;
@@ -20,7 +20,7 @@ ReplicaSet WouldVoteFor(const Observation<P>& seen, NodeId candidate) {
   return voters;
 }
 
-// Whether the replica votes, or has a vote until its removal is committed.
+// Whether the replica may be a candidate: it is a voter, or its removal is not yet committed.
 template <class P>
 bool MayStand(const Observation<P>& seen, NodeId candidate) {
   const Replica& replica = seen.replica(candidate);

@@ -12,8 +12,8 @@
 
 namespace stampede::raft {
 
-// Sees where a replica does its part to replace a leader that is well, since the leader falls only
-// when others do theirs, too.
+// Reports any single replica that helps to depose a healthy leader. The leader itself would fall
+// only if several replicas made the same mistake.
 template <class P>
 class HealthyLeader {
  public:
@@ -66,8 +66,8 @@ class HealthyLeader {
   }
 
  private:
-  // A later leader may have replaced entries that the successor had acknowledged. No sender can
-  // know that, and the successor ignores it (scenarios/raft/deposed-leader-hands-over.json).
+  // A later leader may have replaced entries that the successor had acknowledged. The old leader
+  // cannot know that, and the successor ignores it (scenarios/raft/deposed-leader-hands-over.json).
   static bool LacksTheLog(const Observation<P>& seen, NodeId successor) {
     const Record& disk = seen.disks[successor.index()];
     const Replica& leader = seen.replica();

@@ -26,7 +26,7 @@
 
 namespace stampede {
 
-// Those that see a mistake at once come first; those that see only what follows from it come last.
+// Invariants that detect a mistake directly come before those that detect only its consequences.
 template <class P, class... More>
 using RaftInvariantsOf =
     InvariantSet<P, raft::Votes<P>, ElectionSafety<P>, DurableTerm<P>, raft::HealthyLeader<P>,
@@ -40,8 +40,8 @@ template <>
 struct InvariantsOf<Raft> {
   using Type = RaftInvariants;
 };
-// No model says how the operations of another machine read in a history. The order of the log, and
-// current reads, judge its answers.
+// A user's state machine has no linearizability model. Its answers are checked by the log order and
+// by CurrentReads.
 template <class Machine>
 struct InvariantsOf<RaftOf<Machine>> {
   using Type = RaftInvariantsOf<RaftOf<Machine>>;

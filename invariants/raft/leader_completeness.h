@@ -20,11 +20,11 @@
 
 namespace stampede::raft {
 
-// The paper, figure 3: who leads has all that was committed in earlier terms. This sees a loss
-// coming: no log may lose what was committed by its term, a majority holds it on its disks when it
-// is committed, and nobody who lacks it could be elected now.
+// Leader Completeness (Raft paper, figure 3): a leader holds every entry committed in earlier
+// terms. Three more checks detect a loss early. No log loses an entry committed up to its term. A
+// majority has an entry on disk when it is committed. No replica that lacks it could be elected.
 //
-// A log may lose what was committed in a later term, by others:
+// A log may lose an entry that other replicas committed in a later term:
 //   1. r0 leads term 1 and appends a, which r1 gets. r4 leads term 2 and appends b.
 //   2. r1 leads term 3. r1, r2 and r3 hold a and commit it. r0 and r4 know of nothing.
 //   3. r4 sends b to r0, which removes a.
@@ -49,7 +49,7 @@ class LeaderCompleteness {
       committed_[seen.node.index()] = replica.commit;
     }
     const Index before = std::exchange(committed_[seen.node.index()], replica.commit);
-    if (replica.commit > replica.log.last()) return std::nullopt;  // an assertion says so
+    if (replica.commit > replica.log.last()) return std::nullopt;  // an assertion reports this
     if (std::uint64_t& held = held_[seen.node.index()]; !Holds(replica.log, held, ghost)) {
       held = std::min(held, DecidedBefore(replica.term + 1));
       if (!Holds(replica.log, held, ghost)) {
@@ -91,7 +91,7 @@ class LeaderCompleteness {
   }
 
  private:
-  // What a log has dropped was committed.
+  // Whether `log` holds the decided entries up to `index`. Dropped entries count as held.
   static bool Holds(const Log& log, std::uint64_t index, const GhostState<P>& ghost) {
     if (log.size() < index) return false;
     if (log.dropped() > index || !ghost.decided.Knows(index)) return true;

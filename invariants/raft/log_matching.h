@@ -15,7 +15,7 @@
 
 namespace stampede::raft {
 
-// The paper, figure 3. The end of each log is compared with what was first seen at that place.
+// Log Matching (Raft paper, figure 3). Compares each log with the first one seen that ended alike.
 template <class P>
 class LogMatching {
  public:

@@ -11,9 +11,9 @@
 
 namespace stampede::raft {
 
-// While the group changes, replicas know different groups. Then majorities of two of them may have
-// no replica in common, and both could elect a leader in the same term. This sees it before anybody
-// stands.
+// During a membership change, replicas know different groups. Majorities of two groups may be
+// disjoint, and both could then elect a leader in the same term. This invariant detects that before
+// any replica becomes a candidate.
 template <class P>
 class OneWinner {
  public:

@@ -1,4 +1,4 @@
-// What the entries of a Raft log mean, without replicas, and how operations read in a history.
+// The specification of Raft's log entries, and the translation of its operations into a history.
 #ifndef STAMPEDE_INVARIANTS_RAFT_SPECIFICATION_H_
 #define STAMPEDE_INVARIANTS_RAFT_SPECIFICATION_H_
 

@@ -14,8 +14,8 @@
 
 namespace stampede::raft {
 
-// Votes are counted when they arrive: then they have left their sender for certain, whatever
-// happens to it.
+// Checks votes and election majorities. A vote is counted on arrival, because only then has it
+// certainly left its sender.
 template <class P>
 class Votes {
  public:
@@ -40,7 +40,7 @@ class Votes {
       const auto* request = std::get_if<RequestVote>(&receive->message);
       if (vote != nullptr && vote->granted && !vote->pre) {
         if (auto violation = Give(seen, vote->election, from, seen.node)) return violation;
-      } else if (request != nullptr && !request->pre) {  // it votes for itself
+      } else if (request != nullptr && !request->pre) {  // a candidate votes for itself
         if (auto violation = Give(seen, request->election, from, from)) return violation;
         if (Denies(seen, from, *request)) {
           return Violated(kInfo, seen,
@@ -56,7 +56,7 @@ class Votes {
   void AddTo(Hasher& hasher) const { AddFingerprint(hasher, given_); }
 
  private:
-  // The first leader of all needs no votes.
+  // Whether the replica became leader in this step. The initial leader boots without votes.
   static bool IsElected(const Observation<P>& seen) {
     return seen.summary().leading && !seen.before.leading &&
            !std::holds_alternative<Boot<P>>(seen.input.event);
@@ -72,7 +72,7 @@ class Votes {
                     {});
   }
 
-  // Whether this replica refuses a candidate that it has voted for, and for no other reason.
+  // Whether the replica refuses a candidate that it has voted for, without a valid reason.
   static bool Denies(const Observation<P>& seen, NodeId candidate, const RequestVote& request) {
     const Replica& replica = seen.replica();
     const bool voted = replica.term == request.election && replica.vote == candidate;

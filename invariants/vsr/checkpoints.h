@@ -14,8 +14,8 @@
 
 namespace stampede::vsr {
 
-// Checkpoints of the same operation are equal, on all replicas: a replica that installs one gets
-// the state that it would have executed. And a log drops only what its checkpoint stands for.
+// Checkpoints of the same operation are equal on all replicas. So a replica that installs one gets
+// the state that it would have computed. A log drops only operations that its checkpoint covers.
 class Checkpoints {
  public:
   static constexpr InvariantInfo kInfo = {
@@ -63,7 +63,7 @@ class Checkpoints {
     std::uint64_t digest = 0;
     NodeId node;
   };
-  std::map<OpNumber, First> first_;  // the first of each operation, of the latest operations
+  std::map<OpNumber, First> first_;  // the first checkpoint seen, for each recent operation
 };
 
 }  // namespace stampede::vsr

@@ -24,8 +24,8 @@ class ClientTableFold {
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
     const Replica& replica = seen.replica();
     const std::uint64_t executed = replica.executed.value();
-    if (executed > ghost.decided.size()) return std::nullopt;  // monotone-numbers says so
-    if (!ghost.decided.Knows(executed)) return std::nullopt;   // long ago, and checked then
+    if (executed > ghost.decided.size()) return std::nullopt;  // MonotoneNumbers reports this
+    if (!ghost.decided.Knows(executed)) return std::nullopt;   // an old position, checked earlier
     if (replica.clients.Digest() == ghost.decided.at(executed).clients_digest) return std::nullopt;
     return Violated(kInfo, seen,
                     "the client table of " + seen.node.ToString() +

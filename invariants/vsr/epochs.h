@@ -15,8 +15,8 @@
 namespace stampede::vsr {
 
 // The decided reconfigurations determine the epochs and their members. An operation is decided in
-// the epoch that it belongs to; a replica works in an epoch only as a member, and with all
-// operations from before it; and a replica retires only after a quorum has worked.
+// its own epoch. A replica is normal in an epoch only as a member, and only with all earlier
+// operations. A replica retires only after a quorum of the new members has been normal.
 class Epochs {
  public:
   static constexpr InvariantInfo kInfo = {
@@ -60,11 +60,11 @@ class Epochs {
  private:
   struct Known {
     Group group;
-    ReplicaSet worked;  // members that were normal in it at any time
+    ReplicaSet worked;  // members that have ever been normal in this epoch
     STAMPEDE_FIELDS(Known, group, worked)
   };
 
-  // Records what was decided since the last step.
+  // Processes the operations decided since the last step.
   std::optional<Violation> Decide(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
     while (seen_rows_ < ghost.decided.size()) {
       const auto& row = ghost.decided.at(++seen_rows_);

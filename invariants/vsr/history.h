@@ -1,4 +1,4 @@
-// What the linearizability checker must know of VSR's services.
+// Selects the linearizability model for VSR's services.
 #ifndef STAMPEDE_INVARIANTS_VSR_HISTORY_H_
 #define STAMPEDE_INVARIANTS_VSR_HISTORY_H_
 

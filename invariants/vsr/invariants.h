@@ -26,7 +26,7 @@
 
 namespace stampede {
 
-// Those that see a mistake at once come first; those that see only what follows from it come last.
+// Invariants that detect a mistake directly come before those that detect only its consequences.
 using VsrInvariants =
     InvariantSet<Vsr, vsr::NormalView, ElectionSafety<Vsr>, vsr::Epochs, DurableTerm<Vsr>,
                  vsr::Promise, vsr::Recovered, AtMostOnce<Vsr>, vsr::LogMatch,

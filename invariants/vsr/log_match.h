@@ -18,9 +18,9 @@
 
 namespace stampede::vsr {
 
-// Of two logs with the same last normal view one is a prefix of the other. Within a view all logs
-// are prefixes of the primary's, which only grows, so each log is compared with the longest that
-// was seen in its view.
+// If two logs have the same last normal view, one is a prefix of the other. Within a view all logs
+// are prefixes of the primary's log, which only grows. So each log is compared with the longest log
+// seen in its view.
 class LogMatch {
  public:
   static constexpr InvariantInfo kInfo = {
@@ -41,7 +41,7 @@ class LogMatch {
     }
     Longest& longest = at->second;
     if (!Comparable(replica.log, longest.log)) return Differ(seen, longest);
-    // Where the longer one has dropped all that the shorter holds, what it dropped was decided.
+    // If the longer log has dropped all entries of the shorter one, compare with the decided log.
     const std::uint64_t last = replica.log.size();
     if (last < longest.log.dropped() && ghost.decided.Knows(last) &&
         replica.log.chain() != ghost.decided.ChainAt(last)) {
@@ -70,8 +70,8 @@ class LogMatch {
     return {replica.group.epoch, replica.last_normal};
   }
 
-  // What a replica held when it crashed, and no other replica holds, may never have left it: it may
-  // put something else in that place.
+  // Forgets the entries that only the restarted replica held. They may never have left it, so it
+  // may put other entries at those positions.
   void Forget(const Observation<Vsr>& seen) {
     for (auto& [view, longest] : views_) {
       if (longest.holder != seen.node || longest.log.empty()) continue;
@@ -84,7 +84,7 @@ class LogMatch {
     }
   }
 
-  // A view that is the last normal view of no replica is not compared with any more.
+  // Drops the views that are no longer any replica's last normal view.
   void Prune(const Observation<Vsr>& seen) {
     std::erase_if(views_, [&seen](const auto& view) {
       return std::none_of(seen.replicas.begin(), seen.replicas.end(),
@@ -98,7 +98,7 @@ class LogMatch {
                              seen.node.ToString() + " and " + longest.holder.ToString() +
                              " hold different entries ";
     OpNumber op(std::max(log.dropped(), longest.log.dropped()));
-    if (log.ChainAt(op.value()) != longest.log.ChainAt(op.value())) {  // among those dropped
+    if (log.ChainAt(op.value()) != longest.log.ChainAt(op.value())) {  // a dropped entry differs
       return Violated(kInfo, seen, both + "up to " + Show(op),
                       {seen.node.ToString() + " holds " + Show(log),
                        longest.holder.ToString() + " holds or held " + Show(longest.log)});

@@ -12,8 +12,8 @@
 
 namespace stampede::vsr {
 
-// A replica that hears nobody may leave its view, since it cannot know better, but then it waits:
-// else it comes back with a view that the others would have to follow.
+// An isolated replica may start one view change, because it cannot know that it is isolated. Then
+// it must wait. Otherwise it returns with a high view that the others would have to follow.
 class LoneViewChange {
  public:
   static constexpr InvariantInfo kInfo = {
@@ -49,7 +49,7 @@ class LoneViewChange {
   void AddTo(Hasher& hasher) const { hasher.Add(left_alone_.bits()); }
 
  private:
-  ReplicaSet left_alone_;  // have changed views by themselves, and heard from nobody since
+  ReplicaSet left_alone_;  // replicas that changed view alone and have heard from no other since
 };
 
 }  // namespace stampede::vsr

@@ -15,10 +15,10 @@
 
 namespace stampede::vsr {
 
-// A replica that sent DoViewChange for a view, or started it, has promised to take no part in lower
-// views: it is never normal in one again, and does not acknowledge in one. The promise binds later
-// incarnations, too, once the message has left the replica. The paper's recovery breaks this; it is
-// broken long before an operation is lost.
+// A replica that sent DoViewChange or StartView for a view has promised to stay out of lower views:
+// it is never normal in one again, and never acknowledges in one. Once the message has left the
+// replica, the promise also binds its later incarnations. The paper's recovery protocol violates
+// this invariant long before it loses an operation.
 class Promise {
  public:
   static constexpr InvariantInfo kInfo = {

@@ -13,10 +13,10 @@
 
 namespace stampede::vsr {
 
-// Whatever quorum of the newest epoch's members changes views next, the log that wins holds
-// everything decided. This sees a loss coming several steps before a client can notice it. And what
-// is decided is held by a quorum of the group that decides it, at that moment: also of a group in
-// which nobody else works yet, so that no view change could lose it.
+// For every quorum of the newest epoch's members, the log that would win a view change holds all
+// decided operations. This detects a loss several steps before a client can notice it. Also, a
+// quorum of the deciding group holds each operation at the moment it is decided. That is checked
+// even if no other member of the group is normal yet, so that no view change could lose it.
 //
 // A log wins by (last_normal, length). Some quorum elects a log that lacks a decided operation
 // exactly if one such log is at least as good as those of q - 1 others.
@@ -33,8 +33,8 @@ class QuorumDurability {
     members_ = Members::First(cluster.config.first_members(cluster.replicas));
   }
 
-  // Keeps for every replica whether its log lacks something decided. A step changes that for the
-  // replica that took it or, where it decided more, for all.
+  // Tracks for each replica whether its log lacks a decided operation. A step updates only the
+  // stepping replica, or all replicas if it decided more operations.
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
     if (seen.replica().group.epoch > newest_) {
       newest_ = seen.replica().group.epoch;
@@ -51,7 +51,7 @@ class QuorumDurability {
     if (lacking_.empty()) return std::nullopt;
     const ReplicaSet voters = Voters(seen);
     for (const NodeId id : lacking_& voters) {
-      int beaten = 0;  // itself included
+      int beaten = 0;  // counts `id` too
       for (const NodeId other : voters) {
         if (Rank(seen.replica(other)) <= Rank(seen.replica(id))) ++beaten;
       }
@@ -76,8 +76,8 @@ class QuorumDurability {
   }
 
  private:
-  // Counts the copies of what this step has decided. Holding the last operation of an epoch is
-  // holding all before it.
+  // Counts the copies of the operations that this step decided. It checks only the last one of each
+  // epoch, because a log that holds it holds all earlier ones.
   static std::optional<Violation> CheckCopies(const Observation<Vsr>& seen,
                                               const GhostState<Vsr>& ghost, std::uint64_t first) {
     for (std::uint64_t op = first; op <= ghost.decided.size(); ++op) {
@@ -89,7 +89,7 @@ class QuorumDurability {
       Members members;
       if (epoch == group.epoch) members = group.members;
       if (epoch + 1 == group.epoch) members = group.previous;
-      if (members.size() == 0) continue;  // of an epoch long over
+      if (members.size() == 0) continue;  // the epoch ended long ago
       ReplicaSet holders;
       for (const NodeId id : members) {
         if (HasCopy(seen, ghost, id, op)) holders.Add(id);
@@ -104,9 +104,9 @@ class QuorumDurability {
     return std::nullopt;
   }
 
-  // In memory, or where the log is durable, on the disk of a replica that is down. The memory of a
-  // replica that is down is what it held last. A replica that has lost its memory since may have
-  // acknowledged the operation before.
+  // Whether replica `id` holds `op`. For a crashed replica this checks the disk if logs are
+  // durable, and otherwise its last state in memory. A replica that has lost its memory counts as a
+  // holder, because it may have acknowledged the operation before.
   static bool HasCopy(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost, NodeId id,
                       std::uint64_t op) {
     const bool durable = seen.cluster.config.recovery_mode() == RecoveryMode::kDurableLog;
@@ -140,7 +140,7 @@ class QuorumDurability {
     return {replica.last_normal, replica.log.last()};
   }
 
-  // What a log has dropped was decided.
+  // Whether the log holds operations 1..`decided`. Dropped operations count as held.
   static bool Holds(const Replica& replica, std::uint64_t decided, const GhostState<Vsr>& ghost) {
     return replica.log.size() >= decided &&
            (replica.log.dropped() >= decided ||
@@ -165,8 +165,8 @@ class QuorumDurability {
 
   std::uint64_t decided_ = 0;
   ReplicaSet lacking_;  // replicas whose log lacks one of operations 1..decided_
-  Epoch newest_;        // that any replica has entered
-  Members members_;     // its
+  Epoch newest_;        // the newest epoch that any replica has entered
+  Members members_;     // the members of that epoch
 };
 
 }  // namespace stampede::vsr

@@ -19,10 +19,10 @@
 
 namespace stampede::vsr {
 
-// A replica that comes back after a crash holds every decided operation that an earlier incarnation
-// of it acknowledged: the group has counted on its copy. An acknowledgement counts in its own view
-// alone, so what was decided in later views than the replica ever acknowledged in needed no copy of
-// it, and may be missing where it comes back in a view between.
+// A replica that recovers from a crash holds every decided operation that an earlier incarnation
+// acknowledged, because the group has relied on its copy. An acknowledgement counts only in its own
+// view. So operations decided after the last view in which the replica acknowledged did not rely on
+// it, and may be missing if it recovers into a view in between.
 class Recovered {
  public:
   static constexpr InvariantInfo kInfo = {"recovered",
@@ -83,10 +83,10 @@ class Recovered {
   };
   struct Past {
     DurableMax<Acknowledged> acknowledged;
-    bool back = false;  // this incarnation is a member of its group again
+    bool back = false;  // this incarnation has reached status normal
   };
 
-  // Up to which operation was decided in a view, of those in which some were.
+  // The last operation decided in a view. Only views that decided an operation have an entry.
   struct Decided {
     Epoch epoch;
     View view;
@@ -96,7 +96,7 @@ class Recovered {
 
   std::uint64_t DecidedSoFar() const { return decided_.empty() ? 0 : decided_.back().last; }
 
-  // A primary executes what it decides in the same step: nobody executes it before.
+  // A primary executes an operation in the step that decides it, before any other replica does.
   void NoteDecided(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
     for (std::uint64_t op = DecidedSoFar() + 1; op <= ghost.decided.size(); ++op) {
       const auto& logged = ghost.decided.at(op).logged;
@@ -108,8 +108,8 @@ class Recovered {
     }
   }
 
-  // That of the node which has just executed it. Where this began the next epoch, in which views
-  // begin anew, that of the message which decided it.
+  // The view of the replica that just executed the operation. If the operation began a new epoch,
+  // where views restart, it is the view of the message that decided the operation.
   static View DecidingView(const Observation<Vsr>& seen, Epoch epoch, View logged) {
     const Replica& executor = seen.replica();
     if (executor.group.epoch == epoch) return executor.view;
@@ -149,7 +149,7 @@ class Recovered {
   }
 
   std::vector<Past> pasts_;       // by replica
-  std::vector<Decided> decided_;  // in order
+  std::vector<Decided> decided_;  // in the order of the views
 };
 
 }  // namespace stampede::vsr

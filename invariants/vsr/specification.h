@@ -1,4 +1,4 @@
-// What the operations of a VSR log mean, without replicas.
+// The specification of the operations in a VSR log: a second implementation, without replicas.
 #ifndef STAMPEDE_INVARIANTS_VSR_SPECIFICATION_H_
 #define STAMPEDE_INVARIANTS_VSR_SPECIFICATION_H_
 
@@ -14,8 +14,8 @@
 
 namespace stampede {
 
-// It does not use core/vsr/client_table.h, so that a mistake there is seen. Only the type of a row
-// is shared.
+// The specification does not use the logic of core/vsr/client_table.h, so that it can detect
+// mistakes there. Only the row type is shared.
 template <>
 struct SpecificationOf<Vsr> {
  public:
@@ -38,7 +38,7 @@ struct SpecificationOf<Vsr> {
     const auto known = clients_.find(logged.client);
     const vsr::OpNumber session =
         known == clients_.end() ? vsr::OpNumber(0) : known->second.session;
-    // The operation of a client without that session has no effect.
+    // An operation has no effect if its session is not the client's current session.
     if (sessions_ > 0 && (known == clients_.end() || session != logged.session)) return "";
     std::string result;
     switch (logged.kind) {
@@ -76,7 +76,7 @@ struct SpecificationOf<Vsr> {
   std::uint32_t sessions_ = 0;
   ServiceHandle service_;
   std::map<std::uint64_t, Row> clients_;
-  std::uint64_t clients_digest_ = 0;  // the sum of the rows'
+  std::uint64_t clients_digest_ = 0;  // the sum of the rows' digests
   std::uint64_t operations_ = 0;
   std::uint64_t epoch_ = 0;
 };
