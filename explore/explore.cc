@@ -25,7 +25,7 @@ namespace {
 
 constexpr std::uint32_t kMostOfABudget = 63;
 
-// What all runs of this world share, as a scenario without steps.
+// The setup that all schedules of this world share, as a scenario without steps.
 absl::StatusOr<scenario::Scenario> WorldOf(const AnyProtocol& protocol,
                                            const ExploreOptions& options) {
   RunChoices choices;
@@ -52,7 +52,7 @@ absl::StatusOr<scenario::Scenario> WorldOf(const AnyProtocol& protocol,
   return world;
 }
 
-// "c0 write x".
+// Parses an operation such as "c0 write x" and adds it to `operations`.
 absl::Status Ask(const std::string& text, const AnyProtocol& protocol, const RunSpec& spec,
                  Explorer::Operations& operations) {
   const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits(' ', 1));
@@ -82,7 +82,7 @@ absl::StatusOr<Explorer::Operations> OperationsOf(const ExploreOptions& options,
   return operations;
 }
 
-// All that decides which states a search visits, and in which order.
+// Names a search by all options that determine which states it visits, and in which order.
 std::string NameOf(const scenario::Scenario& world, const ExploreOptions& options) {
   const ExploreBudget& budget = options.budget;
   std::string name = absl::StrCat(
@@ -98,7 +98,7 @@ std::string NameOf(const scenario::Scenario& world, const ExploreOptions& option
   return name;
 }
 
-// Returns whether the schedule fails.
+// Removes the Entropy steps that the failure does not need. Returns whether the schedule fails.
 bool KeepBitsThatMatter(scenario::Scenario& schedule,
                         absl::FunctionRef<bool(const scenario::Scenario&)> fails) {
   const auto fixes_bits = [](const scenario::Step& step) {
@@ -196,7 +196,7 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
   if (!spec.ok()) return spec.status();
   const auto operations = OperationsOf(options, protocol, *spec);
   if (!operations.ok()) return operations.status();
-  // A run that never takes a step has read the configuration.
+  // This run never takes a step. It only parses the configuration.
   const auto run =
       protocol.Begin(*spec, {0, std::make_unique<QuietAdversary>(), nullptr, nullptr}, "");
   if (!run.ok()) return run.status();
@@ -258,7 +258,7 @@ std::string ShowExploreProgress(const ExploreCounts& earlier, const ExploreCount
   const std::string text =
       absl::StrCat(Grouped(now.states), " states, ", Grouped(static_cast<std::uint64_t>(rate)),
                    "/s, depth ", now.depth, ", frontier ", Grouped(now.frontier));
-  // The frontier of a finite world grows, and then shrinks. Only the second part tells the end.
+  // In a finite world the frontier grows and then shrinks. Only shrinking allows an estimate.
   if (now.frontier >= earlier.frontier) return text + " and growing";
   const double left = seconds * static_cast<double>(now.frontier) /
                       static_cast<double>(earlier.frontier - now.frontier);

@@ -1,9 +1,9 @@
-// What an exhaustive search needs of one protocol, behind an interface without templates.
+// The interface, without templates, through which an exhaustive search uses one protocol.
 //
 //   chain_driver.h:   STAMPEDE_DECLARE_EXPLORER(Chain);   // this header; Chain may be incomplete
 //   chain_driver.cc:  STAMPEDE_DEFINE_EXPLORER(Chain);    // explore/typed_explorer.h
 //
-// With these two lines the program that Main<Chain> makes has `explore` for the protocol.
+// With these two lines, the program built from Main<Chain> supports `explore` for the protocol.
 #ifndef STAMPEDE_EXPLORE_EXPLORER_H_
 #define STAMPEDE_EXPLORE_EXPLORER_H_
 
@@ -26,11 +26,11 @@ class Explorer {
   virtual ~Explorer() = default;
   virtual std::string_view protocol() const = 0;
 
-  // The operations of each client, as JSON. In place of an empty text the protocol draws one.
+  // The operations of each client, as JSON. For an empty string the protocol draws an operation.
   using Operations = std::vector<std::vector<std::string>>;
 
-  // The nodes of a world that has not begun. `options` are those of a run of this protocol; names
-  // of invariants that are not checked are in `disabled`. An error says why such a world cannot be
+  // Creates the nodes of a world that has not started. `options` are run options of this protocol,
+  // and `disabled` names the invariants to skip. An error explains why the world cannot be
   // searched.
   virtual absl::StatusOr<std::unique_ptr<internal::Nodes>> Open(
       const RunSettings& options, const std::vector<std::string>& disabled,
@@ -38,7 +38,7 @@ class Explorer {
 };
 using Explorers = std::vector<std::unique_ptr<Explorer>>;
 
-// Defined in typed_explorer.h, or compiled in a file of P's own.
+// Defined in typed_explorer.h, or instantiated in one of P's own source files.
 template <class P>
 std::unique_ptr<Explorer> NewExplorer();
 
@@ -48,7 +48,7 @@ inline constexpr bool kHasExplorer = false;
 
 }  // namespace stampede
 
-// Says that another file has STAMPEDE_DEFINE_EXPLORER(P). At global scope.
+// Declares that another file has STAMPEDE_DEFINE_EXPLORER(P). Use at global scope.
 #define STAMPEDE_DECLARE_EXPLORER(P)                      \
   template <>                                             \
   inline constexpr bool stampede::kHasExplorer<P> = true; \

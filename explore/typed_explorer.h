@@ -1,10 +1,10 @@
-// The nodes of a protocol P with invariants Checks, for an exhaustive search. It compiles the steps
-// and the checks, and no JSON. Instantiate it once for each protocol: see explorer.h.
+// Steps the nodes of protocol P and checks the invariants Checks in an exhaustive search. This
+// header compiles the steps and checks, but no JSON. Instantiate it once per protocol (explorer.h).
 //
-// There is no time here, so a world differs from a run (sim/world.h) in this:
-// - A step always sees the same local time. Its random bits follow from its node, from how often
-//   that has started, and from the event's draw.
-// - A disk is done with what a node wrote before the next event, unless the node crashes first.
+// The search has no time, so its world differs from a run (sim/world.h) in two ways:
+// - A step always sees the same local time. Its random bits depend on its node, on how often that
+//   node has started, and on the event's draw.
+// - A node's sync completes before the next event, unless the node crashes first.
 #ifndef STAMPEDE_EXPLORE_TYPED_EXPLORER_H_
 #define STAMPEDE_EXPLORE_TYPED_EXPLORER_H_
 
@@ -37,22 +37,22 @@
 namespace stampede {
 namespace internal {
 
-// What a node has beside its state and its disk.
+// A node's data other than its state and its disk.
 template <class P>
 struct NodeRest {
   bool up = true;
   std::uint32_t starts = 0;
-  std::uint64_t timers = 0;             // those that are set, a bit each
+  std::uint64_t timers = 0;             // one bit for each timer that is set
   std::optional<DurableOf<P>> written;  // the latest record that is not synced
-  std::uint64_t invoked = 0;            // of a client: how many operations,
-  std::vector<OperationNumber> open;    // and which of them are under way
+  std::uint64_t invoked = 0;            // clients only: number of operations invoked
+  std::vector<OperationNumber> open;    // clients only: the outstanding operations
   STAMPEDE_FIELDS(NodeRest, up, starts, timers, written, invoked, open)
 };
 
 template <class P, class State>
 struct NodeState {
   State state;
-  ReplicaSummary summary;  // of a replica
+  ReplicaSummary summary;  // replicas only
   DurableOf<P> disk;
   NodeRest<P> rest;
 };
@@ -99,7 +99,7 @@ class TypedNodes final : public Nodes {
   Numbering situations_;
 };
 
-// Holds one situation at a time, and copies only what differs from the one before.
+// Holds one situation at a time. Loading another copies only the parts that differ.
 template <class P, class Checks>
 class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
  public:
@@ -176,7 +176,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     waiting_.clear();
     steps_ = 0;
   }
-  // Nodes that have never started.
+  // Resets all nodes to their state before the first start.
   void Reset() {
     replicas_.clear();
     for (const NodeId id : ReplicaSet::First(slots_.replicas)) {
@@ -189,7 +189,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     checks_.Start(cluster_, {});
     Forget();
   }
-  // What is held has no number: the next situation is loaded as a whole.
+  // Marks the loaded situation as invalid, so that the next Load() copies every part.
   void Forget() {
     nodes_held_.assign(slots_.nodes(), ~std::uint32_t{0});
     memory_held_ = Memory::NoParts();
@@ -197,8 +197,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
 
   // --- Events ------------------------------------------------------------------------------------
 
-  // Makes the input that the event is for its node, whose slot is returned; nothing where the event
-  // cannot be. Then all is as it was.
+  // Turns the event into input_, and returns the slot of the node that takes it. If the event is
+  // impossible, changes nothing and returns nullopt.
   std::optional<std::size_t> Prepare(Event event) {
     switch (event.kind) {
       case Event::Kind::kDeliver:
@@ -249,7 +249,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
            rests_[slot].invoked < nodes_.operations_[slot - slots_.replicas].size();
   }
 
-  // Whether the protocol promises to survive this crash beside what is down already.
+  // Whether the protocol promises to survive this crash in addition to the nodes already down.
   bool CanCrash(std::size_t slot) const {
     const FaultBudget budget = BudgetOf<P>(cluster_);
     if (slot >= slots_.replicas) return budget.client_crashes;
@@ -272,7 +272,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     waiting_.clear();
   }
 
-  // The node gets a new memory, and starts.
+  // Restarts the node with empty memory, and prepares its Boot input.
   void Renew(std::size_t slot) {
     if (slot < slots_.replicas) {
       replicas_[slot] = NewReplica<P>(Context<P>(cluster_, slots_.IdOf(slot)));
@@ -287,8 +287,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
 
   // --- Steps -------------------------------------------------------------------------------------
 
-  // The node takes a step, which is checked, and its effects leave. False where something does not
-  // hold.
+  // Steps the node, checks the invariants, and applies the effects. Returns false if an invariant
+  // is violated.
   bool Step(std::size_t slot, Outcome& outcome) {
     const NodeId id = slots_.IdOf(slot);
     const Context<P> context(cluster_, id);
@@ -353,8 +353,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     return true;
   }
 
-  // What cannot be carried out is a claim that failed, as in a run. Finds the operations that a
-  // client is done with.
+  // Turns each invalid effect into a failed assertion, as in a run. Also closes the operations that
+  // a client returns or gives up.
   void JudgeEffects(std::size_t slot) {
     for (const Item& item : effects_.items()) {
       if (item.kind == EffectKind::kSend && !slots_.Exists(item.to)) {
@@ -417,10 +417,10 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     });
   }
 
-  // The disk is done with what the node has written: what waited leaves, and the node hears of it,
-  // and may write again.
+  // Completes the node's syncs. Each one releases the waiting effects and gives the node a Synced
+  // step, in which the node may write again.
   bool FinishSyncs(std::size_t slot, Outcome& outcome) {
-    // A node that writes whenever a sync is done never comes to rest.
+    // Without a limit, a node that syncs again after every sync would loop forever.
     constexpr int kMost = 1'000;
     for (int syncs = 0; syncing_ && syncs < kMost; ++syncs) {
       NodeRest<P>& rest = rests_[slot];
@@ -469,7 +469,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     disks_[slot] = from.disk;
     rests_[slot] = from.rest;
   }
-  // The invariants compare with what they saw of a replica last: its state before this event.
+  // Sets the state that the invariants last observed for the replica to its state before the event.
   void Observe([[maybe_unused]] std::size_t slot) {
     if constexpr (requires { typename P::ObservableState; }) {
       auto& observed = checks_.memory().observed;
@@ -490,7 +490,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
                             : find(nodes_.clients_, clients_[slot - slots_.replicas], {});
   }
 
-  // Of the situation that is held.
+  // The number of the loaded situation. Stores the situation if it is new.
   std::uint32_t Number() {
     const std::uint32_t memory = nodes_.memories_.Find(memory_held_);
     Print print = Part(slots_.nodes(), nodes_.memories_.print(memory));
@@ -522,7 +522,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     return true;
   }
 
-  // Of the list of events that need no message.
+  // Stores the list of possible events that need no message, and returns the list's number.
   std::uint32_t NumberOfEvents() {
     std::vector<std::uint32_t> events;
     const auto add = [&](Event::Kind kind, std::size_t slot, std::size_t timer = 0) {
@@ -550,21 +550,21 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   TypedNodes& nodes_;
   const Cluster<P>& cluster_;
   const NodeSlots slots_;
-  Connectivity connectivity_;  // nothing lasts
+  Connectivity connectivity_;  // has no lasting faults
 
-  // The situation at hand; by slot, or by index of replica or client.
+  // The loaded situation, indexed by slot or by the index of the replica or client.
   std::vector<Replica> replicas_;
   std::vector<Client> clients_;
   std::vector<ReplicaSummary> summaries_;
   std::vector<Durable> disks_;
   std::vector<NodeRest<P>> rests_;
   Checks checks_;
-  Print situation_print_{};  // as it was when the event began
-  // The numbers of its parts.
+  Print situation_print_{};  // its fingerprint when the event began
+  // The numbers of the loaded situation's parts.
   std::vector<std::uint32_t> nodes_held_;
   typename Memory::Parts memory_held_ = Memory::NoParts();
 
-  // The event at hand.
+  // The current event.
   Print event_print_{};
   std::uint8_t draw_ = 0;
   std::uint64_t steps_ = 0;
@@ -618,7 +618,7 @@ class TypedExplorer final : public Explorer {
   }
 
  private:
-  // The kinds of operations come in turn.
+  // Draws a client's operation. The kinds of operations are used round robin.
   static OperationOf<P> Draw(const Cluster<P>& cluster, std::uint16_t client, std::uint64_t index) {
     constexpr std::uint64_t kKey = 0;
     if constexpr (kHasOperationKinds<P>) {
@@ -641,7 +641,7 @@ std::unique_ptr<Explorer> NewExplorer() {
 
 }  // namespace stampede
 
-// Compiles the search of P here. At global scope.
+// Instantiates the search for P in this file. Use at global scope.
 #define STAMPEDE_DEFINE_EXPLORER(P) \
   template std::unique_ptr<stampede::Explorer> stampede::NewExplorer<P>()
 

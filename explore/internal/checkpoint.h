@@ -1,5 +1,5 @@
-// A checkpoint is a line that names the search, and its tables as they lie in memory. Each table
-// has its size and a checksum in front. Only the build that wrote a checkpoint reads it.
+// A checkpoint holds a header that names the search, and then the raw bytes of the search's tables.
+// Each table is preceded by its size and a checksum. Only the build that wrote it can read it.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_CHECKPOINT_H_
 #define STAMPEDE_EXPLORE_INTERNAL_CHECKPOINT_H_
 
@@ -17,7 +17,7 @@
 
 namespace stampede::internal {
 
-// Copies nothing: what is added must outlive the use of pieces().
+// The writer copies nothing: the added lists must outlive the use of pieces().
 class CheckpointWriter {
  public:
   CheckpointWriter(std::string_view build, std::string_view search);
@@ -36,7 +36,7 @@ class CheckpointWriter {
   std::vector<std::string_view> pieces_;
 };
 
-// After the first error all lists come out empty.
+// After the first error, Take() returns only empty lists.
 class CheckpointReader {
  public:
   CheckpointReader(std::istream& file, std::string_view build, std::string_view search);
@@ -47,7 +47,7 @@ class CheckpointReader {
     ReadBytes({reinterpret_cast<char*>(list.data()), std::span(list).size_bytes()});
     if (!status_.ok()) list.clear();
   }
-  // The checkpoint is damaged unless `holds`. Returns whether all is well so far.
+  // Marks the checkpoint as damaged unless `holds`. Returns whether no error has occurred so far.
   bool Expect(bool holds);
   const absl::Status& status() const { return status_; }
 

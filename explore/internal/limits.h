@@ -1,4 +1,4 @@
-// Cuts a search off at its limits of states, time and memory.
+// Stops a search at its limits on states, time and memory.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_LIMITS_H_
 #define STAMPEDE_EXPLORE_INTERNAL_LIMITS_H_
 
@@ -14,7 +14,7 @@ class SearchLimits {
   SearchLimits(const ExploreOptions& options, const ExploreProgress& go_on)
       : options_(options), go_on_(go_on) {}
 
-  // Why the search must stop: "after 10s". Empty if it may go on. Also reports the progress.
+  // Why the search must stop, such as "after 10s"; empty if it may continue. Also reports progress.
   std::string Reached(const ExploreCounts& counts);
   std::chrono::duration<double> elapsed() const { return Clock::now() - start_; }
   void Restart() { start_ = Clock::now(); }

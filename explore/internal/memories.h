@@ -1,4 +1,4 @@
-// What invariants remember of a run, in parts that many situations share.
+// Stores what the invariants remember about a run, in parts that many situations share.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_MEMORIES_H_
 #define STAMPEDE_EXPLORE_INTERNAL_MEMORIES_H_
 
@@ -19,8 +19,8 @@
 
 namespace stampede::internal {
 
-// The ghost state as far as an invariant can tell two of them apart. Two invocations in a row may
-// change places, and two answers in a row: that leaves the order in real time as it is.
+// Hashes the ghost state as far as invariants can distinguish it. Consecutive invocations hash the
+// same in any order, and so do consecutive answers: swapping them keeps the real-time order.
 template <class P>
 struct GhostDigest {
   const GhostState<P>& ghost;
@@ -56,7 +56,7 @@ template <class P, class... Is>
 class Memories<P, InvariantSet<P, Is...>> {
  public:
   using Checks = InvariantSet<P, Is...>;
-  // For each invariant the number of what it remembers; the last is that of the ghost state.
+  // For each invariant the number of its stored state. The last entry is for the ghost state.
   using Parts = std::array<std::uint32_t, sizeof...(Is) + 1>;
 
   static Parts NoParts() {
@@ -65,7 +65,7 @@ class Memories<P, InvariantSet<P, Is...>> {
     return parts;
   }
 
-  // Numbers what `checks` remember of a run that has just begun.
+  // Stores the state of `checks` at the start of a run, and puts its numbers in `held`.
   void Begin(Checks& checks, Parts& held) {
     held.fill(0);
     auto memory = checks.memory();
@@ -73,7 +73,7 @@ class Memories<P, InvariantSet<P, Is...>> {
     SaveAll(Scope::kState, true, Print(), memory.invariants, held, kEach);
   }
 
-  // Makes `checks`, which remember `held`, remember `parts`.
+  // Loads `parts` into `checks`. `held` names the parts already loaded, and is updated.
   void Load(const Parts& parts, Checks& checks, Parts& held) const {
     auto memory = checks.memory();
     if (held[kGhostState] != parts[kGhostState]) memory.ghost = ghosts_[parts[kGhostState]];
@@ -81,8 +81,8 @@ class Memories<P, InvariantSet<P, Is...>> {
     held = parts;
   }
 
-  // Whether all holds after the step; then `held` is what `checks` remember now. `step` is the
-  // fingerprint of all that there is to see.
+  // Returns whether all invariants hold after the step. If so, updates `held` to the new state of
+  // `checks`. `step` is a fingerprint of everything that an invariant can observe in the step.
   bool Check(const Observation<P>& seen, Print step, Checks& checks, Parts& held) {
     auto memory = checks.memory();
     const std::size_t size = SizeOf(memory.ghost);
@@ -126,7 +126,7 @@ class Memories<P, InvariantSet<P, Is...>> {
     invariant.AddTo(hasher);
   };
 
-  // Grows with each change.
+  // A number that grows whenever the ghost state changes.
   static std::size_t SizeOf(const GhostState<P>& ghost) {
     std::size_t size = ghost.history.events().size();
     if constexpr (kHasLog<P>) size += ghost.decided.size() + (ghost.decided.incomplete() ? 1 : 0);

@@ -73,7 +73,7 @@ Networks::Set Networks::Add(Set set, Item item) {
   });
 }
 
-// Each of them is a network by itself.
+// Each item is also a network by itself, so following `without` finds them all.
 void Networks::ItemsOf(Set set, std::vector<Item>& items) const {
   items.clear();
   for (; set > kOnlyEmpty; set = nodes_[set].without) items.push_back(nodes_[set].item);

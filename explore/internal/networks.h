@@ -1,9 +1,9 @@
 // Sets of networks, as a zero-suppressed decision diagram (Minato, DAC 1993).
 //
-// A network is a multiset of items: messages in flight, and what is left of the budgets. No message
-// has to arrive and no budget has to be spent, so a set holds every part of each of its networks.
-// Messages that do not depend on each other multiply the networks of a set, but only add to its
-// diagram. Equal sets have equal numbers.
+// A network is a multiset of items: the messages in flight and the remaining budgets. No message
+// has to arrive and no budget has to be spent, so a set contains every subset of each of its
+// networks. Independent messages multiply the number of networks in a set, but only add to the size
+// of its diagram. Equal sets have equal numbers.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_NETWORKS_H_
 #define STAMPEDE_EXPLORE_INTERNAL_NETWORKS_H_
 
@@ -21,14 +21,14 @@ namespace stampede::internal {
 class Networks {
  public:
   using Set = std::uint32_t;
-  using Item = std::uint64_t;           // above 0
+  using Item = std::uint64_t;           // greater than 0
   static constexpr Set kNone = 0;       // no network
   static constexpr Set kOnlyEmpty = 1;  // the network without items
 
   Set Union(Set a, Set b);
-  // The networks that hold the item, each with one of it less.
+  // The networks that hold `item`, each with one copy of it removed.
   Set Take(Set set, Item item);
-  // All networks as they are, and each with the item once more.
+  // All networks of `set`, both unchanged and with one more copy of `item`.
   Set Add(Set set, Item item);
 
   // The items that some network holds.
@@ -37,7 +37,7 @@ class Networks {
   // How many networks the sets have together.
   double Count(std::span<const Set> sets) const;
 
-  // Forgets all sets but these, and gives them new numbers.
+  // Frees all sets except those in `lists`, and renumbers these in place.
   void KeepOnly(std::span<std::vector<Set>* const> lists);
   std::size_t nodes() const { return nodes_.size(); }
 
@@ -45,7 +45,7 @@ class Networks {
   void Restore(CheckpointReader& in, absl::FunctionRef<bool(Item)> exists);
 
  private:
-  // `item` is the greatest in the set. `with` may hold it again.
+  // `item` is the greatest item in the set. `with` may hold further copies of it.
   struct Node {
     Item item = 0;
     Set without = kNone;
@@ -66,9 +66,9 @@ class Networks {
   template <class Compute>
   Set Cached(Operation operation, std::uint32_t a, std::uint64_t b, Compute compute);
 
-  Table<Node> nodes_ = Table<Node>(2);                          // a node stands behind its children
+  Table<Node> nodes_ = Table<Node>(2);                          // children precede their parent
   Table<Set> table_;                                            // finds a node by its fields
-  std::vector<Result> results_ = std::vector<Result>(1 << 18);  // a later one replaces an earlier
+  std::vector<Result> results_ = std::vector<Result>(1 << 18);  // cache; a collision overwrites
 };
 
 }  // namespace stampede::internal

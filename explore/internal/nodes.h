@@ -1,5 +1,5 @@
-// The nodes of a small world behind an interface without templates: the search knows them by
-// numbers, and never steps a node twice from the same state with the same input.
+// The nodes of a small world behind an interface without templates. The search refers to states by
+// number, and never steps a node twice from the same state with the same input.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_NODES_H_
 #define STAMPEDE_EXPLORE_INTERNAL_NODES_H_
 
@@ -20,7 +20,7 @@ namespace stampede::internal {
 // One edge of the search.
 struct Event {
   enum class Kind : std::uint8_t {
-    kDeliver,  // `what` is the number of the message; so it is of the next two
+    kDeliver,  // `what` is the message's number, also for kRepeat and kLose
     kRepeat,   // delivers the message, and a copy of it stays in flight
     kLose,
     kFire,  // `what` is the node's slot, and the timer
@@ -29,10 +29,10 @@ struct Event {
     kRestart,
   };
   Kind kind = Kind::kDeliver;
-  // The node that steps crashes right afterwards: nothing that it wrote in this event is durable.
+  // The node crashes right after its step, so nothing that it wrote in this event is durable.
   bool crashes = false;
   std::uint32_t what = 0;
-  std::uint8_t draw = 0;  // which value of random bits its steps get
+  std::uint8_t draw = 0;  // selects the random bits of the event's steps
 
   static constexpr int kWhatBits = 25;
 
@@ -52,8 +52,8 @@ struct Event {
   }
 };
 
-// The random bits of value `draw` among `draws`, up to 8. Together the values give every result of
-// `bits % n` and of `Below(bits, n)` for n up to `draws`. `salt` keeps nonces apart.
+// The random bits for value number `draw` out of `draws` (at most 8). Together the values give
+// every result of `bits % n` and `Below(bits, n)` for n up to `draws`. `salt` keeps nonces apart.
 constexpr std::uint64_t BitsOf(std::uint64_t salt, std::uint8_t draw, std::uint8_t draws) {
   constexpr std::uint64_t kCommonMultiple = 840;
   if (draws == 1) return salt;
@@ -63,51 +63,50 @@ constexpr std::uint64_t BitsOf(std::uint64_t salt, std::uint8_t draw, std::uint8
 
 // What an event does to the nodes.
 struct Outcome {
-  bool possible = false;        // false: there is no such event; all else is then meaningless
-  bool violated = false;        // an invariant does not hold; violation() of the stepper says which
-  bool undecided = false;       // a check gave up before it could tell
+  bool possible = false;        // if false, the other fields are meaningless
+  bool violated = false;        // an invariant is violated; see Stepper::violation()
+  bool undecided = false;       // a check gave up without a verdict
   bool syncs = false;           // the node wrote something, so it can crash before that is durable
-  std::uint32_t situation = 0;  // the nodes afterwards
+  std::uint32_t situation = 0;  // the situation after the event
   std::vector<std::uint32_t> sent;  // numbers of messages, in the order in which they left
-  bool new_mark = false;            // no step has reached one of its marks before
-  // For a schedule, which names inputs by counting them.
-  std::vector<std::uint64_t> timers_set = {};  // names without their counts
+  bool new_mark = false;            // a step reached a mark that no earlier step had reached
+  // The remaining fields are for WriteSchedule(), which names inputs by counting them.
+  std::vector<std::uint64_t> timers_set = {};  // timer names without their counts
   struct Step {
     NodeId node;
     std::uint64_t entropy = 0;
   };
-  std::vector<Step> steps = {};  // a node's further ones follow its syncs
+  std::vector<Step> steps = {};  // a node's second and later steps follow its syncs
 };
 
-// Steps nodes. Of one world, one stepper works at a time.
+// Steps nodes. Only one stepper of a world may work at a time.
 class Stepper {
  public:
   virtual ~Stepper() = default;
-  // All nodes start for the first time.
+  // Starts all nodes for the first time.
   virtual void Begin(Outcome& outcome) = 0;
-  // What `event` does in that situation. kRepeat is as kDeliver; kLose does nothing to nodes.
+  // Applies `event` to `situation`. kRepeat acts like kDeliver; kLose does not affect nodes.
   virtual void Do(std::uint32_t situation, Event event, Outcome& outcome) = 0;
-  // Of the latest outcome that is violated.
+  // The violation of the latest outcome with `violated` set.
   virtual const Violation& violation() const = 0;
   // Whether each mark of the protocol was reached in any step.
   virtual const std::vector<bool>& marks() const = 0;
 };
 
-// A situation is what nodes hold (their memory, disks and timers) together with what the invariants
-// remember. A state of the world is a situation, the messages in flight, and what is left of the
-// budgets.
+// A situation is the nodes' memory, disks and timers, together with what the invariants remember. A
+// state of the world is a situation, the messages in flight, and the remaining budgets.
 class Nodes {
  public:
   struct Situation {
     Print print;
-    std::uint32_t events;  // number of the list of those that need no message
+    std::uint32_t events;  // number of the list of events that need no message
     std::int32_t score;    // P::Score
-    bool done;             // all operations are
+    bool done;             // all operations are done
   };
   struct Message {
     Print print;
-    Print in_flight[2];  // what it adds to the fingerprint of a state; of a copy
-    MessageName name;    // but for its count
+    Print in_flight[2];  // its share of a state's fingerprint: [0] as original, [1] as copy
+    MessageName name;    // without its count
   };
 
   virtual ~Nodes() = default;
@@ -118,7 +117,7 @@ class Nodes {
   virtual std::uint64_t situations() const = 0;
   virtual std::uint64_t node_states() const = 0;
   virtual std::uint64_t messages() const = 0;
-  // The sum of the fingerprints of all states of single nodes: the same set, the same sum.
+  // The sum of the fingerprints of all states of single nodes. Equal sets give equal sums.
   virtual Print NodeStates() const = 0;
 
   // How many values of random bits each event is tried with. REQUIRES: no step was taken yet.
@@ -139,11 +138,11 @@ class Nodes {
 
   const NodeSlots slots_;
   std::uint8_t draws_ = 1;
-  // Of each situation the numbers of its nodes, by slot, and of what the invariants remember.
+  // For each situation: the numbers of its node states, by slot, then of the invariants' memory.
   StableList<std::uint32_t> cells_;
   StableList<Situation> situation_infos_;
   StableList<Message> message_infos_;
-  Values<std::vector<std::uint32_t>> lists_;  // of packed events
+  Values<std::vector<std::uint32_t>> lists_;  // lists of packed events
 };
 
 }  // namespace stampede::internal

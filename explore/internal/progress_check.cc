@@ -32,7 +32,7 @@ std::vector<Event> ProgressCheck::EventsOf(const State& state, bool timers) cons
   return events;
 }
 
-// A message to a node that is down is lost. False where the event breaks an invariant.
+// Applies the event. A message to a crashed node is lost. Returns false on a violation.
 bool ProgressCheck::Do(Event event, State& state) {
   const Transition after = transitions_.After(state.situation, event);
   if (after.violated) return false;
@@ -48,7 +48,7 @@ bool ProgressCheck::Do(Event event, State& state) {
   return true;
 }
 
-// One schedule in which a timer runs out only when nothing else can happen, as in a calm network.
+// Tries one random schedule. As in a calm network, timers fire only if nothing else can happen.
 bool ProgressCheck::Walks(State state, std::uint64_t key) {
   constexpr std::size_t kLongest = 1'000;
   std::vector<Key> way;
@@ -65,7 +65,7 @@ bool ProgressCheck::Walks(State state, std::uint64_t key) {
 
 bool ProgressCheck::IsStuck(std::uint32_t situation, std::span<const Entry> in_flight) {
   constexpr std::uint64_t kWalks = 8;
-  constexpr std::size_t kMostWork = 2'000'000;  // messages in all states that one check keeps
+  constexpr std::size_t kMostWork = 2'000'000;  // total messages in the states that one check keeps
   if (undecided_) return false;
   const State first{situation, {in_flight.begin(), in_flight.end()}};
   for (std::uint64_t walk = 0; walk < kWalks; ++walk) {

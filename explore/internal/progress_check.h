@@ -1,5 +1,5 @@
-// Whether a state can still reach one in which all operations are done. The way there has no
-// faults, and any number of timers.
+// Checks whether a state can still reach one in which all operations are done. The path may fire
+// any number of timers, but has no faults.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_PROGRESS_CHECK_H_
 #define STAMPEDE_EXPLORE_INTERNAL_PROGRESS_CHECK_H_
 
@@ -18,9 +18,9 @@ class ProgressCheck {
   ProgressCheck(const Nodes& nodes, Transitions& transitions)
       : nodes_(nodes), transitions_(transitions) {}
 
-  // True only with a proof: all states behind this one were seen.
+  // True only with a proof: all states reachable from this one were visited.
   bool IsStuck(std::uint32_t situation, std::span<const Entry> in_flight);
-  // Whether some state had neither a way nor a proof. Later states are not checked.
+  // Whether some state had neither a path nor a proof. Later states are then not checked.
   bool undecided() const { return undecided_; }
 
  private:
@@ -38,7 +38,7 @@ class ProgressCheck {
 
   const Nodes& nodes_;
   Transitions& transitions_;
-  absl::flat_hash_set<Key> good_;  // states with a way; never iterated
+  absl::flat_hash_set<Key> good_;  // states known to have a path; never iterated
   bool undecided_ = false;
 };
 

@@ -33,8 +33,8 @@ class ScheduleWriter {
       FixEntropy(input_);
       if (event.crashes && outcome_.syncs) Next(NameKind::kSync, outcome_.steps[0].node);
     }
-    if (steps_.empty()) steps_.emplace_back(scenario::Run{Milliseconds(1)});  // the nodes start
-    // Copies are made when a message is sent, so they come first.
+    if (steps_.empty()) steps_.emplace_back(scenario::Run{Milliseconds(1)});  // starts the nodes
+    // A message is duplicated when it is sent, so the duplicate steps come first.
     for (const MessageName& name : copied_) {
       AddStep(scenario::OnMessages{Verb::kDuplicate, {PatternOf(name)}, {}, {}});
     }
@@ -59,7 +59,7 @@ class ScheduleWriter {
     scenario_.steps.emplace_back().action = std::move(action);
   }
 
-  // Messages have the names that the World gives them.
+  // Gives the sent messages the names that the World would give them.
   void NameSent() {
     for (const std::uint32_t message : outcome_.sent) {
       MessageName name = nodes_.message(message).name;
@@ -73,7 +73,7 @@ class ScheduleWriter {
     return name + ++counts_[name];
   }
 
-  // Gives the steps of the latest event the bits that they had. Without `input` the nodes start.
+  // Adds Entropy steps with the latest event's random bits. Without `input` the event is a boot.
   void FixEntropy(std::optional<std::uint64_t> input) {
     std::optional<NodeId> last;
     for (const auto& [node, bits] : outcome_.steps) {
@@ -84,7 +84,7 @@ class ScheduleWriter {
     for (const std::uint64_t timer : outcome_.timers_set) ++counts_[timer];
   }
 
-  // The oldest in flight with that content. Copies go first: only the others can still be copied.
+  // Takes the oldest such message in flight. Prefers copies, because only originals can be copied.
   MessageName Take(std::uint32_t message, bool is_copied) {
     const auto oldest = [&](std::uint8_t copy) {
       return std::find_if(in_flight_.begin(), in_flight_.end(), [&](const InFlight& candidate) {
@@ -132,7 +132,7 @@ class ScheduleWriter {
         break;
       }
       case Kind::kCrash:
-        // The disk is done with what came before.
+        // Let earlier syncs complete before the crash.
         steps_.emplace_back(scenario::Run{Milliseconds(1)});
         taker = slots.IdOf(event.slot());
         break;
@@ -153,10 +153,10 @@ class ScheduleWriter {
   std::vector<scenario::Action> steps_;
   std::vector<InFlight> in_flight_;
   std::vector<MessageName> copied_;
-  std::optional<std::uint64_t> input_;              // of the event at hand, unless its node starts
-  std::map<std::uint64_t, std::uint64_t> counts_;   // by name, of timers, syncs and starts
-  std::map<std::uint64_t, std::uint32_t> sent_;     // by type and link, how many
-  std::map<std::uint16_t, std::uint64_t> invoked_;  // by client, how many operations
+  std::optional<std::uint64_t> input_;              // the current event's name; empty for a boot
+  std::map<std::uint64_t, std::uint64_t> counts_;   // counts of timers, syncs and boots, by name
+  std::map<std::uint64_t, std::uint32_t> sent_;     // messages sent, by type and link
+  std::map<std::uint16_t, std::uint64_t> invoked_;  // operations invoked, by client
 };
 
 }  // namespace

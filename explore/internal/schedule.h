@@ -1,4 +1,4 @@
-// A schedule that a search found, as a scenario with deliveries and timers by hand.
+// Writes a schedule that a search found as a scenario with manual deliveries and timers.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_SCHEDULE_H_
 #define STAMPEDE_EXPLORE_INTERNAL_SCHEDULE_H_
 
@@ -10,9 +10,9 @@
 
 namespace stampede::internal {
 
-// Adds the steps to `scenario`, and returns what the last one violates. REQUIRES: the events lead
-// to a violation.
-// With `stuck` they lead to a state without progress instead. The steps fix all random bits.
+// Adds the events as steps to `scenario`, and returns the violation of the last one. The steps fix
+// all random bits. REQUIRES: the events lead to a violation or, with `stuck`, to a state from which
+// no progress is possible.
 Violation WriteSchedule(Nodes& nodes, const std::vector<Event>& events, bool stuck,
                         scenario::Scenario& scenario);
 

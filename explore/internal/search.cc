@@ -19,7 +19,7 @@ namespace {
 
 using Kind = Event::Kind;
 
-// What is left of the budgets: six bits for each.
+// The remaining budgets are packed into one word, six bits each, in this order.
 enum class Spent : unsigned { kDrop, kRepeat, kCrash, kClientCrash, kTimer };
 std::uint32_t Pack(const ExploreBudget& budget) {
   return budget.drop | budget.repeat << 6 | budget.crash << 12 | budget.client_crash << 18 |
@@ -32,8 +32,8 @@ constexpr std::uint32_t Spend(std::uint32_t budgets, Spent what) {
   return budgets - (std::uint32_t{1} << (6 * static_cast<unsigned>(what)));
 }
 
-// How a state was reached first. Of several ways of that length, the one with the least key, so
-// that it does not matter which thread came first.
+// The edge by which a state was first reached. Among paths of equal length the smallest key wins,
+// so the result does not depend on thread timing.
 struct Origin {
   std::uint64_t key;
   std::uint32_t parent;
@@ -60,7 +60,7 @@ class Searcher {
     return path;
   }
 
-  // Called by the first worker now and then.
+  // The first worker calls this periodically.
   void LookAtLimits(std::uint64_t edges);
   ExploreCounts Count(std::uint64_t edges) const;
 
@@ -72,16 +72,16 @@ class Searcher {
   Numbering states_;
   StableList<Origin> origins_;
 
-  // States to be left, as Worker::Write() writes them, in pieces that workers take one by one.
+  // The states to expand, encoded by Worker::Write(), in pieces that workers take one at a time.
   std::vector<std::vector<std::uint32_t>> frontier_;
   std::atomic<std::size_t> next_piece_{0};
   std::uint32_t level_begin_ = 0;  // the first state that was found in this level
-  std::uint32_t level_size_ = 0;   // states that this level leaves
+  std::uint32_t level_size_ = 0;   // number of states that this level expands
   std::uint64_t depth_ = 0;
-  std::uint64_t edges_ = 0;  // of the other workers, before this level
+  std::uint64_t edges_ = 0;  // edges that the other workers tried before this level
   std::atomic<bool> stopped_{false};
   std::string why_;
-  std::optional<std::uint32_t> stuck_;  // a state without progress
+  std::optional<std::uint32_t> stuck_;  // a state from which no progress is possible
 };
 
 // One thread.
@@ -99,7 +99,7 @@ class Searcher::Worker {
         every_edge_(search.options_.every_edge || search.options_.progress),
         leads_(leads) {}
 
-  // False where the nodes break an invariant as they start.
+  // Adds the initial state. Returns false if the nodes violate an invariant when they start.
   bool Begin() {
     const Transition& first = search_.transitions_.first();
     if (first.violated) return false;
@@ -114,7 +114,7 @@ class Searcher::Worker {
     return true;
   }
 
-  // Leaves all states of the frontier.
+  // Expands states until the frontier is empty.
   void Work() {
     auto& frontier = search_.frontier_;
     while (!search_.stopped_) {
@@ -126,12 +126,12 @@ class Searcher::Worker {
         constexpr std::uint64_t kSeldom = 128;
         if (leads_ && ++left_ % kSeldom == 0) search_.LookAtLimits(edges);
       }
-      AddSuccessors();  // they point into the piece
+      AddSuccessors();  // pending successors point into the piece
     }
     if (!piece_.empty()) pieces.push_back(std::exchange(piece_, {}));
   }
 
-  std::vector<std::vector<std::uint32_t>> pieces;  // of the next frontier
+  std::vector<std::vector<std::uint32_t>> pieces;  // pieces of the next frontier
   std::uint64_t edges = 0;
   Violation violation;
 
@@ -140,7 +140,7 @@ class Searcher::Worker {
   static constexpr std::size_t kPieceSize = 1 << 14;
   static constexpr std::size_t kBatch = 32;
 
-  // Where an edge leads. Its messages are those `before` without the one at `gone`, and those
+  // The target state of an edge. Its messages are `before` without the entry at index `gone`, plus
   // `sent`.
   struct Successor {
     Print print;
@@ -152,7 +152,7 @@ class Searcher::Worker {
     std::span<const Entry> sent;
   };
 
-  // --- States as numbers: state, situation, budgets, how many messages, and these, sorted ------
+  // --- Encoded states: number, situation, budgets, message count, sorted messages ----------------
 
   std::size_t Leave(const std::uint32_t* record) {
     state_ = record[0];
@@ -216,7 +216,7 @@ class Searcher::Worker {
     Go({Kind::kLose, false, entries_[i] >> 1}, same, Spend(budgets_, Spent::kDrop), i);
   }
 
-  // Delivers the message, and a copy of it stays.
+  // Delivers the message, and keeps a copy of it in flight.
   void Repeat(std::size_t i, std::uint8_t draw, const Transition& after) {
     const std::uint32_t budgets = Spend(budgets_, Spent::kRepeat);
     const bool last = LeftOf(budgets, Spent::kRepeat) == 0;
@@ -231,7 +231,7 @@ class Searcher::Worker {
     const auto before = std::exchange(entries_, std::span<const Entry>(entries));
     const Print network_before = std::exchange(network_, network);
     Go({Kind::kRepeat, false, before[i] >> 1, draw}, after, budgets, kNone);
-    AddSuccessors();  // one points into `entries`
+    AddSuccessors();  // a pending successor points into `entries`
     entries_ = before;
     network_ = network_before;
   }
@@ -254,7 +254,7 @@ class Searcher::Worker {
     return slot < nodes_.slots().replicas ? Spent::kCrash : Spent::kClientCrash;
   }
 
-  // The node that took the step crashes before its disk is done.
+  // Also tries the event with a crash of its node before the sync completes.
   void TryCrash(Event event, const Transition& after, std::size_t slot, std::uint32_t budgets,
                 std::size_t gone) {
     if (!after.syncs || LeftOf(budgets, CrashOf(slot)) == 0) return;
@@ -270,7 +270,7 @@ class Searcher::Worker {
     return recent;
   }
 
-  // Goes along an edge: the message at `gone` is no longer in flight.
+  // Follows an edge. The message at index `gone` is no longer in flight afterwards.
   void Go(Event event, const Transition& after, std::uint32_t budgets, std::size_t gone) {
     ++edges;
     const bool about_message = event.kind <= Kind::kLose;
@@ -316,9 +316,9 @@ class Searcher::Worker {
   Nodes& nodes_;
   const bool every_edge_;
   const bool leads_;
-  std::uint64_t left_ = 0;  // states so far
+  std::uint64_t left_ = 0;  // states expanded so far
 
-  // The state that is being left.
+  // The state that is being expanded.
   std::uint32_t state_ = 0;
   std::uint32_t situation_ = 0;
   std::uint32_t budgets_ = 0;
@@ -328,7 +328,7 @@ class Searcher::Worker {
 
   std::vector<std::uint32_t> piece_;
   std::vector<Successor> successors_;
-  // Neighbours in the frontier share their situations. Reading these takes no lock.
+  // A lock-free cache of transitions. Neighbours in the frontier often share their situation.
   std::vector<Transition> recent_ = std::vector<Transition>(1 << 14);
 };
 

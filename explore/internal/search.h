@@ -14,28 +14,28 @@ namespace stampede::internal {
 
 struct Found {
   ExploreCounts counts;
-  std::string cut_off;  // why the search is not complete; empty where it is
+  std::string cut_off;  // why the search is incomplete; empty if it is complete
   bool undecided = false;
   std::vector<bool> marks;
-  // The way to a violation, if there is one: the last event of it breaks an invariant.
-  // Empty where the nodes break it as they start.
+  // The path to a violation, if one was found. Its last event violates an invariant. The path is
+  // empty if the nodes violate an invariant when they start.
   std::optional<std::vector<Event>> violation;
   bool shortest = true;
-  bool stuck = false;  // instead, no progress is possible behind these events
+  bool stuck = false;  // instead, the path ends in a state from which no progress is possible
 };
 
-// Goes from situation to situation, and keeps for each the set of networks that it can have. It
-// reaches the same situations as SearchOneByOne(). Breadth first, its violation is as short. `name`
-// tells its checkpoints from those of other searches.
+// Searches situations, and keeps for each the set of its possible networks. Reaches the same
+// situations as SearchOneByOne(). In breadth-first order its path to a violation is equally short.
+// `name` distinguishes its checkpoints from those of other searches.
 absl::StatusOr<Found> SearchBySets(Nodes& nodes, const ExploreOptions& options,
                                    std::string_view name, const ExploreProgress& go_on);
 
-// Goes through all schedules within the budget, all of one length before any longer one. What it
-// finds does not depend on the number of threads, unless it is cut off.
+// Searches all schedules within the budget, breadth first. The result does not depend on the number
+// of threads, unless the search is cut off.
 //
-// Messages are never forced to arrive. So a state in which a message is still on its way covers the
-// one in which it was lost, and the one in which its delivery changed nothing. Those edges are left
-// out, unless `every_edge` asks for them.
+// Messages are never forced to arrive. So a state with a message in flight covers the state in
+// which that message was lost, and the state in which its delivery changed nothing. Those edges are
+// skipped unless `every_edge` is set.
 Found SearchOneByOne(Nodes& nodes, const ExploreOptions& options,
                      const std::function<bool(const ExploreCounts&)>& go_on);
 

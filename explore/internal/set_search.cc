@@ -1,5 +1,5 @@
-// Most states of a world differ only in their networks. So this search takes an event for all
-// networks of a situation at once, and visits the situation again when it has got more of them.
+// The search by sets. Most states of a world differ only in their networks. So this search applies
+// an event to all networks of a situation at once, and revisits a situation that gains networks.
 #include <algorithm>
 #include <utility>
 
@@ -16,16 +16,16 @@ namespace {
 
 class SetSearcher {
  public:
-  // kSweeps goes through the situations in the order in which they were found, again and again.
-  // That is nearly breadth first and much faster: a level has only the networks that so many
-  // events make, and such a set has a large diagram.
+  // kSweeps repeatedly visits the situations in the order of their discovery. That is nearly
+  // breadth first, and much faster than kLevels: a level has only the networks reachable within a
+  // fixed number of events, and such a set has a large diagram.
   enum class Order { kLevels, kSweeps, kDepth, kBest };
 
   SetSearcher(Nodes& nodes, Transitions& transitions, SearchLimits& limits,
               const ExploreBudget& budget, Order order)
       : nodes_(nodes), transitions_(transitions), limits_(limits), budget_(budget), order_(order) {}
 
-  // Returns whether the search has ended. Otherwise `pause` has come, and it can be saved.
+  // Returns true if the search has ended. Returns false at time `pause`, so that it can be saved.
   bool RunUntil(std::chrono::duration<double> pause) {
     if (transitions_.first().violated) {
       found_.violation.emplace();
@@ -100,18 +100,18 @@ class SetSearcher {
   using Item = Networks::Item;
   using Items = absl::InlinedVector<Item, 8>;
 
-  // What is left of a budget is so many of one item.
+  // A remaining budget of n is represented by n copies of its item.
   enum Budget : Item { kRepeats = ~Item{0} - 3, kClientCrashes, kCrashes, kTimers };
 
-  // An event in a visit.
+  // An event that was applied during a visit.
   struct Edge {
     std::uint32_t visit : 31;
     std::uint32_t of_copy : 1;
     std::uint32_t event;
-    std::uint32_t to;  // situation
+    std::uint32_t to;  // the resulting situation
   };
   struct Waiting {
-    std::int64_t rank = 0;  // the least comes first
+    std::int64_t rank = 0;  // the lowest rank is visited first
     std::uint32_t situation = 0;
     std::uint32_t depth = 0;
     friend auto operator<=>(const Waiting&, const Waiting&) = default;
@@ -120,8 +120,8 @@ class SetSearcher {
   // --- What an event does to a network -----------------------------------------------------------
 
   Item ItemOf(Entry entry) const { return Item{places_[entry >> 1]} << 32 | entry; }
-  // A diagram is small where items that depend on each other are neighbours. A question and its
-  // possible answers do: only one of them is in flight.
+  // Chooses the message's position in the item order. A diagram is small if dependent items are
+  // adjacent. A request and its possible answers are dependent: only one of them is in flight.
   void Place(std::uint32_t message, Event cause, const Transition& after) {
     if (message >= places_.size()) places_.resize(message + 1);
     if (places_[message] != 0) return;
@@ -168,7 +168,7 @@ class SetSearcher {
 
   // --- Forwards ----------------------------------------------------------------------------------
 
-  // The sets of a whole level are fixed before any of them grows.
+  // Plans the next visit. With kLevels it plans a whole level, and fixes its sets before any grows.
   bool PlanVisits() {
     if (waiting_.empty()) return false;
     do {
@@ -231,7 +231,7 @@ class SetSearcher {
     }
   }
 
-  // Whether some of the networks are new in the situation.
+  // Adds `set` to the situation's networks. Returns whether any of them is new.
   bool Reach(std::uint32_t situation, Set set, std::uint32_t depth) {
     if (situation >= reached_.size()) {
       reached_.resize(situation + 1);
@@ -246,7 +246,7 @@ class SetSearcher {
     return true;
   }
 
-  // Nodes that multiply messages give their situation new networks for ever.
+  // Whether `situation` joins the current sweep. Repeat visits are limited, as they may never end.
   bool IsAhead(std::uint32_t situation) const {
     constexpr std::size_t kMostInARow = 16;
     if (situation != visited_.back()) return situation > visited_.back();
@@ -260,9 +260,9 @@ class SetSearcher {
       case Order::kDepth: return -std::int64_t{depth};
       case Order::kBest: break;
     }
-    // Best-first width search (Lipovetzky and Geffner, AAAI 2017). A node in a rare state comes
-    // before another combination of known ones. States are counted apart for each score and budget:
-    // an election is news again once a leader has changed the group.
+    // Best-first width search (Lipovetzky and Geffner, AAAI 2017). A situation with a rare node
+    // state comes before a new combination of known states. States are counted separately for each
+    // score and budget, so an election counts as new again after a leader has changed the group.
     const std::int32_t score = nodes_.situation(situation).score;
     const std::uint32_t left = BudgetLeftIn(reached_[situation]);
     const std::uint64_t among = Mix(static_cast<std::uint32_t>(score), left);
@@ -292,7 +292,7 @@ class SetSearcher {
 
   // --- Backwards ---------------------------------------------------------------------------------
 
-  // What a network must hold before the edge, so that it holds `needed` behind it.
+  // The items that a network must hold before the edge in order to hold `needed` after it.
   std::vector<Item> NeededBefore(const Edge& edge, std::vector<Item> needed) {
     const Event event = Event::Unpack(edge.event);
     for (const Item item : Produced(event, transitions_.After(visited_[edge.visit], event))) {
@@ -303,7 +303,7 @@ class SetSearcher {
     return needed;
   }
 
-  // Follows the earliest edges that bring what the rest of the path needs.
+  // Builds the path backwards, along the earliest edges that supply the items needed later.
   std::vector<Event> PathTo(Edge edge) {
     std::vector<Event> path;
     std::vector<Item> needed;
@@ -335,7 +335,7 @@ class SetSearcher {
     use(places_);
   }
 
-  // Whether every number in the lists stands for something.
+  // Whether every index in the restored lists is valid.
   bool ListsFit() const {
     const auto is_set = [&](Set set) { return set < networks_.nodes(); };
     const auto is_reached = [&](std::uint32_t situation) { return situation < reached_.size(); };
@@ -376,16 +376,16 @@ class SetSearcher {
   // By visit: its situation, and the networks that it had then.
   Table<std::uint32_t> visited_;
   std::vector<Set> visited_with_;
-  std::uint32_t done_ = 0;  // so many of the visits were made
-  Table<Edge> edges_;       // those that brought new networks, in order
+  std::uint32_t done_ = 0;  // number of visits completed
+  Table<Edge> edges_;       // the edges that added networks, in order
 
-  // Sorted where it is iterated. How often a state of a node has waited: see RankOf().
+  // How often each node state was queued; see RankOf(). Save() sorts the entries after iterating.
   absl::flat_hash_map<std::uint32_t, std::uint32_t> met_;
 
-  std::vector<std::uint32_t> places_;  // by message
+  std::vector<std::uint32_t> places_;  // position in the item order, by message
   std::int64_t sweep_ = 0;
-  std::vector<Item> items_;  // of the visit at hand
-  std::uint32_t depth_ = 0;  // likewise
+  std::vector<Item> items_;  // items of the current visit
+  std::uint32_t depth_ = 0;  // depth of the current visit
   std::uint32_t deepest_ = 0;
   std::uint64_t tried_ = 0;
   Found found_;
@@ -407,7 +407,7 @@ absl::StatusOr<Found> SearchBySets(Nodes& nodes, const ExploreOptions& options,
   const ExploreCheckpoints& checkpoints = options.checkpoints;
   if (checkpoints.resume != nullptr) {
     if (auto status = search->Restore(checkpoints, name); !status.ok()) return status;
-    limits.Restart();  // or short turns would spend all their time on reading
+    limits.Restart();  // otherwise restoring could use up a short time limit
   }
   for (bool ended = false; !ended;) {
     ended = search->RunUntil(limits.elapsed() + checkpoints.every);

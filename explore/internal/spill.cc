@@ -35,7 +35,7 @@ int NamelessFileIn(const std::string& folder) {
   return file;
 }
 
-// Fails on a full disk. The table then stays in memory, whose limit cuts the search off.
+// Fails on a full disk. The table then stays in memory, and the memory limit stops the search.
 void* MapFile(std::size_t bytes) {
   SpillFolder& folder = TheSpillFolder();
   const std::lock_guard lock(folder.mutex);

@@ -1,4 +1,4 @@
-// The large tables of a search. They lie in memory, or in files once memory gets short.
+// Storage for the large tables of a search: memory, or files once memory runs short.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_SPILL_H_
 #define STAMPEDE_EXPLORE_INTERNAL_SPILL_H_
 
@@ -11,12 +11,12 @@
 
 namespace stampede::internal {
 
-// Bytes of this process that no file backs. The kernel can take all others away.
+// Resident bytes of this process that no file backs. The kernel can reclaim all other pages.
 std::uint64_t MemoryInUse();
 
-// While a Spill is open, a table that grows moves into a mapped file if the process uses more than
-// `above` bytes. The files have no names, so none outlives the process. The limit on memory holds
-// for the whole process, and so does this.
+// While a Spill is open, a growing table moves into a mapped file if the process uses more than
+// `above` bytes. The files are unlinked, so none outlives the process. Like the memory limit, a
+// Spill applies to the whole process.
 class Spill {
  public:
   Spill() = default;
@@ -25,7 +25,7 @@ class Spill {
   ~Spill();
 
   absl::Status Open(const std::string& folder, std::uint64_t above);
-  // Of all files so far, also those that were given up for larger ones.
+  // The total size of all files so far, including those that larger ones have replaced.
   std::uint64_t bytes() const;
 
  private:

@@ -1,5 +1,5 @@
-// Tables that the threads of a search share. What was seen gets a number, and is found again by its
-// fingerprint.
+// Tables that the threads of a search share. Each distinct value gets a number, and is looked up by
+// its fingerprint.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_TABLES_H_
 #define STAMPEDE_EXPLORE_INTERNAL_TABLES_H_
 
@@ -39,14 +39,14 @@ Print PrintOf(const Ts&... values) {
   return Print{high.value()} << 64 | low.value();
 }
 
-// What a part with this fingerprint adds to the whole. The fingerprint of a whole is the sum over
-// its parts, so a part that changes costs two additions.
+// The contribution of the part at `place` to a combined fingerprint. A combined fingerprint is the
+// sum over its parts, so updating one part costs two additions.
 constexpr Print Part(std::uint64_t place, Print print) {
   return Print{Mix(HighOf(print), 2 * place + 1)} << 64 | Mix(LowOf(print), 2 * place + 2);
 }
 
-// A list that grows while other threads read it: elements never move. A number is made by one
-// thread, and other threads know it only afterwards.
+// A list that can grow while other threads read it, because elements never move. One thread calls
+// Make() for a number, and other threads may learn that number only afterwards.
 template <class T>
 class StableList {
  public:
@@ -80,7 +80,7 @@ class StableList {
   }
 
  private:
-  static constexpr std::uint64_t kFirst = 256;  // elements; each chunk has twice those before it
+  static constexpr std::uint64_t kFirst = 256;  // size of the first chunk; each next one doubles
   struct Place {
     explicit Place(std::uint64_t number)
         : chunk(static_cast<std::size_t>(std::bit_width(number + kFirst) - std::bit_width(kFirst))),
@@ -88,21 +88,21 @@ class StableList {
     std::size_t chunk;
     std::uint64_t offset;
   };
-  static constexpr std::size_t kChunks = 26;  // enough for 32 bits
+  static constexpr std::size_t kChunks = 26;  // enough for 32-bit numbers
 
   std::array<std::atomic<T*>, kChunks> chunks_{};
   std::mutex mutex_;
 };
 
-// A hash table. An Entry has a `key`, a member `bool used`, and a static Hash() of a key, whose
-// bits are all good.
+// A thread-safe hash table. An Entry has a `key`, a member `bool used`, and a static Hash(key)
+// whose bits are all well mixed.
 template <class Entry>
 class SharedTable {
  public:
   using Key = decltype(Entry::key);
 
-  // Calls visit(entry, is_new) with the entry of that key, and no other thread sees the entry
-  // meanwhile. A new one has nothing but its key.
+  // Calls visit(entry, is_new) with the entry for `key`, while no other thread can access that
+  // entry. In a new entry only the key is set.
   template <class Visit>
   void At(const Key& key, Visit&& visit) {
     const std::uint64_t hash = Entry::Hash(key);
@@ -119,7 +119,7 @@ class SharedTable {
     visit(entry, is_new);
   }
 
-  // Begins to load the place of a key. A shard that grows meanwhile makes that useless, no more.
+  // Prefetches the slot of `key`. If the shard grows meanwhile, that is useless but harmless.
   void Prefetch(const Key& key) const {
     const std::uint64_t hash = Entry::Hash(key);
     const Shard& shard = shards_[hash >> (64 - kShardBits)];
@@ -133,7 +133,7 @@ class SharedTable {
     std::mutex mutex;
     Table<Entry> entries;
     std::size_t used = 0;
-    // Of `entries`, for readers without the lock.
+    // The address and index mask of `entries`, for readers without the lock.
     std::atomic<const Entry*> first = nullptr;
     std::atomic<std::size_t> mask = 0;
   };
@@ -157,10 +157,10 @@ class SharedTable {
   std::array<Shard, 1 << kShardBits> shards_;
 };
 
-// Numbers fingerprints from 0 on.
+// Assigns numbers to fingerprints, starting at 0.
 class Numbering {
  public:
-  // The number of `print`. Calls visit(number, is_new) first, while no other thread can get it.
+  // The number of `print`. Calls visit(number, is_new) first, while holding the entry's lock.
   template <class Visit>
   std::uint32_t Find(Print print, Visit&& visit) {
     std::uint32_t number = 0;
@@ -195,7 +195,7 @@ class Numbering {
 template <class T>
 class Values {
  public:
-  // The number of the value with this fingerprint; make(number) is called where it is new.
+  // The number of the value with this fingerprint. If it is new, make(number) creates the value.
   template <class Make>
   std::uint32_t Find(Print print, Make&& make) {
     return numbers_.Find(print, [&](std::uint32_t number, bool is_new) {

@@ -1,4 +1,4 @@
-// What events do in situations. Each step is taken once, and then looked up.
+// A cache of the results of events in situations. Each step is taken once, and then looked up.
 #ifndef STAMPEDE_EXPLORE_INTERNAL_TRANSITIONS_H_
 #define STAMPEDE_EXPLORE_INTERNAL_TRANSITIONS_H_
 
@@ -21,7 +21,7 @@ constexpr Entry EntryOf(std::uint32_t message, bool copy = false) {
 
 struct Transition {
   std::uint64_t key = 0;        // the situation before, and the event
-  std::uint32_t situation = 0;  // afterwards
+  std::uint32_t situation = 0;  // the situation after the event
   std::uint32_t sent : 28 = 0;  // number of a list of messages; 0: none
   bool used : 1 = false;
   bool possible : 1 = false;
@@ -38,7 +38,7 @@ struct Transition {
   }
 };
 
-// Threads may share it.
+// Thread-safe.
 class Transitions {
  public:
   // Messages of one event, sorted, and what they add to the fingerprint of the network.
@@ -49,7 +49,7 @@ class Transitions {
 
   explicit Transitions(Nodes& nodes);
 
-  // All nodes start for the first time.
+  // The transition in which all nodes start for the first time.
   const Transition& first() const { return first_; }
   Transition After(std::uint32_t situation, Event event);
   void Prefetch(std::uint32_t situation, Event event) const {
@@ -57,24 +57,24 @@ class Transitions {
   }
   const Sent& sent(const Transition& transition) const { return sent_[transition.sent]; }
 
-  // Of all steps so far. REQUIRES: no other thread takes one.
+  // Results over all steps so far. REQUIRES: no other thread is taking a step.
   bool undecided() const { return undecided_; }
   const std::vector<bool>& marks() const { return stepper_->marks(); }
 
-  // States of nodes cannot be written to a file. Steps are pure, so Restore() makes them again by
-  // the steps that met something first: about one for each situation.
+  // Node states cannot be written to a file. Steps are pure, so Restore() rebuilds the states by
+  // repeating the steps that discovered something new: about one per situation.
   void Save(CheckpointWriter& out) const { out.Add(discoveries_); }
   void Restore(CheckpointReader& in);
-  // Whether the numbers stand for something.
+  // Whether `situation` and `event` are valid.
   bool Knows(std::uint32_t situation, Event event) const;
 
  private:
-  // Grows with each situation or message that is new, and when a check first gives up.
+  // A number that grows with each new situation or message, and when a check first gives up.
   std::uint64_t Discovered() const;
   void Keep(Transition& transition);
 
   Nodes& nodes_;
-  // States of nodes share memory that is for one thread: steps are taken one at a time.
+  // Node states share memory that is not thread-safe, so steps are taken one at a time.
   std::mutex stepping_;
   const std::unique_ptr<Stepper> stepper_;
   Outcome outcome_;
@@ -82,7 +82,7 @@ class Transitions {
   Transition first_;
   SharedTable<Transition> known_;
   Values<Sent> sent_;
-  Table<std::uint64_t> discoveries_;  // keys of transitions
+  Table<std::uint64_t> discoveries_;  // keys of the transitions that discovered something new
 };
 
 }  // namespace stampede::internal
