@@ -29,7 +29,7 @@ LevelFinding CheckSessions(Level level, const Sessions& sessions, const Writers&
   return CheckMonotonicReads(sessions, writers, limits);
 }
 
-// Whether it is soon found to be linearizable.
+// Whether a short search proves the history linearizable.
 bool IsLinearizable(ModelKind model, const History& history, const Limits& limits) {
   Limits few = limits;
   few.configurations =
@@ -43,10 +43,10 @@ bool IsLinearizable(ModelKind model, const History& history, const Limits& limit
   return true;
 }
 
-// The operations whose answers contradict each other, by the events that invoke them.
+// The invocation events of the operations whose answers contradict each other.
 std::vector<std::uint32_t> FindConflict(Level level, ModelKind model, const History& history,
                                         const std::function<bool()>& must_stop) {
-  Limits limits;  // of one try
+  Limits limits;  // for each attempt
   limits.configurations = 5'000;
   limits.bytes = std::uint64_t{16} << 20;
   limits.must_stop = must_stop;
@@ -77,10 +77,10 @@ LevelFinding CheckLevel(Level level, ModelKind model, const History& history,
                         const Limits& limits) {
   const Sessions sessions(model, history);
   const Writers writers(sessions);
-  // The guarantees of sessions cost less than that.
+  // Read-your-writes and monotonic reads are cheaper to check than linearizability.
   const bool searches = level == Level::kSequential || level == Level::kCausal || sessions.appends;
   if (searches && IsLinearizable(model, history, limits)) return {};
-  // Where values repeat, an order of all operations may be found sooner than the sources.
+  // If values repeat, a sequential order may be quicker to find than the source of each read.
   constexpr std::uint64_t kBeforeOthers = 2'000'000;
   Limits few = limits;
   few.configurations = std::min(limits.configurations, kBeforeOthers);

@@ -1,4 +1,4 @@
-// Checks whole histories for levels of consistency. docs/checking.md defines them.
+// Checks a whole history against a consistency level. docs/checking.md defines the levels.
 #ifndef STAMPEDE_HISTORIES_CONSISTENCY_H_
 #define STAMPEDE_HISTORIES_CONSISTENCY_H_
 
@@ -12,22 +12,22 @@
 
 namespace stampede::consistency {
 
-// Strongest first. Each implies those behind it, but that neither of the last two implies the
-// other. All but the first know no real time: what counts is the order in which each client made
-// its operations.
+// Strongest first. Each level implies the later ones, except that neither of the last two implies
+// the other. Only kLinearizable uses real time; the others use the order of each client's
+// operations.
 enum class Level : std::uint8_t {
   kLinearizable,
   kSequential,      // Lamport 1979
   kCausal,          // causal memory: Ahamad et al. 1995; CM of Bouajjani et al. 2017
   kReadYourWrites,  // Terry et al. 1994
-  kMonotonic,       // monotonic reads, of the same
+  kMonotonic,       // monotonic reads: Terry et al. 1994
 };
 constexpr auto EnumNames(Level) {
   return std::array<std::string_view, 5>{"linearizable", "sequential", "causal", "read-your-writes",
                                          "monotonic"};
 }
 
-// What a history does that has it: "3 of 4 files ...".
+// The phrase that completes "3 of 4 files ..." for files that satisfy `level`.
 constexpr std::string_view PhraseOf(Level level) {
   switch (level) {
     case Level::kLinearizable: return "are linearizable";
@@ -39,91 +39,90 @@ constexpr std::string_view PhraseOf(Level level) {
   return "keep monotonic reads";
 }
 
-// Whether histories of the type can be checked for the level: those of values that are overwritten
-// for all levels, the others for the first one only.
+// Whether histories of `model` can be checked for `level`. Registers and key-value stores support
+// all levels; the other models support only linearizability.
 constexpr bool IsDefinedFor(Level level, linearizability::ModelKind model) {
   using enum linearizability::ModelKind;
   return level == Level::kLinearizable || model == kRegister || model == kCasRegister ||
          model == kKv;
 }
 
-// --- What the check of a level below linearizability finds --------------------------------------
+// --- The result of checking a level below linearizability ----------------------------------------
 
 using linearizability::HitLimit;
 using linearizability::Verdict;
-// For the whole history.
+// These limits apply to the whole history, not to each object.
 using Limits = linearizability::OfflineLimits;
 
-// Why no order can be. Operations are given by the events that invoke them.
+// Why no valid order exists. An operation is identified by the number of its invocation event.
 enum class Reason : std::uint8_t {
-  kHolds,  // it can
+  kHolds,  // no violation
   // `operations[0]` returns ...
   kThinAir,        // a value that nobody wrote
   kOwnLaterWrite,  // a value that its client wrote only later, in operations[1]
   kOwnOlderWrite,  // a value older than operations[1], a write of the same client before it
-  kReturned,       // a value that its client has read and left, in operations[1] and [2]
-  kOlderOfWriter,  // operations[2], which its writer made before [3]; the client has read that in
-                   // [1]
-  kInitialAgain,   // what was there at first, after another value was read, in operations[1]
-  kOverwritten,    // what was there at first, though operations[1] comes before it: `links`
-  kTwoInitials,    // another value than operations[1], and both can only have been there at first
-  // The first of `links` lead from an operation back to itself.
+  kReturned,       // a value that its client read in operations[1], then saw replaced in [2]
+  // The value of operations[2], although its client already read, in [1], the value of [3], a later
+  // write by the same writer.
+  kOlderOfWriter,
+  kInitialAgain,  // the initial value, after its client read another value in operations[1]
+  kOverwritten,   // the initial value, though the write operations[1] precedes it (see `links`)
+  kTwoInitials,   // another value than operations[1], though both must return the initial value
+  // The first `in_cycle` entries of `links` form a cycle.
   kCycle,
-  // No choice of the writes that reads return, or no order, was left; operations[0] and, where they
-  // are known, the others contradict each other.
+  // The search found no valid order, or no valid choice of the write that each read returns.
+  // `operations` holds the contradicting operations that are known, at least one.
   kNoOrder,
 };
 
-// That an operation comes before another one, and why.
+// A constraint that operation `first` precedes operation `second`, with its reason.
 struct Link {
   enum class Why : std::uint8_t {
-    kClient,     // the same client made it first
-    kReadsFrom,  // the second returns what the first wrote
-    // The second wrote what `witness` returns, and the first, which writes to the same key, comes
-    // before `witness`: behind the second, it would have hidden that from it.
+    kClient,     // the same client invoked `first` before `second`
+    kReadsFrom,  // `second` returns the value that `first` wrote
+    // `witness` returns the value of `second`. `first` writes the same key and precedes `witness`,
+    // so it would overwrite that value if it followed `second`.
     kOverwritten,
-    // The second overwrites what `witness` wrote, or what was there at first, and the first returns
-    // that.
+    // `first` returns the value of `witness` (or the initial value), and `second` overwrites it.
     kOverwrites,
   };
-  std::uint32_t first = 0;  // events that invoke
+  std::uint32_t first = 0;  // numbers of invocation events
   std::uint32_t second = 0;
   Why why = Why::kClient;
-  std::uint32_t witness = 0;  // see Why; an event that invokes, or the largest number
+  std::uint32_t witness = 0;  // see Why; an invocation event, or UINT32_MAX if there is none
 };
 
 struct LevelFinding {
   Verdict verdict = Verdict::kOk;
   // kViolation:
   Reason reason = Reason::kHolds;
-  std::vector<std::uint32_t> operations;  // events that invoke
+  std::vector<std::uint32_t> operations;  // numbers of invocation events
   std::vector<Link> links;
-  std::uint32_t in_cycle = 0;  // of `links`; those behind them say why these hold
+  std::uint32_t in_cycle = 0;  // the number of `links` in the cycle; later links justify these
   // kUnknown:
   HitLimit limit = HitLimit::kNone;
-  std::uint64_t configurations = 0;  // that were tried
+  std::uint64_t configurations = 0;  // the number of configurations tried
 };
 
 // --- The check -----------------------------------------------------------------------------------
 
-// Checks for that level by its definition alone.
+// Checks `level` alone, without CheckLevel's shortcuts. REQUIRES: as for CheckLevel.
 LevelFinding CheckByDefinition(Level level, linearizability::ModelKind model,
                                const linearizability::History& history, const Limits& limits);
 
-// The same verdict, at less cost: what a stronger level allows this one allows, too, and what a
-// weaker one forbids this one forbids. Of a violation that a search found, the operations are made
-// few, where that does not take too long.
+// Like CheckByDefinition, but faster: a history that satisfies a stronger level satisfies this one,
+// and a history that violates a weaker level violates this one. If a search found the violation,
+// the list of operations is minimized within a budget.
 // REQUIRES: the level is below linearizability, and defined for the model.
 LevelFinding CheckLevel(Level level, linearizability::ModelKind model,
                         const linearizability::History& history, const Limits& limits = {});
 
-// How many clients had several answered operations open at once, so that each counts as several
-// clients.
+// The number of clients whose answered operations overlap. Each counts as several clients.
 std::uint32_t SplitClients(linearizability::ModelKind model,
                            const linearizability::History& history);
 
-// Whether some operation appends: the levels below sequential consistency are then not decided,
-// unless a stronger one holds.
+// Whether some operation appends. If so, the levels below sequential consistency get the verdict
+// kUnknown unless a stronger level holds.
 bool HasAppends(const linearizability::History& history);
 
 }  // namespace stampede::consistency

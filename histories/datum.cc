@@ -75,7 +75,7 @@ std::string Write(const Datum& datum, bool json) {
       for (std::size_t i = 0; i < datum.items.size(); ++i) {
         const bool key = map && i % 2 == 0;
         if (i > 0) shown += map && !key ? ":" : ",";
-        // JSON has texts as keys only.
+        // JSON keys must be strings.
         const bool bare = json && key && !datum.items[i].is_word();
         shown += bare ? Quoted(Write(datum.items[i], json), json) : Write(datum.items[i], json);
       }

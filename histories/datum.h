@@ -1,4 +1,4 @@
-// A value as it stands in a file, of JSON or EDN alike.
+// A value parsed from a history file, in JSON or EDN.
 #ifndef STAMPEDE_HISTORIES_DATUM_H_
 #define STAMPEDE_HISTORIES_DATUM_H_
 
@@ -15,12 +15,12 @@ struct Datum {
   enum class Kind : std::uint8_t {
     kNil,
     kBool,
-    kNumber,   // a whole number of 64 bits
-    kOther,    // any other number, or a symbol: `text` is how it is written
+    kNumber,   // a 64-bit integer
+    kOther,    // any other number, or a symbol, spelled out in `text`
     kKeyword,  // EDN's :word; `text` without the colon
     kText,
     kList,  // a list, vector or set
-    kMap,   // keys and values by turns
+    kMap,   // `items` alternates keys and values
   };
   Kind kind = Kind::kNil;
   bool truth = false;
@@ -53,21 +53,20 @@ struct Datum {
   bool is_text() const { return kind == Kind::kText; }
   bool is_list() const { return kind == Kind::kList; }
   bool is_map() const { return kind == Kind::kMap; }
-  // A text, keyword or symbol.
+  // Whether this is a text, a keyword or a symbol.
   bool is_word() const {
     return kind == Kind::kText || kind == Kind::kKeyword || kind == Kind::kOther;
   }
 
-  // A whole number, also where it is written as a text: tables have nothing but texts.
+  // The value as an integer. Also parses a text, because every CSV field is a text.
   std::optional<std::int64_t> AsNumber() const;
-  // The same for true and false.
+  // The value as a bool. Also parses the words "true" and "false".
   std::optional<bool> AsBool() const;
 
-  // What a map holds under a key of that text; null where it holds nothing, or is no map. Upper and
-  // lower case are the same.
+  // The map's value for `key`, ignoring case. Null if the key is missing or this is not a map.
   const Datum* Find(std::string_view key) const;
 
-  // Becomes nil; memory is kept.
+  // Resets the datum to nil and keeps its allocated memory.
   void Clear() {
     kind = Kind::kNil;
     truth = false;
@@ -79,21 +78,20 @@ struct Datum {
   friend bool operator==(const Datum&, const Datum&) = default;
 };
 
-// The datum, or nil where there is none.
+// Returns `*datum`, or a nil datum if the pointer is null.
 const Datum& OrNil(const Datum* datum);
 
-// In the notation of JSON, but for keywords: they keep their colon.
+// Formats `datum` like JSON, except that keywords keep their colon.
 std::string ShowDatum(const Datum& datum);
 
-// As JSON: words are texts.
+// Formats `datum` as JSON. Keywords and symbols become strings.
 std::string DatumToJson(const Datum& datum);
 
-// As the name of a process or key: a text without quotes.
+// Formats `datum` as the name of a process or key: like ShowDatum, but a text has no quotes.
 std::string NameOf(const Datum& datum);
 
-// Whether both are the same but for upper and lower case.
+// Whether `a` and `b` are equal, ignoring ASCII case.
 bool SameWord(std::string_view a, std::string_view b);
-// In lower case.
 std::string LowerCase(std::string_view text);
 
 }  // namespace stampede

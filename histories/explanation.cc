@@ -48,15 +48,15 @@ ExplainedOperation DescribeOperation(const RecordedHistory& recorded, std::uint3
 
 constexpr std::size_t kMostOfOrder = 150;  // operations shown of the longest order
 constexpr std::size_t kMostOperations = 400;
-constexpr std::size_t kMostAnswers = 12;  // that are tried in place of the violation's
+constexpr std::size_t kMostAnswers = 12;  // alternatives tried for the violating answer
 constexpr std::size_t kMostDrawn = 14;
 
 struct Span {
   std::uint32_t call = 0;
-  std::optional<std::uint32_t> end;  // its answer
+  std::optional<std::uint32_t> end;  // the event of the answer
 };
 
-// The operations of the object by number, up to and beyond the violation.
+// The spans of all operations on the object, by operation number.
 std::map<std::uint32_t, Span> SpansOf(const History& history,
                                       const std::vector<std::uint32_t>& events) {
   std::map<std::uint32_t, Span> spans;
@@ -68,7 +68,7 @@ std::map<std::uint32_t, Span> SpansOf(const History& history,
   return spans;
 }
 
-// The values that the operations around the violation speak of, and that it could have answered.
+// Candidates for the violating answer: the initial value, and all values `chosen` read or write.
 std::vector<ValueId> ValuesAround(const History& history, const std::set<std::uint32_t>& chosen,
                                   const std::map<std::uint32_t, Span>& spans) {
   std::set<ValueId> values;
@@ -85,7 +85,7 @@ std::vector<ValueId> ValuesAround(const History& history, const std::set<std::ui
   return {values.begin(), values.end()};
 }
 
-// Whether the history up to the violation is linearizable when that is answered otherwise.
+// Whether the history up to `violation` would be linearizable with the answer `seen` and `done`.
 bool CouldBe(const RecordedHistory& recorded, const std::vector<std::uint32_t>& events,
              std::uint32_t violation, ValueId seen, bool done,
              const std::function<bool()>& must_stop) {
@@ -111,7 +111,7 @@ void FindWhatItCouldBe(const RecordedHistory& recorded, const std::vector<std::u
                        std::uint32_t violation, const std::set<std::uint32_t>& chosen,
                        const std::map<std::uint32_t, Span>& spans,
                        const std::function<bool()>& must_stop, Explanation& explanation) {
-  constexpr std::size_t kMostEvents = 20'000;  // a person waits
+  constexpr std::size_t kMostEvents = 20'000;  // keeps the user's wait short
   const History& history = recorded.history;
   const Event& answer = history.events[violation];
   if (events.size() > kMostEvents || recorded.history.values.size() > 10 * kMostEvents) return;
@@ -134,7 +134,7 @@ void FindWhatItCouldBe(const RecordedHistory& recorded, const std::vector<std::u
   }
 }
 
-// A sentence is to be read: it has the beginning of a long word, and the first of many.
+// Truncates a long value to keep sentences readable.
 std::string Begun(const std::string& word) {
   constexpr std::size_t kMostLetters = 200;
   std::size_t letters = std::min(word.size(), kMostLetters);
@@ -213,7 +213,7 @@ Explanation Explain(const RecordedHistory& recorded,
   for (std::size_t i = from; i < found.invocations.size(); ++i) {
     chosen.insert(history.events[found.invocations[i]].operation);
   }
-  for (const auto& [operation, span] : spans) {  // those that were open with it
+  for (const auto& [operation, span] : spans) {  // add the operations concurrent with the misfit
     if (chosen.size() >= kMostOperations) break;
     const bool overlaps =
         span.call < violation && (!span.end.has_value() || *span.end > spans.at(misfit).call);
@@ -244,11 +244,10 @@ Explanation Explain(const RecordedHistory& recorded,
 
 namespace {
 
-constexpr std::size_t kMostLinks = 16;    // that are explained
-constexpr std::size_t kMostOfLevel = 40;  // that are shown
+constexpr std::size_t kMostLinks = 16;    // links explained in sentences
+constexpr std::size_t kMostOfLevel = 40;  // operations shown
 
-// Says in sentences why no order explains the answers. Operations are known by the events that
-// invoke them.
+// Explains a LevelFinding in sentences. Operations are identified by their invocation events.
 class LevelText {
  public:
   LevelText(const RecordedHistory& recorded, const LevelFinding& finding)
@@ -261,9 +260,10 @@ class LevelText {
     CollectOperations();
   }
 
-  // All that the sentences speak of, in the order of the file.
+  // The operations that the sentences mention, in history order; at most kMostOfLevel.
   const std::vector<std::uint32_t>& operations() const { return operations_; }
-  // That of them which is answered last of those that return something.
+  // The operation to blame: the finding's first, or for kCycle and kNoOrder the reader that was
+  // answered last.
   std::uint32_t misfit() const { return misfit_; }
   std::optional<std::uint32_t> AnswerOf(std::uint32_t call) const {
     const auto answer = answers_.find(history_.events[call].operation);
@@ -423,7 +423,7 @@ Explanation ExplainLevel(const RecordedHistory& recorded, const LevelFinding& fi
 }
 
 std::string DrawOperations(const Explanation& explanation) {
-  // Those that contradict each other, and of the others those that were called last.
+  // Draw the contradicting operations, plus the last ones invoked before the misfit's answer.
   std::set<std::uint32_t> drawn(explanation.conflict.begin(), explanation.conflict.end());
   drawn.insert(explanation.misfit);
   for (auto i = static_cast<std::uint32_t>(explanation.operations.size());

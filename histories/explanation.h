@@ -1,4 +1,4 @@
-// Why a history violates a level of consistency, as data: a part of it that a person can look at.
+// Explains a consistency violation with a part of the history small enough for a person to read.
 #ifndef STAMPEDE_HISTORIES_EXPLANATION_H_
 #define STAMPEDE_HISTORIES_EXPLANATION_H_
 
@@ -17,45 +17,44 @@ namespace stampede {
 // An operation of the history, as text for people.
 struct ExplainedOperation {
   std::string client;
-  std::uint32_t call = 0;            // position in the history
-  std::optional<std::uint32_t> end;  // the same; nothing where it was never answered
-  std::uint32_t call_line = 0;       // of the file; 0 where there is none
-  std::uint32_t end_line = 0;        // 0 where there is none
+  std::uint32_t call = 0;            // position of the invocation in the history
+  std::optional<std::uint32_t> end;  // position of the answer; nullopt if unanswered
+  std::uint32_t call_line = 0;       // line in the file; 0 if there is none
+  std::uint32_t end_line = 0;        // line of the answer; 0 if there is none
   std::string text;                  // "write 3"
   std::string answer;                // "ok", "3", "unknown"
 };
 
-// About one object. Positions are those of the events in the history; operations are known by their
-// place in `operations`. Never more than some hundred operations, however long the history is.
+// The explanation of a violation on one object. `order`, `misfit` and `conflict` hold indexes into
+// `operations`. It has at most a few hundred operations, however long the history is.
 struct Explanation {
   std::string key;
   std::uint64_t total = 0;                     // operations on the object
-  std::vector<ExplainedOperation> operations;  // those around what matters, by call
-  // The end of the longest order that was found, and the state after each of them.
+  std::vector<ExplainedOperation> operations;  // those near the violation, by invocation
+  // The last operations of the longest order found, and the state after each of them.
   std::vector<std::uint32_t> order;
   std::vector<std::string> states;
-  std::string before;  // the state before the first of them
-  // The operation whose answer fits nowhere.
+  std::string before;  // the state before order[0]
+  // The operation whose answer no order explains.
   std::uint32_t misfit = 0;
-  std::vector<std::string> why;         // sentences
-  std::vector<std::string> could;       // what it could have been answered, as far as it is known
+  std::vector<std::string> why;         // the explanation in sentences
+  std::vector<std::string> could;       // other answers that would be valid; may be incomplete
   std::vector<std::uint32_t> conflict;  // operations whose answers contradict each other
 };
 
-// Explains the violation that `finding` tells of. `conflict`: the numbers of the events of answers
-// that contradict each other, or none. Costs a few checks of the object, which end once `must_stop`
-// says so: then `could` may lack some.
+// Explains the violation in `finding`. `conflict` holds the event numbers of contradicting answers,
+// and may be empty. Checks the object a few more times to fill `could`, which may be incomplete if
+// `must_stop` returns true.
 Explanation Explain(const RecordedHistory& recorded,
                     const std::vector<std::uint32_t>& events_of_key,
                     const linearizability::ObjectFinding& finding,
                     const std::vector<std::uint32_t>& conflict,
                     const std::function<bool()>& must_stop = {});
 
-// The same for a level below linearizability: the operations that contradict each other, and
-// sentences.
+// Like Explain, for a level below linearizability. Lists only the contradicting operations.
 Explanation ExplainLevel(const RecordedHistory& recorded, const consistency::LevelFinding& finding);
 
-// The operations that matter most, a bar each over the time of the others:
+// Draws the most relevant operations as bars on a common time line:
 //   client 0  |--|     write 1 -> ok
 //   client 1     |--|  read -> 2   <- fits nowhere
 std::string DrawOperations(const Explanation& explanation);

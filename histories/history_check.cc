@@ -26,7 +26,7 @@ using linearizability::Verdict;
 
 namespace {
 
-// The line of that number, from 1, as reports show it. O(length of the text).
+// Line `number` (from 1) of `text`, shortened for reports. O(length of the text).
 SourceLine LineOf(std::string_view text, std::uint32_t number) {
   for (std::uint32_t line = 1; line < number; ++line) {
     const std::size_t end = text.find('\n');
@@ -43,7 +43,7 @@ SourceLine LineOf(std::string_view text, std::uint32_t number) {
   return shown;
 }
 
-// What a process needs that holds no history yet.
+// The memory of a process before it loads a history, in bytes.
 constexpr std::uint64_t kProcess = std::uint64_t{12} << 20;
 
 std::uint64_t BytesOf(const History& history) {
@@ -52,7 +52,7 @@ std::uint64_t BytesOf(const History& history) {
          (history.own == nullptr ? 0 : history.own->bytes());
 }
 
-// What is left beside what the process holds already.
+// The search's limits. Its memory excludes the process, the text and the history.
 OfflineLimits LimitsOf(const RecordedHistory& recorded, std::string_view text,
                        const CheckSettings& settings) {
   const std::uint64_t held = BytesOf(recorded.history) + text.size() + kProcess;
@@ -64,7 +64,7 @@ OfflineLimits LimitsOf(const RecordedHistory& recorded, std::string_view text,
   return limits;
 }
 
-// The objects of one history, dealt out among threads.
+// Checks the objects of one history on several threads.
 class ObjectChecks {
  public:
   ObjectChecks(const RecordedHistory& recorded, std::string_view text,
@@ -84,7 +84,7 @@ class ObjectChecks {
     ForEach([&](std::size_t key) {
       if (decided) return;
       OfflineLimits limits = limits_;
-      // The budget is for all objects: a hard one may take what the others leave.
+      // All objects share one budget, so a hard object can use what the others did not.
       limits.configurations = left_.load();
       findings[key] =
           linearizability::CheckObject(recorded_.model, recorded_.history, events_[key], limits,
@@ -95,7 +95,7 @@ class ObjectChecks {
     return findings;
   }
 
-  // Replaces the final states by those before event number `end`.
+  // Recomputes each object's final states for the prefix before event number `end`.
   void FindFinals(std::uint32_t end, std::vector<ObjectFinding>& findings) {
     ForEach([&](std::size_t key) {
       if (events_[key].empty() || events_[key].back() < end) return;
@@ -116,7 +116,7 @@ class ObjectChecks {
     const auto take = [&] {
       for (std::size_t key = next++; key < events_.size(); key = next++) work(key);
     };
-    std::vector<std::future<void>> threads;  // what one throws, such as for memory, is thrown here
+    std::vector<std::future<void>> threads;  // get() rethrows a thread's exception
     for (std::size_t i = 1; i < std::min(settings_.jobs, events_.size()); ++i) {
       threads.push_back(std::async(std::launch::async, take));
     }
@@ -213,7 +213,7 @@ void ReportLevelViolation(std::string_view text, const RecordedHistory& recorded
   for (const std::uint32_t line : lines) report.conflict.push_back(LineOf(text, line));
 }
 
-// Checks for `report.level`, which is below linearizability, and adds to the report what is found.
+// Checks for `report.level`, which is below linearizability, and adds the result to `report`.
 void CheckForLevel(std::string_view text, const RecordedHistory& recorded,
                    const linearizability::OfflineLimits& limits, CheckReport& report) {
   const History& history = recorded.history;
@@ -253,7 +253,7 @@ CheckReport CheckRecorded(std::string file, std::string_view text, const Recorde
   CheckReport report;
   const History& history = recorded.history;
   report.file = std::move(file);
-  std::string copy;  // its lines are counted as the reader did
+  std::string copy;  // PlainText makes line numbers match the reader's
   if (const auto plain = PlainText(text, copy); plain.ok()) text = *plain;
   report.format = recorded.format;
   report.model = ModelName(recorded);

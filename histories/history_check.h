@@ -1,4 +1,4 @@
-// The check of a recorded history, and what is found, in terms of the file that it came from.
+// Checks a recorded history and reports the result with the lines of its file.
 #ifndef STAMPEDE_HISTORIES_HISTORY_CHECK_H_
 #define STAMPEDE_HISTORIES_HISTORY_CHECK_H_
 
@@ -24,23 +24,23 @@ struct SourceLine {
   std::string text;
 };
 
-// What one object may hold after the longest linearizable prefix.
+// The possible states of one object after the longest linearizable prefix.
 struct KeyReport {
-  std::string key;  // "" where the history is of one object without a name
+  std::string key;  // "" if the history has a single unnamed object
   linearizability::FinalStates finals;
 };
 
 struct CheckSettings {
   consistency::Level level = consistency::Level::kLinearizable;
-  linearizability::Limits limits;   // bytes: of the text, the history and the search together
-  std::size_t jobs = 1;             // threads among which the objects are dealt out
-  std::function<bool()> must_stop;  // asked now and then, from any of the threads; may be empty
-  // Only the verdict is asked for: of a violation neither its first answer nor why it is one, and
-  // no final states. Any violation ends the check.
+  linearizability::Limits limits;   // `bytes` covers the text, the history and the search
+  std::size_t jobs = 1;             // the number of threads that check objects
+  std::function<bool()> must_stop;  // polled from any thread; may be empty
+  // Report only the verdict: no first violating answer, explanation or final states. Any violation
+  // ends the check.
   bool verdict_only = false;
 };
 
-// How far a check came that has no verdict.
+// How far the check got if its verdict is kUnknown.
 struct ReachedReport {
   linearizability::HitLimit limit = linearizability::HitLimit::kNone;
   std::string key;
@@ -51,38 +51,38 @@ struct ReachedReport {
 struct CheckReport {
   std::string file;
   HistoryFormat format = HistoryFormat::kJsonLines;
-  std::string model;  // its name
+  std::string model;  // the model's name
   std::size_t operations = 0;
-  consistency::Level level = consistency::Level::kLinearizable;  // that was checked
+  consistency::Level level = consistency::Level::kLinearizable;  // the level checked
   linearizability::Finding finding;
-  bool verdict_only = false;          // nothing else was asked for
-  bool observed = false;              // some answer tells something
-  std::vector<std::string> warnings;  // sentences: what was passed over, sorted, not observed
+  bool verdict_only = false;          // as in CheckSettings
+  bool observed = false;              // some answer reveals an object's state
+  std::vector<std::string> warnings;  // sentences about skipped input, sorting and the like
 
-  // Set where the verdict is kViolation, and more than that was asked for:
-  // The first answer after which the history is not linearizable. At weaker levels one of those
-  // that contradict each other: then there is no first one.
+  // Set if the verdict is kViolation, unless `verdict_only`:
+  // The first answer after which the history is not linearizable. Weaker levels have no first
+  // violation; there it is one of the contradicting answers.
   SourceLine answered;
   SourceLine invoked;  // the invocation of the operation that was answered there
   // The answers that contradict each other, in the order of the file; empty where the history is
   // too long to find them.
   std::vector<SourceLine> conflict;
-  std::string key;  // of the object that the answer is about
+  std::string key;  // the key of the object in `answered`
   std::optional<Explanation> explanation;
 
-  // Set where the verdict is kUnknown:
+  // Set if the verdict is kUnknown:
   ReachedReport reached;
 
-  // Set where the verdict is kOk or kViolation, of linearizability, and more was asked for:
+  // Set for linearizability if the verdict is kOk or kViolation, unless `verdict_only`:
   SourceLine last_explained;    // the last line of the longest linearizable prefix
   std::vector<KeyReport> keys;  // sorted by name
 };
 
-// Whether such histories are checked for that level: an error says why not.
+// Returns OK if `recorded` can be checked for `level`, else an error with the reason.
 absl::Status CanCheck(consistency::Level level, const RecordedHistory& recorded);
 
-// Checks `recorded`, which was read from `text`; `file` is the name that the report gives it. Costs
-// what the check costs, and for a violation that of the search for a conflict. REQUIRES: CanCheck.
+// Checks `recorded`, which was read from `text`. `file` is its name in the report. After a
+// violation, also searches for the contradicting answers. REQUIRES: CanCheck.
 CheckReport CheckRecorded(std::string file, std::string_view text, const RecordedHistory& recorded,
                           const CheckSettings& settings);
 CheckReport CheckRecorded(std::string file, std::string_view text, const RecordedHistory& recorded,

@@ -29,8 +29,8 @@ using linearizability::ValueTable;
 
 // The header of our own format: {"stampede_history": 1, "model": ..., "initial": ...}.
 struct Header {
-  std::uint32_t first_line = 1;  // of what follows
-  std::size_t end = 0;           // of the header, in the text
+  std::uint32_t first_line = 1;  // the first line after the header
+  std::size_t end = 0;           // the offset in the text just after the header
   std::optional<ModelKind> model;
   const OwnType* own = nullptr;  // instead of `model`
   std::optional<InitialValue> initial;
@@ -68,7 +68,7 @@ absl::Status ReadModel(const Datum& value, const OwnType* own, Header& header) {
 absl::Status ReadHeader(std::string_view text, const OwnType* own, Header& header) {
   TextScanner scanner(text);
   SkipJsonBlanks(scanner);
-  if (scanner.peek() == '[') {  // jq -s makes an array of lines
+  if (scanner.peek() == '[') {  // `jq -s` wraps the lines in an array
     scanner.Skip();
     SkipJsonBlanks(scanner);
   }
@@ -117,19 +117,18 @@ Dialect DialectOf(HistoryFormat format) {
   }
 }
 
-// Whether the format is our own.
+// Only Stampede's own formats have a header.
 bool MayHaveHeader(HistoryFormat format) {
   return format == HistoryFormat::kJsonLines || format == HistoryFormat::kJson;
 }
 
-// Whether `time` is that at which the line was written. Jepsen's may be that for which an
-// invocation was planned.
+// Whether the format's `time` is when the line was written. In Jepsen's formats it may instead be
+// the planned time of an invocation.
 bool HasTimes(HistoryFormat format) {
   return MayHaveHeader(format) || format == HistoryFormat::kCsv;
 }
 
-// Objects that are read and written where there is no key: each is one value, or the values of
-// several keys.
+// Decides whether the maps in reads and writes without a key are single values or {KEY: VALUE}.
 class ObjectValues {
  public:
   void Add(const Datum& value, Function function, bool invokes) {
@@ -145,7 +144,7 @@ class ObjectValues {
     }
   }
   bool any() const { return any_; }
-  // Some read says which keys it asks for, or was answered with those of several writes.
+  // True if a read names keys in its invocation, or returns a set of keys that no write has.
   bool are_keys() const {
     return asks_ || !std::includes(written_.begin(), written_.end(), read_.begin(), read_.end());
   }
@@ -157,7 +156,7 @@ class ObjectValues {
   std::set<std::set<std::string>> written_;
 };
 
-// One text with all that is known of it: what to read it by, and what comes of it.
+// Reads one text, possibly several times. Holds its header, skipped input and notes.
 class Reading {
  public:
   Reading(std::string_view text, HistoryFormat format, const ReadOptions& options)
@@ -186,19 +185,19 @@ class Reading {
     return ReadTipocket(text_, notice, passed_over_, header_.initial);
   }
 
-  // Whether lines were read, but none of an operation.
+  // Whether the text has data, but no line with an operation.
   bool is_other() const { return !some_ && passed_over_.contains(kNoOperation); }
 
-  // Finds the type of the objects by the names of all operations.
+  // Infers the model from the names of all operations.
   absl::Status FindModel() {
     PassedOver names;
     bool lists = false;
-    bool several = false;  // keys at once, surely
+    bool several = false;  // some operation is a `txn`
     ObjectValues objects;
-    bool versions = false;  // that puts ask for
+    bool versions = false;  // some write names a version
     auto status = Records([&](Record& line) {
       if (line.nemesis) return absl::OkStatus();
-      // Most lines say nothing new: a name that was seen, and a simple value.
+      // Fast path: most lines have a known function name and a scalar value.
       const bool simple = !line.value.is_list() && !line.value.is_map() && !line.has_version;
       if (simple && names.contains(line.function)) return absl::OkStatus();
       const auto plain = WithoutSteps(line);
@@ -212,7 +211,7 @@ class Reading {
       if (function.has_value() && IsTransaction(record, *function)) {
         objects.Add(record.value, *function, invokes);
       }
-      // [KEY VALUE] of many objects is no list that was read.
+      // A read answered with the tuple [KEY VALUE] does not count as returning a list.
       const Datum& value = record.value;
       const bool tuple = !record.has_key && value.is_list() && value.items.size() == 2 &&
                          !value.items[0].is_list() &&
@@ -245,14 +244,14 @@ class Reading {
   std::vector<std::string>& notes() { return notes_; }
 
  private:
-  // An answer may have an error that says more than its type.
+  // Applies the error of an answer, which can override its type (see SetLabAnswer).
   void ReadError(Record& record) const {
     const bool reads = ParseFunction(record.function) == Function::kRead;
     const bool versions = header_.own != nullptr && header_.own->takes_version;
     const bool ends = SameWord(record.type, "ok") || SameWord(record.type, "fail");
     if (SameWord(record.error, "ok")) record.has_error = false;
     if (!ends || !SetLabAnswer(record.error, reads, versions, record)) return;
-    record.has_error = record.error == "ErrVersion";  // it was compared
+    record.has_error = record.error == "ErrVersion";  // ErrVersion means that it compared
   }
 
   std::string_view text_;
@@ -266,7 +265,7 @@ class Reading {
 
 using MakeInterpreter = absl::FunctionRef<std::unique_ptr<RecordInterpreter>(const Dialect&)>;
 
-// Reads the file once more, and interprets its lines in another order than their own.
+// Reads the file again, sorts its records by `order`, and interprets them.
 absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordInterpreter& interpreter) {
   PackedRecords records;
   std::vector<PlacedRecord> places;
@@ -303,19 +302,19 @@ absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordInterpret
   return absl::OkStatus();
 }
 
-// `make` makes what says what the records mean.
+// Builds `recorded.history` from the records. `make` creates the interpreter.
 absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dialect,
                        MakeInterpreter make, RecordedHistory& recorded) {
   LineOrder order(options.order, HasTimes(recorded.format));
   auto interpreter = make(dialect);
-  absl::Status refused;  // the file in its own order may make no sense, but sorted
+  absl::Status refused;  // the first error in line order; sorting may resolve it
   auto status = reading.Records([&](Record& record) {
     order.Add(record);
     if (refused.ok()) {
       auto added = interpreter->Add(record, reading.passed_over());
       if (!added.ok()) refused = InLine(record.line, added);
     }
-    // Where no line is late yet, one behind the refused line may be.
+    // Keep reading after an error: a later line may show that the file needs sorting.
     return refused.ok() || record.has_time || record.has_index ? absl::OkStatus() : refused;
   });
   if (!refused.ok() && !order.may_sort()) return refused;
@@ -389,7 +388,7 @@ std::string_view ModelName(const RecordedHistory& recorded) {
 bool LooksLikeHistory(std::string_view text) {
   const auto format = GuessFormat(text);
   if (!format.ok()) return false;
-  // Other JSON and EDN looks like these until something is read of it.
+  // Any JSON or EDN passes GuessFormat, so try to read one record.
   const ReadOptions options;
   Reading reading(text, *format, options);
   bool some = false;

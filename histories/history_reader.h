@@ -23,9 +23,9 @@ enum class HistoryFormat : std::uint8_t {
   kPorcupine,   // histories of key-value stores, as in Porcupine's test data
   kEdn,         // Jepsen's history.edn
   kHistoryTxt,  // Jepsen's history.txt
-  kJson,        // an array of what our own format has as lines
-  kCsv,         // an operation a line, with the times of call and return
-  kOperations,  // the same as JSON: Porcupine's Operation, etcd's reports
+  kJson,        // an array of the objects that kJsonLines has as lines
+  kCsv,         // one operation per line, with the times of call and return
+  kOperations,  // like kCsv, in JSON: Porcupine's Operation, etcd's reports
   kTipocket,    // TiPocket's recorder
 };
 constexpr auto EnumNames(HistoryFormat) {
@@ -33,17 +33,17 @@ constexpr auto EnumNames(HistoryFormat) {
                                          "json",  "csv",    "operations", "tipocket"};
 }
 
-// What `fail` says of a compare-and-set.
+// What `fail` means for a compare-and-set.
 enum class FailedCas : std::uint8_t {
-  kByLine,    // as the line's error and the format say
-  kUnknown,   // nothing, but that it did not happen
-  kCompared,  // the value was another one
+  kByLine,    // decided by the line's error and the file's format
+  kUnknown,   // only that it did not happen
+  kCompared,  // it compared the values and they differed
 };
 constexpr auto EnumNames(FailedCas) {
   return std::array<std::string_view, 3>{"by-line", "unknown", "compared"};
 }
 
-// What the order of a history follows from.
+// The field that determines the order of a history's events.
 enum class HistoryOrder : std::uint8_t {
   kIndex,  // the field `index`
   kLine,   // the order of the lines
@@ -53,57 +53,54 @@ constexpr auto EnumNames(HistoryOrder) {
   return std::array<std::string_view, 3>{"index", "line", "time"};
 }
 
-// What became of an operation.
+// How an operation ended: answered, not executed, or unknown.
 enum class Outcome : std::uint8_t { kOk, kFail, kInfo };
 constexpr auto EnumNames(Outcome) {
   return std::array<std::string_view, 3>{"ok", "fail", "info"};
 }
 
-// What objects hold at first.
+// The initial value of every object.
 struct InitialValue {
   enum class Kind : std::uint8_t { kNull, kNumber, kText, kAny };
   Kind kind = Kind::kNull;
   std::int64_t number = 0;
   std::string text;
 };
-// "null", "any", a whole number, or a text in quotes.
+// Parses "null", "any", an integer, or a text in quotes.
 absl::StatusOr<InitialValue> ParseInitialValue(std::string_view text);
 
 struct OwnType;  // own_model.h
 
 struct ReadOptions {
-  std::optional<HistoryFormat> format;              // otherwise it follows from the text
-  std::optional<linearizability::ModelKind> model;  // otherwise from the header, or the operations
+  std::optional<HistoryFormat> format;              // default: guessed from the text
+  std::optional<linearizability::ModelKind> model;  // default: from the header or the operations
   FailedCas failed_cas = FailedCas::kByLine;
-  std::optional<InitialValue> initial;  // otherwise from the header, or the model
-  std::optional<HistoryOrder> order;    // otherwise as the format has it (docs/history-format.md)
-  // What the errors and status words of operations mean that are not known; "*" stands for all
-  // others.
+  std::optional<InitialValue> initial;  // default: from the header or the model
+  std::optional<HistoryOrder> order;    // default: depends on the format (docs/history-format.md)
+  // Maps custom error and status words to outcomes. The key "*" matches any other unknown word.
   std::map<std::string, Outcome, std::less<>> outcomes;
-  // The type of the objects where it is a user's, which must outlive the reading; then there are
-  // neither `model` nor `initial`.
+  // A user-defined object type, which must outlive the call. If set, leave `model` and `initial`
+  // unset.
   const OwnType* own = nullptr;
-  bool strict = false;  // lines that are not in order are an error
+  bool strict = false;  // lines out of order are an error
 };
 
 struct RecordedHistory {
   HistoryFormat format = HistoryFormat::kJsonLines;
   linearizability::ModelKind model = linearizability::ModelKind::kRegister;
   linearizability::History history;
-  // What was met and not used, with how often: "lines of the nemesis", "key node".
+  // Counts of skipped input, by description: "lines of the nemesis", "key node".
   std::map<std::string, std::uint64_t, std::less<>> passed_over;
-  // What was decided about the file that its reader should know: sentences.
+  // Sentences that tell the user how ambiguous input was interpreted.
   std::vector<std::string> notes;
-  // Lines that stood behind one that comes later by `order`; where there are any, the history was
-  // sorted.
+  // The number of lines that were out of order by `order`. If not 0, the history was sorted.
   std::uint64_t out_of_order = 0;
   HistoryOrder order = HistoryOrder::kLine;
 };
 
-// The name of its model.
 std::string_view ModelName(const RecordedHistory& recorded);
 
-// Whether the text begins as a history of some format does, and is not empty.
+// Whether `text` begins like a history in one of the known formats.
 bool LooksLikeHistory(std::string_view text);
 
 // Reads a history. Operations that are known not to have happened, and reads without an answer, are

@@ -93,7 +93,7 @@ std::string ValueOf(const RecordedHistory& recorded, const Event& event) {
   }
 }
 
-// The only step of a transaction, as an operation of its own.
+// If `event` is a transaction of one step, returns that step as a plain event.
 std::optional<Event> SingleStep(const History& history, const Event& event) {
   if (event.function != Function::kTxn || history.transactions[event.a].size() != 1) {
     return std::nullopt;
@@ -133,8 +133,8 @@ std::string HistoryToText(const RecordedHistory& recorded) {
     text += ", \"initial\": " + ValueText(history, *history.initial);
   }
   text += "}\n";
-  // A client has one operation open at a time. One that has more, or that goes on after an
-  // operation without an answer, is several: "3", "3+1", ...
+  // The format allows one open operation per client. A client with overlapping operations, or with
+  // operations after an unanswered one, is split into several: "3", "3+1", ...
   std::vector<std::uint32_t> lanes(history.invokers.size(), 0);
   std::vector<std::vector<bool>> busy(history.clients.size());
   for (const Event& written : history.events) {

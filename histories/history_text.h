@@ -1,4 +1,4 @@
-// Histories in our own format, JSON Lines (docs/history-format.md).
+// Writes histories in Stampede's own format, JSON Lines (docs/history-format.md).
 #ifndef STAMPEDE_HISTORIES_HISTORY_TEXT_H_
 #define STAMPEDE_HISTORIES_HISTORY_TEXT_H_
 
@@ -8,9 +8,9 @@
 
 namespace stampede {
 
-// The history as a file of our own format, with its header. What was left out while reading is not
-// there; a failed compare-and-set that said what it met is a read. Reading the text gives the same
-// events.
+// Returns the history as text, with a header. Operations that the reader dropped are absent. A
+// failed compare-and-set that reported the current value is written as a read. Reading the text
+// gives the same events.
 std::string HistoryToText(const RecordedHistory& recorded);
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// What the types of objects are, for people.
+// Human-readable descriptions of the models and their operations.
 #ifndef STAMPEDE_HISTORIES_MODEL_DESCRIPTION_H_
 #define STAMPEDE_HISTORIES_MODEL_DESCRIPTION_H_
 
@@ -10,7 +10,7 @@
 namespace stampede {
 
 struct OperationDescription {
-  std::string_view name;     // and its arguments: "cas [FROM, TO]"
+  std::string_view name;     // with its arguments: "cas [FROM, TO]"
   std::string_view answers;  // "nothing", "the value"
 };
 struct ModelDescription {

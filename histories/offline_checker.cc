@@ -14,10 +14,10 @@
 namespace stampede::linearizability {
 namespace {
 
-// Of the search for final states, beyond what the history's length asks for: no more than a moment.
+// Configurations for the final-state search, on top of two per operation. Small, to stay quick.
 constexpr std::uint64_t kForFinalStates = 1 << 12;
 
-// Checks one object that holds a given value at first.
+// Checks one object from a given initial state.
 class ObjectCheck {
  public:
   ObjectCheck(std::unique_ptr<OfflineModel> model, const std::vector<ObjectCall>& calls,
@@ -46,9 +46,9 @@ class ObjectCheck {
   }
 
  private:
-  // The search over the whole history explained all answers before that of `missing`, so that the
-  // history before it is linearizable. With this answer and without the later ones it nearly always
-  // is not; otherwise the first violation is looked for behind it, first near and then far.
+  // Finds the first violating answer. The search `whole` explained all answers before that of
+  // best_missing(), so the history before that answer is linearizable. That answer is nearly always
+  // the first violation. If not, an exponential search finds it among the later answers.
   void FindFirst(const OfflineSearch& whole, ObjectFinding& finding) {
     std::vector<std::uint32_t> answers;
     for (const ObjectCall& call : calls_) {
@@ -57,7 +57,7 @@ class ObjectCheck {
       }
     }
     std::sort(answers.begin(), answers.end());
-    // `low` of the answers can be explained, `high` cannot.
+    // The first `low` answers can be explained; the first `high` cannot.
     std::size_t low = 0;
     std::size_t high = answers.size();
     finding.order = OrderOf(whole);
@@ -94,7 +94,7 @@ class ObjectCheck {
     order.from_start = search.best_order().size() < OfflineSearch::kMostOrder;
     for (const CallId call : search.best_order()) {
       order.invocations.push_back(calls_[call].invoked);
-      // The search had an answer in mind only where it came before the violation.
+      // The search used the call's answer only if that answer came before the violation.
       const StateId answered =
           calls_[call].returned == kNever ? kNoState : model_->Step(state, call, true);
       state = answered == kNoState ? model_->Step(state, call, false) : answered;
@@ -120,7 +120,7 @@ class ObjectCheck {
   OfflineLimits left_;
 };
 
-// Of parts that must all be linearizable: the first violation, or what is not known.
+// Combines parts that must all be linearizable: the first violation wins, then kUnknown.
 ObjectFinding MostSerious(std::vector<ObjectFinding> findings) {
   ObjectFinding worst = findings.front();
   std::uint64_t configurations = 0;
@@ -141,7 +141,7 @@ ObjectFinding MostSerious(std::vector<ObjectFinding> findings) {
   return worst;
 }
 
-// Of several possible beginnings the best counts: some order is enough.
+// Compares results from two possible initial states. One valid order suffices, so the best wins.
 bool IsBetter(const ObjectFinding& a, const ObjectFinding& b) {
   const auto rank = [](const ObjectFinding& finding) {
     return finding.verdict == Verdict::kOk ? 2 : finding.verdict == Verdict::kUnknown ? 1 : 0;
@@ -150,7 +150,7 @@ bool IsBetter(const ObjectFinding& a, const ObjectFinding& b) {
   return a.verdict == Verdict::kViolation && *a.violation > *b.violation;
 }
 
-// Where the object is a register that needs no search.
+// Checks a register whose written values are unique. Returns nullopt if a search is needed.
 std::optional<ObjectFinding> WithoutSearch(ModelKind model, const History& history,
                                            const std::vector<std::uint32_t>& events,
                                            const FirstState& first) {
@@ -197,8 +197,8 @@ std::optional<ObjectFinding> ContainerWithoutSearch(ModelKind model, const Histo
   const auto fit_up_to = [&](std::uint32_t answer) {
     return *FitsWithoutSearch(model, history, calls, answer + 1);
   };
-  // What does not fit does not fit with more answers either: answer number `last` is one that is
-  // too many, those before `first` are not.
+  // Binary search: once a prefix does not fit, no longer prefix does. The prefix through answer
+  // `last` does not fit; no prefix that ends before `first` is known to fail.
   std::size_t first = 0;
   std::size_t last = answers.size() - 1;
   while (first < last) {
@@ -221,7 +221,7 @@ ObjectFinding CheckFrom(ModelKind model, const History& history,
                         const OfflineLimits& limits, bool with_finals) {
   if (auto decided = WithoutSearch(model, history, events, first)) {
     if (decided->verdict == Verdict::kViolation && !limits.verdict_only) {
-      // What is known of the order helps a person; it may be too much to search.
+      // The verdict is known. A short search may still find an order for the explanation.
       OfflineLimits few = limits;
       few.configurations = std::min<std::uint64_t>(limits.configurations, 100'000);
       const ObjectFinding searched =
@@ -231,7 +231,7 @@ ObjectFinding CheckFrom(ModelKind model, const History& history,
     return *std::move(decided);
   }
   const auto container = ContainerWithoutSearch(model, history, calls, limits);
-  // Its states are as large as the container: where they are few, a search that is easy tells them.
+  // Final states are as large as the container, so search for them only if there are few calls.
   constexpr std::size_t kFew = 2'000;
   if (container.has_value() && (limits.verdict_only || calls.size() > kFew)) return *container;
   OfflineLimits left = limits;
@@ -309,7 +309,7 @@ ObjectFinding CheckObject(ModelKind model, const History& history,
     best.configurations = spent;
     if (best.verdict == Verdict::kOk) break;
   }
-  // What it held at first is not told by one order: others may be possible.
+  // The loop stops at the first initial state that fits. Others may give more final states.
   if (firsts->size() > 1) best.finals.complete = false;
   return best;
 }

@@ -1,7 +1,7 @@
 // Checks whole histories, object by object: all answers are known, so a search may look ahead.
 //
 // A history is linearizable if and only if that of each object is (Herlihy and Wing 1990,
-// locality). Objects may be checked side by side: nothing here changes the history.
+// locality). The checks do not modify the history, so objects can be checked in parallel.
 #ifndef STAMPEDE_HISTORIES_OFFLINE_CHECKER_H_
 #define STAMPEDE_HISTORIES_OFFLINE_CHECKER_H_
 
@@ -18,45 +18,45 @@ namespace stampede::linearizability {
 
 // An order of operations, and the states between them.
 struct FoundOrder {
-  std::vector<std::uint32_t> invocations;  // numbers of the events that invoke them
-  std::vector<std::string> states;         // after each of them
-  std::string before;                      // before the first of them
-  bool from_start = true;                  // otherwise operations before them are left out
+  std::vector<std::uint32_t> invocations;  // the invocation events of the operations
+  std::vector<std::string> states;         // the state after each operation
+  std::string before;                      // the state before the first operation
+  bool from_start = true;                  // false if earlier operations are omitted
 };
 
 struct ObjectFinding {
   Verdict verdict = Verdict::kOk;
   // kViolation: the number of the first event after which the object's history is not linearizable.
   std::optional<std::uint32_t> violation;
-  // Whether it is known to be the first.
+  // Whether `violation` is known to be the first.
   bool is_first = true;
-  // kUnknown: what ended the check, and the event of the answer that the search had not explained
-  // in the orders that came farthest.
+  // kUnknown: the limit that ended the check, and the answer event at which the longest orders
+  // stopped.
   HitLimit limit = HitLimit::kNone;
   std::optional<std::uint32_t> reached;
-  std::uint64_t configurations = 0;  // that were tried
-  // The states after the longest linearizable prefix; not where the verdict is kUnknown.
+  std::uint64_t configurations = 0;  // the number of configurations tried
+  // The states after the longest linearizable prefix. Not set if the verdict is kUnknown.
   FinalStates finals;
-  // kViolation, where a search decided it: the longest order of operations up to the violation.
+  // kViolation, if a search ran: the longest order of operations up to the violation.
   FoundOrder order;
 };
 
 // The numbers of the events of each object, by key.
 std::vector<std::vector<std::uint32_t>> EventsByKey(const History& history);
 
-// Checks the object that `events` are of. `with_finals`: its final states are asked for.
+// Checks the one object that `events` belong to. `with_finals`: also compute its final states.
 ObjectFinding CheckObject(ModelKind model, const History& history,
                           const std::vector<std::uint32_t>& events, const OfflineLimits& limits,
                           bool with_finals = true);
 
-// The verdict on the whole history, of all findings: the first violation, if any.
+// The results for all objects, and the overall verdict with the earliest violation, if any.
 struct OfflineFinding {
   Finding finding;
   std::vector<ObjectFinding> objects;  // by key
 };
 OfflineFinding Combine(std::vector<ObjectFinding> objects);
 
-// Checks all objects, one after the other; `limits` are for each.
+// Checks all objects in turn. `limits` apply to each object separately.
 OfflineFinding CheckWholeHistory(ModelKind model, const History& history,
                                  const OfflineLimits& limits = {}, bool with_finals = true);
 

@@ -1,43 +1,42 @@
-// A type of your own, whose recorded histories are checked as those of the types that Stampede has.
-// stampede/testing/check_main.h makes a program of it.
+// Defines a model of your own, whose recorded histories are checked like those of built-in models.
+// stampede/testing/check_main.h turns it into a program.
 //
-// Such a model is a class with these members:
+// A model is a class with these members:
 //   static constexpr std::string_view kName
 //   static constexpr OperationDescription kOperations[]
-//       {"acquire N", "true or false"}: the first word is the name that files call it by.
+//       {"acquire N", "true or false"}: the first word is the operation's name in files.
 //   State        a value that is copied and compared with ==
-//   Operation    what a client asks for
+//   Operation    a client's request
 //   Observation  the answer
 //   std::optional<Operation> ReadOperation(std::string_view name, const Datum& value) const
-//       The operation that a line of the file invokes; `name` is one of kOperations, `value` null
-//       where the line has none. Nothing where the value does not fit: the file is then refused.
+//       Parses an invocation. `name` is one of kOperations; `value` is nil if the line has none.
+//       Return std::nullopt for an invalid value; the file is then rejected.
 //   std::optional<Observation> ReadAnswer(const Operation&, const Datum& value) const
-//       The same for a line of type `ok`. Called for operations that answer nothing, too.
+//       Likewise parses a line of type `ok`. Also called for operations that return nothing.
 //   State Initial() const
 //   std::optional<State> Step(const State&, const Operation&, const Observation* seen) const
-//       As in invariants/linearizability/model.h: the state after the operation, and std::nullopt
-//       if it would not be answered with *seen in that state. Where `seen` is null the answer is
-//       not known; std::nullopt then means that the operation does nothing. Pure.
-// These are optional:
+//       As in invariants/linearizability/model.h: returns the state after the operation, or
+//       std::nullopt if *seen is impossible in that state. If `seen` is null, the answer is
+//       unknown, and std::nullopt means that the operation does nothing. Must be pure.
+// Optional members:
 //   std::uint64_t Hash(const State&) const, std::string Show(const State&) const
-//       Needed only where State is not made of what core/fields.h lists (numbers, texts, containers
-//       of these, structs with a field list).
+//       Needed only if core/fields.h does not support State. It supports numbers, strings,
+//       containers of these, and structs with a field list.
 //   std::optional<Observation> ReadFailure(const Operation&, const Datum& value) const
-//       What a line of type `fail` has observed, as that of a compare-and-set. Without it, or where
-//       it is nothing, the operation did not happen.
+//       Parses what a line of type `fail` observed, as for a failed compare-and-set. If this member
+//       is missing or returns std::nullopt, the operation did not happen.
 //   static constexpr bool kValueNamesKey = true
-//       Where a line has no key, its value is [KEY, VALUE], as jepsen.independent writes it.
+//       A line without a key has the value [KEY, VALUE], as jepsen.independent writes it.
 //   static constexpr bool kTakesVersion = true
-//       Where a line has a `version`, it stands behind its value: [VALUE, VERSION].
-// These make the search faster:
+//       If a line has a `version`, the model receives the value [VALUE, VERSION].
+// Optional members that speed up the search:
 //   bool IsRead(const Operation&, const Observation* seen) const
-//       Whether the operation with that answer (where null: with any answer) leaves every state as
-//       it is.
+//       Whether the operation with this answer (with any answer, if null) never changes the state.
 //   std::optional<State> Needs(const Operation&, const Observation& seen) const
-//       The one state in which the operation is answered so, where there is one.
+//       The state in which the operation gives this answer, if there is exactly one.
 //   std::optional<State> Pins(const Operation&, const Observation& seen) const
-//       The state after the operation, where the answer tells it whatever was before.
-// Objects are checked at the same time (--jobs): members must not change anything.
+//       The state after the operation, if the answer alone determines it.
+// Objects are checked in parallel (--jobs), so members must have no side effects.
 #ifndef STAMPEDE_HISTORIES_OWN_MODEL_H_
 #define STAMPEDE_HISTORIES_OWN_MODEL_H_
 
@@ -106,13 +105,13 @@ class OwnCallsOf final : public linearizability::OwnCalls {
   }
 
   const M model_;
-  std::deque<typename M::Operation> operations_;  // either may be bool: no vectors
+  std::deque<typename M::Operation> operations_;  // not vectors: either type may be bool
   std::deque<typename M::Observation> observations_;
 };
 
 }  // namespace internal
 
-// A user's type behind an interface without templates.
+// A type-erased OwnModel.
 struct OwnType {
   template <OwnModel M>
   static OwnType Of(M model) {
@@ -132,7 +131,7 @@ struct OwnType {
   std::vector<OperationDescription> operations;
   bool value_names_key = false;
   bool takes_version = false;
-  std::function<std::shared_ptr<linearizability::OwnCalls>()> new_history;  // without operations
+  std::function<std::shared_ptr<linearizability::OwnCalls>()> new_history;  // makes an empty table
 };
 
 }  // namespace stampede

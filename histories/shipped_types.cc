@@ -10,8 +10,8 @@
 namespace stampede {
 namespace {
 
-// One key of the key-value store of MIT's 6.5840 (2025): a put names the version that it replaces,
-// and does nothing where the store has another one. Version 0 is that of a key that is not there.
+// One key of the key-value store of MIT's 6.5840 (2025). A put names the version that it replaces,
+// and does nothing if the key has another version. A missing key has version 0.
 struct VersionedStore {
   static constexpr std::string_view kName = kVersionedStore;
   static constexpr OperationDescription kOperations[] = {
@@ -31,11 +31,11 @@ struct VersionedStore {
   };
   struct Observation {
     enum class Kind : std::uint8_t {
-      kDone,      // the put took place, or the get saw `state`
-      kSawValue,  // the get did not say which version it saw
+      kDone,      // the put succeeded, or the get saw `state`
+      kSawValue,  // the get reported a value but no version
       kOtherVersion,
-      kNoKey,  // the put asked for a version, and there was no key
-      kMaybe,  // it took place, or met another version
+      kNoKey,  // the put named a version, but the key was missing
+      kMaybe,  // the put either succeeded or found another version
     };
     Kind kind = Kind::kDone;
     State state;

@@ -1,4 +1,4 @@
-// Types of objects that Stampede has, written as a user's own (own_model.h).
+// Built-in models that are implemented through the interface for users' models (own_model.h).
 #ifndef STAMPEDE_HISTORIES_SHIPPED_TYPES_H_
 #define STAMPEDE_HISTORIES_SHIPPED_TYPES_H_
 
@@ -9,20 +9,20 @@
 
 namespace stampede {
 
-// A type and, for people, what it is.
+// A model and its human-readable description.
 struct ShippedType {
   OwnType type;
   std::string_view what;
 };
 const std::vector<ShippedType>& ShippedTypes();
 
-// The one of that name; null where there is none.
+// The shipped type called `name`, or null.
 const OwnType* FindShippedType(std::string_view name);
 
-// The name of the key-value store whose puts ask for a version.
+// The name of the key-value store whose puts are conditional on a version.
 inline constexpr std::string_view kVersionedStore = "versioned-kv";
 
-// The names of all types of objects: those of ModelKind, and these.
+// The names of all models: those of ModelKind and the shipped types.
 std::vector<std::string_view> NamesOfTypes();
 
 }  // namespace stampede
