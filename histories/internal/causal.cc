@@ -1,4 +1,4 @@
-// Causal memory.
+// Checks causal memory (CheckCausal in level_checks.h).
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -13,16 +13,16 @@
 namespace stampede::consistency {
 namespace {
 
-// --- A choice of one source for each of many readers that no known conflict forbids --------------
+// --- Choosing one source for each reader, avoiding all known conflicts ---------------------------
 
-// Dynamic backtracking (Ginsberg 1993): a conflict rules out one value of that variable in it which
-// was set last, for as long as the others keep theirs. Where a variable has no value left, what
-// ruled them out is itself a conflict. It ends, and finds a choice where there is one.
+// Dynamic backtracking (Ginsberg 1993). A conflict rules out the value of its most recently set
+// variable, for as long as its other variables keep their values. If a variable has no value left,
+// the reasons form a new conflict. The search terminates, and finds a valid choice if one exists.
 class SourceChoice {
  public:
   using Variable = std::uint32_t;
 
-  // By variable how many values it has, at least one. All take their first.
+  // `values[i]` is the number of values of variable i, at least 1. All variables start at value 0.
   explicit SourceChoice(const std::vector<std::uint32_t>& values) {
     for (const std::uint32_t count : values) {
       State& state = variables_.emplace_back();
@@ -34,8 +34,7 @@ class SourceChoice {
 
   std::uint32_t value(Variable variable) const { return variables_[variable].value; }
 
-  // The values of these variables contradict each other. Chooses anew; returns false where no
-  // choice is left.
+  // Rules out this combination of values and makes a new choice. Returns false if none is left.
   bool Refuse(std::vector<Variable> conflict) {
     std::vector<Variable> unset;
     if (!RuleOut(conflict, unset)) return false;
@@ -66,7 +65,7 @@ class SourceChoice {
     std::vector<Variable> mentioned_by;  // variables whose `because` names this one, or did
   };
 
-  // Takes the value from the variable that was set last; it joins `unset`.
+  // Rules out the value of the most recently set variable in `conflict`, and adds it to `unset`.
   bool RuleOut(std::vector<Variable>& conflict, std::vector<Variable>& unset) {
     if (conflict.empty()) return false;
     const auto last = std::max_element(
@@ -75,7 +74,7 @@ class SourceChoice {
     const Variable culprit = *last;
     conflict.erase(last);
     State& state = variables_[culprit];
-    // What its value ruled out may be possible again.
+    // Values that were ruled out because of the culprit's value become possible again.
     for (const Variable other : state.mentioned_by) {
       std::erase_if(variables_[other].ruled_out, [&](const RuledOut& entry) {
         const bool mentions =
@@ -126,9 +125,9 @@ class SourceChoice {
   std::size_t bytes_ = 0;
 };
 
-// --- Where the choice begins ---------------------------------------------------------------------
+// --- The initial choice of sources ---------------------------------------------------------------
 
-// Goes through the history as it happened, with a vector clock (Mattern 1989) for each session.
+// Replays the history in real-time order, with a vector clock (Mattern 1989) for each session.
 class LikelySources {
  public:
   LikelySources(const Sessions& sessions, Sources& sources)
@@ -156,8 +155,8 @@ class LikelySources {
 
  private:
   struct Score {
-    int hidden = 0;          // 2: by what the client knows; 1: it may be
-    std::uint64_t news = 0;  // operations that the client learns of
+    int hidden = 0;          // overwritten by a write the client knows: 2 surely, 1 perhaps
+    std::uint64_t news = 0;  // the number of operations that the client would learn of
     auto operator<=>(const Score&) const = default;
   };
 
@@ -199,7 +198,7 @@ class LikelySources {
 
   OperationId Choose(OperationId reader, const std::vector<OperationId>& possible) {
     constexpr std::size_t kMost = 64;
-    // What the client knows of, the last of each session.
+    // For each session, its last write to the key that the reader's client knows of.
     const SessionOperation& its = sessions_[reader];
     std::vector<OperationId> last;
     if (its.key < writes_.size()) {
@@ -244,38 +243,38 @@ class LikelySources {
 
   const Sessions& sessions_;
   Sources& sources_;
-  const std::size_t count_;                                    // of sessions
+  const std::size_t count_;                                    // the number of sessions
   std::vector<std::uint32_t> known_;                           // by session: its clock
-  std::vector<std::uint32_t> clocks_;                          // by operation: when it was invoked
+  std::vector<std::uint32_t> clocks_;                          // by operation: clock at invocation
   std::vector<std::vector<std::vector<OperationId>>> writes_;  // by key and session
 };
 
-// Puts that source of each reader first which a system with causal memory is likeliest to have
-// answered: one that nothing hides which the reader's client knows of, and of these one that it
-// knows, or that brings it the least news. Decides nothing: searches begin there.
+// Moves each reader's most likely source to the front. It prefers a source not overwritten by any
+// write that the reader's client knows of, and then the source that adds the fewest operations to
+// the client's knowledge. This only sets the search's starting point.
 void PreferLikely(const Sessions& sessions, Sources& sources) {
   LikelySources(sessions, sources).Run();
 }
 
-// --- The check of a choice, and the search for one -----------------------------------------------
+// --- Checking a choice of sources, and searching for a valid one ---------------------------------
 
 using Edge = OrderGraph::Edge;
 
-// What is wrong with a choice of sources, and the readers whose sources that rests on.
+// A contradiction in a choice of sources, and the readers whose sources cause it.
 struct Conflict {
   LevelFinding finding;
   std::vector<OperationId> readers;
 };
 
-// Judges choices of one source for each reader.
+// Checks whether a choice of one source for each reader satisfies causal memory.
 class CausalViews {
  public:
   CausalViews(const Sessions& sessions, const Limits& limits)
       : sessions_(sessions), limits_(limits) {}
 
-  // `sources`: by operation.
+  // `sources` is indexed by operation.
   std::optional<Conflict> Check(const std::vector<OperationId>& sources) {
-    // Most choices end before a view is looked at.
+    // Poll here too: most choices fail before the loop over the views.
     if (MustStop()) return std::nullopt;
     sources_ = &sources;
     const std::vector<bool> present = FindPresent();
@@ -300,7 +299,7 @@ class CausalViews {
   }
 
   HitLimit limit() const { return limit_; }
-  std::uint64_t work() const { return work_; }  // operations looked at
+  std::uint64_t work() const { return work_; }  // the number of operations visited
 
  private:
   bool MustStop() {
@@ -310,7 +309,7 @@ class CausalViews {
   }
   bool Returns(OperationId id) const { return sessions_[id].reads || sessions_[id].differs; }
 
-  // The operations without an answer that took effect: somebody has read what they wrote.
+  // Marks the operations that took effect: the answered ones, and unanswered ones that were read.
   std::vector<bool> FindPresent() {
     std::vector<bool> present(sessions_.size(), false);
     read_by_.assign(sessions_.size(), kNoIndex);
@@ -331,7 +330,7 @@ class CausalViews {
     return present;
   }
 
-  // Where it is not known what keys held at first, all that read it must have met the same.
+  // If the initial value is unknown, all operations that read it must agree on it.
   std::optional<Conflict> CheckInitials(const std::vector<bool>& present) const {
     if (!sessions_.any_initial) return std::nullopt;
     absl::flat_hash_map<std::uint32_t, OperationId> held;  // by key; never iterated
@@ -350,7 +349,7 @@ class CausalViews {
         conflict.finding.reason = Reason::kTwoInitials;
         conflict.finding.operations = {its.call, sessions_[known->second].call};
         for (OperationId reader : {id, known->second}) {
-          // One without an answer is there because it was read.
+          // An unanswered operation is present only because it was read, so blame its reader too.
           for (; reader != kNoIndex; reader = read_by_[reader]) conflict.readers.push_back(reader);
         }
         return conflict;
@@ -380,7 +379,7 @@ class CausalViews {
     return conflict;
   }
 
-  // Every write to the reader's key that comes before it must come before its source.
+  // Adds edges: each write to the reader's key that precedes the reader precedes its source.
   std::optional<Conflict> Complete(OperationId reader, std::uint32_t round,
                                    const OrderGraph::Clocks& clocks, const KeyWrites& writes,
                                    OrderGraph& graph) const {
@@ -396,7 +395,7 @@ class CausalViews {
     return std::nullopt;
   }
 
-  // The reader returns what was there at first, though a write comes before it.
+  // The conflict of a reader that returns the initial value although `write` precedes it.
   Conflict Hidden(OperationId reader, OperationId write, const OrderGraph& graph) const {
     Conflict conflict;
     AddReaders(graph.Explain(graph.FindPath(write, reader, kNoIndex), conflict.finding), conflict);
@@ -420,7 +419,7 @@ class CausalViews {
   const Sessions& sessions_;
   const Limits& limits_;
   const std::vector<OperationId>* sources_ = nullptr;
-  std::vector<OperationId> read_by_;  // by operation without an answer: why it is present
+  std::vector<OperationId> read_by_;  // by unanswered operation: the reader that made it present
   OrderGraph::Clocks causal_;
   OrderGraph::Clocks view_;
   HitLimit limit_ = HitLimit::kNone;
@@ -450,7 +449,7 @@ class Causal {
     }
     SourceChoice choice(values);
     CausalViews views(sessions_, limits_);
-    // What has no choice is decided at any cost but memory and time.
+    // The first check does not count toward the configuration limit.
     std::uint64_t free = 0;
     while (true) {
       std::optional<Conflict> conflict = views.Check(sources);
@@ -503,7 +502,7 @@ class Causal {
   Sources possible_;
   std::vector<OperationId> readers_;     // by variable
   std::vector<std::uint32_t> variable_;  // by operation
-  std::vector<OperationId> blamed_;      // by the first conflict
+  std::vector<OperationId> blamed_;      // the readers of the first conflict
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Types whose states are several values, and locks.
+// Models for the search: sets, queues, banks, lists, stacks and locks.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -11,7 +11,7 @@
 namespace stampede::linearizability {
 namespace {
 
-// What all of them look at.
+// Base class that gives the models access to the history and the calls.
 class ObjectModel : public OfflineModel {
  public:
   ObjectModel(const History& history, const std::vector<ObjectCall>& calls)
@@ -26,7 +26,7 @@ class ObjectModel : public OfflineModel {
   const std::vector<ObjectCall>& calls_;
 };
 
-// --- Sets, queues, and accounts of a bank --------------------------------------------------------
+// --- Sets, queues and bank accounts --------------------------------------------------------------
 
 using Items = std::vector<std::uint64_t>;
 struct HashOfItems {
@@ -63,7 +63,7 @@ class Containers : public ObjectModel {
   StateTable<Items, HashOfItems> states_;
 };
 
-// States are sorted. Where nothing is removed, sets grow, and a read foretells what is added.
+// A state is a sorted list. Without removals the set only grows, so the search can look ahead.
 class Set final : public Containers {
  public:
   Set(const History& history, const std::vector<ObjectCall>& calls) : Containers(history, calls) {
@@ -122,12 +122,12 @@ class Set final : public Containers {
   std::vector<StateId> read_;  // by call
 };
 
-// First in, first out; or, where it is not ordered, in any order: then states are sorted.
+// A FIFO queue or, if not `ordered`, an unordered queue whose states are sorted.
 //
-// A dequeue without an answer may take any value of an unordered queue. Which one, matters only
-// where a dequeue finds nothing: everything that was enqueued has then been taken. So the choice is
-// put off. A gap stands for one value that was taken of those before it, and the values between two
-// gaps are sorted. An empty queue was seen if every value has a gap of its own behind it.
+// An unanswered dequeue may take any value of an unordered queue. The choice matters only if a
+// later dequeue finds the queue empty, so the model defers it. A gap (kGap) in the state means that
+// one of the values before it was taken. The values between two gaps are sorted. The queue can be
+// empty if each value can be matched with its own later gap.
 class Queue final : public Containers {
  public:
   Queue(const History& history, const std::vector<ObjectCall>& calls, bool ordered)
@@ -158,21 +158,21 @@ class Queue final : public Containers {
     if (FindsNothing(id, known)) return AllTaken(after) ? Initial() : kNoState;
     if (after.empty()) return known ? kNoState : state;
     if (!known && !ordered_) {
-      // Without gaps it need not take effect: nothing asks for it.
+      // No dequeue needs an empty queue, so assume that this dequeue had no effect.
       if (!has_gaps_) return state;
       after.push_back(kGap);
       return NumberOf(after);
     }
     auto taken = after.begin();
     if (known && !ordered_) {
-      // Of equal values that which came last: the others have more gaps behind them.
+      // Among equal values take the last, because the earlier ones have more gaps after them.
       taken = std::find(after.rbegin(), after.rend(), std::uint64_t{its.seen}).base();
       if (taken == after.begin()) return kNoState;
       --taken;
     }
     if (known && *taken != its.seen) return kNoState;
     after.erase(taken);
-    // Gaps before all values are gaps of none.
+    // Drop leading gaps: they have no value to take.
     after.erase(after.begin(), std::find_if(after.begin(), after.end(),
                                             [](std::uint64_t item) { return item != kGap; }));
     return NumberOf(after);
@@ -194,7 +194,7 @@ class Queue final : public Containers {
   }
 
  private:
-  static constexpr std::uint64_t kGap = std::uint64_t{1} << 32;  // no value
+  static constexpr std::uint64_t kGap = std::uint64_t{1} << 32;  // not a ValueId
 
   bool FindsNothing(CallId id, bool known) const {
     return known && call(id).function == Function::kDequeue && call(id).seen == ValueTable::kNil;
@@ -215,7 +215,7 @@ class Queue final : public Containers {
   bool has_gaps_ = false;
 };
 
-// States are balances, by account.
+// A state is the list of the accounts' balances.
 class Bank final : public Containers {
  public:
   Bank(const History& history, const std::vector<ObjectCall>& calls, const FirstState& first)
@@ -277,13 +277,12 @@ class Bank final : public Containers {
 
   std::vector<ValueId> accounts_;
   Items first_;
-  std::vector<StateId> read_;  // by call; kNoState: no state is answered so
+  std::vector<StateId> read_;  // by call; kNoState if no state gives the answer
 };
 
-// --- Lists that grow by appending and are read as a whole, and stacks ----------------------------
+// --- Append-only lists that are read as a whole, and stacks --------------------------------------
 
-// States are the nodes of a tree: a state and one more value is a child, so that long lists share
-// what they have in common.
+// States are the nodes of a trie, so lists share their common prefixes.
 struct ListNode {
   StateId parent = 0;
   ValueId value = ValueTable::kNil;
@@ -380,13 +379,13 @@ class Stack final : public Lists {
   bool IsDelicate(CallId, bool) override { return true; }
 
  private:
-  // A pop that found nothing.
+  // Whether the call is a pop that found the stack empty.
   bool IsEmpty(CallId id, bool known) const {
     return known && call(id).function == Function::kPop && call(id).seen == ValueTable::kNil;
   }
 };
 
-// --- Mutexes and leases: free, or held by somebody -----------------------------------------------
+// --- Mutexes and leases --------------------------------------------------------------------------
 
 class Lock final : public ObjectModel {
  public:
@@ -424,7 +423,7 @@ class Lock final : public ObjectModel {
     if (IsRead(id, true)) return kSameState;
     return call(id).function == Function::kAcquire ? HeldBy(call(id).a) : kFree;
   }
-  // An operation without an answer takes effect only in the right state.
+  // Whether an unanswered operation takes effect depends on the state.
   bool IsDelicate(CallId id, bool known) override { return !known && !IsRead(id, known); }
   std::string Show(StateId state) const override {
     if (state == kFree) return "free";

@@ -1,5 +1,5 @@
-// Tables with one operation a line (RFC 4180, also with semicolons, tabs or bars): columns are
-// known by their names.
+// Reads CSV tables (RFC 4180; also with semicolons, tabs or bars) with one operation or event per
+// line. Columns are recognized by their names.
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -15,10 +15,10 @@
 namespace stampede {
 namespace {
 
-constexpr std::size_t kMostTitleLines = 30;  // above the names of the columns
+constexpr std::size_t kMostTitleLines = 30;  // lines searched for the column names
 constexpr std::size_t kLongestTitles = 10'000;
 
-// Splits the next line off; a field in quotes may hold separators, breaks and doubled quotes.
+// Reads the next row. A quoted field may contain separators, line breaks and doubled quotes.
 absl::Status TakeRow(TextScanner& scanner, char separator, std::vector<std::string>& fields) {
   fields.assign(1, "");
   bool quoted = false;
@@ -61,7 +61,7 @@ bool IsEmpty(const std::vector<std::string>& row) {
                      [](const std::string& field) { return Trimmed(field).empty(); });
 }
 
-// The columns of a table, and what stands between them.
+// The columns of a table and their separator.
 struct Columns {
   char separator = ',';
   std::vector<std::string> titles;
@@ -73,7 +73,7 @@ struct Columns {
   bool has_operations() const {
     return Has(CallField::kCall) && Has(CallField::kReturn) && Has(CallField::kFunction);
   }
-  // The columns are the fields of events: process, type, f, value, ...
+  // Whether the columns are the fields of events: process, type, f, value, ...
   bool has_events() const {
     unsigned had = 0;
     for (const std::string& title : titles) had |= RecordFieldOf(title);
@@ -81,7 +81,7 @@ struct Columns {
   }
 };
 
-// The columns that the line names, with the separator by which most of them are known.
+// Parses a line of column names, using the separator that gives the most known names.
 Columns ColumnsOf(std::string_view line) {
   Columns best;
   std::size_t most = 0;
@@ -102,7 +102,7 @@ Columns ColumnsOf(std::string_view line) {
   return best;
 }
 
-// Goes past what stands above the names of the columns: blank lines, titles and comments.
+// Reads the column names, skipping the lines above them. `above` counts the non-blank ones.
 Columns FindColumns(TextScanner& scanner, std::uint64_t& above) {
   TextScanner ahead = scanner;
   std::optional<Columns> first;
@@ -122,7 +122,7 @@ Columns FindColumns(TextScanner& scanner, std::uint64_t& above) {
   return first.value_or(Columns());
 }
 
-// Two columns that say the same, of which one would be dropped.
+// Rejects two columns with the same meaning, and call and return times in different units.
 absl::Status CheckColumns(const Columns& columns) {
   std::string_view units[2];
   for (std::size_t i = 0; i < columns.fields.size(); ++i) {
@@ -142,8 +142,8 @@ absl::Status CheckColumns(const Columns& columns) {
   return absl::InvalidArgumentError("the times of calls and returns have different units");
 }
 
-// Where semicolons stand between the columns, a comma stands in a number: 0,5 is 0.5. 1,002 may
-// also be 1002.
+// Converts a decimal comma in a semicolon-separated table: 0,5 is 0.5. Rejects a time such as
+// 1,002, which could also mean 1002.
 absl::Status TakeComma(bool time, std::string& cell) {
   const std::size_t comma = cell.find(',');
   if (comma == std::string::npos) return absl::OkStatus();
@@ -159,8 +159,8 @@ absl::Status TakeComma(bool time, std::string& cell) {
   return absl::OkStatus();
 }
 
-// Nothing is nil, and so are the words that programs write for it; "[1 2]", "[1, 2]" and "{...}"
-// are lists and objects, all else is a text.
+// Parses a cell. An empty cell, "null", "None" and the like are nil. "[1 2]", "[1, 2]" and "{...}"
+// are lists and maps. Anything else is a text.
 void SetValue(std::string text, Datum& value) {
   value.Clear();
   for (const std::string_view nil : {"", "nil", "null", "NULL", "None", "NaN", "nan", "<NA>"}) {
@@ -177,7 +177,7 @@ void SetValue(std::string text, Datum& value) {
   value.text = std::move(text);
 }
 
-// Makes numbers of texts that are written as such.
+// Converts numeric texts in `value` to numbers, recursively.
 absl::Status MakeNumbers(Datum& value) {
   for (Datum& item : value.items) {
     if (auto status = MakeNumbers(item); !status.ok()) return status;
@@ -193,8 +193,7 @@ absl::Status MakeNumbers(Datum& value) {
   return absl::OkStatus();
 }
 
-// A table does not say whether a value is a number or a text: its values are numbers where all of
-// them are.
+// CSV does not distinguish numbers from texts. Values become numbers if all of them are numeric.
 class TableValues {
  public:
   void Examine(const Record& record) {
@@ -205,10 +204,10 @@ class TableValues {
     value_ = record.value;
     if (auto status = MakeNumbers(value_); !status.ok()) status_ = InLine(record.line, status);
   }
-  // After the last record.
+  // Call after the last record.
   absl::Status status() const { return are_numbers_ ? status_ : absl::OkStatus(); }
   void Convert(Record& record) const {
-    if (are_numbers_) MakeNumbers(record.value).IgnoreError();  // Examine has seen it
+    if (are_numbers_) MakeNumbers(record.value).IgnoreError();  // Examine caught any error
   }
 
  private:
@@ -217,7 +216,7 @@ class TableValues {
   Datum value_;
 };
 
-// Takes the next line that is not empty; false at the end.
+// Reads the next non-empty row. Returns false at the end.
 absl::StatusOr<bool> TakeFullRow(TextScanner& scanner, const Columns& columns, std::uint32_t& line,
                                  std::vector<std::string>& row) {
   while (!scanner.done()) {
@@ -251,7 +250,7 @@ absl::Status ReadEvents(TextScanner& scanner, const Columns& columns, RecordSink
     record.line = line;
     for (std::size_t i = 0; i < row.size(); ++i) {
       const std::string& title = columns.titles[i];
-      if (title.empty()) continue;  // the number of the line
+      if (title.empty()) continue;  // an unnamed column holds row numbers
       SetValue(Trimmed(row[i]), value);
       auto status = SetField(RecordFieldOf(title), title, value, record, passed_over);
       if (!status.ok()) return InLine(line, status);

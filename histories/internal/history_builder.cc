@@ -23,7 +23,7 @@ bool ChangesNothing(const Event& event, const History& history) {
 
 struct FunctionNameRow {
   Function function;
-  std::vector<std::string_view> names;  // the first is ours
+  std::vector<std::string_view> names;  // the first is the canonical name
 };
 
 const std::vector<FunctionNameRow>& FunctionNames() {
@@ -68,7 +68,7 @@ std::string_view FunctionName(Function function) {
 
 namespace {
 
-// The same text for the same value: keys of objects, and what is in a set, have no order.
+// A canonical text of the value: the keys of maps and the elements of sets are sorted.
 std::string SortedText(const Datum& datum) {
   if (!datum.is_list() && !datum.is_map()) return ShowDatum(datum);
   std::vector<std::string> items;
@@ -216,7 +216,7 @@ void HistoryBuilder::AnswerTransaction(std::string_view thread,
 
 void HistoryBuilder::Abandon(std::string_view thread) {
   Event event = history_.events[Close(thread)];
-  // What leaves every state as it is has said nothing.
+  // An unanswered read has no effect and reveals nothing.
   if (ChangesNothing(event, history_)) {
     left_out_[event.operation] = true;
     return;
@@ -262,7 +262,7 @@ void HistoryBuilder::DropLeftOut(History& history) const {
       lines.push_back(history.lines[i]);
     }
     if (ended_[number]) continue;
-    event.kind = Event::Kind::kAbandon;  // early, so that the search has less to try
+    event.kind = Event::Kind::kAbandon;  // right after the invocation, to shorten the search
     events.push_back(event);
     lines.push_back(history.lines[i]);
   }

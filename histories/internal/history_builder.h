@@ -1,3 +1,4 @@
+// Builds a History from the invocations and answers of clients.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_HISTORY_BUILDER_H_
 #define STAMPEDE_HISTORIES_INTERNAL_HISTORY_BUILDER_H_
 
@@ -21,7 +22,7 @@
 
 namespace stampede {
 
-// Names as keys that can be looked up without a copy.
+// A transparent hash, so that a lookup by string_view makes no copy.
 struct NameHash {
   using is_transparent = void;
   std::size_t operator()(std::string_view name) const {
@@ -31,7 +32,7 @@ struct NameHash {
 template <class Value>
 using ByName = absl::flat_hash_map<std::string, Value, NameHash, std::equal_to<>>;
 
-// Builds a history from what clients did; what contradicts itself is an error.
+// Contradictory input, such as an answer without an invocation, is an error.
 class HistoryBuilder {
  public:
   using Function = linearizability::Function;
@@ -43,30 +44,29 @@ class HistoryBuilder {
   linearizability::ValueTable& values() { return history_.values; }
   linearizability::History& history() { return history_; }
 
-  // The calls that follow are for line number `line`, from 1.
+  // Sets the line number, from 1, for the following calls.
   void AtLine(std::uint32_t line) { line_ = line; }
 
-  // An operation that is open.
+  // An operation that was invoked and has not ended.
   struct Open {
-    std::uint32_t event = 0;  // number of the invocation
-    std::uint32_t line = 0;   // of the invocation
+    std::uint32_t event = 0;  // the invocation's event number
+    std::uint32_t line = 0;   // the invocation's line
     bool tuple = false;       // its value named the key: [KEY VALUE]
   };
 
-  // The client invokes an operation; `a` and `b` are those of Event. `thread` is what can have one
-  // operation open at a time: the client's name, or a name of the operation's own.
+  // Adds an invocation; `a` and `b` are as in Event. A `thread` has at most one open operation. It
+  // is the client's name, or a name unique to the operation.
   absl::Status Invoke(std::string_view client, std::string_view thread, Function function,
                       std::string_view key, bool tuple, ValueId a, ValueId b);
 
-  // The same for a transaction.
+  // Like Invoke, for a transaction.
   absl::Status InvokeTransaction(std::string_view client, std::string_view thread,
                                  std::vector<linearizability::TxnStep> steps);
 
   // The invocation of the thread's open operation; null where it has none.
   const linearizability::Event* OpenOf(std::string_view thread) const;
 
-  // The open operation of the thread, which is to be ended: an error where there is none, or one of
-  // another function.
+  // Sets `open` to the thread's open operation. Fails if there is none or it has another function.
   absl::Status FindOpen(std::string_view thread, Function function, Open& open) const;
   const linearizability::Event& invocation(const Open& open) const {
     return history_.events[open.event];
@@ -78,28 +78,28 @@ class HistoryBuilder {
   // Whether the operation with that invocation has not ended.
   bool IsOpen(std::uint32_t event) const { return !ended_[history_.events[event].operation]; }
 
-  // How the open operation of the thread ends. REQUIRES: there is one.
-  // It is answered; `done` is that of Event.
+  // The following methods end the thread's open operation. REQUIRES: there is one.
+  // Ends it with the answer `seen`; `done` is as in Event.
   void Answer(std::string_view thread, ValueId seen, bool done = true);
-  // It was a failed compare-and-set that says what it compared with: a read, as far as is known.
+  // Turns a failed compare-and-set that reported the current value into a read of that value.
   void AnswerAsRead(std::string_view thread, ValueId seen);
-  // It was as many operations at once as there are values, each answered with one of them.
+  // Turns the operation into concurrent operations, one answered with each of `values`.
   void AnswerAll(std::string_view thread, std::vector<ValueId> values);
-  // It was a transaction, or turns out to have been one; `steps` with what its reads saw.
+  // Ends the operation as a transaction. `steps` include the values that its reads returned.
   void AnswerTransaction(std::string_view thread, std::vector<linearizability::TxnStep> steps);
-  // It may take effect at any later time, or never.
+  // Ends the operation without an answer: it may take effect at any later time, or never.
   void Abandon(std::string_view thread);
-  // It did not happen, or nothing can be learned from it.
+  // Drops the operation, because it did not happen or reveals nothing.
   void LeaveOut(std::string_view thread);
 
   // The history of all lines so far. The builder is empty afterwards.
   linearizability::History Finish();
 
  private:
-  std::uint32_t Close(std::string_view thread);  // the number of the invocation
+  std::uint32_t Close(std::string_view thread);  // returns the invocation's event number
   void Add(const linearizability::Event& event);
-  // Leaves out what said nothing, ends what has no answer, and makes many of what AnswerAll was
-  // told.
+  // Removes dropped operations and unanswered reads, abandons the other open operations, and
+  // expands the operations ended by AnswerAll.
   void DropLeftOut(linearizability::History& history) const;
 
   linearizability::ModelKind model_;
@@ -107,19 +107,18 @@ class HistoryBuilder {
   ByName<Open> open_;  // by thread
   ByName<std::uint32_t> keys_;
   ByName<std::uint32_t> clients_;
-  std::map<std::uint32_t, std::vector<ValueId>> several_;  // what AnswerAll was told, by operation
+  std::map<std::uint32_t, std::vector<ValueId>> several_;  // AnswerAll's values, by operation
   std::vector<bool> left_out_;                             // by operation
   std::vector<bool> ended_;                                // by operation
   std::uint32_t line_ = 1;
 };
 
-// The function that a file calls so, in a history of that model: "get" and "read" are one, "add" of
-// a set is not that of a counter. Upper and lower case are the same.
+// The function called `name`, ignoring case. Accepts synonyms, such as "get" for "read".
 std::optional<linearizability::Function> ParseFunction(std::string_view name);
 std::string_view FunctionName(linearizability::Function function);
 
-// The value of a file as one of the table; nil becomes `nil`. Lists and objects are compared as
-// JSON whose keys are in order. An error where it is none.
+// Adds `datum` to `values` and sets `value` to its id, or to `nil` for a nil datum. Lists and maps
+// are stored as text with sorted keys. A symbol is an error.
 absl::Status ToValue(const Datum& datum, linearizability::ValueId nil, std::string_view where,
                      linearizability::ValueTable& values, linearizability::ValueId& value);
 

@@ -1,7 +1,7 @@
-// What Jepsen writes: history.edn, with operations as maps, records or vectors, one after the other
-// or in a list; and the lines that it prints for people. These stand in jepsen.log, with a prefix
-// that differs between versions ("INFO  jepsen.util - ", "2023-01-01 00:00:00,000{GMT} INFO [jepsen
-// worker 0] jepsen.util: "), and in history.txt without one.
+// Reads Jepsen's files. history.edn has operations as maps, records or vectors, in sequence or in a
+// list. history.txt has one human-readable line per event. jepsen.log has the same lines after a
+// prefix that differs between versions ("INFO  jepsen.util - ", "2023-01-01 00:00:00,000{GMT} INFO
+// [jepsen worker 0] jepsen.util: ").
 #include <optional>
 #include <string>
 
@@ -86,7 +86,7 @@ bool IsType(std::string_view word) {
   return word == ":invoke" || word == ":ok" || word == ":fail" || word == ":info";
 }
 
-// What follows the prefix of a line: PROCESS :TYPE :F ...; nothing where there is no such thing.
+// Strips the log prefix and returns "PROCESS :TYPE :F ...", or nullopt if the line lacks it.
 std::optional<std::string_view> WithoutPrefix(std::string_view line) {
   while (true) {
     line.remove_prefix(std::min(line.find_first_not_of(kBlank), line.size()));
@@ -118,7 +118,7 @@ absl::Status ReadRecord(std::string_view line, Record& record) {
   if (scanner.done()) return absl::OkStatus();
   if (auto status = ReadEdn(scanner, record.value); !status.ok()) return status;
   record.has_value = true;
-  // An error stands behind the value, or instead of it.
+  // An error follows the value, or replaces it.
   if (record.value.kind == Datum::Kind::kKeyword && record.type != "ok" &&
       record.type != "invoke") {
     record.has_error = true;

@@ -1,4 +1,4 @@
-// Our own format, JSON Lines, and the same objects in an array or one behind the other.
+// Reads Stampede's own format, JSON Lines, and the same objects in an array or concatenated.
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -13,7 +13,7 @@
 namespace stampede {
 namespace {
 
-// The letters of a text that stand for themselves, and do not end it.
+// The bytes that need no escape in a JSON string.
 constexpr std::array<bool, 256> kIsPlain = [] {
   std::array<bool, 256> plain{};
   for (std::size_t letter = 0x20; letter < plain.size(); ++letter) plain[letter] = true;
@@ -21,15 +21,13 @@ constexpr std::array<bool, 256> kIsPlain = [] {
   return plain;
 }();
 
-// Reads {"process": ..., ...} field by field. Long histories consist of lines with a few known
-// fields, short texts and whole numbers: these are read without a value of JSON in between,
-// straight into the record. All else goes through ReadJson and SetField, which have the rules and
-// the words for what is wrong.
+// Reads {"process": ..., ...} field by field. Most lines have a few known fields with short strings
+// and integers. A fast path parses these straight into the record. Everything else goes through
+// ReadJson and SetField, which hold the full rules and the error messages.
 class RecordReader {
  public:
   explicit RecordReader(PassedOver& passed_over) : passed_over_(passed_over) {}
 
-  // Begins with another text.
   void SetText(std::string_view text, std::uint32_t line) {
     at_ = text.data();
     end_ = text_end_ = at_ + text.size();
@@ -54,8 +52,8 @@ class RecordReader {
   std::string_view rest() const { return {at_, static_cast<std::size_t>(end_ - at_)}; }
   absl::Status Expects(std::string_view what) const { return NotJson(what, TextScanner(rest())); }
 
-  // Reads the object that begins here; false where it is no operation. REQUIRES: Peek() is {, and
-  // the record is clear.
+  // Reads the next object. Returns false if it is not an operation. REQUIRES: Peek() is {, and the
+  // record is cleared.
   absl::StatusOr<bool> Read(Record& record) {
     const std::string_view whole = rest();
     unsigned had = 0;
@@ -78,7 +76,7 @@ class RecordReader {
                     whole.substr(0, whole.size() - rest().size()));
   }
 
-  // Reads any value.
+  // Reads any JSON value.
   absl::Status ReadAny(Datum& datum) {
     TextScanner scanner(rest(), line_);
     const auto status = ReadJson(scanner, datum);
@@ -126,8 +124,7 @@ class RecordReader {
     return Take("\"index\"") ? kIndexField : kOtherField;
   }
 
-  // Reads the value of the field where it is plain. What it has done where it is not, the caller
-  // takes back.
+  // The fast path for a field's value. On false, the caller must undo any partial changes.
   bool ReadPlain(RecordField field, Record& record) {
     switch (field) {
       case kProcessField:
@@ -195,7 +192,7 @@ class RecordReader {
     token_ = {start, static_cast<std::size_t>(at_ - start)};
     return Take("\"");
   }
-  // A number that is written as it would be printed, of so many digits that it surely has 64 bits.
+  // Reads an integer in canonical form with at most 18 digits, so that it cannot overflow.
   bool ReadNumber() {
     constexpr std::ptrdiff_t kMostDigits = 18;
     const char* const start = at_;
@@ -210,13 +207,13 @@ class RecordReader {
     token_ = {start, static_cast<std::size_t>(at_ - start)};
     return true;
   }
-  // Whether nothing of the value is left: 5 may be the beginning of 5.5.
+  // Whether the value ends here: 5 could be the start of 5.5.
   bool EndsValue() const {
     const char next = Peek();
     return next == ',' || next == '}' || next == ']' || next == ' ' || next == '\n' ||
            next == '\r' || next == '\t';
   }
-  // With the text's length known to the compiler, this is one comparison.
+  // Consumes `text` if it comes next. The constant length makes this a single comparison.
   template <std::size_t kSize>
   bool Take(const char (&text)[kSize]) {
     constexpr std::size_t kLength = kSize - 1;
@@ -226,7 +223,7 @@ class RecordReader {
     return true;
   }
 
-  static constexpr unsigned kSome = 1U << 31;  // some key, known or not
+  static constexpr unsigned kSome = 1U << 31;  // set in `had` by any key, known or not
 
   PassedOver& passed_over_;
   const char* at_ = nullptr;
@@ -235,7 +232,7 @@ class RecordReader {
   std::uint32_t line_ = 1;
   std::string_view token_;  // the text or number that was read last
   std::int64_t number_ = 0;
-  std::string name_;  // of a key that was not plain
+  std::string name_;  // the last key that KnownField did not match
   Datum datum_;
 };
 

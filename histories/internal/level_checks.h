@@ -1,4 +1,4 @@
-// The levels below linearizability, one function each.
+// Checks the consistency levels below linearizability, with one function for each.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_LEVEL_CHECKS_H_
 #define STAMPEDE_HISTORIES_INTERNAL_LEVEL_CHECKS_H_
 
@@ -7,50 +7,46 @@
 
 namespace stampede::consistency {
 
-// Sequential consistency (Lamport 1979): some order of all operations on all keys explains all
-// answers, in which the operations of each client have their order.
+// Sequential consistency (Lamport 1979): one order of all operations on all keys explains all
+// answers and keeps each client's order.
 //
-// Unlike linearizability it does not follow from that of each key alone (Herlihy and Wing 1990).
-// Deciding is NP-complete, even where it is known which write each read returns (Gibbons and Korach
-// 1997).
+// Unlike linearizability, it cannot be checked key by key (Herlihy and Wing 1990). Deciding it is
+// NP-complete, even if it is known which write each read returns (Gibbons and Korach 1997).
 //
-// First what must come before what is completed, as far as it is known which write each read
-// returns: where an operation then comes before itself there is no order. Then the operations are
-// given their places one after the other, depth first, in all orders that are left.
+// The check first derives ordering constraints from the reads whose write is known. A cycle is a
+// violation. Otherwise a depth-first search tries all orders that satisfy the constraints.
 LevelFinding CheckSequential(const Sessions& sessions, const Writers& writers,
                              const linearizability::ValueTable& values, const Limits& limits);
 
 // Causal memory (Ahamad, Neiger, Burns, Kohli and Hutto 1995), which Bouajjani, Enea, Guerraoui and
 // Hamza ("On Verifying Causal Consistency", 2017) call CM.
 //
-// An operation causally precedes another one where the same client made it first, where the second
-// returns what the first wrote, or over others. For each client there is an order of its own
-// operations and of all writes that respects causality, in which each of its reads returns what was
-// last written to its key. A compare-and-set that succeeded reads and writes at once there; for
-// the other clients it is a write.
+// Operation A causally precedes B if the same client made A first, if B returns what A wrote, or
+// transitively. Each client needs an order of its own operations and all writes that respects
+// causality, in which each of its reads returns the last write to its key. A successful
+// compare-and-set is an atomic read and write for its own client, and a write for the others.
 //
-// Polynomial, and exact, where it is known which write each read returns: what must come before
-// what is completed for each client, and there is an order unless an operation then comes before
-// itself. Otherwise the writes are searched for, and the verdict may be kUnknown. REQUIRES: nothing
-// is appended.
+// The check is polynomial and exact if it is known which write each read returns. It derives the
+// ordering constraints for each client, and an order exists unless they form a cycle. Otherwise it
+// searches for the writes, and the verdict may be kUnknown. REQUIRES: no operation appends.
 LevelFinding CheckCausal(const Sessions& sessions, const Writers& writers, const Limits& limits);
 
 // Read your writes, and monotonic reads (Terry, Demers, Petersen, Spreitzer, Theimer and Welch
 // 1994).
 //
-// Both are about each client and each key alone. There is an order of the key's writes in which the
-// writes of each client have their order, what the key holds at first comes before all of them, and
-// each read of this client returns one of them, none that the client makes only later, so that
-// - read your writes: what a read returns does not come before a write that the client has made;
-// - monotonic reads: what a read returns does not come before what an earlier one returned.
+// Both apply to each client and key separately. The key's writes must have an order that starts
+// with the initial value and keeps each writer's order. Each read of the client returns one of
+// these writes, but none that the client itself makes later. In that order,
+// - read your writes: no read returns a write older than an earlier write of the client;
+// - monotonic reads: no read returns an older write than an earlier read of the client did.
 
-// Linear, and exact: orders can only contradict each other where a client reads a write of its own,
-// so that each read is judged alone. REQUIRES: nothing is appended.
+// Linear and exact. Constraints can conflict only if a client reads its own write, so each read is
+// checked on its own. REQUIRES: no operation appends.
 LevelFinding CheckReadYourWrites(const Sessions& sessions, const Writers& writers);
 
-// Linear where no value is written twice to a key: a client's reads then say which writes follow
-// each other, which no two writes of one client may contradict. Otherwise which write a read
-// returns is searched for, and the verdict may be kUnknown. REQUIRES: nothing is appended.
+// Linear if no value is written twice to a key: a client's reads then give an order of writes,
+// which must agree with each writer's own order. Otherwise the check searches for the write that
+// each read returns, and the verdict may be kUnknown. REQUIRES: no operation appends.
 LevelFinding CheckMonotonicReads(const Sessions& sessions, const Writers& writers,
                                  const Limits& limits);
 

@@ -9,8 +9,8 @@
 namespace stampede {
 namespace {
 
-// Gives each operation a number of its own, so that operations of one process may overlap where
-// they are sorted anew: in milliseconds one often ends when the next begins.
+// Gives each operation its own number, so that operations of one process may overlap after sorting.
+// With millisecond times, an operation often ends at the time when the next begins.
 absl::Status NumberCalls(const PackedRecords& records, std::vector<PlacedRecord>& places) {
   std::map<std::uint32_t, const PlacedRecord*> open;  // the invocation, by process
   std::uint32_t calls = 0;
@@ -139,7 +139,7 @@ std::vector<std::string> LineOrder::Notes() const {
 
 absl::Status LineOrder::Sort(const PackedRecords& records,
                              std::vector<PlacedRecord>& places) const {
-  // Of equal ones, the first line comes first.
+  // Ties keep their line order.
   const auto sort_by = [&places](const auto& compare) {
     std::sort(places.begin(), places.end(), [&](const PlacedRecord& a, const PlacedRecord& b) {
       const auto order = compare(a, b);

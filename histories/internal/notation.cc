@@ -53,9 +53,9 @@ std::string_view TakeDigits(std::string_view& text) {
 }  // namespace
 
 std::optional<Decimal> ParseDecimal(std::string_view text) {
-  constexpr std::int64_t kLargest = 1'000'000;  // exponent
-  constexpr std::int64_t kSpreadsheet = 11;     // digits that a spreadsheet shows of a number
-  constexpr std::size_t kShown = 6;             // and of one with an exponent
+  constexpr std::int64_t kLargest = 1'000'000;  // the largest exponent
+  constexpr std::int64_t kSpreadsheet = 11;     // the most digits that a spreadsheet shows in full
+  constexpr std::size_t kShown = 6;             // the digits that it shows with an exponent
   Decimal number;
   if (text.starts_with('-') || text.starts_with('+')) {
     number.negative = text.starts_with('-');
@@ -126,11 +126,11 @@ bool SetNumber(std::string_view text, Datum& datum) {
   return true;
 }
 
-// --- Texts of JSON and EDN -----------------------------------------------------------------------
+// --- Strings in JSON and EDN ---------------------------------------------------------------------
 
 namespace {
 
-// Lists and maps may stand in each other so deep: files come from anywhere.
+// The nesting limit for lists and maps. Files are untrusted.
 constexpr int kDeepest = 64;
 
 std::optional<std::uint32_t> TakeFourDigits(TextScanner& scanner) {
@@ -151,8 +151,8 @@ std::optional<std::uint32_t> TakeFourDigits(TextScanner& scanner) {
   return number;
 }
 
-// Reads four digits of base 16 and, where they are the first half of a surrogate pair, the second
-// half; adds the letter to `text` in UTF-8. The scanner stands behind \u. False where it is broken.
+// Reads the four hex digits after \u, plus the second half of a surrogate pair, and appends the
+// character to `text` in UTF-8. Returns false if the escape is invalid.
 bool TakeUnicodeEscape(TextScanner& scanner, std::string& text) {
   auto letter = TakeFourDigits(scanner);
   if (!letter.has_value()) return false;
@@ -169,8 +169,8 @@ bool TakeUnicodeEscape(TextScanner& scanner, std::string& text) {
   return true;
 }
 
-// Adds the letter that a backslash and `escaped` stand for; the scanner stands behind them. False
-// where JSON has no such escape.
+// Appends the character for a backslash followed by `escaped`. The scanner is already past both.
+// Returns false if JSON has no such escape.
 bool TakeEscape(char escaped, TextScanner& scanner, std::string& text) {
   switch (escaped) {
     case '"':
@@ -188,7 +188,7 @@ bool TakeEscape(char escaped, TextScanner& scanner, std::string& text) {
 
 // --- JSON ----------------------------------------------------------------------------------------
 
-// Reads a text in quotes. REQUIRES: the scanner stands at the first.
+// Reads a quoted string. REQUIRES: the scanner is at the opening quote.
 absl::Status ReadJsonText(TextScanner& scanner, std::string& text) {
   scanner.Skip();
   while (true) {
@@ -220,7 +220,7 @@ absl::Status ReadJsonWord(TextScanner& scanner, Datum& datum) {
     return !IsDigit(letter) && !(letter >= 'a' && letter <= 'z') &&
            !(letter >= 'A' && letter <= 'Z') && letter != '-' && letter != '+' && letter != '.';
   });
-  // Python writes NaN for what is missing.
+  // Python writes NaN for a missing value.
   if (word == "null" || word == "NaN") return absl::OkStatus();
   if (word == "true" || word == "false") {
     datum.kind = Datum::Kind::kBool;
@@ -363,7 +363,7 @@ absl::Status ReadItems(TextScanner& scanner, char close, Datum& datum, int depth
   return absl::OkStatus();
 }
 
-// A number, symbol, keyword, nil, true or false.
+// Reads a number, symbol, keyword, nil, true or false.
 absl::Status ReadWord(TextScanner& scanner, Datum& datum) {
   const std::string_view rest = scanner.rest();
   const std::string_view word = scanner.TakeUntil(EndsWord);
@@ -387,12 +387,12 @@ absl::Status ReadWord(TextScanner& scanner, Datum& datum) {
   return absl::OkStatus();
 }
 
-// What follows #: a set, a value to be passed over, or a tag and its value.
+// Reads a form that starts with #: a set, a discarded value (#_), or a tag and its value.
 absl::Status ReadDispatch(TextScanner& scanner, Datum& datum, int depth) {
   if (scanner.peek(1) == '{') {
     scanner.Skip();
     datum.kind = Datum::Kind::kList;
-    datum.truth = true;  // the order of its items says nothing
+    datum.truth = true;  // marks the list as a set, whose order is irrelevant
     return ReadItems(scanner, '}', datum, depth);
   }
   if (depth >= kDeepest) return absl::InvalidArgumentError("it nests more than 64 deep");

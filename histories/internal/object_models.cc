@@ -18,8 +18,7 @@ namespace {
 
 constexpr std::size_t kMost = 256;
 
-// The operations that may take effect before the object has changed, or change it first: those that
-// were invoked before the first change was over.
+// The operations that may see the initial state: those invoked before the first change returned.
 std::vector<const ObjectCall*> BeforeTheFirstChange(const std::vector<ObjectCall>& calls) {
   std::uint32_t changed = kNever;
   for (const ObjectCall& call : calls) {
@@ -40,34 +39,34 @@ std::vector<FirstState> AnyState() {
   return states;
 }
 
-// A value that is met before the first change, or a value that is never met.
+// The candidate initial values: each one seen before the first change, and one that never occurs.
 std::optional<std::vector<FirstState>> FirstValues(const History& history,
                                                    const std::vector<ObjectCall>& calls) {
   std::vector<FirstState> states(1);
   states[0].value = static_cast<ValueId>(history.values.size());
   std::set<ValueId> met;
   for (const ObjectCall& call : calls) {
-    // Behind appends, what was there at first is a beginning of what is read.
+    // After appends, reads reveal the initial value only as a prefix.
     if (call.function == Function::kAppend) return AnyState();
-    if (call.function == Function::kTxn) return std::nullopt;  // many values at once
+    if (call.function == Function::kTxn) return std::nullopt;  // each key has its own value
   }
   for (const ObjectCall* call : BeforeTheFirstChange(calls)) {
     if (call->function == Function::kRead && call->returned != kNever) met.insert(call->seen);
-    // One that failed may have taken effect as long as its answer is not known.
+    // A failed compare-and-set counts too: it may take effect in a prefix that lacks its answer.
     if (call->function == Function::kCas) met.insert(call->a);
   }
   for (const ValueId value : met) states.push_back({value, 0, {}, false});
   return states.size() > kMost ? AnyState() : states;
 }
 
-// The sums from which an answer comes about that may be the first.
+// The candidate initial sums, derived from each answered operation that may have come first.
 std::optional<std::vector<FirstState>> FirstSums(const History& history,
                                                  const std::vector<ObjectCall>& calls) {
   const ValueTable& values = history.values;
   std::uint32_t changed = kNever;
   for (const ObjectCall& call : calls) {
     if (call.function == Function::kRead) continue;
-    // Without its sum an addition may stand before every answer.
+    // An addition that reports no sum may precede every answer.
     if (call.returned == kNever || call.seen == ValueTable::kNil) return AnyState();
     changed = std::min(changed, call.returned);
   }
@@ -83,8 +82,8 @@ std::optional<std::vector<FirstState>> FirstSums(const History& history,
   return states.size() > kMost ? AnyState() : states;
 }
 
-// What accounts held at first: what the read that ended first saw, without the transfers that it
-// may have seen. Those that were over before it began it has seen; of those that overlapped it any.
+// The candidate initial balances: take the first read to return, and undo the transfers it saw. It
+// saw all transfers that returned before it began, and any subset of the concurrent ones.
 std::optional<std::vector<FirstState>> FirstBalances(const History& history,
                                                      const std::vector<ObjectCall>& calls) {
   constexpr std::size_t kMostOpen = 8;
@@ -150,14 +149,13 @@ std::string ShowInitial(const History& history, ValueId value) {
   return value < history.values.size() ? history.values.Show(value) : "what it held at first";
 }
 
-// --- Registers, keys and sums that hold nobody knows what at first
-// ---------------------------------
+// --- Registers, keys and sums with an unknown initial value --------------------------------------
 
 namespace {
 
-// A state is what was appended to the unknown value, and what that cannot have been, since a
-// compare-and-set of it failed; until an answer tells the value, or another one is put in its
-// place.
+// A register or key with an unknown initial value. A state holds the text appended so far, and the
+// initial values that failed compare-and-sets have excluded. The state becomes pinned to one value
+// when an answer reveals the value or a write replaces it.
 class UnknownCell final : public OfflineModel {
  public:
   UnknownCell(const ValueTable& values, const std::vector<ObjectCall>& calls)
@@ -188,7 +186,7 @@ class UnknownCell final : public OfflineModel {
       default: return Pinned(call.function == Function::kDelete ? ValueTable::kEmpty : call.a);
     }
   }
-  // Where the value is not known yet, a read changes what is known of it.
+  // An answered read can pin the value, so it counts as changing the state.
   bool IsRead(CallId id, bool known) const override {
     return calls_[id].function == Function::kRead && !known;
   }
@@ -215,8 +213,8 @@ class UnknownCell final : public OfflineModel {
   struct State {
     bool pinned = false;
     bool appended = false;               // not pinned: the value is a text
-    ValueId value = ValueTable::kEmpty;  // not pinned: what was appended
-    std::vector<ValueId> excluded;       // not pinned: what the value at first was not; sorted
+    ValueId value = ValueTable::kEmpty;  // not pinned: the appended text
+    std::vector<ValueId> excluded;       // not pinned: impossible initial values, sorted
 
     friend bool operator==(const State&, const State&) = default;
   };
@@ -238,7 +236,7 @@ class UnknownCell final : public OfflineModel {
     return states_.NumberOf(state, AllocatedBy(state.excluded));
   }
 
-  // The values at first with which the state is `value`; none where there are none.
+  // The initial values for which `state` would have the value `value`. May be empty.
   std::vector<ValueId> Beginnings(const State& state, ValueId value) {
     if (!state.appended) return {value};
     if (!table_.IsText(value)) return {};
@@ -272,13 +270,13 @@ class UnknownCell final : public OfflineModel {
     return state;
   }
 
-  ValueTable table_;  // grows by what is appended
+  ValueTable table_;  // a copy, because appends add values
   const std::vector<ObjectCall>& calls_;
   StateTable<State, HashOfState> states_;
 };
 
-// One that holds nobody knows what at first: a state is what was added to it, until an answer tells
-// the sum. From then on it is as any other.
+// A sum with an unknown initial value. A state is the total added so far, until an answer reveals
+// the sum. From then on the state is the sum itself.
 class UnknownSum final : public OfflineModel {
  public:
   UnknownSum(const ValueTable& values, const std::vector<ObjectCall>& calls)
@@ -339,7 +337,7 @@ std::unique_ptr<OfflineModel> NewOfflineModel(ModelKind model, const History& hi
     case ModelKind::kRegister:
     case ModelKind::kCasRegister:
     case ModelKind::kKv:
-      // Where there are transactions there is nothing else.
+      // After JoinKeys, an object with a transaction has only transactions.
       if (!calls.empty() && calls[0].function == Function::kTxn) {
         return NewStoreModel(history, calls, first.value);
       }

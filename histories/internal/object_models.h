@@ -1,4 +1,4 @@
-// What an object may hold at first, and its type as the search over a whole history sees it.
+// Finds the possible initial states of an object, and creates its model for the offline search.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_OBJECT_MODELS_H_
 #define STAMPEDE_HISTORIES_INTERNAL_OBJECT_MODELS_H_
 
@@ -15,34 +15,34 @@
 
 namespace stampede::linearizability {
 
-// The member that the type looks at.
+// An initial state. Each model uses only the member that applies to it.
 struct FirstState {
-  ValueId value = ValueTable::kNil;  // not below the table's size: another one than all of them
+  ValueId value = ValueTable::kNil;  // an id beyond the table is a value that never occurs
   std::int64_t sum = 0;
   std::vector<std::pair<ValueId, std::int64_t>> balances;  // by account
-  // It may hold anything; the search finds out what, by the first answer that tells.
+  // The state can be anything. The search learns it from the first answer that reveals it.
   bool unknown = false;
 };
 
-// All that the object may hold at first, as far as it matters to its operations: one state, unless
-// the history says that it is not known. Nothing where there may be too many.
+// The initial states worth trying: just one, unless the initial state is unknown. Returns nullopt
+// if there may be too many, or the model does not support an unknown initial state.
 std::optional<std::vector<FirstState>> FirstStates(ModelKind model, const History& history,
                                                    const std::vector<ObjectCall>& calls);
 
 std::string ShowInitial(const History& history, ValueId value);
 
-// One object with these operations, which holds `first` at first. `history` and `calls` must
-// outlive the model; neither is changed.
+// Creates the model of one object with the operations `calls` and the initial state `first`.
+// `history` and `calls` must outlive the model; neither is changed.
 std::unique_ptr<OfflineModel> NewOfflineModel(ModelKind model, const History& history,
                                               const std::vector<ObjectCall>& calls,
                                               const FirstState& first);
 
-// The same for single types; those that are checked online are in offline_models.h of the
-// invariants. Sets, queues, stacks, lists, locks and banks:
+// NewOfflineModel for sets, queues, stacks, lists, locks and banks. The models that are also
+// checked online are in invariants/linearizability/internal/offline_models.h.
 std::unique_ptr<OfflineModel> NewContainerModel(ModelKind model, const History& history,
                                                 const std::vector<ObjectCall>& calls,
                                                 const FirstState& first);
-// Keys of a store that operations look at together.
+// NewOfflineModel for the keys of a store that transactions access together.
 std::unique_ptr<OfflineModel> NewStoreModel(const History& history,
                                             const std::vector<ObjectCall>& calls, ValueId initial);
 

@@ -26,7 +26,7 @@ std::string Shortened(std::string shown) {
     if (byte < 0x20 || byte == 0x7F) letter = ' ';
   }
   if (shown.size() <= kWidest) return shown;
-  // What differs between long texts stands at their ends, most often.
+  // Keep both ends, because long texts usually differ there.
   return shown.substr(0, kWidest / 2 - 2) + "..." + shown.substr(shown.size() - kWidest / 2 + 1);
 }
 
@@ -54,7 +54,7 @@ std::string ShowStep(const History& history, const TxnStep& step) {
   return shown;
 }
 
-// What the reads of a transaction saw.
+// The answer of a transaction: the values that its reads returned.
 std::string ShowAnswers(const History& history, const Event& event) {
   const std::vector<TxnStep>& steps = history.transactions[event.a];
   if (steps[0].function == Function::kCas) return event.done ? "ok" : "differed";

@@ -1,4 +1,4 @@
-// Operations and answers as short texts.
+// Formats operations and answers as short texts.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_OPERATION_TEXT_H_
 #define STAMPEDE_HISTORIES_INTERNAL_OPERATION_TEXT_H_
 
@@ -16,9 +16,9 @@ std::string ShowOperation(const linearizability::History& history,
 std::string ShowAnswer(linearizability::ModelKind model, const linearizability::History& history,
                        const linearizability::Event& event);
 
-// Whether the answer tells something of the object: not that of a blind write.
+// Whether the answer reveals something about the object's state. A blind write's does not.
 bool Observes(const linearizability::History& history, const linearizability::Event& event);
-// Whether it is the number of a list.
+// Whether the function's value (Event::a) is an index into History::lists.
 bool IsList(linearizability::ModelKind model, linearizability::Function function);
 
 }  // namespace stampede

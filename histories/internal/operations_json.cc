@@ -1,6 +1,6 @@
-// Operations as JSON, one a line or in an array: Porcupine's porcupine.Operation, with the inputs
-// and outputs of its examples and of MIT's labs, the fields of a table, and the
-// client-N/operations.json of etcd's robustness reports.
+// Reads JSON with one object per operation, one per line or in an array. An object is Porcupine's
+// porcupine.Operation (with the inputs and outputs of its examples and of MIT's labs), has the
+// fields of a table, or comes from client-N/operations.json of etcd's robustness reports.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -18,7 +18,7 @@ namespace stampede {
 
 namespace {
 
-// What a field means inside of Input or Output.
+// The meaning of the field `name` inside Input or Output.
 std::optional<CallField> InnerFieldOf(std::string_view name, bool output) {
   using enum CallField;
   if (!output) {
@@ -80,7 +80,7 @@ const Datum& At(const Datum* map, std::string_view key) {
   return OrNil(map == nullptr ? nullptr : map->Find(key));
 }
 
-// A long value is known by its hash only.
+// Extracts an etcd value. For a long value the report has only a hash, which becomes "#HASH".
 Datum ValueOf(const Datum& value) {
   const Datum& text = At(&value, "value");
   const Datum& hash = At(&value, "hash");
@@ -94,28 +94,27 @@ Datum ValueOf(const Datum& value) {
   return found;
 }
 
-// The value that a range of one key was answered with.
+// The value in the response to a range request for one key.
 Datum RangeAnswer(const Datum& response) {
   const Datum& pairs = At(&response, "kvs");
   return pairs.is_list() && !pairs.items.empty() ? ValueOf(pairs.items[0]) : Datum();
 }
 
-// The operations of etcd's robustness tests (client-N/operations.json), as far as a key-value store
-// without revisions can tell them apart.
+// Converts the operations of etcd's robustness tests (client-N/operations.json) to those of a
+// key-value store without revisions.
 //
-// A get, put or delete of one key is one of ours. A transaction that compares revisions is the
-// branch that was taken: its condition is not checked. Keys with a lease may vanish by themselves:
-// they are left out. So is what concerns several keys at once, since the order of revisions is not
-// known here.
+// A get, put or delete of one key maps directly. A conditional transaction becomes the branch that
+// was taken; its condition is not checked. Keys with a lease are skipped, because they can expire
+// at any time. Reads of several keys are skipped, because the order of revisions is unknown here.
 class EtcdOperations {
  public:
   static bool IsOne(const Datum& operation);
 
-  // Adds what the operation is to `calls`.
+  // Converts `operation` and adds the result to `calls`.
   absl::Status Add(const Datum& operation, std::uint32_t line, RecordedCalls& calls,
                    PassedOver& passed_over);
 
-  // Takes the operations on keys that had a lease out of `calls`.
+  // Removes the operations on keys that had a lease from `calls`.
   void LeaveOutLeased(RecordedCalls& calls, PassedOver& passed_over) const;
 
  private:
@@ -222,7 +221,7 @@ absl::Status EtcdOperations::Add(const Datum& operation, std::uint32_t line, Rec
   if (!answered || !failure) take("operationsonsuccess", answered);
   if (!answered || failure) take("operationsonfailure", answered);
   for (const auto& [step, result] : steps) {
-    // Without its result a read has said nothing.
+    // A read without a result reveals nothing.
     if (answered && result == nullptr && At(step, "type").text.starts_with("range")) continue;
     auto status = AddStep(*step, result, model, calls, passed_over);
     if (!status.ok()) return status;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::uint32_t kAllRounds = kNoIndex;
 
-// Steps from operation to operation of one client as one.
+// Merges consecutive kClient edges of a path into one.
 std::vector<OrderGraph::Edge> Shortened(const std::vector<OrderGraph::Edge>& path) {
   std::vector<OrderGraph::Edge> shortened;
   for (const OrderGraph::Edge& edge : path) {
@@ -95,7 +95,7 @@ bool OrderGraph::FindClocks(Clocks& clocks) {
   return left == 0;
 }
 
-// The shortest way, breadth first; nothing where it is `longest` or longer.
+// The shortest path, by breadth-first search. Empty if it has `longest` or more edges.
 std::vector<OrderGraph::Edge> OrderGraph::Search(OperationId from, OperationId to,
                                                  std::uint32_t before_round,
                                                  std::size_t longest) const {
@@ -133,7 +133,7 @@ std::vector<OrderGraph::Edge> OrderGraph::FindPath(OperationId from, OperationId
 
 std::vector<OrderGraph::Edge> OrderGraph::FindCycle() const {
   constexpr std::size_t kMostTries = 24;
-  // What waits is on a cycle or behind one; what is only behind has a way to nowhere.
+  // An operation with waits_ > 0 is on a cycle or downstream of one. Prune those that reach none.
   std::vector<std::uint32_t> ways(count_, 0);
   for (const Edge& edge : edges_) ways[edge.from] += waits_[edge.to] > 0 ? 1 : 0;
   const Index into = IndexBy(&Edge::to);
@@ -151,7 +151,7 @@ std::vector<OrderGraph::Edge> OrderGraph::FindCycle() const {
   }
   std::vector<Edge> best;
   std::size_t tries = 0;
-  // Every cycle leaves a session somewhere; derived edges stand at the end.
+  // Every cycle has an edge that is not kClient. Try the last edges, the derived ones, first.
   for (std::size_t i = edges_.size(); i-- > 0 && (best.empty() || tries < kMostTries);) {
     const Edge& edge = edges_[i];
     const bool inside =

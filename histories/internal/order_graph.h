@@ -1,4 +1,4 @@
-// Which operations must come before which.
+// A graph of ordering constraints between operations.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_ORDER_GRAPH_H_
 #define STAMPEDE_HISTORIES_INTERNAL_ORDER_GRAPH_H_
 
@@ -11,10 +11,9 @@
 
 namespace stampede::consistency {
 
-// The order within each session, and edges beyond it, each of which may have been derived from the
-// edges of earlier rounds. What comes before an operation is told by a vector clock (Mattern 1989):
-// of each chain a number of its first operations. A chain is a session, or one operation without an
-// answer.
+// The edges are the order within each session, plus added edges, which may be derived from edges of
+// earlier rounds. A chain is a session or a single unanswered operation. Each operation has a
+// vector clock (Mattern 1989) that counts, for each chain, the operations that precede it.
 class OrderGraph {
  public:
   struct Edge {
@@ -25,25 +24,25 @@ class OrderGraph {
     std::uint32_t round = 0;
   };
 
-  // Of all answered operations, and those others that are in `present`.
+  // The graph has all answered operations, and the unanswered ones marked in `present`.
   OrderGraph(const Sessions& sessions, const std::vector<bool>& present);
 
   bool IsPresent(OperationId id) const { return chain_[id] != kNoIndex; }
   void Add(const Edge& edge) { edges_.push_back(edge); }
   std::size_t edges() const { return edges_.size(); }
-  // All edges but the first.
+  // The edges from index `first` on.
   std::vector<Edge> EdgesFrom(std::size_t first) const {
     return {edges_.begin() + static_cast<std::ptrdiff_t>(first), edges_.end()};
   }
-  // Forgets all edges but the first.
+  // Keeps only the first `edges` edges.
   void Truncate(std::size_t edges);
 
   using Clocks = std::vector<std::uint32_t>;
-  // Fills in what comes before each operation. Returns false where there is a cycle.
+  // Computes the vector clock of each operation. Returns false if the graph has a cycle.
   bool FindClocks(Clocks& clocks);
   std::uint32_t chains() const { return chains_; }
   std::uint32_t ChainOf(OperationId id) const { return chain_[id]; }
-  // Its place in the chain.
+  // The operation's index in its chain.
   std::uint32_t PlaceOf(OperationId id) const { return place_[id]; }
   std::uint32_t At(const Clocks& clocks, OperationId id, std::uint32_t chain) const {
     return clocks[std::size_t{id} * chains_ + chain];
@@ -54,17 +53,16 @@ class OrderGraph {
 
   // The edges of a short cycle. REQUIRES: FindClocks returned false.
   std::vector<Edge> FindCycle() const;
-  // The edges that lead from one operation to the other, of earlier rounds only. REQUIRES: it is
-  // before it by them.
+  // A path from `from` to `to` over edges of rounds before `before_round`. REQUIRES: one exists.
   std::vector<Edge> FindPath(OperationId from, OperationId to, std::uint32_t before_round) const;
-  // Adds links to the finding for these edges, and for those that their derivations rest on;
-  // returns all of them.
+  // Adds a link to `finding` for each of `edges`, and for each edge that they were derived from.
+  // Returns all these edges.
   std::vector<Edge> Explain(const std::vector<Edge>& edges, LevelFinding& finding) const;
-  // The same for a cycle, which is what the finding is about. REQUIRES: FindClocks returned false.
+  // Sets the reason to kCycle and calls Explain on a cycle. REQUIRES: FindClocks returned false.
   std::vector<Edge> ExplainCycle(LevelFinding& finding) const;
 
  private:
-  // The numbers of edges, sorted by one of their ends.
+  // Edge numbers, grouped by source or by target operation.
   struct Index {
     std::vector<std::uint32_t> begin;
     std::vector<std::uint32_t> edges;
@@ -74,22 +72,22 @@ class OrderGraph {
                            std::size_t longest) const;
 
   const Sessions& sessions_;
-  const std::size_t count_;  // of operations
+  const std::size_t count_;  // the number of operations
   std::uint32_t chains_ = 0;
   std::vector<std::uint32_t> chain_;  // by operation; kNoIndex where it is not present
   std::vector<std::uint32_t> place_;
   std::vector<Edge> edges_;
   // As of the last FindClocks:
-  Index out_;                         // by where edges begin
-  std::vector<std::uint32_t> waits_;  // by operation: not 0 on a cycle, or behind one
+  Index out_;                         // edges by source
+  std::vector<std::uint32_t> waits_;  // by operation: nonzero on a cycle or downstream of one
 };
 
-// The writes to each key, by the chains of a graph and in their order.
+// The writes to each key, grouped by the graph's chains and in chain order.
 class KeyWrites {
  public:
   struct Chain {
     std::uint32_t chain = 0;
-    std::uint32_t begin = 0;  // in writes()
+    std::uint32_t begin = 0;  // an index into writes_
     std::uint32_t end = 0;
   };
   KeyWrites(const Sessions& sessions, const OrderGraph& graph);

@@ -1,4 +1,4 @@
-// The operations of a user's type, as they are read from a file, and as the search sees them.
+// Stores the operations of a user-defined model, and adapts that model to the offline search.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_OWN_CALLS_H_
 #define STAMPEDE_HISTORIES_INTERNAL_OWN_CALLS_H_
 
@@ -23,11 +23,11 @@
 
 namespace stampede::linearizability {
 
-// The events of a history refer to them by numbers: the same operation has one, and so have the
-// same answers to it.
+// Interns the operations and answers of a user-defined model; events refer to them by number. Equal
+// operations share a number, and so do equal answers to the same operation.
 class OwnCalls {
  public:
-  // As they stand in the file; values are JSON, and empty where there was none.
+  // An operation or answer as written in the file. `value` is JSON, or empty if there was none.
   struct Text {
     std::string function;
     std::string value;
@@ -36,24 +36,23 @@ class OwnCalls {
   explicit OwnCalls(std::string_view name) : name_(name) {}
   virtual ~OwnCalls() = default;
 
-  // Of the type.
+  // The model's name.
   const std::string& name() const { return name_; }
   const Text& operation(ValueId number) const { return operations_[number]; }
   const Text& answer(ValueId number) const { return answers_[number]; }
 
-  // The number of what a line says. `value` is null where the line has none. Nothing where the
-  // model does not take it.
+  // Interns an invocation. `value` is null if the line has none. Nullopt if the model rejects it.
   std::optional<ValueId> Operation(std::string_view name, const Datum* value);
-  // `failed`: the line is of type `fail`.
+  // Likewise interns an answer. `failed`: the line is of type `fail`.
   std::optional<ValueId> Answer(ValueId operation, const Datum* value, bool failed = false);
 
-  // One object with these operations. `calls` and this must outlive it.
+  // Creates the model of one object. `calls` and this table must outlive the model.
   virtual std::unique_ptr<OfflineModel> NewModel(const std::vector<ObjectCall>& calls) const = 0;
 
   std::size_t bytes() const { return bytes_; }
 
  private:
-  // Each adds one operation or answer to those of the type, or nothing and returns false.
+  // Each parses and stores one operation or answer, or returns false if the model rejects it.
   virtual bool Take(std::string_view name, const Datum& value) = 0;
   virtual bool TakeAnswer(ValueId operation, const Datum& value, bool failed) = 0;
 
@@ -63,13 +62,13 @@ class OwnCalls {
   std::vector<Text> operations_;
   std::vector<Text> answers_;
   std::size_t bytes_ = 0;
-  // Their numbers by name and value, or by operation, value and `failed`. They are never iterated.
+  // Operation numbers by name and value. The map is never iterated.
   absl::flat_hash_map<std::pair<std::string, std::string>, ValueId> operation_numbers_;
-  // It is never iterated.
+  // Answer numbers by operation, value and `failed`. The map is never iterated.
   absl::flat_hash_map<std::tuple<ValueId, std::string, bool>, ValueId> answer_numbers_;
 };
 
-// The members that the model may have are listed in histories/own_model.h.
+// Adapts a user's model M to the search. histories/own_model.h lists the members of M.
 template <class M>
 class OwnOfflineModel final : public OfflineModel {
  public:
@@ -77,8 +76,7 @@ class OwnOfflineModel final : public OfflineModel {
   using Operation = typename M::Operation;
   using Observation = typename M::Observation;
 
-  // `operations` and `observations` are what the numbers in `calls` stand for. All must outlive
-  // this.
+  // The numbers in `calls` index `operations` and `observations`. The arguments must outlive this.
   OwnOfflineModel(const M& model, const std::deque<Operation>& operations,
                   const std::deque<Observation>& observations, const std::vector<ObjectCall>& calls)
       : model_(model),
@@ -131,7 +129,7 @@ class OwnOfflineModel final : public OfflineModel {
  private:
   struct HashOfState {
     const M& model;
-    // A user's hash may differ in a few bits only.
+    // Mixes the hash, because a user's hashes may differ in only a few bits.
     std::uint64_t operator()(const State& state) const {
       if constexpr (requires { model.Hash(state); }) {
         return Mix(model.Hash(state), 0);
@@ -148,7 +146,7 @@ class OwnOfflineModel final : public OfflineModel {
     return state.has_value() ? NumberOf(*state) : kAnyState;
   }
   StateId NumberOf(const State& state) { return states_.NumberOf(state, Outside(state)); }
-  // The memory that a container has beside itself, about.
+  // An estimate of the state's heap memory if it is a container; else 0.
   static std::size_t Outside(const State& state) {
     if constexpr (requires { state.size() * sizeof(typename State::value_type); }) {
       return state.size() * sizeof(typename State::value_type);

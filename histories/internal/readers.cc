@@ -25,10 +25,10 @@ absl::Status ForEachLine(std::string_view text,
 
 namespace {
 
-// How far to look for the first line of a log that tells of an operation.
+// The number of bytes of a log to search for a line with an operation.
 constexpr std::size_t kMostOfLog = std::size_t{1} << 20;
 
-// The keys of the first object tell which of the formats in JSON it is.
+// Identifies the JSON format by the keys of the first object.
 HistoryFormat FormatOfJson(TextScanner scanner, HistoryFormat otherwise) {
   Datum first;
   SkipJsonBlanks(scanner);
@@ -42,7 +42,7 @@ HistoryFormat FormatOfJson(TextScanner scanner, HistoryFormat otherwise) {
   return scanner.line() == line ? otherwise : HistoryFormat::kJson;
 }
 
-// The text begins with { or [: JSON has a key in quotes there, EDN a keyword.
+// The format of a text that begins with { or [. JSON has quoted keys; EDN has keywords.
 HistoryFormat FormatOfData(TextScanner scanner) {
   const bool list = scanner.peek() == '[';
   TextScanner inside = scanner;
@@ -51,7 +51,7 @@ HistoryFormat FormatOfData(TextScanner scanner) {
   const std::string_view rest = inside.rest();
   if (!list) {
     if (rest.starts_with(':')) {
-      // A key of its own and a get, put or append: as in Porcupine's test data.
+      // Porcupine's test data begins with :process and has a :key.
       const std::string_view line = rest.substr(0, rest.find('\n'));
       const bool store = rest.starts_with(":process") && line.find(":key") != line.npos;
       return store ? HistoryFormat::kPorcupine : HistoryFormat::kEdn;
@@ -82,8 +82,7 @@ bool LooksLikeLog(std::string_view text) {
   return false;
 }
 
-// Whether the line that begins with # is a comment, rather than a tag of EDN:
-// #jepsen.history.Op{...}.
+// Whether `line` is a // or # comment, rather than an EDN tag such as #jepsen.history.Op{...}.
 bool IsComment(std::string_view line) {
   return line.starts_with("//") ||
          (line.starts_with('#') && (line.size() < 2 || line[1] == ' ' || line[1] == '!' ||

@@ -19,37 +19,35 @@ namespace stampede {
 absl::Status ForEachLine(std::string_view text,
                          absl::FunctionRef<absl::Status(std::string_view, std::uint32_t)> visit);
 
-// One object a line; `first_line` is the number of the first.
+// Reads one JSON object per line, starting at line `first_line`.
 absl::Status ReadJsonLines(std::string_view text, std::uint32_t first_line, RecordSink sink,
                            PassedOver& passed_over);
-// Such objects, or [process, type, f, value], in an array or one behind the other. The first
-// `header` bytes of the text have been read.
+// Reads JSON objects or [process, type, f, value] lists, in an array or concatenated. Skips the
+// first `header` bytes of the text.
 absl::Status ReadJsonArray(std::string_view text, std::size_t header, RecordSink sink,
                            PassedOver& passed_over);
-// Maps or vectors of EDN, one after the other or in a list.
+// Reads EDN maps or vectors, in sequence or in a list.
 absl::Status ReadEdnHistory(std::string_view text, RecordSink sink, PassedOver& passed_over);
-// The lines of a log that tell of operations; others are passed over.
+// Reads the log lines that describe operations, and skips the others.
 absl::Status ReadJepsenLog(std::string_view text, RecordSink sink, PassedOver& passed_over);
-// process, type, function, value with tabs or blanks between.
+// Reads lines of process, type, function and value, separated by tabs or spaces.
 absl::Status ReadHistoryTxt(std::string_view text, RecordSink sink, PassedOver& passed_over);
 absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSink sink,
                      PassedOver& passed_over);
 absl::Status ReadOperations(std::string_view text, const ReadOptions& options, RecordSink sink,
                             PassedOver& passed_over);
-// Sets what objects hold at first, where the file says it.
+// Also sets `initial` if the file determines the initial value.
 absl::Status ReadTipocket(std::string_view text, RecordSink sink, PassedOver& passed_over,
                           std::optional<InitialValue>& initial);
 
-// Whether the line of a log, or of history.txt where `whole`, tells of an operation:
-// PROCESS :TYPE :F.
+// Whether `line` contains "PROCESS :TYPE :F". If `whole`, it must have no prefix (history.txt).
 bool TellsOfOperation(std::string_view line, bool whole);
-// Whether a table begins near the beginning of the text, with the columns that ReadCsv needs.
+// Whether one of the first lines of `text` names the columns that ReadCsv needs.
 bool HasTable(std::string_view text);
-// Whether the first object of a file is a whole operation, as ReadOperations needs them.
+// Whether a file's first object holds both call and return, as ReadOperations expects.
 bool IsWholeOperation(const Datum& first);
 
-// The format of the text, by its beginning; our own where nothing stands in it. The error names the
-// line.
+// Guesses the format from the start of `text`. A blank text is kJsonLines. Errors name the line.
 absl::StatusOr<HistoryFormat> GuessFormat(std::string_view text);
 
 }  // namespace stampede

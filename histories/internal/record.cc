@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view kForms = "a time: a number, or a date such as 2026-10-01T09:00:00.5Z";
 
-// The fraction that these digits are, in 10^-18. What lies below that is cut.
+// Converts the digits after a decimal point to units of 10^-18. Further digits are dropped.
 std::uint64_t FractionOf(std::string_view digits) {
   constexpr std::size_t kDigits = 18;
   std::uint64_t fraction = 0;
@@ -62,7 +62,7 @@ std::optional<RecordTime> FromDecimal(const Decimal& number) {
   return time;
 }
 
-// Reads a date from its beginning on.
+// Parses a date with a time of day.
 class DateReader {
  public:
   explicit DateReader(std::string_view text) : text_(text) {}
@@ -116,8 +116,8 @@ class DateReader {
     while (Separator(" ")) {
     }
   }
-  // Nothing, Z, UTC, GMT, {GMT}, or +02:00. Go writes the zone's name and its own clock behind it:
-  // "+0200 CEST m=+0.5".
+  // Reads the time zone: none, Z, UTC, GMT, {GMT} or +02:00. Ignores the zone name and monotonic
+  // clock that Go adds: "+0200 CEST m=+0.5".
   bool Zone(RecordTime& time) {
     SkipBlanks();
     if (text_.empty()) return true;
@@ -207,7 +207,7 @@ absl::Status SetProcess(const Datum& datum, Record& record) {
   return absl::OkStatus();
 }
 
-// A word without the colon that Jepsen's keywords have where they are written as texts.
+// Sets `word` without the leading colon that Jepsen's keywords keep when written as strings.
 absl::Status SetWord(const Datum& datum, std::string_view where, std::string& word) {
   if (!datum.is_word()) return Expected("a text", ShowDatum(datum), where);
   word = datum.text.starts_with(':') ? datum.text.substr(1) : datum.text;
@@ -275,7 +275,7 @@ absl::Status SetField(RecordField field, std::string_view name, Datum& datum, Re
       record.has_error = !record.error.empty();
       return absl::OkStatus();
     case kVersionField:
-      // Others note the version of the software there.
+      // Some files use this key for a software version, so a non-integer is not an error.
       record.has_version = datum.AsNumber().has_value();
       record.version = datum.AsNumber().value_or(0);
       if (!record.has_version && !datum.is_nil()) Count("key version", passed_over);
@@ -337,17 +337,17 @@ namespace {
 
 constexpr std::size_t kBlock = std::size_t{1} << 20;
 
-// The fields of Record that are true or false, in one number.
+// The bool fields of Record, which are packed into one number.
 constexpr std::array kFlags = {&Record::nemesis,    &Record::has_key,  &Record::has_value,
                                &Record::has_error,  &Record::has_time, &Record::has_index,
                                &Record::has_version};
 
-// Numbers take a byte for each seven bits.
+// Varint encoding: seven bits per byte.
 void Put(std::uint64_t number, std::string& bytes) {
   for (; number >= 0x80; number >>= 7) bytes += static_cast<char>(number | 0x80);
   bytes += static_cast<char>(number);
 }
-// Small negative numbers take as little as small positive ones.
+// Zigzag encoding, which keeps small negative numbers short.
 void PutSigned(std::int64_t number, std::string& bytes) {
   const auto bits = static_cast<std::uint64_t>(number);
   Put((bits << 1) ^ (number < 0 ? ~std::uint64_t{0} : 0), bytes);

@@ -1,4 +1,4 @@
-// One line of a history, whatever the file's format: something that a client did.
+// Record: one invocation or answer of a client, independent of the file's format.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_RECORD_H_
 #define STAMPEDE_HISTORIES_INTERNAL_RECORD_H_
 
@@ -19,8 +19,8 @@
 
 namespace stampede {
 
-// Times are compared with each other only: their unit does not matter, but it is the same in a
-// whole file. They are exact: nanoseconds since 1970 do not fit into a double.
+// A timestamp. Times are only compared, so any unit works if the whole file uses it. They are
+// stored exactly, because nanoseconds since 1970 do not fit in a double.
 struct RecordTime {
   // A number in the file's unit, or seconds since 1970 of a date with or without a time zone.
   enum class Kind : std::uint8_t { kNumber, kDate, kLocalDate };
@@ -38,12 +38,11 @@ struct RecordTime {
   }
 };
 
-// A number, also with a fraction, an exponent or in quotes, or a date with a time of day:
-// 2026-10-01T09:00:00.5Z, "2026-10-01 09:00:00,5 +0200". An error where it is neither.
+// Parses a number (it may have a fraction, an exponent or quotes) or a date with a time of day:
+// 2026-10-01T09:00:00.5Z, "2026-10-01 09:00:00,5 +0200". Anything else is an error.
 absl::StatusOr<RecordTime> ReadTime(const Datum& datum);
 
-// Sees to it that all times of a file are written alike: a number is neither before nor behind a
-// date.
+// Checks that all times of a file have the same kind: a number and a date cannot be compared.
 class TimeKinds {
  public:
   absl::Status Add(const RecordTime& time);
@@ -57,9 +56,9 @@ struct Record {
   std::uint32_t line = 0;  // from 1
   std::string process;
   bool nemesis = false;    // not a client
-  std::uint32_t call = 0;  // not 0: the operation's number, in files with one operation a line
+  std::uint32_t call = 0;  // the operation's number in files with one operation per line; else 0
   std::string type;        // invoke, ok, fail, info
-  std::string function;    // "" where an answer does not repeat it
+  std::string function;    // "" if an answer does not repeat it
   bool has_key = false;
   std::string key;
   bool has_value = false;
@@ -68,12 +67,12 @@ struct Record {
   std::string error;
   bool has_time = false;
   RecordTime time;
-  bool has_index = false;  // the place of the line in the history
+  bool has_index = false;  // `index` is the line's position in the history
   std::int64_t index = 0;
-  bool has_version = false;  // of what is put or read
+  bool has_version = false;  // `version` belongs to the value put or read
   std::int64_t version = 0;
 
-  // Memory is kept.
+  // Resets the record and keeps its allocated memory.
   void Clear() {
     line = 0;
     call = 0;
@@ -83,14 +82,14 @@ struct Record {
   }
 };
 
-// What a reader meets and does not use, with how often.
+// Counts of skipped input, by description.
 using PassedOver = std::map<std::string, std::uint64_t, std::less<>>;
 void Count(std::string_view what, PassedOver& passed_over);
 
-// Takes the records of a file one by one; an error ends the reading. The record may be changed.
+// Receives a file's records one by one, and may modify them. An error stops the reader.
 using RecordSink = absl::FunctionRef<absl::Status(Record&)>;
 
-// The fields of a record that a file may name. What each means: docs/history-format.md.
+// The fields of a record that a file may name. docs/history-format.md defines them.
 enum RecordField : unsigned {
   kProcessField = 1,
   kTypeField = 2,
@@ -103,34 +102,32 @@ enum RecordField : unsigned {
   kVersionField = 256,
   kOtherField = 0,
 };
-// Upper and lower case are the same: Go writes the names of fields as they are in the program.
+// Ignores case, because Go writes field names capitalized as in the program.
 RecordField RecordFieldOf(std::string_view name);
 // The name of a field other than kOtherField.
 std::string_view NameOfField(RecordField field);
 
-// Sets a field of the record; `datum` may be moved from. `name` is what the file calls it: fields
-// that are not known are counted.
+// Sets a field of the record; `datum` may be moved from. An unknown field is counted in
+// `passed_over` under `name`, its name in the file.
 absl::Status SetField(RecordField field, std::string_view name, Datum& datum, Record& record,
                       PassedOver& passed_over);
 
-// Whether a line with these fields speaks of an operation: one with neither a process nor an
-// operation does not, and is counted by the readers as kNoOperation.
+// Whether a line with the fields in the mask `had` describes an operation. The readers count the
+// other lines as kNoOperation.
 constexpr bool IsOperation(unsigned had) {
   return (had & (kProcessField | kFunctionField)) != 0;
 }
 inline constexpr std::string_view kNoOperation = "lines with neither a process nor an operation";
-// The field that it lacks; "" where it lacks none.
+// The name of a required field that `had` lacks, or "".
 std::string_view MissingField(unsigned had);
 
-// Fills in what the map {process, type, f, value, ...} says. False where it is no operation.
+// Fills `record` from a map {process, type, f, value, ...}. False if the map is not an operation.
 absl::StatusOr<bool> RecordFromMap(const Datum& map, Record& record, PassedOver& passed_over);
-// [process type f value], as Jepsen's history.txt has it.
+// Fills `record` from a list [process type f value], in the order of Jepsen's history.txt.
 absl::Status RecordFromList(const Datum& list, Record& record);
 
-// Records that wait until the whole file is read, to be given in another order.
-//
-// A Record has several texts and takes about 350 bytes; packed, one of a few short fields takes 50.
-// A history of millions of operations fits into memory for that.
+// Stores records compactly until the whole file is read and can be sorted. A Record takes about 350
+// bytes, but one with a few short fields packs into 50. Millions of operations thus fit in memory.
 class PackedRecords {
  public:
   PackedRecords() = default;
@@ -139,13 +136,13 @@ class PackedRecords {
 
   std::size_t size() const { return places_.size(); }
   void Add(const Record& record);
-  // Makes `record` equal to the one that was added as number `number`, from 0.
+  // Unpacks record `number` (from 0) into `record`.
   void Read(std::size_t number, Record& record) const;
 
  private:
   std::vector<std::string> blocks_;  // none of them grows beyond its capacity, so none moves
   std::vector<const char*> places_;
-  std::string packed_;  // the record that is added
+  std::string packed_;  // scratch space for Add
 };
 
 }  // namespace stampede

@@ -39,7 +39,7 @@ std::string InQuotes(std::string_view key) {
   return "'" + std::string(key.substr(0, 60)) + "'";
 }
 
-// Takes [KEY VALUE], [KEY FROM TO] or {key: KEY, value: VALUE} apart.
+// Splits [KEY VALUE], [KEY FROM TO] or {key: KEY, value: VALUE}. Returns the key.
 std::string SplitTuple(const Datum& tuple, Datum& value) {
   if (tuple.is_map()) {
     value = *tuple.Find("value");
@@ -58,7 +58,7 @@ std::string SplitTuple(const Datum& tuple, Datum& value) {
 // Whether the error says that the values were compared, and differed.
 bool SaysCompared(std::string_view error) {
   std::string text = LowerCase(error);
-  // The operation's own name says nothing.
+  // Remove the operation's name, which would match "compar" below.
   for (const std::string_view name : {"compare-and-set", "compare-and-swap", "compare and set",
                                       "compare and swap", "compareandset", "compareandswap"}) {
     for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name)) {
@@ -117,7 +117,7 @@ absl::Status RecordInterpreter::End(const Record& record, std::string_view threa
   }
   const std::string_view invoked = builder_.key_of(open);
   std::string key(record.has_key ? std::string_view(record.key) : invoked);
-  // A failure may have another value than [KEY, VALUE]: a message.
+  // A failure's value may be a message instead of [KEY, VALUE].
   if (open.tuple && value != nullptr && IsTuple(*value)) {
     key = SplitTuple(*value, split_);
     value = &split_;
@@ -165,7 +165,7 @@ absl::Status RecordInterpreter::Add(const Record& record, PassedOver& passed_ove
   return invokes ? Begin(record, thread, passed_over) : End(record, thread, passed_over);
 }
 
-// --- Types of objects that Stampede has ----------------------------------------------------------
+// --- Built-in models -----------------------------------------------------------------------------
 
 namespace {
 
@@ -181,9 +181,9 @@ std::string FunctionsOf(ModelKind model) {
   return names;
 }
 
-// {ACCOUNT BALANCE, ...}, [[ACCOUNT BALANCE], ...] or [BALANCE, ...] as a list of accounts and
-// balances by turns, sorted by accounts. Accounts are known by their names, so that {"0": 5} in
-// JSON and {0 5} in EDN are the same.
+// Converts {ACCOUNT BALANCE, ...}, [[ACCOUNT BALANCE], ...] or [BALANCE, ...] to a list of
+// alternating accounts and balances, sorted by account. Accounts are identified by name, so {"0":
+// 5} in JSON equals {0 5} in EDN.
 Datum Balances(const Datum& value) {
   std::map<std::string, Datum> balances;
   for (std::size_t i = 0; i < value.items.size(); ++i) {
@@ -214,13 +214,13 @@ bool IsOfLock(Function function) {
          function == Function::kRenew;
 }
 
-// Whether an operation of that kind is known to have happened when it is answered false.
+// Whether an operation with this function has happened even if its answer is false.
 bool HappensAnyway(Function function) {
   return function == Function::kAdd || function == Function::kRemove ||
          function == Function::kDelete || function == Function::kExpire;
 }
 
-// A value [nil VALUE] of an invocation, where its answer is [VERSION VALUE].
+// Whether an invocation's value is [nil VALUE], which means that answers are [VERSION VALUE].
 bool IsVersioned(Function function, const Datum& value) {
   if (!value.is_list() || value.items.size() != 2 || !value.items[0].is_nil()) return false;
   switch (function) {
@@ -254,7 +254,7 @@ class ObjectInterpreter final : public RecordInterpreter {
   }
 
  private:
-  // Files have few names, and many lines.
+  // Caches the lookups in functions_, because files have few names and many lines.
   absl::Status Choose(const std::string& name) override {
     is_drain_ = false;
     for (const auto& [known, function] : functions_) {
@@ -292,7 +292,7 @@ class ObjectInterpreter final : public RecordInterpreter {
     return status.ok() ? absl::StatusOr<bool>(true) : status;
   }
 
-  // [KEY VALUE], as jepsen.independent writes it: in Clojure's data also as a record of two fields.
+  // jepsen.independent writes [KEY VALUE], or in EDN also a record {:key KEY, :value VALUE}.
   bool IsTuple(const Datum& value) const override {
     if (function_ == Function::kTransfer) return false;
     if (value.is_map()) return value.items.size() == 4 && value.Find("key") && value.Find("value");
@@ -358,7 +358,7 @@ class ObjectInterpreter final : public RecordInterpreter {
       case Function::kDequeue:
       case Function::kPop: status = Value(*value, "/value: ", seen); break;
       case Function::kCas:
-        if (value->is_bool() && !value->truth) {  // it was answered that the value was another one
+        if (value->is_bool() && !value->truth) {  // false means that the values differed
           builder_.Answer(part.thread, seen, /*done=*/false);
           return absl::OkStatus();
         }
@@ -393,7 +393,7 @@ class ObjectInterpreter final : public RecordInterpreter {
     }
     ValueId seen = ValueTable::kNil;
     if (auto status = Value(*part.value, "/value: ", seen); !status.ok()) return status;
-    if (seen == builder_.invocation(open).a) {  // no register can have held it and differed
+    if (seen == builder_.invocation(open).a) {  // contradictory: substitute an impossible read
       seen = builder_.values().Text("not " + builder_.values().Show(seen) + ", though it is");
     }
     builder_.AnswerAsRead(part.thread, seen);
@@ -470,15 +470,15 @@ class ObjectInterpreter final : public RecordInterpreter {
                       part.value == nullptr ? "nothing" : ShowDatum(value), "/value: ");
     }
     if (auto status = Value(value, "/value: ", seen); !status.ok()) return status;
-    // A blind increment that repeats its amount has said nothing.
+    // An answer that only repeats the increment's amount is not a sum.
     if (!must && dialect().repeats_arguments && seen == builder_.invocation(open).a) {
       seen = ValueTable::kNil;
     }
     return absl::OkStatus();
   }
 
-  // What answers an operation of which nothing is seen: null, its arguments again, true or "OK" say
-  // no more than that it is done.
+  // Validates the answer of an operation that returns nothing. Null, the repeated arguments, true
+  // and "OK" all mean only that the operation is done.
   absl::Status Done(const Part& part, const Open& open) {
     const Datum* const value = part.value;
     if (value == nullptr || value->is_nil() || value->is_list() ||
@@ -498,8 +498,7 @@ class ObjectInterpreter final : public RecordInterpreter {
     return absl::OkStatus();
   }
 
-  // A drain takes values until there are none: each is a dequeue of its own, while the drain is
-  // open.
+  // A drain empties the queue. Each value becomes its own dequeue, which spans the whole drain.
   absl::Status Drain(const Part& part) {
     if (part.value == nullptr || !part.value->is_list()) {
       return Expected("a list, what was drained",
@@ -513,8 +512,9 @@ class ObjectInterpreter final : public RecordInterpreter {
     return absl::OkStatus();
   }
 
-  // Whether the answer of a lock says who holds it: {:client "a", :fence 7, :uid "u1"}, as in
-  // Jepsen's test of Hazelcast. The invocation has but the number of the request.
+  // Records the lock's holder if the answer names it, and returns whether it does. In Jepsen's test
+  // of Hazelcast the answer is {:client "a", :fence 7, :uid "u1"}; the invocation has only a
+  // request id.
   bool NamesHolder(const Part& part, const Open& open) {
     if (part.value == nullptr || !part.value->is_map()) return false;
     for (const std::string_view name : {"client", "owner", "holder"}) {
@@ -577,7 +577,7 @@ class ObjectInterpreter final : public RecordInterpreter {
     const Event* const open = builder_.OpenOf(thread);
     if (open == nullptr) return false;
     if (open->function == Function::kTxn) return true;
-    // A read that named no key and is answered with many.
+    // A read without a key becomes a transaction if its answer has several keys.
     return open->function == Function::kRead && function_ == Function::kRead &&
            builder_.key_of(*open).empty() && SameWord(record.type, "ok") &&
            IsTransaction(record, function_);
@@ -612,14 +612,14 @@ class ObjectInterpreter final : public RecordInterpreter {
     std::string process;
   };
 
-  Function function_ = Function::kRead;  // that was chosen
+  Function function_ = Function::kRead;  // set by Choose
   bool is_drain_ = false;
   bool versioned_ = false;  // values are [VERSION VALUE], as in Jepsen's test of etcd
-  std::vector<std::pair<std::string, Function>> functions_;  // of the names met so far
+  std::vector<std::pair<std::string, Function>> functions_;  // Choose's cache
   std::map<std::uint32_t, std::uint32_t> drains_;            // lines of invocations, by event
   // Operations on locks whose answer does not name the holder, by event.
   std::map<std::uint32_t, Asked> asked_;
-  std::map<std::string, ValueId, std::less<>> holders_;  // of locks, by process
+  std::map<std::string, ValueId, std::less<>> holders_;  // the lock holder's name, by process
 };
 
 }  // namespace
@@ -649,7 +649,7 @@ std::unique_ptr<RecordInterpreter> NewInterpreter(ModelKind model, FailedCas fai
   return std::make_unique<ObjectInterpreter>(model, failed_cas, dialect);
 }
 
-// --- A user's type ------------------------------------------------------------------------------
+// --- User-defined models -------------------------------------------------------------------------
 
 namespace {
 
@@ -679,7 +679,7 @@ class OwnInterpreter final : public RecordInterpreter {
   }
 
  private:
-  // The description of that operation, or null.
+  // The description of the operation called `function`, or null.
   const OperationDescription* Describe(std::string_view function) const {
     for (const OperationDescription& operation : type_.operations) {
       if (SameWord(FirstWordOf(operation), function)) return &operation;
@@ -706,7 +706,7 @@ class OwnInterpreter final : public RecordInterpreter {
   }
   bool MustBeTuple() const override { return type_.value_names_key; }
 
-  // With the record's version behind it, where the type takes one.
+  // The record's value, or [VALUE, VERSION] if it has a version and the model takes one.
   const Datum* ValueOf(const Part& part) {
     if (!part.record.has_version) return part.value;
     if (!type_.takes_version) {

@@ -1,5 +1,5 @@
-// What records mean: which operation, on which object, with which arguments, answered how. The
-// rules that all types of objects share are here; what arguments and answers say is up to the type.
+// Turns records into a history: finds each record's operation, object, arguments and answer. The
+// base class has the rules common to all models; subclasses interpret arguments and answers.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_RECORD_INTERPRETER_H_
 #define STAMPEDE_HISTORIES_INTERNAL_RECORD_INTERPRETER_H_
 
@@ -17,13 +17,13 @@
 
 namespace stampede {
 
-// How the files of a format speak, beyond the form of their lines.
+// The conventions of a format, beyond the syntax of its lines.
 struct Dialect {
-  // A `fail` without an error says of a compare-and-set that it was compared and differed.
+  // A `fail` without an error means that a compare-and-set compared the values and they differed.
   bool silent_fail_is_compared = true;
-  // An `ok` repeats the arguments where there is nothing to answer.
+  // An `ok` repeats the arguments if the operation has no result.
   bool repeats_arguments = false;
-  // Where a line has no key, a value [KEY, VALUE] names it, as jepsen.independent writes it.
+  // In a line without a key, a value [KEY, VALUE] names the key, as in jepsen.independent.
   bool values_name_keys = true;
 };
 
@@ -37,8 +37,8 @@ class RecordInterpreter {
   // Errors name the line.
   virtual absl::StatusOr<linearizability::History> Finish() { return builder_.Finish(); }
 
-  // Some invocations have a value [KEY, VALUE], and others neither that nor a key: so it is a list,
-  // and the records must be read again without Dialect::values_name_keys.
+  // Whether some invocations have a value [KEY, VALUE] while others have no key at all. Such values
+  // are then plain lists, and the records must be read again without Dialect::values_name_keys.
   bool mixes_keys() const { return some_tuple_ && some_plain_ && !MustBeTuple(); }
 
  protected:
@@ -46,10 +46,10 @@ class RecordInterpreter {
   using ValueId = linearizability::ValueId;
   using Open = HistoryBuilder::Open;
 
-  // A record with its key and value taken apart.
+  // A record with its key and value separated.
   struct Part {
     const Record& record;
-    std::string_view thread;  // what can have one operation open at a time
+    std::string_view thread;  // as in HistoryBuilder::Invoke
     std::string_view key;
     const Datum* value;  // null where there is none
     bool tuple;          // the value named the key
@@ -61,22 +61,22 @@ class RecordInterpreter {
 
   const Dialect& dialect() const { return dialect_; }
 
-  // Whether `fail` says of an operation that it was compared and differed, or tells what it met;
-  // otherwise nothing is learned.
+  // Whether a `fail` means that the operation compared values and they differed, or reports the
+  // current value. Otherwise the failure reveals nothing.
   bool FailureTells(const Part& part) const;
-  // Whether the value of a failure is what the object held: a list repeats the arguments.
+  // Whether a failure's value is the object's current value. A list only repeats the arguments.
   static bool TellsValue(const Datum* value);
 
   HistoryBuilder builder_;
 
  private:
-  // Chooses the operation of that name for the calls below; the error lists those that there are.
+  // Selects the operation for the calls below. For an unknown name, the error lists the valid ones.
   virtual absl::Status Choose(const std::string& function) = 0;
   // The name of an operation that was invoked.
   virtual std::string FunctionOf(const Event& invocation) const = 0;
-  // Whether a transaction of one step may stand for the operation of that name.
+  // Whether a record with this function name may hold transaction steps (see WithoutSteps).
   virtual bool TakesSteps(const std::string& /*function*/) const { return true; }
-  // Takes a record that is about several keys, and says whether it is one.
+  // Handles the record if it involves several keys. Returns whether it did.
   virtual absl::StatusOr<bool> TakeSeveral(const Record&, std::string_view /*thread*/) {
     return false;
   }
@@ -86,7 +86,7 @@ class RecordInterpreter {
   virtual bool MustBeTuple() const { return false; }
 
   virtual absl::Status Invoke(const Part& part) = 0;
-  // The chosen operation is open, and ends.
+  // Finds the open operation that `part` ends. Fails unless it is the operation from Choose.
   virtual absl::Status FindOpen(const Part& part, Open& open) const = 0;
   virtual absl::Status Answer(const Part& part, const Open& open) = 0;
   virtual absl::Status Fail(const Part& part, const Open& open) = 0;
@@ -103,15 +103,15 @@ class RecordInterpreter {
   Datum split_;
 };
 
-// Of the types that Stampede has.
+// Creates the interpreter for a built-in model.
 std::unique_ptr<RecordInterpreter> NewInterpreter(linearizability::ModelKind model,
                                                   FailedCas failed_cas, const Dialect& dialect);
-// Of a user's type, which must outlive it.
+// Creates the interpreter for a user-defined model. `type` must outlive the interpreter.
 std::unique_ptr<RecordInterpreter> NewInterpreter(const OwnType& type, FailedCas failed_cas,
                                                   const Dialect& dialect);
 
-// The model that has functions of these names, as far as they tell: that with the most functions of
-// those that fit. `lists`: some answer is a list.
+// Guesses the model from the function names in a file; kCasRegister if no name suggests another.
+// `lists`: some read returns a list.
 std::optional<linearizability::ModelKind> ModelOfFunctions(const PassedOver& names, bool lists);
 
 }  // namespace stampede

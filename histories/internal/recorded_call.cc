@@ -45,7 +45,7 @@ std::string TextOf(const Datum& datum) {
   return datum.is_nil() ? "" : NameOf(datum);
 }
 
-// What happened, in the words of files; nothing where the word is not known.
+// The outcome for a status or error word, or nullopt if the word is unknown.
 std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& options) {
   const std::string word = LowerCase(text);
   for (const auto& [known, outcome] : options.outcomes) {
@@ -72,8 +72,8 @@ absl::Status UnknownOutcome(std::string_view text) {
       "=ok', =fail or =info (it may have)");
 }
 
-// The numbers that stand for operations in Porcupine's examples: of a key-value store, and of a
-// register with compare-and-set.
+// The function name for `op`. Porcupine's examples use numbers, which mean different operations for
+// a key-value store (`store`) and for a register with compare-and-set.
 std::optional<std::string> FunctionOf(const Datum& op, bool store) {
   const auto number = op.AsNumber();
   if (op.is_word() && !number.has_value()) return op.text;
@@ -87,13 +87,13 @@ std::optional<std::string> FunctionOf(const Datum& op, bool store) {
   }
 }
 
-// Whether the operation answers a value rather than that it is done.
+// Whether the operation returns a value rather than only an acknowledgment.
 bool Answers(std::optional<Function> function) {
   return function == Function::kRead || function == Function::kDequeue ||
          function == Function::kPop;
 }
 
-// No time: the operation was never answered.
+// Whether a return time means "never answered": missing, negative or infinite.
 bool IsNever(const Datum* datum) {
   if (datum == nullptr || datum->is_nil()) return true;
   if (datum->is_number()) return datum->number < 0;
@@ -123,8 +123,7 @@ absl::Status SetArguments(const CallFields& fields, Record& record) {
   return absl::OkStatus();
 }
 
-// What a read was answered stands in its output, or, where there is no such field, in the only one
-// for values.
+// Sets the answer from the output field. If there is no such field, a read uses the value field.
 absl::Status SetAnswer(const CallFields& fields, const Record& invocation, Record& end) {
   using enum CallField;
   const auto function = ParseFunction(invocation.function);
@@ -151,7 +150,7 @@ absl::Status SetAnswer(const CallFields& fields, const Record& invocation, Recor
     end.version = *version->AsNumber();
   }
   if (function != Function::kCas) return absl::OkStatus();
-  // The outcome of a compare-and-set may stand where other operations have their answers.
+  // The output field may hold the outcome of a compare-and-set.
   const Datum* const compared = fields[kCompared] != nullptr ? fields[kCompared] : output;
   const std::string word = compared == nullptr ? "" : LowerCase(TextOf(*compared));
   if (word == "false" || word == "fail") end.type = "fail";
@@ -162,7 +161,7 @@ absl::Status SetAnswer(const CallFields& fields, const Record& invocation, Recor
   return absl::OkStatus();
 }
 
-// ok, fail or info, by the status and the error.
+// Sets `end.type` to ok, fail or info, based on the status and the error.
 absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bool reads,
                         bool versions, Record& end) {
   using enum CallField;
@@ -209,7 +208,7 @@ bool SetLabAnswer(std::string_view error, bool reads, bool versions, Record& end
   if (reads) return false;
   if (error == "ErrNoKey") return answer("fail", versions ? "no key" : "");
   if (error == "ErrVersion") return answer("fail", "");
-  // It was sent again, and the second time its version was not that of the server.
+  // ErrMaybe: the put was resent, and the retry found another version on the server.
   if (error == "ErrMaybe") return versions ? answer("ok", "maybe") : answer("info", "");
   return false;
 }
@@ -257,12 +256,12 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   invocation.time = end.time = *called;
 
   const bool reads = Answers(ParseFunction(*function));
-  if (reads) invocation.has_version = false;  // it is part of the answer
+  if (reads) invocation.has_version = false;  // a read's version is part of its answer
   end.type = "ok";
   if (auto status = SetAnswer(fields, invocation, end); !status.ok()) return status;
   auto status = SetOutcome(fields, options, reads, invocation.has_version, end);
   if (IsNever(fields[kReturn])) {
-    // What did not happen has ended, whenever that was.
+    // A failed operation did not happen, so it needs no return time.
     if (status.ok() && end.type == "fail") return status;
     const bool said = end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
     if (said && end.type == "ok") Count("answers without a time of their return", passed_over);

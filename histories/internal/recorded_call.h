@@ -1,5 +1,5 @@
-// Operations of files that have one a line or object: tables, Porcupine's, and JSON with the fields
-// of a table.
+// Converts whole operations to invocation and answer records. Used for the formats with one
+// operation per line or object: tables, Porcupine's, and JSON with the fields of a table.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_RECORDED_CALL_H_
 #define STAMPEDE_HISTORIES_INTERNAL_RECORDED_CALL_H_
 
@@ -18,35 +18,35 @@
 
 namespace stampede {
 
-// What the fields of an operation say.
+// The meaning of a column or JSON key.
 enum class CallField : std::uint8_t {
   kCall,  // time of the call
   kReturn,
   kClient,
   kFunction,
   kKey,
-  kInput,   // what is written
-  kOutput,  // what was answered
+  kInput,   // the argument
+  kOutput,  // the answer
   kStatus,
-  kOk,  // the same as true or false
+  kOk,  // the status as true or false
   kError,
-  kFrom,  // of a compare-and-set, where it has fields of its own
+  kFrom,  // the expected value of a compare-and-set, if it has its own field
   kTo,
-  kVersion,      // that a put asks for
-  kSeenVersion,  // that a get was answered
+  kVersion,      // the version that a put expects
+  kSeenVersion,  // the version that a get returned
   kExists,       // false: a read found nothing
   kUnknown,      // true: there was no answer
-  kCompared,     // whether a compare-and-set found the value
+  kCompared,     // whether a compare-and-set found the expected value
 };
 inline constexpr std::size_t kCallFields = 17;
 
-// The field that a table's column or the key of an object names; nothing where the name is not
-// known. Upper and lower case are the same, and so are units: call_ns is call.
+// The field for a column name or JSON key, or nullopt if the name is unknown. Ignores case and a
+// unit suffix: call_ns is call.
 std::optional<CallField> CallFieldOf(std::string_view name);
-// The unit at the end of the name of a time: "_ns"; "" where there is none.
+// The unit suffix of a field name, such as "_ns", or "".
 std::string_view UnitOf(std::string_view name);
 
-// The fields of one operation; null where it has none.
+// The fields of one operation. A missing field is null.
 struct CallFields {
   std::array<const Datum*, kCallFields> at{};
 
@@ -57,14 +57,14 @@ struct CallFields {
 // An operation: its invocation and its end.
 struct RecordedCall {
   Record invocation;  // its time is that of the call
-  Record end;         // its time is that of the return; the type is "" where there is none
+  Record end;         // its time is that of the return; its type is "" if unanswered
 };
 
-// Puts what an error of the key-value stores of MIT's 6.5840 says into the end of an operation,
-// which `reads` or not; `versions`: puts ask for versions. False where the error is none of theirs.
+// Applies an error code of MIT's 6.5840 key-value stores to `end`. Returns false for other errors.
+// `reads`: the operation is a read. `versions`: puts are conditional on a version.
 bool SetLabAnswer(std::string_view error, bool reads, bool versions, Record& end);
 
-// Fills in `call`, but for its lines.
+// Fills in `call`, except for its line numbers.
 absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, RecordedCall& call,
                       PassedOver& passed_over);
 
@@ -73,10 +73,10 @@ class RecordedCalls {
  public:
   std::size_t size() const { return count_; }
   absl::Status Add(RecordedCall& call);
-  // Takes out the operations of which `is_out` says so; returns how many.
+  // Removes the operations for which `is_out` returns true. Returns their number.
   std::size_t RemoveIf(absl::FunctionRef<bool(const Record& invocation)> is_out);
-  // Gives the records of all calls to `sink`, in the order of their times: at the same time
-  // invocations come first, so that the operations overlap.
+  // Passes all records to `sink` in time order. At equal times invocations come first, so the
+  // operations overlap.
   absl::Status Give(RecordSink sink);
 
  private:

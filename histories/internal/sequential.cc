@@ -1,4 +1,4 @@
-// Sequential consistency.
+// Checks sequential consistency (CheckSequential in level_checks.h).
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -15,11 +15,11 @@
 namespace stampede::consistency {
 namespace {
 
-// --- What must come before what in one order of all operations -----------------------------------
+// --- Constraints that every valid order satisfies ------------------------------------------------
 
 struct ForcedOrder {
-  LevelFinding finding;  // kViolation where an operation would come before itself
-  // All that was found out beyond the order of each client.
+  LevelFinding finding;  // kViolation if the constraints form a cycle
+  // The derived constraints, without each client's own order.
   std::vector<OrderGraph::Edge> edges;
 };
 
@@ -36,7 +36,7 @@ class Completion {
   ForcedOrder Run() {
     constexpr std::uint32_t kMostRounds = 64;
     ForcedOrder forced;
-    // Without it the search is still exact.
+    // Skip the derivation if the clocks need too much memory. The search is exact without it.
     if (std::uint64_t{4} * sessions_.size() * graph_.chains() > limits_.bytes) return forced;
     const std::size_t of_sessions = graph_.edges();
     for (OperationId id = 0; id < sessions_.size(); ++id) {
@@ -103,7 +103,7 @@ class Completion {
     }
   }
 
-  // The first write of the chain that comes behind the source.
+  // The first write of the chain that must follow `source`, or kNoIndex.
   OperationId FirstBehind(const KeyWrites::Chain& chain, OperationId source) const {
     std::uint32_t low = chain.begin;
     std::uint32_t high = chain.end;
@@ -127,17 +127,17 @@ class Completion {
   OrderGraph::Clocks clocks_;
 };
 
-// Of a read of which only one write can be the source, a write to the same key that comes before it
-// comes before the source, and one that comes behind the source comes behind it. What follows is
-// added until nothing does, or some rounds are over.
+// Derives constraints from each read that has only one possible source. A write to the same key
+// that precedes the read also precedes the source. A write that follows the source also follows the
+// read. Repeats until nothing changes, for at most kMostRounds rounds.
 ForcedOrder FindForcedOrder(const Sessions& sessions, const Sources& sources,
                             const Limits& limits) {
   return Completion(sessions, sources, limits).Run();
 }
 
-// --- The search for that order -------------------------------------------------------------------
+// --- The search for a valid order ----------------------------------------------------------------
 
-// A set of lists of numbers, all of one length, compared in full.
+// A hash set of integer lists of equal length. It compares whole lists, not only their hashes.
 class FrontierSet {
  public:
   FrontierSet() : slots_(kFewest, 0) {}
@@ -150,7 +150,7 @@ class FrontierSet {
     return false;
   }
 
-  // REQUIRES: it is not contained.
+  // REQUIRES: the set does not contain `words`.
   void Insert(const std::vector<std::uint32_t>& words) {
     words_.insert(words_.end(), words.begin(), words.end());
     ++size_;
@@ -186,17 +186,17 @@ class FrontierSet {
   std::size_t size_ = 0;
 };
 
-// Depth first over frontiers: how far each session has come, which operations without an answer
-// have taken effect, and what the keys hold. A frontier is tried once. Of what can be tried:
-// - an operation that leaves its key as it is, and fits, has its place at once: it changes nothing;
-// - so has a write that no operation left reads, where none reads what it hides, and no operation
-//   left of its key depends on what it holds in another way;
-// - an operation without an answer is tried only where something left needs what it writes;
-// - a key must hold a value that something left reads, where nothing left writes it.
+// A depth-first search that visits each frontier once. A frontier is each session's progress, the
+// unanswered operations that took effect, and the keys' values. Pruning rules:
+// - an operation that fits and does not change its key is placed at once;
+// - a write is placed at once if no remaining operation reads its value or the value that it
+//   overwrites, or depends on the key's value in another way;
+// - an unanswered operation is tried only if a remaining operation needs the value it writes;
+// - a branch ends if a remaining read needs a value that is neither current nor still to be
+//   written.
 class SequentialSearch {
  public:
-  // `forced`: pairs of operations that must have that order. `values` grows where texts are
-  // appended.
+  // `forced` holds the ordering constraints. Appends add new texts to `values`.
   SequentialSearch(const Sessions& sessions, const std::vector<OrderGraph::Edge>& forced,
                    linearizability::ValueTable& values)
       : sessions_(sessions),
@@ -249,7 +249,7 @@ class SequentialSearch {
       return finding;
     };
     for (std::uint32_t key = 0; key < keys_.size(); ++key) dead_ = dead_ || IsHopeless(key);
-    bool fresh = true;  // nothing was tried behind the last place
+    bool fresh = true;  // no successor of the current node was tried yet
     while (true) {
       bool dead = false;
       if (fresh) {
@@ -286,29 +286,29 @@ class SequentialSearch {
   }
 
  private:
-  using CellId = std::uint32_t;  // of a value of a key
-  // What a key holds at first where that is not known, until some operation tells.
+  using CellId = std::uint32_t;  // identifies a pair of key and value
+  // The state of a key whose initial value is unknown, until an operation reveals it.
   static constexpr CellId kAnything = kNoIndex;
 
   struct Cell {
     ValueId value = ValueTable::kNil;
-    std::uint32_t wanted = 0;     // operations left that need it
-    std::uint32_t makers = 0;     // operations left that write it
-    std::uint32_t ruled_out = 0;  // operations that differed from it while the key held kAnything
+    std::uint32_t wanted = 0;     // remaining operations that need the value
+    std::uint32_t makers = 0;     // remaining operations that write the value
+    std::uint32_t ruled_out = 0;  // failed compare-and-sets that excluded it as initial value
   };
   struct Key {
     CellId state = kAnything;
     std::uint32_t urgent = 0;        // cells that are wanted, and have no makers
-    std::uint32_t delicate = 0;      // operations left that depend on the state without needing one
-    std::uint32_t writes = 0;        // operations left that set the value
+    std::uint32_t delicate = 0;      // remaining operations for which IsDelicate holds
+    std::uint32_t writes = 0;        // remaining operations that set the value
     bool appends = false;            // some operation appends
-    std::vector<OperationId> reads;  // where some operation appends
+    std::vector<OperationId> reads;  // answered reads; filled only if `appends`
   };
   struct Node {
     OperationId placed = kNoIndex;
-    CellId before = kAnything;  // of its key
-    std::uint32_t tried = 0;    // candidates behind it that were tried
-    bool sure = false;          // there was nothing else to try in its place
+    CellId before = kAnything;  // the key's state before `placed`
+    std::uint32_t tried = 0;    // the number of successors tried
+    bool sure = false;          // placed by Settle; no alternative needs trying
   };
 
   CellId CellOf(std::uint32_t key, ValueId value) {
@@ -329,13 +329,13 @@ class SequentialSearch {
     return sessions_[id].differs || (!sessions_[id].answered && sessions_[id].reads);
   }
 
-  // Whether it leaves the key as it is.
+  // Whether the operation leaves its key unchanged.
   bool IsQuiet(OperationId id) const {
     if (sessions_[id].appends) return false;
     return !sessions_[id].writes || (sessions_[id].reads && reads_[id] == writes_[id]);
   }
 
-  // Whether what the key holds lets the operation be answered as it was.
+  // Whether the key's current value is consistent with the operation's answer.
   bool Fits(OperationId id) const {
     const SessionOperation& its = sessions_[id];
     if (!its.reads && !its.differs) return true;
@@ -345,7 +345,7 @@ class SequentialSearch {
     return state == reads_[id];
   }
 
-  // What its key holds behind it.
+  // The state of the operation's key after the operation.
   CellId After(OperationId id) {
     const SessionOperation& its = sessions_[id];
     if (its.writes) return writes_[id];
@@ -355,7 +355,7 @@ class SequentialSearch {
     return CellOf(its.key, values_.Concat(cells_[state].value, its.written));
   }
 
-  // Whether what is left of the key needs values that nothing left can make.
+  // Whether remaining reads of the key need values that the remaining operations cannot produce.
   bool IsHopeless(std::uint32_t number) const {
     const Key& key = keys_[number];
     if (key.appends) {
@@ -373,7 +373,7 @@ class SequentialSearch {
     return key.urgent > (holds_one ? 1u : 0u);
   }
 
-  // The operation without an answer need not be tried.
+  // Whether the search can skip this unanswered operation.
   bool IsUseless(OperationId id) const {
     const SessionOperation& its = sessions_[id];
     const Key& key = keys_[its.key];
@@ -382,7 +382,7 @@ class SequentialSearch {
     return writes_[id] == key.state || (cells_[writes_[id]].wanted == 0 && others == 0);
   }
 
-  // Whether it writes what nothing left needs, over what nothing left needs.
+  // Whether the operation is a write, and no remaining operation needs its new or old value.
   bool IsIndifferent(OperationId id) const {
     const SessionOperation& its = sessions_[id];
     const Key& key = keys_[its.key];
@@ -391,7 +391,7 @@ class SequentialSearch {
     return !held && cells_[writes_[id]].wanted == 0;
   }
 
-  // Counts the operation among what is left, or no more.
+  // Adds the operation to the counts of remaining operations, or removes it if `placed`.
   void Count(OperationId id, bool placed) {
     const SessionOperation& its = sessions_[id];
     Key& key = keys_[its.key];
@@ -462,15 +462,15 @@ class SequentialSearch {
     return false;
   }
 
-  // Places what has to be placed anyway. Returns false where the branch is at its end.
+  // Places all operations that need no choice. Returns false at a dead end.
   bool Settle() {
     while (!dead_ && PlaceOneSure()) {
     }
     return !dead_;
   }
 
-  // What may come next. What was answered first comes first: most systems take effect in about that
-  // order.
+  // Collects the operations that may come next, sorted by answer time. In most systems operations
+  // take effect in about that order.
   void Gather() {
     candidates_.clear();
     for (std::uint32_t session = 0; session < next_.size(); ++session) {
@@ -489,7 +489,7 @@ class SequentialSearch {
     });
   }
 
-  // Goes back to the last choice; false where there is none.
+  // Backtracks to the last choice. Returns false if there is none.
   bool Retreat() {
     while (nodes_.size() > 1 && nodes_.back().sure) Unplace();
     if (nodes_.size() == 1) return false;
@@ -499,7 +499,7 @@ class SequentialSearch {
 
   bool IsComplete() const { return left_ == 0; }
 
-  // All that the orders from here on depend on.
+  // Encodes all state that the rest of the search depends on.
   const std::vector<std::uint32_t>& Frontier() {
     frontier_ = next_;
     for (std::size_t i = 0; i < open_.size(); ++i) {
@@ -515,7 +515,7 @@ class SequentialSearch {
     return frontier_;
   }
 
-  // Remembers how far the order at hand came, where it is the longest so far.
+  // Updates missing_ if the current order is the longest so far.
   void Note() {
     if (left_ >= fewest_left_) return;
     fewest_left_ = left_;
@@ -538,23 +538,23 @@ class SequentialSearch {
   std::vector<Cell> cells_;
   absl::flat_hash_map<std::uint64_t, CellId> cell_numbers_;  // it is never iterated
   std::vector<Key> keys_;
-  std::vector<CellId> reads_;                // by operation; kNoIndex where it needs none
-  std::vector<CellId> writes_;               // by operation; kNoIndex where it writes none
-  std::vector<std::uint32_t> waits_for_;     // by operation: operations that must come first
-  std::vector<std::uint32_t> behind_begin_;  // by operation: where in behind_ those stand that must
-  std::vector<OperationId> behind_;          // come behind it
+  std::vector<CellId> reads_;                // by operation; kNoIndex if it reads nothing
+  std::vector<CellId> writes_;               // by operation; kNoIndex if it writes nothing
+  std::vector<std::uint32_t> waits_for_;     // by operation: unplaced forced predecessors
+  std::vector<std::uint32_t> behind_begin_;  // by operation: its first index in behind_
+  std::vector<OperationId> behind_;          // forced successors, grouped by operation
   std::vector<OperationId> open_;            // operations without an answer
   std::vector<bool> taken_;                  // by operation: one without an answer took effect
-  std::vector<std::uint32_t> next_;          // by session: how many of its operations have a place
-  std::size_t left_ = 0;                     // answered operations without a place
+  std::vector<std::uint32_t> next_;          // by session: the number of placed operations
+  std::size_t left_ = 0;                     // answered operations not yet placed
   std::vector<Node> nodes_;
-  bool dead_ = false;  // the last place made some key hopeless
+  bool dead_ = false;  // IsHopeless holds for some key
   std::vector<OperationId> candidates_;
   std::vector<std::uint32_t> frontier_;  // scratch
   FrontierSet dead_ends_;
 
   std::size_t fewest_left_;
-  OperationId missing_ = kNoIndex;  // that which ends first of those that the longest order lacks
+  OperationId missing_ = kNoIndex;  // the first-answered operation that the longest order lacks
 };
 
 }  // namespace
@@ -563,7 +563,7 @@ LevelFinding CheckSequential(const Sessions& sessions, const Writers& writers,
                              const linearizability::ValueTable& values, const Limits& limits) {
   if (sessions.appends && sessions.any_initial) return Unknown(HitLimit::kUnsupported);
   ForcedOrder forced;
-  // What is read behind an append was not written by one operation.
+  // After an append, a read has no single source.
   if (!sessions.appends) {
     const Sources sources(sessions, writers, limits.bytes);
     if (sources.SomeAnswerHasNone()) return sources.ExplainNone();

@@ -1,4 +1,4 @@
-// Read your writes, and monotonic reads.
+// Checks read-your-writes and monotonic reads (see level_checks.h).
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -43,7 +43,8 @@ class ReadYourWrites {
     for (const OperationId id : operations) finding_.operations.push_back(sessions_[id].call);
   }
 
-  // Whether the reader may return what `writer` wrote, which is not its client's last write.
+  // Whether `writer` is a valid source other than the client's last write: another session's write,
+  // or an earlier unanswered one.
   bool IsOther(OperationId reader, OperationId writer) const {
     const SessionOperation& one = sessions_[reader];
     const SessionOperation& other = sessions_[writer];
@@ -115,10 +116,10 @@ class ReadYourWrites {
   const Sessions& sessions_;
   const Writers& writers_;
   LevelFinding finding_;
-  // By key; they are never iterated.
+  // Both maps are by key. own_ is never iterated.
   absl::flat_hash_map<std::uint32_t, OperationId> own_;  // the session's last write
-  // It is never iterated.
-  absl::flat_hash_map<std::uint32_t, OperationId> initials_;  // a read of what was there at first
+  // initials_ is never iterated.
+  absl::flat_hash_map<std::uint32_t, OperationId> initials_;  // a read of the initial value
   std::vector<OperationId> needs_other_initial_;
 };
 
@@ -127,8 +128,8 @@ using linearizability::SearchEnd;
 // The reads of one client and key, in their order.
 using Reads = std::vector<OperationId>;
 
-// Chooses the write that each read returns. Staying with the one that the last read returned, where
-// that fits, leaves every other choice open; so does, of the writes of one session, the earliest.
+// Chooses the write that each read returns. Two greedy rules lose no solution: keep the previous
+// read's write if it fits, and otherwise try only the earliest write of each session.
 class SourceWalk {
  public:
   SourceWalk(const Sessions& sessions, const Writers& writers)
@@ -137,7 +138,7 @@ class SourceWalk {
         next_(sessions.of_session.size(), 0),
         taken_(sessions.size(), false) {}
 
-  // Nothing as `initial`: another value than all that are read.
+  // An `initial` of nullopt stands for a value that no read returns.
   SearchEnd Walk(const Reads& reads, std::optional<ValueId> initial, std::uint64_t& configurations,
                  const Limits& limits) {
     Start(initial);
@@ -158,7 +159,7 @@ class SourceWalk {
         GoBack();
         Gather(reads[at]);
       }
-      // What has no choice is decided at any cost.
+      // The limits apply only once some read has had several candidates.
       if (ambiguous_ && configurations >= limits.configurations) return SearchEnd::kConfigurations;
       if (ambiguous_ && ++configurations % 1024 == 0) {
         if (bytes() > limits.bytes) return SearchEnd::kMemory;
@@ -178,8 +179,8 @@ class SourceWalk {
   struct Frame {
     std::size_t at = 0;
     std::size_t tried = 0;
-    OperationId before = kInitialWrite;  // what was read before
-    std::uint32_t next = 0;              // of the session of the write
+    OperationId before = kInitialWrite;  // the previous value of current_
+    std::uint32_t next = 0;              // the previous next_ of the write's session
     OperationId taken = kNoIndex;
   };
 
@@ -210,8 +211,7 @@ class SourceWalk {
     return !taken_[writer];
   }
 
-  // The writes that the reader may return: of each session the earliest, and any that may have
-  // taken effect later.
+  // Collects the reader's candidates: each session's earliest usable write, and unanswered writes.
   void Gather(OperationId reader) {
     candidates_.clear();
     const SessionOperation& its = sessions_[reader];
@@ -269,7 +269,7 @@ class SourceWalk {
     current_ = frame.before;
   }
 
-  // All that the choices from here on depend on.
+  // Encodes all state that the remaining choices depend on.
   std::string Key(std::size_t at) const {
     std::string key;
     const auto add = [&key](std::uint64_t number) {
@@ -288,7 +288,7 @@ class SourceWalk {
 
   const Sessions& sessions_;
   const Writers& writers_;
-  std::vector<std::uint32_t> next_;  // by session: writes before this position are passed
+  std::vector<std::uint32_t> next_;  // by session: writes before this position are used up
   std::vector<bool> taken_;          // by write
   std::optional<ValueId> initial_;
   OperationId current_ = kInitialWrite;
@@ -331,12 +331,12 @@ class MonotonicReads {
   }
 
  private:
-  // What the key may hold at first: what its clients read first, or something else.
+  // The candidate initial values: each client's first read, and nullopt for any other value.
   std::vector<std::optional<ValueId>> Initials(const std::vector<Reads>& of_key) const {
     if (!sessions_.any_initial) return {sessions_.initial};
     std::vector<std::optional<ValueId>> initials = {std::nullopt};
     for (const Reads& reads : of_key) {
-      // Failed compare-and-sets before it may have met the same.
+      // Skip failed compare-and-sets, which may also have seen the initial value.
       const auto first = std::find_if(reads.begin(), reads.end(),
                                       [&](OperationId id) { return !sessions_[id].differs; });
       if (first != reads.end()) initials.emplace_back(sessions_[*first].read);

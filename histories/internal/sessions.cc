@@ -9,7 +9,7 @@ using linearizability::Event;
 
 namespace {
 
-// By operation the event that answers it; kNoIndex where none does.
+// The answer event of each operation; kNoIndex if it is unanswered.
 std::vector<std::uint32_t> AnswersOf(const History& history) {
   std::vector<std::uint32_t> answers;
   for (std::uint32_t i = 0; i < history.events.size(); ++i) {
@@ -47,11 +47,10 @@ void DescribeEffect(const Event& asked, const Event* answer, SessionOperation& o
   }
 }
 
-// The sessions of each client, and when they are busy.
+// Tracks the sessions of each client, and which of them are busy.
 class Lanes {
  public:
-  // The session of the client that an operation goes on with; an unanswered one does not make it
-  // busy.
+  // Picks the session for a client's new operation. Only an answered operation makes it busy.
   std::uint32_t Enter(std::uint32_t client, bool answered,
                       std::vector<std::vector<OperationId>>& of_session) {
     if (client >= clients_.size()) clients_.resize(client + std::size_t{1});
@@ -78,9 +77,9 @@ class Lanes {
   bool IsBusy(std::uint32_t session) const { return busy_[session]; }
 
  private:
-  std::vector<std::vector<std::uint32_t>> clients_;  // their sessions
+  std::vector<std::vector<std::uint32_t>> clients_;  // by client: its sessions
   std::vector<bool> busy_;
-  std::vector<std::uint32_t> ended_;  // the event at which its last operation ended
+  std::vector<std::uint32_t> ended_;  // by session: the event that ended its last operation
 };
 
 }  // namespace
@@ -110,7 +109,7 @@ Sessions::Sessions(linearizability::ModelKind model, const History& history)
     if (operation.answered) {
       own.push_back(static_cast<OperationId>(operations.size()));
     } else if (lanes.IsBusy(operation.session)) {
-      --operation.position;  // that which is not over does not come before it
+      --operation.position;  // the session's open operation does not precede this one
     }
     appends = appends || operation.appends;
     operations.push_back(operation);
@@ -150,8 +149,8 @@ Sources::Sources(const Sessions& sessions, const Writers& writers, std::uint64_t
       writers_(writers),
       sources_(sessions.size()),
       impossible_(sessions.size(), false) {
-  // An unanswered compare-and-set that finds nothing to replace writes nothing, so that what
-  // another one wants to replace may be missing, too.
+  // An unanswered compare-and-set without a source cannot have taken effect. That can leave another
+  // one without a source, so repeat until nothing changes.
   std::vector<OperationId> conditional;
   for (OperationId id = 0; id < sessions.size(); ++id) {
     if (!sessions[id].answered && sessions[id].reads) conditional.push_back(id);

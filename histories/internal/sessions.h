@@ -1,5 +1,4 @@
-// The operations of a history as the clients made them, one after the other, and which writes each
-// read may return.
+// Splits a history into client sessions, and finds the writes that each read may return.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_SESSIONS_H_
 #define STAMPEDE_HISTORIES_INTERNAL_SESSIONS_H_
 
@@ -20,7 +19,7 @@ using linearizability::History;
 using linearizability::ValueId;
 using linearizability::ValueTable;
 
-// A check that ended at a limit.
+// The result of a check that hit a limit.
 inline LevelFinding Unknown(HitLimit limit, std::uint64_t configurations = 0) {
   LevelFinding finding;
   finding.verdict = Verdict::kUnknown;
@@ -31,31 +30,31 @@ inline LevelFinding Unknown(HitLimit limit, std::uint64_t configurations = 0) {
 
 using OperationId = std::uint32_t;
 inline constexpr std::uint32_t kNoIndex = std::numeric_limits<std::uint32_t>::max();
-// The write that stands for what a key holds at first.
+// The pseudo-write of a key's initial value.
 inline constexpr OperationId kInitialWrite = kNoIndex;
 
 struct SessionOperation {
   bool answered = true;
-  // It returns `read`: a read, or a compare-and-set that is known to have succeeded or, without an
-  // answer, must have if it took effect.
+  // The operation saw the value `read`. True for a read and a successful compare-and-set, and for
+  // an unanswered compare-and-set, which saw that value if it took effect.
   bool reads = false;
-  bool differs = false;  // it met another value than `read`: a compare-and-set that failed
-  bool writes = false;   // `written`
-  bool appends = false;  // `written`, a text, to what is there
+  bool differs = false;  // a failed compare-and-set, which saw another value than `read`
+  bool writes = false;   // it sets the key to `written`
+  bool appends = false;  // it appends the text `written`
   ValueId read = ValueTable::kNil;
   ValueId written = ValueTable::kNil;
   std::uint32_t key = 0;
   std::uint32_t session = 0;
-  // How many answered operations of the session come before it. Nothing comes behind an operation
-  // without an answer: it may take effect at any later time.
+  // The number of answered operations that precede it in its session. An unanswered operation
+  // precedes nothing, because it may take effect at any later time.
   std::uint32_t position = 0;
-  std::uint32_t call = 0;        // number of the event
-  std::uint32_t end = kNoIndex;  // the same, of the answer
+  std::uint32_t call = 0;        // the event number of the invocation
+  std::uint32_t end = kNoIndex;  // the event number of the answer
 };
 
-// A client is one session, where its answered operations do not overlap. Otherwise each goes on
-// with that of its sessions which ended last, or begins a new one where all are busy, so that real
-// time holds within each.
+// A client whose answered operations do not overlap is one session. Otherwise each operation joins
+// the client's idle session that ended last, or starts a new one if all are busy. Each session is
+// thus in real-time order.
 struct Sessions {
   Sessions(linearizability::ModelKind model, const History& history);
 
@@ -69,14 +68,14 @@ struct Sessions {
   }
 
   std::vector<SessionOperation> operations;          // by invocation; without unanswered reads
-  std::vector<std::vector<OperationId>> of_session;  // the answered ones
+  std::vector<std::vector<OperationId>> of_session;  // each session's answered operations
   ValueId initial = ValueTable::kNil;
   bool any_initial = false;
-  bool appends = false;  // some operation does
+  bool appends = false;  // some operation appends
 };
 
-// Which operations write which value: those with an answer, by session and in its order, and then
-// those without.
+// An index of the writes by key and value. For each value, the answered writes come first, by
+// session and position, and then the unanswered ones.
 class Writers {
  public:
   explicit Writers(const Sessions& sessions);
@@ -89,7 +88,7 @@ class Writers {
     std::size_t size() const { return static_cast<std::size_t>(last - first); }
   };
   Range Of(std::uint32_t key, ValueId value) const;
-  // All that write to the key.
+  // All writes to the key.
   Range OfKey(std::uint32_t key) const;
 
  private:
@@ -97,29 +96,29 @@ class Writers {
     return std::uint64_t{key} << 32 | value;
   }
   std::vector<OperationId> by_value_;  // by key, value, session
-  // Where those of a key and value, and those of a key, begin and end. They are never iterated.
+  // The range of by_value_ for each key and value. The map is never iterated.
   absl::flat_hash_map<std::uint64_t, Range> values_;
-  // It is never iterated.
+  // The range for each key. The map is never iterated.
   absl::flat_hash_map<std::uint32_t, Range> keys_;
 };
 
-// A write that is not made later by the reader's client and has the value, or has another one where
-// the reader is a compare-and-set that failed. The likeliest comes first: what was invoked last
-// before the answer.
+// The possible sources of each reader. A source is a write of the value read (of another value, for
+// a failed compare-and-set) that the reader's client does not make later. The likeliest source
+// comes first: the write invoked last before the reader's answer.
 class Sources {
  public:
-  // Stops where that takes more memory than `most_bytes`.
+  // Stops and sets are_too_many() if the lists need more than `most_bytes`.
   Sources(const Sessions& sessions, const Writers& writers, std::uint64_t most_bytes);
 
-  // Whether some operation has several.
+  // Whether some reader has several sources.
   bool IsChoice() const { return is_choice_; }
   bool are_too_many() const { return too_many_; }
 
-  // Empty for operations that return nothing. kInitialWrite stands for what was there at first.
+  // Empty for operations that read nothing. kInitialWrite stands for the initial value.
   const std::vector<OperationId>& Of(OperationId reader) const { return sources_[reader]; }
-  // Puts that source of the reader first. REQUIRES: it is one.
+  // Moves `source` to the front. REQUIRES: it is in Of(reader).
   void Prefer(OperationId reader, OperationId source);
-  // An answered operation that has none, if any, and why.
+  // Whether an answered reader has no source. If so, ExplainNone describes the violation.
   bool SomeAnswerHasNone() const { return hopeless_ != kNoIndex; }
   LevelFinding ExplainNone() const;
 

@@ -1,4 +1,4 @@
-// Keys of a store that operations look at together: the state is the value of each key.
+// The model of keys that transactions access together. A state holds the value of each key.
 #include <algorithm>
 #include <cstddef>
 #include <memory>
@@ -15,7 +15,7 @@
 namespace stampede::linearizability {
 namespace {
 
-// A step of a transaction; the key as its place in the state.
+// A step of a transaction. `part` is the index of its key in the state.
 struct KeyStep {
   Function function = Function::kRead;
   std::size_t part = 0;
@@ -84,7 +84,7 @@ class Store final : public OfflineModel {
              (step.function == Function::kCas && known && !calls_[id].done);
     });
   }
-  // Of the whole state little is said: see the parts.
+  // Needs and Leaves say little about the whole state. Parts() gives them for each key.
   StateId Needs(CallId, bool) override { return kAnyState; }
   StateId Leaves(CallId id, bool known) override {
     return IsRead(id, known) ? kSameState : kAnyState;
@@ -107,7 +107,7 @@ class Store final : public OfflineModel {
 
  private:
   class Key;
-  // Stands for all values that nothing needs: no answer tells them apart.
+  // Replaces every value that no operation needs, because no answer distinguishes those values.
   static constexpr ValueId kForgotten = kLongerState - 1;
 
   static ValueId Written(const KeyStep& step) {
@@ -130,19 +130,19 @@ class Store final : public OfflineModel {
 
   const std::vector<ObjectCall>& calls_;
   const ValueId initial_;
-  ValueTable table_;  // grows by what is appended
+  ValueTable table_;  // a copy, because appends add values
   bool forget_ = false;
   std::vector<ValueId> keys_;  // by part
   std::vector<bool> appended_;
   std::vector<std::vector<KeyStep>> steps_;  // by call
   StateTable<Values, HashOfValues> states_;
-  // By part. They are never iterated.
+  // By part: the values that reads and compare-and-sets need. The sets are never iterated.
   std::vector<absl::flat_hash_set<ValueId>> needed_;
-  // It is never iterated.
+  // Part numbers by key. The map is never iterated.
   absl::flat_hash_map<ValueId, std::size_t> parts_;
 };
 
-// What operations need of one key, and leave there.
+// Needs and Leaves for a single key.
 class Store::Key final : public StateNeeds {
  public:
   Key(Store& store, std::size_t part, std::vector<CallId> calls)

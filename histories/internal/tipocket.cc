@@ -1,5 +1,5 @@
-// The histories of TiPocket's recorder: {"action": "call", "proc": 0, "data": {...}} a line, with
-// the requests and responses of its register and CAS register.
+// Reads the histories of TiPocket's recorder, for its register and CAS register. Each line has the
+// form {"action": "call", "proc": 0, "data": {...}}.
 #include <map>
 #include <optional>
 #include <string>
@@ -51,7 +51,7 @@ void Response(const Datum& data, Record& record) {
 
 absl::Status ReadTipocket(std::string_view text, RecordSink sink, PassedOver& passed_over,
                           std::optional<InitialValue>& initial) {
-  std::map<std::string, std::string> functions;  // of the open operations, by process
+  std::map<std::string, std::string> functions;  // the open function of each process
   std::optional<std::int64_t> dumped;
   Record record;
   Datum datum;
@@ -70,8 +70,7 @@ absl::Status ReadTipocket(std::string_view text, RecordSink sink, PassedOver& pa
     record.process = NameOf(*process);
     if (action->text == "call" || action->text == "invoke") {
       if (auto status = Request(*data, record); !status.ok()) return status;
-      // Its register holds 0 at first, its register with compare-and-set nothing, which it calls
-      // -1.
+      // TiPocket's plain register starts at 0. Its CAS register starts empty, dumped as -1.
       if (functions.empty()) {
         const bool plain = data->Find("op")->is_bool();
         if (plain || dumped.value_or(-1) != -1) {
@@ -83,7 +82,7 @@ absl::Status ReadTipocket(std::string_view text, RecordSink sink, PassedOver& pa
       record.function = functions[record.process];
       Response(*data, record);
     } else if (action->text == "dump" && data->is_number() && functions.empty()) {
-      dumped = data->number;  // what the register held at first
+      dumped = data->number;  // the register's initial value
       return absl::OkStatus();
     } else if (action->text == "dump") {
       Count("states that were dumped later", passed_over);

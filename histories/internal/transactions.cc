@@ -37,7 +37,7 @@ absl::Status AddStep(Function function, const Datum& key, const Datum& value, Va
   return ToValue(value, ValueTable::kEmpty, "/value: ", values, step.a);
 }
 
-// Whether it is [[F KEY VALUE] ...] with functions that steps have.
+// Whether `value` is [[F KEY VALUE] ...], where each F is read, write, append or delete.
 bool IsSteps(const Datum& value) {
   if (!value.is_list() || value.items.empty()) return false;
   return std::all_of(value.items.begin(), value.items.end(), [](const Datum& item) {
@@ -49,7 +49,7 @@ bool IsSteps(const Datum& value) {
   });
 }
 
-// The objects of a history, by their names.
+// A union-find structure over key names.
 class JoinedKeys {
  public:
   std::size_t NumberOf(std::string_view name) {
@@ -61,7 +61,7 @@ class JoinedKeys {
     above_.push_back(number);
     return number;
   }
-  // The number that stands for all that are joined with it.
+  // The representative of the set that contains `number`.
   std::size_t Find(std::size_t number) {
     while (above_[number] != number) number = above_[number] = above_[above_[number]];
     return number;
@@ -79,7 +79,7 @@ class JoinedKeys {
   std::vector<std::size_t> above_;
 };
 
-// "x, y, z" of a few, sorted.
+// Formats the first few names in sorted order: "x, y, z".
 std::string ListOf(std::vector<std::string> names) {
   constexpr std::size_t kMost = 8;
   std::sort(names.begin(), names.end());
@@ -100,7 +100,7 @@ std::optional<Record> WithoutSteps(const Record& record) {
   const Datum& value = record.value;
   const bool txn = SameWord(record.function, "txn");
   if (txn && !value.is_list() && !SameWord(record.type, "invoke")) {
-    Record same = record;  // that it began, whatever that was
+    Record same = record;  // without a function, it ends whichever operation is open
     same.function.clear();
     same.has_value = false;
     same.value.Clear();
@@ -150,7 +150,7 @@ absl::StatusOr<std::vector<TxnStep>> StepsOf(const Record& record, Function func
   std::vector<TxnStep> steps;
   const std::vector<Datum>& items = record.value.items;
   if (function != Function::kTxn) {
-    std::vector<std::pair<std::string, std::size_t>> keys;  // and their places
+    std::vector<std::pair<std::string, std::size_t>> keys;  // with their indexes in `items`
     for (std::size_t i = 0; i + 1 < items.size(); i += 2) keys.emplace_back(NameOf(items[i]), i);
     std::sort(keys.begin(), keys.end());
     for (const auto& [key, place] : keys) {
@@ -203,7 +203,7 @@ void JoinKeys(History& history) {
   if (history.transactions.empty()) return;
   constexpr auto kNone = std::numeric_limits<std::uint32_t>::max();
   JoinedKeys names;
-  // The first key that the event speaks of; the others are joined with it.
+  // Joins all keys of the event, and returns the number of the first.
   const auto number_of = [&](const Event& event) {
     if (event.function != Function::kTxn) return names.NumberOf(history.keys[event.key]);
     std::size_t first = 0;
@@ -217,7 +217,7 @@ void JoinKeys(History& history) {
   };
   std::vector<std::size_t> numbers;  // by event
   for (const Event& event : history.events) numbers.push_back(number_of(event));
-  std::vector<bool> joined(names.names().size(), false);  // by the number that stands for others
+  std::vector<bool> joined(names.names().size(), false);  // by representative
   for (std::size_t i = 0; i < numbers.size(); ++i) {
     if (history.events[i].function == Function::kTxn) joined[names.Find(numbers[i])] = true;
   }

@@ -1,4 +1,4 @@
-// Operations on several keys of a store at once.
+// Parses transactions, the operations that access several keys of a store at once.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_TRANSACTIONS_H_
 #define STAMPEDE_HISTORIES_INTERNAL_TRANSACTIONS_H_
 
@@ -12,34 +12,32 @@
 
 namespace stampede {
 
-// What a record means whose value is the steps of a transaction, [[F, KEY, VALUE], ...], also where
-// the operation is called read or write, or an object of jepsen.independent stands before them,
-// [OBJECT, STEPS]: one step is an operation on its key, several are a `txn`. Nothing where it is
-// meant as it is.
+// Normalizes a record whose value is a list of steps, [[F, KEY, VALUE], ...], or [OBJECT, STEPS] as
+// in jepsen.independent. Its function may be txn, read or write. A single step becomes an operation
+// on its key; several steps become a `txn`. Returns nullopt if no change is needed.
 std::optional<Record> WithoutSteps(const Record& record);
 
-// The error that Elle's list-append is.
+// The error for Elle's list-append transactions, which are not supported.
 absl::Status NoListTransactions();
 
-// Whether the record speaks of several keys: {KEY: VALUE, ...} of a read or write without a key, or
-// a transaction, [[F, KEY, VALUE], ...].
+// Whether the record accesses several keys: it is a `txn`, or a read or write without a key whose
+// value is {KEY: VALUE, ...}.
 bool IsTransaction(const Record& record, linearizability::Function function);
 
-// Its steps, those of a map by key. Values are those of a store: null is "".
+// Parses the record's steps; those of a map are sorted by key. As in a store, null becomes "".
 absl::StatusOr<std::vector<linearizability::TxnStep>> StepsOf(const Record& record,
                                                               linearizability::Function function,
                                                               linearizability::ValueTable& values);
 
 bool OnlyReads(const std::vector<linearizability::TxnStep>& steps);
 
-// The steps of the invocation with what the answer's reads saw; an error where the answer has other
-// steps.
+// Returns `invoked` with the read results from `answered`. Fails if their steps differ.
 absl::StatusOr<std::vector<linearizability::TxnStep>> Answered(
     std::vector<linearizability::TxnStep> invoked,
     const std::vector<linearizability::TxnStep>& answered);
 
-// Keys that transactions speak of together become one object, whose operations are all
-// transactions. Does nothing where the history has none.
+// Merges keys that share a transaction into one object, and turns all operations on that object
+// into transactions. Does nothing if the history has no transactions.
 void JoinKeys(linearizability::History& history);
 
 }  // namespace stampede

@@ -13,7 +13,7 @@ namespace {
 
 // --- Queues --------------------------------------------------------------------------------------
 
-// A value and the times of its operations: kNever as an end where an operation has none.
+// The event numbers of one value's operations. The end of an unanswered operation is kNever.
 struct Value {
   std::uint32_t enqueue_called = kNever;  // kNever: it was not enqueued
   std::uint32_t enqueue_ended = kNever;
@@ -21,14 +21,14 @@ struct Value {
   std::uint32_t dequeue_ended = kNever;
 };
 
-// Whether no value is overtaken, where `takers`, the times at which dequeues without an answer were
-// called, may each take one that was not dequeued.
+// Whether no value is overtaken (see IsUniqueQueue). `takers` holds the invocation times of the
+// unanswered dequeues. Each of these may take one value that no answered dequeue returned.
 bool NoneIsOvertaken(std::vector<Value> values, std::vector<std::uint32_t> takers) {
-  // A value that was never dequeued, and whose enqueue need not have happened, overtakes none.
+  // Ignore a value that was never dequeued if its enqueue is unanswered: it may never have entered.
   std::erase_if(values, [](const Value& value) {
     return value.enqueue_ended == kNever && value.dequeue_called == kNever;
   });
-  // From the value enqueued last on: the first end of a dequeue of what was enqueued behind a time.
+  // first_end[i] is the earliest end of a dequeue among values[i...], sorted by enqueue invocation.
   std::sort(values.begin(), values.end(),
             [](const Value& a, const Value& b) { return a.enqueue_called < b.enqueue_called; });
   std::vector<std::uint32_t> first_end(values.size() + 1, kNever);
@@ -36,7 +36,7 @@ bool NoneIsOvertaken(std::vector<Value> values, std::vector<std::uint32_t> taker
     const bool dequeued = values[i].dequeue_called != kNever;
     first_end[i] = std::min(first_end[i + 1], dequeued ? values[i].dequeue_ended : kNever);
   }
-  std::vector<std::uint32_t> deadlines;  // of values that must be taken before they are overtaken
+  std::vector<std::uint32_t> deadlines;  // times by which takers must remove values
   for (const Value& value : values) {
     const auto behind = std::upper_bound(
         values.begin(), values.end(), value.enqueue_ended,
@@ -57,12 +57,12 @@ bool NoneIsOvertaken(std::vector<Value> values, std::vector<std::uint32_t> taker
   return true;
 }
 
-// Whether the answers before event number `end` are those of a queue, first in first out or (not
-// `ordered`) in any order; nothing where a value is enqueued twice, or a dequeue found nothing.
+// Whether the answers before event number `end` fit a FIFO queue or, if not `ordered`, an unordered
+// one. Returns nullopt if nil or a duplicate is enqueued, or a dequeue found the queue empty.
 //
 // A history of a queue in which all values differ and no dequeue finds it empty is linearizable if
 // and only if every value is dequeued at most once, none before its enqueue was invoked, and no
-// value is overtaken: enqueued wholly before another, and dequeued wholly behind it or never
+// value is overtaken: enqueued wholly before another, and dequeued wholly after it or never
 // (Henzinger, Sezgin and Vafeiadis 2013; Bouajjani, Emmi, Enea and Hamza 2015). A dequeue without
 // an answer may take a value that would be overtaken otherwise. O(n log n).
 std::optional<bool> IsUniqueQueue(const std::vector<ObjectCall>& calls, bool ordered,
@@ -108,7 +108,7 @@ std::optional<bool> IsUniqueQueue(const std::vector<ObjectCall>& calls, bool ord
 struct Addition {
   std::uint32_t called = 0;
   std::uint32_t ended = kNever;
-  bool seen = false;  // by some read before
+  bool seen = false;  // an earlier read saw it
 };
 struct Read {
   std::vector<ValueId> elements;  // sorted
@@ -116,14 +116,14 @@ struct Read {
   std::uint32_t ended = 0;
 };
 
-// Whether the answers before event number `end` are those of such a set; nothing where it is
-// another one, or where it is asked for single elements.
+// Whether the answers before event number `end` fit a grow-only set. Returns nullopt if an element
+// is added twice, or there is any operation other than add and read.
 //
-// What was read must grow from read to read: sorted by size, each holds the one before. In that
-// order every read takes place as early as it can: behind the one before it, its own invocation,
-// and those of the additions that it sees first; and an addition behind the last read that does not
-// see it. There is an order if and only if none of these is later than its answer. O(n log n) in
-// the size of all reads.
+// Sorted by size, each read must contain the previous one. In that order, each read takes effect as
+// early as possible: after the previous read, its own invocation, and the invocations of the
+// additions that it is first to see. An addition takes effect after the last read that misses it.
+// An order exists if and only if none of these times is after the operation's answer. O(n log n) in
+// the total size of the reads.
 std::optional<bool> IsGrowingSet(const History& history, const std::vector<ObjectCall>& calls,
                                  std::uint32_t end) {
   // It is never iterated.
@@ -148,8 +148,8 @@ std::optional<bool> IsGrowingSet(const History& history, const std::vector<Objec
   std::sort(reads.begin(), reads.end(), [](const Read& a, const Read& b) {
     return std::pair(a.elements.size(), a.called) < std::pair(b.elements.size(), b.called);
   });
-  std::vector<ValueId> before;  // what the last read saw
-  std::uint32_t now = 0;        // the event behind which it took place
+  std::vector<ValueId> before;  // the elements of the previous read
+  std::uint32_t now = 0;        // the event after which the previous read took effect
   for (const Read& read : reads) {
     std::vector<ValueId> fresh;
     std::set_difference(read.elements.begin(), read.elements.end(), before.begin(), before.end(),
@@ -175,14 +175,13 @@ std::optional<bool> IsGrowingSet(const History& history, const std::vector<Objec
 
 // --- Stacks --------------------------------------------------------------------------------------
 
-// From gap `first` to gap `last`, both included; empty where `last` is before `first`.
+// An inclusive range of gaps; empty if `last` < `first`. A gap is the time between two events.
 struct Gaps {
   std::int64_t first = 0;
   std::int64_t last = -1;
 };
 
-// How many spans cover each gap: a tree of least numbers over the gaps. Each change costs O(log n),
-// and each gap is told once that it is free.
+// A segment tree of minima that counts the spans covering each gap. Each change costs O(log n).
 class GapCover {
  public:
   explicit GapCover(std::int64_t gaps) : nodes_(4 * static_cast<std::size_t>(gaps)), gaps_(gaps) {}
@@ -190,14 +189,14 @@ class GapCover {
   void Add(Gaps span, std::int64_t times) {
     if (span.first <= span.last) Add(0, {0, gaps_ - 1}, span, times);
   }
-  // Appends the gaps that no span covers, and that were not told before.
+  // Appends the gaps that no span covers. Each gap is reported only once.
   void TakeFree(std::vector<std::int64_t>& free) { TakeFree(0, {0, gaps_ - 1}, 0, free); }
 
  private:
   static constexpr std::int64_t kTaken = std::int64_t{1} << 40;  // more than there are spans
   struct Node {
-    std::int64_t least = 0;  // below this node, with `added`
-    std::int64_t added = 0;  // to all below this node
+    std::int64_t least = 0;  // the minimum in the subtree, including `added`
+    std::int64_t added = 0;  // the amount added to the whole subtree
   };
 
   void Add(std::size_t node, Gaps its, Gaps span, std::int64_t times) {
@@ -233,15 +232,15 @@ class GapCover {
   std::int64_t gaps_;
 };
 
-// Where the operations of a value can happen.
+// The gaps in which a value's push and pop can take effect.
 struct Inside {
   Gaps push;
   Gaps pop;
-  // Where it surely is inside.
+  // The gaps in which the value is certainly on the stack.
   Gaps surely() const { return {push.last + 1, pop.first - 1}; }
 };
 
-// The windows in which something waits for a free gap. Each is handed out once.
+// The push and pop ranges that are waiting for a free gap. Take returns each range only once.
 class Waiting {
  public:
   explicit Waiting(const std::vector<Inside>& values) {
@@ -257,7 +256,7 @@ class Waiting {
     for (std::size_t node = leaves_; node-- > 1;) Update(node);
   }
 
-  // Appends the value of each window that `gap` lies in: twice where both of its operations wait.
+  // Appends the value of each range that contains `gap`; twice if both its push and its pop do.
   void Take(std::int64_t gap, std::vector<std::size_t>& values) {
     const auto behind = std::partition_point(windows_.begin(), windows_.end(),
                                              [&](const Window& w) { return w.gaps.first <= gap; });
@@ -270,7 +269,7 @@ class Waiting {
     std::size_t value;
   };
 
-  // Of the windows from `from` on, `size` of them below this node; only the first `count` of all.
+  // `node` covers `size` entries of windows_, starting at `from`. Only indexes below `count` match.
   void Take(std::size_t node, std::size_t from, std::size_t size, std::size_t count,
             std::int64_t gap, std::vector<std::size_t>& values) {
     if (from >= count || latest_[node] < gap) return;
@@ -287,13 +286,13 @@ class Waiting {
     latest_[node] = std::max(latest_[2 * node], latest_[2 * node + 1]);
   }
 
-  std::vector<Window> windows_;       // by their first gaps
-  std::vector<std::int64_t> latest_;  // a tree: the latest last gap of the windows that wait
+  std::vector<Window> windows_;       // sorted by first gap
+  std::vector<std::int64_t> latest_;  // a segment tree: the maximum last gap of waiting ranges
   std::size_t leaves_ = 1;
 };
 
-// Whether these values, and pops that found nothing in these windows, fit a stack. `gaps`: how many
-// there are; the last one is behind all events.
+// Whether `values`, and the pops that found the stack empty in the ranges `found_nothing`, fit a
+// stack. `gaps` is the number of gaps; the last gap follows all events.
 bool Fits(const std::vector<Inside>& values, const std::vector<Gaps>& found_nothing,
           std::int64_t gaps) {
   GapCover cover(gaps);
@@ -305,7 +304,7 @@ bool Fits(const std::vector<Inside>& values, const std::vector<Gaps>& found_noth
     if (first == free.end() || *first > window.last) return false;
   }
   Waiting waiting(values);
-  std::vector<int> ready(values.size(), 0);  // of its two operations
+  std::vector<int> ready(values.size(), 0);  // by value: its operations with a free gap, 0 to 2
   std::vector<std::size_t> waiters;
   std::size_t left = values.size();
   while (!free.empty()) {
@@ -323,10 +322,10 @@ bool Fits(const std::vector<Inside>& values, const std::vector<Gaps>& found_noth
   return left == 0;
 }
 
-// What happened before an event, with the numbers of gaps instead of events.
+// The stack operations before a given event, with their times converted to gaps.
 class StackCalls {
  public:
-  // Reads the calls before event `end`; false where they say that values do not differ.
+  // Reads the calls before event `end`. Returns false if nil or a duplicate is pushed.
   bool Read(const std::vector<ObjectCall>& calls, std::uint32_t end) {
     for (const ObjectCall& call : calls) {
       if (call.invoked >= end) break;
@@ -354,9 +353,9 @@ class StackCalls {
     if (impossible_) return Fit::kNo;
     if (FitsWith([](Value) { return std::optional<Gaps>(); })) return Fit::kYes;
     if (!first_open_.has_value()) return Fit::kNo;
-    // Perhaps pops without an answer take what they answer later.
+    // Try letting each open pop take the value that it returns after `end`.
     if (FitsWith([](Value value) { return value.pop_later; })) return Fit::kYes;
-    // Not even if one of them were there for each value, and all were called as early as the first.
+    // The best case: one open pop for every value, each invoked as early as the first open pop.
     const Gaps any = {*first_open_, last_gap()};
     return FitsWith([&](Value) { return std::optional(any); }) ? Fit::kMaybe : Fit::kNo;
   }
@@ -365,7 +364,7 @@ class StackCalls {
   struct Value {
     Inside where;
     bool popped = false;
-    std::optional<Gaps> pop_later;  // by a pop that answers so behind the end
+    std::optional<Gaps> pop_later;  // the range of a pop that returns the value after `end`
   };
 
   std::int64_t last_gap() const { return static_cast<std::int64_t>(times_.size()) - 1; }
@@ -398,29 +397,29 @@ class StackCalls {
     Value& value = values_[known->second];
     value.popped = true;
     value.where.pop = window;
-    // It was pushed before it was popped.
+    // The push must precede the pop.
     value.where.push.last = std::min(value.where.push.last, window.last);
     impossible_ = impossible_ || value.where.push.first > value.where.push.last;
   }
 
-  // Where `pop_of` may tell of a value that was not popped where its pop is.
+  // Runs Fits. For a value that was not popped, `pop_of` may supply the range of a pop.
   template <class PopOf>
   bool FitsWith(PopOf pop_of) const {
     std::vector<Inside> inside;
     for (const Value& value : values_) {
       Inside where = value.where;
       if (!value.popped) where.pop = pop_of(value).value_or(where.pop);
-      // It can be pushed and popped at one moment, whatever else is inside; one whose push has no
-      // answer and that was not popped, behind the end.
+      // Skip a value that can be pushed and popped at the same moment, since it always fits. That
+      // includes an unpopped value with an unanswered push, which can take effect after `end`.
       if (where.pop.first <= where.push.last) continue;
       inside.push_back(where);
     }
     return Fits(inside, found_nothing_, last_gap() + 1);
   }
 
-  std::vector<std::uint32_t> times_;  // of events, sorted; behind each is a gap
+  std::vector<std::uint32_t> times_;  // sorted event numbers; a gap follows each
   std::vector<Value> values_;
-  absl::flat_hash_map<ValueId, std::size_t> numbers_;  // of values; it is never iterated
+  absl::flat_hash_map<ValueId, std::size_t> numbers_;  // indexes into values_; never iterated
   std::vector<Gaps> found_nothing_;
   std::optional<std::int64_t> first_open_;  // the first gap of the first pop without an answer
   bool impossible_ = false;
@@ -428,17 +427,16 @@ class StackCalls {
 
 }  // namespace
 
-// Whether the answers before event number `end` are those of a stack; nothing where a value is
-// pushed twice. kMaybe: only where some pop has no answer yet.
+// A value is certainly on the stack between the end of its push and the invocation of its pop. A
+// gap between two events is free if no value is certainly on the stack there. The stack can be
+// empty in a free gap: operations can move to it from both sides without changing their order. So a
+// value can lie below all values that share the stack with it if and only if its push and its pop
+// can each happen in a free gap. If the history fits a stack, such a value always exists.
 //
-// A value is surely inside between the end of its push and the call of its pop. Between two events
-// in whose gap no value surely is, the stack can be empty: operations may be moved to this gap from
-// both sides without an order among them being changed. So a value can lie below all others that
-// are inside with it if and only if its push and its pop can each happen in such a gap; and if the
-// values fit a stack, there is always one that can. It is taken away, which makes more gaps, until
-// no value is left, or none can be taken: then no order fits. This is decrease and conquer as in
-// Lee and Mathur 2025; of values that differ, Bouajjani, Emmi, Enea and Hamza 2015 and Emmi and
-// Enea 2018. Pops that found nothing need such a gap from the start. O(n log n).
+// The algorithm removes that value, which frees more gaps, and repeats. If values remain and none
+// can be removed, no order fits. A pop that found the stack empty needs a gap that is free from the
+// start. O(n log n). This is decrease and conquer as in Lee and Mathur 2025; for unique values see
+// Bouajjani, Emmi, Enea and Hamza 2015 and Emmi and Enea 2018.
 std::optional<Fit> FitsUniqueStack(const std::vector<ObjectCall>& calls, std::uint32_t end) {
   StackCalls stack;
   if (!stack.Read(calls, end)) return std::nullopt;

@@ -1,4 +1,4 @@
-// Queues, stacks and sets whose values differ, decided without a search.
+// Checks queues, stacks and sets with unique values, without a search.
 #ifndef STAMPEDE_HISTORIES_INTERNAL_UNIQUE_CONTAINERS_H_
 #define STAMPEDE_HISTORIES_INTERNAL_UNIQUE_CONTAINERS_H_
 
@@ -11,15 +11,15 @@
 
 namespace stampede::linearizability {
 
-// Whether answers are those of an object.
+// Whether the answers are linearizable.
 enum class Fit : std::uint8_t { kNo, kYes, kMaybe };
 
-// Whether the answers before event number `end` are those of an object of the type; nothing where
-// that needs a search. kMaybe: only of a stack, where some pop has no answer yet.
+// Whether the answers before event number `end` are linearizable for `model`. Returns nullopt if
+// that needs a search. Returns kMaybe only for a stack with an unanswered pop.
 std::optional<Fit> FitsWithoutSearch(ModelKind model, const History& history,
                                      const std::vector<ObjectCall>& calls, std::uint32_t end);
 
-// The same for a stack.
+// FitsWithoutSearch for a stack.
 std::optional<Fit> FitsUniqueStack(const std::vector<ObjectCall>& calls, std::uint32_t end);
 
 }  // namespace stampede::linearizability
