@@ -30,7 +30,7 @@ namespace {
 
 using std::chrono::nanoseconds;
 
-// How a child ends itself. Not by 0: a protocol that calls exit() is not done.
+// Exit codes of a child. kDone is not 0, so that a protocol's exit(0) counts as a death.
 constexpr int kDone = 89;
 constexpr int kThrew = 90;
 constexpr int kTookTooMuch = 91;
@@ -64,7 +64,7 @@ std::string SignalText(int signal) {
   }
 }
 
-// Interrupts do not reach children.
+// SIGINT and SIGTERM are not listed because children ignore them.
 bool ComesFromOutside(int signal) {
   return signal == SIGKILL || signal == SIGHUP || signal == SIGQUIT || signal == SIGXCPU;
 }
@@ -94,9 +94,9 @@ std::vector<std::string> Lines(const std::string& text, std::size_t most) {
   return lines;
 }
 
-// Bytes of address space that this process has.
+// The size of this process's address space, in bytes.
 std::uint64_t AddressSpace() {
-  // It stays open: this is asked before every run. A fork's own is another file.
+  // The file stays open because this is called before every run. A fork must open its own.
   static int file = -1;
   static pid_t process = -1;
   if (process != getpid()) {
@@ -113,13 +113,13 @@ std::uint64_t AddressSpace() {
 struct ChildProcess::Shared {
   RunPosition position;
   std::atomic<bool> stop{false};
-  char how[1'024] = {};  // set before a child ends itself
+  char how[1'024] = {};  // set by the child before it exits with kThrew
 };
 
 namespace {
 const std::atomic<bool> kNever{false};
 const std::atomic<bool>* child_stop = &kNever;
-bool keeps_standard_error = false;  // this is a child whose parent reads it
+bool keeps_standard_error = false;  // true in a child whose parent reads its standard error
 int visible_standard_error = STDERR_FILENO;
 }  // namespace
 
@@ -217,7 +217,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   if (pipe2(ends, O_CLOEXEC) != 0) return SystemError("no pipe to a child process");
   child->out_ = ends[0];
   if (error == StandardError::kKept) child->said_ = memfd_create("stderr", MFD_CLOEXEC);
-  std::fflush(nullptr);  // or the child would have it, too
+  std::fflush(nullptr);  // or the child would inherit the buffered output
   const pid_t parent = getpid();
   child->process_ = fork();
   if (child->process_ < 0) {
@@ -229,7 +229,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
     fcntl(child->out_, F_SETFL, O_NONBLOCK);
     return child;
   }
-  // The child. Interrupts are for the parent to hear; without it, there is nothing to do.
+  // In the child. The parent handles interrupts, and the child dies with the parent.
   std::signal(SIGINT, SIG_IGN);
   std::signal(SIGTERM, SIG_IGN);
   std::signal(SIGPIPE, SIG_IGN);
@@ -306,7 +306,7 @@ bool ChildProcess::Watch() {
   return process_ > 0;
 }
 
-// Takes what there is.
+// Reads the available output without blocking.
 void ChildProcess::Read() {
   char part[1 << 16];
   while (true) {
@@ -317,9 +317,9 @@ void ChildProcess::Read() {
 }
 
 void ChildProcess::LookForHang() {
-  // Outside of steps it may search long for a linearization, say.
+  // Allow more time outside of steps, for example for a long search for a linearization.
   constexpr int kPatience = 4;
-  // Before its first run it may read a trace of a million steps.
+  // Before its first run, the child may read a trace of a million steps.
   constexpr int kPatienceAtFirst = 30;
   const RunPosition& position = (*shared_)->position;
   const std::uint64_t run = position.runs.load(std::memory_order_relaxed);
@@ -401,7 +401,7 @@ std::string ChildProcess::Said(std::size_t most) const {
 }
 
 void WriteToPipe(int out, const std::string& text) {
-  if (!internal::WriteAll(out, text)) _exit(kDone);  // nobody reads it any more
+  if (!internal::WriteAll(out, text)) _exit(kDone);  // the parent no longer reads
 }
 
 void BoundKeptStandardError() {

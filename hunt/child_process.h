@@ -1,9 +1,8 @@
-// Child processes in which runs are made, so that nothing that a protocol does ends the program: a
-// child that dies or hangs is a finding, with the step at which it was.
+// Child processes that make runs, so that a protocol cannot end the main program. A child that dies
+// or hangs becomes a finding, with the step that it had reached.
 //
-// A child is forked without exec, so that what was prepared in this process (a test's protocol) is
-// there, too. REQUIRES of all functions: this process runs no other thread, of which a fork would
-// know nothing (RunsOtherThreads()).
+// A child is forked without exec, so it inherits this process's setup (such as a test's protocol).
+// All functions REQUIRE that this process runs no other thread (see RunsOtherThreads()).
 #ifndef STAMPEDE_HUNT_CHILD_PROCESS_H_
 #define STAMPEDE_HUNT_CHILD_PROCESS_H_
 
@@ -29,78 +28,78 @@ namespace stampede {
 
 struct RunOutcome;
 
-// How much a step, and a run, may take.
+// The time limit of a step and the memory limit of a run.
 struct ChildLimits {
-  // Of processor time, for one step.
+  // Processor time for one step.
   std::chrono::milliseconds step_timeout = std::chrono::seconds(5);
-  // Bytes that a run may take beyond what its process had when it began; 0: any number.
+  // Bytes by which the process may grow during a run; 0: no limit.
   std::uint64_t memory = std::uint64_t{4} << 30;
 };
 
-// Whether `memory` above is held: not where a sanitizer owns the address space.
+// Whether ChildLimits::memory is enforced. False if a sanitizer owns the address space.
 bool HoldsMemoryLimit();
-// Whether a fork of this process would lack something.
+// Whether this process has other threads, which a fork would lack. True if that is unknown.
 bool RunsOtherThreads();
 
-// How a child came to an end that it should not have come to.
+// Describes the abnormal end of a child.
 struct Death {
   enum class Kind : std::uint8_t { kCrash, kHang, kMemory };
   Kind kind = Kind::kCrash;
   std::string how;   // "SIGSEGV, segmentation fault", "threw std::out_of_range: ..."
-  std::string said;  // the last that it wrote to standard error
-  // Where it was.
+  std::string said;  // the end of the child's standard error
+  // The child's position when it died.
   std::uint64_t seed = 0;
-  std::uint64_t run = 0;  // the so many-th of this child, from 1; 0: none had begun
+  std::uint64_t run = 0;  // counts this child's runs from 1; 0: none had begun
   std::uint64_t step = 0;
   Time at;
   NodeId node;
-  bool in_step = false;  // in the protocol's step, and not around it
-  // It was killed by a signal that steps do not raise: by the kernel for want of memory, or by a
-  // person. That says nothing of the protocol.
+  bool in_step = false;  // true inside the protocol's step
+  // The child was killed by a signal that steps do not raise, for example by the kernel for lack of
+  // memory or by a person. Such a death says nothing about the protocol.
   bool from_outside = false;
 
-  // As the step that is not taken when that run is made again. In the protocol's own step the
-  // violation is crash, hang or memory; elsewhere it is internal-error.
+  // The step to skip when the run is repeated. The violation is crash, hang or memory if the child
+  // died inside the protocol's step, and internal-error otherwise.
   FatalStep AsFatalStep(std::uint64_t run_number) const;
   Violation AsViolation() const;
-  // As the outcome of the run in which it came.
+  // The outcome of the run in which the child died.
   RunOutcome AsOutcome() const;
 };
 
-// One child. It is killed with this object, and with this process.
+// One child process. It is killed when this object is destroyed or this process ends.
 class ChildProcess {
  public:
   enum class StandardError : std::uint8_t { kShared, kKept };  // kKept: for Death::said
 
-  // Forks a child that calls `body` and ends. What `body` writes to the descriptor `out` is read by
-  // the parent. An error where the system makes no process.
+  // Forks a child that calls `body` and exits. The parent reads what `body` writes to the
+  // descriptor `out`. Fails if the system cannot create a process.
   static absl::StatusOr<std::unique_ptr<ChildProcess>> Start(
       const std::function<void(int out)>& body, const ChildLimits& limits, StandardError error);
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
   ~ChildProcess();
 
-  // Takes what the child has written and looks how it does; kills it where it hangs. False when it
-  // has ended, and all was read.
+  // Reads the child's output and kills the child if it hangs. Returns false once the child has
+  // ended and all of its output has been read.
   bool Watch();
-  // To wait for, until there is something to read: readable, or closed.
+  // The descriptor to poll for the child's output.
   int out() const { return out_; }
-  // All that was read and not taken before.
+  // Removes and returns the output read so far.
   std::string TakeOutput() { return std::move(output_); }
-  // The same of whole lines, without their ends.
+  // Removes and returns the complete lines read so far, without their newlines.
   std::vector<std::string> TakeLines();
-  // After Watch() was false: how it died; nothing where it ended as it should.
+  // After Watch() returned false: how the child died, or nullopt if it ended normally.
   const std::optional<Death>& death() const { return death_; }
-  // What it wrote to standard error, the last bytes of it at most; "" where that is not kept.
+  // The last `most` bytes of the child's standard error; "" unless StandardError::kKept.
   std::string Said(std::size_t most) const;
   void Kill();
-  // The step at which it is.
+  // The child's current step.
   std::uint64_t step() const;
-  Time at() const;  // its virtual time
+  Time at() const;  // the child's virtual time
   // Sets the child's ChildStop().
   void AskToStop();
 
-  // How much processor time it has taken.
+  // The processor time that the child has used.
   std::chrono::nanoseconds ProcessorTime() const;
 
  private:
@@ -119,54 +118,52 @@ class ChildProcess {
   bool killed_ = false;  // by us
   bool hangs_ = false;
   std::optional<Death> death_;
-  // Where it was when it was last seen to go on, and what it had taken then.
+  // The child's position and processor time when it was last seen to make progress.
   std::uint64_t seen_run_ = 0;
   std::uint64_t seen_step_ = 0;
   bool seen_in_step_ = false;
   std::chrono::nanoseconds seen_at_{};
 };
 
-// In a child: from here on, its memory may grow by so many bytes. Beyond that the child dies by
-// Death::Kind::kMemory. 0: by any number.
+// In a child: lets the address space grow by at most `bytes` from now on. Beyond that, the child
+// dies with Death::Kind::kMemory. Does nothing if `bytes` is 0.
 void LimitMemoryGrowth(std::uint64_t bytes);
 
-// In a child that makes run after run, before each: forgets what it wrote to its standard error
-// where the parent keeps that and it has grown large.
+// In a child, before each of many runs: discards the kept standard error if it exceeds 1 MiB.
 void BoundKeptStandardError();
-// In a child: writes all of it to the parent.
+// In a child: writes all of `text` to the parent.
 void WriteToPipe(int out, const std::string& text);
-// In a child whose standard error is kept: the one that a person sees, for progress. Elsewhere
-// standard error itself.
+// The descriptor for progress messages: the standard error that the user sees, even in a child
+// whose own standard error is kept.
 int VisibleStandardError();
-// In a child: whether it was asked to come to an end by itself. False for ever elsewhere.
+// In a child: whether the parent has asked it to stop. Always false in other processes.
 const std::atomic<bool>& ChildStop();
 
-// What a call in a child came to.
+// The result of a call in a child.
 struct CallResult {
-  std::string value;                        // what it returned
-  std::string said;                         // what it wrote to standard error, where that was kept
-  std::optional<Death> death;               // then there is no value
-  bool stopped = false;                     // nor where it was stopped
-  std::vector<FatalStep> fatal_steps = {};  // that it did not take
+  std::string value;                        // the call's return value
+  std::string said;                         // the call's standard error, if kept
+  std::optional<Death> death;               // if set, there is no value
+  bool stopped = false;                     // if true, there is no value
+  std::vector<FatalStep> fatal_steps = {};  // the steps that the call skipped
 };
 
 struct CallOptions {
   ChildLimits limits;
-  // As soon as it is true, the child is asked to stop, and killed after `patience`.
+  // Once `stop` returns true, the child is asked to stop, and is killed after `patience`.
   std::chrono::milliseconds patience{0};
   std::function<bool()> stop = [] { return false; };
   ChildProcess::StandardError error = ChildProcess::StandardError::kKept;
-  std::vector<FatalStep> fatal_steps = {};  // that the call does not take
+  std::vector<FatalStep> fatal_steps = {};  // the steps that the call must skip
 };
 
-// Calls `call` in a child; once more where that is killed from outside. An error where the system
-// makes no process.
+// Calls `call` in a child. Tries once more if the child is killed from outside. Fails if the system
+// cannot create a process.
 absl::StatusOr<CallResult> CallInChild(const std::function<std::string()>& call,
                                        const CallOptions& options);
 
-// As CallInChild, for a call that makes few runs: where the child dies in a step, the call is made
-// again in another child, which does not take that step. `death` is set only where that goes on and
-// on.
+// Like CallInChild, for a call that makes few runs. If the child dies in a step, a new child
+// repeats the call and skips that step. `death` is set only if skipping steps does not help.
 absl::StatusOr<CallResult> CallSurviving(const std::function<std::string()>& call,
                                          CallOptions options);
 

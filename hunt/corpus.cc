@@ -27,13 +27,13 @@ const std::string kTraceFile = std::string(kStoryName) + ".trace.jsonl.zst";
 absl::StatusOr<CorpusEntry> ReadEntry(const std::string& folder) {
   auto entry = internal::ReadValueFile<CorpusEntry>(folder + "/" + kEntryFile);
   if (!entry.ok()) return entry;
-  // What it is called is where it lies.
+  // The path determines the id and the protocol, whatever the file says.
   entry->id = fs::path(folder).filename().string();
   entry->protocol = fs::path(folder).parent_path().filename().string();
   return entry;
 }
 
-// Those that are not hidden; none where there is no such folder.
+// The subfolders of `path` that are not hidden. Empty if `path` does not exist.
 absl::StatusOr<std::vector<std::string>> FoldersIn(const std::string& path) {
   std::vector<std::string> folders;
   std::error_code error;
@@ -57,7 +57,6 @@ absl::StatusOr<scenario::Scenario> ReadScenario(const std::string& folder,
   return scenario;
 }
 
-// What a tolerant replay of the trace comes to.
 absl::StatusOr<CorpusVerdict> ReplayTolerantly(const AnyProtocol& protocol,
                                                const std::string& trace) {
   ReplayChoices choices;
@@ -203,7 +202,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
   const std::string folder = FolderOf(corpus, entry);
   const auto scenario = ReadScenario(folder, protocol);
   if (!scenario.ok()) return scenario.status();
-  using Shorter = std::pair<CorpusEntry, std::string>;  // and the text of its scenario
+  using Shorter = std::pair<CorpusEntry, std::string>;  // the entry and the text of its scenario
   const auto shorten = [&](const Executor& variants) -> absl::StatusOr<Shorter> {
     ShrinkLimits own = shrink;
     own.children = variants.children();
@@ -228,7 +227,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
   if (smaller == entry) return entry;
   const std::string place = FolderOf(corpus, smaller);
   std::error_code error;
-  if (smaller.id != entry.id && fs::exists(place, error)) {  // it is one with another entry
+  if (smaller.id != entry.id && fs::exists(place, error)) {  // that group has an entry already
     const auto other = ReadEntry(place);
     if (!other.ok()) return other.status();
     if (other->actions <= smaller.actions) {

@@ -12,7 +12,7 @@
 namespace stampede {
 namespace {
 
-// Whether a swarm of this shape ever has such a fault.
+// Whether a swarm of this shape can have this kind of fault.
 bool IsPossible(FaultKind kind, const SwarmShape& shape) {
   const ClockBounds clocks = Narrower(shape.faults.clocks, shape.budget.clocks);
   if (!shape.faults.Allows(kind)) return false;
@@ -55,7 +55,7 @@ absl::StatusOr<UndecidedAllowance> ParseAllowance(std::string_view text) {
 }
 
 std::vector<std::string> PossibleFaults(const SeededRuns& runs) {
-  constexpr std::uint64_t kSeeds = 32;  // they draw all sizes of the group
+  constexpr std::uint64_t kSeeds = 32;  // enough to draw every number of replicas
   std::vector<SwarmShape> shapes;
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
     shapes.push_back(runs.protocol().ShapeOf(runs.SpecOf(seed)));
@@ -85,7 +85,7 @@ absl::StatusOr<std::vector<std::string>> ParseRequired(
       required.insert(required.end(), all.begin(), all.end());
       rest = "";
     }
-    // A mark's name may have a comma in it, so the longest name that fits is meant.
+    // A mark's name may contain a comma, so take the longest name that matches.
     while (!rest.empty()) {
       std::string_view found;
       for (const std::string& name : known) {

@@ -1,5 +1,5 @@
-// What a hunt must have come to, so that finding nothing means something: how many of its runs were
-// decided, which marks they reached, and which faults struck.
+// Requirements that a hunt must meet for "nothing found" to mean something: how many runs were
+// decided, which marks they reached, and which faults occurred.
 #ifndef STAMPEDE_HUNT_DEMANDS_H_
 #define STAMPEDE_HUNT_DEMANDS_H_
 
@@ -14,7 +14,7 @@
 
 namespace stampede {
 
-// How many runs may stay undecided: a number of them, or a share of all.
+// How many runs may stay undecided: an absolute number, or a share of all runs.
 struct UndecidedAllowance {
   std::uint64_t runs = 0;
   std::uint32_t per_million = 0;
@@ -23,22 +23,22 @@ struct UndecidedAllowance {
     return undecided <= runs || undecided * 1'000'000 <= of_runs * per_million;
   }
 };
-// "20", "1%" or "0.05%".
+// Parses "20", "1%" or "0.05%".
 absl::StatusOr<UndecidedAllowance> ParseAllowance(std::string_view text);
 
-// The kinds of faults that the choices and the protocol's fault budget allow in some run.
+// The kinds of faults that the options and the protocol's fault budget allow in some run.
 std::vector<std::string> PossibleFaults(const SeededRuns& runs);
 
-// The marks and faults that `lists` name, each "all" or names with commas between them. All are the
-// marks that the protocol declares and `possible_faults`. An error where it has no such name.
+// The marks and faults named in `lists`. Each list is comma-separated names or "all", which means
+// the protocol's marks and `possible_faults`. Fails on an unknown name.
 absl::StatusOr<std::vector<std::string>> ParseRequired(
     const std::vector<std::string>& lists, const AnyProtocol& protocol,
     const std::vector<std::string>& possible_faults);
 
-// Those of `names` that never came up: "snapshot to a laggard (at most 42 of 100)".
+// The `names` that never occurred, such as "snapshot to a laggard (at most 42 of 100)".
 std::vector<std::string> NeverCameUp(const std::vector<std::string>& names,
                                      const NamedTotals& totals);
-// Of all marks and messages, and of the possible faults.
+// The marks, message types and possible faults that never occurred.
 std::vector<std::string> NeverCameUp(const NamedTotals& totals,
                                      const std::vector<std::string>& possible_faults);
 

@@ -35,7 +35,7 @@ RunDigest DigestOf(const RunOutcome& outcome, const RunWorker& worker) {
 
 std::optional<RunDifference> Locate(std::uint64_t run_seed, RepeatedIn where,
                                     const SeededRuns& runs, DeterminismPeer* peer) {
-  // The other place is asked second: what differs in one mostly does in both.
+  // Try the other process as a fallback: a run that differs in one usually differs in both.
   const auto here = [&] { return runs.Diagnose(run_seed); };
   const auto there = [&]() -> std::optional<RunDifference> {
     if (peer == nullptr) return std::nullopt;
@@ -58,7 +58,7 @@ void HuntJob::Repeat(const Made& made) {
   if (DigestOf(outcome, *second_) != made.digest) {
     Differs(made, RepeatedIn::kSameProcess);
   } else {
-    // As long as a machine with other work may take for what took this long here.
+    // A generous limit, because the machine may be busy with other work.
     const auto limit = std::chrono::seconds(60) + 100 * made.time;
     if (!peer_.ComesTo(made.digest, made.run_seed,
                        std::chrono::duration_cast<std::chrono::milliseconds>(limit))) {

@@ -1,5 +1,5 @@
-// Runs made again, to see whether the protocol is deterministic: what is compared, and the
-// interface of a second process in which they are made. docs/determinism.md says why.
+// Repeats runs to check that the protocol is deterministic. Defines the data that is compared and
+// the interface of the second process. docs/determinism.md gives the reasons.
 #ifndef STAMPEDE_HUNT_DETERMINISM_H_
 #define STAMPEDE_HUNT_DETERMINISM_H_
 
@@ -20,64 +20,64 @@
 
 namespace stampede {
 
-// What a repetition of a run must come to as well.
+// The values that a repetition of a run must reproduce.
 struct RunDigest {
   std::uint64_t steps = 0;
-  std::uint64_t outcome = 0;  // a fingerprint of all of it
-  std::uint64_t states = 0;   // in which the nodes were left
+  std::uint64_t outcome = 0;  // fingerprint of the whole RunOutcome
+  std::uint64_t states = 0;   // fingerprint of the nodes' final states
   STAMPEDE_FIELDS(RunDigest, steps, outcome, states)
 };
 
 // `worker` has just made the run.
 RunDigest DigestOf(const RunOutcome& outcome, const RunWorker& worker);
 
-// Makes runs again where what a run must not depend on is different: in a process of its own. Used
-// by one thread at a time. An error says why the other process cannot be asked (any more).
+// Repeats runs in a separate process, where things that a run must not depend on differ. Only one
+// thread at a time may use a peer. An error says why the process is unavailable.
 class DeterminismPeer {
  public:
   virtual ~DeterminismPeer() = default;
 
-  // `limit` is how long to wait for it. An AbortedError where making this run ends the process.
+  // Waits at most `limit` for the answer. Returns an AbortedError if the run ends the process.
   virtual absl::StatusOr<RunDigest> Repeat(std::uint64_t run_seed,
                                            std::chrono::milliseconds limit) = 0;
 
-  // Makes the run and keeps the text of its steps (SeededRuns::StepTexts): a fingerprint of each.
+  // Makes the run and keeps its step texts (SeededRuns::StepTexts). Returns their fingerprints.
   virtual absl::StatusOr<std::vector<std::uint64_t>> StepFingerprints(std::uint64_t run_seed) = 0;
-  // Of the run that was kept last; `step` counts from 1.
+  // The text of a step of the last run passed to StepFingerprints(). `step` counts from 1.
   virtual absl::StatusOr<std::string> StepText(std::uint64_t step) = 0;
 
-  // What is the same there as here although it could differ, so that a dependence on it is not
-  // seen: "the binary's addresses". Known once a run was asked for.
+  // Things that could differ between the processes but do not, such as "the binary's addresses". A
+  // dependence on them goes undetected. Valid after the first request.
   virtual std::vector<std::string> unseen() const = 0;
 };
 
-// kAlone: the run ended its process, and alone in a new one it does not.
+// kAlone: the run ended its process, but not in the same way when made alone in a new process.
 enum class RepeatedIn : std::uint8_t { kSameProcess, kSecondProcess, kAlone };
 constexpr auto EnumNames(RepeatedIn) {
   return std::to_array<std::string_view>({"same-process", "second-process", "alone"});
 }
 
-// A run whose repetition came to something else.
+// A run whose repetition had a different result.
 struct Nondeterminism {
-  std::uint64_t run = 0;  // its number in the hunt
+  std::uint64_t run = 0;  // the run's number in the hunt
   std::uint64_t run_seed = 0;
   RepeatedIn where = RepeatedIn::kSameProcess;
-  std::string what = {};  // of kAlone: how the process ended, and what shows it again
+  std::string what = {};  // for kAlone: how the process ended, and how to reproduce that
   STAMPEDE_FIELDS(Nondeterminism, run, run_seed, where, what)
 };
 
 // The repeated runs of a hunt.
 struct Repetitions {
-  std::uint64_t same_process = 0;  // after another run, where there was one
+  std::uint64_t same_process = 0;  // repeated after another run, if there was one
   std::uint64_t second_process = 0;
-  std::chrono::duration<double> time{};  // what they took of the threads' time
-  std::string no_second_process;         // why none (no more) was made there; empty: all were
+  std::chrono::duration<double> time{};  // time spent on repetitions, summed over all jobs
+  std::string no_second_process;         // why the second process failed; empty: it did not
   std::vector<std::string> unseen;       // see DeterminismPeer
 };
 
-// Where repetitions of the run differ, each made once more, in this process and by `peer` (null:
-// only here). Give it a new peer: what happens once in a process is seen there again. Nothing where
-// they now come to the same.
+// Repeats the run in this process and in `peer` (null: only here), and returns the first
+// difference, or nullopt if there is none now. Pass a new peer, so that effects that happen once
+// per process happen again.
 std::optional<RunDifference> Locate(std::uint64_t run_seed, RepeatedIn where,
                                     const SeededRuns& runs, DeterminismPeer* peer);
 

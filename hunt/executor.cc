@@ -79,7 +79,7 @@ std::vector<ScenarioFileResult> Executor::RunScenarioFiles(const std::vector<std
   if (trace.file.empty() && !trace.story) {
     return stampede::RunScenarioFiles(files, protocols, options.jobs);
   }
-  std::vector<ScenarioFileResult> results;  // a file has one trace, and events are logged in order
+  std::vector<ScenarioFileResult> results;  // sequential: one trace file, events logged in order
   for (const std::string& file : files) results.push_back(RunScenarioFile(file, protocols, trace));
   return results;
 }

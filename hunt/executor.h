@@ -1,5 +1,5 @@
-// Where runs are made: in child processes, so that nothing that a protocol does ends this program,
-// or in this process, as a debugger needs it.
+// Chooses where runs are made: in child processes, so that a protocol cannot end this program, or
+// in this process, as a debugger needs.
 #ifndef STAMPEDE_HUNT_EXECUTOR_H_
 #define STAMPEDE_HUNT_EXECUTOR_H_
 
@@ -26,14 +26,13 @@ namespace stampede {
 // child process; its callers need not know.
 class Executor {
  public:
-  // Works in children with these limits; without any, in this process.
+  // Uses children with these limits, or this process if `children` is nullopt.
   explicit Executor(const std::optional<ChildLimits>& children = std::nullopt)
       : children_(children) {}
   Executor(const ChildLimits& limits, bool in_process) {
     if (!in_process) children_ = limits;
   }
-  // Works as the user wants it, but never in children of a process that runs other threads: a fork
-  // would lack them.
+  // Follows `in_process`, but never forks a process with other threads: the child would lack them.
   static Executor For(const ChildLimits& limits, bool in_process) {
     return Executor(limits, in_process || RunsOtherThreads());
   }
@@ -41,21 +40,21 @@ class Executor {
   bool in_process() const { return !children_.has_value(); }
   const std::optional<ChildLimits>& children() const { return children_; }
 
-  // Calls `call` as CallSurviving() does. `options.limits` are those of the Executor.
+  // Calls `call` like CallSurviving(). The Executor's limits replace `options.limits`.
   absl::StatusOr<CallResult> Call(const std::function<std::string()>& call,
                                   CallOptions options = {}) const;
-  // `call` tries variants of a run, as shrinking does. A variant may end its process although the
-  // run does not. Then `call` is called again, with an Executor that makes each variant in a child
-  // of its own. If the run itself `is_fatal`, it is called like that at once.
+  // For a `call` that tries variants of a run, as shrinking does. If a variant ends the process,
+  // `call` is repeated with an Executor that makes each variant in its own child. If the run itself
+  // `is_fatal`, `call` gets that Executor from the start.
   absl::StatusOr<CallResult> CallTrying(
       const std::function<std::string(const Executor& variants)>& call, CallOptions options,
       bool is_fatal) const;
-  // The steps at which runs of `call` end their process. In this process there are none, and `call`
-  // is not called.
+  // The steps at which the runs of `call` end their process. If in_process(), returns no steps and
+  // does not call `call`.
   absl::StatusOr<std::vector<FatalStep>> FatalStepsOf(const std::function<void()>& call,
                                                       CallOptions options) const;
 
-  // Makes the run of this seed with a worker of its own.
+  // The result of MakeRun(), which makes one run with a new worker.
   struct OneRun {
     RunOutcome outcome;
     RunTotals totals;
@@ -67,7 +66,7 @@ class Executor {
   absl::StatusOr<ScenarioResult> RunScenario(const AnyProtocol& protocol,
                                              const scenario::Scenario& scenario,
                                              const RunOutputs& outputs) const;
-  // In the order of the files. `options.timeout` holds for children only.
+  // The results are in the order of `files`. `options.timeout` applies only to children.
   std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
                                                    const ProtocolRegistry& protocols,
                                                    ScenarioRunOptions options) const;

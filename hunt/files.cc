@@ -29,7 +29,7 @@ absl::Status WriteAll(int file, std::string_view text, const std::string& path) 
   return internal::WriteAll(file, text) ? absl::OkStatus() : SystemError("cannot write " + path);
 }
 
-// What a file is opened by that has no name.
+// The path through which an unnamed file can be reached.
 std::string AddressOf(int file) {
   return "/proc/self/fd/" + std::to_string(file);
 }
@@ -49,8 +49,7 @@ bool EndsInOneOf(const std::string& name, const std::vector<std::string_view>& e
                      [&](std::string_view ending) { return plain.ends_with(ending); });
 }
 
-// What a hunt's folder or a corpus says of the files beside it: none of those that folders stand
-// for.
+// Whether the file is a schema or metadata of a hunt or corpus. ExpandPaths() skips such files.
 bool DescribesOthers(const std::filesystem::path& path) {
   const std::string name = path.filename().string();
   const auto is_one_of = [&name](std::initializer_list<std::string_view> names) {
@@ -68,7 +67,7 @@ bool DescribesOthers(const std::filesystem::path& path) {
          beside("hunt.json") && (beside("lock") || beside("merged.json"));
 }
 
-// Adds the files below `folder` that end so.
+// Adds the files below `folder` that end in one of `endings`.
 void AddFilesBelow(const std::string& folder, const std::vector<std::string_view>& endings,
                    FileList& list) {
   std::error_code error;
@@ -115,7 +114,7 @@ absl::StatusOr<std::string> ReadBytes(const std::string& path) {
   if (std::filesystem::is_directory(path, error)) {
     return absl::NotFoundError("cannot read it: it is a folder");
   }
-  // A pipe says nothing of its size.
+  // A pipe has no known size, so read until the end.
   const int file = path == "-" ? dup(STDIN_FILENO) : open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return absl::NotFoundError(std::string("cannot read it: ") + std::strerror(errno));
   std::string text;
@@ -163,11 +162,11 @@ absl::Status NewFile::Open(const std::string& path) {
   if (auto status = internal::MakeFolder(folder); !status.ok()) return status;
   struct stat before {};
   const bool known = exists && stat(target_.c_str(), &before) == 0;
-  // One that may not be written to is not replaced either, though its folder would allow it.
+  // Do not replace a read-only file, even if the folder's permissions allow it.
   if (known && access(target_.c_str(), W_OK) != 0) return SystemError("cannot write " + path);
   const mode_t mode = known ? 0600 : 0666;
   file_ = open(folder.empty() ? "." : folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
-  if (file_ >= 0 && access(AddressOf(file_).c_str(), F_OK) != 0) {  // it could not be named later
+  if (file_ >= 0 && access(AddressOf(file_).c_str(), F_OK) != 0) {  // linkat() would fail later
     close(file_);
     file_ = -1;
   }
@@ -179,7 +178,7 @@ absl::Status NewFile::Open(const std::string& path) {
       return SystemError("cannot write " + path);
     }
   }
-  if (known && fchmod(file_, before.st_mode & 07777) != 0) errno = 0;  // it is ours now
+  if (known && fchmod(file_, before.st_mode & 07777) != 0) errno = 0;  // on failure, stays 0600
   return absl::OkStatus();
 }
 
@@ -239,7 +238,7 @@ absl::Status AppendToFile(const std::string& path, std::string_view text) {
   if (status.ok() && known && fsync(file) != 0) status = SystemError("cannot write " + path);
   if (close(file) != 0 && status.ok()) status = SystemError("cannot write " + path);
   if (status.ok() && is_new) status = internal::SyncFolder(FolderOfFile(path));
-  // A part of it would be the beginning of what is added next.
+  // Remove a partial write, or the next append would continue it.
   if (!status.ok() && known && truncate(path.c_str(), before.st_size) != 0) {
     status = absl::InvalidArgumentError(std::string(status.message()) +
                                         ", and what was written of it could not be taken back");

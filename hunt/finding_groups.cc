@@ -13,7 +13,7 @@ FindingGroups::FindingGroups(Setup setup)
   if (setup_.folder == nullptr) return;
   for (const auto& [finished, report] : setup_.folder->before().stories) {
     Group& group = groups_[finished.id] = {finished.id, report};
-    // That of a file could be any.
+    // Do not trust the command in the file: it could be anything.
     group.report.replay_command = setup_.options.replay_command(report.outcome.seed);
     for (const std::string& signature : finished.kinds) group_of_[signature] = finished.id;
     begun_.insert(finished.kinds.begin(), finished.kinds.end());
@@ -43,7 +43,7 @@ void FindingGroups::Tick() {
   auto child = ChildProcess::Start(
       [this, options](int out) {
         constexpr int kLowest = 19;
-        if (nice(kLowest) < 0) return;  // it would slow the hunt down
+        if (nice(kLowest) < 0) return;  // at normal priority it would slow the hunt
         WriteToPipe(out, ReportInThisChild(*current_, *setup_.driver, *setup_.runs, options,
                                            setup_.limits));
       },
@@ -54,7 +54,7 @@ void FindingGroups::Tick() {
 bool FindingGroups::IsReporting() {
   if (child_ == nullptr) return false;
   if (child_->Watch()) return true;
-  // A report that failed here is made, or its failure told, at the end of the hunt.
+  // If the report failed, Finish() tries again or gives the error.
   const auto ended = std::move(child_);
   auto report = ReadReport(ended->TakeOutput());
   if (!ended->death().has_value() && report.ok()) Keep(*std::move(report));
@@ -91,8 +91,8 @@ void FindingGroups::PutIntoGroup(FindingReport report) {
 
 absl::StatusOr<FindingReport> FindingGroups::Report(const Finding& finding,
                                                     const std::atomic<bool>& stop) {
-  // Told to end, it reports what takes a moment, and names the rest: `timeout` and schedulers kill
-  // what does not end soon.
+  // After an interrupt, report what finishes within 40 ms and only list the rest: `timeout` and
+  // schedulers kill a process that does not exit soon.
   constexpr std::chrono::milliseconds kPatience{40};
   const auto now = std::chrono::steady_clock::now();
   if (stop.load() && !stopped_.has_value()) stopped_ = now;
@@ -104,7 +104,7 @@ absl::StatusOr<FindingReport> FindingGroups::Report(const Finding& finding,
   return executor_.Report(finding, *setup_.driver, *setup_.runs, OptionsFor(finding), call);
 }
 
-// Whether another build of the program may have found it. A run seed may mean another run there.
+// Whether the finding may come from another build, in which its run seed may mean another run.
 bool FindingGroups::IsOfAnotherBuild(const Finding& finding) const {
   if (setup_.folder == nullptr || !setup_.folder->before().hunt.several_builds) return false;
   const auto& before = setup_.folder->before().findings;
@@ -115,8 +115,8 @@ bool FindingGroups::IsOfAnotherBuild(const Finding& finding) const {
 absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Finding>& findings,
                                                             const std::atomic<bool>& stop) {
   waiting_.clear();
-  // A report that is being made at the lowest priority is made anew: on a busy machine it would
-  // take for ever, and now there is nothing that it holds up.
+  // Kill the background report and redo it below at normal priority. On a busy machine it could
+  // starve, and there is no hunt left to slow down.
   child_ = nullptr;
   Groups finished;
   std::set<std::string> signatures;
@@ -134,7 +134,7 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
     } else if (absl::IsAborted(report.status())) {
       finished.nondeterministic.push_back({finding.run, finding.outcome.seed});
     } else if (absl::IsCancelled(report.status())) {
-      // The folder names it in its list of findings.
+      // The finding is still in the folder's findings.jsonl.
       PutIntoGroup(ReportWithoutStory(finding, setup_.options, "interrupted"));
     } else if (!report.ok()) {
       return report.status();
@@ -144,7 +144,7 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
   }
   if (setup_.folder != nullptr) setup_.folder->ClearDrafts();
   for (auto& [id, group] : groups_) group.report.count = 0;
-  std::vector<std::string> ids;  // by the first run of each
+  std::vector<std::string> ids;  // ordered by each group's first run
   for (const Finding& finding : findings) {
     const auto id = group_of_.find(SignatureOf(*finding.outcome.violation));
     if (id == group_of_.end()) continue;

@@ -23,9 +23,9 @@
 
 namespace stampede {
 
-// Of the findings whose violations have the same signature, the first is reported: it is the same
-// one however the hunt was interrupted. Reports with the same signature are one group, which keeps
-// the shortest. Finding (hunt.h) says what these words mean.
+// Reports the first finding of each violation signature, so the choice does not depend on
+// interruptions of the hunt. Reports with the same signature form a group, which keeps the shortest
+// report. The comment on Finding (hunt.h) defines these terms.
 class FindingGroups {
  public:
   struct Setup {
@@ -33,34 +33,33 @@ class FindingGroups {
     const SeededRuns* runs = nullptr;
     FindingReportOptions options;
     ChildLimits limits;
-    // Keeps the reports; null: nothing does. `options` then has a recorded_command.
+    // Stores the reports; may be null. If set, `options` must have a recorded_command.
     HuntFolder* folder = nullptr;
     bool in_process = false;
-    std::size_t most = ~std::size_t{0};  // report so many at most
+    std::size_t most = ~std::size_t{0};  // the maximum number of signatures to report
   };
-  // All that `setup` points to outlives this.
+  // Everything that `setup` points to must outlive this object.
   explicit FindingGroups(Setup setup);
 
-  // While the hunt goes on: findings are reported in the background, in a child process of the
-  // lowest priority, so that a hunt that is killed leaves more than its list of findings. Not where
-  // runs are made in this process.
+  // During the hunt, a child process of the lowest priority reports findings in the background, so
+  // that a killed hunt leaves reports too. Does nothing with `in_process` or without a folder.
   void OnFinding(const Finding& finding);
-  void Tick();  // returns at once
+  void Tick();  // starts the next background report; does not block
 
   struct Group {
     std::string id;
-    FindingReport report;  // its shortest
+    FindingReport report;  // the group's shortest report
   };
   struct Groups {
-    std::vector<Group> groups;     // by the first run of each
-    std::size_t untold_kinds = 0;  // signatures beyond the most
+    std::vector<Group> groups;     // ordered by each group's first run
+    std::size_t untold_kinds = 0;  // signatures not reported because of Setup::most
     // Findings whose run did not repeat.
     std::vector<Nondeterminism> nondeterministic;
-    absl::Status unwritten;  // the first report that could not be kept
+    absl::Status unwritten;  // the error of the first report that could not be stored
   };
-  // Once the hunt has ended: reports what is left. `findings`, by run, are all of them, those of
-  // earlier lives of the hunt too. `stop` ends that within a moment: the report under way has what
-  // there is so far, and the other findings are named.
+  // After the hunt: reports the remaining findings. `findings` are all findings, sorted by run,
+  // including those from before a resume. After `stop`, the report in progress is cut short,
+  // reporting ends within about 40 ms, and the other findings are only listed.
   absl::StatusOr<Groups> Finish(const std::vector<Finding>& findings,
                                 const std::atomic<bool>& stop);
 
@@ -75,20 +74,20 @@ class FindingGroups {
 
   const Setup setup_;
   const Executor executor_;
-  // In the background.
+  // State of the background reporting.
   std::set<std::string> begun_;  // signatures of violations
   std::deque<Finding> waiting_;
   std::optional<Finding> current_;
   std::unique_ptr<ChildProcess> child_;
 
   std::set<std::uint64_t> reported_;             // runs whose reports are in their groups
-  std::map<std::string, std::string> group_of_;  // ids, by the signature of the violation
+  std::map<std::string, std::string> group_of_;  // group ids, by the signature of the violation
   std::map<std::string, Group> groups_;          // by id
   absl::Status unwritten_;
   std::optional<std::chrono::steady_clock::time_point> stopped_;
 };
 
-using FindingStories = FindingGroups;  // its name in programs written before
+using FindingStories = FindingGroups;  // the former name, kept for compatibility
 
 }  // namespace stampede
 

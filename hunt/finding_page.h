@@ -1,4 +1,4 @@
-// The page of one finding: its shrunk run, or where there is none, the run as it was found.
+// The HTML page of one finding. It shows the shrunk run if there is one, else the original run.
 #ifndef STAMPEDE_HUNT_FINDING_PAGE_H_
 #define STAMPEDE_HUNT_FINDING_PAGE_H_
 
@@ -17,12 +17,12 @@ struct FindingPage {
   std::string picture;  // SVG, small
 };
 
-// `replay_command` makes the run that was found again. The run is made in this process.
+// `replay_command` replays the original run. The run shown is made in this process.
 absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report, const AnyProtocol& protocol,
                                           const SeededRuns& runs,
                                           const std::string& replay_command);
 
-// Its title: what was violated, or that nothing was.
+// The title of a run's page: the violation, or "nothing found".
 std::string TitleOf(const report::RecordedRun& run);
 
 // The small picture of a run that a list of findings shows.

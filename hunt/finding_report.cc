@@ -15,8 +15,8 @@
 namespace stampede {
 namespace {
 
-// Shrinks the run that was recorded as `scenario`, and that `command` makes. Adds the result, or
-// why there is none.
+// Shrinks `scenario`, the recording of the run that `command` replays. Stores the result, or the
+// reason for a failure, in `report`.
 void AddShrunk(const scenario::Scenario& scenario, const AnyProtocol& protocol,
                const ShrinkLimits& limits, const std::string& command, FindingReport& report) {
   const auto shrunk = ShrinkWithin(limits, protocol, scenario);
@@ -25,7 +25,7 @@ void AddShrunk(const scenario::Scenario& scenario, const AnyProtocol& protocol,
     return;
   }
   report.scenario = ShrunkFile(*shrunk, protocol, command);
-  // Of a run that ends its process the violation itself is the signature.
+  // A run that ends its process has its violation's signature, however far it was shrunk.
   report.provisional = shrunk->signature.empty() ||
                        (shrunk->cut_short && !IsFatal(report.outcome.violation->invariant));
   if (!report.provisional) report.signature = shrunk->signature;
@@ -35,8 +35,8 @@ void AddShrunk(const scenario::Scenario& scenario, const AnyProtocol& protocol,
   report.last_events = shrunk->last_events;
 }
 
-// Writes NAME.html and NAME.svg. A run that ends its process is looked at up to that step, which is
-// known only to a child of its own.
+// Writes NAME.html and NAME.svg. For a run that ends its process, the page stops at the fatal step.
+// Finding that step takes a separate child.
 absl::Status WriteFindingPage(const std::string& name, const AnyProtocol& protocol,
                               const SeededRuns& runs, const std::string& command,
                               const Executor& executor, const FindingReport& report) {
@@ -77,7 +77,7 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
   outputs.story = [&report](const std::string& line) { report.last_events.Add(line); };
   scenario::Scenario scenario;
   if (options.shrink.has_value()) outputs.scenario = &scenario;
-  // Files that cannot be written are no reason to say nothing of the finding.
+  // Report the finding even if its files cannot be written.
   const auto keep = [&report](std::string& file, const absl::Status& status) {
     if (status.ok()) return;
     report.not_written = std::string(status.message());
@@ -91,14 +91,14 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
       (options.file_name.empty() ? std::string(protocol.name()) + "-" + std::to_string(seed)
                                  : options.file_name);
   if (writes) {
-    std::error_code error;  // opening a file in it says why
+    std::error_code error;  // ignored: opening a file below reports the error
     std::filesystem::create_directories(options.folder, error);
     report.trace_file = name + ".trace.jsonl";
     traced = trace.Open(report.trace_file);
     outputs.trace = trace.stream();
   }
   const RunOutcome again = runs.Record(seed, outputs);
-  // Of one that ended its process before it could be made again, there is no fingerprint.
+  // The fingerprint is 0 if the run ended its process and the hunt could not repeat it.
   const bool known = finding.outcome.fingerprint != 0;
   if (known && again.fingerprint != finding.outcome.fingerprint) {
     return absl::AbortedError("the run of run seed " + std::to_string(seed) +
@@ -112,7 +112,7 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
     report.scenario_file = name + ".json";
     keep(report.scenario_file, WriteFile(report.scenario_file, report.scenario));
   }
-  // Told to end, it leaves out what `stampede report` can make of the trace.
+  // After an interrupt, skip the page: `stampede report` can make it from the trace.
   if (!writes || ChildStop().load()) return report;
   report.page_file = name + ".html";
   keep(report.page_file,
@@ -125,7 +125,7 @@ std::string ReportInThisChild(const Finding& finding, const AnyProtocol& protoco
                               const ChildLimits& limits, bool in_children) {
   const Violation& violation = *finding.outcome.violation;
   FindingReportOptions own = options;
-  if (IsFatal(violation.invariant)) {  // it is recorded first
+  if (IsFatal(violation.invariant)) {  // the next run is the recording
     SetFatalSteps({{CurrentRunPosition().runs + 1, violation.step, violation.invariant,
                     violation.summary, violation.details}});
     in_children = true;
@@ -165,7 +165,7 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
   const Violation& violation = *report.outcome.violation;
   std::string text;
   const auto line = [&text](const std::string& content) { text += content + "\n"; };
-  // A folder that was received may hold any text: it does not pass for lines of ours.
+  // A folder from elsewhere may contain any text. Escape newlines so that it cannot fake our lines.
   const auto plain = [](const std::string& from_file) {
     return absl::StrReplaceAll(from_file, {{"\n", "\\n"}});
   };
@@ -186,7 +186,7 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
          " last events (step, virtual time, node, input => what the node did):");
     for (const std::string& event : report.last_events.lines()) {
       const bool last = &event == &report.last_events.lines().back();
-      // What the step logged stands below it, as far to the right.
+      // Indent the step's log lines as far as the step.
       const std::string shown = absl::StrReplaceAll(event, {{"\n", "\n  "}});
       line(std::string(last ? style.bold : style.dim) + "  " + shown + std::string(style.plain));
     }

@@ -1,4 +1,4 @@
-// A finding, made ready for people and machines: run again, shrunk, written to files.
+// Turns a finding into a report: repeats its run, shrinks it and writes the files.
 #ifndef STAMPEDE_HUNT_FINDING_REPORT_H_
 #define STAMPEDE_HUNT_FINDING_REPORT_H_
 
@@ -19,23 +19,23 @@
 
 namespace stampede {
 
-// One finding, which may stand for others of its group (see Finding).
+// The report of one finding, which may represent others of its group (see Finding).
 struct FindingReport {
-  RunOutcome outcome;                       // with a violation
-  std::optional<std::uint64_t> run;         // its number in the hunt, where there was one
-  std::uint64_t count = 1;                  // findings that this one stands for, itself included
-  std::string replay_command;               // makes the run again
-  std::string trace_file;                   // of the run; empty: none was written
-  std::vector<std::string> scenario_steps;  // of the shrunk scenario, as text; none: not shrunk
-  std::string scenario;                     // the text of its file
+  RunOutcome outcome;                // with a violation
+  std::optional<std::uint64_t> run;  // the run's number, if it is from a hunt
+  std::uint64_t count = 1;           // findings represented, including this one
+  std::string replay_command;
+  std::string trace_file;                   // empty: none was written
+  std::vector<std::string> scenario_steps;  // the shrunk scenario as text; empty: not shrunk
+  std::string scenario;                     // the text of the scenario file
   std::string scenario_file;                // empty: none was written
-  std::string page_file;                    // to look at; empty: none was written
-  std::string not_shrunk;                   // why it could not be; empty: it was, or was not asked
-  std::string not_written;                  // which file could not be, and why; empty: all were
-  LastEvents last_events;                   // of the shrunk scenario where there is one
-  // That of the violation alone where the finding was not shrunk, or not as far as it would go.
+  std::string page_file;                    // the HTML page; empty: none was written
+  std::string not_shrunk;                   // why shrinking failed; empty if it did not
+  std::string not_written;                  // which file could not be written and why, or empty
+  LastEvents last_events;                   // from the shrunk scenario, if there is one
+  // The group's signature. If `provisional`, it is only the signature of the violation.
   std::string signature;
-  bool provisional = true;  // that is so
+  bool provisional = true;  // the finding was not shrunk, or shrinking was cut short
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional)
@@ -43,47 +43,45 @@ struct FindingReport {
 
 struct FindingReportOptions {
   std::string folder;  // for traces and scenarios; empty: no files
-  // The files' names in it, before ".trace.jsonl" and ".json"; empty: PROTOCOL-SEED.
+  // The base name of the files, without ".trace.jsonl" or ".json"; empty: PROTOCOL-SEED.
   std::string file_name = {};
-  std::optional<ShrinkLimits> shrink;  // nothing: the finding is not shrunk
-  // The command that makes the run of a seed again: for the user, and for files, in which it should
-  // not depend on where the program lies; empty: the same.
+  std::optional<ShrinkLimits> shrink;  // nullopt: do not shrink
+  // These return the command that replays a run seed. replay_command is shown to the user.
+  // recorded_command goes into files and should not depend on the program's path; null: the same.
   std::function<std::string(std::uint64_t run_seed)> replay_command;
   std::function<std::string(std::uint64_t run_seed)> recorded_command = nullptr;
-  // Set where the run may end its process: what is made of it after it was recorded is made in
-  // children.
+  // Set if the run may end its process. The runs after the recording are then made in children.
   std::optional<ChildLimits> children = std::nullopt;
 };
 
-// Makes the finding's run again, shrinks it and writes its files. A finding that cannot be shrunk,
-// or whose files cannot be written, is reported all the same. An AbortedError where the run does
-// not repeat.
+// Repeats the finding's run, shrinks it and writes its files. Returns a report even if shrinking or
+// writing fails. Returns an AbortedError if the run does not repeat.
 absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyProtocol& protocol,
                                             const SeededRuns& runs,
                                             const FindingReportOptions& options);
 
-// One of which nothing more is known than the hunt found, and why.
+// A report with only the hunt's own data about the finding. `why` becomes its `not_shrunk`.
 FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOptions& options,
                                  std::string why);
 
-// The same in child processes: also of findings whose runs end, or hold up, the process that makes
-// them. Where the run cannot be made again, the report says why. `call.stop` ends shrinking, with
-// the best so far; a CancelledError where that took longer than `call.patience`. REQUIRES: this
-// process runs no other thread.
+// Like ReportFinding(), but in child processes, so it also works for runs that crash or hang. If
+// the child dies, the report says why. `call.stop` ends shrinking with the best result so far; if
+// that takes longer than `call.patience`, the result is a CancelledError. REQUIRES: this process
+// runs no other thread.
 absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
                                                    const AnyProtocol& protocol,
                                                    const SeededRuns& runs,
                                                    const FindingReportOptions& options,
                                                    const CallOptions& call);
 
-// What a child does for that, and its parent: the report as text, or why there is none. The run of
-// a finding that ends its process is made without the step that does, and shrunk in children.
+// The child's side of ReportFindingInChild(): returns the report or an error, for ReadReport(). A
+// run that ends its process is recorded without its fatal step and shrunk in children.
 std::string ReportInThisChild(const Finding& finding, const AnyProtocol& protocol,
                               const SeededRuns& runs, const FindingReportOptions& options,
                               const ChildLimits& limits, bool in_children = false);
 absl::StatusOr<FindingReport> ReadReport(const std::string& text);
 
-// A block of text for people.
+// The report as human-readable text.
 std::string ShowFinding(const FindingReport& report, const TextStyle& style = {});
 nlohmann::ordered_json FindingToJson(const FindingReport& report);
 

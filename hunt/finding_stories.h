@@ -1,4 +1,4 @@
-// FindingGroups had another name, which finding_groups.h still knows.
+// Forwards to finding_groups.h, which keeps FindingStories as an alias of FindingGroups.
 #ifndef STAMPEDE_HUNT_FINDING_STORIES_H_
 #define STAMPEDE_HUNT_FINDING_STORIES_H_
 

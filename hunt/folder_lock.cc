@@ -36,7 +36,7 @@ absl::Status FolderLock::Take(const std::string& folder) {
   if (file_ < 0) {
     return absl::InvalidArgumentError("cannot write " + path + ": " + std::strerror(errno));
   }
-  // The children of a hunt that was killed hold its lock until they, too, are gone.
+  // The children of a killed hunt hold its lock until they have ended too.
   constexpr int kTries = 40;
   constexpr std::chrono::milliseconds kBetween{25};
   for (int i = 0; flock(file_, LOCK_EX | LOCK_NB) != 0; ++i) {
@@ -57,7 +57,7 @@ absl::Status FolderLock::Take(const std::string& folder) {
   const std::string text = ThisProcess() + "\n";
   if (ftruncate(file_, 0) != 0 ||
       pwrite(file_, text.data(), text.size(), 0) != static_cast<ssize_t>(text.size())) {
-    errno = 0;  // it is locked all the same
+    errno = 0;  // the lock is held even without the text
   }
   return absl::OkStatus();
 }

@@ -1,4 +1,4 @@
-// One writer for a folder.
+// A lock that allows only one process to write a folder.
 #ifndef STAMPEDE_HUNT_FOLDER_LOCK_H_
 #define STAMPEDE_HUNT_FOLDER_LOCK_H_
 
@@ -8,9 +8,9 @@
 
 namespace stampede {
 
-// An flock on the file `lock` in it: the kernel gives it up with the process that holds it, however
-// that ends. On one machine that is exact. On network volumes it is worth what the volume makes of
-// it: NFS passes it on to the server, others refuse it, which is said and no error.
+// An flock on the file `lock` in the folder. The kernel releases it however the process ends. The
+// lock is reliable on one machine, and NFS forwards it to the server. Other network volumes may
+// refuse it, which gives a warning and not an error.
 class FolderLock {
  public:
   FolderLock() = default;
@@ -18,10 +18,10 @@ class FolderLock {
   FolderLock& operator=(const FolderLock&) = delete;
   ~FolderLock();
 
-  // Waits a moment for a holder that is dying. An error that names the holder where another process
-  // has it.
+  // Waits up to a second in case the holder is dying. Then fails with an error that names the
+  // holder.
   absl::Status Take(const std::string& folder);
-  // Why the folder is not locked although it was taken; empty where it is.
+  // Warning if the file system has no locks; else empty.
   const std::string& warning() const { return warning_; }
 
  private:

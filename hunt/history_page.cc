@@ -16,12 +16,12 @@
 namespace stampede {
 namespace {
 
-// Where an event of the history stands on the page's axis, and what it is called there.
+// An event's position on the page's axis, and the line or step number that labels it.
 struct Place {
   std::int64_t at = 0;
   std::uint64_t line = 0;
 };
-// Of the event at this position of the history and in this line of its file.
+// Maps an event's position in the history and its line in the file to a Place.
 using Placing = std::function<Place(std::uint32_t position, std::uint32_t line)>;
 
 Json KeyOf(const Explanation& explanation, const Placing& place) {
@@ -44,7 +44,7 @@ Json KeyOf(const Explanation& explanation, const Placing& place) {
           {"could", explanation.could},   {"conflict", explanation.conflict}};
 }
 
-// Of an object about which there is nothing to explain.
+// The JSON of a key that has no violation to explain.
 Json PlainKey(const KeyReport& key) {
   Explanation plain;
   plain.key = key.key;
@@ -70,8 +70,8 @@ Json HistoryJson(const CheckReport& report, bool lines, const Placing& place) {
           {"keys", keys}};
 }
 
-// The step of each line of a run's history; empty where the two do not match: operations that the
-// model does not have are left out of a history.
+// The step number of each line of a run's history. Empty if the lines do not match the run's
+// operations, which happens because a history omits operations that the model lacks.
 std::vector<std::uint64_t> StepsOfLines(const report::ReportedRun& reported) {
   std::vector<std::uint64_t> asked;
   std::vector<std::uint64_t> answered;
@@ -97,7 +97,7 @@ std::vector<std::uint64_t> StepsOfLines(const report::ReportedRun& reported) {
   return steps;
 }
 
-// A sentence about lines of the history, "lines 4 and 6", about the steps of the run.
+// Replaces references to lines of the history ("lines 4 and 6") with the run's step numbers.
 std::string AboutSteps(const std::string& sentence, const std::vector<std::uint64_t>& steps) {
   std::string text;
   bool of_lines = false;

@@ -1,4 +1,4 @@
-// A checked history, as a report's page shows it.
+// Converts a checked history into the data that a report's page shows.
 #ifndef STAMPEDE_HUNT_HISTORY_PAGE_H_
 #define STAMPEDE_HUNT_HISTORY_PAGE_H_
 
@@ -15,8 +15,8 @@ struct ReportedRun;
 // The whole page of a recorded history.
 std::string HistoryPage(const CheckReport& report);
 
-// What the clients of a run saw, as the page's data: where an answer breaks linearizability, with
-// the longest order that was found and why that answer fits nowhere.
+// The clients' history of a run, as data for the page. If an answer breaks linearizability, the
+// data includes the longest order found and the reason why the answer fits nowhere.
 std::string HistoryOfRun(const report::ReportedRun& reported);
 
 }  // namespace stampede

@@ -28,7 +28,7 @@ struct ThreadJob {
   internal::JobWatch watch;
 };
 
-// What all threads have found, for the one that watches them.
+// Collects the findings of all jobs for the calling thread.
 class FoundByThreads final : public internal::HuntJob::Listener {
  public:
   void OnFinding(Finding finding) override {
@@ -62,7 +62,7 @@ std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run) {
 bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
   if (plan.repeat_every == 0) return false;
   if (run < plan.repeat_every) return run == 0;
-  // One of each block, not always the same: jobs take runs by turns.
+  // One run of each block, at a varying position, because jobs take runs in turns.
   const std::uint64_t block = run / plan.repeat_every;
   return run % plan.repeat_every ==
          Below(Draw(SubKey(plan.seed, "repeated runs"), block), plan.repeat_every);
@@ -94,7 +94,7 @@ HuntResult Hunt(const HuntPlan& plan, const std::function<std::unique_ptr<RunWor
   internal::SharedPeer shared_peer(peer);
   FoundByThreads found;
   HuntResult result;
-  // In this order: findings of the runs that are counted are there.
+  // Read the progress first, so that the findings of all counted runs are collected.
   const auto collect = [&] {
     for (const auto& job : jobs) job->watch.Read(result.made);
     found.MoveTo(plan, result);
@@ -111,7 +111,7 @@ HuntResult Hunt(const HuntPlan& plan, const std::function<std::unique_ptr<RunWor
   }
   auto next_progress = Clock::now() + interval;
   for (const std::future<void>& thread : threads) {
-    constexpr std::chrono::milliseconds kWakeUp{20};  // how soon `stop` is heard
+    constexpr std::chrono::milliseconds kWakeUp{20};  // the delay until `stop` is noticed
     while (thread.wait_for(kWakeUp) == std::future_status::timeout) {
       if (stop.load(std::memory_order_relaxed)) shared.stop = true;
       collect();

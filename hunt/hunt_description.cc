@@ -35,7 +35,7 @@ std::string DifferenceOf(const HuntDescription& there, const HuntDescription& he
 
 namespace {
 
-// The id that the linker gave to a loaded object; "" where there is none.
+// The build id that the linker gave to a loaded object; "" if it has none.
 std::string LinkerId(const dl_phdr_info& object) {
   for (int i = 0; i < object.dlpi_phnum; ++i) {
     const auto& header = object.dlpi_phdr[i];
@@ -61,7 +61,7 @@ std::string LinkerId(const dl_phdr_info& object) {
 
 int AddId(dl_phdr_info* object, std::size_t, void* ids) {
   const std::string_view path = object->dlpi_name == nullptr ? "" : object->dlpi_name;
-  // Libraries of the system are not ours, nor the protocol's: another libc makes the same runs.
+  // Skip system libraries: another libc makes the same runs.
   const bool is_of_system =
       path.starts_with("/lib") || path.starts_with("/usr/lib") || path.starts_with("linux-vdso");
   if (!is_of_system) {
@@ -77,7 +77,7 @@ std::string BuildId() {
   std::string ids;
   dl_iterate_phdr(AddId, &ids);
   if (!ids.empty()) return ids;
-  // A program that was linked without ids: all of its bytes.
+  // The program was linked without build ids, so hash its bytes.
   std::uint64_t hash = 0;
   if (const auto program = ReadBytes("/proc/self/exe"); program.ok()) {
     for (const char byte : *program) hash = Mix(hash, static_cast<unsigned char>(byte));

@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// How old the latest line of progress may be while a hunt goes on.
+// The interval between lines of progress.
 constexpr std::chrono::milliseconds kBetweenUpdates{2000};
 constexpr std::size_t kMostLines = 64;
 constexpr std::string_view kDraft = ".draft-";
@@ -52,7 +52,7 @@ absl::Status HuntFolder::Begin(const HuntDescription& hunt, const Options& optio
     before_.path = path_;
     before_.hunt = hunt;
     const auto status = WriteFile(path_ + "/" + kHuntFile, JsonText(ToJson(hunt)));
-    // From here on a folder without progress is one of which a part is missing.
+    // Write a first line now, so that a folder without progress is known to be incomplete.
     HuntState begun;
     begun.time = hunt.began;
     return status.ok() ? Update(begun) : status;
@@ -101,7 +101,7 @@ absl::Status HuntFolder::Compare(const HuntDescription& hunt, const Options& opt
   return WriteFile(path_ + "/" + kHuntFile, JsonText(ToJson(there)));
 }
 
-// What a kill cut off: what follows begins a line.
+// Removes last lines that a kill left incomplete, so that the next append begins a new line.
 absl::Status HuntFolder::TakeTornLinesAway() {
   for (const char* name : {kProgressFile, kFindingsFile}) {
     const std::string file = path_ + "/" + name;
@@ -109,7 +109,7 @@ absl::Status HuntFolder::TakeTornLinesAway() {
     if (!fs::exists(file, error)) continue;
     const auto text = ReadFile(file);
     if (!text.ok()) return internal::InFile(file, text.status());
-    const std::size_t whole = text->rfind('\n') + 1;  // 0 where there is none
+    const std::size_t whole = text->rfind('\n') + 1;  // 0 if there is no newline
     if (whole < text->size()) fs::resize_file(file, whole, error);
     if (error) {
       return absl::InvalidArgumentError("cannot write " + file + ": " + error.message());
@@ -157,7 +157,7 @@ absl::Status HuntFolder::WriteProgress() {
     if (status.ok()) written_ = lines_.size();
     return status;
   }
-  // Every second of the older ones goes; the latest, which says all, stays.
+  // Drop every second line, but keep the latest, which has the current totals.
   std::vector<std::string> kept;
   for (std::size_t i = 0; i < lines_.size(); ++i) {
     if (i % 2 == 1 || i + 1 == lines_.size()) kept.push_back(std::move(lines_[i]));
@@ -204,7 +204,7 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const
   group.actions = report.scenario_steps.size();
   group.replay_command = replay_command;
   group.kinds = {kind};
-  // One that was cut short is made again when the hunt goes on.
+  // A provisional report is made again when the hunt resumes.
   if (!report.provisional) group.runs_told = {group.run};
 
   const std::string groups = path_ + "/" + kGroupsFolder;
@@ -229,7 +229,7 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const
   for (std::string* file : {&report.trace_file, &report.scenario_file, &report.page_file}) {
     if (!file->empty()) *file = place + "/" + fs::path(*file).filename().string();
   }
-  if (group.run != report.run.value_or(0)) {  // what is there stays
+  if (group.run != report.run.value_or(0)) {  // the existing report is shorter and stays
     std::error_code error;
     fs::remove_all(draft, error);
     if (auto status = WriteFile(place + "/" + kGroupFile, text); !status.ok()) return status;

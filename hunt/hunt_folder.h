@@ -1,5 +1,4 @@
-// A hunt's folder: all that a hunt knows, in small files that outlive it. docs/hunt-folder.md tells
-// users what is in it.
+// A hunt's folder keeps the hunt's whole state in small files. docs/hunt-folder.md describes them.
 #ifndef STAMPEDE_HUNT_HUNT_FOLDER_H_
 #define STAMPEDE_HUNT_HUNT_FOLDER_H_
 
@@ -23,49 +22,49 @@
 
 namespace stampede {
 
-// Writes a hunt's folder. Each file is whole at any moment, but for the last line of those that are
-// appended to. Errors name the file, and why it could not be written.
+// Writes a hunt's folder. Every file is complete at all times, except for the last line of a file
+// that is appended to. Errors name the file and the reason.
 class HuntFolder {
  public:
   struct Options {
-    bool resume = false;     // go on with the hunt that is there, if there is one
-    bool any_build = false;  // although it is of another build
+    bool resume = false;     // continue the folder's hunt, if it has one
+    bool any_build = false;  // even if another build began it
   };
-  // Begins a hunt's folder, or goes on with one. An error where another process writes it, it holds
-  // a hunt that is not to be gone on with, or another one.
+  // Creates a hunt's folder or resumes one. Fails if another process writes the folder, or if the
+  // folder holds a different hunt or one that may not be resumed.
   static absl::StatusOr<std::unique_ptr<HuntFolder>> Open(const std::string& path,
                                                           const HuntDescription& hunt,
                                                           const Options& options);
 
-  // What it held when it was opened.
+  // The folder's contents when it was opened.
   const HuntFolderContents& before() const { return before_; }
-  // Whether it held a hunt.
+  // Whether the folder already held a hunt.
   bool resumed() const { return resumed_; }
-  // What its lock is not worth; empty: nothing.
+  // Warning if the file system has no locks; else empty.
   const std::string& lock_warning() const { return lock_.warning(); }
 
-  // On the disk when it returns. A finding that is there already is not written again. One that
-  // could not be written is tried again with the next, and before progress is written.
+  // Appends the finding and syncs it, unless it is already recorded. A failed write is retried with
+  // the next finding and before the next line of progress.
   absl::Status Add(const RecordedFinding& finding);
-  // Writes a line of progress, which is due two seconds after the last one. Never before the
-  // findings that it counts: their runs would not be made again.
+  // Update() writes a line of progress; one is due every two seconds. It writes pending findings
+  // first, because a resumed hunt does not repeat the runs that the line counts.
   bool IsUpdateDue() const;
   absl::Status Update(const HuntState& state);
 
-  // Where a report's files are made before it is known to which group they belong.
+  // The folder for a report's files until the report's group is known.
   std::string DraftOf(std::uint64_t run) const;
-  // Moves the report's files to its group, unless that has a shorter report. `report` then names
-  // the files where they are. `kind` is the signature of its violation. `replay_command` makes its
-  // run again, wherever the program lies.
+  // Moves the report's files to its group's folder, unless the group has a shorter report, and
+  // updates the paths in `report`. `kind` is the signature of the violation. `replay_command`
+  // replays the run and must not depend on the program's path.
   absl::StatusOr<RecordedGroup> KeepStory(FindingReport& report, const std::string& kind,
                                           const std::string& replay_command);
-  // Takes away drafts that were not kept. A group that was being replaced comes back.
+  // Removes leftover drafts. Restores a group whose replacement was interrupted.
   void ClearDrafts() const;
 
  private:
   HuntFolder() = default;
   absl::Status Begin(const HuntDescription& hunt, const Options& options);
-  // An error where the folder's hunt is not this one.
+  // Fails if the folder holds a different hunt. Records a new build in hunt.json if any_build.
   absl::Status Compare(const HuntDescription& hunt, const Options& options) const;
   absl::Status TakeTornLinesAway();
   absl::Status WriteFindings();
@@ -78,9 +77,9 @@ class HuntFolder {
   std::set<std::pair<std::uint64_t, std::string>> known_;  // findings, by run and invariant
   std::string unwritten_;                                  // lines for findings.jsonl
   std::map<std::string, RecordedGroup> groups_;            // by id
-  // Lines of progress.jsonl; the older, the farther apart.
+  // The lines of progress.jsonl. Older lines are thinned out.
   std::vector<std::string> lines_;
-  std::size_t written_ = 0;  // of these
+  std::size_t written_ = 0;  // how many of lines_ are in the file
   std::optional<std::chrono::steady_clock::time_point> updated_;
 };
 

@@ -61,7 +61,7 @@ Json StruckOf(const std::vector<NamedTally>& struck) {
   return {{"statuses", table.statuses}, {"rows", std::move(rows)}};
 }
 
-// What a page in `folder` calls a file that lies elsewhere; "" where there is no such file.
+// The path of `file` relative to `folder`; "" if the file does not exist.
 std::string AddressOf(const std::string& file, const std::string& folder) {
   std::error_code error;
   if (!fs::exists(file, error)) return "";
@@ -69,7 +69,7 @@ std::string AddressOf(const std::string& file, const std::string& folder) {
   return error ? "" : address.generic_string();
 }
 
-// The text of a file of the group; "" where it has none.
+// The text of the group's file `name`; "" if it is missing.
 std::string TextOf(const MergedGroup& group, const std::string& name) {
   if (group.folder.empty()) return "";
   auto text = ReadFile(group.folder + "/" + name);

@@ -1,4 +1,4 @@
-// The page of a hunt: what it found, reached, and how far it is.
+// The HTML page of a hunt: its findings, coverage and progress.
 #ifndef STAMPEDE_HUNT_HUNT_PAGE_H_
 #define STAMPEDE_HUNT_HUNT_PAGE_H_
 
@@ -11,11 +11,10 @@
 
 namespace stampede {
 
-// The lines of progress of the hunt in that folder, as far as they can be read.
+// The readable lines of progress of the hunt in `folder`.
 std::vector<HuntState> ReadProgress(const std::string& folder);
 
-// The whole page. `page_folder` is where it will lie: the pages of its groups are linked from
-// there.
+// Returns the page. Links to the groups' pages are relative to `page_folder`, the page's folder.
 std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& progress,
                      const std::string& title, const std::string& page_folder);
 

@@ -83,7 +83,7 @@ void HuntRecorder::End(const HuntPlan& plan, HuntResult& result) {
       if (each.nondeterminism.has_value()) nondeterministic[each.run] = *each.nondeterminism;
     }
   }
-  // What was found again, after a kill, counts once.
+  // A run that was found again after a kill counts once.
   for (Finding& finding : result.findings) findings[finding.run] = std::move(finding);
   for (Nondeterminism& found : result.nondeterministic) {
     nondeterministic[found.run] = std::move(found);

@@ -1,4 +1,4 @@
-// Keeps what a hunt comes to, over all its lives, and writes it to the hunt's folder.
+// Accumulates a hunt's results across resumes and writes them to the hunt's folder.
 #ifndef STAMPEDE_HUNT_HUNT_RECORDER_H_
 #define STAMPEDE_HUNT_HUNT_RECORDER_H_
 
@@ -17,15 +17,14 @@
 
 namespace stampede {
 
-// Hears of a hunt while it goes on. What it could not write is said at its end, and does not hold
-// up the hunt.
+// Receives a hunt's findings and progress. A write error does not stop the hunt; see unwritten().
 class HuntRecorder {
  public:
   // `folder` may be null: then nothing is written. `replay_command` makes a run again.
   HuntRecorder(HuntFolder* folder, const AnyProtocol& protocol,
                std::function<std::string(std::uint64_t run_seed)> replay_command);
 
-  // What must come up in the whole hunt, and the faults that its runs may have: see demands.h.
+  // Sets the marks and faults that the whole hunt must reach, and its possible faults (demands.h).
   void Demand(std::vector<std::string> required, std::vector<std::string> possible_faults) {
     required_ = std::move(required);
     possible_faults_ = std::move(possible_faults);
@@ -35,11 +34,11 @@ class HuntRecorder {
   void OnNondeterminism(const Nondeterminism& found);
   void OnProgress(const HuntProgress& now);
 
-  // The hunt `plan` has come to an end: adds what earlier lives came to, as if there had been one.
-  // Writes the last line of progress.
+  // Call when the hunt has ended. Adds the results from before a resume to `result`, as if the hunt
+  // had never stopped. Writes the last line of progress.
   void End(const HuntPlan& plan, HuntResult& result);
 
-  // After End(): all lives together.
+  // After End(): the state of the whole hunt, across resumes.
   const HuntState& state() const { return state_; }
   // The first file that could not be written, and why.
   const absl::Status& unwritten() const { return unwritten_; }
@@ -47,7 +46,7 @@ class HuntRecorder {
  private:
   void Note(const absl::Status& status);
   void Grow(std::uint64_t runs, std::uint64_t covered);
-  // Of all lives, where this one has come to `totals`.
+  // The state from before the resume, plus the given results of this process.
   HuntState StateAt(const RunTotals& totals, const RunRanges& made, std::uint64_t findings,
                     const Repetitions& repetitions, std::chrono::duration<double> core_time);
 

@@ -26,7 +26,7 @@ absl::StatusOr<HuntDescription> ReadDescription(const std::string& file) {
   const auto json = internal::ReadJsonFile(file);
   if (!json.ok()) return json.status();
   HuntDescription hunt;
-  // First, since a later version has other keys.
+  // Check the version first, since a later version has other keys.
   if (json->is_object() && json->contains("version")) {
     const auto status = FromJson((*json)["version"], hunt.version, "/version");
     if (!status.ok()) return internal::InFile(file, status);
@@ -46,8 +46,8 @@ absl::StatusOr<HuntDescription> ReadDescription(const std::string& file) {
   return hunt;
 }
 
-// The latest whole line of the file, read from its end: those of ten thousand shards are read for a
-// merge. "" where there is none. An error where it is longer than any hunt writes.
+// The file's last complete line, or "". Fails if the line is longer than 64 MiB. Reads from the end
+// of the file, because a merge may do this for ten thousand shards.
 absl::StatusOr<std::string> LatestLine(const std::string& file) {
   constexpr std::streamoff kLongest = std::streamoff{1} << 26;
   errno = 0;
@@ -95,7 +95,7 @@ absl::StatusOr<RecordedFinding> ReadFinding(std::string_view line) {
   return finding;
 }
 
-// Whether the hunt can have made the run: its number, its seed, and the options of its command.
+// Whether the finding's run number, run seed and replay options fit this hunt.
 bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   const RunRange part = hunt.part();
   if (finding.run < part.from || finding.run >= part.to) return false;
@@ -104,13 +104,13 @@ bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
     return false;
   const std::string seed = " replay " + std::to_string(finding.run_seed);
   const std::size_t at = finding.replay_command.find(seed);
-  if (at == std::string::npos) return true;  // another program's
+  if (at == std::string::npos) return true;  // the command is another program's
   const std::string options = finding.replay_command.substr(at + seed.size());
   const std::string expected = hunt.options.empty() ? "" : " " + hunt.options;
   return options == expected || options == " --protocol " + hunt.protocol + expected;
 }
 
-// The findings by run, each run once. What is wrong with the file goes to `damage`, once.
+// The findings, sorted by run, each run once. Adds each kind of problem to `damage` once.
 std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDescription& hunt,
                                           const HuntState& state,
                                           std::vector<std::string>& damage) {
@@ -140,8 +140,8 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
     damage.push_back(file + ": " + std::to_string(foreign) + " of its " + std::to_string(read) +
                      " findings are of another hunt than " + kHuntFile);
   }
-  // A finding is written before progress counts it. Older folders have only the number of findings,
-  // in which a run that was made again after a kill counts twice until the hunt ends.
+  // A finding is written before the progress counts it. Older folders lack `recorded` and have only
+  // `findings`, which counts a run repeated after a kill twice until the hunt ends.
   const std::uint64_t known = !state.hunt.empty() ? state.recorded
                               : state.ended       ? state.findings
                                                   : std::min<std::uint64_t>(state.findings, 1);
@@ -155,7 +155,7 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
   return findings;
 }
 
-// What a group's folder says of it; nothing where that is none of a group.
+// Reads a group's folder. Returns nullopt if the folder is not a group's.
 absl::StatusOr<std::optional<RecordedGroup>> ReadGroup(const std::string& folder) {
   const std::string file = folder + "/" + kGroupFile;
   std::error_code error;
@@ -167,12 +167,12 @@ absl::StatusOr<std::optional<RecordedGroup>> ReadGroup(const std::string& folder
     return absl::InvalidArgumentError(file + ": it is missing beside the story of its group");
   }
   auto group = internal::ReadValueFile<RecordedGroup>(file);
-  // What it is called is where it lies: the file names no other place.
+  // Take the id from the folder's name, so that the file cannot point elsewhere.
   if (group.ok()) group->id = fs::path(folder).filename().string();
   return group;
 }
 
-// The groups by run. `failed` hears of those that cannot be read.
+// The groups, sorted by run. Calls `failed` for each group that cannot be read.
 std::vector<RecordedGroup> GroupsIn(const std::string& folder,
                                     const std::function<void(const absl::Status&)>& failed) {
   std::vector<RecordedGroup> groups;
@@ -200,14 +200,14 @@ absl::StatusOr<FindingReport> ReadReportFile(const std::string& file) {
   if (!report->outcome.violation.has_value()) {
     return absl::InvalidArgumentError(file + ": a report without a violation");
   }
-  // They lie beside it, whatever it says.
+  // Look for the files in the report's folder, whatever paths the report gives.
   for (std::string* beside : {&report->trace_file, &report->scenario_file, &report->page_file}) {
     if (!beside->empty()) *beside = fs::path(file).replace_filename(fs::path(*beside).filename());
   }
   return report;
 }
 
-// What a merge said of the folders that it read.
+// Adds the damage that a merge recorded about its input folders.
 void ReadMergedDamage(const std::string& file, std::vector<std::string>& damage) {
   const auto json = internal::ReadJsonFile(file);
   std::vector<std::string> before;
@@ -321,8 +321,8 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
   const auto damaged = [&contents](const absl::Status& status) {
     contents.damage.emplace_back(status.message());
   };
-  // In this order: a hunt that goes on writes a finding before its group, and before progress
-  // counts it.
+  // Read the findings last: a running hunt writes a finding before its group and before the
+  // progress that counts it.
   const std::string progress = path + "/" + kProgressFile;
   auto state = ReadState(progress);
   if (state.ok()) {

@@ -1,4 +1,4 @@
-// The files of a hunt's folder as they are read, also while they are written.
+// Reads the files of a hunt's folder, even while a hunt writes them.
 #ifndef STAMPEDE_HUNT_HUNT_RECORDS_H_
 #define STAMPEDE_HUNT_HUNT_RECORDS_H_
 
@@ -19,11 +19,11 @@
 
 namespace stampede {
 
-// A line of findings.jsonl. Of several lines about one run the last counts.
+// A line of findings.jsonl. If several lines describe the same run, the last one counts.
 struct RecordedFinding {
   std::uint64_t run = 0;
   std::uint64_t run_seed = 0;
-  std::string invariant;  // "determinism" where there is no outcome
+  std::string invariant;  // "determinism" if there is no outcome
   std::string signature;  // of the violation alone
   std::string summary;
   std::string replay_command;
@@ -35,39 +35,39 @@ struct RecordedFinding {
 RecordedFinding Record(const Finding& finding, std::string replay_command);
 RecordedFinding Record(const Nondeterminism& found, std::string replay_command);
 
-// What groups/ID/group.json says of a group (see Finding). The report of its shortest finding
-// stands beside it.
+// The contents of groups/ID/group.json (for groups, see Finding). The same folder holds the report
+// of the group's shortest finding.
 struct RecordedGroup {
   std::string id;
   std::string signature;
   bool provisional = false;  // the signature is that of the violation alone
   std::string invariant;
   std::string summary;
-  std::uint64_t run = 0;  // of that finding
+  std::uint64_t run = 0;  // the run of the shortest finding
   std::uint64_t run_seed = 0;
-  std::uint64_t actions = 0;  // of its shrunk scenario; 0: there is none
+  std::uint64_t actions = 0;  // steps in the shrunk scenario; 0: there is none
   std::string replay_command;
   std::vector<std::string> kinds;        // the signatures of its violations
-  std::vector<std::uint64_t> runs_told;  // whose reports were finished, and belong to it
+  std::vector<std::uint64_t> runs_told;  // the group's runs whose reports were completed
   STAMPEDE_FIELDS(RecordedGroup, id, signature, provisional, invariant, summary, run, run_seed,
                   actions, replay_command, kinds, runs_told)
 };
 std::string GroupId(const std::string& signature);
 
-// Whether a's report is the one to keep: it is shorter, or as short and of a lower run.
+// Whether a's report is preferred: it is shorter, or equally short with a lower run number.
 bool IsShorter(const RecordedGroup& a, const RecordedGroup& b);
 
-// A folder as it can be read, also while it is written.
+// The readable contents of a hunt's folder.
 struct HuntFolderContents {
   std::string path;
   HuntDescription hunt;
   HuntState state;
   std::vector<RecordedFinding> findings;  // by run, each run once
   std::vector<RecordedGroup> groups;      // by run
-  // The groups with their reports, where those could be read.
+  // The groups whose reports could be read, with those reports.
   std::vector<std::pair<RecordedGroup, FindingReport>> stories;
-  // What is missing: a file that cannot be read, or that does not fit to the others, as after an
-  // incomplete copy. The rest is here.
+  // Messages about files that are unreadable or inconsistent with the others, as after an
+  // incomplete copy. The other fields hold the rest.
   std::vector<std::string> damage;
 };
 
@@ -83,27 +83,26 @@ inline constexpr const char* kGroupFile = "group.json";
 inline constexpr const char* kStoryName = "story";
 inline constexpr const char* kReportFile = "report.json";
 
-// Whether there is a hunt in the folder, and one that was merged of others.
+// Whether the folder holds a hunt; whether a merge made the folder.
 bool HoldsHunt(const std::string& path);
 bool IsMerged(const std::string& path);
-// Whether there is any file of a hunt in the folder, or it cannot be looked at.
+// Whether the folder has any file of a hunt, or cannot be listed.
 bool MayHoldHunt(const std::string& path);
 
-// An error where a file of the hunt is a link, or no file. Nothing of a folder is read, locked or
-// written before: it may come from anywhere.
+// Fails if a file of the hunt is a link or a special file. Call this before reading, locking or
+// writing anything in the folder, which may come from an untrusted source.
 absl::Status CheckHuntFolder(const std::string& path);
 
-// Tells which hunt a line of progress belongs to.
+// The id that ties a line of progress to its hunt.
 std::string HuntId(const HuntDescription& hunt, bool merged);
 
-// The lines of a file's text that were written as a whole.
+// The non-empty lines of `text` that end in a newline.
 std::vector<std::string_view> WholeLines(std::string_view text);
-// Of a folder `groups`, by run; none where there is no such folder.
+// Reads the groups in a `groups` folder, sorted by run. A missing folder has none.
 absl::StatusOr<std::vector<RecordedGroup>> ReadGroups(const std::string& folder);
 
-// What was written as a whole; a line that was cut off by a kill is passed over. An error where
-// that is no hunt's folder, of a later version, or holds links. Stories are read only where they
-// are asked for.
+// Reads a hunt's folder, skipping a last line that a kill cut off. Fails if the folder holds no
+// hunt, has a later format version, or contains links. Reads reports only if `with_stories`.
 absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path,
                                                   bool with_stories = false);
 

@@ -23,7 +23,7 @@ template <class Named>
 void AddTo(std::vector<Named>& sums, const std::vector<Named>& others) {
   for (std::size_t i = 0; i < others.size(); ++i) {
     const Named& other = others[i];
-    // Lists of one protocol have the same order, but for names that did not come up.
+    // Lists of the same protocol have the same order, but may omit names that did not occur.
     auto place = i < sums.size() && sums[i].name == other.name
                      ? sums.begin() + static_cast<std::ptrdiff_t>(i)
                      : std::find_if(sums.begin(), sums.end(),
@@ -36,14 +36,14 @@ void AddTo(std::vector<Named>& sums, const std::vector<Named>& others) {
   }
 }
 
-// The sums by number, where `named` has them by name.
+// Sets `tally` to the entry of `named` with this name, if there is one.
 void Find(const std::vector<NamedTally>& named, std::string_view name, Tally& tally) {
   const auto place = std::find_if(named.begin(), named.end(),
                                   [name](const NamedTally& each) { return each.name == name; });
   if (place != named.end()) tally = place->tally;
 }
 
-// What older versions did not write may be missing.
+// Keys that older versions did not write may be missing.
 enum class May : std::uint8_t { kNotBeMissing, kBeMissing };
 template <class Named>
 absl::Status ReadTallies(const Json& json, const char* key, std::vector<Named>& tallies,
@@ -62,7 +62,7 @@ absl::Status ReadTallies(const Json& json, const char* key, std::vector<Named>& 
   return absl::OkStatus();
 }
 
-// The fields of a state that are read as they are, by name.
+// Calls f(key, field) for each field that needs no special conversion to or from JSON.
 template <class State, class F>
 void ForEachField(State& state, const F& f) {
   f("time", state.time);

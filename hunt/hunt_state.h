@@ -1,4 +1,4 @@
-// How far a hunt is, as a file says it: a line of progress.jsonl in a hunt's folder.
+// The progress of a hunt, as stored in a line of progress.jsonl.
 #ifndef STAMPEDE_HUNT_HUNT_STATE_H_
 #define STAMPEDE_HUNT_HUNT_STATE_H_
 
@@ -17,7 +17,7 @@
 
 namespace stampede {
 
-// RunTotals whose numbers have names: sums of hunts of any protocol.
+// RunTotals with tallies keyed by name, so that they can be summed without knowing the protocol.
 struct NamedCounts {
   std::uint64_t runs = 0;
   std::uint64_t events = 0;
@@ -33,41 +33,41 @@ struct NamedCounts {
   void Add(const NamedCounts& other);
 };
 NamedCounts CountsOf(const RunTotals& totals, const AnyProtocol& protocol);
-// The other way. Names that the protocol does not have (any more) are passed over.
+// The inverse of CountsOf(). Skips names that the protocol does not have.
 RunTotals TotalsOf(const NamedCounts& counts, const AnyProtocol& protocol);
 
-// How many of a protocol's kinds of faults, marks, message types and changes of status came up.
+// How many kinds of faults, marks, message types and changes of status occurred.
 std::uint64_t CoveredBy(const NamedTotals& named);
 std::uint64_t CoveredBy(const RunTotals& totals);
 
-// When coverage grew: after so many runs it covered so much. Both rise.
+// Pairs (runs, coverage), one for each time that coverage grew. Both values increase.
 using CoverageGrowth = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
 
-// All that a hunt had come to at a moment. Everything in it is about exactly the runs `made`.
+// A snapshot of a hunt's results. It covers exactly the runs in `made`.
 struct HuntState {
   std::string time;         // UTC, such as 2026-11-28T15:04:05Z
-  double seconds = 0;       // that it has hunted, in all its lives
-  double core_seconds = 0;  // of processor time that this took
+  double seconds = 0;       // real time, summed over all resumes
+  double core_seconds = 0;  // processor time, summed likewise
   RunRanges made;
   NamedCounts counts;
   std::uint64_t findings = 0;
-  // Of the folder that it is written to, see HuntId(); and lines in its findings.jsonl by then.
+  // The HuntId() of the folder, and the number of lines in its findings.jsonl at that time.
   std::string hunt;
   std::uint64_t recorded = 0;
   std::uint64_t repeated_runs = 0;
   std::uint64_t repeated_in_second_process = 0;
   double repetition_seconds = 0;
   CoverageGrowth growth;
-  std::vector<UnfinishedRun> unfinished;  // none of `made`
-  // Names of marks and faults that must come up in the whole hunt; see demands.h.
+  std::vector<UnfinishedRun> unfinished;  // not in `made`
+  // The marks and faults that must occur in the whole hunt; see demands.h.
   std::vector<std::string> required;
-  std::vector<std::string> possible_faults;  // kinds that its runs may have
-  bool ended = false;                        // by itself, or as it was told
+  std::vector<std::string> possible_faults;  // the kinds of faults that the runs may have
+  bool ended = false;                        // the hunt finished or was interrupted
 };
 nlohmann::ordered_json StateToJson(const HuntState& state);
 absl::StatusOr<HuntState> StateFromJson(const nlohmann::ordered_json& json);
 
-// Now, as HuntState::time has it.
+// The current time in the format of HuntState::time.
 std::string UtcNow();
 
 }  // namespace stampede

@@ -12,8 +12,7 @@
 namespace stampede {
 namespace {
 
-// Between the fault and the status in the name of a pair of them, and what stands there for a
-// replica that leads, whatever its status.
+// The separator in names such as "crash in normal", and the pseudo-status of any leader.
 constexpr std::string_view kStruckIn = " in ";
 constexpr std::string_view kStruckLeading = "any, leading";
 
@@ -62,7 +61,7 @@ StruckTable TableOf(const std::vector<NamedTally>& struck) {
     const std::size_t status = std::min(in + kStruckIn.size(), each.name.size());
     pairs.emplace_back(each.name.substr(0, in), each.name.substr(status));
   }
-  // Folders that are united may differ in whether a replica ever led.
+  // Merged folders may differ in whether they have the leaders' column. Put that column last.
   const auto add_status = [&table](const std::string& status) {
     const auto end = table.statuses.end();
     if (std::find(table.statuses.begin(), end, status) == end) table.statuses.push_back(status);

@@ -1,4 +1,4 @@
-// What a hunt comes to, with names for its numbers.
+// The totals of a hunt with named tallies, and their JSON form.
 #ifndef STAMPEDE_HUNT_HUNT_SUMMARY_H_
 #define STAMPEDE_HUNT_HUNT_SUMMARY_H_
 
@@ -28,14 +28,14 @@ struct NamedMeasure {
   STAMPEDE_FIELDS(NamedMeasure, name, measure)
 };
 
-// The tallies of RunTotals by name, those that are zero included.
+// The tallies of RunTotals by name, including those that are zero.
 struct NamedTotals {
   std::vector<NamedTally> faults;
   std::vector<NamedTally> marks;
   std::vector<NamedMeasure> measures;   // of the marks that are noted with a number
   std::vector<NamedTally> received;     // by message type
   std::vector<NamedTally> transitions;  // "from -> to", only those that occurred
-  std::vector<NamedTally> struck;       // "crash in normal"; replicas that lead only where one did
+  std::vector<NamedTally> struck;       // "crash in normal"; has leaders only if a fault hit one
   STAMPEDE_FIELDS(NamedTotals, faults, marks, measures, received, transitions, struck)
 };
 NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& protocol);
@@ -43,8 +43,8 @@ NamedTotals NameTotals(const RunTotals& totals, const AnyProtocol& protocol);
 std::string TransitionName(const std::vector<std::string_view>& statuses, std::size_t index);
 // The pair of fault and status whose tally is at `index` in RunTotals::struck.
 std::string StruckName(const std::vector<std::string_view>& statuses, std::size_t index);
-// NamedTotals::struck as a table. The last column may be of replicas that led, whatever their
-// status. Without rows where the protocol has no statuses.
+// NamedTotals::struck as a table. The last column may count leaders, whatever their status. The
+// table has no rows if the protocol has no statuses.
 struct StruckTable {
   struct Row {
     std::string fault;
@@ -57,8 +57,8 @@ StruckTable TableOf(const std::vector<NamedTally>& struck);
 nlohmann::ordered_json NamedToJson(const std::vector<NamedTally>& tallies);
 nlohmann::ordered_json NamedToJson(const std::vector<NamedMeasure>& measures);
 
-// `elapsed` is real time, `difference` that of the first run that came out differently when it was
-// repeated, where it could be located.
+// `elapsed` is real time. `difference` shows where the first nondeterministic run differed from its
+// repetition, if that could be located.
 nlohmann::ordered_json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
                                   std::chrono::duration<double> elapsed,
                                   const AnyProtocol& protocol,

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kReplacement = "\xEF\xBF\xBD";  // U+FFFD
 
-// The letter at the beginning of a text, and its bytes; no bytes where they are not UTF-8.
+// The first code point of a text and its size in bytes. The size is 0 for invalid UTF-8.
 struct Letter {
   char32_t code = 0;
   std::size_t size = 0;
@@ -35,7 +35,7 @@ Letter FirstLetter(std::string_view text) {
   return {code, size};
 }
 
-// Whether XML 1.0 can carry it ("Extensible Markup Language (XML) 1.0", production Char).
+// Whether to keep the code point in XML ("Extensible Markup Language (XML) 1.0", production Char).
 bool IsXml(char32_t code) {
   if (code < 0x20) return code == '\t' || code == '\n';
   return code != 0x7F && code != 0xFFFE && code != 0xFFFF;

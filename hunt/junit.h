@@ -13,16 +13,16 @@ struct JunitCase {
   std::string group;  // the class name
   std::string name;
   double seconds = 0;
-  std::string failure = {};               // one sentence; empty: it passed
+  std::string failure = {};               // one sentence; empty if the case passed
   std::vector<std::string> details = {};  // of the failure
-  std::string skipped = {};               // it neither passed nor failed, and why
+  std::string skipped = {};               // why the case was skipped; empty if it was not
 };
 
-// Well-formed whatever the texts hold: what XML cannot carry is shown as U+FFFD. Of several cases
-// of one name in a group, all but the first get a number: GitLab shows only the first.
+// Always writes well-formed XML: invalid characters become U+FFFD. Cases with the same name in a
+// group get a number from the second on, because GitLab would show only the first.
 void WriteJunit(std::string_view suite, const std::vector<JunitCase>& cases, std::ostream& out);
 
-// The text as it may stand in an element or an attribute.
+// Escapes `text` for an element or an attribute.
 std::string XmlText(std::string_view text);
 
 }  // namespace stampede

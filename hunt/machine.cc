@@ -8,7 +8,7 @@
 namespace stampede {
 
 std::string ProcessorIn(std::string_view cpuinfo) {
-  // What kernels of different architectures call it.
+  // The key depends on the architecture.
   for (const std::string_view key : {"model name", "Model", "cpu model", "uarch"}) {
     for (std::size_t begin = 0; begin < cpuinfo.size();) {
       const std::size_t end = std::min(cpuinfo.find('\n', begin), cpuinfo.size());

@@ -1,4 +1,4 @@
-// What a measurement was made on, for those who compare it with another.
+// Describes the machine and the build of a measurement, so that measurements can be compared.
 #ifndef STAMPEDE_HUNT_MACHINE_H_
 #define STAMPEDE_HUNT_MACHINE_H_
 
@@ -11,8 +11,8 @@
 namespace stampede {
 
 struct MachineInfo {
-  std::string processor;    // its model; "unknown" where the system does not say
-  std::uint64_t cores = 0;  // that this process may use
+  std::string processor;    // the model; "unknown" if the system does not report it
+  std::uint64_t cores = 0;  // the cores that this process may use
   STAMPEDE_FIELDS(MachineInfo, processor, cores)
 };
 MachineInfo ThisMachine();
@@ -26,7 +26,7 @@ struct BuildInfo {
 };
 BuildInfo ThisBuild();
 
-// The model in the text of /proc/cpuinfo; "unknown" where it has none.
+// The processor model in the text of /proc/cpuinfo; "unknown" if there is none.
 std::string ProcessorIn(std::string_view cpuinfo);
 
 // "AMD EPYC 7763, 2 cores"; "gcc 12.2.0, optimized".

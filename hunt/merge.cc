@@ -35,11 +35,10 @@ void FindBelow(const std::string& path, int levels, std::vector<std::string>& fo
   }
 }
 
-// Where a merge is made, inside the folder that it is for: whatever ends it, the next one clears
-// it.
+// The draft folder of a merge, inside the output folder. The next merge clears any leftovers.
 constexpr const char* kMerging = ".merging";
 
-// Without syncing it: one sync for all files costs less than one for each of ten thousand groups.
+// Does not sync: one sync for all files is cheaper than one for each of ten thousand groups.
 absl::Status WriteUnsynced(const std::string& file, const std::string& text) {
   errno = 0;
   std::ofstream out(file, std::ios::binary);
@@ -80,14 +79,14 @@ absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
     std::error_code error;
     fs::create_directories(place, error);
     if (!group.folder.empty()) {
-      fs::copy(group.folder, place, error);  // its files; folders in it are none of ours
+      fs::copy(group.folder, place, error);  // files only; subfolders are not ours
       if (error) {
-        // It is being replaced by a shorter one, perhaps: the next merge has it.
+        // A hunt may be replacing the report with a shorter one. The next merge will copy it.
         fs::remove_all(place, error);
         continue;
       }
     }
-    fs::remove(place + "/" + kGroupFile, error);  // the copy may be read-only, as what it is of
+    fs::remove(place + "/" + kGroupFile, error);  // the copy is read-only if its source was
     const std::string text = JsonText(ToJson(group.group));
     if (auto status = WriteUnsynced(place + "/" + kGroupFile, text); !status.ok()) return status;
   }
@@ -149,7 +148,7 @@ absl::StatusOr<std::vector<std::string>> FindHunts(const std::vector<std::string
       return absl::NotFoundError(path + ": there is no hunt in it, nor in a folder below it");
     }
   }
-  // The same folder by two names is one.
+  // Count a folder once even if two paths lead to it.
   std::set<std::string> seen;
   std::erase_if(found, [&seen](const std::string& path) {
     std::error_code error;
@@ -164,7 +163,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
     merged_.hunt = contents.hunt;
     first_folder_ = contents.path;
   } else {
-    // Each may be another part of the whole.
+    // Folders may cover different runs of the hunt, so ignore these fields.
     HuntDescription there = contents.hunt;
     there.runs = merged_.hunt.runs;
     there.shard = merged_.hunt.shard;
@@ -189,7 +188,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   HuntState& sum = merged_.state;
   merged_.ended += state.ended ? 1 : 0;
   if (!state.ended) merged_.not_ended.emplace_back(contents.path, state.time);
-  // What of it was there already.
+  // The intersection of this folder's runs with the runs merged so far.
   merged_.made_twice.Add(state.made.Without(state.made.Without(sum.made)));
   sum.made.Add(state.made);
   sum.counts.Add(state.counts);
@@ -313,11 +312,11 @@ absl::Status WriteMerged(const MergedHunt& merged, const std::string& path,
   if (status.ok()) status = internal::MakeFolder(draft);
   if (status.ok()) status = lock.Take(draft);
   if (!status.ok()) return status;
-  fs::remove_all(draft + "/" + kGroupsFolder, error);  // of one that was killed
+  fs::remove_all(draft + "/" + kGroupsFolder, error);  // left by a killed merge
   status = WriteDraft(merged, draft, stop);
   if (status.ok()) status = PutInPlace(merged, draft, path);
   fs::remove_all(draft, error);
-  if (!there) rmdir(path.c_str());  // where nothing was merged
+  if (!there) rmdir(path.c_str());  // succeeds only if nothing was merged
   return status;
 }
 

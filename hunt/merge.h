@@ -1,4 +1,4 @@
-// The folders of a hunt's shards as one hunt.
+// Merges the folders of a hunt's shards into one hunt.
 #ifndef STAMPEDE_HUNT_MERGE_H_
 #define STAMPEDE_HUNT_MERGE_H_
 
@@ -17,9 +17,9 @@
 namespace stampede {
 
 struct MergedGroup {
-  RecordedGroup group;      // with the shortest report
-  std::string folder;       // where that report lies; empty: there is none (yet)
-  std::uint64_t count = 0;  // findings
+  RecordedGroup group;      // the record with the shortest report
+  std::string folder;       // the folder of that report; empty if there is none yet
+  std::uint64_t count = 0;  // the number of findings
 };
 
 struct MergedHunt {
@@ -27,26 +27,26 @@ struct MergedHunt {
   HuntState state;                        // sums; `seconds` of the longest shard
   std::vector<RecordedFinding> findings;  // by run, each once
   std::vector<MergedGroup> groups;        // by run
-  RunRanges not_covered;                  // of a hunt that has an end
-  RunRanges made_twice;                   // by several folders: they count twice in sums
+  RunRanges not_covered;                  // runs not made; only for a hunt with an end
+  RunRanges made_twice;                   // runs in several folders; they count twice in sums
   std::vector<std::string> unread;        // folders that could not be read, and why
-  std::vector<std::string> damaged;       // files that are missing in those that were
-  std::vector<std::string> builds;        // that made the runs
+  std::vector<std::string> damaged;       // missing or damaged files in the other folders
+  std::vector<std::string> builds;        // the builds that made the runs
   std::uint64_t folders = 0;
-  std::uint64_t ended = 0;  // of these
-  // The others are being written, or were killed: with the time of their latest line of progress.
+  std::uint64_t ended = 0;  // folders whose hunt has ended
+  // Folders whose hunt still runs or was killed, each with the time of its last line of progress.
   std::vector<std::pair<std::string, std::string>> not_ended;
 };
 
-// The folders of hunts that `paths` name: each itself, or those below it, two levels deep at most.
-// Merged ones below a path are passed over. Those that hold a part of a hunt, or cannot be looked
-// at, are among them. An error where a path has none.
+// Finds the hunt folders in `paths`: each path itself, or folders at most two levels below it.
+// Skips merged folders below a path. Includes incomplete and unreadable folders. Fails if a path
+// has no hunt folder.
 absl::StatusOr<std::vector<std::string>> FindHunts(const std::vector<std::string>& paths);
 
-// Unites hunts one after the other.
+// Merges hunts one at a time.
 class HuntMerger {
  public:
-  // An error where it is a part of another hunt.
+  // Fails if `contents` belong to another hunt.
   absl::Status Add(HuntFolderContents contents);
   void AddUnread(std::string why) { merged_.unread.push_back(std::move(why)); }
   // REQUIRES: something was added.
@@ -60,18 +60,18 @@ class HuntMerger {
   std::vector<RunRange> wholes_;
   std::map<std::pair<std::uint64_t, bool>, RecordedFinding> findings_;
   std::map<std::string, MergedGroup> groups_;  // by id
-  // Ids, by the signature of the violation and by run.
+  // Group ids, by the signature of the violation and by run.
   std::map<std::string, std::string> group_of_signature_;
   std::map<std::uint64_t, std::string> group_of_run_;
 };
 
-// Reads and unites them. `unread` names the folders that cannot be read; an error where none can.
+// Reads and merges the folders. Lists unreadable folders in `unread`; fails if none is readable.
 absl::StatusOr<MergedHunt> MergeHunts(const std::vector<std::string>& folders);
 
-// Writes the merged hunt as a folder of its own, with the reports of its groups. What an earlier
-// merge wrote there is replaced, other files stay; a folder that holds something else is an error.
-// It is made beside what was there: a merge that fails or is stopped leaves that, and nothing of
-// its own.
+// Writes the merged hunt and the reports of its groups to the folder `path`. Replaces the files of
+// an earlier merge and keeps other files. Fails if the folder is neither empty nor an earlier
+// merge. The files are first written to a draft folder, so a merge that fails or is stopped leaves
+// the old contents and none of its own.
 absl::Status WriteMerged(const MergedHunt& merged, const std::string& path,
                          const std::atomic<bool>* stop = nullptr);
 

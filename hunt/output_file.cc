@@ -13,7 +13,7 @@
 
 namespace stampede {
 
-// Collects what is written, and gives it to the file: compressed where the file's name says so.
+// Buffers the output and writes it to the file, compressed if the file's name asks for that.
 class OutputFile::Buffer : public std::streambuf {
  public:
   explicit Buffer(const std::string& path) : status_(file_.Open(path)) {
@@ -22,7 +22,7 @@ class OutputFile::Buffer : public std::streambuf {
     setp(text_.data(), text_.data() + text_.size());
   }
 
-  // Of the first failure.
+  // The first error.
   const absl::Status& status() const { return status_; }
   absl::Status Commit() {
     Write();
@@ -41,7 +41,7 @@ class OutputFile::Buffer : public std::streambuf {
     if (traits_type::eq_int_type(letter, traits_type::eof())) return traits_type::not_eof(letter);
     return sputc(traits_type::to_char_type(letter));
   }
-  // The compressor keeps text back until it can make little of it: that stays so.
+  // Does not flush the compressor, which holds text back to compress it better.
   int sync() override { return Write() ? 0 : -1; }
 
  private:
@@ -70,7 +70,7 @@ OutputFile::~OutputFile() {
 }
 
 absl::Status OutputFile::Open(const std::string& path) {
-  // The folder of a file that the user names is there, or its name is mistyped.
+  // Do not create a missing folder: the user has probably mistyped the path.
   const std::filesystem::path folder = std::filesystem::path(path).parent_path();
   std::error_code error;
   if (!folder.empty() && !std::filesystem::exists(folder, error)) {

@@ -1,4 +1,4 @@
-// A file that is written while what it holds comes to be, such as a trace.
+// A file that is written as a stream, such as a trace.
 #ifndef STAMPEDE_HUNT_OUTPUT_FILE_H_
 #define STAMPEDE_HUNT_OUTPUT_FILE_H_
 
@@ -11,11 +11,11 @@
 
 namespace stampede {
 
-// Compressed where its name ends in .gz or .zst. The name stands for what it stood for before until
-// the file is closed, see NewFile.
+// The file is compressed if its name ends in .gz or .zst. The path keeps its old contents until
+// Close(); see NewFile.
 class OutputFile {
  public:
-  // What becomes of a file that is destroyed without Close().
+  // What happens to the file if the object is destroyed without Close().
   enum class Unclosed : std::uint8_t { kIsKept, kIsDropped };
 
   explicit OutputFile(Unclosed unclosed = Unclosed::kIsKept);
@@ -23,11 +23,11 @@ class OutputFile {
   OutputFile& operator=(const OutputFile&) = delete;
   ~OutputFile();
 
-  // An error where it cannot be written.
+  // Fails if the file cannot be written or its folder does not exist.
   absl::Status Open(const std::string& path);
   // Null until a file was opened.
   std::ostream* stream();
-  // Writes what is left. An error where any of it could not be written, with the name of the file.
+  // Flushes and commits the file. If any write failed, returns an error that names the file.
   absl::Status Close();
 
  private:

@@ -19,7 +19,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// What a child reports to its parent beside its progress: one thing at a time.
+// A message from a child to its parent, in addition to JobProgress. Each message has one item.
 struct JobNews {
   std::vector<Finding> findings = {};
   std::vector<Nondeterminism> nondeterministic = {};
@@ -59,7 +59,7 @@ class ChildJob final : public internal::HuntJob::Listener {
   internal::SharedPeer& peer_;
   const int out_;
   const ChildLimits& limits_;
-  std::pair<std::vector<std::string>, std::string> known_;  // to the parent, of the peer
+  std::pair<std::vector<std::string>, std::string> known_;  // the peer's state as last sent
 };
 
 // The parent's side of the whole hunt.
@@ -108,7 +108,7 @@ class ProcessHunt {
     std::unique_ptr<ChildProcess> child;
   };
 
-  // Its child begins with the runs of `span`.
+  // Starts the job's child, which begins with the runs of `span`.
   absl::Status Start(Job& job, const RunRange& span) {
     internal::JobProgress& progress = **job.progress;
     job.watch.emplace(progress, none_);
@@ -133,19 +133,19 @@ class ProcessHunt {
     return stop_.load() || (deadline_.has_value() && Clock::now() >= *deadline_);
   }
 
-  // Sees to all children. False when all have ended for good.
+  // Checks on all children. Returns false when all have ended and none was replaced.
   bool Attend() {
     if (!stopped_at_.has_value() && IsToEnd()) {
       shared_->stop = true;
       stopped_at_ = Clock::now();
     }
-    // Runs that are nearly done may end by themselves.
+    // Give runs that are nearly done a moment to finish.
     const std::chrono::milliseconds patience(stop_.load() ? 50 : 100);
     const bool out_of_patience = stopped_at_.has_value() && Clock::now() - *stopped_at_ > patience;
     bool some = false;
     for (Job& job : jobs_) {
       if (job.child == nullptr) continue;
-      // In this order: findings of the runs that are counted have been read.
+      // Read the progress before the output, so that the findings of all counted runs are read.
       job.watch->Read(result_.made);
       const bool goes_on = job.child->Watch();
       for (const std::string& line : job.child->TakeLines()) Hear(line);
@@ -180,8 +180,8 @@ class ProcessHunt {
     }
   }
 
-  // The job's child has ended. If it died and the hunt goes on, another one takes its place.
-  // Returns whether one does.
+  // Handles the end of the job's child. If the child died and the hunt continues, starts a new
+  // child and returns true.
   bool HasNewChild(Job& job) {
     const auto child = std::move(job.child);
     job.watch->Read(result_.made);
@@ -201,9 +201,9 @@ class ProcessHunt {
     return failure_.ok();
   }
 
-  // Finds out why a child died, by making its run again, alone.
+  // Finds out why a child died by repeating its run alone in a new process.
   void AccountFor(const Death& death, const internal::JobProgress& progress) {
-    const bool in_run = progress.in_run();  // else it was repeating one of its runs
+    const bool in_run = progress.in_run();  // false: the child was repeating a run
     const std::uint64_t run = progress.run();
     const std::uint64_t seed = in_run ? plan_.SeedOf(run) : death.seed;
     // The run was made, and only its repetition is missing.
@@ -211,7 +211,7 @@ class ProcessHunt {
     const auto alone = MakeAlone(seed);
     if (!alone.ok() || alone->stopped) {
       if (death.from_outside) return AddUnfinished({run, seed, death.step, death.at});
-      // Whoever goes on from here makes the run again: it does not count as made.
+      // The run does not count as made, so a resumed hunt makes it again.
       Death unconfirmed = death;
       unconfirmed.said +=
           "\nthe hunt ended before this run was made alone: runs before it may have had a part";
@@ -254,7 +254,7 @@ class ProcessHunt {
     if (!unfinished.killed.empty()) shared_->Found(unfinished.run);
   }
 
-  // Calls `call` in a child, which is stopped when the hunt is to end.
+  // Calls `call` in a child, which is stopped when the hunt must end.
   absl::StatusOr<CallResult> Call(const std::function<std::string()>& call,
                                   std::vector<FatalStep> fatal_steps = {}) const {
     CallOptions options;
@@ -275,7 +275,7 @@ class ProcessHunt {
     return Call(make_run, std::move(fatal_steps));
   }
 
-  // The outcome of the run that died, made again without the step at which it died.
+  // The outcome of the run that died, repeated without its fatal step.
   RunOutcome OutcomeWithout(const Death& death, std::uint64_t seed) const {
     const auto again = MakeAlone(seed, {death.AsFatalStep(1)});
     if (again.ok() && !again->stopped && !again->death.has_value()) {
@@ -285,7 +285,7 @@ class ProcessHunt {
     return death.AsOutcome();
   }
 
-  // `alone` is how the same run ended its process when it was made alone, if it did.
+  // Describes a death that did not repeat. `alone` is the run's death when made alone, if any.
   std::string HowItDiffers(const Death& death, const std::optional<Death>& alone,
                            const internal::JobProgress& progress) const {
     const std::string ended = death.kind == Death::Kind::kHang ? "did not return" : death.how;
@@ -299,7 +299,7 @@ class ProcessHunt {
            "), and alone in a new one it does not; after the " + RunsBefore(progress);
   }
 
-  // Whether the runs that the job made before, in order, show it again.
+  // Says whether the death recurs when the job's latest runs are repeated in order.
   std::string RunsBefore(const internal::JobProgress& progress) const {
     constexpr std::size_t kMost = 1'024;
     const std::vector<std::uint64_t> latest_runs = progress.LatestRuns(kMost);
@@ -313,7 +313,7 @@ class ProcessHunt {
     return runs + (again->death.has_value() ? "it does again" : "it does not either");
   }
 
-  // Of this process, and of its children that have ended, since it began.
+  // Processor time used by this process and its ended children since the hunt began.
   std::chrono::duration<double> CoreTime() const {
     return internal::ProcessorTime(RUSAGE_SELF) + internal::ProcessorTime(RUSAGE_CHILDREN) -
            time_before_;
@@ -335,7 +335,7 @@ class ProcessHunt {
   const std::function<std::unique_ptr<RunWorker>()>& new_worker_;
   const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer_;
   const std::atomic<bool>& stop_;
-  const RunTotals none_;  // of no run
+  const RunTotals none_;  // the totals of zero runs
   const std::chrono::microseconds time_before_ =
       internal::ProcessorTime(RUSAGE_SELF) + internal::ProcessorTime(RUSAGE_CHILDREN);
   std::optional<Clock::time_point> deadline_;

@@ -1,4 +1,4 @@
-// A hunt in child processes: nothing that a step does ends it.
+// A hunt in child processes, which survives whatever a step does.
 #ifndef STAMPEDE_HUNT_PROCESS_HUNT_H_
 #define STAMPEDE_HUNT_PROCESS_HUNT_H_
 
@@ -14,26 +14,25 @@
 
 namespace stampede {
 
-// As Hunt(), but each job is a child process. A run whose step throws, aborts, breaks into memory
-// that is not its own, does not return or takes too much memory is a finding (crash, hang, memory),
-// once that run alone, in a new process, does it again; otherwise it is nondeterminism: what runs
-// before it left behind in the process made the difference. A run whose process is killed from
-// outside, as for want of memory, is made again alone; where that is killed, too, it is unfinished,
-// and ends the hunt as a finding does.
+// Like Hunt(), but each job is a child process. If a step throws, aborts, accesses invalid memory,
+// hangs or uses too much memory, its run is repeated alone in a new process. If it fails again in
+// the same way, it is a finding (crash, hang, memory). Otherwise it is nondeterminism: earlier runs
+// left state in the process. A run whose process is killed from outside (say, for lack of memory)
+// is also repeated alone. If killed again, it is unfinished and ends the hunt like a finding.
 //
-// `stop` and the plan's time are heard within a tenth of a second or two, inside of runs, too; the
-// runs under way then are unfinished. `new_peer` makes each child's peer, in the child; unless
-// empty. This process makes no run.
+// `stop` and the plan's time limit take effect within 0.1 to 0.2 s, even during a run. The runs in
+// progress are then unfinished. Each child calls `new_peer`, unless empty, to create its peer. This
+// process makes no runs.
 //
-// REQUIRES: this process runs no other thread. An error where the system makes no processes.
+// REQUIRES: this process runs no other thread. Fails if the system cannot create processes.
 absl::StatusOr<HuntResult> HuntInProcesses(
     const HuntPlan& plan, const ChildLimits& limits,
     const std::function<std::unique_ptr<RunWorker>()>& new_worker, const std::atomic<bool>& stop,
     const std::function<void(const HuntProgress&)>& progress, std::chrono::milliseconds interval,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer);
 
-// As Locate() (hunt/determinism.h), in a child; nothing where that ends, too, or is told to `stop`.
-// `new_peer` makes the peer there; unless empty.
+// Calls Locate() (hunt/determinism.h) in a child. Returns nullopt if the child dies or `stop`
+// returns true. The child calls `new_peer`, unless empty, to create its peer.
 std::optional<RunDifference> LocateInChild(
     const Nondeterminism& found, const SeededRuns& runs, const ChildLimits& limits,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer,

@@ -28,7 +28,7 @@ RunRanges::RunRanges(std::vector<RunRange> ranges) {
 
 void RunRanges::Add(const RunRange& range) {
   if (range.empty()) return;
-  // The first that it may touch, and the first beyond it.
+  // [first, beyond) will be the ranges that `range` overlaps or touches.
   auto first = ranges_.end();
   if (!ranges_.empty() && ranges_.back().from <= range.from) {
     if (ranges_.back().to >= range.from) --first;

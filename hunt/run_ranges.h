@@ -25,23 +25,23 @@ struct RunRange {
 // "5..9".
 std::string ShowRange(const RunRange& range);
 
-// Part `index` of `count`, from 0: parts differ by one run at most.
+// Part `index` (from 0) of `count` parts, whose sizes differ by at most one run.
 // REQUIRES: index < count.
 RunRange PartOf(const RunRange& range, std::uint64_t index, std::uint64_t count);
 
-// A set of runs as its ranges: in order, none empty, no two of them touch.
+// A set of runs, stored as sorted, non-empty ranges that do not touch each other.
 class RunRanges {
  public:
   RunRanges() = default;
   explicit RunRanges(const RunRange& range) { Add(range); }
-  // All that are in one of `ranges`. O(n log n).
+  // The union of `ranges`. O(n log n).
   explicit RunRanges(std::vector<RunRange> ranges);
 
-  // O(1) where it lies beyond the others or touches the last, else linear.
+  // O(1) if `range` begins within or after the last range; else linear.
   void Add(const RunRange& range);
   void Add(const RunRanges& other);
   bool Contains(std::uint64_t run) const;
-  // Those that `other` does not have.
+  // The runs that are not in `other`.
   RunRanges Without(const RunRanges& other) const;
 
   const std::vector<RunRange>& ranges() const { return ranges_; }
@@ -57,7 +57,7 @@ class RunRanges {
 nlohmann::ordered_json RangesToJson(const RunRanges& ranges);
 absl::StatusOr<RunRanges> RangesFromJson(const nlohmann::ordered_json& json);
 
-// "0..100, 250..300", the first `most` of them.
+// The first `most` ranges as text: "0..100, 250..300".
 std::string ShowRanges(const RunRanges& ranges, std::size_t most = 10);
 
 }  // namespace stampede

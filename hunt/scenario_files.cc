@@ -17,8 +17,7 @@
 namespace stampede {
 namespace {
 
-// The text of the file with the fields of each check, and the answers, as they came out; "" where
-// nothing changes.
+// The file's text with the actual values in its checks and answers; "" if nothing changes.
 std::string Updated(scenario::Scenario scenario, const ScenarioResult& result,
                     const Vocabulary& vocabulary, const std::string& schema) {
   bool changed = false;
@@ -38,7 +37,7 @@ std::string SchemaOf(const std::string& text) {
   return json.ok() && json->contains("$schema") ? (*json)["$schema"].get<std::string>() : "";
 }
 
-// Runs a file that holds this text, and fills in its result.
+// Runs the scenario in `text` and fills in `result`.
 absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
                      const ScenarioTrace& trace, ScenarioFileResult& result) {
   const auto named = ScenarioProtocol(text);
@@ -87,7 +86,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   return traced;
 }
 
-// The same, of a text that may not have been read. The result says what is wrong with it.
+// Like RunText(), but `text` may be a read error. Stores any error in `result`.
 void RunRead(const absl::StatusOr<std::string>& text, const ProtocolRegistry& protocols,
              const ScenarioTrace& trace, ScenarioFileResult& result) {
   const auto start = std::chrono::steady_clock::now();
@@ -110,7 +109,7 @@ std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>&
                                                  const ProtocolRegistry& protocols, unsigned jobs) {
   std::vector<ScenarioFileResult> results(files.size());
   std::atomic<std::size_t> next{0};
-  std::vector<std::future<void>> threads;  // what one throws, such as for memory, is thrown here
+  std::vector<std::future<void>> threads;  // get() rethrows a thread's exception (bad_alloc)
   for (unsigned i = 0; i < jobs; ++i) {
     threads.push_back(std::async(std::launch::async, [&] {
       for (std::size_t j = next++; j < files.size(); j = next++) {
@@ -124,7 +123,7 @@ std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>&
 
 namespace {
 
-// One file, whose scenario is run in a child, and in another one where that ended in a step.
+// Runs one scenario file in a child. If the child dies in a step, a new child skips that step.
 class FileInChild {
  public:
   FileInChild(const std::string& file, const ProtocolRegistry& protocols,
@@ -134,7 +133,7 @@ class FileInChild {
     Start();
   }
 
-  // False when the result is there.
+  // Returns false once the result is complete.
   bool Watch() {
     if (child_ == nullptr) return false;
     const auto taken = std::chrono::steady_clock::now() - start_;
@@ -190,7 +189,7 @@ class FileInChild {
     return false;
   }
 
-  // Read here: what comes from a pipe comes once, and there may be another child.
+  // Read by the parent, because a pipe can be read only once and a second child may need the text.
   const absl::StatusOr<std::string> text_;
   const ProtocolRegistry& protocols_;
   const ScenarioRunOptions& options_;

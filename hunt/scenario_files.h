@@ -19,16 +19,16 @@ namespace stampede {
 struct ScenarioFileResult {
   std::string file;
   std::string title;
-  std::string error;               // why the file cannot be run; empty where it can
-  std::string failure;             // what was expected and what came instead; empty: as expected
-  std::string variant;             // "without its defect" where that run failed
-  std::string expected_violation;  // the invariant's name; empty where none is expected
-  std::vector<std::string> idle;   // steps that never took effect, as text
-  std::vector<std::string> not_reached;  // steps that the run ended before, as text
+  std::string error;                     // why the file cannot be run; empty if it can
+  std::string failure;                   // the expected and the actual result; empty if they agree
+  std::string variant;                   // "without its defect" if that run failed
+  std::string expected_violation;        // the invariant's name; empty if none is expected
+  std::vector<std::string> idle;         // steps that never took effect, as text
+  std::vector<std::string> not_reached;  // steps that the run ended before reaching, as text
   LastEvents last_events;                // before the failure
-  std::vector<std::string> story;        // every event, where that is asked for
-  std::string updated;      // the file with its checks as they came out; empty: no change
-  std::uint64_t steps = 0;  // that nodes took
+  std::vector<std::string> story;        // every event, if ScenarioTrace::story is set
+  std::string updated;      // the file's text with the actual check results; empty: no change
+  std::uint64_t steps = 0;  // the number of steps that nodes took
   std::chrono::duration<double> seconds{};
   STAMPEDE_FIELDS(ScenarioFileResult, file, title, error, failure, variant, expected_violation,
                   idle, not_reached, last_events, story, updated, steps)
@@ -36,16 +36,16 @@ struct ScenarioFileResult {
   bool passed() const { return error.empty() && failure.empty(); }
 };
 
-// What is kept of a scenario's run.
+// What to record of a scenario's run.
 struct ScenarioTrace {
-  std::string file;     // that the trace is written to; empty: none
-  std::string command;  // that stands in its header
+  std::string file;     // the trace file; empty: none
+  std::string command;  // the command for the trace's header
   bool states = false;  // the trace holds states, too
   bool story = false;   // every event, in ScenarioFileResult::story
 };
 
-// Runs one file: a second time without its defect where the file says how that run ends. The trace
-// is the first run's.
+// Runs one file. If the file says that the run passes without its defect, also runs that variant.
+// The trace is from the first run.
 ScenarioFileResult RunScenarioFile(const std::string& file, const ProtocolRegistry& protocols,
                                    const ScenarioTrace& trace = {});
 
@@ -60,13 +60,13 @@ struct ScenarioRunOptions {
   ScenarioTrace trace = {};
 };
 
-// As RunScenarioFiles, each file in a child process: a step that ends it, or does not return, is a
+// Like RunScenarioFiles, with a child process for each file. A step that crashes or hangs is a
 // violation, which a scenario may expect. REQUIRES: this process runs no other thread.
 std::vector<ScenarioFileResult> RunScenarioFilesInChildren(const std::vector<std::string>& files,
                                                            const ProtocolRegistry& protocols,
                                                            const ScenarioRunOptions& options);
 
-// One JSON object for each file, one in a line.
+// Writes one line of JSON for each file.
 void WriteAsJson(const std::vector<ScenarioFileResult>& results, std::ostream& out);
 
 // A JUnit test suite of that name with one case for each file.

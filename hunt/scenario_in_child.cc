@@ -10,7 +10,7 @@
 namespace stampede {
 namespace {
 
-// A run with what it put out, as a child hands it to its parent.
+// A run's result and outputs, as the child sends them to its parent.
 struct ScenarioRun {
   ScenarioResult result;
   std::vector<std::string> story;

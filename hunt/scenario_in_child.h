@@ -1,4 +1,4 @@
-// Scenarios run in child processes.
+// Runs a scenario in a child process.
 #ifndef STAMPEDE_HUNT_SCENARIO_IN_CHILD_H_
 #define STAMPEDE_HUNT_SCENARIO_IN_CHILD_H_
 
@@ -8,9 +8,9 @@
 
 namespace stampede {
 
-// As driver.RunScenario(), in a child. A run whose step ends the child, or does not return, has the
-// violation that stands for that (IsFatal); its outputs are those up to that step. Where outputs
-// are wanted of such a run, it is made twice.
+// Like protocol.RunScenario(), but in a child. If a step crashes or hangs, the run has the matching
+// violation (IsFatal) and its outputs end at that step. Such a run is made twice if outputs are
+// requested.
 absl::StatusOr<ScenarioResult> RunScenarioInChild(const AnyProtocol& protocol,
                                                   const scenario::Scenario& scenario,
                                                   bool without_defect, const RunOutputs& outputs,

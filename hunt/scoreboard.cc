@@ -22,7 +22,7 @@ bool Precedes(const Measured& a, const Measured& b) {
   return a.at_least != b.at_least ? b.at_least : a.value < b.value;
 }
 
-// The place, from 0, of the quantile of so many quarters in a sorted list.
+// The index of the quantile `quarters` / 4 in a sorted list.
 std::size_t PlaceOf(std::size_t quarters, std::size_t size) {
   return (size * quarters + 3) / 4 - 1;
 }
@@ -97,7 +97,7 @@ struct Pair {
   const DefectHunts* now = nullptr;
 };
 
-// What the hunts took, by measure.
+// The costs of the hunts, by measure.
 using Values = std::array<std::vector<Measured>, kMeasures>;
 Values ValuesOf(const DefectHunts& defect) {
   Values values;
@@ -107,7 +107,7 @@ Values ValuesOf(const DefectHunts& defect) {
   return values;
 }
 
-// Of as many hunts, drawn with replacement, the medians.
+// The medians of one bootstrap resample: the same number of hunts, drawn with replacement.
 std::array<Measured, kMeasures> ResampledMedians(const Values& values, std::uint64_t key) {
   const std::size_t size = values[0].size();
   Values drawn;
@@ -121,7 +121,7 @@ std::array<Measured, kMeasures> ResampledMedians(const Values& values, std::uint
   return medians;
 }
 
-// Whether the hunts of both sides have the same hunt seeds, one by one.
+// Whether both sides have the same sequence of hunt seeds.
 bool HaveSameSeeds(const Pair& pair) {
   const auto same = [](const HuntSample& a, const HuntSample& b) {
     return a.hunt_seed == b.hunt_seed;
@@ -130,13 +130,13 @@ bool HaveSameSeeds(const Pair& pair) {
                     pair.now->hunts.end(), same);
 }
 
-// One sum for each resample, of the defects that have a part in the mean of a measure.
+// For each measure and resample, the sum of the log ratios of the defects that count in the mean.
 std::array<std::vector<double>, kMeasures> Bootstrap(
     std::span<const Pair> pairs, const std::vector<DefectComparison>& compared) {
   std::array<std::vector<double>, kMeasures> sums;
   for (auto& list : sums) list.assign(MeanRatio::kResamples, 0);
   for (std::size_t d = 0; d < pairs.size(); ++d) {
-    // By name: what other defects there are changes no draw.
+    // Keyed by the defect's name, so that other defects do not change its draws.
     const std::uint64_t key = SubKey(SubKey(0, "scoreboard bootstrap"), compared[d].defect);
     const Values before = ValuesOf(*pairs[d].before);
     const Values now = ValuesOf(*pairs[d].now);
@@ -234,7 +234,7 @@ absl::StatusOr<ScoreboardComparison> Compare(const Scoreboard& before, const Sco
   }
   ScoreboardComparison comparison;
   comparison.differences = DifferencesOf(before, now);
-  std::map<std::string, const DefectHunts*> earlier;  // those of which there are hunts
+  std::map<std::string, const DefectHunts*> earlier;  // the defects that have hunts
   for (const DefectHunts& defect : before.defects) {
     if (!defect.hunts.empty()) earlier[defect.defect] = &defect;
   }

@@ -16,12 +16,12 @@ namespace stampede {
 // One hunt for one defect, until its first violation or until the cap.
 struct HuntSample {
   std::uint64_t hunt_seed = 0;
-  std::string invariant;       // that was violated; empty: not found
+  std::string invariant;       // the violated invariant; empty: not found
   std::uint64_t run_seed = 0;  // of the run that violated it
-  std::uint64_t runs = 0;      // made, that one included
+  std::uint64_t runs = 0;      // runs made, including that run
   std::uint64_t events = 0;    // in these runs
-  // Of the process that made them, from its start; where a step ended it, with what it took to make
-  // that run alone.
+  // Processor time of the process that made the runs, from its start. If a step ended the process,
+  // includes the time to repeat that run alone.
   std::uint64_t cpu_microseconds = 0;
   STAMPEDE_FIELDS(HuntSample, hunt_seed, invariant, run_seed, runs, events, cpu_microseconds)
 
@@ -30,18 +30,18 @@ struct HuntSample {
 
 struct DefectHunts {
   std::string defect;
-  std::vector<HuntSample> hunts;  // by number; fewer than planned where it was interrupted
+  std::vector<HuntSample> hunts;  // by number; fewer than planned after an interrupt
   STAMPEDE_FIELDS(DefectHunts, defect, hunts)
 };
 
-// All that was measured, and of what.
+// All measurements, and the conditions under which they were made.
 struct Scoreboard {
   std::string protocol;
-  std::string stampede;  // its version
+  std::string stampede;  // Stampede's version
   BuildInfo build;
   MachineInfo machine;
-  std::string options;        // of the runs, as on the command line; empty: the usual ones
-  std::uint64_t seed = 0;     // of the scoreboard: every hunt seed follows from it
+  std::string options;        // the runs' command-line options; empty: the defaults
+  std::uint64_t seed = 0;     // every hunt seed is derived from this seed
   std::uint64_t repeats = 0;  // hunts that were planned for each defect
   std::uint64_t cap = 0;      // a hunt starts no run after so many events
   bool interrupted = false;
@@ -50,16 +50,15 @@ struct Scoreboard {
                   interrupted, defects)
 };
 
-// Of a scoreboard, so that one that was kept can be read and compared in little time and memory.
+// Limits a scoreboard, so that a saved one can be read and compared in little time and memory.
 inline constexpr std::size_t kMostScoreboardHunts = 100'000;
 
-// The seed of the hunt of this number, from 0: the same for every defect.
+// The hunt seed of hunt `number` (from 0). It is the same for every defect.
 std::uint64_t ScoreboardHuntSeed(std::uint64_t seed, std::uint64_t number);
 
 // --- Statistics ----------------------------------------------------------------------------------
 
-// What a hunt took until it found the defect. One that did not find it would have taken at least
-// what it took.
+// The cost of a hunt until it found the defect. If it did not, `value` is only a lower bound.
 struct Measured {
   std::uint64_t value = 0;
   bool at_least = false;
@@ -73,9 +72,9 @@ Measured MeasuredIn(const HuntSample& hunt, Measure measure);
 std::vector<Measured> MeasuredIn(const std::vector<HuntSample>& hunts, Measure measure);
 
 // A quantile is the smallest measured value that at least this share of the hunts do not exceed
-// (the inverse of the empirical distribution function): of 1, 2, 3, 4 the median is 2, the
-// quartiles are 1 and 3. It is never between two values, so that it says what some hunt took. A
-// hunt that did not find the defect stands behind all that did.
+// (the inverse of the empirical distribution function). For 1, 2, 3, 4, the median is 2 and the
+// quartiles are 1 and 3. Quantiles are not interpolated, so each is the cost of a real hunt. Hunts
+// that did not find the defect sort after all that did.
 struct Quartiles {
   Measured lower;
   Measured median;
@@ -98,7 +97,7 @@ struct DefectSummary {
   std::uint64_t hunts = 0;
   std::uint64_t found = 0;
   std::vector<InvariantCount> found_by;  // the most frequent first
-  // Nothing where no hunt was made.
+  // Nullopt if no hunt was made.
   std::optional<Quartiles> runs;
   std::optional<Quartiles> events;
   std::optional<Quartiles> cpu_microseconds;

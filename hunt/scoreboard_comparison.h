@@ -1,4 +1,4 @@
-// Two scoreboards side by side: whether hunts have become better or worse.
+// Compares two scoreboards to show whether hunts have become better or worse.
 #ifndef STAMPEDE_HUNT_SCOREBOARD_COMPARISON_H_
 #define STAMPEDE_HUNT_SCOREBOARD_COMPARISON_H_
 
@@ -14,18 +14,18 @@
 
 namespace stampede {
 
-// What is known of a ratio. A median that lies beyond the cap is known to be at least so much.
+// How exactly a ratio is known. A median beyond the cap is only a lower bound.
 enum class Known : std::uint8_t {
   kExactly,
-  kAtLeast,  // now beyond the cap, before not
-  kAtMost,   // before beyond the cap, now not
-  kNothing,  // both beyond it
+  kAtLeast,  // only the new median is beyond the cap
+  kAtMost,   // only the old median is beyond the cap
+  kNothing,  // both medians are beyond the cap
 };
 constexpr auto EnumNames(Known) {
   return std::to_array<std::string_view>({"exactly", "at-least", "at-most", "nothing"});
 }
 
-// Now by before: below 1, hunts have become faster.
+// The new value divided by the old one. Below 1, hunts have become faster.
 struct Ratio {
   double value = 1;
   Known known = Known::kExactly;
@@ -38,25 +38,25 @@ struct DefectComparison {
   std::string defect;
   std::array<Measured, kMeasures> before;  // medians
   std::array<Measured, kMeasures> now;
-  std::array<Ratio, kMeasures> ratios;  // of them
+  std::array<Ratio, kMeasures> ratios;  // of the medians
 };
 
 // The geometric mean of the defects' ratios, and their spread.
 struct MeanRatio {
   double mean = 1;
-  // kAtLeast, kAtMost: some ratio is. kNothing: some are at least and some at most so much, so that
-  // the mean may be more or less than that.
+  // kAtLeast, kAtMost: some ratio is such a bound. kNothing: some ratios are lower bounds and
+  // others upper bounds, so the true mean may be on either side.
   Known known = Known::kExactly;
   std::uint64_t defects = 0;
   double smallest = 1;  // of the ratios
   double largest = 1;
-  // How far chance in the hunts reaches: with other hunt seeds, for the same defects, the mean lies
-  // between these two 95 times of 100. Percentiles of a bootstrap: kResamples times, each defect's
-  // hunts of both sides are drawn anew, with replacement, and the mean of the ratios of their
-  // medians is taken; hunts that did not find the defect count as what they took. Where both sides
-  // have the same hunt seeds, hunts of the same seed are drawn together: what a change leaves as it
-  // was then adds nothing. The draws are keyed: the same two scoreboards give the same interval.
-  // Nothing where some defect has fewer than kLeastHunts hunts on a side.
+  // The 95% confidence interval of the mean, for the same defects with other hunt seeds. It is a
+  // percentile bootstrap: kResamples times, each defect's hunts on both sides are drawn with
+  // replacement, and the mean of the ratios of their medians is taken. A hunt that did not find the
+  // defect counts with the cost that it reached. If both sides have the same hunt seeds, hunts with
+  // the same seed are drawn together, so hunts that a change did not affect add no spread. The
+  // draws are keyed: the same two scoreboards give the same interval. `interval` is nullopt if some
+  // defect has fewer than kLeastHunts hunts on a side.
   struct Interval {
     double low = 1;
     double high = 1;
@@ -68,17 +68,17 @@ struct MeanRatio {
 };
 
 struct ScoreboardComparison {
-  std::vector<DefectComparison> defects;  // that both have, in the order of `now`
-  // By Measure. A defect whose medians are both beyond the cap says nothing and has no part in it;
-  // nothing where no defect has.
+  std::vector<DefectComparison> defects;  // defects in both, in the order of `now`
+  // Indexed by Measure. A defect with both medians beyond the cap is left out of the mean. Nullopt
+  // if no defect remains.
   std::array<std::optional<MeanRatio>, kMeasures> means;
   std::vector<std::string> only_before;
   std::vector<std::string> only_now;
-  // What differs between the two beside the hunts: sentences such as "the cap was 5,000 events".
+  // Differences in the conditions, as sentences such as "the seed was 1 and is 2".
   std::vector<std::string> differences;
 };
 
-// An error where they are of different protocols.
+// Fails if the scoreboards are of different protocols.
 absl::StatusOr<ScoreboardComparison> Compare(const Scoreboard& before, const Scoreboard& now);
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// Scoreboards as files, to be kept and compared with later ones. The format: docs/hunting.md.
+// Saves and loads scoreboards for later comparison. docs/hunting.md describes the format.
 #ifndef STAMPEDE_HUNT_SCOREBOARD_FILE_H_
 #define STAMPEDE_HUNT_SCOREBOARD_FILE_H_
 
@@ -11,13 +11,13 @@
 
 namespace stampede {
 
-// One JSON object: all that was measured, a summary of each defect and, unless `comparison` is
-// null, that. Summary and comparison follow from the rest and are not read.
+// One JSON object with all measurements, a summary of each defect, and `comparison` unless it is
+// null. The summary and the comparison are derived data, which ReadScoreboard() ignores.
 std::string ScoreboardToJson(const Scoreboard& scoreboard,
                              const ScoreboardComparison* comparison = nullptr);
 
-// Reads it back. An error, with the place in the text, where it is not a scoreboard of this
-// version, or a defect is there twice, or it has more than 64 MiB or kMostScoreboardHunts.
+// Fails, naming the place in the text, if `text` is not a scoreboard of this version, lists a
+// defect twice, or exceeds 64 MiB or kMostScoreboardHunts hunts.
 absl::StatusOr<Scoreboard> ReadScoreboard(std::string_view text);
 
 }  // namespace stampede

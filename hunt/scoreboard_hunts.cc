@@ -19,7 +19,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// Hunts are dealt by number, and those of one number by defect.
+// Hunts are dealt in order of their number, and within a number in order of their defect.
 std::uint64_t HuntsIn(const ScoreboardPlan& plan) {
   return plan.defects.size() * plan.repeats;
 }
@@ -27,12 +27,12 @@ std::size_t DefectOf(const ScoreboardPlan& plan, std::uint64_t dealt) {
   return static_cast<std::size_t>(dealt % plan.defects.size());
 }
 
-// What came of a hunt.
+// The result of one hunt.
 struct MadeHunt {
   std::uint64_t dealt = 0;
   HuntSample sample;
-  std::string nondeterministic;  // why the sample does not count; empty: it does
-  std::string failed;            // why there is no sample; empty: there is
+  std::string nondeterministic;  // why the sample does not count; empty if it counts
+  std::string failed;            // why there is no sample; empty if there is one
   STAMPEDE_FIELDS(MadeHunt, dealt, sample, nondeterministic, failed)
 };
 
@@ -44,7 +44,7 @@ MadeHunt MakeHunt(const ScoreboardPlan& plan, std::uint64_t dealt, const std::at
   HuntPlan hunt;
   hunt.seed = ScoreboardHuntSeed(plan.seed, dealt / plan.defects.size());
   hunt.most_events = plan.cap;
-  hunt.repeat_every = 0;  // would take time; what is found is made again below
+  hunt.repeat_every = 0;  // repeats would cost time; the finding is repeated below
   const int makes_runs = executor.in_process() ? RUSAGE_SELF : RUSAGE_CHILDREN;
   const auto time_before = internal::ProcessorTime(makes_runs);
   const auto result = executor.Hunt(
@@ -71,7 +71,7 @@ MadeHunt MakeHunt(const ScoreboardPlan& plan, std::uint64_t dealt, const std::at
     const RunOutcome& found = result->findings.front().outcome;
     made.sample.invariant = found.violation->invariant;
     made.sample.run_seed = found.seed;
-    // Where a step ends the process, the hunt has made the run again, alone.
+    // If a step ended the process, the hunt has already repeated the run alone.
     if (IsFatal(found.violation->invariant)) return made;
     const auto again = executor.MakeRun(*runs, found.seed);
     if (!again.ok() || again->outcome != found) {
@@ -85,15 +85,15 @@ MadeHunt MakeHunt(const ScoreboardPlan& plan, std::uint64_t dealt, const std::at
 struct SharedByJobs {
   static constexpr std::size_t kMostJobs = 256;
   struct Job {
-    std::atomic<std::uint64_t> dealt{~std::uint64_t{0}};  // its hunt
-    std::atomic<std::uint64_t> events{0};                 // of it, so far
+    std::atomic<std::uint64_t> dealt{~std::uint64_t{0}};  // the job's current hunt
+    std::atomic<std::uint64_t> events{0};                 // that hunt's events so far
   };
   std::atomic<std::uint64_t> next{0};
   std::array<Job, kMostJobs> jobs{};
 };
 
-// Makes the hunts of a plan, in this process or in jobs. A job is a child process that makes hunt
-// after hunt, each in a child process of its own: a defect may end its process.
+// Runs the hunts of a plan, in this process or in jobs. A job is a child process. It runs each hunt
+// in a further child, because a defect may end its process.
 class ScoreboardMaker {
  public:
   using Progress = std::function<void(const ScoreboardProgress&)>;
@@ -123,7 +123,7 @@ class ScoreboardMaker {
     auto next_progress = Clock::now() + interval;
     while (!jobs_.empty()) {
       Wait();
-      // A hunt is nothing before it is done: there is nothing to wait for.
+      // An unfinished hunt is discarded anyway, so kill the jobs at once.
       if (stop.load()) {
         for (const Job& job : jobs_) job.child->Kill();
       }
@@ -142,7 +142,7 @@ class ScoreboardMaker {
   };
 
   absl::Status Start(std::size_t index) {
-    // It makes no steps itself, and so cannot hang in one.
+    // A job takes no steps itself, so it needs no step timeout.
     ChildLimits patient = plan_.limits;
     patient.step_timeout = std::chrono::hours(24 * 365);
     auto child = ChildProcess::Start([this, index](int out) { Work(shared_->jobs[index], out); },
@@ -229,7 +229,7 @@ class ScoreboardMaker {
   }
 
   const ScoreboardPlan& plan_;
-  // By the order in which they were dealt.
+  // Indexed in the order of dealing.
   std::vector<std::optional<HuntSample>> samples_;
   std::map<std::uint64_t, std::string> unsound_;
   std::uint64_t done_ = 0;

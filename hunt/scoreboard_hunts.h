@@ -1,4 +1,4 @@
-// The hunts of a scoreboard: each a hunt of its own, several at a time.
+// Runs the independent hunts of a scoreboard, several at a time.
 #ifndef STAMPEDE_HUNT_SCOREBOARD_HUNTS_H_
 #define STAMPEDE_HUNT_SCOREBOARD_HUNTS_H_
 
@@ -33,26 +33,25 @@ struct ScoreboardPlan {
 struct ScoreboardProgress {
   std::uint64_t hunts = 0;  // done
   std::uint64_t events = 0;
-  std::vector<std::uint64_t> under_way;  // for each hunt under way, the place of its defect
+  std::vector<std::uint64_t> under_way;  // the defect index of each running hunt
 };
 
 struct ScoreboardHunts {
   std::vector<DefectHunts> defects;  // in the order of the plan
-  // One line for each hunt that came to nondeterminism, which is not among the hunts above: the
-  // run that was found did not repeat in another process.
+  // One line for each hunt whose finding did not repeat in another process. These hunts are not in
+  // `defects`.
   std::vector<std::string> nondeterministic;
   bool interrupted = false;
 };
 
-// Makes the hunts. Each is made by one worker, so that what it takes in runs and events depends on
-// the plan alone, whatever `jobs` is. Hunts of the same number are made one after the other for all
-// defects: where this is interrupted, each defect has had about as many. Every run that is found is
-// made once more in another process; that does not count.
+// Runs the hunts. Each hunt has one worker, so its runs and events depend only on the plan and not
+// on `jobs`. Hunt n is run for all defects before hunt n + 1, so after an interrupt each defect has
+// about the same number of hunts. Each finding is repeated in another process, which is not
+// measured.
 //
-// `stop` is heard within a tenth of a second; the hunts under way then do not count (in_process:
-// once the run under way is done). `progress`, unless empty, is called about every `interval`
-// (in_process: as often, for one hunt). An error where the system makes no processes, or one ends
-// that should not.
+// `stop` takes effect within 0.1 s (with in_process: after the current run), and the hunts in
+// progress are discarded. `progress`, unless empty, is called about every `interval` (with
+// in_process: every 100 ms of a hunt). Fails if a process cannot be created or ends unexpectedly.
 //
 // REQUIRES, unless in_process: this process runs no other thread.
 absl::StatusOr<ScoreboardHunts> MakeScoreboardHunts(

@@ -34,21 +34,21 @@ using Clock = std::chrono::steady_clock;
 constexpr std::chrono::seconds kTimeToStart{60};
 constexpr std::chrono::minutes kTimeForSteps{10};
 
-// --- What the two processes say to each other: a line of JSON for each request, and one for its
-// answer. The second process speaks first, and says where it is.
+// --- Messages between the two processes: one line of JSON for each request and each answer. The
+// second process begins by sending its ProcessPlace.
 
 struct RepetitionRequest {
   std::optional<std::uint64_t> repeat = {};  // a run seed; the answer is a RunDigest
-  std::optional<std::uint64_t> steps = {};   // a run seed; a fingerprint of each step
-  std::optional<std::uint64_t> step = {};    // of that run, from 1; its text, which is JSON
+  std::optional<std::uint64_t> steps = {};   // a run seed; answer: the steps' fingerprints
+  std::optional<std::uint64_t> step = {};    // a step of that run, from 1; answer: its JSON text
   STAMPEDE_FIELDS(RepetitionRequest, repeat, steps, step)
 };
 
-// What may differ from process to process, and a run must not depend on.
+// Values that may differ between processes and that a run must not depend on.
 struct ProcessPlace {
   std::string greeting = "stampede repeats runs";
-  std::uint64_t binary = 0;  // an address in it
-  std::uint64_t salt = 0;    // what Abseil's hash makes of a fixed value
+  std::uint64_t binary = 0;  // an address in the binary
+  std::uint64_t salt = 0;    // Abseil's hash of a fixed value
   STAMPEDE_FIELDS(ProcessPlace, greeting, binary, salt)
 };
 ProcessPlace ThisPlace() {
@@ -70,7 +70,7 @@ absl::Status NoSecondProcess(const std::string& why) {
   return absl::InternalError(why + ": " + std::strerror(errno));
 }
 
-// Both ends of a channel, neither of which a program started later inherits.
+// Both ends of a new channel. Both are closed on exec.
 absl::StatusOr<std::pair<int, int>> NewChannel() {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
@@ -108,15 +108,15 @@ absl::StatusOr<SecondProcess> ForkHere(const SeededRuns& runs) {
   if (id < 0) return NoSecondProcess("this process cannot be forked");
   if (id == 0) {
     close(channel->first);
-    // An exception ends this process: it must not go on in the other one's place.
+    // An exception must end the child, not unwind into the parent's code.
     [&]() noexcept { ServeRepetitions(runs, channel->second, channel->second); }();
-    _exit(0);  // what the program does at its end belongs to the other process
+    _exit(0);  // the exit handlers belong to the parent
   }
   close(channel->second);
   return SecondProcess{id, channel->first};
 }
 
-// The other process is started when something is first asked, and ends with this object.
+// Starts the second process on the first request and ends it in the destructor.
 class ProcessPeer final : public DeterminismPeer {
  public:
   ProcessPeer(std::function<absl::StatusOr<SecondProcess>()> start, bool restartable)
@@ -149,12 +149,12 @@ class ProcessPeer final : public DeterminismPeer {
                                    std::chrono::milliseconds limit) override {
     auto digest = Ask<RunDigest>({.repeat = run_seed}, limit);
     if (absl::IsAborted(digest.status()) && restartable_) {
-      // It may have been killed from outside: the run alone, in a new process, shows it.
+      // The process may have been killed from outside. Retry the run alone in a new process.
       started_ = false;
       failure_ = absl::OkStatus();
       digest = Ask<RunDigest>({.repeat = run_seed}, limit);
     }
-    // A process that was killed from outside says nothing of the run.
+    // A kill from outside says nothing about the run.
     if (absl::IsAborted(digest.status()) && (killed_ || !restartable_)) {
       return absl::UnavailableError(digest.status().message());
     }
@@ -183,7 +183,7 @@ class ProcessPeer final : public DeterminismPeer {
                                          std::chrono::milliseconds limit) {
     if (auto status = Start(); !status.ok()) return status;
     const std::string line = JsonLine(ToJson(request)) + "\n";
-    // A request is short: it is taken whole, or the other end is gone.
+    // A request is short, so a partial send means that the other end is gone.
     const ssize_t sent = send(process_.channel, line.data(), line.size(), MSG_NOSIGNAL);
     if (sent != static_cast<ssize_t>(line.size())) return FailAsEnded();
     return ReadLine(limit);
@@ -212,14 +212,14 @@ class ProcessPeer final : public DeterminismPeer {
     }
   }
 
-  // Nothing is asked from now on.
+  // Ends the process. All later requests fail with `why`.
   absl::Status Fail(const std::string& why) {
     End();
     failure_ = absl::UnavailableError(why);
     return failure_;
   }
 
-  // The process has ended by itself.
+  // Records that the process has ended by itself.
   absl::Status FailAsEnded() {
     const int status = End();
     failure_ = absl::AbortedError(
@@ -229,7 +229,7 @@ class ProcessPeer final : public DeterminismPeer {
     return failure_;
   }
 
-  // Lets the process end, or ends it; its status.
+  // Closes the channel, kills the process if it has not exited after 2 s, and returns its status.
   int End() {
     if (process_.id < 0) return 0;
     close(process_.channel);
@@ -258,8 +258,8 @@ class ProcessPeer final : public DeterminismPeer {
 
 // --- The second process --------------------------------------------------------------------------
 
-// Holds blocks of random sizes and exchanges some of them each time: what is allocated between them
-// comes to lie elsewhere, and in another order, than in any other process.
+// Holds blocks of random sizes and replaces some in each Shift(). Objects allocated between the
+// blocks then get other addresses, in another order, than in any other process.
 class HeapDisplacement {
  public:
   void Shift() {
@@ -267,7 +267,7 @@ class HeapDisplacement {
       const std::uint64_t draw = Next() % 3;
       if (draw == 0) blocks_[i].reset();
       if (draw != 1) continue;
-      // Few are so large that they move what the system maps.
+      // One block in 200 may have up to 4 MiB, enough to shift the addresses that mmap returns.
       const unsigned largest = i % 200 == 0 ? 1u << 22 : 1u << (4 + i % 9);
       blocks_[i] = std::make_unique_for_overwrite<char[]>(8 + Next() % largest);
     }
@@ -285,7 +285,7 @@ class RepetitionServer {
  public:
   explicit RepetitionServer(const SeededRuns& runs) : runs_(runs), worker_(runs.NewWorker()) {}
 
-  // Nothing where the line is no request.
+  // Returns nullopt if the line is not a valid request.
   std::optional<std::string> Answer(std::string_view line) {
     const auto json = ParseJson(line);
     RepetitionRequest request;
@@ -329,9 +329,9 @@ absl::StatusOr<std::unique_ptr<DeterminismPeer>> ForkPeer(const SeededRuns& runs
 }
 
 void ServeRepetitions(const SeededRuns& runs, int in, int out) {
-  // Interrupting a hunt interrupts the process group; this one ends with its input.
+  // An interrupt goes to the whole process group. Ignore it, and exit at the end of the input.
   for (const int signal : {SIGINT, SIGTERM, SIGPIPE}) std::signal(signal, SIG_IGN);
-  // In a step that does not return it would not see the end of its input.
+  // Die with the parent: in a step that hangs, this process would never see the end of its input.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   const int answers = dup(out);
   const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);

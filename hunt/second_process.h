@@ -1,4 +1,4 @@
-// Peers that make runs again in a process of their own, and what that process does.
+// Peers that repeat runs in a second process, and the main loop of that process.
 #ifndef STAMPEDE_HUNT_SECOND_PROCESS_H_
 #define STAMPEDE_HUNT_SECOND_PROCESS_H_
 
@@ -12,20 +12,20 @@
 
 namespace stampede {
 
-// Starts the binary of this program anew with `arguments` (the first is its name) when it is first
-// asked. Started like that, the program must call ServeRepetitions(runs, 0, 1) for the same runs.
-// Addresses and hash salts differ there, where the system randomizes addresses.
+// On the first request, the peer starts this program's binary again with `arguments` (the first is
+// its name). That process must call ServeRepetitions(runs, 0, 1) for the same runs. Its addresses
+// and hash salts differ if the system randomizes addresses.
 std::unique_ptr<DeterminismPeer> StartPeer(std::vector<std::string> arguments);
 
-// For a program that cannot be started anew, a test for one: forks it at once. In the child the
-// heap is displaced first, so that addresses of allocated objects differ; those of the binary and
-// hash salts do not, and unseen() says so. `runs` outlives it.
+// Forks the peer at once, for a program that cannot be started again, such as a test. The child
+// displaces its heap, so allocated objects get other addresses. The binary's addresses and hash
+// salts stay the same, which unseen() reports. `runs` must outlive the peer.
 //
 // REQUIRES: no other thread runs yet.
 absl::StatusOr<std::unique_ptr<DeterminismPeer>> ForkPeer(const SeededRuns& runs);
 
-// The second process: makes the runs that are asked for by lines read from `in`, until it ends.
-// What the protocol itself prints is dropped. Displaces the heap.
+// The second process: reads requests from `in`, one per line, until its end, and answers on `out`.
+// Discards the protocol's standard output. Displaces the heap.
 void ServeRepetitions(const SeededRuns& runs, int in, int out);
 
 }  // namespace stampede

@@ -16,7 +16,7 @@ namespace {
 
 using scenario::Scenario;
 
-// Whether the scenario says how fast clocks run, or when they leap.
+// Whether the scenario has a clock drift or a clock jump.
 bool HasClocks(const Scenario& scenario) {
   return std::any_of(scenario.steps.begin(), scenario.steps.end(), [](const scenario::Step& step) {
     const auto* inject = std::get_if<scenario::Inject>(&step.action);
@@ -25,7 +25,7 @@ bool HasClocks(const Scenario& scenario) {
   });
 }
 
-// How many steps a schedule has once those that deliver one message after the other are one.
+// The number of steps in a schedule, counting consecutive deliveries as one.
 std::size_t CountRows(const Scenario& schedule) {
   std::size_t rows = 0;
   bool delivers = false;
@@ -38,7 +38,7 @@ std::size_t CountRows(const Scenario& schedule) {
   return rows;
 }
 
-// Shrinks one run. Run() shows the steps in order.
+// Shrinks one run. Run() lists the phases in order.
 class LimitedShrinker {
  public:
   LimitedShrinker(const ShrinkLimits& limits, const AnyProtocol& protocol, const Scenario& scenario)
@@ -48,8 +48,8 @@ class LimitedShrinker {
     if (auto status = MakeFirstRun(); !status.ok()) return status;
     const Scenario whole = WithCuts(WithAllAsSteps());
     ShortenPatience(whole);
-    // The whole run's schedule comes first: its runs are the shortest, so that something is there
-    // to read when time is up. A schedule of the shrunk scenario may be shorter still, since its
+    // Shrink the whole run's schedule first: its runs are the shortest, so there is a readable
+    // result when time is up. A schedule of the shrunk scenario may be shorter still, since its
     // failure can have other causes.
     share_ = 0.5;
     const auto of_whole = ScheduleOf(whole);
@@ -104,7 +104,7 @@ class LimitedShrinker {
     return absl::OkStatus();
   }
 
-  // What clients ask and what goes wrong by itself becomes steps, which can be taken away.
+  // Turns the workload and the random faults into explicit steps, which shrinking can remove.
   Scenario WithAllAsSteps() {
     if (!scenario_.workload.has_value() && !scenario_.random.has_value()) return scenario_;
     Scenario whole = scenario_;
@@ -122,8 +122,8 @@ class LimitedShrinker {
     return cut.steps.size() < from.steps.size() && FailsAlike(cut) ? cut : from;
   }
 
-  // A run that fails to get well spends nearly all of its steps waiting for the bound. Variants
-  // wait a fraction of that, and what is kept must still fail with the whole bound.
+  // A run that violates liveness spends nearly all of its steps waiting for the liveness bound.
+  // Variants use a fraction of the bound. The result must still fail with the whole bound.
   void ShortenPatience(const Scenario& whole) {
     constexpr std::int64_t kFraction = 15;
     if (!waits_ || IsStopped()) return;
@@ -140,8 +140,8 @@ class LimitedShrinker {
     return WithBound(std::move(variant), scenario_.liveness_bound);
   }
 
-  // A protocol that survives the loss of a disk only with some setting fails without the setting,
-  // too. That would be another finding, and no bug.
+  // A protocol may survive the loss of a disk only with a certain setting. A variant without that
+  // setting fails too, but that would be another finding and not a bug.
   bool WipesBeyondBudget(const Scenario& variant) const {
     const bool wipes =
         std::any_of(variant.steps.begin(), variant.steps.end(), [](const auto& step) {
@@ -153,8 +153,8 @@ class LimitedShrinker {
     return spec.ok() && !protocol_.ShapeOf(*spec).budget.wipes;
   }
 
-  // The run as an exact schedule, shrunk. Nothing where there is none that fails in the same way: a
-  // run that ends its process has no schedule, and that of a storm is endless.
+  // The run as a shrunk exact schedule, or nullopt if no schedule fails in the same way. A run that
+  // ends its process has no schedule, and a storm's schedule is endless.
   std::optional<Scenario> ScheduleOf(const Scenario& from) {
     if (!executor_.in_process() || (is_storm_ && !patience_.has_value()) || IsStopped())
       return std::nullopt;
@@ -194,15 +194,15 @@ class LimitedShrinker {
     Scenario& best = report_.shrunk.scenario;
     if (!schedule.has_value() || !IsBetter(*schedule, best)) return;
     best = *schedule;
-    if (IsStopped()) return;  // then it stays as it is
+    if (IsStopped()) return;  // no time to make it more readable
     Scenario readable = ReadableSchedule(*schedule, run_);
     if (FailsAlike(readable)) best = std::move(readable);
   }
 
-  // Whether the schedule is better to read. Of equal length it is: its times do not matter. A few
-  // actions are read at a glance; then the run that they make may be shorter, as where the scenario
-  // says only that it fails by itself. Nobody can follow how several clocks drift: in place of
-  // that, a schedule may deliver more messages.
+  // Whether the schedule is easier to read than the scenario. The schedule wins a tie, because its
+  // times do not matter. A schedule of few actions also wins if actions plus run steps are fewer,
+  // as when the scenario just fails by itself. Clock faults are hard to follow, so against a
+  // scenario with them, consecutive deliveries count as one step.
   bool IsBetter(const Scenario& schedule, const Scenario& scenario) const {
     constexpr std::size_t kFew = 12;
     const std::size_t actions = CountActions(schedule);
@@ -230,7 +230,7 @@ class LimitedShrinker {
     return ChildStop().load() || (limits_.stop != nullptr && limits_.stop->load());
   }
 
-  // Whether what is done at the moment has had its share of the limits. Asked before every run.
+  // Whether the current phase has used its share of the limits. Called before every run.
   bool IsOver() {
     const std::chrono::duration<double> elapsed = Clock::now() - start_;
     if (IsStopped() || (time_.has_value() && elapsed > share_ * *time_)) {
@@ -248,28 +248,28 @@ class LimitedShrinker {
   const Scenario& scenario_;
   Executor executor_;
   RunOutputs short_runs_;
-  // The run of a variant; an empty result where there is none.
+  // Runs a variant. The result is empty if the variant cannot run or exceeds the fault model.
   const std::function<ScenarioResult(const Scenario&)> run_ = [this](const Scenario& variant) {
     auto result = executor_.RunScenario(protocol_, variant, short_runs_);
     if (!result.ok() || (!may_wipe_ && WipesBeyondBudget(variant))) return ScenarioResult();
     return *std::move(result);
   };
 
-  // Of the run that is shrunk.
+  // Properties of the original run.
   std::string invariant_;
   std::string signature_;
   bool is_fatal_ = false;
   bool is_storm_ = false;
-  bool waits_ = false;                // it fails to get well
-  bool may_wipe_ = false;             // it is beyond the fault model itself
-  std::optional<Duration> patience_;  // the shorter bound of variants
+  bool waits_ = false;                // it violates liveness or is a storm
+  bool may_wipe_ = false;             // it already wipes a disk beyond the fault model
+  std::optional<Duration> patience_;  // the shorter liveness bound for variants
 
   std::optional<std::chrono::milliseconds> time_;
   Clock::time_point start_;
-  double share_ = 1;  // of the limits, up to which it may go now
+  double share_ = 1;  // the fraction of the limits usable by the end of the current phase
   bool reached_limit_ = false;
   std::uint64_t tried_ = 0;
-  std::uint64_t runs_ = 0;  // so far, but for those of the Shrink() under way
+  std::uint64_t runs_ = 0;  // runs so far, without those of the current Shrink()
   std::size_t fewest_steps_ = 0;
   ShrinkReport report_;
 };

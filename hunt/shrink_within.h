@@ -19,18 +19,17 @@
 namespace stampede {
 
 struct ShrinkLimits {
-  // Real time. Where it is not limited, a run that ends its process is shrunk for 20 s, since each
-  // candidate may take a whole --step-timeout; likewise a run that does not end by itself.
+  // Real time. If unset, a run that ends its process is shrunk for 20 s, since each candidate may
+  // take a whole --step-timeout. The same limit applies to a run that never ends (a storm).
   std::optional<std::chrono::milliseconds> time = {};
-  // Of candidates. Unlike the time, it is no matter of how busy the machine is.
+  // The maximum number of candidate runs. Unlike `time`, it does not depend on the machine's load.
   std::uint64_t runs = ~std::uint64_t{0};
-  // Unless null, another thread may set it. In a child ChildStop() ends shrinking, too.
+  // Optional; another thread may set it to end shrinking. In a child, ChildStop() does so too.
   const std::atomic<bool>* stop = nullptr;
   // Unless empty, called before every run with the number of steps at the start.
   std::function<void(std::size_t steps_before, const ShrinkProgress&)> progress = {};
-  // Makes every run in a child process of its own: for runs that end, or hold up, their process.
-  // Of one that hangs, shrinking tries many: it gives a step a twentieth of the time, but 100 ms at
-  // least.
+  // If set, each run is made in its own child process, for runs that crash or hang. When a hang is
+  // shrunk, many candidates hang too, so a step gets 1/20 of the timeout, but at least 100 ms.
   std::optional<ChildLimits> children = {};
 };
 
@@ -38,22 +37,22 @@ struct ShrinkReport {
   Shrunk shrunk;
   std::size_t actions_before = 0;  // see CountActions
   std::chrono::duration<double> seconds{};
-  bool cut_short = false;  // by the time or by `stop`: it may come out otherwise next time
-  // What groups findings. See StorySignature(); where a run ends its process, SignatureOf().
+  bool cut_short = false;  // by `time` or `stop`, so the result may not be reproducible
+  // The key that groups findings: StorySignature(), or SignatureOf() if the run ends its process.
   std::string signature;
-  // The run of the shrunk scenario: what it violates, and its last events.
+  // The violation and the last events of the shrunk scenario's run.
   Violation violation;
   LastEvents last_events;
 };
 
-// Shrinks `scenario` in two ways, as a scenario and as an exact schedule, and keeps what is shorter
-// to read. The best so far is kept when a limit is reached. An error where the scenario does not
-// fit the protocol, or violates no invariant.
+// Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is
+// shorter to read. At a limit, returns the best result so far. Fails if the scenario does not fit
+// the protocol or violates no invariant.
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits, const AnyProtocol& protocol,
                                           const scenario::Scenario& scenario);
 
-// The shrunk scenario as the text of a file. Where it has no title or no reason yet, they name the
-// violation and `source`, from which it was shrunk.
+// The shrunk scenario as the text of a file. A missing `title` is filled in from the violation, and
+// a missing `why` from `source`, the origin of the run.
 std::string ShrunkFile(const ShrinkReport& report, const AnyProtocol& protocol,
                        const std::string& source);
 

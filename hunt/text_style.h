@@ -5,7 +5,7 @@
 
 namespace stampede {
 
-// The escape sequences of a terminal; empty where the text goes elsewhere.
+// The escape sequences of a terminal; all empty if the output is not a terminal.
 struct TextStyle {
   std::string_view bold, red, green, yellow, dim, plain;
 };

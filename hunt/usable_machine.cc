@@ -26,7 +26,7 @@ bool Lists(const std::string& list, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// A path in /proc/self/mountinfo has its blanks as \040.
+// Decodes the octal escapes of a path in /proc/self/mountinfo, such as \040 for a space.
 std::string Unescaped(const std::string& text) {
   std::string plain;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -40,8 +40,8 @@ std::string Unescaped(const std::string& text) {
   return plain;
 }
 
-// Where the process's cgroup is in the tree of one controller; in that of all of them, where
-// `controller` is empty, as in version 2. "/" where the system does not say.
+// The path of the process's cgroup in the tree of `controller`, or in the version 2 tree if
+// `controller` is empty. "/" if the system does not report it.
 std::string CgroupOf(const std::string& root, std::string_view controller) {
   std::ifstream groups(root + "/proc/self/cgroup");
   for (std::string group; std::getline(groups, group);) {  // 4:cpu,cpuacct:/ci/job
@@ -80,7 +80,7 @@ std::vector<std::string> GroupFolders(const std::string& root, std::string_view 
   return folders;
 }
 
-// The numbers in a file of a cgroup; none where there is no such file, or it says "max".
+// The numbers in a cgroup file; empty if the file is missing or says "max".
 std::vector<double> Numbers(const std::string& path) {
   std::ifstream file(path);
   std::vector<double> numbers;

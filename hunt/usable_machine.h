@@ -1,4 +1,4 @@
-// What this process may use of the machine, which may be less than the machine has.
+// The cores and memory that this process may use, which may be less than the machine has.
 #ifndef STAMPEDE_HUNT_USABLE_MACHINE_H_
 #define STAMPEDE_HUNT_USABLE_MACHINE_H_
 
@@ -8,13 +8,11 @@
 
 namespace stampede {
 
-// How many threads can run at the same time: the cores that its affinity names (taskset, a
-// cpuset), or fewer where a cgroup above it has a quota of processor time. A part of a core counts
-// as one. At least 1.
+// How many threads can run at once: the cores in the process's affinity mask (taskset, cpuset), or
+// fewer if a cgroup has a processor quota. A fractional quota is rounded up. At least 1.
 unsigned UsableCores();
 
-// The lowest limit of memory that applies to this process, and who sets it: a cgroup, ulimit -v, or
-// the machine.
+// The lowest memory limit of this process and its source: a cgroup, ulimit -v, or the machine.
 struct MemoryLimit {
   std::uint64_t bytes = ~std::uint64_t{0};
   std::string set_by;
@@ -23,8 +21,8 @@ MemoryLimit UsableMemory();
 
 namespace internal {
 
-// What the cgroups of this process allow, those above its own included. Versions 1 and 2. `root`
-// stands before /proc and /sys, for tests.
+// The limits of this process's cgroups and their ancestors, for cgroup versions 1 and 2. `root` is
+// a prefix for /proc and /sys, for tests.
 std::optional<double> CgroupCores(const std::string& root = "");
 std::optional<MemoryLimit> CgroupMemory(const std::string& root = "");
 

@@ -43,7 +43,7 @@ absl::Status MakeFolder(const std::string& path) {
 absl::Status SyncFolder(const std::string& path) {
   const std::string folder = path.empty() ? "." : path;
   const int opened = open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened < 0) return absl::OkStatus();  // it may be written to, and not be read
+  if (opened < 0) return absl::OkStatus();  // the folder may be writable but not readable
   const int error = fsync(opened) == 0 ? 0 : errno;
   close(opened);
   // Some file systems have nothing to sync for a folder.
@@ -89,7 +89,7 @@ absl::Status PutReport(const std::string& draft, const std::string& place) {
     if (std::rename(draft.c_str(), place.c_str()) == 0) return absl::OkStatus();
     if (errno != EEXIST && errno != ENOTEMPTY) return Failure("write", place, errno);
   }
-  // Afterwards the old report, if any is left, lies in `draft`.
+  // If the exchange succeeds, the old report is in `draft`.
   const bool exchanged =
       renameat2(AT_FDCWD, draft.c_str(), AT_FDCWD, place.c_str(), RENAME_EXCHANGE) == 0;
   bool moved = false;

@@ -1,5 +1,5 @@
-// Folders that Stampede keeps for itself: of a hunt, a merge, a corpus. They may come from
-// anywhere, and people put their own files into them.
+// Operations on the folders of hunts, merges and corpora. Such a folder may come from an untrusted
+// source, and users may put their own files into it.
 #ifndef STAMPEDE_HUNT_INTERNAL_FOLDERS_H_
 #define STAMPEDE_HUNT_INTERNAL_FOLDERS_H_
 
@@ -11,27 +11,25 @@
 
 namespace stampede::internal {
 
-// Makes the folder, and those above it, where there is none. On the disk when it returns.
+// Creates the folder and its parents if needed, and syncs them to disk.
 absl::Status MakeFolder(const std::string& path);
 
-// Brings the names in the folder to the disk: fsync(2) of a file does not.
+// Syncs the folder's entries to disk, which fsync(2) of a file does not do.
 absl::Status SyncFolder(const std::string& path);
 
-// An error where `path`, or anything below it, is neither a file nor a folder. A link would have us
-// read or write elsewhere; a pipe would have us wait. A path where nothing is passes.
+// Fails if `path`, or anything below it, is neither a regular file nor a folder. A link could
+// redirect reads and writes, and a pipe could block. A path that does not exist passes.
 absl::Status RefuseLinks(const std::string& path);
 
-// The names in a folder, sorted; none where there is no such folder. `error` says why some are
-// missing.
+// The sorted names in a folder; empty if it does not exist. Sets `error` if the list is incomplete.
 std::vector<std::string> NamesIn(const std::string& folder, std::error_code& error);
 
-// Moves the folder `draft`, which holds a finding's report, to `place`. What was there is replaced
-// at once where the file system can do that, else file by file; files of users stay. The caller
-// syncs the folder above.
+// Moves the folder `draft`, which holds a finding's report, to `place`. Replaces an old report
+// atomically if the file system can, else file by file. Users' files stay. The caller syncs the
+// parent folder.
 absl::Status PutReport(const std::string& draft, const std::string& place);
 
-// Removes the files of a report, and the folder where nothing else is in it. The caller syncs the
-// folder above.
+// Removes a report's files, and the folder if it is then empty. The caller syncs the parent folder.
 absl::Status RemoveReport(const std::string& folder);
 
 }  // namespace stampede::internal

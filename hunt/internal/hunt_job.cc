@@ -13,7 +13,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// Totals are numbers, whose count the protocol fixes.
+// Calls `f` for each counter in `totals`. The protocol fixes the number of counters.
 template <class Totals, class F>
 void ForEachNumber(Totals& totals, const F& f) {
   f(totals.runs);
@@ -82,8 +82,8 @@ Repetitions SharedPeer::repetitions() {
   return repetitions_;
 }
 
-// Each store is a release: whoever reads it sees, too, that the run before has ended, and with it
-// that this copy is being written.
+// Each store is a release. A reader that sees a new value also sees that the previous run has
+// ended, and so knows that this copy is being overwritten.
 void JobProgress::WriteTotals(const RunTotals& totals, Copy& copy) {
   constexpr auto kRelease = std::memory_order_release;
   std::size_t i = 0;
@@ -139,7 +139,7 @@ std::vector<std::uint64_t> JobProgress::LatestRuns(std::size_t most) const {
   for (std::uint64_t i = 0; i < kept && runs.size() < most; ++i) {
     const Span& span = latest_[(spans - 1 - i) % kSpans];
     const std::uint64_t from = span.from.load();
-    // Of the last one it began those up to its run.
+    // In the latest span, only the runs up to run() were begun.
     std::uint64_t to = i == 0 ? run() + 1 : span.to.load();
     while (to > from && runs.size() < most) runs.push_back(--to);
   }
@@ -153,7 +153,7 @@ JobWatch::JobWatch(JobProgress& job, const RunTotals& none)
 }
 
 void JobWatch::Read(RunRanges& made) {
-  // Acquired one by one, so that no later look at `ended_` comes before them.
+  // Each load is an acquire, so that the second load of `ended_` cannot move before it.
   constexpr auto kAcquire = std::memory_order_acquire;
   RunTotals totals = none_;
   std::uint64_t spans = 0;
@@ -207,7 +207,7 @@ bool HuntJob::IsToStop() const {
 
 void HuntJob::Work(RunRange span, std::optional<Clock::time_point> deadline) {
   deadline_ = deadline;
-  // A span takes some milliseconds: longer than to deal it, and short beside a hunt.
+  // Aim for spans of 4 to 20 ms: long compared with dealing, and short compared with a hunt.
   constexpr std::chrono::milliseconds kShort{4};
   constexpr std::chrono::milliseconds kLong{20};
   constexpr std::uint64_t kMost = std::uint64_t{1} << 16;

@@ -1,5 +1,4 @@
-// One job of a hunt: a thread, or a child process, that makes run after run; and what others see of
-// it.
+// One job of a hunt: a thread or child process that makes runs, and the progress that it publishes.
 #ifndef STAMPEDE_HUNT_INTERNAL_HUNT_JOB_H_
 #define STAMPEDE_HUNT_INTERNAL_HUNT_JOB_H_
 
@@ -17,10 +16,10 @@
 
 namespace stampede::internal {
 
-// What all jobs of a hunt share; in memory that processes share, too.
+// State shared by all jobs of a hunt. May be placed in shared memory.
 struct HuntShared {
-  std::atomic<std::uint64_t> dealt{0};                          // how many runs were
-  std::atomic<std::uint64_t> first_finding{~std::uint64_t{0}};  // or nondeterminism: its run
+  std::atomic<std::uint64_t> dealt{0};                          // the number of runs dealt to jobs
+  std::atomic<std::uint64_t> first_finding{~std::uint64_t{0}};  // lowest run passed to Found()
   std::atomic<std::uint64_t> found{0};
   std::atomic<bool> stop{false};
 
@@ -32,30 +31,30 @@ struct HuntShared {
   }
 };
 
-// Deals the runs of a plan in order, in spans.
+// Deals the runs of a plan to jobs, in order and in contiguous spans.
 class RunDealer {
  public:
   RunDealer(const HuntPlan& plan, std::atomic<std::uint64_t>& dealt);
 
-  // The next runs, `most` at most; empty when all were dealt. Towards the end spans get shorter, so
-  // that jobs end together.
+  // The next span of at most `most` runs; empty when all are dealt. Spans get shorter towards the
+  // end, so that jobs finish together.
   RunRange Deal(std::uint64_t most);
 
  private:
   const std::uint64_t jobs_;
   std::atomic<std::uint64_t>& dealt_;
   const std::vector<RunRange> ranges_;
-  std::vector<std::uint64_t> ends_;  // of each range: how many runs are in those up to it
+  std::vector<std::uint64_t> ends_;  // for each range, the number of runs up to its end
 };
 
-// The peer that repeats runs, for all jobs of a process; it is asked until it fails.
+// Shares a DeterminismPeer among the jobs of a process. Stops using the peer once it fails.
 class SharedPeer {
  public:
   explicit SharedPeer(DeterminismPeer* peer) : peer_(peer) {}
 
-  // Whether the run comes to the same there, as far as it can be asked.
+  // False if the peer gets another digest or the run ends it. True if the peer is unavailable.
   bool ComesTo(const RunDigest& expected, std::uint64_t run_seed, std::chrono::milliseconds limit);
-  // Those that it made.
+  // The repetitions that the peer has made.
   Repetitions repetitions();
 
  private:
@@ -64,28 +63,28 @@ class SharedPeer {
   Repetitions repetitions_;
 };
 
-// How far a job is, in memory that processes share. The job writes it while it makes runs, and one
-// watcher reads it at any time, also when the job has died.
+// The progress of a job, in shared memory. The job writes it while it makes runs. One watcher may
+// read it at any time, even after the job has died.
 //
-// Totals and runs belong together: the watcher sees those of exactly the runs that it is told were
-// made, whenever it looks and wherever the job died. There are two copies, of which the job writes
-// the one that is not read, and then says so by the number of runs that have ended.
+// The watcher always sees the totals of exactly the runs reported as made, whenever it reads and
+// wherever the job died. There are two copies: the job writes the inactive one, and then publishes
+// it by incrementing `ended_`.
 class JobProgress {
  public:
   using Number = std::atomic<std::uint64_t>;
 
-  // The job's side. Waits while the watcher has kSpans to read.
+  // Called by the job. TakeSpan() blocks while the watcher has kSpans unread spans.
   void TakeSpan(const RunRange& span);
   void BeginRun(std::uint64_t run);
   void EndRun(std::uint64_t run, const RunTotals& totals);
 
-  // The watcher's side; right once the job is dead.
+  // Called by the watcher. Exact only once the job is dead.
   bool in_run() const { return begun_.load() != ended_.load(); }
-  std::uint64_t run() const { return run_.load(); }  // the latest that was begun
-  // The latest runs that were begun, in order, `most` at most.
+  std::uint64_t run() const { return run_.load(); }  // the run begun last
+  // The last `most` runs that were begun, in order.
   std::vector<std::uint64_t> LatestRuns(std::size_t most) const;
 
-  // Of repetitions. Not in step with the totals.
+  // Counters of repetitions. Not synchronized with the totals.
   Number same_process{0};
   Number second_process{0};
   Number repeating_time{0};  // ns
@@ -96,8 +95,8 @@ class JobProgress {
   static constexpr std::size_t kMostNumbers = std::size_t{1} << 13;
 
   struct Copy {
-    Number spans{0};  // taken, when it was written
-    Number next{0};   // what follows the run that ended
+    Number spans{0};  // the value of spans_ when this copy was written
+    Number next{0};   // the number of the last finished run, plus 1
     Number virtual_time{0};
     std::array<Number, kMostNumbers> totals{};
   };
@@ -111,8 +110,8 @@ class JobProgress {
   Number run_{0};
   Number begun_{0};
   Number ended_{0};
-  Number spans_{0};       // taken
-  Number spans_read_{0};  // by the watcher, which does not need them any more
+  Number spans_{0};       // spans that the job has taken
+  Number spans_read_{0};  // spans that the watcher no longer needs
   std::array<Span, kSpans> latest_{};
   std::array<Copy, 2> copies_{};
 };
@@ -120,38 +119,38 @@ class JobProgress {
 // Watches one job from its beginning to its end.
 class JobWatch {
  public:
-  // Clears `job`, which has not begun. `none` are the totals of no run.
+  // Clears `job`, which must not have begun. `none` are the totals of zero runs.
   JobWatch(JobProgress& job, const RunTotals& none);
 
-  // Looks again. Adds the spans of runs that the job has finished since it last looked to `made`.
+  // Reads the job's progress. Adds the spans finished since the last call to `made`.
   void Read(RunRanges& made);
-  // Adds what the job has come to, and the runs of its latest span, which Read() does not add.
+  // Adds the job's totals and the finished runs of its latest span, which Read() does not add.
   void AddTo(RunTotals& totals, RunRanges& made, Repetitions& repetitions) const;
-  // What a job that is dead has left of its latest span, but for the run in which it died.
-  // REQUIRES: it was read since.
+  // The runs left in a dead job's latest span, without the run in which it died. REQUIRES: Read()
+  // was called after the death.
   RunRange Left() const;
 
  private:
   JobProgress* job_;
   RunTotals none_;
   RunTotals totals_;  // of the runs in all spans that were read and in `current_`
-  RunRange current_;  // the part of its latest span that was made
+  RunRange current_;  // the finished part of the latest span
 };
 
 class HuntJob {
  public:
-  // Hears what the job does, on its thread.
+  // Receives the job's events, on the job's thread.
   class Listener {
    public:
     virtual ~Listener() = default;
-    virtual void OnRun() {}  // one is about to be made
-    // Before the run has ended.
+    virtual void OnRun() {}  // called before each run
+    // Called before the run is counted in JobProgress.
     virtual void OnFinding(Finding finding) = 0;
     virtual void OnNondeterminism(const Nondeterminism& found) = 0;
     virtual void OnRepeated() {}
   };
 
-  // `second` repeats runs; null where the plan repeats none.
+  // `second` repeats runs; null if the plan repeats none.
   HuntJob(const HuntPlan& plan, HuntShared& shared, RunDealer& dealer, JobProgress& progress,
           SharedPeer& peer, RunWorker& worker, RunWorker* second, Listener& listener)
       : plan_(plan),
@@ -163,8 +162,8 @@ class HuntJob {
         second_(second),
         listener_(listener) {}
 
-  // Makes the runs of `span`, then those that it is dealt. Ends when it is to stop, or past a
-  // finding of a lower number.
+  // Makes the runs of `span`, then those from the dealer. Returns when no runs are left, the hunt
+  // must stop, or (without keep_going) a lower run has a finding.
   void Work(RunRange span, std::optional<std::chrono::steady_clock::time_point> deadline);
 
  private:
@@ -180,7 +179,7 @@ class HuntJob {
     return !plan_.keep_going && run > shared_.first_finding.load(std::memory_order_relaxed);
   }
   bool IsToStop() const;
-  // False when the job is over.
+  // Returns false if the job must end.
   bool MakeSpan(const RunRange& span);
   void MakeRun(std::uint64_t run);
   void Repeat(const Made& made);
@@ -195,17 +194,17 @@ class HuntJob {
   RunWorker* const second_;
   Listener& listener_;
   std::optional<std::chrono::steady_clock::time_point> deadline_;
-  // Repeated after the next run: what that one leaves behind in the process must not matter.
+  // Repeated after the next run, to check that state left in the process makes no difference.
   std::optional<Made> to_repeat_;
   std::chrono::steady_clock::duration repeating_{};
 };
 
-// Adds what a job found to the result, once those who listen to the plan have heard of it.
+// Calls the plan's callback, then adds the finding or nondeterminism to `result`.
 void Keep(const HuntPlan& plan, Finding finding, HuntResult& result);
 void Keep(const HuntPlan& plan, const Nondeterminism& found, HuntResult& result);
 
-// Sorts what the jobs found by run. Without keep_going what was found beyond the first run that
-// counts, `last`, moves to `extra`.
+// Sorts the findings and nondeterministic runs by run. Without keep_going, moves findings after run
+// `last` to `extra` and drops nondeterministic runs after it.
 void Settle(const HuntPlan& plan, std::uint64_t last, HuntResult& result);
 
 }  // namespace stampede::internal

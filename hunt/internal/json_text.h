@@ -1,4 +1,4 @@
-// Values as JSON texts: in files of ours, and between a child process and its parent.
+// Values as JSON text, for Stampede's files and for messages from a child to its parent.
 #ifndef STAMPEDE_HUNT_INTERNAL_JSON_TEXT_H_
 #define STAMPEDE_HUNT_INTERNAL_JSON_TEXT_H_
 
@@ -10,12 +10,12 @@
 
 namespace stampede::internal {
 
-// The same error, "FILE: ..."; OK where there is none.
+// Prefixes the error's message with "FILE: ". An OK status stays OK.
 inline absl::Status InFile(const std::string& file, const absl::Status& status) {
   return absl::Status(status.code(), file + ": " + std::string(status.message()));
 }
 
-// What a file of ours holds. Errors name it.
+// Reads a JSON file. Errors name the file.
 inline absl::StatusOr<Json> ReadJsonFile(const std::string& file) {
   const auto text = ReadFile(file);
   if (!text.ok()) return InFile(file, text.status());
@@ -32,7 +32,7 @@ absl::StatusOr<T> ReadValueFile(const std::string& file) {
   return value;
 }
 
-// What a child hands to its parent: a value, or why there is none.
+// Encodes a child's result, a value or an error, for ReadResult() in the parent.
 template <class T>
 std::string ResultText(const absl::StatusOr<T>& result) {
   if (result.ok()) return JsonLine(Json{{"value", ToJson(*result)}});

@@ -6,8 +6,8 @@
 
 namespace stampede::internal {
 
-// The processor time that was taken by this process (RUSAGE_SELF), or by its children that have
-// ended, and theirs (RUSAGE_CHILDREN).
+// The processor time used by this process (RUSAGE_SELF), or by its descendants that have ended
+// (RUSAGE_CHILDREN).
 inline std::chrono::microseconds ProcessorTime(int who) {
   rusage usage{};
   getrusage(who, &usage);

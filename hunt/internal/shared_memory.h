@@ -10,7 +10,7 @@
 
 namespace stampede {
 
-// T holds atomics and plain numbers, and nothing that points elsewhere.
+// T may hold only atomics and plain numbers, no pointers.
 template <class T>
 class SharedMemory {
  public:

@@ -9,7 +9,7 @@
 
 namespace stampede::internal {
 
-// False after an error, which errno names.
+// Returns false on an error; see errno.
 inline bool WriteAll(int file, std::string_view text) {
   while (!text.empty()) {
     const ssize_t some = write(file, text.data(), text.size());
