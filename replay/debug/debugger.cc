@@ -17,7 +17,7 @@
 namespace stampede {
 namespace {
 
-// The first word, and all behind it.
+// Splits the text into its first word and the rest.
 std::pair<std::string, std::string> SplitWord(const std::string& text) {
   const std::size_t space = std::min(text.find(' '), text.size());
   const std::size_t rest = std::min(text.find_first_not_of(' ', space), text.size());
@@ -31,7 +31,7 @@ std::string StepName(std::uint64_t step) {
   return step == 0 ? "the start" : "step " + std::to_string(step);
 }
 
-// Keeps the line of a trace of each step.
+// Keeps the trace line of the latest step.
 class LineKeeper final : public RunObserver {
  public:
   void OnStep(const StepView& step) override { line = step.TraceLine(); }
@@ -48,7 +48,7 @@ void StepWatcher::OnStep(const StepView& step) {
   last_.input = step.input;
   last_.marks.assign(step.marks.begin(), step.marks.end());
   last_.sent.clear();
-  causes_.resize(step.step - 1);  // what was known of steps that are taken anew
+  causes_.resize(step.step - 1);  // forget the steps that are being taken again
   nodes_.resize(step.step - 1);
   causes_.push_back(step.cause.step);
   nodes_.push_back(step.node);
@@ -260,8 +260,8 @@ Debugger::Answer Debugger::GoUntil(StopCondition condition) {
                              std::to_string(end) + "; still after step " + std::to_string(from));
 }
 
-// The run up to the step before the last, from where it can be had at once: from further and
-// further back until something is found.
+// Finds the latest step before the current one that meets the condition. Replays one interval
+// between checkpoints at a time, the latest first, until an interval has a match.
 Debugger::Answer Debugger::BackUntil(StopCondition condition) {
   const std::uint64_t from = position();
   auto status = condition.Begin(*here_.run);
@@ -447,7 +447,7 @@ Debugger::Answer Debugger::DoWhy(const std::string&) {
   for (int i = 0; step > 0; ++i) {
     if (i == kMost) return text + "    ... and what led to that\n";
     const std::string story = Story(step, step);
-    // Without what happened between the steps.
+    // Keep only the step's own line, not the events between steps.
     const std::string number = std::to_string(step) + "  ";
     for (std::size_t begin = 0; begin < story.size();) {
       const std::size_t end = story.find('\n', begin);
@@ -766,7 +766,8 @@ Debugger::Answer Debugger::DoSave(const std::string& arguments) {
   std::string text = arguments + ": " + std::to_string(outcome.steps) + " steps, expects " +
                      (outcome.violation.has_value() ? outcome.violation->invariant : "pass");
   if (outcome.violation.has_value() && IsFatal(outcome.violation->invariant)) return text + "\n";
-  // It is run as `run` does, and must be this run. Without a violation it may go on for longer.
+  // Run the saved scenario as the `run` command would, and check that it reproduces this run. An
+  // unchanged run without a violation may run longer, so its fingerprint is not compared.
   const auto again = protocol_.RunScenario(scenario, /*without_defect=*/false, {});
   if (!again.ok()) return again.status();
   const std::string disagreement = Disagreement(scenario.expect, *again);

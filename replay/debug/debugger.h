@@ -1,4 +1,4 @@
-// A debugger of runs, without a terminal: it takes lines and answers with text.
+// The run debugger, independent of any terminal: it executes command lines and returns text.
 #ifndef STAMPEDE_REPLAY_DEBUG_DEBUGGER_H_
 #define STAMPEDE_REPLAY_DEBUG_DEBUGGER_H_
 
@@ -17,26 +17,26 @@
 
 namespace stampede {
 
-// Observes the run that a debugger stands in.
+// Observes the debugger's current run.
 class StepWatcher final : public RunObserver {
  public:
-  // What is needed to go back from a step to what brought it about.
+  // Records the data needed to trace a step back to its cause.
   void OnStep(const StepView& step) override;
   void OnSent(const MessageName& name, const MessageFault& fault, Time arrival) override;
   void OnLost(const MessageName& name, Loss why) override;
   void OnCommand(const Command& command, Time now) override;
 
   const SeenStep& last() const { return last_; }
-  // The step that brought about this one; 0: none.
+  // The step that caused `step`; 0 if none did.
   std::uint64_t CauseOf(std::uint64_t step) const { return causes_[step - 1]; }
   NodeId NodeOf(std::uint64_t step) const { return nodes_[step - 1]; }
-  // From now on tells it to this, too; null: to nobody.
+  // Also forwards later events to `story`; null stops forwarding.
   void TellTo(StoryWriter* story) { story_ = story; }
 
  private:
   SeenStep last_;
   std::vector<std::uint64_t> causes_;  // by step
-  std::vector<NodeId> nodes_;          // that took it
+  std::vector<NodeId> nodes_;          // by step
   StoryWriter* story_ = nullptr;
 };
 
@@ -45,7 +45,7 @@ class Debugger {
   // Writes the text to the file of that name.
   using WriteText = std::function<absl::Status(const std::string& file, const std::string& text)>;
 
-  // Stands at the start of the run, which is called `source` in what is saved. REQUIRES:
+  // Starts at step 0. `source` names the run in the introduction and in saved scenarios. REQUIRES:
   // `protocol` outlives this.
   Debugger(const AnyProtocol& protocol, std::shared_ptr<const Recording> recorded,
            std::string source, WriteText write);
@@ -53,24 +53,24 @@ class Debugger {
   Debugger(const Debugger&) = delete;
   Debugger& operator=(const Debugger&) = delete;
 
-  // Carries out one line. Errors say what is wrong with it; then nothing happened.
+  // Executes one command line. After an error in the line, nothing has changed.
   absl::StatusOr<std::string> Execute(std::string_view line);
-  // Whether it was told to quit.
+  // Whether `quit` was executed.
   bool quits() const { return quits_; }
-  // The run, and how it ended when it was recorded.
+  // Describes the recorded run and its violation, if any.
   std::string Introduction() const;
-  // The words that could stand where the last word of this line stands.
+  // The completions of the last word of `line`.
   std::vector<std::string> Completions(std::string_view line) const;
 
   std::uint64_t position() const { return here_.step(); }
   std::uint64_t fingerprint() const { return here_.run->fingerprint(); }
   RunTimeline& timeline() { return timeline_; }
-  // Ends a long way as soon as it is true.
+  // Long-running commands stop as soon as `stop` returns true.
   void StopWhen(std::function<bool()> stop) { stop_ = std::move(stop); }
 
  private:
   using Answer = absl::StatusOr<std::string>;
-  // What completes the arguments of a command.
+  // The kind of completions offered for a command's arguments.
   enum class Offers : std::uint8_t {
     kNothing,
     kNodes,
@@ -89,17 +89,17 @@ class Debugger {
     Answer (Debugger::*run)(const std::string& arguments);
   };
   static std::span<const CommandInfo> Commands();
-  // By its name, or the beginning of one name only.
+  // Finds a command by its name or a unique prefix.
   static absl::StatusOr<const CommandInfo*> FindCommand(const std::string& name);
 
-  // Moving about.
+  // Navigation.
   Answer DoStep(const std::string& arguments);
   Answer DoBack(const std::string& arguments);
   Answer DoGoto(const std::string& arguments);
   Answer DoNext(const std::string& arguments);
   Answer DoUntil(const std::string& arguments);
   Answer DoRun(const std::string& arguments);
-  // Looking.
+  // Inspection.
   Answer DoWhere(const std::string& arguments);
   Answer DoList(const std::string& arguments);
   Answer DoShow(const std::string& arguments);
@@ -109,7 +109,7 @@ class Debugger {
   Answer DoInvariants(const std::string& arguments);
   Answer DoFlight(const std::string& arguments);
   Answer DoTimers(const std::string& arguments);
-  // By hand.
+  // Changes by hand.
   Answer DoDeliver(const std::string& arguments);
   Answer DoDrop(const std::string& arguments);
   Answer DoHold(const std::string& arguments);
@@ -132,27 +132,27 @@ class Debugger {
   void GoTo(std::uint64_t step);
   Answer GoUntil(StopCondition condition);
   Answer BackUntil(StopCondition condition);
-  // The story of these steps, and of what happened between them.
+  // The story of steps `first` to `last`, including the events between them.
   std::string Story(std::uint64_t first, std::uint64_t last);
   std::string ShowLastStep();
   std::string ShowEnd() const;
   std::string Summary(NodeId node) const;
-  std::string OwnSummary(NodeId node) const;  // whatever befalls it
-  // A number from 1; `usual` where the text is empty.
+  std::string OwnSummary(NodeId node) const;  // Summary() without "paused"
+  // Parses a positive number. Returns `usual` if the text is empty.
   static absl::StatusOr<std::uint64_t> ParseCount(const std::string& text, std::uint64_t usual);
   absl::StatusOr<NodeId> ParseNode(const std::string& text) const;
-  // Those in flight, oldest first, and in which step they were sent.
+  // A message in flight and the step that sent it. MessagesInFlight() lists the oldest first.
   struct InFlight {
     MessageName name;
     bool held = false;
     std::uint64_t sent_in = 0;
   };
   std::vector<InFlight> MessagesInFlight(const MessagePattern& pattern) const;
-  // The oldest in flight that is meant; an error that lists those in flight where there is none.
+  // The oldest matching message in flight. If none matches, the error lists the candidates.
   absl::StatusOr<MessageName> OldestInFlight(const std::string& text, bool held_only) const;
   Answer ByHandDone(std::variant<Command, DecideMessage, DecideFaults> action,
                     const std::string& text, const std::string& refusal);
-  // `r0->r1`, `r0->*`, `r0<->r1`, or `r0 r1`, which is both ways, too.
+  // Parses `r0->r1`, `r0->*`, `r0<->r1` or `r0 r1`. The last two mean both directions.
   absl::StatusOr<LinkPattern> ParseLink(const std::string& text) const;
   std::vector<std::string> Offered(Offers offers) const;
 
@@ -162,7 +162,7 @@ class Debugger {
   RunTimeline timeline_;
   StepWatcher watcher_;
   RunTimeline::Point here_;
-  std::string line_;  // being carried out
+  std::string line_;  // the line being executed
   bool quits_ = false;
   std::function<bool()> stop_ = [] { return false; };
 };

@@ -9,7 +9,7 @@
 namespace stampede {
 namespace {
 
-// What a trace would hold, without its text. See TraceWriter and docs/trace-format.md.
+// Records the decisions and commands that a trace holds. See TraceWriter and docs/trace-format.md.
 class DecisionRecorder final : public RunObserver {
  public:
   explicit DecisionRecorder(std::uint64_t entropy_salt) : entropy_salt_(entropy_salt) {}
@@ -88,14 +88,15 @@ absl::StatusOr<Recording> RecordTrace(const AnyProtocol& protocol, std::string_v
   if (!trace.ok()) return trace.status();
   const auto recording = RecordingOf(protocol, *trace);
   if (!recording.ok()) return recording.status();
-  // As it is now: its commands find their steps in a run that may differ from the recorded one.
+  // Record the run again with the current code, which may behave differently from the trace. This
+  // also ties each command to the step that it follows.
   DecisionRecorder recorder(trace->spec.settings.entropy_salt);
   const auto run = BeginRecorded(protocol, trace->spec, *recording, std::nullopt, &recorder);
   std::uint64_t different_step = 0;
   const std::uint64_t recorded_steps = trace->steps.size();
   while (!run->ended()) {
     const std::uint64_t steps = run->steps();
-    // A trace ends where it was cut, or with its scenario.
+    // A trace without a violation may end early: at a step limit, or at the end of its scenario.
     if (steps >= recorded_steps && different_step == 0 && !trace->violation.has_value()) {
       run->Interrupt();
       break;

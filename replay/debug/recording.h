@@ -1,4 +1,4 @@
-// What was decided in a run and done to it, wherever the run comes from: a debugger makes it again.
+// Records a run's decisions and commands for replay, from a seed, a scenario or a trace.
 #ifndef STAMPEDE_REPLAY_DEBUG_RECORDING_H_
 #define STAMPEDE_REPLAY_DEBUG_RECORDING_H_
 
@@ -16,29 +16,29 @@
 
 namespace stampede {
 
-// A command of the record, which came at a time or after a step.
+// A recorded command and its position in the run.
 struct PlacedCommand {
   RecordedCommand recorded;
-  // Packed name of the input of the step that it came behind, at the same time; 0: it came before
-  // all else of its time.
+  // The packed input name of the step that the command followed at the same virtual time. 0 if the
+  // command preceded all steps of its time.
   std::uint64_t after_input = 0;
 };
 
 struct Recording {
   RunSpec spec;
-  std::uint64_t seed = 0;  // only named
+  std::uint64_t seed = 0;  // a label only; replay uses the decisions
   std::shared_ptr<const Decisions> decisions;
   std::vector<PlacedCommand> commands;
-  RunOutcome outcome;  // its ending is kNone where that was not recorded
-  std::string remark;  // for the user, where the run is not what its file says
+  RunOutcome outcome;  // `ending` is kNone if it was not recorded
+  std::string remark;  // a note for the user if the run differs from its file
 
   // How many decisions and commands there are.
   std::size_t count() const { return decisions->count() + commands.size(); }
 };
-using RecordedRun = Recording;  // its name in programs written before
+using RecordedRun = Recording;  // alias for compatibility
 
-// Each makes the run once, to its end, and keeps what was decided in it. Errors are those of the
-// file.
+// Each function executes the run to its end and records it. An error means that the input is
+// invalid.
 absl::StatusOr<Recording> RecordSeed(const SeededRuns& runs, std::uint64_t seed);
 absl::StatusOr<Recording> RecordScenario(const AnyProtocol& protocol,
                                          const scenario::Scenario& scenario);

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t kLeastSpacing = 64;
 constexpr std::size_t kMostCheckpoints = 64;
-// Steps before one that was gone back to, for the next ones back.
+// At() keeps a fork this many steps before a distant target, so that stepping further back is fast.
 constexpr std::uint64_t kNear = 48;
 constexpr std::size_t kMostNear = 4;
 
@@ -79,7 +79,7 @@ bool RunTimeline::Step(Point& point) {
   return true;
 }
 
-// What was done by hand behind this step and took none.
+// Applies the changes that follow the current step and cause no step themselves.
 void RunTimeline::DoPending(Point& point) const {
   while (!point.run->ended() && point.by_hand < by_hand_.size()) {
     const ByHand& next = by_hand_[point.by_hand];
@@ -104,7 +104,7 @@ bool RunTimeline::Carry(AnyRun& run, const ByHand& by_hand) const {
   return true;
 }
 
-// False where the faults are so already, or all has healed.
+// Returns false if the faults would not change, or if the run has healed.
 bool RunTimeline::Carry(AnyRun& run, const DecideFaults& decided) {
   if (run.healed()) return false;
   RecordedAdversary& adversary = RecordedAdversaryOf(run);
@@ -143,7 +143,7 @@ absl::Status RunTimeline::Do(Point& point, ByHand by_hand, RunObserver* observer
   by_hand_.resize(point.by_hand);
   by_hand_.push_back(std::move(by_hand));
   ++point.by_hand;
-  // A fork behind the same step does not have it.
+  // A fork at this same step lacks the change, so drop it too.
   Forget(before);
   return absl::OkStatus();
 }
@@ -169,7 +169,7 @@ bool RunTimeline::CountOperations(std::size_t by_hand_so_far, const ByHand* one_
   return std::exchange(spec_.settings.workload.scripted, counts) != counts;
 }
 
-// What was done by hand, as a key.
+// Encodes the first `by_hand` changes as a key of fatal_steps_.
 std::string RunTimeline::Key(std::size_t by_hand) const {
   std::string key;
   for (std::size_t i = 0; i < by_hand; ++i) {
@@ -194,7 +194,7 @@ void RunTimeline::MarkFatalStep(const Point& point) {
   position.fatal_step = next;
 }
 
-// Keeps a fork of the run now and then: twice as far apart once there are too many.
+// Keeps a checkpoint every spacing_ steps. The spacing doubles when there are too many.
 void RunTimeline::Keep(const Point& point) {
   const std::uint64_t step = point.step();
   if (!forkable_ || point.run->ended() || step % spacing_ != 0 || checkpoints_.contains(step)) {

@@ -1,4 +1,4 @@
-// A run that can be had as it was after any of its steps, and changed by hand there.
+// Restores a run to any of its steps, and lets the user change it there by hand.
 #ifndef STAMPEDE_REPLAY_DEBUG_RUN_TIMELINE_H_
 #define STAMPEDE_REPLAY_DEBUG_RUN_TIMELINE_H_
 
@@ -17,37 +17,38 @@
 
 namespace stampede {
 
-// What becomes of a message that is sent from now on.
+// Sets the fault of a message that has not been sent yet.
 struct DecideMessage {
   MessageName message;
   MessageFault fault;
 };
 
-// What becomes of links and nodes from now on, until all heals: cut or not, paused or not, whatever
-// was recorded.
+// Cuts the links and pauses the nodes, or mends and resumes them if `strikes` is false. This
+// overrides the recording until healing.
 struct DecideFaults {
   std::vector<LinkPattern> links;
   std::vector<NodeId> nodes;
   bool strikes = false;
 };
 
-// Something that was done by hand, between two steps or as one.
+// A change made by hand. It either causes a step or happens between two steps.
 struct ByHand {
   std::variant<Command, DecideMessage, DecideFaults> action;
   std::string text;        // as it was typed
-  std::uint64_t step = 0;  // after which it was done
-  bool steps = false;      // it made a node take the next step
+  std::uint64_t step = 0;  // the step after which the change was made
+  bool steps = false;      // the change caused the next step
 };
 
-// The run, with what was done by hand in it. Once something was, it is another run than was
-// recorded: of the record goes on what still applies, see RecordedDriver.
+// A recorded run plus the changes made by hand. After a change, the run diverges from the
+// recording, and uses only the recorded decisions and commands that still apply (see
+// RecordedDriver).
 //
-// Forks of the run are kept, evenly spread and so many at most, so that the way to any step is
-// short. Where states cannot be copied, each way begins at the start.
+// The timeline keeps a bounded number of evenly spaced forks (checkpoints), so that any step is
+// reached quickly. If states cannot be copied, it replays from the start instead.
 class RunTimeline {
  public:
-  // The run after some step, with so many of the things done by hand. What is done by hand behind
-  // a step and takes none belongs to that step.
+  // The run after some step, with the first `by_hand` changes applied. A change that causes no step
+  // counts as part of the preceding step.
   struct Point {
     std::unique_ptr<AnyRun> run;
     std::size_t by_hand = 0;
@@ -55,21 +56,20 @@ class RunTimeline {
     std::uint64_t step() const { return run->steps(); }
   };
 
-  // REQUIRES: Begin() takes recorded.spec, and `protocol` outlives this.
+  // REQUIRES: protocol.Begin() accepts recorded->spec, and `protocol` outlives this.
   RunTimeline(const AnyProtocol& protocol, std::shared_ptr<const Recording> recorded);
 
-  // After this step, or where the run ends before it.
+  // The run after `step`, or at its end if it ends earlier.
   Point At(std::uint64_t step);
-  // From the start, with this observer, which outlives the run.
+  // The run at its start. REQUIRES: `observer` outlives the run.
   Point Begin(RunObserver* observer) const;
-  // Goes on by one step. False where the run has ended, without one.
+  // Advances by one step. Returns false if the run ended without another step.
   bool Step(Point& point);
-  // Does it, and forgets what was done by hand later than here. An error where it cannot be done;
-  // then nothing happened. `observer` observes the run of `point`, which may be made anew for it.
-  // REQUIRES: that run has not ended.
+  // Applies the change at `point` and discards all later changes. If the change is impossible,
+  // returns an error and changes nothing. The run of `point` may be rebuilt; `observer` is then
+  // attached to it. REQUIRES: that run has not ended.
   absl::Status Do(Point& point, ByHand by_hand, RunObserver* observer);
-  // Takes back what was done last; the run behind the step after which it was done. REQUIRES: there
-  // is something.
+  // Undoes the last change and returns the run at the step of that change. REQUIRES: changed().
   Point Undo();
 
   const std::vector<ByHand>& by_hand() const { return by_hand_; }
@@ -77,12 +77,13 @@ class RunTimeline {
   const AnyProtocol& protocol() const { return protocol_; }
   // Whether the run has been changed by hand.
   bool changed() const { return !by_hand_.empty(); }
-  // The latest step before this one, which is not 0, after which a fork is kept; or 0.
+  // The latest step before `step` that has a checkpoint, or 0. REQUIRES: `step` is not 0.
   std::uint64_t CheckpointBefore(std::uint64_t step) const;
 
-  // The step of that number is known to end the process. It is not taken, and the run ends there,
-  // whenever what was done by hand before it is what is done by hand when it comes up first. An
-  // unknown one of the same number is not passed over after ForgetFatalSteps().
+  // Announces a step that is known to kill the process. When the run reaches that step number, the
+  // timeline remembers the changes made so far. With the same changes, every run then ends there
+  // without taking the step. After ForgetFatalSteps(), a step of that number runs normally under
+  // other changes.
   void ExpectFatalStep(FatalStep step) { expected_.push_back(std::move(step)); }
   void ForgetFatalSteps() { expected_.clear(); }
 
@@ -94,9 +95,9 @@ class RunTimeline {
   std::string Key(std::size_t by_hand) const;
   void Keep(const Point& point);
   void Forget(std::uint64_t from_step);
-  // Where clients do what they are told, the run ends when all that was asked is done. Whether the
-  // numbers of their operations are others now: then no fork of the run is of use. Counts the first
-  // so many things done by hand, and `one_more`.
+  // A run with scripted clients ends when all their operations are done. This updates each client's
+  // operation count in spec_ from the first `by_hand_so_far` changes and `one_more`. Returns
+  // whether a count changed, which invalidates all forks.
   bool CountOperations(std::size_t by_hand_so_far, const ByHand* one_more);
 
   const AnyProtocol& protocol_;
@@ -105,10 +106,10 @@ class RunTimeline {
   std::vector<ByHand> by_hand_;
   std::map<std::uint64_t, Point> checkpoints_;  // by step
   std::uint64_t spacing_;
-  std::deque<Point> near_;  // close to steps that were gone back to
+  std::deque<Point> near_;  // forks shortly before steps that At() recently restored
   bool forkable_ = true;
   std::vector<FatalStep> expected_;
-  std::map<std::string, FatalStep> fatal_steps_;  // by what was done by hand before
+  std::map<std::string, FatalStep> fatal_steps_;  // by Key() of the preceding changes
 };
 
 }  // namespace stampede

@@ -28,7 +28,7 @@ absl::Status NotACondition(std::string_view text) {
       std::string(text.substr(0, 64)) + "\"");
 }
 
-// Numbers beyond 2^53 stand in quotes.
+// In JSON, numbers beyond 2^53 are quoted.
 std::optional<std::int64_t> NumberIn(std::string_view text) {
   if (text.size() >= 2 && text.front() == '"' && text.back() == '"') {
     text = text.substr(1, text.size() - 2);
@@ -136,7 +136,7 @@ absl::Status StopCondition::Begin(const AnyRun& run) {
     return absl::InvalidArgumentError("this run has no " + node_.ToString());
   }
   if (kind_ == Kind::kNode) return absl::OkStatus();
-  // Its parts may come and go.
+  // Only the top-level field must exist now; nested fields may appear later.
   const auto field = FieldOf(run.StateOf(node_), path_.substr(0, path_.find('.')));
   if (!field.ok()) return field.status();
   before_ = FieldNow(run);

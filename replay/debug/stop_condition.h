@@ -1,4 +1,4 @@
-// What a debugger goes on, or back, to.
+// The conditions at which the debugger stops when it runs forward or backward.
 #ifndef STAMPEDE_REPLAY_DEBUG_STOP_CONDITION_H_
 #define STAMPEDE_REPLAY_DEBUG_STOP_CONDITION_H_
 
@@ -15,7 +15,7 @@
 
 namespace stampede {
 
-// A step that was taken, once its effects have left.
+// A completed step, with the messages that it sent.
 struct SeenStep {
   std::uint64_t step = 0;
   Time at;
@@ -26,19 +26,19 @@ struct SeenStep {
   std::vector<MessageName> sent;
 };
 
-// `message Prepare r0->*`, `sent Commit`, `input view#2 r1`, `mark executed`, `invariant`,
-// `invariant decided changes`, `r1.view >= 2`, `r1.log.size changes`.
+// Examples: `message Prepare r0->*`, `sent Commit`, `input view#2 r1`, `mark executed`,
+// `invariant`, `invariant decided changes`, `r1.view >= 2`, `r1.log.size changes`.
 class StopCondition {
  public:
-  // Any step of this node.
+  // Matches any step of `node`.
   static StopCondition StepOf(NodeId node);
-  // Errors say what a condition reads like.
+  // An error explains the syntax of conditions.
   static absl::StatusOr<StopCondition> Parse(std::string_view text, const AnyProtocol& protocol);
 
-  // Looks from here on. An error where the run has no such node, or its state no such field.
+  // Starts watching at the run's current step. Fails if the node, field or fact does not exist.
   absl::Status Begin(const AnyRun& run);
-  // Whether the condition is met by this step, the latest of the run: that it came up, or that it
-  // became true.
+  // Whether `step`, the run's latest, meets the condition. A comparison is met only by a step that
+  // turns it from false to true.
   bool IsMetBy(const SeenStep& step, const AnyRun& run);
   // After Begin(): whether a comparison holds already.
   bool holds() const { return holds_; }
@@ -74,10 +74,10 @@ class StopCondition {
   MessagePattern message_;
   std::uint64_t input_ = 0;
   std::uint8_t mark_ = 0;
-  std::string path_;  // of the field; or what the fact is about
+  std::string path_;  // the path of the field, or the name of the fact
   Relation relation_ = Relation::kEqual;
   std::string value_;
-  std::optional<std::string> before_;  // of the field, or the fact
+  std::optional<std::string> before_;  // the previous value of the field or fact
   bool holds_ = false;
 };
 
