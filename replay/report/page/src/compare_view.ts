@@ -1,4 +1,4 @@
-// Two runs side by side: the same steps in the same rows, from where they part.
+// Shows two runs side by side, with matching steps in the same row. Opens at the first difference.
 
 import type {History, Run} from './data';
 import {Details} from './details';
@@ -135,13 +135,13 @@ export class CompareView {
   }
 }
 
-// --- Which steps of two runs are the same: by name, in the order that both have in common.
+// --- Alignment: matches the steps of two runs by name, in an order common to both.
 
 interface Alignment {
-  part: number; // the first step, of both, that is not the same; 0 where none is
+  part: number; // the first step that differs; 0 if none does
   rows: [left: number, right: number][]; // steps; 0 where a run has none
   rowOf: [Int32Array, Int32Array]; // by step
-  differs: Set<number>; // rows whose steps have one name but do another thing
+  differs: Set<number>; // rows whose steps have the same name but different outcomes
 }
 
 function align(left: RunModel, right: RunModel): Alignment {
@@ -183,9 +183,9 @@ function equal(left: RunModel, a: number, right: RunModel, b: number): boolean {
   return columns.every((column) => one[column]?.[a - 1] === other[column]?.[b - 1]);
 }
 
-// The longest part of the pairs whose second steps rise too.
+// The longest subsequence of the pairs whose second steps also increase.
 function rising(pairs: [number, number][]): [number, number][] {
-  const ends: number[] = []; // of the best chain of each length, the last pair
+  const ends: number[] = []; // for each length, the last pair of the best chain
   const before = new Int32Array(pairs.length).fill(-1);
   pairs.forEach(([, second], index) => {
     const length = upper(ends.length, (i) => pairs[ends[i]][1] < second);

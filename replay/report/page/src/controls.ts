@@ -1,4 +1,4 @@
-// Panels of which one is shown.
+// The page's controls: tabs, checkbox menus and the theme button.
 
 import {h} from './dom';
 
@@ -49,7 +49,7 @@ export class Tabs {
   }
 }
 
-// --- A button that unfolds boxes to tick.
+// --- A drop-down menu of checkboxes.
 
 export function menu(title: string, items: {name: string; value: number}[], hidden: Set<number>, changed: () => void): HTMLElement {
   const summary = h('summary', {}, title);
@@ -90,7 +90,7 @@ export function menu(title: string, items: {name: string; value: number}[], hidd
   return fold;
 }
 
-// --- Light or dark: as the system prefers, unless the reader says otherwise.
+// --- The light or dark theme. The reader's choice overrides the system's preference.
 
 const KEY = 'stampede-report-theme';
 
@@ -106,7 +106,7 @@ function keep(theme: string): void {
   try {
     localStorage.setItem(KEY, theme);
   } catch {
-    // it then lasts as long as the page
+    // Without storage, the theme lasts only until the page is closed.
   }
 }
 

@@ -1,29 +1,28 @@
-// What a page shows, as replay/report/page_data.cc writes it.
+// The data of a report's page, as replay/report/page_data.cc writes it.
 //
-// The template holds it in <script type="text/plain" id="data">: base64 of gzip of JSON Lines. The
-// first line is the Page. The others are blocks of details of steps, which are parsed when they are
-// looked at: of run r, block k is line run.blocks.first + k and is a StepDetail[] of
-// run.blocks.size steps.
+// The template holds the data in <script type="text/plain" id="data">, as base64 of gzip of JSON
+// Lines. The first line is the Page. Each other line is a block of step details, parsed on demand.
+// Block k of a run is line run.blocks.first + k: a StepDetail[] of run.blocks.size steps.
 //
-// Nodes are numbers: replicas first, r0 .. , then clients, c0 .. . Times are microseconds of virtual
-// time. Steps are numbered from 1; 0 is none. All text is untrusted.
+// Nodes are indices: the replicas r0, r1, ... and then the clients c0, c1, ... Times are
+// microseconds of virtual time. Steps are numbered from 1; 0 is none. All text is untrusted.
 
 export interface Page {
   version: 1;
   title: string;
-  runs: Run[]; // none, one, or two that are looked at side by side
-  history: History | null; // of operations, where there were clients; or of a recorded file
+  runs: Run[]; // at most two; two are compared side by side
+  history: History | null; // the clients' operations, from a run or a recorded file
   hunt: Hunt | null;
 }
 
 export interface Run {
-  label: string; // where there are two: which one this is
-  protocol: string; // its name
-  title: string; // the same for people
+  label: string; // tells the runs of a comparison apart
+  protocol: string; // the protocol's name
+  title: string; // the protocol's display name
   replicas: number;
   clients: number;
   seed: string; // "" where there is none
-  facts: Fact[]; // configuration and settings, those that are not usual first
+  facts: Fact[]; // configuration and settings, non-default values first
   commands: Command[];
   names: {
     messages: string[];
@@ -40,8 +39,8 @@ export interface Run {
   violation: Violation | null;
   scenario: Scenario | null;
   ended: string; // how the run ended: done, violation, halted, stuck, interrupted
-  states: boolean; // whether the details hold states,
-  statesFrom: number; // from this step on
+  states: boolean; // whether the details hold states
+  statesFrom: number; // the first step with a state
   healed: number; // the step after which all faults ended; 0: they never did
 }
 
@@ -56,25 +55,25 @@ export interface Command {
   line: string; // "stampede replay 123 --defect x"
 }
 
-// Columns: of step i, the values at i - 1.
+// Columns. The values of step i are at index i - 1.
 export interface Steps {
   at: number[];
   node: number[];
   input: number[]; // 0 boot, 1 a message, 2 a timer, 3 synced to disk, 4 a client's operation
   name: string[]; // "Prepare#3 r0->r2", "view#2 r1", "boot#1 r0"
   because: number[]; // the step that sent the message or set the timer
-  message: number[]; // index of the message received; -1
+  message: number[]; // index of the received message; -1: none
   marks: number[][]; // points of the protocol that were reached
   crashed: boolean[]; // the node crashed in this step
   wrote?: boolean[]; // the node wrote to its disk
-  text: string[]; // one line for a person: the input => what the node did
-  // Of replicas, after the step; of clients what they had before, unused.
+  text: string[]; // one readable line: the input => the node's actions
+  // The replica's summary after the step. Unused for clients.
   epoch: number[];
   term: number[];
   role: number[]; // bits: 1 member, 2 serving, 4 leading, 8 recovering
   last: number[];
   committed: number[];
-  changed: boolean[]; // the node's state is another one than before; true where states are not held
+  changed: boolean[]; // the step changed the node's state; true if states are not kept
 }
 
 export interface StepDetail {
@@ -82,46 +81,48 @@ export interface StepDetail {
   input: unknown; // the event as in a trace
   effects: unknown[]; // as in a trace
   log: string[];
-  knows: [about: string, text: string][]; // what the invariants keep of the run, after the step
-  // How the node's state differs from that after its step before; null where states are not held.
-  // At the first step of a node in a block it is [[[], whole state]].
+  knows: [about: string, text: string][]; // the invariants' ghost state after the step
+  // The changes since the node's previous step; null if states are not kept. A node's first step in
+  // a block has [[[], whole state]].
   state: Change[] | null;
 }
-// At the path, the value; without it, what stood there is gone.
+// Sets the value at the path. Without a value, removes the entry at the path.
 export type Change = [path: (string | number)[], value?: unknown];
 
 export interface Messages {
   name: string[]; // "Prepare#3 r0->r2", "Prepare#3.1 r0->r2" for a copy
-  type: number[]; // of names.messages
+  type: number[]; // index in names.messages
   from: number[];
   to: number[];
   sentIn: number[]; // step
   left: number[]; // time at which it left its node
-  received: number[]; // step; 0: it was not
-  ended: number[]; // time at which it was lost, or would have arrived; of a received one its arrival
-  fate: number[]; // 0 received, 1 dropped, 2 link cut, 3 receiver down, 4 connection broken, 5 under way when the run ended, 6 held when the run ended
-  delay: number[]; // by which a fault made it later; 0
+  received: number[]; // step; 0: not received
+  ended: number[]; // when it was received or lost; if still in flight, when it would arrive
+  // 0 received, 1 dropped, 2 link cut, 3 receiver down, 4 connection broken, 5 in flight when the
+  // run ended, 6 held when the run ended
+  fate: number[];
+  delay: number[]; // added by a fault; 0: none
   held: boolean[]; // was held for a while
   copy: boolean[]; // is a copy that a fault made
 }
 
-// A fault of a node or link that lasts, or a node that is down.
+// A period in which a node or link has a fault, or a node is down.
 export interface Span {
   kind: string; // "down", or a name of names.faults: cut, pause, slow-node, slow-link, ...
-  node: number; // that it strikes; -1 where it strikes a link
+  node: number; // the affected node; -1 for a link
   from: number; // link
   to: number;
   start: number;
   end: number; // -1: until the run ended
-  amount: string; // "5ms", "x1.5"; ""
+  amount: string; // "5ms", "1.5 times as fast as time", or ""
 }
 
 // Something that happened between steps.
 export interface Moment {
   at: number;
   afterStep: number;
-  kind: string; // crash, restart, clock-jump, heal, release, invoke, fire, ...
-  node: number; // -1
+  kind: string; // crash, restart, clock-jump, heal, release, deliver, fire, ...
+  node: number; // -1: none
   text: string; // "clock of r1 jumps ahead by 50 ms"
 }
 
@@ -133,49 +134,49 @@ export interface Violation {
   step: number;
   at: number;
   node: number;
-  nodes: number[]; // that its text names
-  steps: number[]; // that its text names, and `step`
-  past: number[]; // those that led to `steps`, and these
+  nodes: number[]; // the nodes that the text mentions, and `node`
+  steps: number[]; // the steps that the text mentions, and `step`
+  past: number[]; // `steps` and all their causes
 }
 
-// The exceptions to a quiet run.
+// The scenario of the run.
 export interface Scenario {
-  title: string; // what its author says of it; ""
+  title: string; // the author's title, or ""
   why: string;
   text: string; // the file
   steps: ScenarioStep[];
 }
 export interface ScenarioStep {
-  note?: string; // of its author
+  note?: string; // the author's note
   text: string; // {"at": "250ms", "clock-jump": "r1", "by": "50ms"}
   plain: string; // "At 250 ms the clock of r1 jumps ahead by 50 ms."
-  at: number; // when it came to bear; -1: never
-  step: number; // the step that it is best shown at; 0
-  fault: boolean; // not what a client asks, a timer, or how far to run
+  at: number; // when it took effect; -1: never
+  step: number; // the run's step at which to show it; 0: none
+  fault: boolean; // it injects a fault or a crash
 }
 
 // --- Operations of clients ---------------------------------------------------------------------
 
 export interface History {
-  file: string; // "" where it is a run's
+  file: string; // "" if the history comes from a run
   model: string;
   verdict: string; // "ok", "violation", "unknown", ""
-  lines: boolean; // whether call and return are lines of the file; else steps of runs[0]
-  keys: HistoryKey[]; // the one that the verdict is about comes first
+  lines: boolean; // true: callLine and endLine are lines of the file; false: steps of runs[0]
+  keys: HistoryKey[]; // the key that the verdict concerns comes first
 }
 export interface HistoryKey {
   name: string;
-  total: number; // operations, of which `operations` are those around what matters
-  operations: Operation[]; // by call
+  total: number; // the number of all operations; `operations` may hold only the relevant part
+  operations: Operation[]; // sorted by `call`
   // The longest order found, as indices of `operations`, and the state after each.
   order: number[];
   states: string[];
-  before: string; // the state before the first of them, where it is known
-  // The operation that fits nowhere; -1.
+  before: string; // the state before the first of these operations, if known
+  // The index of the operation that no order explains; -1: none.
   misfit: number;
   why: string[]; // sentences
-  could: string[]; // what it could have been answered
-  conflict: number[]; // those that contradict each other
+  could: string[]; // the valid answers to the misfit
+  conflict: number[]; // operations that contradict each other
 }
 export interface Operation {
   client: string;
@@ -199,10 +200,10 @@ export interface Hunt {
   groups: HuntGroup[];
   coverage: CoverageGroup[];
   struck: Struck;
-  // Over the life of the hunt.
+  // Samples taken during the hunt.
   progress: { seconds: number; runs: number; events: number; covered: number; findings: number }[];
   growth: [runs: number, covered: number][];
-  notCovered: string; // runs that were not made, "" where all were
+  notCovered: string; // describes the runs that were skipped; "" if none was
 }
 export interface HuntGroup {
   id: string;
@@ -212,16 +213,16 @@ export interface HuntGroup {
   firstRun: number;
   replay: string; // command
   steps: string[]; // of the shrunk scenario
-  report: string; // relative address of its own page; ""
-  picture: string; // SVG text made by the command; ""
+  report: string; // the relative URL of the group's own page, or ""
+  picture: string; // SVG text drawn by the command, or ""
   provisional: boolean;
 }
 export interface CoverageGroup {
   title: string; // "marks", "message types", "faults", "changes of status"
   entries: { name: string; count: number; runs: number }[]; // count 0: never
 }
-// How often faults struck replicas, by the statuses that they had then: by row and column, 0: never.
-// Without rows where the protocol has no statuses, or nobody counted.
+// How often each fault (row) hit a replica in each status (column); 0: never. There are no rows if
+// the protocol has no statuses or the hunt did not count them.
 export interface Struck {
   statuses: string[];
   rows: { fault: string; counts: number[]; runs: number[] }[];

@@ -1,4 +1,4 @@
-// Details of steps, read when they are looked at.
+// Parses the details of steps on demand, and caches the most recently used blocks.
 
 import type {Change, StepDetail} from './data';
 import type {Lines} from './load';
@@ -21,7 +21,7 @@ export class Details {
     return detail;
   }
 
-  // What a node's state was after its step; undefined where states are not held.
+  // The state of the step's node after the step; undefined if states are not kept.
   async stateAfter(step: number): Promise<unknown> {
     const {run} = this.model;
     if (step <= 0 || !run.states || step < run.statesFrom) return undefined;
@@ -53,7 +53,7 @@ export class Details {
   }
 }
 
-// Copies what it changes: states of steps before stay as they were.
+// Applies the changes to a copy, so that earlier states stay intact.
 function applied(state: unknown, changes: Change[]): unknown {
   for (const change of changes) state = changed(state, change[0], 0, change.length > 1, change[1]);
   return state;
@@ -75,7 +75,7 @@ function changed(value: unknown, path: (string | number)[], depth: number, holds
   const name = String(key);
   if (last && !holds) copy.delete(name);
   else copy.set(name, changed(copy.get(name), path, depth + 1, holds, leaf));
-  return Object.fromEntries(copy); // a field that is called __proto__ is one like any other there
+  return Object.fromEntries(copy); // fromEntries treats __proto__ as an ordinary field
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {

@@ -1,4 +1,4 @@
-// The space-time diagram: a window that scrolls over parts, of which those in view are drawn.
+// The scrolling space-time diagram. It is divided into parts, and draws only those in view.
 
 import {h, s} from './dom';
 import type {Axis, Filter, Note, Selection} from './layout';
@@ -6,14 +6,14 @@ import {Drawing, Lanes, NOTES_WIDTH, notesOf, ROW} from './layout';
 import {drawPart} from './part';
 import type {RunModel} from './run';
 
-const SHEET = 690; // A4, between its margins
-const AHEAD = 500; // drawn above and below what is in view
+const SHEET = 690; // pixels between the margins of an A4 sheet
+const AHEAD = 500; // pixels drawn above and below the visible area
 
 interface DiagramOptions {
   label: string;
   notes: boolean;
   texts: Map<number, string>;
-  signs?: Map<number, string>; // classes of steps
+  signs?: Map<number, string>; // CSS classes, by step
   onStep: (step: number) => void;
   onMessage: (message: number) => void;
 }
@@ -44,7 +44,7 @@ export class Diagram {
     new ResizeObserver(() => this.resized()).observe(this.element);
   }
 
-  // With `whole`, as paper needs it: all rows at once, and no wider than a sheet.
+  // `whole` is for printing: it draws all rows at once, no wider than a sheet.
   show(axis: Axis, filter: Filter, whole = false): void {
     this.whole = whole;
     this.axis = axis;
@@ -57,13 +57,13 @@ export class Diagram {
     this.redraw();
   }
 
-  // Scrolls a step into view, to the middle where it was far away.
+  // Scrolls a step to the middle of the view, unless it is already well visible.
   reveal(step: number, smooth = false): void {
     if (!this.axis || step <= 0) return;
     this.revealAt(this.axis.yOfStep(step), smooth);
   }
 
-  // Of runs side by side: the row, where this one may have no step.
+  // Scrolls to a row of a comparison, in which this run may have no step.
   revealRow(row: number): void {
     this.revealAt((row + 1) * ROW, false);
   }
@@ -101,7 +101,7 @@ export class Diagram {
 
   private drawHeads(lanes: Lanes): void {
     const {violation} = this.model.run;
-    // A client may be named only as the one who asked.
+    // The text may mention a client merely as the caller, so clients are not blamed for a mention.
     const blamed = new Set(violation ? [...violation.nodes.filter((node) => this.model.isReplica(node)), violation.node] : []);
     this.heads.style.width = `${lanes.width}px`;
     const named = lanes.nodes.map((node) => {
@@ -173,7 +173,7 @@ export class Diagram {
       const line = s('svg', {class: 'leader', width: 14, height, 'aria-hidden': 'true'});
       line.append(s('path', {d: `M0 ${note.top + 9 - low + 1}L12 ${note.y - low + 1}`}));
       line.style.top = `${low - 1}px`;
-      // A line to far away would only cross others.
+      // Omit a long leader line, which would only cross others.
       const drawn = height < 400 ? [text, line] : [text];
       this.canvas.append(...drawn);
       this.shownNotes.set(index, drawn);

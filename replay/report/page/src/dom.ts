@@ -1,4 +1,4 @@
-// Elements, made so that text stays text: a string becomes shown(text), never markup.
+// Creates DOM elements safely: a string always becomes text (see shown()), never markup.
 
 import {count} from './words';
 
@@ -35,7 +35,7 @@ export function replace(element: Element, ...children: Child[]): void {
   fill(element, {}, children, shown);
 }
 
-// Says it to a screen reader.
+// announce() sends text to a screen reader through this live region.
 let region: HTMLElement | null = null;
 export function announce(text: string): void {
   if (!region) {
@@ -45,8 +45,8 @@ export function announce(text: string): void {
   region.textContent = plain(text);
 }
 
-// --- Everything in a report was made by code under test: its text may hold anything. It is shown as text
-// only, with what would be invisible or would change the order of its neighbours made visible.
+// --- Untrusted text. The code under test produces a report's text, so it may contain anything.
+// Characters that are invisible or reorder their neighbours are shown as code points.
 
 // Control characters, formatting characters (bidirectional ones too), halves of surrogate pairs and
 // separators of lines, but not newline and tab.
@@ -58,7 +58,7 @@ function named(character: string): string {
   return '\u27e8U+' + code.toString(16).toUpperCase().padStart(4, '0') + '\u27e9';
 }
 
-// For attributes and for text in drawings, where nothing can be unfolded.
+// Truncates and escapes text for attributes and drawings, which cannot have a "show more" button.
 export function plain(text: string, most = 300): string {
   const cut = text.length > most ? text.slice(0, most) + '\u2026' : text;
   return cut.replace(HIDDEN, named);
@@ -83,7 +83,7 @@ function piece(text: string): Node {
   return isolated;
 }
 
-// At first `most` characters, and a button that shows more of them.
+// Shows the first `most` characters, and a button that shows more.
 export function shown(text: string, most = 400): Node {
   if (text.length <= most * 1.2) return piece(text);
   const fragment = document.createDocumentFragment();

@@ -1,12 +1,12 @@
-// What clients saw: whether there is an order of their operations that one copy of the data could have
-// answered in.
+// Shows the clients' history, and whether some order of the operations on a single copy of the data
+// explains all answers.
 
 import type {History, HistoryKey, Operation} from './data';
 import {announce, h, replace, s} from './dom';
 import {cross} from './part';
 import {capital, count, list} from './words';
 
-const LISTED = 300; // rows of the table at a time
+const LISTED = 300; // table rows added at a time
 const AHEAD = 700;
 
 export class HistoryView {
@@ -195,8 +195,8 @@ export class HistoryView {
   }
 }
 
-// --- Where calls and returns stand from left to right: each has a place of its own, in order, so that
-// what overlaps and what does not can be seen whatever the times are.
+// --- The horizontal axis. Each call and return gets its own slot, in order, so that overlaps are
+// visible whatever the times are.
 
 interface Bar {
   left: number;
@@ -207,7 +207,7 @@ interface Bar {
 
 interface Lane {
   client: string;
-  first: number; // of its rows
+  first: number; // index of the lane's first row
   rows: number;
 }
 
@@ -215,7 +215,7 @@ class HistoryAxis {
   readonly bars: Bar[] = [];
   readonly lanes: Lane[] = [];
   readonly width: number;
-  readonly points: number[]; // of the order, where each operation takes effect
+  readonly points: number[]; // the x at which each operation of the order takes effect
   readonly rows: number;
 
   constructor(key: HistoryKey, slot: number) {
@@ -226,7 +226,7 @@ class HistoryAxis {
       if (operation.end >= 0) ends.push({at: operation.end, isEnd: 1, operation: index});
       this.bars.push({left: 0, right: 0, lane: 0, open: operation.end < 0});
     });
-    // What ends as another begins overlaps with it.
+    // An operation that ends exactly when another begins overlaps it.
     ends.sort((a, b) => a.at - b.at || a.isEnd - b.isEnd);
     ends.forEach(({isEnd, operation}, place) => {
       const x = (place + 0.5) * slot;
@@ -260,8 +260,8 @@ class HistoryAxis {
     return first;
   }
 
-  // Each between its call and its return, none before the one ahead of it: in the middle of what is
-  // possible.
+  // Places each operation's point between its call and its return, and not before the previous
+  // point. Uses the middle of the possible range.
   private placePoints(order: number[]): number[] {
     const earliest: number[] = [];
     let at = -Infinity;
@@ -276,10 +276,10 @@ class HistoryAxis {
   }
 }
 
-// --- Operations as bars, the order found as a line through them, and the state after each above.
+// --- Draws operations as bars, the order as a line through them, and the states above them.
 
 const LANE = 54;
-const TOP = 46; // the line of states
+const TOP = 46; // height of the row of states
 
 function operationText(operation: Operation): string {
   return operation.end < 0 ? `${operation.text}, never answered` : `${operation.text} \u2192 ${operation.answer === '' ? '\u201c\u201d' : operation.answer}`;
@@ -309,7 +309,7 @@ function nextInLane(axis: HistoryAxis, index: number): number {
   return next;
 }
 
-// The stretch that the verdict is about.
+// Highlights the range that the verdict concerns.
 function drawMatter(key: HistoryKey, axis: HistoryAxis, svg: SVGSVGElement, height: number): void {
   if (key.misfit < 0) return;
   const bars = [key.misfit, ...key.conflict].map((index) => axis.bars[index]).filter(Boolean);
@@ -340,7 +340,7 @@ function drawBar(key: HistoryKey, axis: HistoryAxis, index: number, room: number
 function drawOrder(key: HistoryKey, axis: HistoryAxis, svg: SVGSVGElement, from: number, to: number): void {
   const line: string[] = [];
   const points: SVGElement[] = [];
-  let free = -Infinity; // right of the state shown last
+  let free = -Infinity; // the right edge of the last state label
   let low = false;
   key.order.forEach((operation, place) => {
     const x = axis.points[place];

@@ -1,4 +1,4 @@
-// A hunt: what it found, in groups; what it reached and what never; how it went.
+// Shows a hunt: its groups of findings, its coverage and its progress over time.
 
 import type {CoverageGroup, Hunt, HuntGroup, Struck} from './data';
 import {h, plain, s} from './dom';
@@ -6,7 +6,7 @@ import {picture} from './picture';
 import {copied, facts} from './rerun_panel';
 import {capital, count, many} from './words';
 
-// An address beside this page, which leads nowhere else.
+// Matches a relative URL that stays within this page's folder.
 const BESIDE = /^(?!.*\.\.)[\w\-.]+(\/[\w\-.]+)*$/;
 
 export function huntView(hunt: Hunt): HTMLElement {
@@ -76,7 +76,7 @@ function groupCard(group: HuntGroup): HTMLElement {
   );
 }
 
-// When coverage last grew.
+// The run in which coverage last grew; 0 if it never did.
 function lastGrowth(hunt: Hunt): number {
   const {growth} = hunt;
   for (let i = growth.length - 1; i > 0; --i) if (growth[i][1] > growth[i - 1][1]) return growth[i][0];
@@ -134,7 +134,7 @@ function coverage(group: CoverageGroup): HTMLElement {
   );
 }
 
-// --- A line over an axis: a figure with its numbers beside it.
+// --- A line chart with labelled axes.
 
 interface Chart {
   title: string;
@@ -181,7 +181,7 @@ function chart({title, across, points, sayX, sayY, mark}: Chart): HTMLElement | 
   return h('figure', {class: 'chart'}, h('figcaption', {}, title), svg);
 }
 
-// --- Pairs of a fault and a status: how often replicas were struck so, or never.
+// --- The table of how often each fault hit a replica in each status.
 
 function struckTable(struck: Struck): HTMLElement | null {
   const {statuses, rows} = struck;

@@ -1,14 +1,14 @@
-// What of a run the diagram shows, and where each thing stands.
+// The diagram's layout: which steps and messages are shown, and their coordinates.
 
 import type {Moment, Span} from './data';
 import {RunModel, upper} from './run';
 import {isLost} from './words';
 
-// --- Where a step stands from top to bottom: a row each, or by virtual time.
+// --- The vertical axis: one row for each step, or scaled by virtual time.
 
 export const ROW = 26;
-const LEAST = 14; // steps of one moment still stand apart
-const MOST = 150; // and nothing happens in longer gaps than this
+const LEAST = 14; // smallest gap in pixels, so that simultaneous steps stay apart
+const MOST = 150; // largest gap in pixels; longer gaps are shortened
 
 export class Axis {
   height: number;
@@ -26,7 +26,7 @@ export class Axis {
     return new Axis(model, steps, Float64Array.from(steps, (_, row) => (row + 1) * ROW));
   }
 
-  // Rows that another run's steps stand in as well.
+  // An axis that shares its rows with another run.
   static aligned(model: RunModel, rows: number[], all: number): Axis {
     const steps = rows.map((_, index) => index + 1);
     const axis = new Axis(model, steps, Float64Array.from(rows, (row) => (row + 1) * ROW));
@@ -34,7 +34,7 @@ export class Axis {
     return axis;
   }
 
-  // To scale, but that gaps are neither too small to be read nor longer than a hand.
+  // An axis scaled by time, with each gap clamped between LEAST and MOST.
   static time(model: RunModel, steps: number[], zoom: number): Axis {
     const gaps: number[] = [];
     for (let i = 1; i < steps.length; ++i) gaps.push(model.at(steps[i]) - model.at(steps[i - 1]));
@@ -60,7 +60,7 @@ export class Axis {
     return this.steps.length;
   }
 
-  // The row of a step, or of the next that is shown.
+  // The row of a step. For a hidden step, the row of the next shown step.
   row(step: number): number {
     return upper(this.steps.length, (i) => this.steps[i] < step);
   }
@@ -81,7 +81,7 @@ export class Axis {
     return before + (after - before) * part;
   }
 
-  // The first row at or below.
+  // The first row at or below `y`.
   rowAt(y: number): number {
     return upper(this.rows, (i) => this.y[i] < y);
   }
@@ -92,7 +92,7 @@ export class Axis {
 export class Filter {
   readonly nodes = new Set<number>(); // hidden
   readonly types = new Set<number>(); // hidden
-  why: Uint8Array | null = null; // only these steps
+  why: Uint8Array | null = null; // if set, only the flagged steps are shown
 
   constructor(private readonly model: RunModel) {}
 
@@ -103,7 +103,7 @@ export class Filter {
     return message < 0 || !this.types.has(this.model.run.messages.type[message]);
   }
 
-  // A lost message is no cause of anything, but that it was lost may be why: it stays with its sender.
+  // A lost message causes no step, but its loss may matter. It is shown if its sending step is.
   message(message: number): boolean {
     const {messages} = this.model.run;
     if (this.types.has(messages.type[message])) return false;
@@ -120,10 +120,10 @@ export class Filter {
   }
 }
 
-// --- Where a node stands from left to right.
+// --- The horizontal positions of the nodes.
 
 const TIME = 72;
-// For the labels beside the outermost lanes.
+// Space for the labels beside the outermost lanes.
 const BEFORE = 124;
 const BEHIND = 150;
 
@@ -131,7 +131,7 @@ export class Lanes {
   readonly nodes: number[];
   readonly spacing: number;
   readonly width: number;
-  readonly left: number; // of the first lane's part; left of it stand times and notes
+  readonly left: number; // where the lanes begin; times and notes are left of it
 
   constructor(model: RunModel, filter: Filter, room: number, readonly notes: number, closest = 0) {
     this.nodes = model.names.map((_, node) => node).filter((node) => !filter.nodes.has(node));
@@ -151,19 +151,18 @@ export class Lanes {
   }
 }
 
-// --- What stands in the margin: the steps of the scenario, each as near as there is room to where it came
-// to bear.
+// --- Margin notes: each step of the scenario, as close as possible to where it took effect.
 
 export interface Note {
   text: string;
-  y: number; // of what it is about
+  y: number; // the y of the event that the note describes
   top: number;
   step: number;
   fault: boolean;
 }
 
 export const NOTES_WIDTH = 176;
-// What the diagram shows anyway.
+// Scenario steps that need no note, because the diagram already shows them.
 const DRAWN = /^\{"(deliver|invoke|check|run|until|settle)"/;
 const LINE = 15;
 const CHARACTERS = 23;
@@ -171,8 +170,8 @@ const CHARACTERS = 23;
 export function notesOf(model: RunModel, axis: Axis): Note[] {
   const steps = model.run.scenario?.steps ?? [];
   const notes: Note[] = [];
-  let last = 1; // steps of a scenario that have no time of their own come in order
-  const next = new Map<string, number>(); // moment of each kind
+  let last = 1; // untimed scenario steps are placed in order, from this step on
+  const next = new Map<string, number>(); // by kind: index of the next moment
   for (const one of steps) {
     if (one.step <= 0 && one.at < 0) continue;
     const untimed = one.at === 0 && one.step <= 1;
@@ -192,7 +191,8 @@ export function notesOf(model: RunModel, axis: Axis): Note[] {
   return notes;
 }
 
-// The step at which a scenario's step was done, by the moments of its kind, which are in the same order; 0.
+// The run's step at which a scenario step took effect, or 0. Uses the next moment of the same kind,
+// because moments have the same order as the scenario's steps.
 function done(model: RunModel, text: string, next: Map<string, number>): number {
   const kind = /^\{"([\w-]+)"/.exec(text)?.[1] ?? '';
   const {moments} = model.run;
@@ -204,11 +204,11 @@ function done(model: RunModel, text: string, next: Map<string, number>): number 
   return 0;
 }
 
-// --- What is fixed while a diagram is scrolled: where everything stands, and which messages cross which
-// part of it. A part is some rows, drawn when they come into view.
+// --- The layout that stays fixed during scrolling: all positions, and the messages that cross each
+// part. A part is a range of rows that is drawn when it comes into view.
 
 export const ROWS_OF_PART = 24;
-const PASSING = 60; // more lines that neither begin nor end in a part say nothing
+const PASSING = 60; // at most this many long messages are drawn passing through a part
 
 export interface PlacedSpan {
   spans: Span[]; // of one kind, at one time
@@ -228,8 +228,8 @@ export class Drawing {
     readonly axis: Axis,
     readonly lanes: Lanes,
     readonly filter: Filter,
-    readonly texts: Map<number, string>, // what clients ask and are answered, by step
-    readonly signs: Map<number, string> = new Map(), // classes of steps
+    readonly texts: Map<number, string>, // the clients' operations and answers, by step
+    readonly signs: Map<number, string> = new Map(), // CSS classes, by step
   ) {
     this.parts = Math.max(Math.ceil(axis.rows / ROWS_OF_PART), 1);
     for (let part = 0; part < this.parts; ++part) this.crossing.push([]);
@@ -252,7 +252,7 @@ export class Drawing {
     return Math.max(part, 0);
   }
 
-  // Also those that only pass by.
+  // The messages to draw in a part, including those that only pass through it.
   messagesOf(part: number): number[] {
     const top = this.top(part);
     const bottom = this.bottom(part);
@@ -267,7 +267,7 @@ export class Drawing {
     return [...this.crossing[part], ...passing];
   }
 
-  // From where to where a message's arrow goes down.
+  // The y of the start and of the end of a message's arrow.
   reach(message: number): [number, number] {
     const {messages} = this.model.run;
     const start = this.axis.yOfStep(messages.sentIn[message]);
@@ -283,7 +283,7 @@ export class Drawing {
     return row < rows ? (y[row - 1] + y[row]) / 2 : y[rows - 1] + ROW / 2;
   }
 
-  // What happens to a node at once is one label.
+  // A node's moments after the same step share one label.
   private placeMoments(): {moment: Moment; y: number}[] {
     const placed = new Map<string, {moment: Moment; y: number}>();
     for (const moment of this.model.run.moments) {
@@ -316,7 +316,7 @@ export class Drawing {
   private placeSpans(): PlacedSpan[] {
     const groups = new Map<string, PlacedSpan>();
     for (const span of this.model.run.spans) {
-      if (span.end === span.start) continue; // its beginning and end are marked
+      if (span.end === span.start) continue; // moments mark its beginning and end
       const nodes = span.node >= 0 ? [span.node] : [span.from, span.to];
       if (!nodes.every((node) => this.lanes.shows(node))) continue;
       const about = span.node >= 0 ? `node ${span.node}` : 'link';
@@ -334,7 +334,7 @@ export class Drawing {
   }
 }
 
-// --- What is looked at: a step, and perhaps one message of it.
+// --- The selection: a step, and optionally one of its messages.
 
 export interface Selection {
   step: number; // 0: none

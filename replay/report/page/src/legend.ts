@@ -1,4 +1,4 @@
-// The signs of the diagram, explained.
+// The legend of the diagram's symbols and keyboard shortcuts.
 
 import {h, s} from './dom';
 import {cross, marker} from './part';

@@ -1,5 +1,5 @@
-// The data in the page: base64 of gzip of JSON Lines. It is unpacked as a stream, so that the first
-// line can be drawn while details are still on their way, and lines stay bytes until they are read.
+// Loads the page's data: base64 of gzip of JSON Lines. It is decompressed as a stream, so that the
+// first line can be drawn before the details are ready. Lines stay bytes until they are read.
 
 interface Unpacker {
   readable: ReadableStream<Uint8Array>;
@@ -15,18 +15,18 @@ function bytes(base64: string): Uint8Array {
 }
 
 async function feed(base64: string, writer: WritableStreamDefaultWriter<Uint8Array>): Promise<void> {
-  const portion = 1 << 18; // a multiple of four characters stands for whole bytes
+  const portion = 1 << 18; // a multiple of four base64 characters decodes to whole bytes
   try {
     for (let at = 0; at < base64.length; at += portion) await writer.write(bytes(base64.slice(at, at + portion)));
     await writer.close();
   } catch (error) {
-    await writer.abort(error); // who reads would wait for ever
+    await writer.abort(error); // or the reader would wait forever
     throw error;
   }
 }
 
 export class Lines {
-  private readonly lines: Uint8Array[][] = []; // each in pieces, as they came
+  private readonly lines: Uint8Array[][] = []; // each line as the chunks in which it arrived
   private waiting: {line: number; ready: () => void}[] = [];
   private ended = false;
   private failure: unknown = null;

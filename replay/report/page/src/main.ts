@@ -1,4 +1,4 @@
-// Reads the data and shows what it holds.
+// The page's entry point: loads the data and builds the views.
 
 import {CompareView} from './compare_view';
 import {themeButton} from './controls';
@@ -16,7 +16,7 @@ async function start(): Promise<void> {
   const data = document.getElementById('data') as HTMLElement;
   try {
     const lines = new Lines(data.textContent ?? '');
-    data.textContent = ''; // it would be held twice
+    data.textContent = ''; // avoid keeping two copies in memory
     const page = JSON.parse(await lines.line(0)) as Page;
     if (page.version !== 1) throw new Error('This report was made by another version: its data can\u2019t be read.');
     pageView(root, page, lines);
@@ -28,7 +28,7 @@ async function start(): Promise<void> {
 
 void start();
 
-// --- The whole page: its head, and a view of each thing that the data holds.
+// --- The whole page: the header, and a view for each run, comparison, history and hunt.
 
 interface View {
   name: string;
@@ -78,7 +78,7 @@ function pageView(root: HTMLElement, page: Page, lines: Lines): void {
     const target = event.target as HTMLElement;
     if (target.closest('input, textarea, select, .menu, [role=tablist]')) return;
     if (event.key === 'Enter' && target.closest('button, summary, a')) return;
-    // A panel that is scrolled by keys keeps them.
+    // The side panel keeps the keys that scroll it. Only letters act as shortcuts there.
     if (target.closest('.beside') && !/^[a-z]$/.test(event.key)) return;
     if (current.key(event)) event.preventDefault();
   });

@@ -1,4 +1,4 @@
-// Draws some rows of the diagram.
+// Draws one part of the diagram: a range of rows.
 
 import type {Span} from './data';
 import {s} from './dom';
@@ -7,7 +7,7 @@ import {Drawing, ROW, ROWS_OF_PART} from './layout';
 import {upper} from './run';
 import {FATES, isLost, kind, LEADING, list, RECOVERING, SERVING, shortName, time} from './words';
 
-// What was drawn, the lowest first.
+// The drawn elements by layer, the bottom layer first.
 interface Drawn {
   grounds: SVGElement[];
   lines: SVGElement[];
@@ -61,7 +61,7 @@ function drawRow(drawing: Drawing, row: number, top: number, selection: Selectio
   else if (named) classes.push('named');
   grounds.push(s('rect', {class: classes.join(' '), x: 0, y: y - tall / 2, width: lanes.width, height: tall, 'data-step': step}));
 
-  // Times, where they change.
+  // Show the time only if it differs from the previous row's.
   const before = row > 0 ? model.at(axis.steps[row - 1]) : -1;
   if (model.at(step) !== before) labels.push(s('text', {class: 'time', x: 64, y: y + 4, 'text-anchor': 'end', 'data-step': step}, time(model.at(step))));
   labels.push(s('text', {class: 'number', x: lanes.width - 8, y: y + 4, 'text-anchor': 'end', 'data-step': step}, String(step)));
@@ -81,7 +81,7 @@ function drawRow(drawing: Drawing, row: number, top: number, selection: Selectio
   if (steps.crashed[step - 1]) markers.push(cross(x, y, 8, 'cross'));
   if (steps.wrote?.[step - 1]) markers.push(s('path', {class: 'disk', d: `M${x - 17} ${y + 2}h7v6h-7zm0 2.2h7`}));
 
-  // The name of what came in stands on the side that it did not come from.
+  // Put the input's name on the side opposite the incoming arrow.
   const message = steps.message[step - 1];
   const fromRight = message >= 0 && lanes.shows(model.run.messages.from[message]) && lanes.x(model.run.messages.from[message]) > x;
   const text = s('text', {
@@ -101,7 +101,7 @@ function drawRow(drawing: Drawing, row: number, top: number, selection: Selectio
   if (fromRight) labels.push(beside);
 }
 
-// Pieces of text, each with the class that it is shown in.
+// The row's label, as pairs of CSS class and text.
 function rowLabel(drawing: Drawing, step: number): [string, string][] {
   const {model, texts} = drawing;
   const {steps} = model.run;
@@ -152,13 +152,13 @@ function drawMoments(drawing: Drawing, top: number, bottom: number, {markers, la
   }
 }
 
-// --- Messages: from the step that sent them to the one that took them, or to where they were lost.
+// --- Messages: arrows from the sending step to the receiving step, or to the point of loss.
 
 const EDGE = 30;
 
 const LOSS = ['', 'dropped', 'cut', 'receiver down', 'connection broke'];
 
-// "Prepare#3 r0->r2, dropped", for people.
+// The message's tooltip, such as "Prepare#3 r0->r2, dropped".
 function described(drawing: Drawing, message: number): string {
   const {model} = drawing;
   const {messages} = model.run;
@@ -224,12 +224,12 @@ function drawMessage(drawing: Drawing, message: number, top: number, bottom: num
   }
 }
 
-// To itself.
+// The curve of a message that a node sends to itself.
 function bow(x: number, from: number, to: number): string {
   return `M${x} ${from}q34 ${(to - from) / 2} 0 ${to - from}`;
 }
 
-// The piece of it that is in the part: a browser takes long for dashes that go on for millions of pixels.
+// Clips the line to the part, because browsers are slow to draw dashes over millions of pixels.
 function line(x0: number, y0: number, x1: number, y1: number, height: number): string {
   const at = (y: number): number => x0 + ((y - y0) / (y1 - y0)) * (x1 - x0);
   const begins = y0 < -EDGE ? [at(-EDGE), -EDGE] : [x0, y0];
@@ -246,7 +246,7 @@ function head(x: number, y: number, dx: number, dy: number): SVGElement {
   return s('path', {class: 'head', d: `M${point(0, 0)}L${point(8, 3.4)}L${point(8, -3.4)}z`});
 }
 
-// --- A node's lane: its term as a colour and a number, its role as a width, what strikes it as hatching.
+// --- A node's lane. Colour and a number show the term, width the role, and hatching the faults.
 
 const COLOURS = 6;
 
@@ -291,7 +291,7 @@ function drawBands(drawing: Drawing, node: number, top: number, bottom: number, 
   }
 }
 
-// Those below the lanes, or a node's times of being down, which end its lane for a while.
+// Draws the faults, which lie under the lanes; or with `down` the downtimes, which cover a lane.
 function drawSpans(drawing: Drawing, top: number, bottom: number, down: boolean, drawn: Drawn): void {
   for (const placed of drawing.spans) {
     if (placed.bottom <= top || placed.top >= bottom || (placed.spans[0].kind === 'down') !== down) continue;
@@ -302,7 +302,7 @@ function drawSpans(drawing: Drawing, top: number, bottom: number, down: boolean,
   }
 }
 
-// Long amounts are in the story.
+// Omits a long amount, which the story shows.
 function spanName(span: Span): string {
   return span.amount && span.amount.length < 12 ? `${kind(span.kind)} ${span.amount}` : kind(span.kind);
 }
@@ -343,7 +343,7 @@ function drawLinkSpan(drawing: Drawing, placed: PlacedSpan, top: number, y: numb
   }
 }
 
-// --- The sign of a step: its shape says what came in.
+// --- A step's marker. Its shape shows the kind of input.
 
 export function marker(input: number, x: number, y: number, kind: string): SVGElement {
   const shape = {class: `marker ${kind}`};

@@ -1,5 +1,5 @@
-// A small picture that the command drew, as text of an SVG. It is parsed apart from the page, and only
-// shapes and text with plain attributes are taken over.
+// Sanitizes an SVG preview that the command drew. The SVG is parsed outside the page, and only
+// shapes and text with allowed attributes are copied.
 
 import {plain} from './dom';
 
@@ -9,11 +9,11 @@ const ATTRIBUTES = new Set([
   'fill', 'stroke', 'stroke-width', 'stroke-dasharray', 'stroke-linecap', 'stroke-linejoin', 'opacity', 'fill-opacity', 'stroke-opacity',
   'font-size', 'font-weight', 'font-family', 'font-style', 'text-anchor', 'transform',
 ]);
-// No references, not even to the page itself.
+// Attribute values must hold no references, not even to the page itself.
 const VALUE = /^[\w\s.,#%()+\-']*$/;
-// A picture with any of these is not one that the command draws.
+// The command never draws these constructs, so a picture with any of them is rejected.
 const REFUSED = /<(script|style|!|\?)|\s(on\w+|style|href|xlink:href)\s*=/i;
-// Sizes that a browser would complain about.
+// Size attributes. They are dropped unless non-negative numbers, because a browser would complain.
 const SIZE = /^(width|height|r|rx|ry)$/;
 const SVG = 'http://www.w3.org/2000/svg';
 const MOST = 5000; // elements

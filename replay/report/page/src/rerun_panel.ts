@@ -1,4 +1,4 @@
-// How to make the run again: commands, the scenario's file, what the run was set to.
+// The panel for reproducing a run: the commands, the scenario file and the settings.
 
 import type {Fact, Run} from './data';
 import {announce, h, shown} from './dom';
@@ -47,7 +47,7 @@ export function copied(text: string, most = 4000): HTMLElement {
 }
 
 async function copy(text: string): Promise<void> {
-  // A page from disk may not be allowed to write to the clipboard: there the older way is left.
+  // A page opened from disk may be denied the clipboard API. Then fall back to execCommand.
   try {
     await navigator.clipboard.writeText(text);
   } catch {

@@ -1,9 +1,9 @@
-// A run with the indices that the views ask for: who sent what in which step, which steps a node made.
+// A run with the indices that the views need: the messages of each step, the steps of each node.
 
 import type {Run, Span} from './data';
 
 interface Band {
-  step: number; // from this one on
+  step: number; // the band's first step
   epoch: number;
   term: number;
   role: number;
@@ -13,18 +13,18 @@ export class RunModel {
   readonly length: number;
   readonly nodes: number;
   readonly names: string[] = [];
-  // The step of the same node before and after; 0.
+  // By step: the previous and the next step of the same node; 0: none.
   readonly before: Int32Array;
   readonly after: Int32Array;
   readonly stepsOf: number[][] = [];
   readonly bands: Band[][] = [];
-  // Most messages wait until a scenario delivers them: that they were held says nothing then.
+  // Whether most messages were held. That suggests manual delivery, in which a hold is no fault.
   readonly manual: boolean;
   readonly past: Uint8Array | null = null; // by step: whether it led to the violation
 
   private readonly sentFirst: Int32Array;
   private readonly sent: Int32Array;
-  private readonly committed: Int32Array; // by any replica before each step
+  private readonly committed: Int32Array; // the highest commit of any replica before each step
 
   constructor(readonly run: Run) {
     const {steps, messages} = run;
@@ -43,7 +43,7 @@ export class RunModel {
       own.push(step);
     }
 
-    // What left after its step, behind a barrier, may not say which step it was.
+    // A message that waited for a sync may lack its sending step. Use the sender's latest step.
     messages.sentIn.forEach((step, message) => {
       if (step > 0) return;
       messages.sentIn[message] = Math.max(this.lastOf(messages.from[message], this.stepAt(messages.left[message])), 1);
@@ -92,7 +92,7 @@ export class RunModel {
     return this.sent.subarray(this.sentFirst[step], this.sentFirst[step + 1]);
   }
 
-  // The last step that a node had made when this step was done; 0.
+  // The node's last step up to and including `step`; 0: none.
   lastOf(node: number, step: number): number {
     const own = this.stepsOf[node];
     return own[upper(own.length, (i) => own[i] <= step) - 1] ?? 0;
@@ -104,15 +104,15 @@ export class RunModel {
     return upper(times.length, (i) => times[i] <= at);
   }
 
-  // How much later a message came than its link needs, where a fault held or delayed it.
+  // The transit time of a message that a fault held or delayed; 0 for other messages.
   late(message: number): number {
     const {messages} = this.run;
     if (!messages.held[message] && messages.delay[message] === 0) return 0;
     return messages.ended[message] - messages.left[message];
   }
 
-  // "loses 1, committed"; "" where the step takes no committed entry out of its node's log, which is what
-  // most violations begin with. An epoch begins anew, and so does a replica that restarts.
+  // Describes committed entries that the step removes from its node's log: "loses 1, committed", or
+  // "". Most violations begin with such a loss. A new epoch or a restart does not count.
   lostBy(step: number): string {
     const before = this.before[step];
     if (before === 0 || !this.isReplica(this.nodeOf(step))) return '';
@@ -124,7 +124,7 @@ export class RunModel {
     return `loses ${has + 1 === had ? had : `${has + 1}\u2013${had}`}, committed`;
   }
 
-  // Cut links as what they amount to: groups of nodes that can't reach each other; null where all can.
+  // The groups of nodes that the cuts separate from each other; null if all nodes stay connected.
   partition(cuts: Span[]): number[][] | null {
     const {nodes} = this;
     const cut = new Set(cuts.map(({from, to}) => from * nodes + to));
@@ -161,7 +161,7 @@ export class RunModel {
   }
 }
 
-// How many of the first are so, where those that are come first.
+// Binary search: counts the indices for which `isSo` holds. These indices must come first.
 export function upper(count: number, isSo: (index: number) => boolean): number {
   let low = 0;
   let high = count;

@@ -74,7 +74,7 @@ export class RunView {
     addEventListener('afterprint', () => this.print(false));
   }
 
-  // Once it is in the page and has a size.
+  // Call this once the view is in the page and has a size.
   start(): void {
     this.diagram.reveal(this.selection.step);
   }
@@ -132,7 +132,7 @@ export class RunView {
     return true;
   }
 
-  // To the other end of a message: where it was taken, or from there to where it was sent.
+  // Selects the step that received the message; if that is selected or missing, the sending step.
   private follow(message: number): void {
     const {messages} = this.model.run;
     const received = messages.received[message];
@@ -206,7 +206,7 @@ export class RunView {
     return true;
   }
 
-  // A step that was asked for is shown, whatever was hidden.
+  // Clears all filters, so that a requested step becomes visible.
   private showAll(): void {
     const {filter, model} = this;
     filter.nodes.clear();
@@ -243,7 +243,7 @@ export class RunView {
     this.whyButton.textContent = this.filter.why ? `Why: ${this.axis.rows} of ${this.model.length} steps` : 'Why: only its causes';
   }
 
-  // Paper shows the story, the guilty step and the steps before it, all unfolded.
+  // For printing, draws the diagram at once: at most 240 steps, ending shortly after the selection.
   private print(begins: boolean): void {
     if (begins) {
       const all = this.filter.steps();

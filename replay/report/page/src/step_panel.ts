@@ -1,4 +1,4 @@
-// One step: what came in, what the node did, what changed, and what is claimed of it all.
+// The panel for one step: its input, its effects, the changes of state, and the invariants.
 
 import type {StepDetail} from './data';
 import type {Details} from './details';
@@ -163,7 +163,7 @@ export class StepPanel {
     );
   }
 
-  // What the invariants keep of the run to judge by, and what it was before this step.
+  // Shows the invariants' ghost state, with the old value of each entry that the step changed.
   private async known(step: number, detail: StepDetail): Promise<HTMLElement | null> {
     if (detail.knows.length === 0) return null;
     const earlier = step > this.model.run.statesFrom;
@@ -196,7 +196,7 @@ export class StepPanel {
   }
 }
 
-// {"Receive": {"from": .., "message": {"Prepare": {..}}}} -> what the message holds.
+// Unwraps an event: {"Receive": {"from": .., "message": {"Prepare": {..}}}} -> {"Prepare": {..}}.
 function eventContent(event: unknown): unknown {
   let value = event;
   for (const name of ['Receive', 'message', 'Boot', 'Expire', 'Synced', 'Invoke']) {
@@ -205,7 +205,7 @@ function eventContent(event: unknown): unknown {
   return value;
 }
 
-// --- An effect of a step in one line, with its content to unfold.
+// --- A step's effects: one line each, with expandable content.
 
 interface Links {
   step: (step: number) => void;
@@ -216,7 +216,7 @@ function stepLink(step: number, links: Links, text = `step ${step}`): HTMLElemen
   return h('button', {class: 'link', click: () => links.step(step)}, text);
 }
 
-// What became of a message, with a link to where.
+// The fate of a message, with a link to the step that received it.
 function fate(model: RunModel, message: number, links: Links): HTMLElement {
   const {messages} = model.run;
   const received = messages.received[message];
@@ -273,7 +273,7 @@ function folded(title: string, value: unknown): HTMLElement {
   return fold;
 }
 
-// --- All replicas after a step: what they say of themselves, which is what most invariants compare.
+// --- The table of all replicas' summaries after a step. Most invariants compare these values.
 
 function replicaTable(model: RunModel, step: number, onStep: (step: number) => void): HTMLElement {
   const {run} = model;

@@ -1,5 +1,5 @@
-// The run in plain sentences, made of what every protocol says of itself: what came in, who leads in
-// which term, what is committed, what was lost, who crashed.
+// The run's story in plain sentences. It uses only data that every protocol provides: inputs,
+// leaders and terms, commits, lost messages and crashes.
 
 import type {History, Span} from './data';
 import {h, replace} from './dom';
@@ -8,17 +8,17 @@ import {upper} from './run';
 import {capital, isLost, LEADING, list, many, MEMBER, RECOVERING, SERVING, shortName, time} from './words';
 
 interface Sentence {
-  step: number; // that it is about; 0
-  place: number; // its step, or a part more for what came between that and the next
+  step: number; // the step that the sentence describes; 0: none
+  place: number; // sort key: the step, plus a fraction for an event between steps
   at: number;
   text: string;
-  also: number[]; // steps to look at besides
+  also: number[]; // related steps
   weight: number;
   fault: boolean;
   guilty: boolean;
 }
 
-const ENOUGH = 26; // sentences that a person reads
+const ENOUGH = 26; // sentences in the brief story
 
 function opening(model: RunModel): string {
   const {run} = model;
@@ -40,7 +40,7 @@ function unusual(model: RunModel): string {
   return `Set for this run: ${facts.slice(0, 8).map((fact) => `${fact.name}: ${fact.value}`).join('; ')}.`;
 }
 
-// What clients ask and are answered, by step.
+// The clients' operations and answers, by step.
 export function clientTexts(history: History | null): Map<number, string> {
   const texts = new Map<number, string>();
   if (!history || history.lines) return texts;
@@ -56,8 +56,8 @@ export function clientTexts(history: History | null): Map<number, string> {
 export class Story {
   readonly sentences: Sentence[] = [];
   private readonly silence: Silence;
-  private readonly fired = new Set<string>(); // timers that a scenario let run out, by step and node
-  private committed = 0; // by any replica so far
+  private readonly fired = new Set<string>(); // timers that a scenario fired, by step and node
+  private committed = 0; // the highest commit of any replica so far
 
   constructor(
     private readonly model: RunModel,
@@ -71,7 +71,7 @@ export class Story {
     this.addEnd();
   }
 
-  // Those that matter most, in order.
+  // The most important sentences, in order.
   brief(): Sentence[] {
     if (this.sentences.length <= ENOUGH) return this.sentences;
     const place = new Map(this.sentences.map((sentence, index) => [sentence, index]));
@@ -107,7 +107,7 @@ export class Story {
     this.add(step, model.at(step), `${cause}: it ${list(results.map((one) => one.text))}.`, input === 0 ? 5 : weight);
   }
 
-  // What a step made of its node, as others see it.
+  // Describes how a step changed its replica's summary: epoch, term, role, log and commit.
   private turns(step: number): {text: string; leads: boolean; turn: boolean}[] {
     const {steps} = this.model.run;
     const before = this.model.before[step];
@@ -219,18 +219,18 @@ export class Story {
   }
 }
 
-// --- Why a node heard nothing: the messages to it that did not come while its timer ran.
+// --- Explains a timeout: the messages to the node that did not arrive while its timer ran.
 
 interface Unheard {
-  text: string; // "it lacks Prepare#3 from r0 (dropped)"; "" where nothing failed to come
-  steps: number[]; // that sent them
+  text: string; // "it lacks Prepare#3 from r0 (dropped)"; "" if no message was missing
+  steps: number[]; // the steps that sent the missing messages
 }
 
 const BECAUSE = ['', 'dropped', 'the link is cut', 'it was down', 'the connection broke', 'still on its way', 'held back'];
-const FAR = 2000; // steps before a timer was set, from where a message may still be due
+const FAR = 2000; // messages sent up to this many steps before a timer was set are considered
 
 class Silence {
-  // Of each node, the messages from replicas that came late or not at all, by the step that sent them.
+  // By receiver: the late or undelivered messages from replicas, sorted by sending step.
   private readonly troubled: number[][];
 
   constructor(private readonly model: RunModel) {
@@ -245,7 +245,7 @@ class Silence {
     }
   }
 
-  // Of messages to `node` that were due after step `from` and before step `to`.
+  // Describes the missing messages to `node` that were due between steps `from` and `to`.
   unheard(node: number, from: number, to: number): Unheard {
     const {model} = this;
     const {messages} = model.run;
@@ -294,13 +294,13 @@ class Silence {
   }
 }
 
-// " 50 ms after it was set", of a timer.
+// How long a timer ran: " 50 ms after it was set".
 function ranFor(model: RunModel, step: number): string {
   const set = model.run.steps.because[step - 1];
   return set > 0 && model.at(step) > model.at(set) ? ` ${time(model.at(step) - model.at(set))} after it was set` : '';
 }
 
-// --- Faults that last, as sentences.
+// --- Sentences for faults that have a duration.
 
 function faultSentence(kind: string, names: string[], amount: string): string {
   const whom = names.length > 6 ? `${names.length} of them` : list(names);
@@ -327,7 +327,7 @@ function faultSentence(kind: string, names: string[], amount: string): string {
   }
 }
 
-// --- The story beside the diagram, each sentence a way to its step.
+// --- The story panel beside the diagram. Each sentence links to its step.
 
 export class StoryPanel {
   readonly element: HTMLElement;

@@ -1,13 +1,13 @@
-// A value as a tree that unfolds. Given what it was before, fields that differ are marked, and the
-// ways to them are open.
+// Shows a value as an expandable tree. If the previous value is given, changed fields are marked
+// and their parents are expanded.
 
 import {isObject} from './details';
 import {h} from './dom';
 
-const PAGE = 100; // of a long list, so many at a time
+const PAGE = 100; // entries of a long list that are shown at a time
 
 interface TreeOptions {
-  before?: {value: unknown}; // what stood here
+  before?: {value: unknown}; // the previous value
   open?: number; // levels that are open from the start
 }
 

@@ -1,4 +1,4 @@
-// How values are said.
+// Formats times, counts, names and roles as text.
 
 export function time(microseconds: number): string {
   const value = Math.abs(microseconds);
@@ -39,10 +39,10 @@ export function shortName(name: string): string {
   return space < 0 ? name : name.slice(0, space);
 }
 
-// What came in, by the kind of input.
+// The description of each kind of input.
 export const INPUTS = ['its start', 'a message', 'a timer ran out', 'its disk has synced', 'operation of a client'];
 
-// What became of a message that was not received.
+// The description of each value of Messages.fate.
 export const FATES = [
   'received',
   'dropped',
