@@ -8,7 +8,7 @@ namespace stampede::report {
 
 std::vector<std::uint64_t> CausalPast(const RecordedRun& run) {
   if (run.steps.empty()) return {};
-  // Of each step the one before it at its node that changed the state.
+  // For each step, the latest earlier step that changed the same node's state.
   std::vector<std::uint64_t> before(run.steps.size() + 1, 0);
   std::vector<std::uint64_t> latest(run.nodes(), 0);
   for (std::size_t i = 0; i < run.steps.size(); ++i) {

@@ -1,4 +1,4 @@
-// What of a run led to a step.
+// Finds the steps of a run that led to its violation.
 #ifndef STAMPEDE_REPLAY_REPORT_CAUSAL_PAST_H_
 #define STAMPEDE_REPLAY_REPORT_CAUSAL_PAST_H_
 
@@ -10,13 +10,13 @@
 
 namespace stampede::report {
 
-// The steps that led to those that the violation names, and these, in order; where there is no
-// violation, those that led to the last step. A step is led to by the one that sent its message or
-// set its timer, and by the latest steps before it at its node that changed the node's state
-// (Lamport's happened-before without what left no trace).
+// The steps that the violation names and all their causes, in order. Without a violation, the last
+// step and its causes. A step's direct causes are the step that sent its message or set its timer,
+// and the latest earlier step that changed its node's state. This is Lamport's happened-before,
+// without the steps that had no effect.
 std::vector<std::uint64_t> CausalPast(const RecordedRun& run);
 
-// Of those the last `most`; all that a small picture has room for.
+// The last `most` steps of CausalPast(), for a small picture.
 std::vector<std::uint64_t> EndOfCausalPast(const RecordedRun& run, std::size_t most);
 
 }  // namespace stampede::report

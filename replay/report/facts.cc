@@ -16,7 +16,7 @@ std::string TextOf(const Json& value) {
   return value.is_string() ? value.get<std::string>() : JsonLine(value);
 }
 
-// The fields of the configuration that are spans of time.
+// The fields of the configuration that are durations.
 std::set<std::string> SpansIn(const AnyProtocol& protocol) {
   std::set<std::string> names;
   for (const SettingInfo& setting : protocol.settings()) {

@@ -1,4 +1,4 @@
-// What a run was made with, for a person.
+// Lists the settings of a run as readable text.
 #ifndef STAMPEDE_REPLAY_REPORT_FACTS_H_
 #define STAMPEDE_REPLAY_REPORT_FACTS_H_
 
@@ -9,7 +9,7 @@
 
 namespace stampede::report {
 
-// Configuration, network, knobs, invariants that are off. Those that are not usual come first.
+// The configuration, network, knobs and disabled invariants. Non-default values come first.
 std::vector<Fact> FactsOf(const AnyProtocol& protocol, const RunSpec& spec);
 
 }  // namespace stampede::report

@@ -1,4 +1,4 @@
-// Text in markup.
+// Escapes text for XML and HTML.
 #ifndef STAMPEDE_REPLAY_REPORT_MARKUP_H_
 #define STAMPEDE_REPLAY_REPORT_MARKUP_H_
 
@@ -7,7 +7,7 @@
 
 namespace stampede::report {
 
-// As text or an attribute of XML or HTML. Control characters, which XML has none of, become spaces.
+// Escapes text for content or an attribute. Control characters, which XML forbids, become spaces.
 std::string EscapedForMarkup(std::string_view text);
 
 }  // namespace stampede::report

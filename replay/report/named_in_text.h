@@ -1,4 +1,4 @@
-// The nodes and steps that the text of a violation names: those to look at.
+// Finds the nodes and steps that the text of a violation mentions, so that reports can mark them.
 #ifndef STAMPEDE_REPLAY_REPORT_NAMED_IN_TEXT_H_
 #define STAMPEDE_REPLAY_REPORT_NAMED_IN_TEXT_H_
 
@@ -12,8 +12,8 @@
 namespace stampede::report {
 
 struct NamedInText {
-  std::vector<NodeId> nodes;         // its own first, each once
-  std::vector<std::uint64_t> steps;  // its own first
+  std::vector<NodeId> nodes;         // the violation's node first; no duplicates
+  std::vector<std::uint64_t> steps;  // the violation's step first
 };
 NamedInText NamedIn(const Violation& violation, const RecordedRun& run);
 

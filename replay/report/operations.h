@@ -1,4 +1,4 @@
-// What the clients of a run asked and were answered, for a report's page.
+// Writes the clients' operations and answers for a report's page.
 #ifndef STAMPEDE_REPLAY_REPORT_OPERATIONS_H_
 #define STAMPEDE_REPLAY_REPORT_OPERATIONS_H_
 
@@ -8,9 +8,9 @@
 
 namespace stampede::report {
 
-// A History as page/src/data.ts has it, JSON; "null" where no client asked anything. The operation
-// that was answered in the step of a violation of linearizability is the one that fits nowhere. Of
-// a long run only the last operations are there.
+// The JSON of a History (page/src/data.ts), or "null" if the run has no operations. For a violation
+// of linearizability, `misfit` is the operation answered in the violating step. Only the last 400
+// operations are included.
 std::string OperationsOf(const RecordedRun& run);
 
 }  // namespace stampede::report

@@ -11,21 +11,22 @@
 namespace stampede::report {
 namespace {
 
-// A step takes no virtual time. A slice must, to be seen and to hold the ends of flows.
+// The longest slice, in microseconds. A step takes no virtual time, but its slice needs a width to
+// be visible and to anchor flows.
 constexpr std::int64_t kMostOfSlice = 20;
 
 Json Event(const char* phase, std::string name, std::int64_t time, std::int64_t track) {
   return {{"ph", phase}, {"name", std::move(name)}, {"ts", time}, {"pid", 1}, {"tid", track}};
 }
 
-// An event is one line there.
+// ShiViz needs each event on one line.
 std::string OneLine(std::string text) {
   std::replace_if(
       text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
   return text;
 }
 
-// Mermaid ends a statement at ';' and takes '#' for the beginning of a character's code.
+// Mermaid ends a statement at ';' and reads '#' as the start of a character code.
 std::string Escaped(std::string_view text) {
   std::string escaped;
   for (const char c : text) {
@@ -71,7 +72,7 @@ std::string PerfettoTrace(const RecordedRun& run) {
     name_track(static_cast<std::int64_t>(i) + 1, run.NodeAt(i).ToString());
   }
 
-  // Steps at one moment of one node stand beside each other.
+  // A node's steps of the same time are placed side by side.
   std::vector<std::int64_t> next(run.nodes() + 1, -1);
   std::vector<std::int64_t> begin(run.steps.size() + 1, 0);
   for (std::size_t i = 0; i < run.steps.size(); ++i) {
@@ -122,7 +123,7 @@ std::string PerfettoTrace(const RecordedRun& run) {
     end["bp"] = "e";
     add(end);
   }
-  // Faults overlap, so each has a track of its own among those that are free.
+  // Faults overlap, so each goes on the first track that is free.
   std::vector<std::int64_t> busy;
   for (const Span& span : run.spans) {
     const std::int64_t from = span.start.microseconds();

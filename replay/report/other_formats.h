@@ -1,4 +1,4 @@
-// A run in the formats of other viewers.
+// Exports a run in the formats of other viewers.
 #ifndef STAMPEDE_REPLAY_REPORT_OTHER_FORMATS_H_
 #define STAMPEDE_REPLAY_REPORT_OTHER_FORMATS_H_
 
@@ -10,16 +10,16 @@
 
 namespace stampede::report {
 
-// For Perfetto and chrome://tracing: Chrome's trace event format, JSON. A track for each node,
-// steps as slices, messages as flows between them, faults as slices on tracks of their own.
-// Microseconds are those of virtual time.
+// Chrome's trace event format (JSON), for Perfetto and chrome://tracing. Each node is a track, each
+// step a slice and each message a flow. Faults are slices on separate tracks. Times are
+// microseconds of virtual time.
 std::string PerfettoTrace(const RecordedRun& run);
 
-// For ShiViz (Beschastnikh et al., 2016): events with vector clocks. The first line is the
-// expression that reads the others.
+// For ShiViz (Beschastnikh et al., 2016): events with vector clocks. The first line is the regular
+// expression that parses the other lines.
 std::string ShivizLog(const RecordedRun& run);
 
-// A sequence diagram for forges that draw Mermaid, of these steps in order; none: all.
+// A Mermaid sequence diagram of `steps`, in order. An empty list means all steps.
 std::string MermaidDiagram(const RecordedRun& run, const std::vector<std::uint64_t>& steps);
 
 }  // namespace stampede::report

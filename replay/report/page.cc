@@ -29,7 +29,7 @@ std::string Base64(std::string_view bytes) {
   return text;
 }
 
-// The template's text up to the placeholder, and what follows it.
+// Returns the text before the placeholder, and advances `rest` past the placeholder.
 std::string_view TakeUpTo(std::string_view placeholder, std::string_view& rest) {
   const std::size_t at = rest.find(placeholder);
   STAMPEDE_CHECK(at != std::string_view::npos, "the page has a place for what it shows");

@@ -1,4 +1,4 @@
-// A report as one HTML file that needs nothing beside it.
+// Writes a report as one self-contained HTML file.
 #ifndef STAMPEDE_REPLAY_REPORT_PAGE_H_
 #define STAMPEDE_REPLAY_REPORT_PAGE_H_
 
@@ -9,11 +9,11 @@
 
 namespace stampede::report {
 
-// The page. It loads nothing and runs no script but its own, whatever a run's texts hold: they are
-// compressed data until the page's script shows them as text.
+// The page loads no resources and runs only its own script. The run's texts cannot inject markup:
+// they are stored as compressed data, and the script shows them as plain text.
 std::string WritePage(const PageContents& contents);
 
-// The page as it was built from page/, with @TITLE@ and @DATA@ where those belong.
+// The template built from page/, with the placeholders @TITLE@ and @DATA@.
 std::string_view PageTemplate();
 
 }  // namespace stampede::report

@@ -13,7 +13,7 @@
 namespace stampede::report {
 namespace {
 
-// An object, field by field: runs are long, and a tree of them would be many times as large.
+// Writes a JSON object field by field. A Json tree of a long run would take many times the memory.
 class ObjectWriter {
  public:
   explicit ObjectWriter(std::string& out) : out_(out) { out_ += '{'; }
@@ -30,7 +30,7 @@ class ObjectWriter {
     return out_;
   }
   void Add(std::string_view name, const Json& value) { Raw(name) += JsonLine(value); }
-  // A column: `value` of each row, as JSON.
+  // Writes an array with `value(row)` for each row.
   template <class Row, class F>
   void Column(std::string_view name, const std::vector<Row>& rows, F&& value) {
     std::string& out = Raw(name);

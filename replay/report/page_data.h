@@ -1,4 +1,4 @@
-// What a report's page is given. See page/src/data.ts, which says what every field means.
+// Serializes the data of a report's page. page/src/data.ts documents every field.
 #ifndef STAMPEDE_REPLAY_REPORT_PAGE_DATA_H_
 #define STAMPEDE_REPLAY_REPORT_PAGE_DATA_H_
 
@@ -10,7 +10,7 @@
 
 namespace stampede::report {
 
-// None, one, or two runs side by side; JSON `null` or an object as data.ts has it for the others.
+// `runs` holds at most two runs. `history` and `hunt` are JSON as in data.ts, or `null`.
 struct PageContents {
   std::string title;
   std::vector<RecordedRun> runs;
@@ -18,7 +18,7 @@ struct PageContents {
   std::string hunt = "null";
 };
 
-// JSON Lines: the page, then the blocks of details of its steps.
+// JSON Lines: the Page object, then one line for each block of step details.
 std::string PageData(const PageContents& contents);
 
 }  // namespace stampede::report

@@ -51,7 +51,7 @@ std::string ShowJson(const std::string& text) {
   return json.ok() && json->is_string() ? json->get<std::string>() : text;
 }
 
-// When the step is done, up to what is done: "At 5 ms, ".
+// The start of a step's sentence, which describes the trigger: "At 5 ms, ".
 std::string When(const scenario::Trigger& trigger, const Vocabulary& vocabulary) {
   const auto plus = [](Duration span) {
     return span == Duration() ? std::string("After ") : ShowDuration(span) + " after ";

@@ -18,10 +18,10 @@ std::string InPlainWords(const scenario::Step& step, const Vocabulary& vocabular
 // "the link r0->r2 is cut"
 std::string InPlainWords(const TimedFault& fault);
 
-// What a crash costs beside memory: " and loses its whole disk"; "" of the usual loss.
+// Describes a crash's disk loss, such as " and loses its whole disk"; "" for the default loss.
 std::string InPlainWords(DiskLoss loss);
 
-// Microseconds in a second, as "0.5 times as fast as time".
+// Formats a clock rate, given in microseconds per second: "0.5 times as fast as time".
 std::string ShowRate(std::int64_t rate);
 
 }  // namespace stampede::report

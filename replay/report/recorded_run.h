@@ -1,4 +1,4 @@
-// A whole run as data, for reports: what its page shows and what other formats are made of.
+// A whole run as data, from which the report's page and all other formats are generated.
 #ifndef STAMPEDE_REPLAY_REPORT_RECORDED_RUN_H_
 #define STAMPEDE_REPLAY_REPORT_RECORDED_RUN_H_
 
@@ -28,15 +28,15 @@ struct Step {
   InputKind input{};
   std::string name;             // of the input
   std::uint64_t because = 0;    // the step that sent the message or set the timer; 0: none
-  std::ptrdiff_t message = -1;  // that was received, index in RecordedRun::messages
+  std::ptrdiff_t message = -1;  // the received message's index in RecordedRun::messages
   std::vector<std::size_t> marks;
   bool crashed = false;
   bool wrote = false;      // to its disk
-  std::string text;        // for a person: the input => what the node did
+  std::string text;        // readable text: the input => the node's actions
   ReplicaSummary summary;  // of a replica, after the step
-  bool changed = true;     // its state is another one than before
-  // JSON, "" where details are not kept: the node's clock, input, effects and log as fields of an
-  // object without its braces; and how the state differs (see StateChanges).
+  bool changed = true;     // the step changed the node's state
+  // Both are JSON, or "" if details are not kept. `detail` has the node's clock, input, effects and
+  // log, as object fields without the braces. `state` has the changes (see StateChanges).
   std::string detail;
   std::string state;
 };
@@ -47,19 +47,19 @@ enum class MessageEnd : std::uint8_t {
   kCut,
   kReceiverDown,
   kConnectionBroken,
-  kUnderWay,  // when the run ended
-  kHeld,      // the same, and held back
+  kUnderWay,  // still in flight when the run ended
+  kHeld,      // still held when the run ended
 };
 
 struct Message {
   MessageName name;
   std::uint64_t sent_in = 0;   // step
-  Time left;                   // its node
+  Time left;                   // when it left the sender
   std::uint64_t received = 0;  // step
-  Time ended;  // when it was received or lost; of one under way, when it would arrive
+  Time ended;  // when it was received or lost; if still in flight, when it would arrive
   MessageEnd end = MessageEnd::kUnderWay;
-  Duration delay;     // by which a fault made it later
-  bool held = false;  // for a while
+  Duration delay;     // added by a fault
+  bool held = false;  // held at some time
 
   bool lost() const {
     return end != MessageEnd::kReceived && end != MessageEnd::kUnderWay && end != MessageEnd::kHeld;
@@ -72,11 +72,11 @@ struct Span {
   std::optional<NodeId> node;
   std::optional<std::pair<NodeId, NodeId>> link;
   Time start;
-  std::optional<Time> end;  // nothing: until the run ended
+  std::optional<Time> end;  // nullopt: until the run ended
   std::string amount;
 };
 
-// What happened between two steps, or to one.
+// An event other than a step, such as a crash or a release.
 struct Note {
   Time at;
   std::uint64_t after_step = 0;
@@ -85,7 +85,7 @@ struct Note {
   std::string text;
 };
 
-// What a client asked, and was answered.
+// A client's operation and its answer.
 struct Operation {
   NodeId client;
   std::uint64_t asked_in = 0;  // step
@@ -108,15 +108,15 @@ struct Command {
 };
 
 struct RecordedRun {
-  std::string label;     // where there are two: which one this is
-  std::string protocol;  // its name
+  std::string label;     // tells the runs of a comparison apart
+  std::string protocol;  // the protocol's name
   std::string title;
   RunSpec spec;
   std::vector<std::string> message_types;
   std::vector<std::string> timers;
   std::vector<std::string> marks;
   std::vector<InvariantInfo> invariants;
-  std::vector<Fact> facts;  // those that are not usual first
+  std::vector<Fact> facts;  // non-default values first
   std::vector<Command> commands;
   std::vector<Step> steps;  // step n at n - 1
   std::vector<Message> messages;
@@ -125,13 +125,13 @@ struct RecordedRun {
   std::vector<Operation> operations;
   RunOutcome outcome;
   std::uint64_t details_from = 1;  // steps before this one have no details
-  std::uint64_t healed_after = 0;  // this step; 0: it did not heal
-  // The run as exceptions to a quiet one, and the text of its file.
+  std::uint64_t healed_after = 0;  // the step after which the run healed; 0: never
+  // The run as a scenario, and the text of the scenario's file.
   std::optional<scenario::Scenario> scenario;
   std::string scenario_text;
 
   std::size_t nodes() const { return std::size_t{spec.replicas} + spec.clients; }
-  // Replicas first.
+  // Nodes are indexed with the replicas first, then the clients.
   std::size_t IndexOf(NodeId node) const {
     return node.is_client() ? spec.replicas + node.index() : node.index();
   }
@@ -140,7 +140,7 @@ struct RecordedRun {
                ? NodeId::Replica(static_cast<std::uint16_t>(index))
                : NodeId::Client(static_cast<std::uint16_t>(index - spec.replicas));
   }
-  Vocabulary vocabulary = {};  // REQUIRES: the protocol's driver lives
+  Vocabulary vocabulary = {};  // REQUIRES: the protocol's driver outlives this
 };
 
 }  // namespace stampede::report

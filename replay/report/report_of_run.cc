@@ -8,12 +8,11 @@
 namespace stampede::report {
 namespace {
 
-// A recorded run of so many exceptions has no story that a person reads.
+// A recorded scenario with more steps is too long to read, so the report omits it.
 constexpr std::size_t kMostScenarioSteps = 400;
 
-// Calls make(outputs), which makes the run and returns its outcome, or what is wrong; a second time
-// where the run is so long that only its end is kept in detail. A run of more than `most` steps is
-// ended there.
+// Records the run that make(outputs) executes; `make` returns the outcome or an error. A long run
+// is repeated, to keep details only for its end. A run of more than `most` steps is an error.
 template <class F>
 absl::StatusOr<ReportedRun> Keep(F&& make, const Vocabulary& vocabulary, std::uint64_t most) {
   ReportedRun kept;
@@ -24,7 +23,7 @@ absl::StatusOr<ReportedRun> Keep(F&& make, const Vocabulary& vocabulary, std::ui
     RunOutputs outputs;
     outputs.scenario = &scenario;
     outputs.history = &kept.history;
-    // What is longer is made once more: this time it is only to know how long it is.
+    // The first pass stops early. A longer run is measured below and then recorded again.
     if (details_from == 1) {
       outputs.until_step = most < kMostDetails ? most + 1 : kMostDetails + kStepsInBlock;
     }
@@ -100,10 +99,10 @@ absl::StatusOr<ReportedRun> ReportOfScenario(const AnyProtocol& protocol, std::s
       protocol.vocabulary(), most_steps);
   if (!kept.ok()) return kept;
   if (scenario->manual_delivery) {
-    // There every message waits to be delivered: none is held back by a fault.
+    // With manual delivery every message is held, and that is not a fault.
     for (Message& message : kept->run.messages) message.held = false;
   }
-  // As its author wrote it.
+  // Show the original scenario instead of the recorded one.
   kept->run.scenario_text = std::string(text);
   kept->run.scenario = *std::move(scenario);
   return kept;

@@ -1,4 +1,4 @@
-// Makes a run again and keeps it for a report: by its seed, from its trace, from a scenario.
+// Repeats a run from a seed, a trace or a scenario, and records it for a report.
 #ifndef STAMPEDE_REPLAY_REPORT_REPORT_OF_RUN_H_
 #define STAMPEDE_REPLAY_REPORT_REPORT_OF_RUN_H_
 
@@ -15,24 +15,24 @@ namespace stampede::report {
 struct ReportedRun {
   RecordedRun run;
   std::string history;  // as RunOutputs::history
-  std::string remark;   // for the user, where the run is not what its trace says
+  std::string remark;   // a note for the user if the run differs from its trace
 };
 
-// So many of the last steps are kept with their details and states.
+// Details and states are kept for about this many steps at the end of a run.
 inline constexpr std::uint64_t kMostDetails = 20'000;
 
 inline constexpr std::uint64_t kAnySteps = ~std::uint64_t{0};
 
-// Where a run may have `most_steps`, one that has more is an error, and is not made to its end.
+// A run longer than `most_steps` is an error. A limit up to kMostDetails also stops the run early.
 ReportedRun ReportOfSeed(const SeededRuns& runs, std::uint64_t seed);
 absl::StatusOr<ReportedRun> ReportOfSeed(const SeededRuns& runs, std::uint64_t seed,
                                          std::uint64_t most_steps);
 
-// Errors: the text is not a sound trace of this protocol, or the run is no longer the recorded one.
+// Fails if the text is not a valid trace of this protocol, or if strict replay differs from it.
 absl::StatusOr<ReportedRun> ReportOfTrace(const AnyProtocol& protocol, std::string_view trace,
                                           std::uint64_t most_steps = kAnySteps);
 
-// Of the text of a scenario file. Errors say what does not fit.
+// `text` is the content of a scenario file. Fails if the scenario is invalid for the protocol.
 absl::StatusOr<ReportedRun> ReportOfScenario(const AnyProtocol& protocol, std::string_view text,
                                              bool without_defect = false,
                                              std::uint64_t most_steps = kAnySteps);

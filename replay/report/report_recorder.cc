@@ -17,7 +17,7 @@ std::vector<std::string> Owned(std::span<const std::string_view> names) {
   return {names.begin(), names.end()};
 }
 
-// The fault's text in a file, `{"slow-node": ["r1"], "by": "5ms"}`, gives its amount.
+// The fault's amount as text: "5ms" for `{"slow-node": ["r1"], "by": "5ms"}`; "" if it has none.
 std::string AmountOf(const TimedFault& fault) {
   return internal::Visit(
       [](const auto& one) -> std::string {
@@ -47,7 +47,7 @@ Span SpanOf(const FaultSpans::Span& holding, std::optional<Time> end) {
 
 }  // namespace
 
-// Each node's state after its latest step, and the block in which that was told.
+// Each node's state after its latest step, and the block of that step.
 struct ReportRecorder::States {
   struct Known {
     Json state;
@@ -57,7 +57,7 @@ struct ReportRecorder::States {
 };
 
 ReportRecorder::ReportRecorder(std::uint64_t details_from)
-    // A block is told as a whole: its first states are whole ones.
+    // Round down to the start of a block, because each block begins with complete states.
     : details_from_(details_from - (details_from - 1) % kStepsInBlock),
       states_(std::make_unique<States>()) {}
 
@@ -95,7 +95,7 @@ void ReportRecorder::OnStep(const StepView& view) {
   step.crashed = view.crashed;
   step.marks.assign(view.marks.begin(), view.marks.end());
   if (view.input == InputKind::kBoot) {
-    // What had not left the node before it went down never will.
+    // Messages that had not left the node before its crash are never sent.
     std::erase_if(leaving_,
                   [&](const auto& entry) { return std::get<0>(entry.first) == view.node; });
     ComeUp(view.node, view.at);
@@ -297,7 +297,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
     }
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
     SetFaults(at, change->faults);
-  }  // the others are seen as steps, crashes in steps and healing
+  }  // other commands are recorded by OnStep(), OnCrash() and OnHeal()
 }
 
 void ReportRecorder::OnEnd(const RunOutcome& outcome) {

@@ -1,4 +1,4 @@
-// Observes a run and keeps it whole, for a report.
+// Records a whole run for a report.
 #ifndef STAMPEDE_REPLAY_REPORT_REPORT_RECORDER_H_
 #define STAMPEDE_REPLAY_REPORT_REPORT_RECORDER_H_
 
@@ -17,7 +17,7 @@
 
 namespace stampede::report {
 
-// How many steps of a block of details; see data.ts.
+// The number of steps in a block of details; see data.ts.
 inline constexpr std::uint64_t kStepsInBlock = 256;
 
 class ReportRecorder final : public WholeRunObserver {
@@ -63,9 +63,9 @@ class ReportRecorder final : public WholeRunObserver {
   FaultSpans faults_;
   std::map<NodeId, Span> down_;
   std::map<std::uint64_t, std::size_t> under_way_;  // by packed name
-  // The steps whose sends have not left yet, by link and type of message: they leave in order.
+  // The sending step of each message that has not left yet, by link and type. They leave in order.
   std::map<std::tuple<NodeId, NodeId, std::uint8_t>, std::vector<std::uint64_t>> leaving_;
-  std::map<NodeId, std::vector<std::size_t>> asked_;  // operations under way, oldest first
+  std::map<NodeId, std::vector<std::size_t>> asked_;  // outstanding operations, oldest first
 };
 
 }  // namespace stampede::report

@@ -24,7 +24,7 @@ class Finder {
     return static_cast<std::uint64_t>(step - run_.steps.begin()) + 1;
   }
 
-  // The step that this input brought about; null where it did not come up.
+  // Finds the step with this input and sets `number`. Returns null if the input did not occur.
   const Step* Taken(std::uint64_t input, std::uint64_t& number) const {
     const auto found = steps_.find(ShowInputName(input, run_.vocabulary));
     if (found == steps_.end()) return nullptr;
@@ -41,7 +41,7 @@ class Finder {
     return nullptr;
   }
 
-  // The next thing of this kind that happened to the node between steps.
+  // The node's next note of this kind.
   const Note* Happened(const std::string& kind, NodeId node) {
     std::size_t& next = happened_[{kind, node}];
     for (; next < run_.notes.size(); ++next) {
@@ -51,7 +51,7 @@ class Finder {
     return nullptr;
   }
 
-  // The next message like that which a node took.
+  // The next received message that matches `pattern`.
   const Message* Delivered(const MessagePattern& pattern) {
     const Message* next = nullptr;
     for (const Message& message : run_.messages) {
@@ -62,7 +62,7 @@ class Finder {
     return next;
   }
 
-  // The first message like that.
+  // The first sent message that matches `pattern`.
   const Message* Sent(const MessagePattern& pattern) const {
     for (const Message& message : run_.messages) {
       if (pattern.Matches(message.name)) return &message;
@@ -87,14 +87,14 @@ bool IsFault(const scenario::Action& action) {
          std::holds_alternative<scenario::Crash>(action);
 }
 
-// Where what the action does is seen best, whatever it waited for.
+// Sets the time and step in `found` to where the action's effect is visible, whatever its trigger.
 void Place(const scenario::Action& action, const RecordedRun& run, Finder& finder,
            ScenarioStepInRun& found) {
   if (const auto* on = std::get_if<scenario::OnMessages>(&action)) {
-    // A message is best shown where it was taken, or where it was sent.
+    // Show a message at the step that received it, or else at the step that sent it.
     const Message* message = finder.Sent(on->messages.front());
     if (on->verb == scenario::OnMessages::Verb::kDeliver) {
-      // A note says what holds after the last of them.
+      // Use the last delivery, because the author's note describes the state after it.
       for (const MessagePattern& pattern : on->messages) {
         if (const Message* delivered = finder.Delivered(pattern)) message = delivered;
       }

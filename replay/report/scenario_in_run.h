@@ -1,4 +1,4 @@
-// Where in a run the steps of its scenario came to bear.
+// Finds where each step of a scenario took effect in the run.
 #ifndef STAMPEDE_REPLAY_REPORT_SCENARIO_IN_RUN_H_
 #define STAMPEDE_REPLAY_REPORT_SCENARIO_IN_RUN_H_
 
@@ -15,10 +15,10 @@ namespace stampede::report {
 struct ScenarioStepInRun {
   std::string text;        // as in the file
   std::string plain;       // a sentence
-  std::optional<Time> at;  // nothing: never
-  std::uint64_t step = 0;  // of the run, that it is best shown at; 0: none
-  bool fault = false;      // not what a client asks for, a timer, or how far to run
-  std::string note = {};   // of its author
+  std::optional<Time> at;  // nullopt: it never took effect
+  std::uint64_t step = 0;  // the run's step at which to show it; 0: none
+  bool fault = false;      // it injects a fault or a crash
+  std::string note = {};   // the author's note
 };
 
 // One for each step of the scenario, in order.

@@ -1,4 +1,4 @@
-// How one state of a node differs from the one before, as JSON.
+// Computes the changes between two JSON states of a node.
 #ifndef STAMPEDE_REPLAY_REPORT_STATE_CHANGES_H_
 #define STAMPEDE_REPLAY_REPORT_STATE_CHANGES_H_
 
@@ -6,9 +6,9 @@
 
 namespace stampede::report {
 
-// A list of changes: [path, value] where something stands now, [path] where nothing does any more.
-// A path is a list of keys and places. An object is compared field by field, a list element by
-// element; what a list has lost at its end goes from the end.
+// Returns a list of changes: [path, value] sets a value, and [path] removes one. A path is a list
+// of keys and indices. Objects are compared by field, and lists by index. Removals from a list are
+// ordered from its end.
 nlohmann::ordered_json StateChanges(const nlohmann::ordered_json& before,
                                     const nlohmann::ordered_json& now);
 

@@ -16,7 +16,7 @@
 namespace stampede::report {
 namespace {
 
-// Colours have a contrast of at least 4.5 with the ground, in both schemes.
+// Colours have a contrast of at least 4.5 with the background, in both schemes.
 constexpr const char* kStyle = R"(<style>
 svg{--ground:#fff;--ink:#1c1f24;--faint:#c9ced6;--muted:#5a6270;--message:#35558a;--lost:#a3341f;--bad:#a3341f;--shade:#8a6d1f;font:12px ui-sans-serif,system-ui,sans-serif}
 @media(prefers-color-scheme:dark){svg{--ground:#16181d;--ink:#e6e8ec;--faint:#3a404a;--muted:#a2aab8;--message:#8fb0e8;--lost:#ff9a86;--bad:#ff9a86;--shade:#d9b65a}}
@@ -29,8 +29,8 @@ svg{--ground:#fff;--ink:#1c1f24;--faint:#c9ced6;--muted:#5a6270;--message:#35558
 </style>
 )";
 
-// The same without a style sheet, for a picture inside of a page that allows no other than its own.
-// Colours are in the middle: their contrast with white and with a dark ground is at least 3.
+// Attributes that replace kStyle in a preview, because the page forbids other style sheets. The
+// colours are mid-tones, with a contrast of at least 3 on both white and dark backgrounds.
 constexpr std::pair<std::string_view, std::string_view> kPlainPaint[] = {
     {"lane", R"(stroke="currentColor" stroke-opacity="0.25")"},
     {"head", R"(fill="currentColor" font-size="9" text-anchor="middle")"},
@@ -56,7 +56,7 @@ std::string Format(const char* format, ...) {
   return text;
 }
 
-// The text up to `most` characters; UTF-8 is not cut inside of a character.
+// Truncates the text to `most` bytes, at a UTF-8 character boundary, and appends an ellipsis.
 std::string Short(std::string text, std::size_t most) {
   if (text.size() <= most) return text;
   while (most > 0 && (static_cast<unsigned char>(text[most]) & 0xC0) == 0x80) --most;
@@ -115,7 +115,7 @@ class Picture {
     return Left() + LaneWidth() * static_cast<double>(run_.IndexOf(node));
   }
   double Y(std::size_t row) const { return Top() + RowHeight() * (static_cast<double>(row) + 0.5); }
-  // Of what happens at `at`: where the first step of that time or later stands.
+  // The y of time `at`: the top of the first row whose step is at that time or later.
   double Y(Time at) const {
     const auto row = std::lower_bound(
         rows_.begin(), rows_.end(), at,
@@ -128,7 +128,7 @@ class Picture {
     return run_.outcome.violation->invariant + ": " + run_.outcome.violation->summary;
   }
 
-  // What gives an element its looks.
+  // The attributes that style an element: a class, or inline attributes in a preview.
   std::string Paint(std::string_view name) const {
     if (!small_) return " class=\"" + std::string(name) + "\"";
     for (const auto& [known, attributes] : kPlainPaint) {
@@ -220,7 +220,7 @@ class Picture {
     }
   }
 
-  // Lost ones end on their way, in a cross.
+  // The line of a lost message ends partway, with a cross.
   void DrawLost(double x1, double y1, double to, const std::string& title) {
     const double x2 = x1 + (to - x1) * 0.55;
     const double y2 = y1 + RowHeight() * 0.8;

@@ -11,12 +11,12 @@
 namespace stampede::report {
 
 struct SvgOptions {
-  std::vector<std::uint64_t> steps = {};  // that are drawn, in order; none: all
+  std::vector<std::uint64_t> steps = {};  // the steps to draw, in order; empty: all
   bool small = false;                     // a preview: without names of messages and steps
 };
 
-// One row for each step, a lane for each node. Light and dark follow the reader's preference; what
-// is said by colour is said by shape, too.
+// Draws a row for each step and a lane for each node. The colours follow the reader's light or dark
+// preference. Shapes repeat all information that colours carry.
 std::string SvgPicture(const RecordedRun& run, const SvgOptions& options = {});
 
 }  // namespace stampede::report
