@@ -11,8 +11,8 @@
 namespace stampede {
 namespace {
 
-constexpr std::size_t kPart = std::size_t{1} << 16;  // bytes that are made at a time
-constexpr int kGzipWindow = 15 + 16;                 // the largest, and the header of gzip
+constexpr std::size_t kPart = std::size_t{1} << 16;  // buffer size in bytes
+constexpr int kGzipWindow = 15 + 16;                 // the largest window, with a gzip header
 
 absl::Status CutShort(std::string_view format) {
   return absl::InvalidArgumentError("it is cut short: the end of its " + std::string(format) +
@@ -31,12 +31,12 @@ absl::Status TooLarge(std::size_t most) {
   return absl::InvalidArgumentError("decompressed, it is larger than " + limit);
 }
 
-// Archives for tapes are filled up with zeros to the end of a block; gzip ignores them.
+// Tape archives are padded with zeros to the end of a block; gzip ignores the padding.
 bool IsPadding(std::string_view bytes) {
   return bytes.find_first_not_of('\0') == std::string_view::npos;
 }
 
-// A file may hold several streams, one behind the other: their texts follow each other.
+// A file may hold several streams in a row. Their texts are concatenated.
 absl::StatusOr<std::string> DecompressGzip(std::string_view bytes, std::size_t most) {
   z_stream stream{};
   STAMPEDE_CHECK(inflateInit2(&stream, kGzipWindow) == Z_OK, "zlib has its tables");
@@ -44,8 +44,8 @@ absl::StatusOr<std::string> DecompressGzip(std::string_view bytes, std::size_t m
   std::string text;
   std::array<Bytef, kPart> part{};
   int result = Z_OK;
-  // zlib does not write what it reads; its type is older than const. A part at a time, since its
-  // sizes have 32 bits.
+  // The const_cast is safe: zlib does not modify its input. The input is passed in parts because
+  // zlib's sizes have 32 bits.
   while (!bytes.empty() || stream.avail_out == 0) {
     if (result == Z_STREAM_END) inflateReset(&stream);
     const std::size_t given = std::min(bytes.size(), kPart);
@@ -87,14 +87,14 @@ absl::StatusOr<std::string> DecompressZstandard(std::string_view bytes, std::siz
   return text;
 }
 
-// A frame of data, or one to be skipped, as pzstd writes it in front (RFC 8878, sections 3.1.1 and
-// 3.1.2).
+// Recognizes a data frame, or a skippable frame such as pzstd writes first (RFC 8878, sections
+// 3.1.1 and 3.1.2).
 bool BeginsAsZstandard(std::string_view bytes) {
   return bytes.starts_with("\x28\xb5\x2f\xfd") ||
          (bytes.size() >= 8 && bytes.substr(1, 3) == "\x2a\x4d\x18" && (bytes[0] & 0xf0) == 0x50);
 }
 
-// An error where the bytes are an archive, or compressed in another way.
+// Returns an error if the bytes are an archive, compressed twice, or in an unsupported format.
 absl::Status RefuseArchive(std::string_view bytes) {
   struct Kind {
     std::size_t place;
@@ -155,7 +155,7 @@ class ZstandardCompressor : public Compressor {
  public:
   ZstandardCompressor() {
     STAMPEDE_CHECK(stream_ != nullptr, "Zstandard has its tables");
-    // As the command zstd does: without it, damage may pass for other text.
+    // Add a checksum, as the zstd command does. Without it, damage may go undetected.
     ZSTD_CCtx_setParameter(stream_.get(), ZSTD_c_checksumFlag, 1);
   }
 

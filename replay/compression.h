@@ -1,4 +1,4 @@
-// Text that is compressed by gzip or Zstandard.
+// Compresses and decompresses text with gzip or Zstandard.
 #ifndef STAMPEDE_REPLAY_COMPRESSION_H_
 #define STAMPEDE_REPLAY_COMPRESSION_H_
 
@@ -14,31 +14,30 @@ namespace stampede {
 
 enum class Compression : std::uint8_t { kNone, kGzip, kZstandard };
 
-// What the name of a file asks for: .gz and .zst.
+// The compression that the file's extension selects: .gz or .zst.
 Compression CompressionOf(std::string_view path);
-// The name without that ending.
+// The path without .gz or .zst.
 std::string_view WithoutCompression(std::string_view path);
 
-// The text that `bytes` stand for: decompressed where they begin as gzip or Zstandard does, however
-// their file is called, and otherwise as they are. An error where the text is longer than `most`,
-// where the bytes end too early or are damaged, or where they are an archive or compressed in
-// another way.
+// Decompresses `bytes` if they begin like gzip or Zstandard data; else returns them unchanged.
+// Returns an error if decompression yields more than `most` bytes, or if the data is truncated,
+// damaged, an archive or in another compression format.
 absl::StatusOr<std::string> Decompress(std::string bytes, std::size_t most);
 
-// Compresses text that comes piece by piece.
+// A streaming compressor.
 class Compressor {
  public:
   virtual ~Compressor() = default;
-  // Adds to `out` what there is so far of the compressed text.
+  // Compresses `text` and appends the output that is ready to `out`.
   virtual void Add(std::string_view text, std::string& out) = 0;
-  // Adds the rest. Nothing may be added after it.
+  // Appends the remaining output. Add() must not be called afterwards.
   virtual void Finish(std::string& out) = 0;
 };
 
 // REQUIRES: not kNone.
 std::unique_ptr<Compressor> NewCompressor(Compression compression);
 
-// The same for text that is there. REQUIRES: not kNone.
+// Compresses a whole text at once. REQUIRES: not kNone.
 std::string Compress(std::string_view text, Compression compression);
 
 }  // namespace stampede

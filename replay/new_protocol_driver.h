@@ -1,4 +1,4 @@
-// Makes what the tools need of a protocol, by its type.
+// Creates the AnyProtocol of a protocol type, through which the tools use the protocol.
 #ifndef STAMPEDE_REPLAY_NEW_PROTOCOL_DRIVER_H_
 #define STAMPEDE_REPLAY_NEW_PROTOCOL_DRIVER_H_
 
@@ -8,15 +8,15 @@
 
 namespace stampede {
 
-// P with its invariants (InvariantsOf). Defined in typed_protocol_driver.h, or compiled in a file
-// of P's own and declared by STAMPEDE_DECLARE_DRIVER.
+// Creates the driver of P with its invariants (InvariantsOf). Either include the definition from
+// typed_protocol_driver.h, or compile it in a separate file and use STAMPEDE_DECLARE_DRIVER.
 template <class P>
 std::unique_ptr<AnyProtocol> NewProtocolDriver();
 
 }  // namespace stampede
 
-// Says that another file has STAMPEDE_DEFINE_DRIVER(P), see split_protocol_driver.h. At global
-// scope; P may be incomplete.
+// Declares that another file has STAMPEDE_DEFINE_DRIVER(P); see split_protocol_driver.h. Use it at
+// global scope. P may be incomplete.
 #define STAMPEDE_DECLARE_DRIVER(P) \
   extern template std::unique_ptr<stampede::AnyProtocol> stampede::NewProtocolDriver<P>()
 

@@ -1,5 +1,5 @@
-// Runs of any protocol: recorded, diagnosed, from scenarios. Replay is in replayer.cc, schedules
-// are in schedule_reducer.cc.
+// Records seeded runs, diagnoses nondeterminism and runs scenarios, for any protocol. Replay() is
+// in replayer.cc, and Schedule() in schedule_reducer.cc.
 #include "stampede/replay/protocol_driver.h"
 
 #include <algorithm>
@@ -43,7 +43,7 @@ RunOutcome SeededRuns::Record(std::uint64_t seed, const RunOutputs& outputs) con
 
 namespace {
 
-// Every step of the run, with the state in which it leaves its node.
+// Collects each step as JSON, with its node's state after the step.
 class StepCollector final : public RunObserver {
  public:
   void OnStep(const StepView& step) override {
@@ -66,7 +66,7 @@ std::vector<std::string> SeededRuns::StepTexts(std::uint64_t seed) const {
 }
 
 std::optional<RunDifference> SeededRuns::Diagnose(std::uint64_t seed) const {
-  // Not every second run of a protocol that is not deterministic shows it.
+  // A nondeterministic protocol may repeat a run by chance, so try many times.
   constexpr int kTries = 20;
   const std::vector<std::string> first = StepTexts(seed);
   for (int i = 0; i < kTries; ++i) {
@@ -93,7 +93,7 @@ absl::StatusOr<RunSpec> SpecOfScenario(const AnyProtocol& protocol,
   spec.knobs = scenario.knobs;
   const auto options = ParseJson(scenario.options);
   if (!options.ok()) return options.status();
-  Json config = *ParseJson(protocol.usual_config());  // a trace holds all of it
+  Json config = *ParseJson(protocol.usual_config());  // a trace holds every field
   config.update(*options);
   if (!scenario.defect.empty()) config["defect"] = scenario.defect;
   spec.config = JsonLine(config);
@@ -126,7 +126,7 @@ absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
     std::shared_ptr<const scenario::Scenario> scenario, bool tolerant, RunObserver* observer) {
   AnyAdversary beneath;
   if (scenario->random.has_value()) {
-    // The shape of a run that cannot be run is not asked for.
+    // Validate the spec first, because ShapeOf() requires a valid one.
     if (auto run = protocol.Begin(spec, {0, std::make_unique<QuietAdversary>(), nullptr, nullptr},
                                   "/options");
         !run.ok()) {

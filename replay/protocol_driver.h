@@ -1,5 +1,5 @@
-// One protocol behind an interface without templates: tools and the command work through it. What a
-// protocol must provide for it is compiled once, by TypedProtocol.
+// AnyProtocol, the template-free interface through which tools and the command use a protocol.
+// TypedProtocol implements it, and is compiled once for each protocol.
 #ifndef STAMPEDE_REPLAY_PROTOCOL_DRIVER_H_
 #define STAMPEDE_REPLAY_PROTOCOL_DRIVER_H_
 
@@ -30,7 +30,7 @@
 
 namespace stampede {
 
-// What a user may choose about the runs of a protocol.
+// The user's options for the runs of a protocol.
 struct RunChoices {
   std::vector<std::uint16_t> replicas = {3, 5, 7};
   std::vector<std::uint16_t> clients = {1, 2, 3, 4};
@@ -38,49 +38,48 @@ struct RunChoices {
   std::string defect = {};                                         // by name; empty: none
   std::vector<std::pair<std::string, std::string>> settings = {};  // fields of the configuration
   std::vector<std::string> disable = {};  // invariants that are not checked
-  // Disks may also lose and falsify what was synced, or be wiped. Only what the protocol promises
-  // even then is checked; an error where that is nothing.
+  // Lets disks lose or corrupt synced data, or be wiped. Only the invariants that the protocol
+  // promises even then are checked. Open() fails if it promises none.
   bool beyond_fault_model = false;
-  Profile profile = {};  // which faults, how strong; latencies
-  // Knobs that are on, or off, in every run. "all" means every one; one that is named by itself
-  // goes before it.
+  Profile profile = {};  // kinds and rates of faults; latencies
+  // Knobs that are on, or off, in every run. "all" means every knob; a named knob overrides "all".
   std::vector<std::string> knobs = {};
   std::vector<std::string> no_knobs = {};
-  WorkloadChoice workload = {};           // what clients ask for, and when
-  std::optional<Strategy> strategy = {};  // of all runs; none: the portfolio
-  // Every run has all of `fault_events`. So it has where these are not the usual number.
+  WorkloadChoice workload = {};           // the clients' operations and their timing
+  std::optional<Strategy> strategy = {};  // for all runs; none: use the portfolio
+  // Every run uses the full `fault_events`. A non-default `fault_events` implies this.
   bool exact_events = false;
 };
 
-// The strategy of the runs. Only the swarm has chosen kinds and rates of faults, and disks that
-// break their promises: with such choices, runs draw no other. An error where another was chosen.
+// The strategy of the runs. Only the swarm supports custom kinds and rates of faults, and
+// beyond_fault_model. These options select the swarm; another strategy with them is an error.
 absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices);
 
-// Programs declare the class by its first name, which therefore cannot be the alias.
+// Existing programs forward-declare ProtocolDriver, so AnyProtocol must be the alias.
 class ProtocolDriver;
 using AnyProtocol = ProtocolDriver;
 
-// Observes a run from its specification to its outcome, whatever makes it.
+// Observes a run from its spec to its outcome, whether from a seed, a trace or a scenario.
 class WholeRunObserver : public RunObserver {
  public:
   virtual void OnBegin(const AnyProtocol& protocol, const RunSpec& spec) = 0;
-  // It has begun, and outlives the calls that follow.
+  // Called once the run has begun. The run outlives all later calls.
   virtual void OnRun(const AnyRun&) {}
   virtual void OnEnd(const RunOutcome& outcome) = 0;
 };
 
-// What is wanted of a run beside its outcome.
+// The optional outputs of a run, besides its outcome.
 struct RunOutputs {
   std::ostream* trace = nullptr;                       // gets the whole trace
   bool states = false;                                 // the trace holds states, too
   std::function<void(const std::string& line)> story;  // gets every line of StoryWriter
-  // Is called after every step was checked, before its effects leave.
+  // Called after each step is checked, before its effects leave the node.
   std::function<void(const StepView& step, const RunControl& run)> on_step = nullptr;
   std::uint64_t until_step = ~std::uint64_t{0};  // ends the run after this step
   std::string command;                           // for the trace's header
   scenario::Scenario* scenario = nullptr;        // gets the run as a scenario
-  // Gets what clients asked and were answered, in the format of docs/history-format.md; "" where
-  // P's operations are not written as those of a model (HistoryOf in invariants/linearizability).
+  // Gets the clients' history in the format of docs/history-format.md. Gets "" if the protocol does
+  // not map its operations to a model (HistoryOf in invariants/linearizability).
   std::string* history = nullptr;
   WholeRunObserver* observer = nullptr;
 };
@@ -88,54 +87,52 @@ struct RunOutputs {
 // One field of a protocol's configuration.
 struct SettingInfo {
   std::string name;
-  std::string usual;   // as --set takes it
-  std::string values;  // what it may be: "true or false", "kv, accumulator", "a duration"
+  std::string usual;   // the default, in the syntax of --set
+  std::string values;  // valid values: "true or false", "kv, accumulator", "a duration"
 };
 
 // How a trace is replayed.
 struct ReplayChoices {
-  // Goes on where the run differs from the recorded one: decisions about what does not come up are
-  // passed over. A trace of another behaviour (replay/trace.h) is replayed like this anyway.
+  // Continue if the run differs from the trace, and skip decisions that no longer apply. A trace
+  // with another Behaviour (replay/trace.h) is always replayed like this.
   bool tolerant = false;
-  // After this step, forget what was recorded and let the swarm of this seed decide.
+  // After step `leave_after`, ignore the trace and let a swarm with the seed `then_random` decide.
   std::uint64_t leave_after = ~std::uint64_t{0};
   std::optional<std::uint64_t> then_random;
 };
 
-// A protocol with choices made: runs are a function of their seed.
+// A protocol with fixed RunChoices. Each run is a function of its run seed.
 class SeededRuns {
  public:
   virtual ~SeededRuns() = default;
-  // Makes run after run as fast as it can.
+  // Creates a worker that executes many runs as fast as possible.
   virtual std::unique_ptr<RunWorker> NewWorker() const = 0;
-  // The run of `seed` as data, and what decides in it.
+  // The spec and the adversary of the run of `seed`.
   virtual RunSpec SpecOf(std::uint64_t seed) const = 0;
   virtual std::unique_ptr<Adversary> AdversaryOf(std::uint64_t seed) const = 0;
   virtual Strategy StrategyOf(std::uint64_t /*seed*/) const { return Strategy::kSwarm; }
-  // Whether each run has the strategy that its seed names.
+  // Whether each run's seed selects its strategy.
   virtual bool is_portfolio() const { return false; }
   virtual const AnyProtocol& protocol() const = 0;
 
-  // Makes the run of `seed` again, with outputs.
+  // Repeats the run of `seed` and writes the requested outputs.
   RunOutcome Record(std::uint64_t seed, const RunOutputs& outputs) const;
-  // Makes the run of `seed` again: each step as text (JSON), with the state in which it leaves its
-  // node.
+  // Repeats the run of `seed`. Returns each step as JSON, with its node's state after the step.
   std::vector<std::string> StepTexts(std::uint64_t seed) const;
-  // Makes the run of `seed` repeatedly and says where another one differs from the first. Nothing
-  // where none does.
+  // Repeats the run of `seed` several times. Returns the first difference from the first run, if
+  // any.
   std::optional<RunDifference> Diagnose(std::uint64_t seed) const;
 };
 
-// What came of replaying a trace.
+// The result of replaying a trace.
 struct Replayed {
   RunOutcome outcome;
   // Where the run first differed from the recorded one; empty when it did not.
   std::string difference;
   std::uint64_t different_step = 0;
-  std::uint64_t skipped = 0;    // decisions whose message or window did not come up,
-  std::uint64_t decisions = 0;  // of so many that were recorded
-  // The trace was written when protocol or World did other things: the run went on where it
-  // differed.
+  std::uint64_t skipped = 0;    // decisions and commands that did not apply
+  std::uint64_t decisions = 0;  // all recorded decisions and commands
+  // The trace has another Behaviour (replay/trace.h), so the replay continued past differences.
   bool was_otherwise = false;
 };
 
@@ -153,49 +150,49 @@ class ProtocolDriver {
   virtual std::vector<std::string_view> marks() const = 0;
   // The names of its replicas' statuses, by number; none where the protocol has no Status.
   virtual std::vector<std::string_view> statuses() const = 0;
-  // The marks, by number, that a progress line shows, and what it calls them.
+  // The marks that a progress line shows: the number and label of each.
   virtual std::vector<std::pair<std::size_t, std::string_view>> highlights() const = 0;
   // The fields of its configuration.
   virtual std::vector<SettingInfo> settings() const = 0;
-  // The words of which the names in files are made.
+  // The names of message types and timers, as files use them.
   virtual Vocabulary vocabulary() const = 0;
   // The names of its knobs; none where the protocol has no Knob.
   virtual std::vector<std::string_view> knobs() const = 0;
-  // What it takes the network for.
+  // The kind of network that the protocol assumes.
   virtual Network network() const = 0;
   // Whether its replicas have file systems.
   virtual bool has_files() const { return false; }
-  // The number of its behaviour, see replay/trace.h.
+  // The protocol's behaviour version; see replay/trace.h.
   virtual std::uint32_t behaviour() const { return 0; }
-  // The usual configuration, JSON.
+  // The default configuration, as JSON.
   virtual std::string usual_config() const = 0;
 
   // Errors say which choice does not fit and why.
   virtual absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const = 0;
 
-  // Begins a run. An error where the specification cannot be run; `where_config` is the place of
-  // its configuration for messages.
+  // Begins a run, or returns an error if `spec` is invalid. `where_config` is the location of the
+  // configuration, for error messages.
   virtual absl::StatusOr<std::unique_ptr<AnyRun>> Begin(const RunSpec& spec, RunStart start,
                                                         const std::string& where_config) const = 0;
-  // An error where `operation`, JSON, is none of the protocol's in such a run. `where` is its
-  // place.
+  // Returns an error if `operation` (JSON) is invalid in a run of `spec`. `where` is its location,
+  // for the error message.
   virtual absl::Status CheckOperation(const RunSpec& spec, const std::string& operation,
                                       const std::string& where) const = 0;
-  // What the swarm must know of such a run. REQUIRES: Begin() takes it.
+  // The swarm's parameters for a run of `spec`. REQUIRES: Begin() accepts `spec`.
   virtual SwarmShape ShapeOf(const RunSpec& spec) const = 0;
 
-  // Replays the text of a trace: without its seed, from its decisions alone, comparing fingerprints
-  // step by step. An error where the text is not a sound trace of this protocol.
+  // Replays a trace from its decisions, without its seed, and compares each step's fingerprint.
+  // Returns an error if the text is not a valid trace of this protocol.
   absl::StatusOr<Replayed> Replay(std::string_view text, const ReplayChoices& choices,
                                   const RunOutputs& outputs) const;
 
-  // Runs a scenario; without its defect, tolerantly and to a good end (see ScenarioDriver). An
-  // error where it does not fit the protocol.
+  // Runs a scenario. `without_defect` removes the planted defect and uses the tolerant mode of
+  // ScenarioDriver. Returns an error if the scenario does not fit the protocol.
   absl::StatusOr<ScenarioResult> RunScenario(const scenario::Scenario& scenario,
                                              bool without_defect, const RunOutputs& outputs) const;
 
-  // The shortest schedule, with delivery and timers by hand, of the failure to which `scenario`
-  // comes; nothing where there is none of that kind. `stop` keeps the best so far.
+  // The shortest schedule found that reproduces the scenario's violation with manual delivery and
+  // timers; nullopt if there is none. If `stop` returns true, returns the best schedule so far.
   std::optional<scenario::Scenario> Schedule(const scenario::Scenario& scenario,
                                              const std::function<bool()>& stop) const;
 };

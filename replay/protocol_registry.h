@@ -18,8 +18,8 @@ class ProtocolRegistry {
   // REQUIRES: no protocol of that name was added before.
   void Add(std::unique_ptr<AnyProtocol> protocol);
 
-  // The protocol of that name, which lives as long as the registry; an error that lists or suggests
-  // names where there is none. Linear in the number of protocols.
+  // Finds a protocol by name, in linear time. The protocol lives as long as the registry. If the
+  // name is unknown, the error lists or suggests names.
   absl::StatusOr<const AnyProtocol*> Find(std::string_view name) const;
 
   // REQUIRES: a protocol was added.

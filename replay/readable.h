@@ -1,4 +1,4 @@
-// Schedules as people write them.
+// Simplifies generated schedules so that they read like handwritten ones.
 #ifndef STAMPEDE_REPLAY_READABLE_H_
 #define STAMPEDE_REPLAY_READABLE_H_
 
@@ -10,11 +10,11 @@
 
 namespace stampede {
 
-// How many actions a scenario has: its steps, but each message of a step counts by itself.
+// Counts a scenario's steps. A step that names several messages counts once for each.
 std::size_t CountActions(const scenario::Scenario& scenario);
 
-// A schedule as people write it: messages without their numbers where the oldest of its kind is
-// meant, and those that arrive one after the other in one step. The run stays the same.
+// Omits a message's number if the message is the oldest of its kind, and merges consecutive
+// deliveries into one step. The run stays the same.
 scenario::Scenario ReadableSchedule(
     scenario::Scenario schedule,
     const std::function<ScenarioResult(const scenario::Scenario&)>& run_scenario);

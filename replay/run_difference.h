@@ -1,4 +1,4 @@
-// Where two runs of one run seed differ, although a run is a function of its seed.
+// Describes nondeterminism: the first difference between two runs of the same run seed.
 #ifndef STAMPEDE_REPLAY_RUN_DIFFERENCE_H_
 #define STAMPEDE_REPLAY_RUN_DIFFERENCE_H_
 
@@ -13,8 +13,8 @@ namespace stampede {
 
 // A part of a step that is not the same in both runs.
 struct FieldDifference {
-  std::string field;  // its place, such as "/state/said" or "/effects/0/send/Rumour/number"
-  std::string first;  // JSON, shortened where it is long; "nothing" where it is not there
+  std::string field;  // a JSON pointer, such as "/state/said" or "/effects/0/send/Rumour/number"
+  std::string first;  // JSON, shortened if long; "nothing" if absent
   std::string second;
   STAMPEDE_FIELDS(FieldDifference, field, first, second)
 };
@@ -23,18 +23,18 @@ struct FieldDifference {
 struct RunDifference {
   std::uint64_t step = 0;
   std::string node;
-  std::string input;                    // the name of what the node was given
+  std::string input;                    // the name of the step's input
   bool ended = false;                   // one of the runs has ended before this step
-  std::vector<FieldDifference> fields;  // a few of those that differ; none where one has ended
+  std::vector<FieldDifference> fields;  // the first few that differ; empty if `ended`
   STAMPEDE_FIELDS(RunDifference, step, node, input, ended, fields)
 };
 
-// `first` and `second` are texts of the same step, see SeededRuns::StepTexts; the empty text stands
-// for the end of a run. Nothing where they are the same.
+// Compares the texts of one step in two runs (see SeededRuns::StepTexts). An empty text means that
+// the run has ended. Returns nullopt if the texts are equal.
 std::optional<RunDifference> DifferenceOfStep(std::uint64_t step, const std::string& first,
                                               const std::string& second);
 
-// For people, in one line and one for each field.
+// Readable text: a summary line, then a line for each field.
 std::string Show(const RunDifference& difference);
 
 }  // namespace stampede

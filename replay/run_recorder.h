@@ -1,4 +1,4 @@
-// Makes a run while it is recorded: as a trace, as lines for a person, as a scenario.
+// Records a run in the forms that RunOutputs requests: trace, story and scenario.
 #ifndef STAMPEDE_REPLAY_RUN_RECORDER_H_
 #define STAMPEDE_REPLAY_RUN_RECORDER_H_
 
@@ -14,20 +14,20 @@
 
 namespace stampede {
 
-// Hands what it observes to whatever `outputs` ask for. `also`, where there is one, is called after
-// every step; it returns false to end the run.
+// Forwards each event to the writers that `outputs` requests. The optional `also` is called after
+// every step, and returns false to end the run.
 class RunRecorder final : public RunObserver {
  public:
   using Also = std::function<bool(const StepView&)>;
 
-  // REQUIRES: all outlive this.
+  // REQUIRES: the arguments outlive this.
   RunRecorder(const AnyProtocol& protocol, const RunSpec& spec, const RunOutputs& outputs,
               const TraceOrigin& origin, Also also = nullptr);
 
-  // Ends the run when told to by `also` or by `until_step`. REQUIRES: called once the run has
+  // Sets the run that `also` and `until_step` may interrupt. REQUIRES: called once the run has
   // begun.
   void Attach(AnyRun* run);
-  // The run has ended.
+  // Finishes the outputs after the run has ended.
   void End(const RunOutcome& outcome);
 
   void OnStep(const StepView& step) override;
@@ -53,7 +53,7 @@ class RunRecorder final : public RunObserver {
   }
 
  private:
-  // Calls the function of every observer there is.
+  // Calls `function` on every active observer.
   template <class Function, class... Arguments>
   void HandOn(Function function, const Arguments&... arguments) {
     if (trace_) (*trace_.*function)(arguments...);

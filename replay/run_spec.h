@@ -1,4 +1,4 @@
-// A run of any protocol, as data: what its trace's header holds.
+// The parameters of a run of any protocol, as stored in the header of a trace.
 #ifndef STAMPEDE_REPLAY_RUN_SPEC_H_
 #define STAMPEDE_REPLAY_RUN_SPEC_H_
 
@@ -14,10 +14,10 @@ namespace stampede {
 struct RunSpec {
   std::uint16_t replicas = 3;
   std::uint16_t clients = 1;
-  std::string config = "{}";  // JSON of the protocol's configuration; what it lacks is as usual
+  std::string config = "{}";  // the protocol's configuration; missing fields have their defaults
   RunSettings settings;
   std::vector<std::string> disabled;  // names of invariants that are not checked
-  std::vector<std::string> knobs;     // names of those that are on
+  std::vector<std::string> knobs;     // names of the knobs that are on
   STAMPEDE_FIELDS(RunSpec, replicas, clients, config, settings, disabled, knobs)
 };
 

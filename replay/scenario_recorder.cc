@@ -66,13 +66,14 @@ void ScenarioRecorder::OnWindow(std::uint64_t window, const FaultState& faults) 
 }
 
 void ScenarioRecorder::OnHeal(const FaultState& lasting) {
-  // What a scenario has made last began just now: it is not to begin before the step of this time.
+  // A scenario's lasting fault that began just now is added below. Do not also record it as a span,
+  // which would begin before the step of this time.
   const std::vector<TimedFault> last = FaultsIn(lasting);
   holding_.Forget([&](const FaultSpans::Span& span) {
     return span.since == now_ && std::find(last.begin(), last.end(), span.fault) != last.end();
   });
   EndFaults(holding_.Clear(), std::nullopt, 0);
-  // By itself a run heals behind a step; told to, also later.
+  // A run heals on its own right after a step. A HealAll command may come later.
   const Time at = std::max(now_, heal_command_at_);
   healed_at_ = at;
   const auto add = [&](scenario::Action action) {
@@ -89,7 +90,7 @@ void ScenarioRecorder::OnHeal(const FaultState& lasting) {
 }
 
 void ScenarioRecorder::OnCommand(const Command& command, Time now) {
-  // At the time of the latest step it came after that step; else before everything of its time.
+  // A command at the latest step's time follows that step; others precede all steps of their time.
   const std::uint64_t behind = now == now_ ? last_input_ : 0;
   const auto add = [&](scenario::Action action) { AddBehind(now, behind, std::move(action)); };
   using Verb = scenario::OnMessages::Verb;
@@ -114,10 +115,10 @@ void ScenarioRecorder::OnCommand(const Command& command, Time now) {
     NoteFaults(now, change->faults, behind);
   } else if (std::holds_alternative<HealAll>(command)) {
     heal_command_at_ = now;
-  }  // invocations and crashes within steps are seen as these, healing by OnHeal
+  }  // OnStep() records begun operations and crashes in steps; OnHeal() records healing
 }
 
-// The faults from `at` on.
+// Records that `faults` hold from `at` on.
 void ScenarioRecorder::NoteFaults(Time at, const FaultState& faults, std::uint64_t behind) {
   FaultSpans::Change change = holding_.Set(at, faults);
   for (TimedFault& fault : change.instants) {
@@ -138,8 +139,8 @@ const ScenarioRecorder::BegunBehind* ScenarioRecorder::BehindOf(
   return found == begun_behind_.rend() ? nullptr : &*found;
 }
 
-// These have ended at `at`; without a time, by healing. Those of one kind and amount that began
-// together become one step.
+// Records faults that ended at `at`; nullopt means at healing or at the end of the run. Faults of
+// the same kind and amount that began together become one step.
 void ScenarioRecorder::EndFaults(const std::vector<FaultSpans::Span>& ended, std::optional<Time> at,
                                  std::uint64_t behind) {
   struct Began {
@@ -163,7 +164,7 @@ void ScenarioRecorder::EndFaults(const std::vector<FaultSpans::Span>& ended, std
   }
   for (const auto& [began, together] : by_beginning) {
     for (TimedFault& fault : Unite(together.faults)) {
-      // What ends behind a step is ended there, as far as there is an action for it.
+      // A cut or pause that ends after a step gets a Heal or Resume. Other faults get a duration.
       const auto* cut = std::get_if<fault::Cut>(&fault);
       const auto* pause = std::get_if<fault::Pause>(&fault);
       std::optional<Duration> span;

@@ -1,5 +1,5 @@
-// Observes a run and writes it down as a scenario: everything that was not quiet becomes a step.
-// Running that scenario makes the same run again, step by step.
+// Records a run as a scenario: every fault, command and operation becomes a scenario step. Running
+// that scenario repeats the run step by step.
 #ifndef STAMPEDE_REPLAY_SCENARIO_RECORDER_H_
 #define STAMPEDE_REPLAY_SCENARIO_RECORDER_H_
 
@@ -19,8 +19,8 @@ namespace stampede {
 
 class ScenarioRecorder final : public RunObserver {
  public:
-  // The run of `spec`, of the protocol called so, whose usual configuration is that JSON, and that
-  // takes the network for that.
+  // `protocol` is the protocol's name, `usual_config` its default configuration as JSON, and
+  // `network` the kind of network that it assumes.
   ScenarioRecorder(const RunSpec& spec, std::string_view protocol, std::string usual_config,
                    Network network);
 
@@ -32,19 +32,20 @@ class ScenarioRecorder final : public RunObserver {
   void OnHeal(const FaultState& lasting) override;
   void OnCommand(const Command& command, Time now) override;
 
-  // The run's scenario. It expects what the run came to.
+  // Returns the scenario, which expects `outcome`.
   scenario::Scenario Finish(const RunOutcome& outcome);
 
  private:
-  // A fault that a command made hold behind a step: the others begin as a window does.
+  // A fault that a command began right after a step. Other faults begin at the start of a window.
   struct BegunBehind {
     TimedFault fault;
     Time since;
-    std::uint64_t input = 0;   // of that step
-    std::size_t sequence = 0;  // its place among what was done then
+    std::uint64_t input = 0;   // the input of that step
+    std::size_t sequence = 0;  // its order among the actions of that time
   };
 
-  // What clients were told to do and have not begun, and since when it can have come to its client.
+  // An operation that is queued for a client but has not begun. `since` is the earliest time at
+  // which it can have reached the client.
   struct Waiting {
     NodeId client;
     std::string operation;
@@ -62,7 +63,7 @@ class ScenarioRecorder final : public RunObserver {
   void Add(Time when, const Trigger& trigger, scenario::Action action) {
     AddAs(sequence_++, when, trigger, std::move(action));
   }
-  // Behind the step of the input `behind`; 0: before everything of that time.
+  // Adds an action after the step with the input `behind`; if 0, before all steps at `when`.
   void AddBehindAs(std::size_t sequence, Time when, std::uint64_t behind, scenario::Action action) {
     if (behind != 0) {
       AddAs(sequence, when, scenario::AfterInput{behind, {}}, std::move(action));
@@ -76,7 +77,7 @@ class ScenarioRecorder final : public RunObserver {
   void OnMessage(scenario::OnMessages::Verb verb, const MessageName& name, Duration by) {
     Add(now_, scenario::InOrder{}, scenario::OnMessages{verb, {PatternOf(name)}, {}, by});
   }
-  // `behind` is the input of the step behind which they change; 0: as a window begins.
+  // `behind` is the input of the step after which the faults change; 0 at the start of a window.
   void NoteFaults(Time at, const FaultState& faults, std::uint64_t behind);
   void EndFaults(const std::vector<FaultSpans::Span>& ended, std::optional<Time> at,
                  std::uint64_t behind);
@@ -90,7 +91,7 @@ class ScenarioRecorder final : public RunObserver {
   std::uint64_t last_input_ = 0;
   Time heal_command_at_;
   std::optional<Time> healed_at_;
-  CrashPoint crash_;  // the latest
+  CrashPoint crash_;  // the latest crash in a step
   FaultSpans holding_;
   std::vector<BegunBehind> begun_behind_;
   std::vector<Waiting> waiting_;

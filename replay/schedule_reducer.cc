@@ -1,16 +1,16 @@
-// From a failing scenario to the shortest schedule of the same failure: which operation is invoked,
-// which timer runs out, which message arrives, one after the other, and nothing else.
+// Reduces a failing scenario to the shortest schedule with the same violation. A schedule is only a
+// sequence of events: invocations, timer firings, deliveries, crashes and restarts.
 //
-// A run's time does not matter then, only its causes: an event is known by the event that sent its
-// message, not by the message's number, so that taking one event away takes away what it caused and
-// leaves all others what they are (Scott et al., "Minimizing Faulty Executions of Distributed
+// A schedule ignores time and keeps only causes. A delivery is identified by the event that sent
+// the message, not by the message's number. So removing an event removes its consequences and
+// leaves all other events intact (Scott et al., "Minimizing Faulty Executions of Distributed
 // Systems", NSDI 2016).
 //
-// Code that looks at its clock at each tick of a timer needs many ticks for one timeout. In place
-// of ticks, a node's clock may leap ahead before an event.
+// Code that reads its clock at each timer tick needs many ticks for one timeout. To replace the
+// ticks, a node's clock may leap ahead before an event.
 //
-// A failure of liveness has a schedule up to healing. Then what is still in flight is lost, the
-// lasting faults begin, and the run goes on by itself.
+// For a liveness violation, the schedule ends at healing. Then the messages in flight are dropped,
+// the lasting faults begin, and the run continues on its own.
 #include <algorithm>
 #include <cstdint>
 #include <functional>
@@ -39,7 +39,7 @@ using internal::EventObserver;
 using internal::ScheduleEvent;
 using internal::SentMessage;
 
-// Sees what each event sends.
+// Records the messages that each event sends.
 class SendObserver final : public RunObserver {
  public:
   struct Send {
@@ -47,10 +47,10 @@ class SendObserver final : public RunObserver {
     MessageName name;
   };
 
-  // The sends that follow are those of this event.
+  // Starts a new event.
   void Begin() { sends_.clear(); }
   void OnStep(const StepView& step) override { effects_ = step.effects.size(); }
-  // Of the latest step.
+  // The number of effects of the latest step.
   std::size_t effects() const { return effects_; }
   const std::vector<Send>& sends() const { return sends_; }
   // How many messages of its type `name`'s sender has sent to its receiver in this event so far.
@@ -73,8 +73,8 @@ class SendObserver final : public RunObserver {
   std::size_t effects_ = 0;
 };
 
-// Holds every message; makes the copies that are asked for, and gives steps the bits that `entropy`
-// returns.
+// Holds every message, duplicates those that `copies` selects, and takes each step's random bits
+// from `entropy`.
 class HoldingAdversary final : public Adversary {
  public:
   using Copies = std::function<bool(const MessageName&)>;
@@ -107,12 +107,12 @@ class HoldingAdversary final : public Adversary {
 // Finds the shortest schedule of one scenario's failure.
 class ScheduleReducer {
  public:
-  // REQUIRES: running `scenario` violates an invariant; `spec` is its; all outlive this.
+  // REQUIRES: `scenario` violates an invariant; `spec` is its spec; the references outlive this.
   ScheduleReducer(const AnyProtocol& protocol, const scenario::Scenario& scenario, RunSpec spec)
       : protocol_(protocol), scenario_(scenario), spec_(std::move(spec)) {}
 
-  // Nothing where the failure has no schedule: it depends on time, or does
-  // not repeat. `stop` is asked before every run.
+  // Returns nullopt if no schedule reproduces the violation, because it depends on time or does not
+  // repeat. `stop` is polled between runs.
   std::optional<scenario::Scenario> Reduce(const std::function<bool()>& stop) {
     if (!Record()) return std::nullopt;
     const std::uint16_t whole = spec_.replicas;
@@ -139,13 +139,13 @@ class ScheduleReducer {
   }
 
  private:
-  // The step at the end of a sync in which a node crashes, and how many effects it had; none: the
-  // node crashes between two events.
+  // The step, at the end of a sync, in which a node crashes: its input and its number of effects.
+  // Input 0 means that the node crashes between two events.
   struct CrashIn {
     std::uint64_t input = 0;
     std::size_t effects = 0;
   };
-  // Which events are done, among how many replicas, and how far clocks leap before them.
+  // A candidate: the kept events, the number of replicas, and the clock leap before each event.
   struct Schedule {
     std::vector<bool> keep;
     std::uint16_t replicas = 0;
@@ -163,7 +163,7 @@ class ScheduleReducer {
     CrashIn crash_in = {};
   };
 
-  // Runs the scenario and takes down its events.
+  // Runs the scenario and records its events.
   bool Record() {
     EventObserver observer;
     auto run = BeginScenario(protocol_, spec_, std::make_shared<scenario::Scenario>(scenario_),
@@ -171,7 +171,7 @@ class ScheduleReducer {
     if (!run.ok()) return false;
     const RunOutcome outcome = (*run)->Finish();
     if (!outcome.violation.has_value() || !observer.schedulable) return false;
-    for (const ScheduleEvent& event : observer.events) {  // it may not be read as it is written
+    for (const ScheduleEvent& event : observer.events) {  // an operation may not parse back
       const bool invokes = event.kind == ScheduleEvent::Kind::kInvoke;
       if (invokes && !protocol_.CheckOperation(spec_, event.operation, "").ok()) return false;
     }
@@ -185,7 +185,8 @@ class ScheduleReducer {
     return true;
   }
 
-  // Of the events behind healing, only those stay that would not come by themselves.
+  // Cuts the events at healing and builds ending_. Of the later events, only restarts and
+  // invocations are kept, because the others recur on their own.
   void EndAtHealing(std::size_t healed_after, const std::vector<TimedFault>& lasting) {
     using scenario::OnMessages;
     ending_.emplace_back(
@@ -203,11 +204,10 @@ class ScheduleReducer {
     keeps_entropy_ = false;
   }
 
-  // In a schedule, disks are done at once. A node that crashed in a step, or with writes unsynced,
-  // crashes right after the first event that is not durable: nothing that it did from there on has
-  // left it.
+  // In a schedule, syncs complete at once. So a crash in a step, or with unsynced writes, moves to
+  // right after the node's first event that is not durable. No later effect had left the node.
   void MoveCrashes(const std::vector<std::pair<std::size_t, std::size_t>>& crashes) {
-    std::vector<std::pair<std::size_t, std::size_t>> order;  // what it comes after, and itself
+    std::vector<std::pair<std::size_t, std::size_t>> order;  // (event to follow, own index)
     for (std::size_t i = 0; i < events_.size(); ++i) order.emplace_back(i, i);
     for (const auto& [after, crash] : crashes) order[crash].first = after;
     std::sort(order.begin(), order.end());
@@ -224,7 +224,7 @@ class ScheduleReducer {
     events_ = std::move(moved);
   }
 
-  // The shortest schedule that was found; nothing where all events together do not fail.
+  // The shortest schedule found; nullopt if even the full list of events does not fail.
   std::optional<Schedule> Shortest(const std::function<bool()>& stop) {
     std::vector<bool> all(events_.size(), true);
     leaps_.assign(events_.size(), Duration());
@@ -235,7 +235,7 @@ class ScheduleReducer {
       if (Fails(all)) break;
       spec_.replicas = whole;
     }
-    // What is found depends on the order in which things are taken away: several are tried.
+    // The result depends on the order in which events are removed, so try several orders.
     constexpr std::uint64_t kOrders = 8;
     constexpr std::size_t kShort = 12;
     std::vector<bool> best = all;
@@ -247,11 +247,11 @@ class ScheduleReducer {
       if (Kept(keep) < Kept(best)) best = std::move(keep);
       if (stop()) break;
     }
-    if (!Fails(best)) return std::nullopt;  // and has now made these leaps
+    if (!Fails(best)) return std::nullopt;  // Fails() also sets leaps_ for `best`
     return Schedule{std::move(best), spec_.replicas, leaps_, takes_any_};
   }
 
-  // Whether one timer of a node runs out again and again.
+  // Whether the kept events fire one timer of a node repeatedly.
   bool Ticks(const std::vector<bool>& keep) const {
     constexpr int kOften = 3;
     absl::flat_hash_map<std::pair<std::uint16_t, std::uint8_t>, int> fired;
@@ -263,8 +263,8 @@ class ScheduleReducer {
     return false;
   }
 
-  // Keeps only leaps that matter: tries each one without it, then later, together with the next
-  // leap of the same clock.
+  // Removes needless leaps. Tries to drop each leap, or else to merge it into the next leap of the
+  // same clock.
   void RemoveLeaps(Schedule& schedule, const std::function<bool()>& stop) {
     for (std::size_t i = 0; i < schedule.leaps.size(); ++i) {
       if (schedule.leaps[i] == Duration()) continue;
@@ -300,13 +300,13 @@ class ScheduleReducer {
     run.Do(ChangeFaults{std::move(faults)});
   }
 
-  // Whether the schedule of the kept events comes to the same failure; what was done is in done_.
+  // Whether the kept events cause the same violation. Leaves the executed events in done_.
   bool Fails(const std::vector<bool>& keep) {
     RunSpec spec = spec_;
     spec.settings.manual_timers = true;
     spec.settings.fault_events = std::numeric_limits<std::uint64_t>::max();
     spec.settings.workload.scripted.assign(spec.clients, std::numeric_limits<std::uint64_t>::max());
-    // Which messages, and from whom, have a copy that is delivered.
+    // By sending event: the sender and identity of each message whose duplicate is delivered.
     absl::flat_hash_map<std::size_t, std::vector<std::pair<NodeId, SentMessage>>> copied;
     for (std::size_t i = 0; i < events_.size(); ++i) {
       const ScheduleEvent& event = events_[i];
@@ -356,7 +356,7 @@ class ScheduleReducer {
     return outcome.violation.has_value() && SignatureOf(*outcome.violation) == signature_;
   }
 
-  // Does one event; false where it cannot be done.
+  // Executes one event. Returns false if the event is not possible.
   bool DoEvent(std::size_t index, AnyRun& run, Done& done) {
     const ScheduleEvent& event = events_[index];
     switch (event.kind) {
@@ -403,8 +403,7 @@ class ScheduleReducer {
     return oldest;
   }
 
-  // The disk is done with what the event has written; before a crash only with as many syncs as it
-  // was when the events were taken down.
+  // Completes the event's syncs. Before a crash, completes only as many as in the recorded run.
   void DrainDisks(bool crashes, std::size_t event, AnyRun& run, const SendObserver& steps) {
     crash_in_ = {};
     if (!crashes) return run.DrainDisks();
@@ -436,7 +435,7 @@ class ScheduleReducer {
     }
   }
 
-  // The last first, or in the order at hand.
+  // Tries to remove each chunk of `size` events: from the end if order_ is 0, else shuffled.
   bool RemoveChunks(std::vector<bool>& keep, std::size_t size, const std::function<bool()>& stop) {
     bool better = false;
     std::vector<std::size_t> kept;
@@ -483,8 +482,8 @@ class ScheduleReducer {
     return false;
   }
 
-  // Takes out of the schedule that was tried last, and failed, what was not done or came after the
-  // failure. Where that matters, it stays.
+  // After Fails() returned true, drops the events that it did not execute, including those after
+  // the violation. Keeps them if the violation disappears without them.
   void Restrict(std::vector<bool>& keep) {
     std::vector<bool> done(keep.size(), false);
     for (const Done& what : done_) done[what.event] = true;
@@ -493,7 +492,7 @@ class ScheduleReducer {
   static std::size_t Kept(const std::vector<bool>& keep) {
     return static_cast<std::size_t>(std::count(keep.begin(), keep.end(), true));
   }
-  // Whether the next event kept is that the taker of this one crashes with writes unsynced.
+  // Whether the next kept event is a crash, with unsynced writes, of the node that takes `event`.
   bool CrashesNext(const std::vector<bool>& keep, std::size_t event) const {
     const NodeId taker = events_[event].taker();
     do {
@@ -502,8 +501,8 @@ class ScheduleReducer {
     return event < keep.size() && events_[event].unsynced && events_[event].node == taker;
   }
 
-  // The bits of a step: those that it was given when the events were taken down, so that an event
-  // stays what it is when others are taken away; `drawn` where it had no such step.
+  // The step's random bits from the recorded run, so that removing other events does not change it.
+  // Returns `drawn` if the recorded event had no such step.
   std::uint64_t EntropyOf(std::uint64_t input, std::uint64_t drawn) {
     if (!keeps_entropy_) return drawn;
     const NodeId node = TakerOf(input);
@@ -519,9 +518,9 @@ class ScheduleReducer {
     return (*known)[number];
   }
 
-  // The schedule as a scenario: messages by the names that they have in it.
+  // Converts the schedule to a scenario. Messages get the names that they have in that run.
   std::optional<scenario::Scenario> Concrete(std::vector<bool>& keep) {
-    keeps_entropy_ = false;  // that is simpler, where it does
+    keeps_entropy_ = false;  // prefer a schedule without fixed random bits
     if (!Fails(keep)) {
       keeps_entropy_ = true;
       if (!Fails(keep)) return std::nullopt;
@@ -529,7 +528,7 @@ class ScheduleReducer {
     return Written();
   }
 
-  // The same of the schedule that was tried last.
+  // The scenario of the schedule that Fails() ran last.
   scenario::Scenario Written() const {
     scenario::Scenario schedule;
     if (!ending_.empty()) schedule.liveness_bound = scenario_.liveness_bound;
@@ -543,7 +542,7 @@ class ScheduleReducer {
     schedule.replicas = spec_.replicas;
     schedule.clients = scenario_.clients;
     schedule.disable = scenario_.disable;
-    schedule.network_salt = scenario_.network_salt;  // of clocks, too
+    schedule.network_salt = scenario_.network_salt;  // also determines the clock offsets
     schedule.entropy_salt = scenario_.entropy_salt;
     schedule.clock_offset_max = scenario_.clock_offset_max;
     schedule.manual_delivery = true;
@@ -573,7 +572,7 @@ class ScheduleReducer {
           break;
         case ScheduleEvent::Kind::kFire: add(scenario::Fire{event.node, event.timer}); break;
         case ScheduleEvent::Kind::kCrash:
-          // The disk is done with what came before, unless that was the node's own.
+          // Let pending syncs complete, unless the crash must interrupt the node's own last event.
           if (!event.unsynced || last_taker != event.node) add(scenario::Run{Milliseconds(1)});
           add(CrashOf(done, event));
           break;
@@ -585,35 +584,34 @@ class ScheduleReducer {
       last_taker = event.taker();
     }
     for (const scenario::Action& action : ending_) add(action);
-    if (done_.empty() && ending_.empty()) add(scenario::Run{Milliseconds(1)});  // the nodes start
+    if (done_.empty() && ending_.empty()) add(scenario::Run{Milliseconds(1)});  // boot the nodes
     return schedule;
   }
 
   const AnyProtocol& protocol_;
   const scenario::Scenario& scenario_;
   RunSpec spec_;
-  std::uint64_t order_ = 0;  // in which chunks are taken away; 0: the last first
+  std::uint64_t order_ = 0;  // seed of the order in which chunks are removed; 0: from the end
   std::string signature_;
   std::vector<ScheduleEvent> events_;
   absl::flat_hash_map<std::uint16_t, std::vector<std::uint64_t>> boot_entropy_;
-  // Where the event that sent a message sends none now, the oldest of its kind is delivered. Events
-  // of code that writes while it goes on depend on when its disk was done.
+  // If an event no longer sends a message, deliver the oldest message of that kind instead. In code
+  // that continues while it writes, the sending event depends on when the sync completed.
   bool takes_any_ = false;
-  // Before each event, the clock of its taker leaps to where it was when the events were taken
-  // down.
+  // Before each event, the clock of its taker leaps to its value in the recorded run.
   bool keeps_clocks_ = false;
-  std::vector<Duration> leaps_;  // by event; where clocks are not kept, these are made
+  std::vector<Duration> leaps_;  // by event; computed if keeps_clocks_, else applied as given
   absl::flat_hash_map<std::uint16_t, Duration> ahead_;  // by node: the sum of its leaps
-  bool keeps_entropy_ = true;  // steps are given the bits that they had; else those of the salt
-  std::vector<scenario::Action> ending_;  // of a failure of liveness: what follows the events
+  bool keeps_entropy_ = true;  // steps get their recorded random bits; else those from the salt
+  std::vector<scenario::Action> ending_;  // for liveness: the actions after the events
   std::vector<Done> done_;
-  CrashIn crash_in_;  // where a crash that comes next would be
-  // While a schedule is tried: the names of what each event sent; boots come last.
+  CrashIn crash_in_;  // the crash point, if the next event is a crash
+  // During Fails(): the messages that each event sent, and those sent at boot.
   std::vector<std::vector<SendObserver::Send>> sent_;
   std::vector<SendObserver::Send> sent_at_boot_;
-  std::size_t current_ = ScheduleEvent::kBoot;  // the event at hand, and by node how many steps of
-  absl::flat_hash_map<std::uint16_t, std::size_t> steps_in_current_;  // it were taken
-  std::vector<scenario::Entropy> entropy_;  // bits given that are not those of the salt
+  std::size_t current_ = ScheduleEvent::kBoot;                        // the event being executed
+  absl::flat_hash_map<std::uint16_t, std::size_t> steps_in_current_;  // its steps so far, by node
+  std::vector<scenario::Entropy> entropy_;  // the random bits that differ from the salt's
 };
 
 }  // namespace
@@ -621,7 +619,8 @@ class ScheduleReducer {
 std::optional<scenario::Scenario> AnyProtocol::Schedule(const scenario::Scenario& scenario,
                                                         const std::function<bool()>& stop) const {
   auto spec = SpecOfScenario(*this, scenario);
-  // By hand, what a broken connection has lost would stay ahead of what came after it.
+  // Ordered networks are unsupported: with manual delivery, a message lost in a broken connection
+  // would block the later ones.
   if (!spec.ok() || spec->settings.network.ordered) return std::nullopt;
   return ScheduleReducer(*this, scenario, *std::move(spec)).Reduce(stop);
 }

@@ -21,7 +21,7 @@ using scenario::Invoke;
 
 // --- Changes to scenarios, and what they cost a reader -------------------------------------------
 
-// What a time costs a reader: its digits that are not zeros at the end, and its size.
+// The cost of a time: its bit width, plus 3 for each decimal digit before the trailing zeros.
 std::uint64_t CostOfTime(Duration span) {
   auto amount = static_cast<std::uint64_t>(span.microseconds());
   std::uint64_t cost = static_cast<std::uint64_t>(std::bit_width(amount));
@@ -31,7 +31,7 @@ std::uint64_t CostOfTime(Duration span) {
   return cost;
 }
 
-// How long a fault lasts; null where the action is none that lasts.
+// The duration of the action's fault or crash; null if the action cannot have one.
 std::optional<Duration>* SpanOf(Action& action) {
   if (auto* inject = std::get_if<Inject>(&action)) {
     return IsInstant(inject->fault) ? nullptr : &inject->span;
@@ -40,7 +40,7 @@ std::optional<Duration>* SpanOf(Action& action) {
   return nullptr;
 }
 
-// The field of a fault, other than what it strikes, that is of type T; null where there is none.
+// The fault's field of type T, not counting its targets; null if there is none.
 template <class T>
 T* FieldOf(TimedFault& fault) {
   T* found = nullptr;
@@ -55,7 +55,7 @@ T* FieldOf(TimedFault& fault) {
   return found;
 }
 
-// The amount of an action that can be smaller or rounder; null where there is none.
+// The action's delay or clock jump, which can be shortened or rounded; null if it has none.
 Duration* AmountOf(Action& action) {
   if (auto* on = std::get_if<OnMessages>(&action)) {
     return on->by != Duration() ? &on->by : nullptr;
@@ -64,21 +64,20 @@ Duration* AmountOf(Action& action) {
   return inject == nullptr ? nullptr : FieldOf<Duration>(inject->fault);
 }
 
-// How fast a clock runs, where the action says so; else null.
+// The clock rate that the action sets; null if it sets none.
 std::int64_t* RateOf(Action& action) {
   auto* inject = std::get_if<Inject>(&action);
   return inject == nullptr ? nullptr : FieldOf<std::int64_t>(inject->fault);
 }
 
-// How many nodes, links or groups a fault strikes; 0 where the action is none.
+// How many nodes, links or groups a fault affects; 0 if the action injects no fault.
 std::size_t CountStruck(const Action& action) {
   const auto* inject = std::get_if<Inject>(&action);
   if (inject == nullptr) return 0;
   return internal::Visit([](const auto& fault) { return StruckOf(fault).size(); }, inject->fault);
 }
 
-// Takes the `begin`-th to the `end`-th of them away. False, and nothing happened, where none would
-// be left.
+// Removes the fault's targets [begin, end). Returns false and changes nothing if none would remain.
 bool Spare(Action& action, std::size_t begin, std::size_t end) {
   auto* inject = std::get_if<Inject>(&action);
   if (inject == nullptr) return false;
@@ -93,8 +92,8 @@ bool Spare(Action& action, std::size_t begin, std::size_t end) {
       inject->fault);
 }
 
-// How much there is to read, in the order in which it matters. Every change that is kept makes it
-// less, so that shrinking ends.
+// The complexity of a scenario, compared in this order: steps, items, settings, times. Every
+// accepted change lowers the cost, so shrinking terminates.
 using Cost = std::array<std::uint64_t, 4>;
 Cost CostOf(const Scenario& scenario) {
   const Scenario usual;
@@ -133,10 +132,10 @@ Cost CostOf(const Scenario& scenario) {
   return {scenario.steps.size(), items, settings, times};
 }
 
-// The new name of a node; nothing for a node that is taken out.
+// Maps a node to its new name, or to nullopt if the node is removed.
 using NodeMap = std::function<std::optional<NodeId>(NodeId)>;
 
-// The new names of those that are still there. False where none is.
+// Renames the nodes and drops the removed ones. Returns false if none remains.
 bool Remap(const NodeMap& map, std::vector<NodeId>& nodes) {
   std::vector<NodeId> kept;
   for (const NodeId node : nodes) {
@@ -164,7 +163,7 @@ bool Remap(const NodeMap& map, std::vector<std::vector<NodeId>>& groups) {
   return groups.size() > 1;
 }
 
-// The steps whose nodes are all still there, or what is left of them, with the nodes' new names.
+// Renames the nodes in the steps. Drops steps of removed nodes; a fault keeps its other targets.
 Scenario Renumbered(const Scenario& from, const NodeMap& map) {
   Scenario to = from;
   to.steps.clear();
@@ -226,8 +225,8 @@ void EraseStep(std::size_t step, Scenario& scenario) {
   scenario.steps.erase(scenario.steps.begin() + static_cast<std::ptrdiff_t>(step));
 }
 
-// The scenario in which the clocks of step `j` jump with those of step `i`, and as far. Nothing
-// where these are no such steps.
+// Merges the clock jump of step `j` into that of step `i`, with the time and amount of `i`. Returns
+// nullopt unless both steps are clock jumps, of different nodes.
 std::optional<Scenario> JumpingTogether(const Scenario& scenario, std::size_t i, std::size_t j) {
   const auto jump_of = [&](std::size_t step) {
     const auto* inject = std::get_if<Inject>(&scenario.steps[step].action);
@@ -246,8 +245,8 @@ std::optional<Scenario> JumpingTogether(const Scenario& scenario, std::size_t i,
   return candidate;
 }
 
-// The scenario in which steps `i` and `j`, faults of the same kind, are one fault, which lasts from
-// the beginning of the first to the end of the second. Nothing where they do not fit.
+// Merges steps `i` and `j`, faults of the same kind, into one fault from the start of `i` to the
+// later end. Returns nullopt if they cannot be merged.
 std::optional<Scenario> Merged(const Scenario& scenario, std::size_t i, std::size_t j) {
   Scenario candidate = scenario;
   Step& first = candidate.steps[i];
@@ -295,12 +294,12 @@ std::vector<Duration> Rounder(Duration span) {
     for (const std::int64_t rounded : {amount / unit * unit, (amount / unit + 1) * unit}) {
       if (rounded != amount && rounded > 0) candidates.emplace_back(rounded);
     }
-    if (amount % unit == 0) break;  // as round as that already
+    if (amount % unit == 0) break;  // already this round
   }
   return candidates;
 }
 
-// Random bits that choose one of a few, by their remainder or by their high bits.
+// Simple random bits that cover the cases of a small choice, made by remainder or by high bits.
 constexpr std::uint64_t kPlainBits[] = {0, 1, 2, 3, 4, 5, 6, 7, 1ull << 63, 1ull << 62, 3ull << 62};
 
 class Shrinker {
@@ -343,7 +342,7 @@ class Shrinker {
   }
 
  private:
-  // Takes the candidate for the best if it still fails the same way.
+  // Makes the candidate the new best_ if it costs less and still fails the same way.
   bool Try(Scenario candidate) {
     if (stopped_ || !(CostOf(candidate) < CostOf(best_))) return false;
     if (options_.stop()) {
@@ -369,7 +368,8 @@ class Shrinker {
     return result.run.violation.has_value() && SignatureOf(*result.run.violation) == signature_;
   }
 
-  // Drops steps that never took effect, and steps after the violation.
+  // Notes in idle_ the steps that had no effect or were not reached, and shortens `run` steps to
+  // end at the violation.
   void Tidy(const ScenarioResult& result) {
     idle_ = result.idle;
     idle_.insert(idle_.end(), result.not_reached.begin(), result.not_reached.end());
@@ -393,8 +393,8 @@ class Shrinker {
     return candidate;
   }
 
-  // One salt that makes the random bits which the failure needs, in place of steps that give them:
-  // there are only so many choices that matter, so one of the first salts may well make them.
+  // Replaces the Entropy steps by one salt that yields the random bits the violation needs. Only a
+  // few random choices matter, so a small salt often works.
   void SaltForEntropy() {
     constexpr std::uint64_t kSalts = 1'000;
     Scenario plain = best_;
@@ -408,10 +408,10 @@ class Shrinker {
     }
   }
 
-  // The last step stays.
+  // The last step is never removed.
   bool Removable(std::size_t i) const { return i + 1 < best_.steps.size(); }
 
-  // Chunks of steps, ever smaller ones, the last first.
+  // Removes ever smaller chunks of steps, starting from the end.
   bool RemoveSteps() {
     bool better = false;
     for (std::size_t size = best_.steps.size() / 2; size >= 1; size /= 2) {
@@ -431,7 +431,8 @@ class Shrinker {
     return better;
   }
 
-  // Two at a time, when there are few: a hold and its release, a cut and the operation it hits.
+  // In a short scenario, removes two steps at once: a hold and its release, or a cut and the
+  // operation that it hits.
   bool RemovePairs() {
     constexpr std::size_t kFew = 40;
     if (best_.steps.size() > kFew) return false;
@@ -469,7 +470,7 @@ class Shrinker {
     return false;
   }
 
-  // Whether the run is another one with another salt.
+  // Whether changing the salt changes the run.
   bool Matters(std::uint64_t Scenario::*salt) {
     Scenario other = best_;
     ++(other.*salt);
@@ -477,7 +478,7 @@ class Shrinker {
     return run_scenario_(best_).run.fingerprint != run_scenario_(other).run.fingerprint;
   }
 
-  // The usual settings, one after the other.
+  // Resets the settings to their defaults: all at once, or else one by one.
   bool SimplifySettings() {
     const Scenario usual;
     bool better = false;
@@ -553,7 +554,7 @@ class Shrinker {
     return candidate;
   }
 
-  // Two cuts, or pauses, as one that lasts from the first to the end of the second.
+  // Merges two faults of one kind, such as cuts or pauses, into one that covers both.
   bool MergeFaults() {
     bool better = false;
     for (std::size_t i = 0; i < best_.steps.size(); ++i) {
@@ -583,16 +584,16 @@ class Shrinker {
     bool better = false;
     for (std::size_t i = 0; i < best_.steps.size() && !stopped_; ++i) {
       better |= Thin(i);
-      better |= TryWithStep(i, [](Step& step) {  // what it is answered does not matter
+      better |= TryWithStep(i, [](Step& step) {  // drop the expected answer
         auto* invoke = std::get_if<Invoke>(&step.action);
         if (invoke != nullptr) invoke->answers.reset();
       });
-      better |= TryWithStep(i, [](Step& step) {  // the usual loss
+      better |= TryWithStep(i, [](Step& step) {  // use the default disk loss
         auto* crash = std::get_if<Crash>(&step.action);
         if (crash != nullptr) crash->loss = DiskLoss::kUnsynced;
       });
       better |= TryHoldAsDelay(i);
-      better |= TryWithStep(i, [](Step& step) {  // held for good is lost
+      better |= TryWithStep(i, [](Step& step) {  // turn a hold into a drop
         auto* on = std::get_if<OnMessages>(&step.action);
         if (on != nullptr && on->verb == OnMessages::Verb::kHold) {
           on->verb = OnMessages::Verb::kDrop;
@@ -613,7 +614,7 @@ class Shrinker {
     return better;
   }
 
-  // Fewer links or nodes.
+  // Removes links or nodes from the fault of step `i`.
   bool Thin(std::size_t i) {
     bool better = false;
     if (i >= best_.steps.size()) return false;
@@ -682,7 +683,7 @@ class Shrinker {
     return better;
   }
 
-  // Nothing happens for a while: let it happen sooner.
+  // Shortens the gaps between timed steps by moving all later steps earlier.
   bool CloseGaps() {
     bool better = false;
     std::vector<Time> times = {Time()};
@@ -742,7 +743,7 @@ class Shrinker {
     return better;
   }
 
-  // Steps that wait for a time stand in the order of their times.
+  // Sorts the timed steps by time. The other steps keep their positions.
   void SortByTime() {
     std::vector<std::size_t> places;
     std::vector<Step> timed;
@@ -757,7 +758,7 @@ class Shrinker {
     for (std::size_t i = 0; i < places.size(); ++i) best_.steps[places[i]] = std::move(timed[i]);
   }
 
-  // The violation ends the run; that the scenario would go on a little longer changes nothing.
+  // Rounds up the final `run` step. This is harmless, because the violation ends the run first.
   void RoundTheEnd() {
     if (settles() || best_.steps.empty()) return;
     auto* run = std::get_if<scenario::Run>(&best_.steps.back().action);
@@ -770,8 +771,8 @@ class Shrinker {
   const ShrinkOptions& options_;
   Scenario best_;
   std::string signature_;
-  std::vector<std::size_t> idle_;  // steps of the best that did nothing
-  Time end_;                       // of its run
+  std::vector<std::size_t> idle_;  // steps of best_ that had no effect
+  Time end_;                       // the end of the run of best_
   std::uint64_t runs_ = 0;
   bool stopped_ = false;
 };

@@ -12,8 +12,7 @@
 
 namespace stampede {
 
-// What makes two violations the same: the invariant, and what its summary says but for the numbers
-// in it.
+// The invariant and the summary with its numbers masked. Equal signatures mean the same violation.
 std::string SignatureOf(const Violation& violation);
 
 struct ShrinkProgress {
@@ -22,24 +21,24 @@ struct ShrinkProgress {
 };
 
 struct ShrinkOptions {
-  // Asked before every run; true keeps the best so far and ends.
+  // Polled before every run. If it returns true, Shrink() returns the best scenario so far.
   std::function<bool()> stop = [] { return false; };
   std::function<void(const ShrinkProgress&)> progress = [](const ShrinkProgress&) {};
 };
 
 struct Shrunk {
   scenario::Scenario scenario;
-  std::uint64_t runs = 0;  // that it took
+  std::uint64_t runs = 0;  // runs needed for shrinking
   bool finished = false;   // no single change makes it smaller
 };
 
-// Makes `scenario` smaller as long as `run_scenario` still comes to a violation of the same
-// signature: fewer steps (delta debugging: Zeller and Hildebrandt, "Simplifying and Isolating
-// Failure-Inducing Input", 2002), then weaker ones, fewer nodes, rounder times, plainer settings,
-// until no single change helps. Deterministic but for `stop`.
+// Shrinks `scenario` while `run_scenario` still yields a violation with the same signature. Removes
+// steps (delta debugging: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
+// Input", 2002), then weakens steps, removes nodes, rounds times and resets settings, until no
+// single change helps. Deterministic except for `stop`.
 //
-// A scenario that violates no invariant when it is run comes back as it is, not finished.
-// `run_scenario` is a function of its argument.
+// A scenario that violates no invariant is returned unchanged, with `finished` false.
+// `run_scenario` must be deterministic.
 Shrunk Shrink(const scenario::Scenario& scenario,
               const std::function<ScenarioResult(const scenario::Scenario&)>& run_scenario,
               const ShrinkOptions& options);

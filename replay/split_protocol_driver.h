@@ -1,12 +1,12 @@
-// TypedProtocol without what makes runs. Where one file with all of a protocol grows slow to
-// compile, it is cut in two:
+// TypedProtocol, without the templates that execute runs. If a protocol compiles slowly in one
+// file, split it into two sources:
 //
 //   chain_driver.h:   struct Chain;
 //                     STAMPEDE_DECLARE_DRIVER(Chain);     // replay/new_protocol_driver.h
 //   chain_driver.cc:  STAMPEDE_DEFINE_DRIVER(Chain);      // this header: JSON and text
 //   chain_runs.cc:    STAMPEDE_DEFINE_RUNS(Chain);        // replay/typed_run.h: World and checks
 //
-// Both include Chain's header and its InvariantsOf.
+// Both sources include Chain's header and its InvariantsOf.
 #ifndef STAMPEDE_REPLAY_SPLIT_PROTOCOL_DRIVER_H_
 #define STAMPEDE_REPLAY_SPLIT_PROTOCOL_DRIVER_H_
 
@@ -33,7 +33,7 @@
 
 namespace stampede {
 
-// An error where there is no invariant of such a name.
+// Disables the named invariants. Returns an error for an unknown name.
 template <class Checks>
 absl::Status DisableInvariants(const std::vector<std::string>& names, Checks& checks) {
   for (const std::string& name : names) {
@@ -46,7 +46,7 @@ absl::Status DisableInvariants(const std::vector<std::string>& names, Checks& ch
   return absl::OkStatus();
 }
 
-// Switches the knob of that name on. An error where there is none.
+// Switches the named knob on. Returns an error for an unknown name.
 template <class P>
 absl::Status SwitchOn(const std::string& name, KnobSet<P>& knobs) {
   const auto knob = ParseEnum<KnobOf<P>>(name);
@@ -71,7 +71,7 @@ std::vector<std::string> NamesOf(const KnobSet<P>& knobs) {
   return names;
 }
 
-// The knobs that are on, or off, in every run.
+// Sets the knobs that are forced on, or off, in every run.
 template <class P>
 absl::Status ChooseKnobs(const RunChoices& choices, HuntSettings<P>& settings) {
   const auto read = [](const std::vector<std::string>& names, KnobSet<P>& knobs, bool& all) {
@@ -266,7 +266,7 @@ class TypedProtocol final : public AnyProtocol {
     OperationOf<P> parsed{};
     if (auto status = FromJson(*json, parsed, where); !status.ok()) return status;
     const auto options = OptionsOf<P>(spec, "");
-    if (!options.ok()) return absl::OkStatus();  // that is for Begin() to say
+    if (!options.ok()) return absl::OkStatus();  // Begin() reports this error
     const auto status = ValidateOperation<P>(options->cluster, parsed);
     if (status.ok()) return status;
     return absl::InvalidArgumentError(where + ": " + std::string(status.message()));
@@ -277,7 +277,7 @@ class TypedProtocol final : public AnyProtocol {
   }
 
  private:
-  // The defect and the settings of the configuration, over whatever a seed varies.
+  // Applies the chosen defect and configuration fields. They override the values drawn from a seed.
   static absl::Status ApplyChoices(const RunChoices& choices, HuntSettings<P>& settings) {
     auto chosen = choices.settings;
     if (!choices.defect.empty() && DefectsOf<P>().empty()) {
@@ -287,13 +287,13 @@ class TypedProtocol final : public AnyProtocol {
     for (const auto& [key, value] : chosen) {
       if (auto status = SetField(key, value, settings.config); !status.ok()) return status;
       settings.overrides.push_back([key = key, value = value](ConfigOf<P>& config) {
-        SetField(key, value, config).IgnoreError();  // it fitted a moment ago
+        SetField(key, value, config).IgnoreError();  // validated above
       });
     }
     return absl::OkStatus();
   }
 
-  // Disables what the protocol does not promise once disks have broken their own promises.
+  // Disables the invariants that are not promised when disks lose or corrupt synced data.
   static absl::Status DisableUnpromised(Checks& checks) {
     if constexpr (requires { P::kHoldsBeyondFaultModel; }) {
       constexpr auto& kPromised = P::kHoldsBeyondFaultModel;
@@ -312,7 +312,7 @@ class TypedProtocol final : public AnyProtocol {
   }
 };
 
-// Its name in programs written before.
+// Alias for compatibility.
 template <class P, class Checks = typename InvariantsOf<P>::Type>
 using TypedProtocolDriver = TypedProtocol<P, Checks>;
 
@@ -323,7 +323,7 @@ std::unique_ptr<AnyProtocol> NewProtocolDriver() {
 
 }  // namespace stampede
 
-// Compiles the driver of P, and the text and JSON of its values, here. At global scope.
+// Compiles P's driver and the text and JSON of its values in this file. Use it at global scope.
 #define STAMPEDE_DEFINE_DRIVER(P)                   \
   template struct stampede::internal::ValueText<P>; \
   template std::unique_ptr<stampede::AnyProtocol> stampede::NewProtocolDriver<P>()

@@ -21,7 +21,7 @@ std::string FieldsIn(const Json& json) {
   return text;
 }
 
-// The part of a state that a path such as "log.entries.0" means.
+// The part of a state at a path such as "log.entries.0".
 absl::StatusOr<Json> PartOf(const std::string& state, std::string_view path) {
   auto whole = ParseJson(state);
   if (!whole.ok()) return whole.status();
@@ -70,7 +70,7 @@ absl::StatusOr<std::string> ShowState(const std::string& state, std::string_view
   if (!part->is_object()) return JsonLine(*part) + "\n";
   std::string text;
   for (const auto& [key, value] : part->items()) {
-    // Lists of entries are read one by one, all else in a line.
+    // Print a wide object field by field, and a wide list in it element by element.
     const std::string line = JsonLine(value);
     constexpr std::size_t kWide = 90;
     if (!value.is_object() || line.size() <= kWide) {

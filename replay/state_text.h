@@ -1,4 +1,4 @@
-// States of nodes, and what steps change in them, for a person.
+// Formats the states of nodes, and their changes, as readable text.
 #ifndef STAMPEDE_REPLAY_STATE_TEXT_H_
 #define STAMPEDE_REPLAY_STATE_TEXT_H_
 
@@ -10,16 +10,16 @@
 
 namespace stampede {
 
-// "view: 0 -> 1", "log.size: 1 -> 2" for every field that differs, at most `most` of them and a
-// line that says so where there are more. Both are JSON.
+// Compares two JSON states. Returns a line such as "log.size: 1 -> 2" for each changed field. After
+// `most` lines, a last line says that there are more.
 std::vector<std::string> StateChanges(const std::string& before, const std::string& after,
                                       std::size_t most = 20);
 
-// The state, JSON, as indented lines; of the field at `path`, "log.entries.0", where that is not
-// "". An error names the fields that there are.
+// Formats a JSON state as indented lines. A non-empty `path`, such as "log.entries.0", selects one
+// field. If that field is missing, the error lists the existing fields.
 absl::StatusOr<std::string> ShowState(const std::string& state, std::string_view path = "");
 
-// The value of that field, JSON in one line.
+// The value of the field at `path`, as one line of JSON.
 absl::StatusOr<std::string> FieldOf(const std::string& state, std::string_view path);
 
 }  // namespace stampede

@@ -12,7 +12,7 @@
 namespace stampede {
 namespace {
 
-// Keeps what brought each step about.
+// Records the cause of each step.
 class CauseRecorder final : public RunObserver {
  public:
   void OnStep(const StepView& step) override {
@@ -20,8 +20,7 @@ class CauseRecorder final : public RunObserver {
     causes_[step.step] = step.cause;
   }
 
-  // The type of `step`; where that is a timer or the like, also those of what led to it, back to a
-  // message.
+  // The input types of `step` and its causes, back to the first message; at most three.
   std::vector<std::string> TypesOf(std::uint64_t step, const Vocabulary& vocabulary) const {
     constexpr std::size_t kMost = 3;
     std::vector<std::string> types;
@@ -36,7 +35,7 @@ class CauseRecorder final : public RunObserver {
   }
 
  private:
-  // "Prepare#3 r0->r2" is a Prepare, "c0#4" what a client was asked.
+  // "Prepare#3 r0->r2" has the type "Prepare"; "c0#4" has the type "invoke".
   static std::string TypeOf(const std::string& input) {
     const std::string type = input.substr(0, input.find('#'));
     const bool client = type.size() > 1 && type[0] == 'c' &&

@@ -1,4 +1,4 @@
-// What tells one bug from another, whichever seed showed it.
+// A signature that distinguishes bugs, independent of the seed that found them.
 #ifndef STAMPEDE_REPLAY_STORY_SIGNATURE_H_
 #define STAMPEDE_REPLAY_STORY_SIGNATURE_H_
 
@@ -9,11 +9,11 @@
 
 namespace stampede {
 
-// Of a shrunk scenario that fails: the invariant, what the node that took the guilty step then was
-// (replica or client, leading, serving, recovering ...), and the type of that step: its message, or
-// its timer and what had set that. Numbers, times and the names of nodes are no part of it, nor is
-// more of the story: one bug is reached on many ways. "" where the scenario does not fail.
-// REQUIRES: its steps do not end the process.
+// The signature of a shrunk scenario, or "" if it does not fail. It consists of the invariant, the
+// role of the node that took the violating step (replica or client, leading, serving, recovering
+// ...), and the step's input type: a message, or a timer and its causes. It omits numbers, times,
+// node names and earlier steps, because many paths lead to one bug. REQUIRES: no step kills the
+// process.
 std::string StorySignature(const AnyProtocol& protocol, const scenario::Scenario& shrunk);
 
 }  // namespace stampede

@@ -11,7 +11,7 @@
 namespace stampede {
 namespace {
 
-// `{"pause": ["r1", "r2"]}` as `pause r1, r2`.
+// Formats `{"pause": ["r1", "r2"]}` as `pause r1, r2`.
 std::string ShowFault(const Json& fault) {
   std::string text;
   for (const auto& [key, value] : fault.items()) {
@@ -30,7 +30,7 @@ std::string ShowFault(const Json& fault) {
   return text;
 }
 
-// Those of one kind together: a partition is many cut links.
+// Shows faults of one kind together, because a partition consists of many cut links.
 std::string ShowFaults(const std::vector<TimedFault>& faults, const NodeSlots& slots) {
   std::string text;
   for (const TimedFault& fault : Unite(faults)) {
@@ -82,7 +82,7 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
     OnLost(drop->message, Loss::kDropped);
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
     NoteFaults(now, change->faults);
-  }  // what other commands do shows in the step that they bring about, or in what is lost
+  }  // other commands show up as the steps that they cause, or as lost messages
 }
 
 void StoryWriter::NoteFaults(Time at, const FaultState& faults) {

@@ -1,4 +1,4 @@
-// Observes a run and tells it line by line: its steps, and what happens between them.
+// Writes the story of a run line by line: the steps, and the events between them.
 #ifndef STAMPEDE_REPLAY_STORY_WRITER_H_
 #define STAMPEDE_REPLAY_STORY_WRITER_H_
 
@@ -11,13 +11,13 @@
 
 namespace stampede {
 
-// Beside the steps, which restarts are among, these have lines: messages that are lost and why,
-// crashes between steps, faults of nodes and links as they begin and end, healing.
+// Writes a line for each step (a restart is a step), each lost message with the reason, each crash
+// between steps, the start and end of each node or link fault, and healing.
 class StoryWriter final : public RunObserver {
  public:
   using Line = std::function<void(const std::string& line)>;
 
-  // `window` is the run's.
+  // `window` is the length of the run's windows.
   StoryWriter(const Vocabulary& vocabulary, Duration window, Line line)
       : vocabulary_(vocabulary), window_(window), line_(std::move(line)) {}
 
@@ -28,7 +28,7 @@ class StoryWriter final : public RunObserver {
   void OnCommand(const Command& command, Time now) override;
 
  private:
-  // A line of no step. `at` and `who` may be "".
+  // Writes a line for an event between steps. `at` and `who` may be "".
   void Between(const std::string& at, const std::string& who, const std::string& what) const;
   void NoteFaults(Time at, const FaultState& faults);
 

@@ -1,7 +1,7 @@
-// A recorded run, as a file holds it. See docs/trace-format.md.
+// The contents of a trace file, and its parser. See docs/trace-format.md.
 //
-// The file is JSON Lines: a header, then what happened in the order in which it happened, then an
-// end line. Names of messages and timers are those of sim/names.h.
+// The file is JSON Lines: a header, then the events in order, then an end line. Names of messages
+// and timers are those of sim/names.h.
 #ifndef STAMPEDE_REPLAY_TRACE_H_
 #define STAMPEDE_REPLAY_TRACE_H_
 
@@ -25,18 +25,18 @@ namespace stampede {
 
 inline constexpr int kTraceVersion = 2;
 
-// What the World and a protocol do with the same settings and decisions, as numbers. A trace of
-// another behaviour, or of none that it names, is replayed tolerantly.
+// Behaviour versions of the World and the protocol. With equal versions, the same settings and
+// decisions give the same run. A trace with other versions, or none, is replayed tolerantly.
 struct Behaviour {
   std::uint32_t world = 0;
   std::uint32_t protocol = 0;
   STAMPEDE_FIELDS(Behaviour, world, protocol)
 };
-// Raise it with a change of `sim/` after which recorded runs go differently; for a change of a
-// protocol raise its kBehaviour (core/protocol.h).
+// Increase this when a change in `sim/` alters recorded runs. For a change in a protocol, increase
+// the protocol's kBehaviour (core/protocol.h).
 inline constexpr std::uint32_t kWorldBehaviour = 2;
 
-// When a held message went on its way: when a window began, or after the role change that an input
+// When a held message was released: at the start of `window`, or after the role change that `input`
 // caused.
 struct Release {
   bool role_change = false;
@@ -44,16 +44,16 @@ struct Release {
   std::uint64_t input = 0;  // its packed name
 };
 
-// Every decision that differed from quiet, by the packed name of what it was about.
+// The adversary's non-default decisions, keyed by window or by the packed message or input name.
 struct Decisions {
   std::map<std::uint64_t, MessageFault> message_faults;
   std::map<std::uint64_t, Release> releases;
   std::map<std::uint64_t, FaultState> windows;
   std::map<std::uint64_t, std::vector<CrashPoint>> crashes;  // by the window they were planned in
   std::map<std::uint64_t, std::uint64_t> entropy;            // bits of steps, by their input
-  std::optional<FaultState> lasting;                         // after healing
+  std::optional<FaultState> lasting;                         // faults that outlast healing
 
-  // How many there are, but for what lasts.
+  // The number of decisions, not counting `lasting`.
   std::size_t count() const {
     std::size_t sum = message_faults.size() + releases.size() + windows.size() + entropy.size();
     for (const auto& [window, planned] : crashes) sum += planned.size();
@@ -61,7 +61,7 @@ struct Decisions {
   }
 };
 
-// One recorded step: what strict replay compares, and the whole line to show where it differs.
+// A recorded step. Strict replay compares the fingerprint; the line serves to show a difference.
 struct RecordedStep {
   std::uint64_t fingerprint = 0;
   std::string line;
@@ -71,7 +71,7 @@ struct RecordedStep {
 struct RecordedCommand {
   Time at;
   std::uint64_t after_step = 0;
-  std::size_t line = 0;  // of the file
+  std::size_t line = 0;  // line number in the file
   Command command;
 };
 
@@ -82,17 +82,17 @@ struct Trace {
   Decisions decisions;
   std::vector<RecordedCommand> commands;
   std::vector<RecordedStep> steps;
-  Time last_step;  // when it was taken
+  Time last_step;  // the time of the last step
   std::optional<Violation> violation;
   std::uint64_t fingerprint = 0;  // of the whole run
 };
 
-// The protocol that the trace in `text` says it is of; an error when it is no trace at all, or of
-// another version.
+// The protocol named in the trace's header. Returns an error if the text is not a trace or has an
+// unsupported version.
 absl::StatusOr<std::string> TraceProtocol(std::string_view text);
 
-// The whole trace. Errors name the line: it may be cut short, or altered since it was written.
-// Without `lines`, those of steps are left empty: they are most of a trace.
+// Parses a whole trace. Errors, such as a truncated or altered file, name the line. If `lines` is
+// false, RecordedStep::line stays empty, which saves most of the memory.
 absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabulary,
                                  bool lines = true);
 

@@ -16,12 +16,12 @@ namespace {
 
 constexpr std::size_t kMostFields = 8;
 
-// One trace, by name. Of its steps only the places are kept: as JSON they take ten times as much
-// memory as the text.
+// A trace indexed by name. It stores only the offsets of steps, because parsed JSON takes ten times
+// the memory of the text.
 struct NamedTrace {
   explicit NamedTrace(std::string_view all) : text(all) {}
 
-  // A step as one of today's version.
+  // Parses a step and migrates it to the current trace version.
   Json Step(std::size_t number) const {
     const std::string_view rest = text.substr(steps[number]);
     Json step = *ParseJson(rest.substr(0, rest.find('\n')));
@@ -31,13 +31,13 @@ struct NamedTrace {
 
   std::string_view text;
   Json header;
-  absl::flat_hash_map<std::string, std::size_t> places;  // of a step, by the name of its input
-  std::vector<std::size_t> steps;                        // where each begins in the text
+  absl::flat_hash_map<std::string, std::size_t> places;  // index in `steps`, by input name
+  std::vector<std::size_t> steps;                        // offsets in `text`
   std::map<std::string, std::string> decisions;
   std::string verdict = "no violation";
 };
 
-// The name under which a decision is known, and what was decided.
+// The name and content of the decision in this line; nullopt if the line has none.
 std::optional<std::pair<std::string, std::string>> DecisionOf(const Json& json) {
   for (const char* key : {"message", "release", "window", "crash", "entropy"}) {
     if (!json.contains(key)) continue;
@@ -83,7 +83,7 @@ absl::StatusOr<NamedTrace> ReadRun(std::string_view text) {
   return run;
 }
 
-// What a step was apart from when it was.
+// Removes the step's numbers, times and fingerprint.
 void ForgetTimes(Json& step) {
   for (const char* key : {"step", "at", "because", "fingerprint"}) step.erase(key);
   if (step.contains("input") && step["input"].is_object()) step["input"].erase("now");

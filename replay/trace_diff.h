@@ -1,4 +1,4 @@
-// How two recorded runs differ, aligned by the names of what happened and not by its position.
+// Compares two traces. Steps and decisions are matched by name, not by position.
 #ifndef STAMPEDE_REPLAY_TRACE_DIFF_H_
 #define STAMPEDE_REPLAY_TRACE_DIFF_H_
 
@@ -12,17 +12,17 @@
 
 namespace stampede {
 
-// One node's step that is in both runs, but came out differently.
+// A step that occurs in both runs but differs between them.
 struct StepDifference {
   std::string name;  // of its input
   std::string node;
-  std::uint64_t step_a = 0;  // its number in either run
+  std::uint64_t step_a = 0;  // the step's number in each run
   std::uint64_t step_b = 0;
   std::vector<std::string> fields;  // JSON pointers, with both values
 };
 
 struct TraceDifference {
-  std::vector<std::string> options;  // of the header, with both values
+  std::vector<std::string> options;  // header fields that differ, with both values
   std::vector<std::string> only_a;   // decisions that only one run has
   std::vector<std::string> only_b;
   std::uint64_t same = 0;                 // steps of the same name, input and effects
@@ -33,12 +33,12 @@ struct TraceDifference {
   std::string verdict_b;
 };
 
-// Compares the texts of two traces. An error where one is not a trace. Of so many steps that came
-// out differently the fields are compared: kept of all, they would be larger than the traces.
+// Compares two traces. Returns an error if either text is not a trace. Only the first
+// `most_detailed` changed steps list their fields, because a full list would outgrow the traces.
 absl::StatusOr<TraceDifference> DiffTraces(std::string_view a, std::string_view b,
                                            std::size_t most_detailed = 1'000);
 
-// For a person: what was decided differently, where the runs part, what differs in each step.
+// Readable text: the differing decisions, the first differing step, and each step's changed fields.
 std::string ShowDifference(const TraceDifference& difference, std::size_t most_lines);
 
 }  // namespace stampede

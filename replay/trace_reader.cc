@@ -28,7 +28,7 @@ absl::Status AtLine(std::size_t number, const absl::Status& status) {
                                     std::string(status.message()));
 }
 
-// Reads the keys of a line with a command; the first error is kept.
+// Parses a command line of a trace, and keeps the first error.
 class CommandReader {
  public:
   CommandReader(const Json& json, const NodeSlots& slots, const Vocabulary& vocabulary)
@@ -131,8 +131,8 @@ class CommandReader {
   absl::Status status_;
 };
 
-// Reads a trace line by line. The first error of a line is kept and ends nothing: the rest of the
-// line is read, and then the trace is given up.
+// Parses a trace line by line. After an error, it finishes the current line and returns the first
+// error.
 class TraceReader {
  public:
   TraceReader(const Vocabulary& vocabulary, bool lines) : vocabulary_(vocabulary), lines_(lines) {}
@@ -325,10 +325,10 @@ class TraceReader {
   }
 
   const Vocabulary vocabulary_;
-  const bool lines_;  // of steps are kept
+  const bool lines_;  // whether to keep the text of step lines
   Trace trace_;
   NodeSlots slots_;
-  std::size_t number_ = 0;  // of the line
+  std::size_t number_ = 0;  // the current line number
   Hasher digest_;           // of all lines before the end line
   bool version_1_ = false;
   bool ended_ = false;
@@ -362,7 +362,7 @@ absl::StatusOr<std::string> TraceProtocol(std::string_view text) {
 
 absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabulary, bool lines) {
   std::string copy;
-  const auto plain = PlainText(text, copy);  // its digest is of lines, however they end
+  const auto plain = PlainText(text, copy);  // the digest ignores the style of line endings
   if (!plain.ok()) return plain.status();
   if (const auto protocol = TraceProtocol(*plain); !protocol.ok()) return protocol.status();
   return TraceReader(vocabulary, lines).Read(*plain);

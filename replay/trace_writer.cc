@@ -11,7 +11,7 @@
 namespace stampede {
 namespace {
 
-// Makes the line of each command.
+// Converts each kind of command to the JSON of its trace line.
 class CommandWriter {
  public:
   explicit CommandWriter(const Vocabulary& vocabulary) : vocabulary_(vocabulary) {}

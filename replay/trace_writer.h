@@ -14,19 +14,19 @@
 
 namespace stampede {
 
-// What a trace says of where its run comes from.
+// The origin of a run, for the trace's header.
 struct TraceOrigin {
   std::string protocol;
   std::uint64_t seed = 0;
   std::string strategy;         // "swarm", "scenario", "recorded"
-  std::string command;          // that makes the run again, where there is one
+  std::string command;          // the command that repeats the run, if any
   std::uint32_t behaviour = 0;  // of the protocol
 };
 
 class TraceWriter final : public RunObserver {
  public:
-  // With `states`, each step's line holds the state in which it left its node. REQUIRES: `out`
-  // outlives this.
+  // With `states`, each step's line holds its node's state after the step. REQUIRES: `out` outlives
+  // this.
   TraceWriter(std::ostream& out, const Vocabulary& vocabulary, bool states)
       : out_(out), vocabulary_(vocabulary), states_(states) {}
 

@@ -1,4 +1,4 @@
-// What the tools need of a protocol P and its invariants. Instantiate it once per protocol.
+// The templates that tools need for a protocol and its invariants. Instantiate once per protocol.
 #ifndef STAMPEDE_REPLAY_TYPED_PROTOCOL_DRIVER_H_
 #define STAMPEDE_REPLAY_TYPED_PROTOCOL_DRIVER_H_
 

@@ -1,6 +1,6 @@
-// What makes runs of a protocol P with invariants Checks: AnyRun's one implementation, and workers
-// for hunts. It compiles the World, the steps and the checks, and no JSON; a protocol whose file
-// grows slow to compile has this in a file of its own, see STAMPEDE_DEFINE_RUNS.
+// The only implementation of AnyRun, and the factory of hunt workers, for a protocol P with the
+// invariants Checks. This header compiles the World, the steps and the checks, but no JSON. A
+// protocol that compiles slowly can put it in a separate file; see STAMPEDE_DEFINE_RUNS.
 #ifndef STAMPEDE_REPLAY_TYPED_RUN_H_
 #define STAMPEDE_REPLAY_TYPED_RUN_H_
 
@@ -151,7 +151,7 @@ class TypedRun final : public AnyRun, private StepObserver<P> {
 
   TypedRun(const TypedRun&) = default;
 
-  // Hands the step to the observer, as data.
+  // Passes the step to the observer as a template-free StepView.
   void OnStep(const Observation<P>& seen) override {
     const StepText text(*this, seen);
     StepView step;
@@ -189,8 +189,8 @@ class TypedRun final : public AnyRun, private StepObserver<P> {
   Run<P, Checks> run_;
   std::vector<EffectView> effects_;
   std::vector<std::uint8_t> marks_;
-  std::vector<std::string> log_;  // of the step at hand
-  // What answered() has found in so many events of the clients' history.
+  std::vector<std::string> log_;  // log lines of the current step
+  // Cache of answered(): the answers in the first `noted_` events of the clients' history.
   mutable std::vector<Answered> answered_;
   mutable std::size_t noted_ = 0;
 };
@@ -212,7 +212,7 @@ std::unique_ptr<RunWorker> RunsOf<P, Checks>::NewWorker(const HuntSettings<P>& s
 }  // namespace internal
 }  // namespace stampede
 
-// Compiles what makes runs of P here, and nowhere else: see split_protocol_driver.h.
+// Compiles the runs of P in this file only; see split_protocol_driver.h.
 #define STAMPEDE_DEFINE_RUNS(P) \
   template struct stampede::internal::RunsOf<P, stampede::InvariantsOf<P>::Type>
 

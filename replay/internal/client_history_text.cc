@@ -19,7 +19,7 @@ const char* NameOf(Function function) {
     case Function::kAppend: return "append";
     case Function::kAdd: return "add";
     case Function::kDelete: return "delete";
-    default: break;  // of types that no protocol has
+    default: break;  // functions of data types that no protocol has
   }
   return "";
 }
@@ -39,7 +39,7 @@ void ClientHistoryText::Invoke(const Name& operation, const Asked& asked) {
 
 void ClientHistoryText::Answer(const Name& operation, const Answered& answered) {
   const auto open = open_.find(operation);
-  if (open == open_.end()) return;  // one that is left out
+  if (open == open_.end()) return;  // Invoke() omitted this operation
   Event event;
   event.kind = Event::Kind::kReturn;
   event.function = open->second.invocation.function;

@@ -1,4 +1,4 @@
-// A clients' history as a file that `check` reads: docs/history-format.md.
+// Writes the clients' history in the format that `check` reads: docs/history-format.md.
 #ifndef STAMPEDE_REPLAY_INTERNAL_CLIENT_HISTORY_TEXT_H_
 #define STAMPEDE_REPLAY_INTERNAL_CLIENT_HISTORY_TEXT_H_
 
@@ -16,21 +16,21 @@ namespace stampede {
 
 class ClientHistoryText {
  public:
-  // An operation: its client, and its number.
+  // Identifies an operation by its client and number.
   using Name = std::pair<NodeId, OperationNumber>;
 
   explicit ClientHistoryText(linearizability::ModelKind model);
 
-  // As in HistoryOf: fills in function, key, a and b; false for an operation that the model does
-  // not have, which is left out.
+  // Fills in function, key, a and b, as in HistoryOf. Returns false if the model lacks the
+  // operation, which is then omitted.
   using Asked =
       std::function<bool(linearizability::History& values, linearizability::Event& invocation)>;
   void Invoke(const Name& operation, const Asked& asked);
-  // Fills in a and done.
+  // Fills in the event's fields `a` and `done`.
   using Answered =
       std::function<void(linearizability::History& values, linearizability::Event& answer)>;
   void Answer(const Name& operation, const Answered& answered);
-  // It may take effect at any time.
+  // The client gave up. The operation may still take effect at any time.
   void Abandon(const Name& operation);
 
   const std::string& text() const { return text_; }
@@ -41,11 +41,11 @@ class ClientHistoryText {
     linearizability::Event invocation;
   };
 
-  // One that has no operation open, of the client's: "c0", "c0.1" and so on.
+  // The client's first process name without an open operation: "c0", "c0.1" and so on.
   std::string FreeProcess(NodeId client) const;
   void Write(const std::string& process, const char* type, const linearizability::Event& event);
 
-  linearizability::History values_;  // no events
+  linearizability::History values_;  // holds only values and keys, no events
   std::map<Name, Open> open_;
   std::string text_;
 };

@@ -13,7 +13,8 @@
 namespace stampede {
 namespace {
 
-// Links that lose all messages from `first` to `last`, and carry none between `before` and `after`.
+// Links that drop all messages from `first` to `last`, and deliver none that is sent between
+// `before` and `after`.
 struct Outage {
   std::vector<LinkPattern> links;
   std::vector<MessageName> dropped;
@@ -22,7 +23,7 @@ struct Outage {
   Time last;
   Time after = Time(Scheduled::kMostTime);
 
-  // False, and nothing has changed, where no cut can stand for both.
+  // Merges `other` into this outage. Returns false and changes nothing if no cut can cover both.
   bool Join(const Outage& other) {
     if (other.first > last || first > other.last) return false;
     if (std::min(first, other.first) <= std::max(before, other.before)) return false;

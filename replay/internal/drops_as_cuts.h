@@ -1,5 +1,5 @@
-// A dropped message is named by its number on its link. So when the shrinker takes one operation
-// away, all later drops strike other messages. A cut strikes by time, and one stands for many.
+// Replaces message drops by link cuts. A drop names a message by its number on the link, so
+// removing an operation shifts later drops to other messages. One timed cut replaces many drops.
 #ifndef STAMPEDE_REPLAY_INTERNAL_DROPS_AS_CUTS_H_
 #define STAMPEDE_REPLAY_INTERNAL_DROPS_AS_CUTS_H_
 
@@ -8,8 +8,8 @@
 
 namespace stampede {
 
-// The scenario with cuts in place of drops that follow each other on a link. It makes the same run,
-// unless a message that arrives was sent in the very microsecond of a dropped one.
+// Replaces consecutive drops on a link by a cut. The run stays the same, unless a delivered message
+// was sent in the same microsecond as a dropped one.
 scenario::Scenario WithDropsAsCuts(const AnyProtocol& protocol, scenario::Scenario scenario);
 
 }  // namespace stampede

@@ -9,7 +9,7 @@ class Comparison {
  public:
   explicit Comparison(std::size_t most) : most_(most) {}
 
-  // Null stands for "is not there".
+  // A null pointer means that the value is absent.
   void Compare(const Json* a, const Json* b, const std::string& where) {
     if (fields_.size() >= most_ || (a != nullptr && b != nullptr && *a == *b)) return;
     if (a != nullptr && b != nullptr && a->is_object() && b->is_object()) {

@@ -1,4 +1,4 @@
-// Which parts of two JSON values differ.
+// Lists the differences between two JSON values.
 #ifndef STAMPEDE_REPLAY_INTERNAL_JSON_DIFFERENCE_H_
 #define STAMPEDE_REPLAY_INTERNAL_JSON_DIFFERENCE_H_
 

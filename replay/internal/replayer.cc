@@ -1,4 +1,4 @@
-// Replay: a recorded run is made again from its decisions and commands alone.
+// Replays a recorded run from its decisions and commands alone.
 #include "stampede/replay/internal/replayer.h"
 
 #include <algorithm>
@@ -47,14 +47,14 @@ DriverAct RecordedDriver::Next(RunControl& run) {
 DriverAct RecordedDriver::EndAsRecorded(const RunControl& run) const {
   if (run.steps() < recording_->outcome.steps) return DriverAct::kPassed;
   switch (recording_->outcome.ending) {
-    case Ending::kViolation: return DriverAct::kPassed;  // it is found without one step more
+    case Ending::kViolation: return DriverAct::kPassed;  // found without another step
     case Ending::kStuck: return DriverAct::kStuck;
     default: return DriverAct::kDone;
   }
 }
 
-// With manual timers a run that does not end as recorded would never end. What comes by itself
-// until the end of the recorded run, such as a disk that is done, comes first.
+// With manual timers, a run that does not end as recorded would never end, so this heals it. Events
+// that are due before the recorded end, such as a finished sync, run first.
 DriverAct RecordedDriver::HealIfNothingGoesByItself(RunControl& run) const {
   if (!run.settings().manual_timers || run.healed()) return DriverAct::kPassed;
   const Time past = recording_->outcome.end + Microseconds(1);
@@ -114,7 +114,7 @@ std::uint64_t CountSkipped(const Recording& recording, AnyRun& run) {
 
 namespace {
 
-// What differs between a recorded step and one just taken, as JSON pointers with both values.
+// Lists the differences between a recorded step and `step`, as JSON pointers with both values.
 std::string Difference(const std::string& recorded, const StepView& step) {
   auto then = ParseJson(recorded);
   if (!then.ok()) return recorded;
@@ -130,7 +130,7 @@ std::string Difference(const std::string& recorded, const StepView& step) {
   return text.empty() ? "  the fingerprint alone: something before this step differed\n" : text;
 }
 
-// What a process says as it dies is not the same each time.
+// The output of a dying process varies, so the text of a fatal violation is not compared.
 bool SameVerdict(const std::optional<Violation>& a, const std::optional<Violation>& b) {
   if (!a.has_value() || !b.has_value() || !IsFatal(a->invariant)) return a == b;
   return a->invariant == b->invariant && a->step == b->step && a->node == b->node;
@@ -152,7 +152,7 @@ absl::StatusOr<Replayed> AnyProtocol::Replay(std::string_view text, const Replay
   if (!recording.ok()) return recording.status();
   const RunSpec spec = SpecWithEnd(**recording);
 
-  AnyRun* run = nullptr;  // once it has begun
+  AnyRun* run = nullptr;  // set by BeginRecorded() below
   Replayed replayed;
   replayed.was_otherwise = trace->behaviour != Behaviour{kWorldBehaviour, behaviour()};
   const bool tolerant = choices.tolerant || replayed.was_otherwise;
@@ -168,7 +168,7 @@ absl::StatusOr<Replayed> AnyProtocol::Replay(std::string_view text, const Replay
   const std::uint64_t recorded_steps = trace->steps.size();
   const auto compare = [&](const StepView& step) {
     if (step.step > recorded_steps) {
-      // Only a violation that no longer shows makes a run go on longer.
+      // The run outlasts its trace, for example because the recorded violation no longer occurs.
       return differs(step.step,
                      "the recorded run ended after step " + std::to_string(recorded_steps));
     }

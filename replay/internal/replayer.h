@@ -1,6 +1,5 @@
-// What makes a recorded run again: an adversary that decides as was decided then, and a driver that
-// gives the commands that were given then. They replay traces, and the run that a debugger stands
-// in, where things are also done by hand.
+// Replays a recorded run: an adversary repeats the recorded decisions, and a driver repeats the
+// recorded commands. Both serve trace replay and the debugger, which adds changes by hand.
 #ifndef STAMPEDE_REPLAY_INTERNAL_REPLAYER_H_
 #define STAMPEDE_REPLAY_INTERNAL_REPLAYER_H_
 
@@ -23,8 +22,8 @@
 
 namespace stampede {
 
-// Decides by name; where nothing is recorded, it is quiet. It can leave the record and go on as the
-// swarm of a seed. What is decided by hand replaces what was recorded.
+// Looks up each decision by name, and injects no fault if none is recorded. After Leave(), a seeded
+// swarm decides instead. Decisions made by hand override recorded ones.
 class RecordedAdversary final : public Adversary {
  public:
   RecordedAdversary(std::shared_ptr<const Decisions> decisions,
@@ -37,11 +36,10 @@ class RecordedAdversary final : public Adversary {
     return std::make_unique<RecordedAdversary>(*this);
   }
 
-  // From now on the swarm decides. REQUIRES: there is a seed for it.
+  // From now on the swarm decides. REQUIRES: `then_random` was given.
   void Leave() { left_ = true; }
 
-  // Each by hand, from now on. The faults that hold then are Now(); cuts and pauses last until all
-  // heals.
+  // Decisions made by hand. Cuts and pauses last until healing. Now() returns the resulting faults.
   void Decide(const MessageName& message, const MessageFault& fault) {
     by_hand_[message.Packed()] = fault;
   }
@@ -53,7 +51,7 @@ class RecordedAdversary final : public Adversary {
     ApplyByHand(faults);
     return faults;
   }
-  // A recorded command makes these hold: what is to hold instead.
+  // Takes the faults that a recorded command sets, and returns them with the overrides by hand.
   FaultState OnChange(FaultState faults) {
     recorded_now_ = faults;
     ApplyByHand(faults);
@@ -80,7 +78,7 @@ class RecordedAdversary final : public Adversary {
     recorded_now_ = faults;
     ApplyByHand(faults);
   }
-  // Of the faults that last, those that were mended by hand stay mended.
+  // A lasting fault that was mended by hand stays mended.
   void OnHeal(const Healing& healing, FaultState& faults) override {
     if (left_) return swarm_->OnHeal(healing, faults);
     if (decisions_->lasting.has_value()) faults = *decisions_->lasting;
@@ -96,7 +94,7 @@ class RecordedAdversary final : public Adversary {
     ++used_crashes_;
     return true;
   }
-  // What was decided at a role change is known from the start of its window.
+  // A recorded crash at a role change comes from NextCrash(), at the start of its window.
   bool CrashAtRoleChange(const ReleasePoint& point, std::uint64_t node_step,
                          CrashPoint& crash) override {
     return left_ && swarm_->CrashAtRoleChange(point, node_step, crash);
@@ -124,7 +122,7 @@ class RecordedAdversary final : public Adversary {
     return bits->second;
   }
 
-  // Decisions whose message, window or step came up.
+  // The number of recorded decisions whose message, window or step occurred.
   std::uint64_t used() const {
     return used_.size() + used_entropy_.size() + used_windows_.size() + used_releases_.size() +
            used_crashes_;
@@ -147,30 +145,30 @@ class RecordedAdversary final : public Adversary {
   std::uint64_t used_crashes_ = 0;
   bool left_ = false;
   std::optional<SwarmAdversary> swarm_;
-  FaultState recorded_now_;  // in this window
+  FaultState recorded_now_;  // the recorded faults of the current window
   std::map<std::uint64_t, MessageFault> by_hand_;
   std::map<std::pair<std::size_t, std::size_t>, bool> cuts_;
   std::map<std::size_t, bool> pauses_;
 };
 
-// Gives the commands of a recording where they were given then. Makes at most one step each time
-// that it is asked. REQUIRES of the run: a RecordedAdversary.
+// Issues each recorded command at its recorded position. Next() causes at most one step. REQUIRES:
+// the run's adversary is a RecordedAdversary.
 //
-// As recorded, a command comes after the step that it came after. Where the recording says how the
-// run ended, the run ends so again.
+// While the run matches the recording, each command follows the step with the recorded number. If
+// the recording has an ending, the run ends in the same way.
 //
-// In a run that has become another one, steps have other numbers: a command comes behind the step
-// of the input that it came behind, or else when its time has come, and is passed over where there
-// is nothing for it to act on. In the end everything heals and must get well.
+// After the run diverges, step numbers differ. A command then follows the step with the recorded
+// input, or is issued at its recorded time. A command with nothing to act on is skipped. Finally
+// all faults heal, and the cluster must recover.
 class RecordedDriver final : public RunDriver {
  public:
   explicit RecordedDriver(std::shared_ptr<const Recording> recording);
 
-  // From now on the run is another one than was recorded.
+  // Marks the run as diverged from the recording.
   void Diverge() { diverged_ = true; }
-  // A step was taken. Called for each, in order; Next() does so by itself.
+  // Notes the run's latest step. Must be called for each step in order; Next() calls it too.
   void Notice(const RunControl& run);
-  // Commands that were passed over, and those that are still to come.
+  // The numbers of skipped and of pending commands.
   std::uint64_t skipped() const { return skipped_; }
   std::uint64_t to_come() const { return recording_->commands.size() - next_; }
 
@@ -188,28 +186,28 @@ class RecordedDriver final : public RunDriver {
 
   std::shared_ptr<const Recording> recording_;
   bool diverged_ = false;
-  std::size_t next_ = 0;  // command
+  std::size_t next_ = 0;  // index of the next command
   std::uint64_t skipped_ = 0;
-  // Inputs of steps that commands came behind, and those of them that have been taken.
+  // awaited_ holds the inputs that commands follow. taken_ holds those that have occurred.
   std::shared_ptr<const std::set<std::uint64_t>> awaited_;
   std::set<std::uint64_t> taken_;
 };
 
-// Takes the decisions and commands out of the trace, which does not say how its run ended. An error
-// where the protocol cannot make such a run.
+// Moves the decisions and commands out of `trace`. The recording has no ending, because a trace has
+// none. Returns an error if the protocol rejects the trace's settings or operations.
 absl::StatusOr<std::shared_ptr<const Recording>> RecordingOf(const AnyProtocol& protocol,
                                                              Trace& trace);
 
-// The recording's specification for a run that may become another one: that must end in time.
+// The recording's spec with a cap on fault_events, so that a diverged run also ends soon.
 RunSpec SpecWithEnd(const Recording& recording);
 
-// REQUIRES: `protocol` takes `spec`. With `then_random` the run's adversary can leave the record.
+// REQUIRES: `protocol` accepts `spec`. `then_random` is the seed for RecordedAdversary::Leave().
 std::unique_ptr<AnyRun> BeginRecorded(const AnyProtocol& protocol, const RunSpec& spec,
                                       const std::shared_ptr<const Recording>& recording,
                                       std::optional<std::uint64_t> then_random,
                                       RunObserver* observer);
 
-// What makes a run that BeginRecorded() has begun, or a fork of it.
+// The adversary and the driver of a run from BeginRecorded(), or of a fork of that run.
 inline RecordedAdversary& RecordedAdversaryOf(RunControl& run) {
   return static_cast<RecordedAdversary&>(run.adversary());
 }
@@ -217,7 +215,7 @@ inline RecordedDriver& RecordedDriverOf(AnyRun& run) {
   return static_cast<RecordedDriver&>(*run.driver());
 }
 
-// How many of the recorded decisions and commands have not come to bear in such a run.
+// The number of recorded decisions and commands that have not been applied in `run`.
 std::uint64_t CountSkipped(const Recording& recording, AnyRun& run);
 
 }  // namespace stampede

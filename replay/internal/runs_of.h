@@ -1,4 +1,4 @@
-// What makes runs of a protocol, declared apart from what compiles it.
+// Declares the factories of a protocol's runs, so that callers need not compile their templates.
 #ifndef STAMPEDE_REPLAY_INTERNAL_RUNS_OF_H_
 #define STAMPEDE_REPLAY_INTERNAL_RUNS_OF_H_
 

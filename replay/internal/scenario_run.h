@@ -1,4 +1,4 @@
-// A scenario as a run that has begun.
+// Starts the run of a scenario and collects its result.
 #ifndef STAMPEDE_REPLAY_INTERNAL_SCENARIO_RUN_H_
 #define STAMPEDE_REPLAY_INTERNAL_SCENARIO_RUN_H_
 
@@ -11,7 +11,7 @@
 
 namespace stampede {
 
-// An error, with its place in the scenario, where that does not fit the protocol.
+// If the scenario does not fit the protocol, the error gives the location in the scenario.
 absl::StatusOr<RunSpec> SpecOfScenario(const AnyProtocol& protocol,
                                        const scenario::Scenario& scenario);
 
@@ -20,7 +20,7 @@ absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
     const AnyProtocol& protocol, const RunSpec& spec,
     std::shared_ptr<const scenario::Scenario> scenario, bool tolerant, RunObserver* observer);
 
-// What came of it. REQUIRES: BeginScenario() made the run, and it has ended.
+// REQUIRES: BeginScenario() made the run, and the run has ended.
 ScenarioResult ScenarioResultOf(AnyRun& run);
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// A run as a list of events, each known by its cause: what schedule_reducer.cc takes away from.
+// Records a run as a list of events, each identified by its cause, for schedule_reducer.cc.
 #ifndef STAMPEDE_REPLAY_INTERNAL_SCHEDULE_EVENTS_H_
 #define STAMPEDE_REPLAY_INTERNAL_SCHEDULE_EVENTS_H_
 
@@ -16,7 +16,7 @@
 
 namespace stampede::internal {
 
-// One message sent: the `ordinal`-th of its type to that node in the step of an event.
+// Identifies a message within its event: the `ordinal`-th message of this type to node `to`.
 struct SentMessage {
   std::uint8_t type = 0;
   NodeId to;
@@ -26,46 +26,45 @@ struct SentMessage {
 
 struct ScheduleEvent {
   enum class Kind : std::uint8_t { kInvoke, kFire, kDeliver, kCrash, kRestart };
-  // In place of an event, of what is sent as a node first starts.
+  // The pseudo event index of a node's first boot.
   static constexpr std::size_t kBoot = ~std::size_t{0};
 
   Kind kind = Kind::kDeliver;
-  Duration elapsed;              // on the clock of its taker, since that first started
-  NodeId node;                   // invokes, fires, crashes or, of a delivery, sent the message
+  Duration elapsed;              // on the clock of taker(), since its first boot
+  NodeId node;                   // the node concerned; for kDeliver, the sender
   std::string operation;         // of kInvoke, JSON
   std::uint8_t timer = 0;        // of kFire
   std::size_t producer = kBoot;  // of kDeliver: the event that sent the message ...
   SentMessage sent;              // ... and which of its messages it is
   std::uint8_t copy = 0;
   DiskLoss loss = DiskLoss::kUnsynced;  // of kCrash
-  // Of kCrash: the node crashed in a step, or with a sync under way. Of what the event before it
-  // has written, only those syncs are done of which the node has learned.
+  // For kCrash: the node crashed during a step or with a sync pending. Of the preceding event's
+  // syncs, only those already reported to the node are durable.
   bool unsynced = false;
-  // The random bits of its step, then of the steps in which its node learns that a sync is done
-  // which it began.
+  // The random bits of the event's step, then of each step that reports one of its syncs as done.
   std::vector<std::uint64_t> entropy;
 
-  // How many syncs that it began were done.
+  // The number of this event's syncs that completed.
   std::size_t synced() const { return entropy.empty() ? 0 : entropy.size() - 1; }
-  // The node that takes its step.
+  // The node that takes the event's step.
   NodeId taker() const { return kind == Kind::kDeliver ? sent.to : node; }
 };
 
-// Takes a run down as events. A message may leave long after the event that sent it: behind a sync.
-// That a sync is done is no event of its own: what the node does then belongs to the event that
-// began the sync, since in a schedule disks are done at once.
+// Records a run as events. A message that waits for a sync may leave long after its event. A
+// completed sync is not a separate event, because syncs complete at once in a schedule. The node's
+// reaction belongs to the event that began the sync.
 class EventObserver final : public RunObserver {
  public:
-  // The run's events so far, and each crash in a step: which event it comes after, and which it is.
+  // The events so far, and for each crash the pair (index of the event to follow, own index).
   std::vector<ScheduleEvent> events;
   std::vector<std::pair<std::size_t, std::size_t>> crashes;
-  // The random bits of each node's first step, and of the steps at the end of syncs that it began.
+  // By node: the random bits of the first step, then of the steps that complete its syncs.
   absl::flat_hash_map<std::uint16_t, std::vector<std::uint64_t>> boot_entropy;
-  // What the clock of each node showed in its first step.
+  // Each node's clock at its first step.
   absl::flat_hash_map<std::uint16_t, LocalTime> started;
-  // False where the run has something that no schedule can say.
+  // False if a schedule cannot express this run.
   bool schedulable = true;
-  // How many events came before healing, and the faults that last.
+  // The number of events before healing, and the lasting faults.
   std::optional<std::size_t> healed_after;
   std::vector<TimedFault> lasting;
 
@@ -78,7 +77,7 @@ class EventObserver final : public RunObserver {
     ScheduleEvent event;
     event.elapsed = step.local - started.try_emplace(step.node.code(), step.local).first->second;
     event.node = step.node;
-    std::size_t event_of_step = events.size();  // a new one
+    std::size_t event_of_step = events.size();  // a new event, unless changed below
     switch (step.input) {
       case InputKind::kInvoke:
         event.kind = ScheduleEvent::Kind::kInvoke;
@@ -107,7 +106,7 @@ class EventObserver final : public RunObserver {
         waiting_[step.node.code()].clear();
         syncing_[step.node.code()].clear();
         break;
-      case InputKind::kSynced:  // comes by itself
+      case InputKind::kSynced:  // not a separate event
         event_of_step = FinishSync(step.node);
         break;
     }
@@ -119,7 +118,7 @@ class EventObserver final : public RunObserver {
   void OnSent(const MessageName& name, const MessageFault&, Time) override {
     auto& leaving = leaving_[name.from.code()];
     auto& sent = leaving.empty() ? waiting_[name.from.code()] : leaving;
-    if (sent.empty()) {  // in a step that no event stands for
+    if (sent.empty()) {  // sent by a step that belongs to no event
       schedulable = false;
       return;
     }
@@ -141,7 +140,7 @@ class EventObserver final : public RunObserver {
     SentMessage sent;
   };
 
-  // `node` has taken a step of this event, with these effects; none of them has left yet.
+  // Records the step's random bits, syncs and sends under `event`. No effect has left the node yet.
   void Produced(const StepView& step, std::size_t event) {
     const bool boot = event == ScheduleEvent::kBoot;
     (boot ? boot_entropy[step.node.code()] : events[event].entropy).push_back(step.entropy);
@@ -163,10 +162,10 @@ class EventObserver final : public RunObserver {
     }
   }
 
-  // The node has crashed in this step, before all of its effects have left.
-  // What the step would have written or synced behind the crash cannot be seen, so the disk is done
-  // with nothing of the step. A write behind the crash must not be kept by a loss of nothing,
-  // either.
+  // Records a crash that occurred before all effects of the step left the node. Writes and syncs
+  // after the crash point are not visible here, so the whole step counts as unsynced. If the node
+  // had no pending write, kNothing and kTorn become kUnsynced, so that no write after the crash
+  // point survives.
   void CrashedIn(const StepView& step) {
     DiskLoss loss = losses_[step.node.code()];
     const bool wrote =
@@ -189,10 +188,10 @@ class EventObserver final : public RunObserver {
     events.push_back(std::move(crash));
   }
 
-  // The event that began the sync which is done now.
+  // Completes the node's oldest sync, and returns the event that began it.
   std::size_t FinishSync(NodeId node) {
     auto& syncing = syncing_[node.code()];
-    if (syncing.empty()) {  // began in a step that was not seen
+    if (syncing.empty()) {  // the sync began in an unobserved step
       schedulable = false;
       return ScheduleEvent::kBoot;
     }
@@ -201,10 +200,10 @@ class EventObserver final : public RunObserver {
     return event;
   }
 
-  // Whether something of the node waits for its disk.
+  // Whether the node has a pending sync.
   bool IsSyncing(NodeId node) { return !syncing_[node.code()].empty(); }
-  // The first event of the node of which nothing has left it, and never will if it crashes now;
-  // `otherwise` where there is none.
+  // The node's first event with a pending sync: its waiting effects are lost if the node crashes
+  // now. Returns `otherwise` if there is no such event.
   std::size_t FirstUnsynced(NodeId node, std::size_t otherwise) {
     const auto& syncing = syncing_[node.code()];
     return syncing.empty() || syncing.front() == ScheduleEvent::kBoot ? otherwise : syncing.front();
@@ -218,15 +217,15 @@ class EventObserver final : public RunObserver {
     return LastEvent();
   }
 
-  // What each node has sent and has not left it yet, in order: in its latest step, and behind a
-  // sync.
+  // By node, in order: messages that have not left yet. leaving_ holds those of the latest step,
+  // and waiting_ those that wait for a sync.
   absl::flat_hash_map<std::uint16_t, std::deque<Origin>> leaving_;
   absl::flat_hash_map<std::uint16_t, std::deque<Origin>> waiting_;
-  absl::flat_hash_map<std::uint16_t, std::deque<std::size_t>> syncing_;  // events that began one
-  // What each event, or boot of a node, has sent so far.
+  absl::flat_hash_map<std::uint16_t, std::deque<std::size_t>> syncing_;  // events, by node
+  // The messages sent so far, by node and event (or kBoot).
   absl::flat_hash_map<std::pair<std::uint16_t, std::size_t>, std::vector<SentMessage>> sent_;
   absl::flat_hash_map<std::uint64_t, Origin> origins_;   // by message
-  absl::flat_hash_map<std::uint16_t, DiskLoss> losses_;  // by node: of its latest crash in a step
+  absl::flat_hash_map<std::uint16_t, DiskLoss> losses_;  // by node: its latest crash in a step
 };
 
 }  // namespace stampede::internal

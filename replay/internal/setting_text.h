@@ -1,4 +1,4 @@
-// Fields of a configuration as text: how --set writes them, and what a list says of them.
+// Parses configuration fields in the syntax of --set, and describes them for listings.
 #ifndef STAMPEDE_REPLAY_INTERNAL_SETTING_TEXT_H_
 #define STAMPEDE_REPLAY_INTERNAL_SETTING_TEXT_H_
 
@@ -27,7 +27,7 @@ namespace stampede {
 
 namespace internal {
 
-// Containers of one kind of element, which are written with commas between them.
+// Containers that are written as comma-separated lists.
 template <class T>
 concept WrittenAsList = std::same_as<T, ReplicaSet> ||
     (Sequence<T> && !SortedMap<T> && !kIsArray<T> && !HasFields<T>);
@@ -41,7 +41,7 @@ struct ElementOf<ReplicaSet> {
   using Type = NodeId;
 };
 
-// What a text may be that is read into a T, for a person.
+// Describes the valid values of a T for the user.
 template <class T>
 std::string ValuesText() {
   if constexpr (std::same_as<T, bool>) {
@@ -69,8 +69,8 @@ std::string ValuesText() {
   }
 }
 
-// JSON of the value that the text means for a T; the text itself where it means none, so that
-// reading it says what is wrong.
+// Converts the text to the JSON of a T. Invalid text stays a JSON string, so that FromJson()
+// reports the error.
 template <class T>
 Json MeantBy(const std::string& text) {
   if constexpr (std::same_as<T, bool>) {
@@ -95,12 +95,12 @@ Json MeantBy(const std::string& text) {
   return text;
 }
 
-// A number that needs a unit; zero needs none.
+// Whether the text is a number without a unit. "0" does not count, because it needs none.
 inline bool IsBareNumber(std::string_view text) {
   return !text.empty() && text != "0" && text.find_first_not_of("0123456789") == text.npos;
 }
 
-// The value, whose JSON is `json`, as a text that means it.
+// Formats `value` in the syntax of --set. `json` is the value's JSON.
 template <class T>
 std::string SettingText(const T& value, const Json& json) {
   if constexpr (std::same_as<T, Duration>) {
@@ -120,8 +120,7 @@ std::string SettingText(const T& value, const Json& json) {
 
 }  // namespace internal
 
-// Sets the field of that name, as the user of a command line writes it. An error names what there
-// is.
+// Sets the field `name` from command-line text. An error lists the valid names or values.
 template <class Config>
 absl::Status SetField(std::string_view name, const std::string& text, Config& config) {
   Json json = Json::object();
@@ -140,7 +139,7 @@ absl::Status SetField(std::string_view name, const std::string& text, Config& co
   return status.ok() ? FromJson(json, config) : status;
 }
 
-// The fields of the usual configuration.
+// Describes each field, with its default value from `usual`.
 template <class Config>
 std::vector<SettingInfo> SettingsOf(const Config& usual) {
   std::vector<SettingInfo> settings;

@@ -12,21 +12,21 @@
 
 namespace stampede::internal {
 
-// Only declared here, and defined in value_text_definitions.h: what makes runs of a protocol is
-// compiled without its JSON.
+// The members are defined in value_text_definitions.h, so that a protocol's runs compile without
+// its JSON code.
 template <class P>
 struct ValueText {
   // The step as one line of a trace. `fingerprint` is the run's after the step.
   static std::string TraceLine(const Observation<P>& seen, const Cause& cause,
                                std::uint64_t fingerprint);
-  // What the step did, for a person: sends and answers, and what the protocol says of itself.
+  // The step as readable text: its input, sends, answers, marks and log lines.
   static std::string Show(const Observation<P>& seen, const Cause& cause);
   // The node's state after the step, JSON.
   static std::string State(const typename P::Replica& replica);
   static std::string State(const ClientOf<P>& client);
   static std::string Operation(const OperationOf<P>& operation);
   static std::string Result(const ResultOf<P>& result);
-  // The history as a file of ours; "" where there is no HistoryOf<P>, or it is not complete.
+  // The history in Stampede's format. "" if HistoryOf<P> is missing or the history is incomplete.
   static std::string History(const Cluster<P>& cluster, const ClientHistory<P>& history);
   // REQUIRES: the text is JSON of an operation.
   static OperationOf<P> ReadOperation(const std::string& text);

@@ -79,7 +79,7 @@ std::string ValueText<P>::Show(const Observation<P>& seen, const Cause& cause) {
                 seen.node.ToString().c_str());
   std::string line = head + ShowInputName(cause.packed_name, VocabularyOf<P>());
   if (const auto* receive = std::get_if<Receive<P>>(&seen.input.event)) {
-    // The name of the input says the type. A message with a ToString() need not begin with it.
+    // The input's name already has the type, so strip it. A custom ToString() may omit the type.
     std::string message = stampede::Show(receive->message);
     const std::string_view type = MessageTypeNames<P>()[receive->message.index()];
     if (message.starts_with(type)) message.erase(0, type.size());
@@ -89,7 +89,7 @@ std::string ValueText<P>::Show(const Observation<P>& seen, const Cause& cause) {
   }
   std::string done;
   const auto add = [&done](const std::string& what) { done += (done.empty() ? "" : ", ") + what; };
-  // Which of several outstanding operations: " #3".
+  // The operation's number, such as " #3", if a client can have several outstanding.
   const auto number = [&seen](const auto& item) {
     if (MostOutstanding<P>() == 1) return std::string();
     return " #" + std::to_string(seen.effects.operation(item).value());
