@@ -1,5 +1,5 @@
-// All that Stampede compiles for the protocol: the one slow file of this project. It is compiled
-// again when messages, states or invariants change, and not when only steps do.
+// Instantiates Stampede's templates for the protocol. This is the project's only slow file. It is
+// recompiled when messages, states or invariants change, but not when only the handlers do.
 #include "protocol_name_driver.h"
 
 #include "protocol_name.h"

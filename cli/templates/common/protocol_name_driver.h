@@ -1,5 +1,5 @@
-// ProtocolName as the command and the tests know it. They include nothing else of the protocol, so
-// that a change of it does not compile them again.
+// Declares ProtocolName for the command and the tests. They include no other header of the
+// protocol, so changing the protocol does not recompile them.
 #ifndef PROTOCOL_NAME_DRIVER_H_
 #define PROTOCOL_NAME_DRIVER_H_
 

@@ -5,7 +5,7 @@
 
 using stampede::NodeId;
 
-// The node starts, for the first time or again.
+// Called at the first start and after each restart.
 void ProtocolName::OnStart(const Context& context, Replica& self,
                            const stampede::Boot<ProtocolName>& boot, Effects& out) {
   self.known.assign(context.replicas, 0);
@@ -14,7 +14,7 @@ void ProtocolName::OnStart(const Context& context, Replica& self,
   out.SetTimer(Timer::kTell, context.config.tell_every);
 }
 
-// The larger of two counts is the later.
+// The larger of two counts is the newer one.
 void ProtocolName::OnMessage(const Context&, Replica& self, NodeId, const Counts& counts,
                              Effects&) {
   for (std::size_t i = 0; i < self.known.size(); ++i) {
@@ -29,7 +29,7 @@ static void Count(const ProtocolName::Context& context, ProtocolName::Replica& s
   if (own == context.config.events) return;
   ++own;
   out.Write({own});
-  // Whatever this node sends from here on leaves it only when the count is on its disk.
+  // After Sync(), this node's messages are held back until the count is on disk.
   if (context.config.defect != ProtocolName::Defect::kTellsBeforeSync) out.Sync(++self.syncs);
 }
 
@@ -37,7 +37,7 @@ static void Tell(const ProtocolName::Context& context, const ProtocolName::Repli
                  ProtocolName::Effects& out) {
   out.SetTimer(ProtocolName::Timer::kTell, context.config.tell_every);
   if (context.replicas == 1) return;
-  // Any node but this one.
+  // Pick a random node other than this one.
   const std::uint64_t distance = 1 + context.entropy % (context.replicas - 1u);
   const std::uint64_t other = (context.self.index() + distance) % context.replicas;
   out.Send(NodeId::Replica(static_cast<std::uint16_t>(other)), ProtocolName::Counts{self.known});

@@ -1,9 +1,9 @@
-// Every node counts events, and tells another one, from time to time, all counts that it knows. Of
-// two counts of the same node the larger is the later, so in the end all nodes know all counts,
-// whatever was lost, late or repeated: a grow-only counter (Shapiro et al., "Conflict-Free
-// Replicated Data Types", SSS 2011).
+// A grow-only counter (Shapiro et al., "Conflict-Free Replicated Data Types", SSS 2011). Every node
+// counts events and periodically sends all counts that it knows to another node. The larger of two
+// counts of a node is the newer one. So all nodes eventually know all counts, even if messages are
+// lost, late or duplicated.
 //
-// What a node has told of itself must outlive its crash, or it would count the same again.
+// A node's own count must be durable before it is sent, or a restarted node would reuse a count.
 #ifndef PROTOCOL_NAME_H_
 #define PROTOCOL_NAME_H_
 
@@ -28,13 +28,13 @@ struct ProtocolName {
 
   struct Config {
     Defect defect = Defect::kNone;
-    std::uint64_t events = 20;  // that each node counts; then all must come to agree
+    std::uint64_t events = 20;  // events that each node counts; then all nodes must converge
     stampede::Duration count_every = stampede::Milliseconds(20);
     stampede::Duration tell_every = stampede::Milliseconds(10);
     STAMPEDE_FIELDS(Config, defect, events, count_every, tell_every)
   };
 
-  // All counts that the sender knows, by the number of the node that counted.
+  // All counts that the sender knows, indexed by the node that counted.
   struct Counts {
     std::vector<std::uint64_t> known;
     STAMPEDE_FIELDS(Counts, known)
@@ -47,11 +47,11 @@ struct ProtocolName {
   }
 
   struct Replica {
-    std::vector<std::uint64_t> known;  // its own count, too
+    std::vector<std::uint64_t> known;  // includes the node's own count
     stampede::SyncToken syncs;
     STAMPEDE_FIELDS(Replica, known, syncs)
   };
-  // On the disk is a node's own count. The others will tell it theirs again.
+  // A node stores only its own count. After a restart, gossip brings back the other counts.
   struct Durable {
     std::uint64_t own = 0;
     STAMPEDE_FIELDS(Durable, own)
@@ -66,7 +66,7 @@ struct ProtocolName {
                         Effects& out);
   static void OnTimer(const Context&, Replica& self, Timer, Effects& out);
 
-  // Once the faults are over, this must become the same in all nodes that are up.
+  // After the faults end, this digest must become equal on all running nodes.
   static std::uint64_t StateDigest(const Replica& replica) {
     return stampede::Fingerprint(replica.known);
   }

@@ -1,4 +1,4 @@
-// What must hold after every step.
+// The invariants of the protocol, which are checked after every step.
 #ifndef PROTOCOL_NAME_INVARIANTS_H_
 #define PROTOCOL_NAME_INVARIANTS_H_
 
@@ -10,7 +10,7 @@
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/invariants/invariants_of.h"
 
-// An invariant sees what no node of the protocol does: all of them at once.
+// Unlike a node, an invariant can see the states of all nodes at once.
 class CountedFirst {
  public:
   static constexpr stampede::InvariantInfo kInfo = {
@@ -19,7 +19,7 @@ class CountedFirst {
 
   void Start(const stampede::Cluster<ProtocolName>&) {}
 
-  // A step changes one node: it may know too much of another, or too little of itself.
+  // A step changes one node. Its count of another node may be too high, or its own count too low.
   std::optional<stampede::Violation> After(const stampede::Observation<ProtocolName>& seen,
                                            const stampede::GhostState<ProtocolName>&) {
     for (std::uint16_t i = 0; i < seen.replicas.size(); ++i) {
@@ -47,7 +47,8 @@ class CountedFirst {
   }
 };
 
-// In this order; then what steps assert, and that all nodes come to agree once the faults are over.
+// The invariants are checked in this order. Stampede also checks the assertions in steps, and that
+// all nodes converge after the faults end.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type = InvariantSet<::ProtocolName, CountedFirst>;

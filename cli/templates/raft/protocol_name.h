@@ -9,18 +9,18 @@
 
 #include "stampede/core/fields.h"
 
-// Here it is a counter. Raft's planted defects, such as "planted-defect", come with it.
+// This example is a counter. Raft's planted defects, such as "planted-defect", work with it.
 struct ProtocolName {
   static constexpr std::string_view kName = "protocol_name";
 
   std::int64_t sum = 0;
   STAMPEDE_FIELDS(ProtocolName, sum)
 
-  // Executes an operation, and answers. Any text may come. One that begins with "get " changes
-  // nothing, and may be answered without a place in the log.
+  // Executes an operation and returns the answer. It must accept any text. An operation that begins
+  // with "get " must change nothing, because Raft may answer it without a log entry.
   std::string Apply(std::string_view operation);
 
-  // An operation for hunts, made of 64 random bits.
+  // Returns an operation for hunts, chosen by 64 random bits.
   static std::string Draw(std::uint64_t bits);
 };
 

@@ -1,5 +1,5 @@
-// All that Stampede compiles for this Raft: the one slow file of this project. It is compiled again
-// when the machine's state changes, and not when only Apply does.
+// Instantiates Stampede's templates for this Raft. This is the project's only slow file. It is
+// recompiled when the machine's state changes, but not when only Apply does.
 #include "protocol_name_driver.h"
 
 #include "protocol_name.h"

@@ -1,5 +1,5 @@
-// Raft with this state machine, as the command and the tests know it. They include nothing else of
-// it, so that a change of it does not compile them again.
+// Declares Raft with this state machine for the command and the tests. They include no other header
+// of it, so changing the state machine does not recompile them.
 #ifndef PROTOCOL_NAME_DRIVER_H_
 #define PROTOCOL_NAME_DRIVER_H_
 

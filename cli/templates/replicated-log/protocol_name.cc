@@ -24,7 +24,7 @@ static void Add(Replica& self, const ProtocolName::Request& entry) {
   self.latest[entry.client] = {entry.request, ""};
 }
 
-// Whatever the node sends from here on leaves it only when its log is on its disk.
+// Writes the log. The node's later messages are held back until the log is on disk.
 static void Persist(Replica& self, Effects& out) {
   out.Write({self.log});
   out.Sync(++self.syncs);
@@ -42,8 +42,8 @@ static void ExecuteUpTo(std::uint64_t committed, const Context& context, Replica
   }
 }
 
-// An entry is committed when a majority has it: the primary, which has sent nothing that is not on
-// its disk, and backups that have said so.
+// An entry is committed when a majority has it on disk. The primary counts because it sends an
+// entry only after syncing it. A backup counts when it has acknowledged the entry.
 static void Commit(const Context& context, Replica& self, Effects& out) {
   std::vector<std::uint64_t> lengths = {self.log.size()};
   for (const NodeId replica : context.all_replicas()) {
@@ -59,7 +59,7 @@ static void SendFrom(std::uint64_t after, NodeId backup, const Replica& self, Ef
   out.Send(backup, ProtocolName::Append{after, {first, self.log.end()}, self.executed});
 }
 
-// Sends each backup all that it has not said it has, and what is committed.
+// Sends each backup the entries that it has not acknowledged, and the commit number.
 static void Resend(const Context& context, Replica& self, Effects& out) {
   for (const NodeId backup : context.all_replicas()) {
     if (backup != context.self) SendFrom(self.held[backup], backup, self, out);
@@ -67,15 +67,15 @@ static void Resend(const Context& context, Replica& self, Effects& out) {
   out.SetTimer(ProtocolName::Timer::kResend, context.config.resend_every);
 }
 
-// The primary finds out from the backups what is committed.
+// After a restart, the backups' acknowledgements tell the primary which entries are committed.
 void ProtocolName::OnStart(const Context& context, Replica& self, const Boot& boot, Effects& out) {
   for (const Request& entry : boot.disk.log) Add(self, entry);
   if (!IsPrimary(context)) return;
   Resend(context, self, out);
-  Commit(context, self, out);  // alone, it need not wait for anyone
+  Commit(context, self, out);  // a primary without backups commits at once
 }
 
-// The primary gives the request a place in its log, unless it has one.
+// The primary appends the request to its log, unless it is a duplicate.
 void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId client,
                              const Request& request, Effects& out) {
   if (!IsPrimary(context)) return;
@@ -92,8 +92,8 @@ void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId clien
   }
 }
 
-// A backup appends what follows its own last entry. What it lacks before that, it asks for by
-// saying what it has.
+// A backup appends the entries that follow its last entry. If there is a gap, it replies with its
+// log length, so that the primary resends the missing entries.
 void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId primary,
                              const Append& append, Effects& out) {
   const bool gap = append.after > self.log.size();
@@ -118,20 +118,20 @@ void ProtocolName::OnTimer(const Context& context, Replica& self, Timer, Effects
   Resend(context, self, out);
 }
 
-// What it sends waits for its disk by itself; only a primary that is alone commits here.
+// Only a primary without backups commits here. Messages need no handling: Sync() holds them back.
 void ProtocolName::OnSynced(const Context& context, Replica& self, stampede::SyncToken token,
                             Effects& out) {
   if (IsPrimary(context) && token == self.syncs) Commit(context, self, out);
 }
 
-// --- A client: it asks the primary until it is answered ------------------------------------------
+// --- A client: it resends its request to the primary until it gets a reply -----------------------
 
 static void Ask(const Context& context, const ProtocolName::Client& self, Effects& out) {
   out.Send(ProtocolName::kPrimary, self.latest);
   out.SetTimer(ProtocolName::Timer::kRetry, context.config.retry_every);
 }
 
-// A client that restarts has forgotten its numbers: it takes another name.
+// A restarted client has forgotten its request numbers, so it takes a new id.
 void ProtocolName::OnStart(const Context& context, Client& self, const Boot& boot, Effects&) {
   self.latest.node = context.self.index();
   self.latest.client = std::uint64_t{boot.incarnation} << 16 | context.self.index();

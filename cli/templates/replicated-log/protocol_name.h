@@ -1,10 +1,11 @@
-// Replicas of a number to which clients add. Replica r0 is the primary, always: it gives each
-// request a place in its log and sends the log to the others, the backups. An entry that a majority
-// has on disk is committed; then everyone executes it, in the order of the log, and the primary
-// answers.
+// A replicated number to which clients add. Replica r0 is always the primary: it appends each
+// request to its log and sends the log to the other replicas, the backups. An entry is committed
+// when a majority has it on disk. Every replica executes committed entries in log order, and the
+// primary answers the client.
 //
-// A backup's log is a beginning of the primary's. Nobody takes the primary's place, so while it is
-// down nothing is answered, and it must not be gone for good: Budget and WithinFaultModel say so.
+// A backup's log is a prefix of the primary's. There is no failover, so no request is answered
+// while the primary is down. The primary must not crash permanently: see Budget and
+// WithinFaultModel.
 #ifndef PROTOCOL_NAME_H_
 #define PROTOCOL_NAME_H_
 
@@ -36,10 +37,10 @@ struct ProtocolName {
     STAMPEDE_FIELDS(Config, defect, retry_every, resend_every)
   };
 
-  // What a client asks for: its requests are numbered from 1 in each of its lives.
+  // A client's request. A client numbers its requests from 1 again after each restart.
   struct Request {
     std::uint16_t node = 0;    // of the client
-    std::uint64_t client = 0;  // the client in one of its lives
+    std::uint64_t client = 0;  // identifies one incarnation of the client
     std::uint64_t request = 0;
     std::int64_t amount = 0;
     STAMPEDE_FIELDS(Request, node, client, request, amount)
@@ -51,14 +52,14 @@ struct ProtocolName {
     std::string sum;
     STAMPEDE_FIELDS(Reply, client, request, sum)
   };
-  // The primary's entries behind the first `after`, and how many are committed.
+  // The primary's entries after position `after`, and the number of committed entries.
   struct Append {
     std::uint64_t after = 0;
     std::vector<Request> entries;
     std::uint64_t committed = 0;
     STAMPEDE_FIELDS(Append, after, entries, committed)
   };
-  // So many entries are on the backup's disk.
+  // The backup has `last` entries on disk.
   struct Appended {
     std::uint64_t last = 0;
     STAMPEDE_FIELDS(Appended, last)
@@ -77,16 +78,16 @@ struct ProtocolName {
   // The latest request of a client in the log.
   struct Latest {
     std::uint64_t request = 0;
-    std::string sum;  // empty until it is executed
+    std::string sum;  // empty until the request is executed
     STAMPEDE_FIELDS(Latest, request, sum)
   };
   struct Replica {
     std::vector<Request> log;
-    std::vector<std::uint64_t> chain;                // of each entry: a hash of the log up to it
-    std::uint64_t executed = 0;                      // so many entries
-    std::int64_t sum = 0;                            // what they make
+    std::vector<std::uint64_t> chain;                // for each entry, a hash of the log up to it
+    std::uint64_t executed = 0;                      // number of executed entries
+    std::int64_t sum = 0;                            // result of the executed entries
     std::map<std::uint64_t, Latest> latest;          // by client
-    std::map<stampede::NodeId, std::uint64_t> held;  // of the primary: how much each backup has
+    std::map<stampede::NodeId, std::uint64_t> held;  // on the primary: each backup's log length
     stampede::SyncToken syncs;
     STAMPEDE_FIELDS(Replica, log, chain, executed, sum, latest, held, syncs)
   };
@@ -117,7 +118,7 @@ struct ProtocolName {
   static void OnTimer(const Context&, Replica& self, Timer, Effects& out);
   static void OnSynced(const Context&, Replica& self, stampede::SyncToken, Effects& out);
 
-  // Those of a client.
+  // The handlers of a client.
   static void OnStart(const Context&, Client& self, const Boot&, Effects& out);
   static void OnInvoke(const Context&, Client& self, const stampede::Invoke<ProtocolName>&,
                        Effects& out);
@@ -125,8 +126,8 @@ struct ProtocolName {
                         Effects& out);
   static void OnTimer(const Context&, Client& self, Timer, Effects& out);
 
-  // What it promises to survive: backups that are gone, all but a majority of the replicas, and any
-  // replica that restarts with its disk.
+  // The faults that the protocol survives: backups may crash permanently as long as a majority of
+  // the replicas remains, and any replica may restart with its disk.
   static constexpr int Majority(std::size_t replicas) { return static_cast<int>(replicas / 2 + 1); }
   static stampede::FaultBudget Budget(const stampede::Cluster<ProtocolName>& cluster) {
     return {.crashes = cluster.replicas - Majority(cluster.replicas), .restarts = true};
@@ -140,7 +141,7 @@ struct ProtocolName {
   static Operation DrawOperation(const stampede::Cluster<ProtocolName>& cluster, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index);
 
-  // What the invariants on replicated logs need.
+  // Types and accessors for the generic invariants on replicated logs.
   using LoggedOperation = Request;
   struct RequestId {
     std::uint64_t client = 0;
@@ -150,7 +151,7 @@ struct ProtocolName {
   static std::uint64_t ChainAt(const Replica& replica, std::uint64_t n) {
     return n == 0 ? 0 : replica.chain[n - 1];
   }
-  static std::uint64_t FirstHeld(const Replica&) { return 1; }  // the log is never cut short
+  static std::uint64_t FirstHeld(const Replica&) { return 1; }  // no entry is ever discarded
   static std::uint64_t StateDigest(const Replica& replica) {
     return static_cast<std::uint64_t>(replica.sum);
   }

@@ -1,4 +1,4 @@
-// What must hold after every step.
+// The invariants of the protocol, which are checked after every step.
 #ifndef PROTOCOL_NAME_INVARIANTS_H_
 #define PROTOCOL_NAME_INVARIANTS_H_
 
@@ -14,7 +14,7 @@
 #include "stampede/invariants/monotone_numbers.h"
 #include "stampede/invariants/state_agreement.h"
 
-// An invariant sees what no node of the protocol does: all of them at once.
+// Unlike a node, an invariant can see the states of all nodes at once.
 class OnAMajority {
  public:
   static constexpr stampede::InvariantInfo kInfo = {
@@ -41,7 +41,7 @@ class OnAMajority {
   }
 };
 
-// What the log means, written a second time without replicas.
+// The specification: a second implementation that executes the log without replicas.
 template <>
 struct stampede::SpecificationOf<ProtocolName> {
   void Start(const Cluster<::ProtocolName>&) { sum = 0; }
@@ -54,7 +54,7 @@ struct stampede::SpecificationOf<ProtocolName> {
   std::int64_t sum = 0;
 };
 
-// How operations and answers read to the linearizability checker, which knows numbers to add to.
+// Translates operations and answers for the linearizability checker's accumulator model.
 template <>
 struct stampede::HistoryOf<ProtocolName> {
   static linearizability::ModelKind Model(const Cluster<::ProtocolName>&) {
@@ -72,8 +72,8 @@ struct stampede::HistoryOf<ProtocolName> {
   }
 };
 
-// In this order; then what steps assert, and that every operation is answered, and all logs become
-// the same, once the faults are over.
+// The invariants are checked in this order. Stampede also checks the assertions in steps, and that
+// after the faults end every operation is answered and all logs become equal.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type =

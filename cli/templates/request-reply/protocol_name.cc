@@ -19,13 +19,13 @@ void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId clien
     out.Write(self.data);
     out.Sync(++self.syncs);
   }
-  // To an older request the client has stopped listening.
-  if (request.number == latest.number) out.Send(client, latest);  // once all above is durable
+  // An older request gets no reply, because the client no longer waits for it.
+  if (request.number == latest.number) out.Send(client, latest);  // leaves after the sync
 }
 
 // --- A client ------------------------------------------------------------------------------------
 
-// Sends the request, and again until there is an answer.
+// Sends the request and sets the timer to retry it.
 static void Ask(const ProtocolName::Context& context, const ProtocolName::Client& self,
                 ProtocolName::Effects& out) {
   const int server = self.request.key % context.replicas;
@@ -33,7 +33,7 @@ static void Ask(const ProtocolName::Context& context, const ProtocolName::Client
   out.SetTimer(ProtocolName::Timer::kRetry, context.config.retry_every);
 }
 
-// A client that restarts has forgotten which numbers it has used: it continues with larger ones.
+// A restarted client has forgotten its request numbers, so it continues with larger ones.
 void ProtocolName::OnStart(const Context&, Client& self, const Boot& boot, Effects&) {
   self.request.number = std::uint64_t{boot.incarnation} << 32;
 }

@@ -1,9 +1,9 @@
-// Every server keeps a number, and clients add to the number of one of them. A request or its
-// answer may be lost, so a client asks until it is answered; a request may arrive twice, so a
-// server remembers for each client the latest request and what it answered ("at most once": Birrell
-// and Nelson, "Implementing Remote Procedure Calls", TOCS 1984).
+// Servers keep a sum for each key, and clients add to the sums. A request or its reply may be lost,
+// so a client retries until it gets a reply. A request may arrive twice, so a server remembers its
+// reply to each client's latest request ("at most once": Birrell and Nelson, "Implementing Remote
+// Procedure Calls", TOCS 1984).
 //
-// Number and memory are on the server's disk before it answers.
+// A server writes the sum and the reply to disk before it replies.
 #ifndef PROTOCOL_NAME_H_
 #define PROTOCOL_NAME_H_
 
@@ -31,7 +31,7 @@ struct ProtocolName {
     STAMPEDE_FIELDS(Config, defect, retry_every)
   };
 
-  // A client numbers its requests, upwards.
+  // A client gives its requests increasing numbers.
   struct Request {
     std::uint64_t number = 0;
     std::uint16_t key = 0;
@@ -39,8 +39,8 @@ struct ProtocolName {
     STAMPEDE_FIELDS(Request, number, key, amount)
   };
   struct Reply {
-    std::uint64_t number = 0;  // of the request
-    std::int64_t sum = 0;      // after it
+    std::uint64_t number = 0;  // the request's number
+    std::int64_t sum = 0;      // the sum after the request
     STAMPEDE_FIELDS(Reply, number, sum)
   };
   using Message = std::variant<Request, Reply>;
@@ -54,14 +54,14 @@ struct ProtocolName {
     std::map<stampede::NodeId, Reply> latest;    // by client
     STAMPEDE_FIELDS(Durable, sums, latest)
   };
-  // A server: what it holds in memory, too.
+  // A server's state in memory.
   struct Replica {
     Durable data;
     stampede::SyncToken syncs;
     STAMPEDE_FIELDS(Replica, data, syncs)
   };
 
-  // What the user of a client asks for; the answer is the sum.
+  // An operation that a client's user invokes. Its result is the new sum.
   struct Operation {
     std::uint16_t key = 0;
     std::int64_t amount = 0;
@@ -85,7 +85,7 @@ struct ProtocolName {
   static void OnMessage(const Context&, Replica& self, stampede::NodeId from, const Request&,
                         Effects& out);
 
-  // Those of a client.
+  // The handlers of a client.
   static void OnStart(const Context&, Client& self, const Boot&, Effects& out);
   static void OnInvoke(const Context&, Client& self, const stampede::Invoke<ProtocolName>&,
                        Effects& out);
@@ -93,9 +93,9 @@ struct ProtocolName {
                         Effects& out);
   static void OnTimer(const Context&, Client& self, Timer, Effects& out);
 
-  // Servers restart with their disks. None may be gone for good: no other has its sums. Clients do
-  // not crash: each operation that is never answered, and may have been executed or not, doubles
-  // the number of sums that there may be, which soon are too many to be told from wrong ones.
+  // Servers restart with their disks. No server may crash permanently, because no other server has
+  // its sums. Clients do not crash: each unanswered operation may or may not have been executed,
+  // which doubles the number of possible sums. Soon a wrong sum could not be detected.
   static stampede::FaultBudget Budget(const stampede::Cluster<ProtocolName>&) {
     return {.crashes = 0, .restarts = true, .client_crashes = false};
   }

@@ -1,4 +1,4 @@
-// What must hold after every step.
+// The invariants of the protocol, which are checked after every step.
 #ifndef PROTOCOL_NAME_INVARIANTS_H_
 #define PROTOCOL_NAME_INVARIANTS_H_
 
@@ -13,12 +13,12 @@
 #include "stampede/invariants/invariants_of.h"
 #include "stampede/invariants/linearizability/linearizability.h"
 
-// An invariant sees what no node of the protocol does: here, all replies that ever arrived.
+// An invariant can see more than any node. This one remembers all replies that ever arrived.
 class OneAnswer {
  public:
   static constexpr stampede::InvariantInfo kInfo = {"one-answer",
                                                     "all replies to one request say the same"};
-  static constexpr stampede::Scope kScope = stampede::Scope::kAll;  // the steps of clients, too
+  static constexpr stampede::Scope kScope = stampede::Scope::kAll;  // also check clients' steps
 
   void Start(const stampede::Cluster<ProtocolName>&) { sums_.clear(); }
 
@@ -41,7 +41,7 @@ class OneAnswer {
   std::map<std::pair<stampede::NodeId, std::uint64_t>, std::int64_t> sums_;  // by request
 };
 
-// How operations and answers read to the linearizability checker, which knows numbers to add to.
+// Translates operations and answers for the linearizability checker's accumulator model.
 template <>
 struct stampede::HistoryOf<ProtocolName> {
   static linearizability::ModelKind Model(const Cluster<::ProtocolName>&) {
@@ -60,8 +60,8 @@ struct stampede::HistoryOf<ProtocolName> {
   }
 };
 
-// In this order; then what steps assert, and that every operation is answered once the faults are
-// over.
+// The invariants are checked in this order. Stampede also checks the assertions in steps, and that
+// every operation is answered after the faults end.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type = InvariantSet<::ProtocolName, OneAnswer, Linearizability<::ProtocolName>>;
