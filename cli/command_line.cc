@@ -22,7 +22,7 @@
 namespace stampede {
 namespace {
 
-// The exit code where there is nothing more to do. `who_says`: where help is to be found.
+// Parses the arguments. Returns an exit code if the program is done. `who_says` points to --help.
 std::optional<int> Parse(int argc, const char* const* argv, Arguments& arguments,
                          const std::string& level, const Program& program,
                          const std::string& who_says) {
@@ -46,7 +46,7 @@ int Do(const CommandWork& work) {
 
 int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocols,
              const Explorers& explorers) {
-  // "help", and "help COMMAND", as people know them from elsewhere.
+  // Accept "help" and "help COMMAND", as other tools do.
   if (argc >= 2 && std::string_view(argv[1]) == "help") {
     std::vector<const char*> asked = {argv[0]};
     if (argc >= 3) asked.push_back(argv[2]);
@@ -92,8 +92,8 @@ int CheckOwn(int argc, const char* const* argv, const OwnType& type) {
   return refused.has_value() ? *refused : Do(check);
 }
 
-// What this machine or a file does not allow ends in a message. An exception of a protocol's code
-// goes on, and ends the process where a debugger sees it.
+// Turns memory, file system and JSON exceptions into an error message. Other exceptions, such as a
+// protocol's, propagate and end the process, so that a debugger shows where they were thrown.
 template <class Work>
 int Catching(Work work) {
   try {
@@ -113,8 +113,8 @@ int Catching(Work work) {
   }
 }
 
-// What reaches a terminal: text that files, names and arguments brought in cannot command it. As
-// long as this lives, all that goes to standard output is made printable.
+// While this object lives, all output to std::cout passes through Printable(). So control
+// characters in files, names and arguments cannot control the terminal.
 class PrintableOutput final : public std::streambuf {
  public:
   PrintableOutput() : to_(std::cout.rdbuf()), styled_(IsTerminal(STDOUT_FILENO)) {
@@ -147,7 +147,7 @@ class PrintableOutput final : public std::streambuf {
   const bool styled_;
 };
 
-// What was not printed was not said.
+// Runs `work` with escaped output. A failed write to standard output is an error.
 template <class Work>
 int Printing(Work work) {
   int exit_code = kNothingFound;

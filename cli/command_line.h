@@ -1,4 +1,4 @@
-// The `stampede` command as a function, for the protocols that a program knows.
+// The `stampede` command as a function, for the protocols that a program registers.
 #ifndef STAMPEDE_CLI_COMMAND_LINE_H_
 #define STAMPEDE_CLI_COMMAND_LINE_H_
 
@@ -9,22 +9,21 @@
 namespace stampede {
 
 // Runs the command that the arguments name and returns its exit code: 0 nothing found, 1 a
-// violation, 2 bad usage or input, 3 nondeterminism or an internal defect, 4 undecided, 5 something
-// that was required never came up, 130 interrupted, or a shard that is not done. Where several
-// hold, the first of 3, 1, 130, 4, 5, 2, 0 that does. The first protocol is the one that a user
-// need not name. The lines that it tells the user to type begin with argv[0], so that they can be
-// pasted.
+// violation, 2 bad usage or input, 3 nondeterminism or an internal defect, 4 undecided, 5 a
+// required mark or fault never occurred, 130 interrupted, or an unfinished shard. If several codes
+// apply, the priority is 3, 1, 130, 4, 5, 2, 0. The first protocol is the default. Suggested
+// command lines begin with argv[0], so that the user can paste them.
 //
-// Where argc and argv are those of the program, `hunt` starts it once more to repeat runs in a
+// If argc and argv are the program's own, `hunt` starts the program again to repeat runs in a
 // second process.
 //
-// `explore` knows the protocols that `explorers` are for.
+// `explore` supports only the protocols that have an entry in `explorers`.
 //
 // REQUIRES: `protocols` is not empty.
 int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
                    const Explorers& explorers = {});
 
-// The command `check` alone, without its name, for histories of that type.
+// Runs only the `check` command, on histories of `type`. The arguments omit the word "check".
 int RunCheckCommandLine(int argc, const char* const* argv, const OwnType& type);
 
 }  // namespace stampede

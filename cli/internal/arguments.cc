@@ -10,7 +10,7 @@
 namespace stampede {
 namespace {
 
-constexpr std::size_t kScreen = 100;  // letters in a line of help
+constexpr std::size_t kScreen = 100;  // characters in a line of help
 constexpr std::size_t kIndent = 30;   // where the text beside an option's name starts
 
 // Breaks `text` into lines that fit beside the names of options.
@@ -33,7 +33,7 @@ std::string Wrapped(std::string_view text) {
   return wrapped;
 }
 
-// The library alone would take -3 for 2^64 - 3.
+// Rejects anything but digits. CLI11 alone would read -3 as 2^64 - 3.
 const CLI::Validator& WholeNumber() {
   static const CLI::Validator validator(
       [](std::string& text) -> std::string {
@@ -49,7 +49,7 @@ const CLI::Validator& WholeNumber() {
   return validator;
 }
 
-// Text that was broken into lines, as one.
+// Joins wrapped lines into one.
 std::string Unwrapped(std::string text) {
   std::replace(text.begin(), text.end(), '\n', ' ');
   return text;
@@ -107,7 +107,7 @@ SubcommandOption Subcommand::Add(const std::string& names, std::string& value,
 SubcommandOption Subcommand::Add(const std::string& names, std::vector<std::string>& values,
                                  std::string_view help) {
   CLI::Option* option = app_->add_option(names, values, Wrapped(help));
-  // Else an option would take a positional argument behind its value, too.
+  // Otherwise the option would also consume a positional argument that follows its value.
   if (names[0] == '-') option->allow_extra_args(false);
   return {option, values_};
 }

@@ -1,5 +1,4 @@
-// The arguments of the command line, without the library that parses them: its header alone takes
-// seconds to compile.
+// Command-line parsing. Hides the CLI11 library, whose header alone takes seconds to compile.
 #ifndef STAMPEDE_CLI_INTERNAL_ARGUMENTS_H_
 #define STAMPEDE_CLI_INTERNAL_ARGUMENTS_H_
 
@@ -22,7 +21,7 @@ class Option;
 
 namespace stampede {
 
-// For each option the values that a shell offers.
+// The values that shell completion offers for each option.
 using OptionValues = std::map<const CLI::Option*, std::vector<std::string>>;
 
 class SubcommandOption {
@@ -31,7 +30,7 @@ class SubcommandOption {
   SubcommandOption& Required();
   SubcommandOption& OneOf(const std::vector<std::string>& values);
   SubcommandOption& Between(std::uint64_t low, std::uint64_t high);
-  // Values that a shell offers; others are taken, too.
+  // Sets the values that shell completion offers. Other values are accepted too.
   SubcommandOption& Offers(std::vector<std::string> values);
 
  private:
@@ -39,24 +38,24 @@ class SubcommandOption {
   OptionValues* values_;
 };
 
-// A command such as `hunt`, or the program itself. Values are written into the variables that
-// options were added with, which must outlive the parsing. What they hold before is the default and
-// is shown in the help, unless it is empty.
+// A command such as `hunt`, or the program itself. Parsing writes each option's value into the
+// variable passed to Add(), which must outlive the parsing. The variable's initial value is the
+// default; the help shows it unless it is empty.
 class Subcommand {
  public:
   Subcommand(CLI::App* app, OptionValues* values) : app_(app), values_(values) {}
 
-  // `names` are such as "--runs" or "-o,--out"; without dashes, the argument is known by its place.
+  // `names` is, for example, "--runs" or "-o,--out". A name without dashes is positional.
   SubcommandOption Add(const std::string& names, std::string& value, std::string_view help);
-  // Many values: an option is given once for each.
+  // An option with many values, which the user repeats for each value.
   SubcommandOption Add(const std::string& names, std::vector<std::string>& values,
                        std::string_view help);
-  // Whole numbers: others are refused.
+  // An option that accepts only whole numbers.
   SubcommandOption Add(const std::string& names, std::uint64_t& value, std::string_view help);
   SubcommandOption Add(const std::string& names, std::optional<std::uint64_t>& value,
                        std::string_view help);
   void AddFlag(const std::string& names, bool& value, std::string_view help);
-  // One that the help does not show.
+  // Adds a flag that the help does not show.
   void AddHiddenFlag(const std::string& names, bool& value);
 
   // Whether the command line names this command.
@@ -67,11 +66,11 @@ class Subcommand {
   OptionValues* values_;
 };
 
-// Collects what is wrong with the values of options. The first error is the one that counts.
+// Collects errors in option values and keeps the first.
 class OptionErrors {
  public:
-  // The value that was parsed. An error is noted, behind the name of the option unless that is
-  // empty; the value is then T's first.
+  // Returns the parsed value. On an error, notes it, prefixed with `option` unless that is empty,
+  // and returns T().
   template <class T>
   T Take(absl::StatusOr<T> parsed, std::string_view option = "") {
     Note(parsed.status(), option);
@@ -88,15 +87,15 @@ class OptionErrors {
   absl::Status first_;
 };
 
-// The program and its commands as data: what help, a man page and a shell's completion say.
+// The program and its commands as data, for the man page and shell completion.
 struct OptionDescription {
-  std::vector<std::string> names;  // with dashes; without, it is known by its place
+  std::vector<std::string> names;  // with dashes; a name without dashes is positional
   std::string help;
   bool takes_value = true;
   bool required = false;
   bool many = false;  // may be given more than once
   std::string usual;
-  std::vector<std::string> values;  // that a shell offers
+  std::vector<std::string> values;  // offered by shell completion
 
   bool positional() const { return names.front()[0] != '-'; }
 };
@@ -118,16 +117,16 @@ class Arguments {
 
   Subcommand shared();  // for options that every command takes
   Subcommand AddCommand(const std::string& name, std::string_view help);
-  void HasNoCommands();                         // its options are the program's own
+  void HasNoCommands();                         // for a program that has only options
   void AddVersion(const std::string& version);  // what --version prints
 
   ProgramDescription Describe() const;
 
-  // The old name of an option. Its use is an error that names the new one.
+  // Makes the use of `old_name` an error that names the new option.
   void RenameOption(std::string old_name, std::string new_name);
 
-  // False where help or the version was asked for: it has been printed. An error where the
-  // arguments do not fit.
+  // Returns false if the user asked for the help or the version, which it then prints. Returns an
+  // error if the arguments are invalid.
   absl::StatusOr<bool> Parse(int argc, const char* const* argv);
 
  private:

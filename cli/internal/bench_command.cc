@@ -1,4 +1,4 @@
-// `stampede bench`: measures. `bench hunting`: how soon hunts find the planted defects.
+// `stampede bench`: benchmarks. `bench hunting` measures how soon hunts find the planted defects.
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -22,7 +22,7 @@
 namespace stampede {
 namespace {
 
-// --- What is printed -----------------------------------------------------------------------------
+// --- Output --------------------------------------------------------------------------------------
 
 using Row = std::vector<std::string>;
 
@@ -60,7 +60,7 @@ Row RowOf(const DefectSummary& defect) {
           ShowFoundBy(defect)};
 }
 
-// The number, and how much is known of it; where that is nothing, what `unknown` says.
+// `number`, with ">=" or "<=" if it is only a bound; `unknown` if not even a bound is known.
 std::string ShowKnown(Known known, const std::string& number, const std::string& unknown) {
   switch (known) {
     case Known::kExactly: return number;
@@ -82,7 +82,7 @@ std::vector<Row> RowsOf(const ScoreboardComparison& comparison) {
   return rows;
 }
 
-// A row for each thing that is said of the mean.
+// The rows about the geometric mean: its value, interval, range of ratios and number of defects.
 std::vector<Row> MeanRowsOf(const ScoreboardComparison& comparison) {
   Row means = {"geometric mean"};
   Row intervals = {"95% interval of it"};
@@ -109,8 +109,8 @@ std::vector<Row> MeanRowsOf(const ScoreboardComparison& comparison) {
 
 enum class LastColumn : std::uint8_t { kNumbers, kText };
 
-// Columns beside each other: text to the left, beginning with the first column, numbers to the
-// right.
+// Formats the rows as a table. Text columns (the first, and the last if `last` says so) are aligned
+// left, numbers right.
 std::string Aligned(const std::vector<Row>& rows, LastColumn last) {
   std::vector<std::size_t> widths;
   for (const Row& row : rows) {
@@ -152,7 +152,7 @@ std::string CsvTitles(bool compared) {
   return text + "\n";
 }
 
-// Each behind a comma.
+// The three quartiles as CSV cells, each preceded by a comma.
 std::string CsvCells(const std::optional<Quartiles>& quartiles, Measure measure) {
   if (!quartiles.has_value()) return ",,,";
   std::string cells;
@@ -202,7 +202,7 @@ constexpr std::string_view kMeaning =
 constexpr std::string_view kBeyond =
     ">= stands where so many hunts did not find it within the cap.";
 
-// What the ratios mean, a sentence each.
+// The notes that explain the ratios.
 std::vector<std::string> RemarksOn(const ScoreboardComparison& comparison) {
   std::vector<std::string> remarks = {
       "Ratios of medians, now by before: below 1, the defect is found sooner.",
@@ -238,7 +238,7 @@ std::vector<std::string> RemarksOn(const ScoreboardComparison& comparison) {
   return remarks;
 }
 
-// A table of the defects, and what it was measured on.
+// A table of the defects, with the machine and build that measured them.
 std::string ShowScoreboard(const Scoreboard& scoreboard, const Style& style) {
   std::vector<Row> rows = {Titles()};
   std::vector<std::string> never;
@@ -265,7 +265,7 @@ std::string ShowScoreboard(const Scoreboard& scoreboard, const Style& style) {
   return text;
 }
 
-// A table of the ratios, and what they mean. `before` is the name of the file.
+// A table of the ratios, with notes. `before` is the file name of the earlier scoreboard.
 std::string ShowComparison(const ScoreboardComparison& comparison, const std::string& before,
                            const Style& style) {
   std::vector<Row> rows = {{"defect", "runs", "events", "CPU"}};
@@ -278,7 +278,7 @@ std::string ShowComparison(const ScoreboardComparison& comparison, const std::st
   return text;
 }
 
-// The same two; `comparison` may be null.
+// The scoreboard and the comparison in Markdown. `comparison` may be null.
 std::string ScoreboardToMarkdown(const Scoreboard& scoreboard,
                                  const ScoreboardComparison* comparison,
                                  const std::string& before) {
@@ -300,8 +300,8 @@ std::string ScoreboardToMarkdown(const Scoreboard& scoreboard,
   return text;
 }
 
-// One line for each defect, behind a line with the names of the columns. What lies beyond the cap
-// is an empty cell. `comparison` may be null.
+// A header line, then one line for each defect. A value beyond the cap is an empty cell.
+// `comparison` may be null.
 std::string ScoreboardToCsv(const Scoreboard& scoreboard, const ScoreboardComparison* comparison) {
   std::string text = CsvTitles(comparison != nullptr);
   for (const DefectHunts& defect : scoreboard.defects) {
@@ -317,7 +317,7 @@ std::string ScoreboardToCsv(const Scoreboard& scoreboard, const ScoreboardCompar
   return text;
 }
 
-// One line: how many hunts are done, and what is hunted.
+// One line: how many hunts are done, and which defects are being hunted.
 std::string ShowScoreboardProgress(const ScoreboardProgress& progress, const ScoreboardPlan& plan,
                                    std::chrono::duration<double> elapsed) {
   std::vector<std::string> names;
@@ -328,7 +328,7 @@ std::string ShowScoreboardProgress(const ScoreboardProgress& progress, const Sco
          (names.empty() ? "" : "; now " + absl::StrJoin(names, ", "));
 }
 
-// --- What is asked for ---------------------------------------------------------------------------
+// --- Options -------------------------------------------------------------------------------------
 
 constexpr std::string_view kHunting = "hunting";  // the only bench so far
 
@@ -346,8 +346,8 @@ struct BenchOptions {
   std::string against;
 };
 
-// Whether the file can be written later: nobody wants to learn that after hours. A pipe or a device
-// is not touched.
+// Checks early that the file can be written, so that the command does not fail after hours of work.
+// Does not open a pipe or a device.
 absl::Status CheckWritable(const std::string& path) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) {
@@ -367,7 +367,7 @@ absl::StatusOr<std::optional<Scoreboard>> ReadEarlier(const std::string& path) {
   return *std::move(board);
 }
 
-// What a file of this name holds: as its ending says, otherwise `format`.
+// The format that the file's extension implies; otherwise `format`, or "json" if that is empty.
 std::string_view FormatOf(std::string_view path, std::string_view format) {
   if (path.ends_with(".json")) return "json";
   if (path.ends_with(".csv")) return "csv";
@@ -378,12 +378,12 @@ std::string_view FormatOf(std::string_view path, std::string_view format) {
 
 // --- The hunts -----------------------------------------------------------------------------------
 
-// What is to be measured. The plan refers to the runs.
+// The plan and the result of a benchmark. `plan` points into `runs`.
 struct Measurement {
   ScoreboardPlan plan;
   std::vector<std::unique_ptr<SeededRuns>> runs;
-  Scoreboard board;                   // without hunts
-  std::vector<std::string> harmless;  // defects that are left out, since nothing can find them
+  Scoreboard board;                   // has no hunts until MakeHunts()
+  std::vector<std::string> harmless;  // skipped defects, which violate no invariant
 };
 
 // The defects that --defects names; otherwise all but the harmless ones, which go to `harmless`.
@@ -394,7 +394,7 @@ absl::StatusOr<std::vector<std::string>> DefectsOf(const AnyProtocol& protocol,
   std::vector<std::string> chosen;
   for (const DefectInfo& defect : protocol.defects()) {
     known.emplace_back(defect.name);
-    // One of which only the name is known may be anything.
+    // A defect without a description is not assumed to be harmless.
     const bool is_harmless = !defect.what.empty() && defect.invariant.empty();
     (is_harmless ? harmless : chosen).emplace_back(defect.name);
   }
@@ -455,7 +455,7 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
   return measurement;
 }
 
-// Makes the hunts; an exit code. An error where the system makes no processes.
+// Runs the hunts and returns an exit code, or an error if child processes cannot be started.
 absl::StatusOr<int> MakeHunts(Measurement& measurement) {
   ProgressLine line;
   std::function<void(const ScoreboardProgress&)> progress;
@@ -497,7 +497,7 @@ std::string BoardInFormat(std::string_view format, const Scoreboard& board,
          (comparison == nullptr ? "" : "\n" + ShowComparison(*comparison, against, Style()));
 }
 
-// To standard output and to -o. An error where the file cannot be written.
+// Prints the scoreboard and writes it to the -o file. Fails if the file cannot be written.
 absl::Status PrintBoard(const Measurement& measurement, const ScoreboardComparison* comparison,
                         const BenchOptions& options) {
   const Scoreboard& board = measurement.board;
@@ -526,7 +526,7 @@ int BenchHunting(BenchOptions& options) {
   const auto earlier = ReadEarlier(options.against);
   if (!earlier.ok()) return RefuseInput(earlier.status(), "--against " + options.against);
   if (earlier->has_value()) {
-    // Whether it fits is known before there are hunts.
+    // Check that the scoreboards are comparable before spending time on hunts.
     const auto comparison = Compare(**earlier, board);
     if (!comparison.ok()) return RefuseInput(comparison.status(), "--against " + options.against);
   }

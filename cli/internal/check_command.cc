@@ -1,5 +1,4 @@
-// `stampede check`: whether recorded client histories are linearizable, or consistent in a weaker
-// way.
+// `stampede check`: checks recorded histories for linearizability or a weaker consistency level.
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -28,7 +27,7 @@ using linearizability::HitLimit;
 using linearizability::ModelKind;
 using linearizability::Verdict;
 
-// --- What is asked for ---------------------------------------------------------------------------
+// --- Options -------------------------------------------------------------------------------------
 
 struct CheckOptions {
   bool json() const { return output == "json"; }
@@ -48,7 +47,7 @@ struct CheckOptions {
   std::string page;
   std::uint64_t jobs = 1;
   bool require_observations = false;
-  // What they say; some options write into it.
+  // Parsed from the options above. Some options write here directly.
   ReadOptions read;
   CheckSettings check;
   std::optional<std::chrono::milliseconds> most_time;  // for one file
@@ -113,30 +112,30 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
 
 // --- Which files of a folder are histories -------------------------------------------------------
 
-// One history: a file, or the files of one report of etcd's robustness tests, a file a client.
+// One history: a single file, or a report of etcd's robustness tests with one file per client.
 struct HistoryInput {
   std::string name;
   std::vector<std::string> files;
-  bool from_folder = false;  // it was found, not named
+  bool from_folder = false;  // found in a folder, not named by the user
 };
 
 struct HistoryInputs {
   std::vector<HistoryInput> inputs;
-  std::vector<std::string> unread;       // what could not be looked at, and why
-  std::vector<std::string> passed_over;  // files in folders that are no histories
+  std::vector<std::string> unread;       // an error message for each unreadable path
+  std::vector<std::string> passed_over;  // skipped files in folders: not histories
 };
 
 std::string NameOf(const fs::path& file) {
   return std::string(WithoutCompression(file.filename().string()));
 }
 
-// Whether it is the file of one client in a report of etcd: .../client-3/operations.json.
+// Whether `file` is a client's file in an etcd report: .../client-3/operations.json.
 bool IsOfEtcdReport(const fs::path& file) {
   return NameOf(file) == "operations.json" &&
          file.parent_path().filename().string().starts_with("client-");
 }
 
-// Whether the file says again what another file of its folder says, or nothing of operations.
+// Whether the file holds no operations, or duplicates the history in another file of its folder.
 bool IsBeside(const fs::path& file, const std::set<std::string>& all) {
   const std::string name = NameOf(file);
   const auto has = [&](const char* other) {
@@ -153,7 +152,7 @@ bool IsBeside(const fs::path& file, const std::set<std::string>& all) {
 
 void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
   const std::set<std::string> all(files.begin(), files.end());
-  std::map<std::string, std::size_t> reports;  // by folder
+  std::map<std::string, std::size_t> reports;  // maps a report's folder to its index in `inputs`
   for (const std::string& file : files) {
     const fs::path path(file);
     if (IsOfEtcdReport(path)) {
@@ -183,9 +182,10 @@ void AddOtherFiles(const std::string& folder, const std::vector<std::string>& fi
   }
 }
 
-// The histories that `paths` name. A folder stands for all files below it that end as histories do,
-// compressed or not. Of the files in which Jepsen writes one history three times, the first counts
-// of history.edn, history.txt and jepsen.log. An error where nothing is left.
+// Finds the histories that `paths` name. A folder stands for all files below it with the extension
+// of a history, compressed or not. Jepsen writes one history three times, so only the first that
+// exists of history.edn, history.txt and jepsen.log is used. Returns an error if there is no
+// history and a path could not be read.
 absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& paths) {
   HistoryInputs found;
   for (const std::string& path : paths) {
@@ -208,7 +208,7 @@ absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& path
   return absl::NotFoundError(found.unread.front());
 }
 
-// The text of all files, one behind the other.
+// The concatenated text of all files.
 absl::StatusOr<std::string> ReadAll(const std::vector<std::string>& files) {
   std::string all;
   for (const std::string& file : files) {
@@ -224,12 +224,12 @@ absl::StatusOr<std::string> ReadAll(const std::vector<std::string>& files) {
   return all;
 }
 
-// --- What is printed -----------------------------------------------------------------------------
+// --- Output --------------------------------------------------------------------------------------
 
-constexpr std::size_t kMostStates = 8;    // of a key, in text
-constexpr std::size_t kMostAnswers = 12;  // that contradict each other, in text
-constexpr std::size_t kMostKeys = 20;     // in text
-constexpr std::size_t kMostValue = 200;   // letters of a value, in text
+constexpr std::size_t kMostStates = 8;    // states shown for a key in text output
+constexpr std::size_t kMostAnswers = 12;  // conflicting answers shown in text output
+constexpr std::size_t kMostKeys = 20;     // keys shown in text output
+constexpr std::size_t kMostValue = 200;   // characters of a value shown in text output
 
 std::string Shortened(std::string_view text, std::size_t most) {
   std::string shown;
@@ -328,7 +328,7 @@ std::string ShowReached(const CheckReport& report, const CheckSettings& settings
   return shown;
 }
 
-// Of a level below linearizability.
+// Explains the verdict for a consistency level weaker than linearizability.
 std::string ShowLevel(const CheckReport& report, bool brief) {
   if (!report.explanation.has_value()) return "";
   const std::vector<std::string>& why = report.explanation->why;
@@ -345,8 +345,8 @@ std::string_view ColorOf(Verdict verdict, const Style& style) {
   return verdict == Verdict::kViolation ? style.red : style.yellow;
 }
 
-// A block of several lines. Where `brief` is set, the states of the keys and the picture are left
-// out, so that a linearizable history takes one line. `settings`: what the check was made with.
+// The report as several lines. `brief` omits the states of the keys and the picture, so that a
+// linearizable history takes one line. `settings` are the settings that the check used.
 std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, const Style& style,
                       bool brief) {
   const linearizability::Finding& finding = report.finding;
@@ -396,7 +396,7 @@ int ExitCodeOfVerdict(Verdict verdict) {
   return kUndecided;
 }
 
-// Whether files with such a name in a folder need not be histories.
+// Whether files with this extension are often something other than histories.
 bool MayBeOther(std::string_view name) {
   name = WithoutCompression(name);
   return name.ends_with(".json") || name.ends_with(".edn") || name.ends_with(".csv");
@@ -423,7 +423,7 @@ int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
   return status.ok() ? kNothingFound : RefuseInput(status, name);
 }
 
-// What turns out to be no history is added to `passed_over`.
+// Checks one input and returns an exit code. Adds the input to `passed_over` if it is no history.
 int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brief,
                std::vector<std::string>& passed_over) {
   const auto unreadable = [&](const absl::Status& status) {
@@ -435,7 +435,7 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
   };
   const auto text = ReadAll(input.files);
   if (!text.ok()) return unreadable(text.status());
-  // Folders hold other tables and other JSON, too.
+  // Folders also hold CSV, JSON and EDN files that are not histories.
   if (input.from_folder && !options.read.format.has_value() && MayBeOther(input.name) &&
       !LooksLikeHistory(*text)) {
     passed_over.push_back(input.name);

@@ -18,7 +18,7 @@
 namespace stampede {
 namespace {
 
-// The options that name these choices: "" or " --...". They name no profile, whose file may change.
+// The options that reproduce `profile`: "" or " --...". Avoids --profile, whose file may change.
 std::string OptionsOf(const Profile& profile) {
   std::string options;
   const FaultChoice& choice = profile.faults;
@@ -41,7 +41,7 @@ std::string OptionsOf(const Profile& profile) {
   return options;
 }
 
-// The same for all choices but the protocol.
+// The options that reproduce all choices except the protocol.
 std::string OptionsOf(const RunChoices& choices) {
   const RunChoices usual;
   std::string options;
@@ -78,7 +78,7 @@ std::string OptionsOf(const RunChoices& choices) {
   return options + OptionsOf(choices.profile);
 }
 
-// "3/10", counted from 0.
+// Parses "3/10". Shards are counted from 0.
 absl::StatusOr<Shard> ParseShard(std::string_view text) {
   const std::size_t slash = text.find('/');
   Shard shard;
@@ -94,7 +94,7 @@ absl::StatusOr<Shard> ParseShard(std::string_view text) {
       std::to_string(shard.count == 0 ? 0 : shard.count - 1) + ": they are counted from 0");
 }
 
-// The numbers of an index and a count as schedulers set them, the first index in `first`.
+// Parses a shard's index and count as a scheduler sets them. `first` is the lowest index.
 absl::StatusOr<Shard> ShardOf(const std::string& source, const char* index, const char* count,
                               const char* first) {
   Shard shard;
@@ -166,10 +166,10 @@ void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
 }
 
 void ChoiceOptions::ParseFaults(FaultChoice& choice, OptionErrors& errors) const {
-  // An option that is given several times means all that was given.
+  // The values of a repeated option are combined.
   if (!faults_.empty()) {
     const auto kinds = errors.Take(ParseFaultKinds(absl::StrJoin(faults_, ",")), "--faults");
-    choice.rates.clear();  // those of a profile
+    choice.rates.clear();  // discard the profile's rates
     choice.DrawOnly(kinds);
   }
   std::vector<FaultKind> off;
@@ -296,7 +296,7 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
   if (!rate_.empty()) choices.workload.per_second = errors.Take(ParsePerSecond(rate_), "--rate");
   const std::uint64_t outstanding = outstanding_.value_or(0);
   choices.workload.outstanding = static_cast<std::uint16_t>(outstanding);
-  // Less is for the protocol to judge.
+  // Only overflow is rejected here. The protocol's own limit is checked later.
   errors.RefuseIf(choices.workload.outstanding != outstanding,
                   "--outstanding: no client has " + std::to_string(outstanding) +
                       " operations under way at a time");

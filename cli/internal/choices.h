@@ -1,4 +1,4 @@
-// The options that say which runs are meant.
+// The options that select runs: protocol, sizes, faults, workload and shard.
 #ifndef STAMPEDE_CLI_INTERNAL_CHOICES_H_
 #define STAMPEDE_CLI_INTERNAL_CHOICES_H_
 
@@ -17,60 +17,60 @@
 
 namespace stampede {
 
-// A protocol, and what was chosen about its runs.
+// A protocol with the user's choices for its runs.
 struct ChosenRuns {
   const AnyProtocol* protocol = nullptr;
   RunChoices choices;
   std::unique_ptr<SeededRuns> runs;
-  std::string command_options;  // that name these choices on a command line; "" or " --..."
-  std::string run_options;      // the same but for protocol and defect
-  std::string choice_options;   // the same but for the protocol, without the space before them
+  std::string command_options;  // these choices as command-line options; "" or " --..."
+  std::string run_options;      // the same without protocol and defect
+  std::string choice_options;   // the same without the protocol and the leading space
 
-  // The arguments that make the run of this run seed again: "replay 7 --defect ...".
+  // The arguments that replay the run of this run seed: "replay 7 --defect ...".
   std::string ReplayArguments(std::uint64_t run_seed) const;
 };
 
-// Writes what RunOutputs::history got in a run; an error where it got nothing.
+// Writes a run's RunOutputs::history to `path`. Returns an error if the history is empty.
 absl::Status WriteHistory(const std::string& history, const AnyProtocol& protocol,
                           const std::string& path);
 
-// "a,b" and "c" as three words.
+// Splits at commas: {"a,b", "c"} gives three words.
 std::vector<std::string> Words(const std::vector<std::string>& lists);
 
-// Of all protocols, each once, sorted.
+// The defect names of all protocols, sorted and without duplicates.
 std::vector<std::string> DefectNames(const ProtocolRegistry& protocols);
 
-// The choices as they stand on the command line.
+// The command-line options from which RunChoices are parsed.
 class ChoiceOptions {
  public:
   explicit ChoiceOptions(const ProtocolRegistry& protocols);
 
-  // `protocol_option` is the name by which the protocol is chosen.
+  // `protocol_option` is the name of the option that selects the protocol.
   void AddTo(Subcommand& command, const Program& program, const std::string& protocol_option,
              std::string_view protocol_help);
-  // All of them but --defect.
+  // Like AddTo(), but without --defect.
   void AddWithoutDefect(Subcommand& command, const Program& program,
                         const std::string& protocol_option, std::string_view protocol_help);
 
   absl::StatusOr<const AnyProtocol*> FindProtocol() const { return protocols_.Find(protocol_); }
 
-  // Errors name the option that does not fit.
+  // An error names the invalid option.
   absl::StatusOr<ChosenRuns> Open() const { return OpenWithDefect(defect_); }
   absl::StatusOr<ChosenRuns> OpenWithDefect(const std::string& defect) const;
-  // As Open() where one of `runs` is a run seed; the others are files, which say these things
-  // themselves. An error where a seed is too large.
+  // Like Open() if at least one of `runs` is a run seed. Otherwise returns nullopt, because files
+  // contain their own choices. Returns an error if a seed is too large.
   absl::StatusOr<std::optional<ChosenRuns>> OpenForSeeds(
       const std::vector<std::string>& runs) const;
 
  private:
   void AddProfile(Subcommand& command, const Program& program);
   absl::StatusOr<RunChoices> Parse() const;
-  // What goes wrong in the runs, and how strongly: the profile with the other options over it.
+  // The faults and their rates: the --profile, overridden by the other options.
   Profile ParseProfile(OptionErrors& errors) const;
   void ParseFaults(FaultChoice& choice, OptionErrors& errors) const;
 
   const ProtocolRegistry& protocols_;
-  RunChoices choices_;  // some options write into it, the others are parsed
+  RunChoices choices_;  // some options write here directly; Parse() fills in the rest
   std::string protocol_;
   std::string replicas_ = "3,5,7";
   std::string clients_ = "1..4";
@@ -94,18 +94,18 @@ class ChoiceOptions {
   std::string strategy_ = std::string(kPortfolio);
 };
 
-// The shard that a scheduler has given this process, by the variables that it sets: our own
-// STAMPEDE_SHARD with STAMPEDE_SHARDS, those of an array of Slurm, of an indexed job of Kubernetes
-// (with STAMPEDE_SHARDS), or of a parallel job of GitLab, whose index begins at 1. `variable`
-// returns null where there is none of that name. An error that says what is missing.
+// Reads this process's shard from a scheduler's environment variables: our own STAMPEDE_SHARD with
+// STAMPEDE_SHARDS, or the variables of a Slurm array, an indexed Kubernetes job (with
+// STAMPEDE_SHARDS) or a parallel GitLab job, whose index begins at 1. `variable` returns null for
+// an unset variable. An error says what is missing.
 absl::StatusOr<Shard> ShardFromEnvironment(
     const std::function<const char*(const char* name)>& variable);
 
-// Which runs of the whole hunt this process makes.
+// The options that select which part of a hunt this process runs.
 class ShardOptions {
  public:
   void AddTo(Subcommand& command);
-  // Nothing where the whole hunt is to be made.
+  // Returns nullopt if this process runs the whole hunt.
   absl::StatusOr<std::optional<Shard>> Parse() const;
 
  private:

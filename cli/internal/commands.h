@@ -21,32 +21,32 @@ namespace stampede {
 
 struct OwnType;  // histories/own_model.h
 
-// What a command knows besides its options.
+// The inputs of a command other than its options.
 struct CommandContext {
   Program program;
   const ProtocolRegistry& protocols;
-  std::vector<std::string> typed = {};  // the command line, from the program's name on
-  // The type whose histories `check` reads, in a program that does nothing else; null elsewhere.
+  std::vector<std::string> typed = {};  // the command line, including the program's name
+  // The type whose histories `check` reads, in a program that only checks histories; else null.
   const OwnType* own_type = nullptr;
-  // What `explore` searches with.
+  // The explorers that `explore` can use.
   const Explorers* explorers = nullptr;
 };
 
 // What a command does once its options are parsed.
 struct CommandWork {
-  // Does it and returns the exit code.
+  // Runs the command and returns the exit code.
   std::function<int()> run;
-  // Is called first. Says what is wrong with the options, as far as that can be said without a run
-  // and without the text of the files that they name.
+  // Called before `run`. Validates the options as far as possible without making a run or reading
+  // the files that they name.
   std::function<absl::Status()> check = [] { return absl::OkStatus(); };
-  // After `check`: the runs that the options choose. Null where the command has no such options.
+  // The runs that the options select, valid after `check`. Null if the command has no such options.
   const std::optional<ChosenRuns>* chosen = nullptr;
 };
 
-// Adds the options of a command. `context` outlives the work.
+// Adds a command's options and returns its work. `context` must outlive the work.
 using CommandFunction = CommandWork(Subcommand& command, const CommandContext& context);
 
-// The commands, in the order of the help. A new one is a line here, and a file that defines its
+// The commands, in the order of the help. To add one, add a line here and a file that defines its
 // function.
 #define STAMPEDE_COMMANDS(COMMAND)                                                              \
   COMMAND("hunt", HuntCommand, "Make random runs until one violates an invariant")              \
@@ -78,11 +78,12 @@ void AddLogOption(Arguments& arguments, std::string& level);
 
 // The program with all its commands.
 struct Commands {
-  // Where `first`, the first word of the command line, names a command, the others have no options:
-  // making them takes longer than many a command. `context` has protocols, and outlives this.
+  // If `first`, the first argument, names a command, only that command gets its options: building
+  // all options takes longer than many commands run. `context` must have protocols and must outlive
+  // this object.
   explicit Commands(const CommandContext& context, std::string_view first = "");
 
-  // What the command line asks for. REQUIRES: arguments.Parse() returned true.
+  // The work of the command that the user named. REQUIRES: arguments.Parse() returned true.
   const CommandWork& chosen() const;
 
   std::string level = "info";  // of messages
@@ -90,7 +91,7 @@ struct Commands {
   std::vector<std::pair<Subcommand, CommandWork>> all;
 };
 
-// What help says, for files that are kept: it does not depend on how the program was called.
+// Describes the commands and options for saved files, so without the path of the program.
 ProgramDescription DescribeProgram(const CommandContext& context);
 
 std::string_view StampedeVersion();

@@ -1,4 +1,4 @@
-// `stampede completion`: a script by which a shell completes commands, options and their values.
+// `stampede completion`: prints a shell script that completes commands, options and their values.
 #include <cctype>
 #include <iostream>
 
@@ -36,7 +36,7 @@ CommandDescription Whole(const CommandDescription& command, const ProgramDescrip
   return whole;
 }
 
-// Options, and the values of what is known by its place. Where none fits, bash completes files.
+// The option names and the values of positional arguments. If none matches, bash completes files.
 std::string BashWords(const CommandDescription& command) {
   std::string words;
   for (const OptionDescription& option : command.options) {
@@ -83,7 +83,7 @@ void PrintBash(const ProgramDescription& program) {
             << "complete -o default -F " << function << " " << ShellWord(name) << "\n";
 }
 
-// Text inside an argument of _arguments, in which brackets and colons mean something.
+// Escapes text for zsh's _arguments, in which brackets and colons are special.
 std::string ForZsh(std::string_view text) {
   return Replaced(text, {{"[", "\\["}, {"]", "\\]"}, {":", "\\:"}, {"\\", "\\\\"}});
 }
@@ -106,7 +106,7 @@ void PrintZshArguments(const CommandDescription& command) {
   for (const OptionDescription& option : command.options) {
     std::string argument = ZshArgument(option);
     if (!option.positional() && option.names.size() > 1) {
-      // Spelled in two ways: braces outside of the quotes make an argument of each.
+      // The option has two names. Unquoted braces expand to one argument for each name.
       const std::size_t end = argument.find(')') + 1;
       std::cout << " \\\n        " << ShellWord(argument.substr(0, end)) << "{"
                 << absl::StrJoin(option.names, ",") << "}" << ShellWord(argument.substr(end));
@@ -146,7 +146,7 @@ void PrintZsh(const ProgramDescription& program) {
             << " \"$@\"; else compdef " << function << " " << ShellWord(name) << "; fi\n";
 }
 
-// A text in quotes: in fish, only a quote and a backslash mean something between them.
+// Quotes text for fish, where only quotes and backslashes are special inside single quotes.
 std::string ForFish(std::string_view text) {
   return "'" + Replaced(text, {{"'", "\\'"}, {"\\", "\\\\"}}) + "'";
 }
@@ -178,7 +178,7 @@ void PrintFish(const ProgramDescription& program) {
   for (const CommandDescription& command : program.commands) {
     const std::string here = start + " -n '__fish_seen_subcommand_from " + command.name + "'";
     for (const OptionDescription& option : command.options) {
-      if (option.positional() && option.values.empty()) continue;  // files, as everywhere
+      if (option.positional() && option.values.empty()) continue;  // fish offers files by default
       if (option.names.back() != "--help") PrintFishOption(here, option);
     }
   }

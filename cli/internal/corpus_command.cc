@@ -1,4 +1,4 @@
-// `stampede corpus`: what is kept of earlier findings.
+// `stampede corpus`: lists, prunes or minimizes the saved findings of earlier hunts.
 #include <iostream>
 
 #include "stampede/cli/internal/commands.h"
@@ -19,7 +19,7 @@ struct CorpusOptions {
   std::string format = "human";
 };
 
-// Says which entries still fail; to prune, removes the others.
+// Runs the entries and prints which still fail. `prune` also removes the entries that pass.
 int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
           const ProtocolRegistry& protocols) {
   const bool prune = options.action == "prune";

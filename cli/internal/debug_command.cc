@@ -1,4 +1,4 @@
-// `stampede debug`: steps through a run at a prompt, or as a script says.
+// `stampede debug`: steps through a run, with commands from a prompt or a script.
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
@@ -19,7 +19,7 @@ namespace {
 struct DebugOptions : RunsOptions {
   using RunsOptions::RunsOptions;
 
-  // Whether the commands come from standard input, and are not typed.
+  // Whether the commands come from a standard input that is not a terminal.
   bool from_pipe() const { return script.empty() && !IsTerminal(STDIN_FILENO); }
 
   std::string script;
@@ -41,19 +41,19 @@ std::vector<std::string> LinesOf(const std::string& text) {
   return lines;
 }
 
-// At once: the process may end in the next step.
+// Prints and flushes, because the next step may end the process.
 void PrintNow(const std::string& text) {
   std::cout << text;
   std::cout.flush();
   std::fflush(stdout);
 }
 
-using Script = std::optional<std::vector<std::string>>;  // nothing: commands are typed at a prompt
+using Script = std::optional<std::vector<std::string>>;  // nullopt: the user types at a prompt
 
-// Lines as they are typed, or those of the script.
+// The source of the debugger's commands: the prompt or the script.
 class CommandLines {
  public:
-  // `first` is the first of the script that is still to be taken.
+  // `first` is the index of the first script line that has not been executed.
   CommandLines(const Script& script, std::size_t first, const Debugger& debugger)
       : script_(script), next_(first) {
     if (script.has_value()) return;
@@ -61,7 +61,7 @@ class CommandLines {
         "(debug) ", [&debugger](std::string_view line) { return debugger.Completions(line); });
     for (const std::string& line : history_.Read()) editor_->Remember(line);
   }
-  // A line that was typed before in this use of the command.
+  // Adds a line typed earlier in this session to the editor, unless the history file supplies it.
   void Remember(const std::string& line) {
     if (editor_ != nullptr && !history_.exists()) editor_->Remember(line);
   }
@@ -83,10 +83,10 @@ class CommandLines {
   const CommandHistory history_{"debug_history"};
 };
 
-// What was done before a step ended the process that did it.
+// The commands that earlier child processes executed, and the steps that ended those processes.
 struct Earlier {
   struct Died {
-    std::size_t lines = 0;  // in the last of so many; 0: before the first
+    std::size_t lines = 0;  // lines begun when the child died; 0: it died before the first
     FatalStep step;
   };
   std::vector<std::string> lines;
@@ -107,8 +107,8 @@ absl::StatusOr<Recording> RecordInput(const NamedRun& run, const AnyProtocol& pr
   return RecordScenario(protocol, *scenario);
 }
 
-// Only the last line is answered: the others were, and the steps at which processes ended are not
-// taken any more.
+// Executes the earlier lines again, without the steps that ended a process. Prints only the answer
+// to the last line, because the user has seen the others.
 int Repeat(Debugger& debugger, const Earlier& earlier) {
   for (std::size_t i = 0; i < earlier.lines.size(); ++i) {
     for (const Earlier::Died& died : earlier.deaths) {
@@ -125,8 +125,8 @@ int Repeat(Debugger& debugger, const Earlier& earlier) {
 
 volatile std::sig_atomic_t long_way_interrupted = 0;
 
-// Does again what was done earlier, then what comes. `note` hears of each line before it is carried
-// out. Returns an exit code.
+// Repeats the earlier commands, then executes new ones. Calls `note` with each new line before
+// executing it. Returns an exit code.
 int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Earlier& earlier,
                   const std::function<void(const std::string& line)>& note) {
   const NamedRun& run = input.run;
@@ -153,7 +153,7 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
     const auto line = lines.Next();
     if (!line.has_value()) break;
     note(*line);
-    // Ctrl-C ends a long way, and does nothing at the prompt.
+    // Ctrl-C interrupts a long command and is ignored at the prompt.
     long_way_interrupted = 0;
     if (typed) std::signal(SIGINT, [](int) { long_way_interrupted = 1; });
     const auto answer = debugger.Execute(*line);
@@ -162,17 +162,18 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
       PrintNow(*answer);
     } else if (typed) {
       LogError(std::string(answer.status().message()));
-    } else {  // what comes after it would be about another place
+    } else {  // stop the script: its later commands would apply to the wrong step
       exit_code = RefuseInput(answer.status(), *line);
     }
   }
   return exit_code;
 }
 
-// The same in a child, and in another one, without the step at which the first ended.
+// Runs ServeDebugger() in a child process. If a step ends the child, a new child repeats the
+// commands without that step.
 int ServeInChildren(const DebugInput& input, const DebugOptions& options) {
   constexpr std::size_t kMostDeaths = 20;
-  // What a child writes to its parent: lines before they are carried out, and its exit code.
+  // The child sends its parent each line before executing it, and finally its exit code.
   constexpr char kLine = 'l';
   constexpr char kEnd = 'e';
   const ChildLimits& limits = options.children.limits();
@@ -226,7 +227,7 @@ int Debug(const DebugOptions& options) {
 
 CommandWork DebugCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<DebugOptions>(context);
-  options->runs.emplace_back();  // it takes one
+  options->runs.emplace_back();  // `debug` takes exactly one run
   command
       .Add("run", options->runs.front(),
            "A run seed, or a file: a scenario, or a trace *.trace.jsonl, compressed or not")

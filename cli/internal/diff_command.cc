@@ -1,4 +1,4 @@
-// `stampede diff`: where two traces first differ, and how.
+// `stampede diff`: shows where and how two traces first differ.
 #include <iostream>
 
 #include "stampede/cli/internal/inputs.h"

@@ -1,4 +1,4 @@
-// `stampede explore`: every schedule of a small world.
+// `stampede explore`: searches every schedule of a small world.
 #include <algorithm>
 #include <deque>
 #include <filesystem>
@@ -35,7 +35,7 @@ struct ExploreCommandOptions {
   std::string out;
   std::string checkpoint;
   bool resume = false;
-  // What they say; some options write into it.
+  // Parsed from the options above. Some options write here directly.
   ExploreOptions explore;
   const AnyProtocol* protocol = nullptr;
   const Explorer* explorer = nullptr;

@@ -1,4 +1,4 @@
-// `stampede hunt`: random runs until one violates an invariant.
+// `stampede hunt`: makes random runs until one violates an invariant.
 #include <algorithm>
 #include <fstream>
 #include <iostream>
@@ -26,7 +26,7 @@
 namespace stampede {
 namespace {
 
-// --- What is asked for ---------------------------------------------------------------------------
+// --- Options -------------------------------------------------------------------------------------
 
 struct HuntOptions {
   explicit HuntOptions(const CommandContext& of) : context(of), choices(of.protocols) {}
@@ -61,11 +61,11 @@ struct HuntOptions {
   std::string shrink_for;
   std::uint64_t shrink_runs = 10'000;
   std::string format = "human";
-  // What they say; some options write into the plan.
+  // Parsed from the options above. Some options write directly into `plan`.
   std::optional<ChosenRuns> chosen;
   HuntPlan plan;
-  RunRange whole = {0, ~std::uint64_t{0}};  // of --runs
-  std::optional<Shard> shard;               // the part of it that the plan makes
+  RunRange whole = {0, ~std::uint64_t{0}};  // the range of --runs
+  std::optional<Shard> shard;               // the part of `whole` that `plan` covers
   std::optional<std::chrono::milliseconds> shrink_time;
   UndecidedAllowance allowance;
   std::vector<std::string> required;
@@ -122,26 +122,26 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
 
 constexpr std::chrono::milliseconds kProgressInterval{200};
 
-// Not in the help: `hunt ... --serve-repetitions` makes runs of this hunt that it reads from its
-// standard input, see ServeRepetitions.
+// A hidden flag: `hunt ... --serve-repetitions` reads requests for runs of this hunt from standard
+// input and repeats those runs. See ServeRepetitions.
 constexpr const char* kServeRepetitions = "--serve-repetitions";
 
-// The arguments that start the running program anew, with kServeRepetitions, to repeat runs there.
-// An error where the command is only part of a program, such as a test: started with its own
-// arguments that program would do something else.
+// The arguments that start this program again with kServeRepetitions, to repeat runs in a second
+// process. Returns an error if the command is embedded in a larger program, such as a test, which
+// would do something else when restarted.
 absl::StatusOr<std::vector<std::string>> SecondCommand(std::vector<std::string> arguments) {
-  std::vector<std::string> started;  // the arguments that the system gave to this program
+  std::vector<std::string> started;  // the real arguments of this process
   std::ifstream file("/proc/self/cmdline", std::ios::binary);
   for (std::string argument; std::getline(file, argument, '\0');) started.push_back(argument);
   if (arguments != started) {
     return absl::UnavailableError("this program is more than the command");
   }
-  // Behind "--" it would be no option.
+  // Insert the flag before any "--", after which it would not be parsed as an option.
   arguments.insert(std::find(arguments.begin(), arguments.end(), "--"), kServeRepetitions);
   return arguments;
 }
 
-// One hunt, from its folder to its exit code.
+// Runs one hunt: opens its folder, makes the runs, reports, and computes the exit code.
 class OneHunt {
  public:
   explicit OneHunt(const HuntOptions& options)
@@ -206,11 +206,11 @@ class OneHunt {
   }
 
  private:
-  // Kinds of findings beyond this many are counted only, where nothing keeps their stories.
+  // The most groups that are reported in full for human output without --out. Others are counted.
   static constexpr std::size_t kMostReported = 10;
 
   absl::Status OpenFolder() {
-    if (!options_.seed.has_value() && HoldsHunt(options_.out)) {  // the hunt's own
+    if (!options_.seed.has_value() && HoldsHunt(options_.out)) {  // reuse the folder's hunt seed
       const auto there = ReadHuntFolder(options_.out);
       if (!there.ok()) return there.status();
       plan_.seed = there->hunt.hunt_seed;
@@ -237,7 +237,7 @@ class OneHunt {
     if (plan_.most_findings != ~std::size_t{0}) {
       plan_.most_findings -= std::min(plan_.most_findings, found.size());
     }
-    // Without --keep-going a hunt that has found something has only the runs before that to make.
+    // Without --keep-going, a resumed hunt only makes the runs before its first finding.
     if (!plan_.keep_going && !found.empty()) {
       const std::uint64_t first = std::max(found.front().run, plan_.first);
       plan_.runs = std::min(plan_.runs, first - plan_.first);
@@ -245,14 +245,14 @@ class OneHunt {
     return absl::OkStatus();
   }
 
-  // A file that could not be written is no reason to stop, and is said.
+  // Logs an error, such as a failed write, and records it for the exit code. The hunt continues.
   void Note(const absl::Status& status) {
     if (status.ok()) return;
     LogError(std::string(status.message()));
     codes_.push_back(kBadInput);
   }
 
-  // What failed before is run first.
+  // Runs the corpus entries, the findings of earlier hunts, before any new run.
   absl::Status RunCorpus() {
     const auto entries = ReadCorpus(options_.corpus, std::string(chosen_.protocol->name()));
     if (!entries.ok()) return entries.status();
@@ -279,7 +279,7 @@ class OneHunt {
       }
     }
     if (failing_.empty() || plan_.keep_going || options_.allow_known) return absl::OkStatus();
-    plan_.runs = 0;  // it ends as at any other finding
+    plan_.runs = 0;  // stop, as at any other finding
     if (options_.human()) {
       std::cout << "A known finding fails, so no run is made: --keep-going or --allow-known goes "
                    "on.\n";
@@ -342,7 +342,7 @@ class OneHunt {
               << ShowCost(state) << ShowRepetitions(result, elapsed * plan_.jobs) << std::flush;
   }
 
-  // To --history: that of the first finding's run, else of the hunt's first run.
+  // Writes to --history the history of the first finding's run, or else of the hunt's first run.
   absl::Status WriteHistoryOf(const HuntResult& result) const {
     const std::uint64_t run_seed =
         result.findings.empty() ? plan_.SeedOf(plan_.first) : result.findings.front().outcome.seed;
@@ -357,7 +357,7 @@ class OneHunt {
     return WriteHistory(recorded->value, *chosen_.protocol, options_.history);
   }
 
-  // The story of each group. Findings that do not repeat are added to what is nondeterministic.
+  // Reports the story of each group. Adds findings that do not repeat to `result.nondeterministic`.
   absl::StatusOr<std::vector<FindingReport>> ReportFindings(HuntResult& result,
                                                             FindingGroups& stories) {
     auto finished = stories.Finish(result.findings, ListenForInterrupts());
@@ -369,7 +369,7 @@ class OneHunt {
                " did not repeat: the protocol is not deterministic");
       result.nondeterministic.push_back(found);
     }
-    // New ones first.
+    // List new groups before known ones.
     std::stable_partition(
         finished->groups.begin(), finished->groups.end(),
         [this](const FindingGroups::Group& group) { return !known_.contains(group.id); });
@@ -397,7 +397,7 @@ class OneHunt {
     return reports;
   }
 
-  // A story that came to its end enters the corpus.
+  // Adds the finding to the corpus if it was shrunk completely.
   void KeepInCorpus(const FindingReport& report) {
     if (options_.corpus.empty() || report.provisional || report.scenario.empty()) return;
     CorpusEntry entry;
@@ -430,8 +430,8 @@ class OneHunt {
     }
   }
 
-  // The hunt, as a suite of tests for JUnit: one for each group of findings, for each of the corpus
-  // that still fails, and for what was not looked at; or one that passed.
+  // Prints the hunt as a JUnit suite, with a case for each group, each corpus entry that still
+  // fails, and each gap such as undecided runs. If no case fails, adds one that passes.
   void WriteSuite(const HuntResult& result, const std::vector<FindingReport>& reports,
                   std::chrono::duration<double> elapsed) const {
     const std::string group = "hunt " + std::string(chosen_.protocol->name());
@@ -441,7 +441,7 @@ class OneHunt {
     }
     for (const FindingReport& report : reports) {
       const Violation& violation = *report.outcome.violation;
-      // The name is the same in the next pipeline, where the finding is.
+      // The name is stable, so the same finding has the same name in the next CI pipeline.
       JunitCase test{group, violation.invariant + " " + GroupId(report.signature), 0,
                      violation.summary, violation.details};
       for (const std::string& step : report.scenario_steps) test.details.push_back(step);
@@ -485,7 +485,7 @@ class OneHunt {
     WriteJunit(program_.name() + " hunt", cases, std::cout);
   }
 
-  // Of what is required, unless a merge is to judge it.
+  // The required marks and faults that never occurred. Empty for a shard: `merge` checks them.
   std::vector<std::string> NeverReached(const HuntResult& result) const {
     if (options_.shard.has_value()) return {};
     return NeverCameUp(options_.required, NameTotals(result.totals, *chosen_.protocol));
@@ -528,20 +528,20 @@ class OneHunt {
   const ChosenRuns& chosen_;
   const Executor executor_;
   HuntPlan plan_;
-  const absl::StatusOr<std::vector<std::string>> second_;  // an error: why there is none
-  std::string line_typed_;                                 // behind the program's name
+  const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
+  std::string line_typed_;                                 // the arguments after the program's name
   std::unique_ptr<HuntFolder> folder_;
   ProgressLine line_;
   ProgressLine shrinking_;
   const Style style_ = StyleOfOutput();
   std::vector<int> codes_;
-  // Of the corpus.
+  // The ids of the corpus entries that were run, and the verdicts of the entries that still fail.
   std::set<std::string> known_;
   std::vector<CorpusVerdict> failing_;
-  std::uint64_t new_findings_ = 0;  // in groups that it does not know
+  std::uint64_t new_findings_ = 0;  // findings in groups that are not in the corpus
 };
 
-// Measures for a moment what a hunt would cover.
+// Hunts for two seconds and estimates how much a full hunt would cover.
 int DryRun(const HuntOptions& options) {
   HuntPlan plan = options.plan;
   plan.time = std::chrono::seconds(2);

@@ -213,7 +213,7 @@ std::string ShowCost(const HuntState& state) {
   if (state.counts.runs == 0) return "";
   std::string text = "It took " + ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) +
                      " of processor time. New in coverage:";
-  // By powers of ten of runs, from where it was first looked at.
+  // Group the growth by powers of ten of runs, starting at the first sample.
   std::uint64_t covered = 0;
   std::uint64_t from = 0;
   std::uint64_t to = 10;

@@ -1,4 +1,4 @@
-// What a hunt prints for people.
+// The human-readable output of a hunt.
 #ifndef STAMPEDE_CLI_INTERNAL_HUNT_TEXT_H_
 #define STAMPEDE_CLI_INTERNAL_HUNT_TEXT_H_
 
@@ -23,36 +23,36 @@ std::string ShowStart(const HuntPlan& plan, const AnyProtocol& protocol, const R
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,
                          const AnyProtocol& protocol);
 
-// What stands before everything else: runs that came to no end, runs that are undecided, and what
-// never came up.
+// The warnings before the results: unfinished runs, undecided runs, and what never occurred.
 std::string ShowGaps(const HuntResult& result, const std::vector<std::string>& never,
                      const std::function<std::string(std::uint64_t run_seed)>& replay_command,
                      const Style& style);
 
-// How many of the runs have which strategy; nothing where all have the same.
+// Each strategy's share of the runs. Empty if all runs use the same strategy.
 std::string ShowStrategies(const RunChoices& choices);
 
-// How many kinds of faults, marks and messages came up.
+// How many kinds of faults, marks and messages occurred.
 std::string ShowCoverage(const RunTotals& totals, const AnyProtocol& protocol);
 
 // How often each fault, mark, message and change of status occurred.
 std::string ShowTotals(const RunTotals& totals, const AnyProtocol& protocol, const Style& style);
 
-// How much was done in how much time, and whether anything was found. Findings are shown below it.
+// The numbers of runs and events, the time taken, and whether anything was found.
 std::string ShowVerdict(const HuntResult& result, std::chrono::duration<double> elapsed,
                         const Style& style);
 
-// What the hunt cost, and when coverage (marks, messages, faults, changes of status) last grew: one
-// sees when more of the same stops paying.
+// The hunt's processor time, and when its coverage (marks, messages, faults, changes of status)
+// last grew. This shows when more runs stop paying off.
 std::string ShowCost(const HuntState& state);
 
-// What a hunt like this one would cover. `core_hours`: how much there is to spend; 0: several.
+// Estimates how many runs and events `core_hours` would cover. If 0, shows several budgets.
 std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint64_t core_hours);
 
-// How many runs were repeated, where, and what share of `threads_time`, that of all jobs, it took.
+// How many runs were repeated, in which process, and their share of `threads_time`, the total time
+// of all jobs.
 std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<double> threads_time);
 
-// The first run whose repetition came out differently, and where; nothing where none did.
+// The first run whose repetition differed, and where it differed. Empty if there is none.
 std::string ShowNondeterminism(const HuntResult& result,
                                const std::optional<RunDifference>& difference, const Style& style);
 

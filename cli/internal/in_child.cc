@@ -45,7 +45,8 @@ absl::Status ChildOptions::Parse() {
   OptionErrors errors;
   limits_.step_timeout = errors.Take(ParseSpan(step_timeout_), "--step-timeout");
   limits_.memory = errors.Take(ParseBytes(memory_), "--memory");
-  // Where there is less than the usual limit, the kernel would kill a run before it comes to it.
+  // Cap the default limit at half the usable memory. Otherwise, on a small machine, the kernel
+  // would kill a run before it reaches the limit.
   if (limits_.memory == ChildLimits().memory) {
     limits_.memory = std::min(limits_.memory, UsableMemory().bytes / 2);
   }
@@ -68,7 +69,7 @@ int PrintCalled(const std::string& text) {
 
 int ChildOptions::Call(const std::function<int()>& body) const {
   const Executor runs = executor();
-  if (runs.in_process()) return body();  // it prints at once
+  if (runs.in_process()) return body();  // prints directly
   const auto called = runs.Call([&] { return CallPrinting(body); });
   if (!called.ok()) return ReportFailure(called.status());
   std::cerr << Printable(called->said, IsTerminal(STDERR_FILENO));

@@ -1,4 +1,4 @@
-// Commands that make runs do so in a child process: nothing that a protocol does ends the command.
+// Makes runs in a child process, so that a protocol that crashes or hangs cannot end the command.
 #ifndef STAMPEDE_CLI_INTERNAL_IN_CHILD_H_
 #define STAMPEDE_CLI_INTERNAL_IN_CHILD_H_
 
@@ -13,22 +13,22 @@
 
 namespace stampede {
 
-// "512MiB", "4GiB", or "0" for any number: bytes.
+// Parses "512MiB" or "4GiB" into bytes. "0" means no limit.
 absl::StatusOr<std::uint64_t> ParseBytes(std::string_view text);
 
-// The options that say how much a run may take.
+// The options that limit a run's time and memory, and --in-process.
 class ChildOptions {
  public:
   void AddTo(Subcommand& command);
-  // Errors name the option that does not fit.
+  // An error names the invalid option.
   absl::Status Parse();
-  // After Parse().
+  // Valid after Parse().
   const ChildLimits& limits() const { return limits_; }
-  // What makes runs as the options say.
+  // An executor with these limits, in this process or in children.
   Executor executor() const { return Executor::For(limits_, in_process_); }
-  // Calls `body` and returns its exit code: in this process, or in a child, whose output is printed
-  // when it is done. A step that ends the child is not taken the next time: the body must make the
-  // same runs then.
+  // Calls `body` and returns its exit code. It runs in this process, or in a child whose output is
+  // printed when it finishes. If a step ends the child, `body` is called again without that step,
+  // so it must make the same runs each time.
   int Call(const std::function<int()>& body) const;
 
  private:
@@ -38,7 +38,7 @@ class ChildOptions {
   ChildLimits limits_;
 };
 
-// In a child: calls `body`; its exit code and what it printed, as text for the parent.
+// For a child process: calls `body` and encodes its exit code and output as text for the parent.
 std::string CallPrinting(const std::function<int()>& body);
 // Prints what CallPrinting() returned in a child, and returns the exit code.
 int PrintCalled(const std::string& text);

@@ -19,7 +19,7 @@ absl::Status CheckInputs(const std::vector<std::string>& inputs) {
 
 absl::Status CheckOutputs(const std::vector<std::string>& inputs,
                           const std::vector<std::string>& outputs) {
-  std::map<std::string, std::string> from;  // by output
+  std::map<std::string, std::string> from;  // maps each output to its input
   for (std::size_t i = 0; i < inputs.size(); ++i) {
     const auto [known, added] = from.emplace(outputs[i], inputs[i]);
     if (added) continue;
@@ -65,7 +65,7 @@ absl::StatusOr<const AnyProtocol*> ProtocolOf(const NamedRun& run,
   const auto traced = TraceProtocol(run.text);
   const auto protocol = traced.ok() ? traced : ScenarioProtocol(run.text);
   if (protocol.ok()) return protocols.Find(*protocol);
-  // What neither of the two is, is named by its file's name.
+  // The file is neither a trace nor a scenario. Its extension decides which error to report.
   const bool trace = WithoutCompression(run.name).ends_with(".jsonl");
   return trace ? traced.status() : protocol.status();
 }

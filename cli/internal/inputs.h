@@ -16,24 +16,25 @@
 
 namespace stampede {
 
-// An error where standard input, "-", is among them twice: it comes once.
+// Returns an error if "-" occurs more than once: standard input can be read only once.
 absl::Status CheckInputs(const std::vector<std::string>& inputs);
 
-// An error where two of `inputs` would be written to the same file. `outputs` has one for each.
+// Returns an error if two inputs have the same output file. `outputs[i]` belongs to `inputs[i]`.
 absl::Status CheckOutputs(const std::vector<std::string>& inputs,
                           const std::vector<std::string>& outputs);
 
-// The name of the file without its folder; that of standard input is "stdin".
+// The file name without its folder; "stdin" for standard input.
 std::string FileNameOf(const std::string& input);
 
-// The same without .gz or .zst, and without .trace.jsonl, .jsonl or .json.
+// FileNameOf() without .gz or .zst, and without .trace.jsonl, .jsonl or .json.
 std::string StemOf(const std::string& input);
 
-// What commands that take runs have in common. A run is named by its run seed, or is a file.
+// The options shared by commands that take runs. Each run is a run seed or a file.
 struct RunsOptions {
   explicit RunsOptions(const CommandContext& of) : context(of), choices(of.protocols) {}
 
-  // Adds the runs, with this help, and the choices about those of run seeds.
+  // Adds the positional argument for the runs, with `help`, and the choices that apply to run
+  // seeds.
   void AddRuns(
       Subcommand& command, std::string_view help,
       std::string_view protocol_help = "The protocol of the run seed; a file names its own");
@@ -42,28 +43,28 @@ struct RunsOptions {
   std::vector<std::string> runs;
   ChoiceOptions choices;
   ChildOptions children;
-  std::optional<ChosenRuns> chosen;  // once that is checked, where some run is a run seed
+  std::optional<ChosenRuns> chosen;  // set by the command's `check` if some run is a run seed
 };
 
-// A run by its run seed, or the file of a trace or scenario.
+// A run given as a run seed, or as a trace or scenario file.
 struct NamedRun {
   std::string name;
   std::optional<std::uint64_t> seed;
   std::string text = {};  // of the file
 };
-// Reads the file. To be called before a child process is started: what comes from a pipe comes
-// once, and there may be more than one child.
+// Parses a run seed or reads a file. Call this before starting a child process: a pipe can be read
+// only once, and there may be several children.
 absl::StatusOr<NamedRun> ReadRun(const std::string& name);
-// The protocol that the file is of. REQUIRES: `run` is a file.
+// The protocol that the file names. REQUIRES: `run` is a file.
 absl::StatusOr<const AnyProtocol*> ProtocolOf(const NamedRun& run,
                                               const ProtocolRegistry& protocols);
 
-// The hunts in these folders as one. Its commands are made anew: those of the files could be any.
-// What is damaged is told to the user.
+// Merges the hunts in these folders and logs damaged files. Rebuilds the command lines, because the
+// files could contain arbitrary commands.
 absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
                                      const ProtocolRegistry& protocols, const Program& program);
-// The options of the hunt's runs as they follow a command. They come from a file: each word is
-// quoted anew.
+// The hunt's run options, ready to append to a command. Each word is quoted again, because the
+// options come from a file.
 std::string QuotedOptions(const HuntDescription& hunt);
 
 }  // namespace stampede

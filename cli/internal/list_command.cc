@@ -1,4 +1,4 @@
-// `stampede list`: the names that options take.
+// `stampede list`: lists the names that options accept.
 #include <algorithm>
 #include <iostream>
 
@@ -20,7 +20,7 @@ void PrintNamed(std::string_view name, std::string_view text) {
 
 void PrintDefect(const DefectInfo& defect) {
   PrintNamed(defect.name, defect.what);
-  if (defect.what.empty()) return;  // known by its name only
+  if (defect.what.empty()) return;  // the defect has no description
   const std::string number =
       defect.number == 0 ? "" : "number " + std::to_string(defect.number) + ", ";
   PrintNamed("", number + std::string(defect.source) +
@@ -33,7 +33,7 @@ void ListOfProtocol(std::string_view list, const AnyProtocol& protocol) {
     for (const InvariantInfo& info : protocol.invariants()) PrintNamed(info.name, info.claim);
   } else if (list == "settings") {
     for (const SettingInfo& setting : protocol.settings()) {
-      // The defects are a list of their own.
+      // Defects have their own list.
       PrintNamed(setting.name + "=" + setting.usual,
                  setting.name == "defect" ? "see the list of defects" : setting.values);
     }
@@ -92,7 +92,7 @@ std::vector<std::string> NamesOfLists() {
 struct ListOptions {
   std::string list;
   std::string protocol;
-  const AnyProtocol* only = nullptr;  // of `protocol`; null: all
+  const AnyProtocol* only = nullptr;  // the protocol that `protocol` names; null: all
 };
 
 absl::Status CheckListOptions(ListOptions& options, const ProtocolRegistry& protocols) {
@@ -112,7 +112,7 @@ int PrintList(const ListOptions& options, const ProtocolRegistry& protocols) {
   const std::string& list = options.list;
   if (list.empty()) {
     for (const auto& [name, what] : kLists) PrintNamed(name, what);
-  } else if (list == "faults") {  // any of them can strike any protocol
+  } else if (list == "faults") {  // faults are the same for all protocols
     ListFaults();
   } else if (list == "models") {
     ListModels();

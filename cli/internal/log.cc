@@ -16,7 +16,7 @@ namespace {
 constexpr std::array<std::string_view, 6> kLevels = {"trace", "debug", "info",
                                                      "warn",  "error", "off"};
 
-// A name of a file may hold line breaks: what follows one does not pass for a message of ours.
+// Indents continuation lines, so that a file name with a line break cannot fake a log message.
 std::string Shown(std::string_view message) {
   return Replaced(Printable(message, false), {{"\n", "\n  "}});
 }

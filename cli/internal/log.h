@@ -1,5 +1,5 @@
-// What the command says on standard error: errors, remarks, and for --log debug every step; and
-// what it exits with.
+// The command's exit codes and its log on standard error: errors, remarks and, with --log debug,
+// every step.
 #ifndef STAMPEDE_CLI_INTERNAL_LOG_H_
 #define STAMPEDE_CLI_INTERNAL_LOG_H_
 
@@ -20,12 +20,12 @@ inline constexpr int kUndecided = 4;
 inline constexpr int kNeverReached = 5;
 inline constexpr int kWasInterrupted = 130;
 
-// Of what holds of one command, the first in this order is its exit code.
+// The priority of exit codes: if several apply, the first in this list wins.
 inline constexpr std::array<int, 7> kExitCodeOrder = {
     kNondeterminism, kViolationFound, kWasInterrupted, kUndecided,
     kNeverReached,   kBadInput,       kNothingFound};
 
-// The exit code where both hold.
+// Returns the exit code with the higher priority.
 constexpr int FirstOf(int a, int b) {
   for (const int code : kExitCodeOrder) {
     if (code == a || code == b) return code;
@@ -33,7 +33,7 @@ constexpr int FirstOf(int a, int b) {
   return kNondeterminism;
 }
 
-// Of several that hold.
+// Returns the exit code with the highest priority.
 template <class Codes>
 constexpr int FirstOf(const Codes& codes) {
   int first = kNothingFound;
@@ -41,19 +41,18 @@ constexpr int FirstOf(const Codes& codes) {
   return first;
 }
 
-// From now on, messages of this level and above are shown, behind the program's name. An error
-// where there is no such level; messages are then shown from "info" on.
+// Starts showing messages of `level` and above, prefixed with the program's name. For an unknown
+// level, returns an error and uses "info".
 absl::Status StartLog(std::string_view level, const std::string& program);
 
 void LogError(std::string_view message);
 void LogInfo(std::string_view message);
 void LogDebug(std::string_view message);
-bool LogsDebug();  // whether such messages are shown
+bool LogsDebug();  // whether debug messages are shown
 
-// Logs what is wrong with the user's input, after `where` unless that is empty, and returns the
-// exit code for it.
+// Logs an error in the user's input, prefixed with `where` unless that is empty. Returns kBadInput.
 int RefuseInput(const absl::Status& status, std::string_view where = "");
-// The same for what is not the user's fault.
+// Logs an error that is not the user's fault. Returns kNondeterminism.
 int ReportFailure(const absl::Status& status);
 
 }  // namespace stampede

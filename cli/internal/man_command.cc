@@ -1,4 +1,4 @@
-// `stampede man`: the manual page.
+// `stampede man`: prints the manual page.
 #include <iostream>
 
 #include "absl/strings/ascii.h"
@@ -7,7 +7,7 @@
 namespace stampede {
 namespace {
 
-// As roff must write it: a backslash or a dash is one, and no line begins with a control character.
+// Escapes text for roff: backslashes, dashes, and a leading control character.
 std::string Roff(std::string_view text) {
   const bool control = text.starts_with('.') || text.starts_with('\'');
   return (control ? "\\&" : "") + Replaced(text, {{"\\", "\\e"}, {"-", "\\-"}});

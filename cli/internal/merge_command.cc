@@ -1,4 +1,4 @@
-// `stampede merge`: the folders of a hunt's shards as one. `stampede status`: how far they are.
+// `stampede merge` combines the folders of a hunt's shards. `stampede status` shows their progress.
 #include <algorithm>
 #include <iostream>
 
@@ -12,7 +12,7 @@
 namespace stampede {
 namespace {
 
-// As if one process had made it.
+// Converts the merged hunt to the result that a single process would have produced.
 HuntResult AsOneResult(const MergedHunt& merged, const AnyProtocol& protocol) {
   HuntResult result;
   result.totals = TotalsOf(merged.state.counts, protocol);
@@ -30,7 +30,8 @@ HuntResult AsOneResult(const MergedHunt& merged, const AnyProtocol& protocol) {
   return result;
 }
 
-// Folders of earlier versions do not say which faults were possible: there, all.
+// The faults that the hunt could draw. Folders of earlier versions do not record them; then all
+// faults count as possible, provided that some fault occurred.
 std::vector<std::string> PossibleFaultsOf(const HuntState& state) {
   std::vector<std::string> possible = state.possible_faults;
   const std::vector<NamedTally>& faults = state.counts.named.faults;
@@ -79,7 +80,7 @@ std::string ShowMerged(const MergedHunt& merged, const AnyProtocol& protocol,
       ShowVerdict(result, std::chrono::duration<double>(merged.state.seconds), style);
   const auto warning = [&](const std::string& what) { return Colored(style.yellow, what, style); };
   if (!merged.damaged.empty()) {
-    // Its last line says what was found.
+    // Drop the verdict's last line, "Nothing found": the damaged files may have held findings.
     if (result.findings.empty()) verdict.resize(verdict.rfind('\n', verdict.size() - 2) + 1);
     verdict += warning("A part of the files is missing: there may be more.") + "\n";
   }
@@ -110,7 +111,7 @@ std::string ShowMerged(const MergedHunt& merged, const AnyProtocol& protocol,
   return text + ShowGroups(merged, out, style);
 }
 
-// The folders that have said nothing for the longest time first.
+// Lists the folders whose hunts have not ended, the one with the oldest progress first.
 std::string ShowNotEnded(const MergedHunt& merged) {
   constexpr std::size_t kMost = 10;
   auto folders = merged.not_ended;
@@ -162,7 +163,7 @@ int ExitCodeOfHunt(const MergedHunt& merged, bool exit_zero, const UndecidedAllo
     if (ours || finding.nondeterminism.has_value()) codes.push_back(kNondeterminism);
     if (finding.outcome.has_value() && !exit_zero) codes.push_back(kViolationFound);
   }
-  if (!merged.damaged.empty()) {  // what is not covered, and whether all was found, is not known
+  if (!merged.damaged.empty()) {  // coverage and findings may be incomplete
     codes.push_back(kBadInput);
     return FirstOf(codes);
   }

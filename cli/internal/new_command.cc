@@ -1,4 +1,4 @@
-// `stampede new`: writes a first project.
+// `stampede new`: writes a starter project.
 #include "stampede/cli/internal/new_command.h"
 
 #include <algorithm>
@@ -49,7 +49,7 @@ std::vector<std::string> WordsOf(std::string_view name) {
   return words;
 }
 
-// Names that CMake or Stampede give to targets, and main.cc.
+// Whether the name clashes with a target of CMake or Stampede, or with main.cc.
 bool IsNameOfATarget(std::string_view program) {
   constexpr std::array<std::string_view, 12> kTaken = {
       "all",      "clean",   "depend",     "edit_cache",    "help",
@@ -58,7 +58,7 @@ bool IsNameOfATarget(std::string_view program) {
   return program == "main" || std::find(kTaken.begin(), kTaken.end(), program) != kTaken.end();
 }
 
-// Whether `word` stands in `text` by itself, and not as a part of a longer word.
+// Whether `text` contains `word` as a whole word.
 bool HasWord(std::string_view text, std::string_view word) {
   for (std::size_t at = text.find(word); at != std::string_view::npos;
        at = text.find(word, at + 1)) {
@@ -69,7 +69,7 @@ bool HasWord(std::string_view text, std::string_view word) {
   return false;
 }
 
-// The files of a project: its kind's own, and those common ones that it does not replace.
+// The templates of a project: the files of its kind, and the common files that they do not replace.
 std::vector<ProjectTemplate> FilesOf(std::string_view kind) {
   std::vector<ProjectTemplate> files;
   for (const std::string_view folder : {kind, std::string_view("common")}) {

@@ -1,8 +1,8 @@
-// A first project of a user's own, written from the templates in cli/templates.
+// Writes a starter project for a user's protocol from the templates in cli/templates.
 //
-// A template is a real source file in which these words stand for the project's: ProtocolName, the
-// type of its protocol; protocol_name and PROTOCOL_NAME, its files, targets and include guards;
-// planted-defect, the name of the defect that it is made with.
+// A template is a real source file with these placeholders: ProtocolName for the protocol's type;
+// protocol_name and PROTOCOL_NAME for files, targets and include guards; planted-defect for the
+// name of the planted defect.
 #ifndef STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 #define STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 
@@ -16,37 +16,37 @@
 namespace stampede {
 
 struct ProjectKind {
-  std::string_view name;    // that of its folder in cli/templates
-  std::string_view what;    // a few words
-  std::string_view defect;  // the one that is planted
+  std::string_view name;    // the name of its folder in cli/templates
+  std::string_view what;    // a short description
+  std::string_view defect;  // the name of its planted defect
 };
 std::span<const ProjectKind> ProjectKinds();
 
-// What a project's name is in code: of "my-store", "my_store" or "MyStore" the type MyStore and the
+// A project's names in code. "my-store", "my_store" and "MyStore" all give the type MyStore and the
 // program my_store.
 struct ProjectNames {
   std::string type;
   std::string program;
 };
-// An error says what a name may be.
+// Returns an error with the reason if `name` is not allowed.
 absl::StatusOr<ProjectNames> NamesOfProject(std::string_view name);
 
 struct NewProject {
   std::string folder;
   ProjectNames names;
   ProjectKind kind;
-  std::vector<std::string> files;  // below the folder
+  std::vector<std::string> files;  // relative to `folder`
 };
 
-// Writes the project into the folder `parent`/`name`, which must not exist, or be empty. An error
-// where the name or the kind does not fit, or a file cannot be written.
+// Writes the project into the folder `parent`/`name`, which must be missing or empty. Returns an
+// error if the name or the kind is invalid, or if a file cannot be written.
 absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std::string& name,
                                            std::string_view kind);
 
-// A file of cli/templates. They are built into the command.
+// A file of cli/templates, embedded in the command at build time.
 struct ProjectTemplate {
   std::string_view folder;  // "common", or the kind of project that it belongs to
-  std::string_view path;    // below that, with slashes
+  std::string_view path;    // relative to `folder`, with slashes
   std::string_view text;
 };
 

@@ -14,8 +14,8 @@ namespace {
 
 std::atomic<bool> was_interrupted{false};
 
-// Those who send SIGTERM kill what does not end soon. A step in this process that does not return
-// hears no flag.
+// Sets a timer that ends the process in 850 ms. The sender of SIGTERM usually kills the process
+// soon after, and a step that hangs in this process never checks the flag.
 void ArmTheEnd() {
   itimerval soon{};
   soon.it_value.tv_usec = 850'000;
@@ -33,7 +33,7 @@ void OnTheEnd(int) {
   _exit(kWasInterrupted);
 }
 
-// Progress that cannot be shown is no reason to stop.
+// Ignores write errors: the command can continue without showing progress.
 void PrintProgress(std::string_view text) {
   while (!text.empty()) {
     const ssize_t size = write(VisibleStandardError(), text.data(), text.size());

@@ -1,4 +1,4 @@
-// What a command does while it works for long: it shows how far it is, and hears Ctrl-C.
+// Progress output and Ctrl-C handling for long-running commands.
 #ifndef STAMPEDE_CLI_INTERNAL_PROGRESS_H_
 #define STAMPEDE_CLI_INTERNAL_PROGRESS_H_
 
@@ -12,13 +12,12 @@
 
 namespace stampede {
 
-// The first Ctrl-C asks the command to end and keep its results, the second ends the process. From
-// the first call on, SIGINT and SIGTERM set the flag that is returned. What has not ended within a
-// second of SIGTERM is cut off.
+// Installs handlers for SIGINT and SIGTERM and returns the flag that they set. The first signal
+// asks the command to stop and keep its results; the second ends the process. After SIGTERM, the
+// process ends within a second even if the command has not finished.
 const std::atomic<bool>& ListenForInterrupts();
 
-// Progress on standard error: on a terminal one line that changes, elsewhere a line from time to
-// time.
+// Shows progress on standard error: one updating line on a terminal, else a new line every 10 s.
 class ProgressLine {
  public:
   ProgressLine();
@@ -35,8 +34,8 @@ class ProgressLine {
   Clock::time_point last_;
 };
 
-// Limits for shrinking that end it at Ctrl-C too, and show progress in `line`, which must outlive
-// them.
+// Returns shrink limits that also stop at Ctrl-C and show progress in `line`. `line` must outlive
+// the limits.
 ShrinkLimits ShrinkLimitsOf(std::optional<std::chrono::milliseconds> time, ProgressLine& line);
 
 }  // namespace stampede

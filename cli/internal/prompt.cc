@@ -16,13 +16,13 @@
 namespace stampede {
 namespace {
 
-// The library calls functions without an object.
+// The completer is global because readline's callbacks take no context pointer.
 LineEditor::Complete& Completer() {
   static auto& complete = *new LineEditor::Complete();
   return complete;
 }
 
-// The next word that begins with `text`; the first where `state` is 0.
+// Returns the next completion that begins with `text`, or the first if `state` is 0.
 char* NextCompletion(const char* text, int state) {
   static auto& words = *new std::vector<std::string>();
   static std::size_t next = 0;
@@ -31,7 +31,7 @@ char* NextCompletion(const char* text, int state) {
     words = Completer()(line);
     next = 0;
   }
-  // What is offered may be of several words, of which the first are on the line already.
+  // A completion may have several words, and its first words may already be on the line.
   const std::string_view begun(text);
   while (next < words.size()) {
     const std::string& word = words[next++];
@@ -47,7 +47,7 @@ char* NextCompletion(const char* text, int state) {
 }
 
 char** AllCompletions(const char* text, int, int) {
-  rl_attempted_completion_over = 1;  // no names of files
+  rl_attempted_completion_over = 1;  // do not fall back to file names
   return rl_completion_matches(text, NextCompletion);
 }
 
@@ -60,7 +60,7 @@ std::string Variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// A file that is neither followed nor waited for if it is a link or a pipe; -1 where there is none.
+// Opens a regular file, without following a link or blocking on a pipe. Returns -1 on failure.
 int OpenFile(const std::string& file, int flags) {
   constexpr mode_t kOwner = S_IRUSR | S_IWUSR;
   const int opened =
@@ -71,12 +71,12 @@ int OpenFile(const std::string& file, int flags) {
   return -1;
 }
 
-// All of it at once: two prompts may write at a time.
+// Uses a single write(), because two prompts may append at the same time.
 bool WriteAll(int file, const std::string& text) {
   return write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
 }
 
-// Those that are missing.
+// Creates `folder` and its missing parents, accessible only to the user.
 void MakeFolders(const fs::path& folder) {
   std::error_code error;
   if (!folder.has_relative_path() || fs::exists(folder, error)) return;
@@ -94,7 +94,7 @@ bool IsTyped(std::string_view line) {
 
 LineEditor::LineEditor(std::string prompt, Complete complete) : prompt_(std::move(prompt)) {
   Completer() = std::move(complete);
-  rl_catch_signals = 0;  // they are the command's
+  rl_catch_signals = 0;  // the command handles signals itself
   rl_initialize();
   rl_attempted_completion_function = AllCompletions;
 }

@@ -1,4 +1,4 @@
-// Lines of commands that are typed at a prompt, and kept from one use of the command to the next.
+// An interactive prompt, and a command history that persists between sessions.
 #ifndef STAMPEDE_CLI_INTERNAL_PROMPT_H_
 #define STAMPEDE_CLI_INTERNAL_PROMPT_H_
 
@@ -10,11 +10,10 @@
 
 namespace stampede {
 
-// A prompt on the terminal: the line can be edited, earlier ones come back, the tabulator
-// completes. There is one at a time.
+// A terminal prompt with line editing, history and tab completion. Only one may exist at a time.
 class LineEditor {
  public:
-  // The words that could stand where the last one of `line` stands.
+  // Returns the completions for the last word of `line`.
   using Complete = std::function<std::vector<std::string>(std::string_view line)>;
 
   LineEditor(std::string prompt, Complete complete);
@@ -22,35 +21,35 @@ class LineEditor {
   LineEditor& operator=(const LineEditor&) = delete;
   ~LineEditor();
 
-  // As if it had been typed.
+  // Adds `line` to the editor's history as if it had been typed.
   void Remember(const std::string& line);
-  // Nothing at the end of the input.
+  // Returns nullopt at the end of the input.
   std::optional<std::string> Read();
 
  private:
   const std::string prompt_;
 };
 
-// A file of the user's, a line for each command, the oldest first. It is a convenience: where it
-// cannot be read or written, nothing is said and nothing is kept.
+// The user's history file: one command per line, the oldest first. It is only a convenience, so
+// read and write errors are silently ignored.
 class CommandHistory {
  public:
-  // Of this name, in $XDG_STATE_HOME/stampede, or ~/.local/state/stampede where that is not set
-  // (XDG Base Directory Specification). Kept nowhere where there is neither.
+  // Uses the file `name` in $XDG_STATE_HOME/stampede, or by default in ~/.local/state/stampede (XDG
+  // Base Directory Specification). Saves nothing if neither XDG_STATE_HOME nor HOME is set.
   explicit CommandHistory(std::string_view name);
 
-  // The latest, kMost at most.
+  // Returns the latest lines, at most kMost.
   std::vector<std::string> Read() const;
-  // Makes the file, and the folders above it, where there are none; only the user can read them.
-  // Drops the oldest when they are many more than kMost.
+  // Appends `line`. Creates the file and its folders if needed, readable only by the user. When the
+  // file exceeds 1 MiB, keeps only the latest kMost lines.
   void Add(const std::string& line) const;
-  // False where there is no place for it, or it has not been made.
+  // Whether the file exists and is readable and writable.
   bool exists() const;
 
   static constexpr std::size_t kMost = 1'000;
 
  private:
-  std::string file_;  // "" where there is no place
+  std::string file_;  // "" if the environment names no folder
 };
 
 }  // namespace stampede

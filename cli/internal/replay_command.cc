@@ -1,4 +1,4 @@
-// `stampede replay`: runs again, each by its run seed or from its trace.
+// `stampede replay`: repeats runs from their run seeds or traces.
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
@@ -31,9 +31,9 @@ struct ReplayOptions : RunsOptions {
   std::optional<std::uint64_t> stop_before;  // --break
   std::string then;
   std::optional<std::uint64_t> then_seed;
-  // What they say.
+  // Parsed from the options above.
   ReplayChoices of_traces;
-  std::vector<NodeId> shown;  // whose states are printed
+  std::vector<NodeId> shown;  // the nodes whose states are printed
 };
 
 // Whether a debugger such as gdb is attached to this process.
@@ -46,7 +46,7 @@ bool IsTraced() {
   return false;
 }
 
-// What several runs cannot share.
+// Rejects options that do not work with several runs.
 void CheckRunsTogether(const ReplayOptions& options, OptionErrors& errors) {
   for (const auto& [option, file] :
        {std::pair("--scenario", &options.scenario), std::pair("--history", &options.history)}) {
@@ -93,14 +93,14 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
   return errors.first();
 }
 
-// The states that --state prints. Without `at`: each step of these nodes and what it changes, and
-// their states after the last. With it: what that step changes, and their states after it.
+// Collects the output of --state. Without `at`, it shows each step of these nodes with its changes,
+// then their final states. With `at`, it shows that step's changes and the states after it.
 class ShownStates {
  public:
   ShownStates(std::vector<NodeId> nodes, std::optional<std::uint64_t> at)
       : nodes_(std::move(nodes)), at_(at) {}
 
-  // A step was taken.
+  // Called after each step.
   void Note(const StepView& step, const RunControl& run) {
     step_ = step.step;
     for (const NodeId node : nodes_) {
@@ -131,7 +131,7 @@ class ShownStates {
     return text + "\n";
   }
 
-  // An error where the run has no such node, or no such step.
+  // Returns an error if the run lacks a requested node or ended before step `at`.
   absl::Status Check(const RunOutcome& outcome) const {
     if (missing_.has_value()) {
       return absl::InvalidArgumentError("--state: this run has no " + missing_->ToString());
@@ -146,16 +146,16 @@ class ShownStates {
  private:
   const std::vector<NodeId> nodes_;
   const std::optional<std::uint64_t> at_;
-  std::map<NodeId, std::string> states_;  // the latest, JSON
+  std::map<NodeId, std::string> states_;  // each node's latest state, as JSON
   std::uint64_t step_ = 0;                // the latest
-  std::string steps_;                     // what they changed
-  std::optional<NodeId> missing_;         // one that the run does not have
+  std::string steps_;                     // the text of the steps and their changes
+  std::optional<NodeId> missing_;         // a requested node that the run does not have
 };
 
-// What is kept of a replayed run: its last events, and the files that were asked for.
+// The output of a replayed run: its last events and the requested files.
 class ReplayOutput {
  public:
-  // `arguments` make the run again.
+  // `arguments` are the command-line arguments that replay the run.
   ReplayOutput(const ReplayOptions& options, const std::string& arguments)
       : options_(options), states_(options.shown, options.at) {
     report_.replay_command = options.context.program.Typed(arguments);
@@ -181,7 +181,7 @@ class ReplayOutput {
   ReplayOutput(const ReplayOutput&) = delete;
   ReplayOutput& operator=(const ReplayOutput&) = delete;
 
-  // Writes the trace to a file of this name, if --out says where.
+  // Opens the trace file `name` in the --out folder. Does nothing without --out.
   absl::Status OpenTrace(const std::string& name) {
     if (options_.out.empty()) return absl::OkStatus();
     std::error_code error;
@@ -194,7 +194,7 @@ class ReplayOutput {
   }
   const RunOutputs& outputs() const { return outputs_; }
 
-  // The run has ended: writes the other files.
+  // Closes the trace and writes the scenario and history files. Call after the run has ended.
   absl::Status WriteFiles(const AnyProtocol& protocol) {
     if (const auto status = trace_.Close(); !status.ok()) return status;
     if (!options_.scenario.empty()) {
@@ -205,7 +205,7 @@ class ReplayOutput {
     if (options_.history.empty()) return absl::OkStatus();
     return WriteHistory(history_, protocol, options_.history);
   }
-  // An error where --state, --at or --break do not fit the run, which ended with `outcome`.
+  // Returns an error if --state, --at or --break names a node or step that the run does not have.
   absl::Status CheckShown(const RunOutcome& outcome) const {
     if (options_.stop_before.has_value() && *options_.stop_before > outcome.steps + 1) {
       return absl::InvalidArgumentError("--break: the run ended after step " +
@@ -227,7 +227,7 @@ class ReplayOutput {
   }
 
  private:
-  // Hands the process to the debugger that traces it, where --break names this step.
+  // Traps into the attached debugger if --break names this step.
   void StopBefore(std::uint64_t step) const {
     if (options_.stop_before == step) std::raise(SIGTRAP);
   }
@@ -250,7 +250,7 @@ class ReplayOutput {
   FindingReport report_;
   ShownStates states_;
   RunOutputs outputs_;
-  OutputFile trace_{OutputFile::Unclosed::kIsDropped};  // interrupted, it leaves no half of one
+  OutputFile trace_{OutputFile::Unclosed::kIsDropped};  // an interrupt leaves no partial trace
   scenario::Scenario scenario_;
   std::string history_;
 };
@@ -275,7 +275,7 @@ int ReplaySeed(std::uint64_t seed, const ReplayOptions& options) {
   return FirstOf(status.ok() ? kNothingFound : RefuseInput(status), ExitCodeOfRun(outcome));
 }
 
-// The arguments that replay the trace as these options do.
+// The arguments that replay the trace with these options.
 std::string ArgumentsForTrace(const std::string& file, const ReplayOptions& options) {
   std::string command = "replay " + ShellWord(file);
   if (options.of_traces.tolerant) command += " --tolerant";
@@ -336,7 +336,7 @@ int ReplayOne(const std::string& name, const ReplayOptions& options) {
   const auto replay = [&] {
     return run->seed.has_value() ? ReplaySeed(*run->seed, options) : ReplayTrace(*run, options);
   };
-  // A debugger is attached to this process, not to a child.
+  // With --break, replay in this process: the debugger is attached to it, not to a child.
   return options.stop_before.has_value() ? replay() : options.children.Call(replay);
 }
 

@@ -1,4 +1,4 @@
-// `stampede report`: a run, two runs or a hunt as a page, or a run in the format of another viewer.
+// `stampede report`: writes one run, two runs or a hunt as a page, or a run for another viewer.
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
@@ -22,10 +22,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A picture of more steps is none that a person looks at.
+// The most steps in a picture. Nobody would read a larger one.
 constexpr std::uint64_t kMostInPicture = 2'000;
 
-// The maxTextSize of Mermaid's configuration. Forges keep this default, and draw an error instead.
+// Mermaid's default maxTextSize. Code hosts keep it and show an error for a longer diagram.
 constexpr std::ptrdiff_t kMostForMermaid = 50'000;
 
 void WarnIfTooLongForMermaid(const std::string& diagram) {
@@ -86,7 +86,7 @@ absl::Status CheckReportOptions(ReportOptions& options) {
   return errors.first();
 }
 
-// Makes one of the runs.
+// Makes `run` and records it for the report.
 absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_defect,
                                            const ReportOptions& options) {
   const auto commands = [&](report::RecordedRun& made, const std::string& what,
@@ -135,7 +135,7 @@ absl::StatusOr<std::string> ReportInFormat(std::vector<report::ReportedRun> made
   return report::WritePage(contents);
 }
 
-// To --out.
+// Writes `text` to --out and returns an exit code.
 int WriteReport(const std::string& text, const ReportOptions& options) {
   if (options.out == "-") {
     std::cout << text;

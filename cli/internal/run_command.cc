@@ -1,4 +1,4 @@
-// `stampede run`: runs scenarios and says which do not end as they expect.
+// `stampede run`: runs scenarios and reports the ones that do not end as expected.
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
@@ -21,7 +21,7 @@ struct ScenarioOptions {
   bool verbose = false;
   std::string timeout = "60s";
   ChildOptions children;
-  ScenarioRunOptions run;  // what they say
+  ScenarioRunOptions run;  // parsed from the options above
 };
 
 absl::Status CheckScenarioOptions(ScenarioOptions& options) {
@@ -45,7 +45,7 @@ std::vector<ScenarioFileResult> RunFiles(const std::vector<std::string>& files,
   return options.children.executor().RunScenarioFiles(files, protocols, run);
 }
 
-// Writes the file with its checks as they came out, and runs it again.
+// Rewrites the scenario file with the actual results of its checks, and runs it again.
 void Update(ScenarioFileResult& result, const ScenarioOptions& options,
             const ProtocolRegistry& protocols) {
   std::error_code error;
@@ -61,7 +61,7 @@ void Update(ScenarioFileResult& result, const ScenarioOptions& options,
   result = RunFiles({result.file}, options, protocols).front();
 }
 
-// The reason for the first ones is often that for all that follow.
+// The most steps without effect that are shown. The later ones often have the same cause.
 constexpr std::size_t kMostIdleSteps = 20;
 
 void ShowIdle(const ScenarioFileResult& result) {

@@ -1,4 +1,4 @@
-// `stampede shrink`: the shortest scenarios of the failures that runs end in.
+// `stampede shrink`: reduces failing runs to the shortest scenarios that it can find.
 #include <atomic>
 #include <chrono>
 #include <cstdio>
@@ -21,9 +21,9 @@ struct ShrinkCommandOptions : RunsOptions {
 
   std::string out;
   std::string time = "60s";
-  // What they say.
+  // Parsed from the options above.
   std::chrono::milliseconds most_time{};  // for each run
-  std::vector<std::string> outputs;       // for each run the file to write; "": it is printed
+  std::vector<std::string> outputs;       // the output file of each run; "": print the scenario
 };
 
 absl::StatusOr<std::vector<std::string>> OutputsOf(const ShrinkCommandOptions& options) {
@@ -91,7 +91,7 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
   return failing;
 }
 
-// `variants` makes the runs that shrinking tries.
+// Shrinks one run and returns an exit code. `variants` executes the candidate runs.
 int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
            const Executor& variants) {
   const auto failing = AsScenario(run, options);
@@ -126,7 +126,7 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
   CallOptions call;
   call.stop = [&] { return interrupted.load(); };
   call.patience = std::chrono::seconds(2);
-  // Which step ends the run that is to be shrunk, if one does.
+  // First find out whether a step of the original run ends its process.
   auto fatal =
       executor.FatalStepsOf([&] { AsScenario(run, options).status().IgnoreError(); }, call);
   if (!fatal.ok()) return RefuseInput(fatal.status());

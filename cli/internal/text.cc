@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view kPlainInShells =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./+-@%:,=";
 
-// The length of the style at the beginning of the text; 0 where there is none.
+// The length of the style's escape sequence at the start of `text`; 0 if there is none.
 std::size_t StyleAtStart(std::string_view text) {
   static const Style style = ColoredStyle();
   for (const std::string_view sequence :
@@ -31,8 +31,7 @@ std::string Hex(const char* format, unsigned number) {
   return text;
 }
 
-// A character at the beginning of a text that a terminal would obey: its bytes, and how it is
-// shown.
+// A control character at the start of a text: its size in bytes and its escaped form.
 struct Obeyed {
   std::size_t size = 0;  // 0: there is none
   std::string shown;
@@ -44,7 +43,7 @@ Obeyed ObeyedAtStart(std::string_view text) {
   if ((byte(0) < 0x20 && text[0] != '\n' && text[0] != '\t') || byte(0) == 0x7F) {
     return {1, Hex("\\x%02x", byte(0))};
   }
-  // The control characters of Unicode's second block, which some terminals obey.
+  // The C1 control characters (U+0080 to U+009F), which some terminals interpret.
   if (byte(0) == 0xC2 && byte(1) >= 0x80 && byte(1) < 0xA0) return {2, Hex("\\x%02x", byte(1))};
   if (byte(0) == 0xD8 && byte(1) == 0x9C) return {2, "\\u061c"};
   if (byte(0) != 0xE2 || (byte(1) != 0x80 && byte(1) != 0x81)) return {};
@@ -186,7 +185,7 @@ std::string Colored(std::string_view color, std::string_view text, const Style& 
 std::string Replaced(
     std::string_view text,
     std::initializer_list<std::pair<absl::string_view, absl::string_view>> replacements) {
-  // Abseil may have a string_view of its own.
+  // absl::string_view may be a different type from std::string_view.
   return absl::StrReplaceAll({text.data(), text.size()}, replacements);
 }
 
@@ -266,7 +265,7 @@ std::string MarkdownText(std::string_view text) {
 }
 
 std::string CsvCell(std::string_view text) {
-  // What begins with one of these is a formula to Excel, LibreOffice and Google Sheets.
+  // Excel, LibreOffice and Google Sheets read a cell that begins with one of these as a formula.
   const bool formula = !text.empty() && std::string_view("=+-@\t\r").find(text[0]) != text.npos;
   if (!formula && text.find_first_of(",\"\r\n") == std::string_view::npos) return std::string(text);
   return (formula ? "\"'" : "\"") + Replaced(text, {{"\"", "\"\""}}) + "\"";

@@ -1,6 +1,5 @@
-// Text: numbers, durations and colors for people; and what users and files bring in, which stays
-// text wherever it is put: in a shell, on a terminal, in Markdown, in a spreadsheet. XML has
-// XmlText (hunt/junit.h).
+// Formats and parses numbers, durations and colors. Also escapes untrusted text for a shell, a
+// terminal, Markdown or a spreadsheet. For XML, see XmlText (hunt/junit.h).
 #ifndef STAMPEDE_CLI_INTERNAL_TEXT_H_
 #define STAMPEDE_CLI_INTERNAL_TEXT_H_
 
@@ -22,7 +21,7 @@
 
 namespace stampede {
 
-// As std::printf writes one number.
+// Formats one number with a std::printf format.
 std::string Decimal(const char* format, double value);
 
 // 1234567 as "1,234,567".
@@ -37,49 +36,50 @@ std::string Rounded(double number);
 // Microseconds as "412 ms", "3.2 s", "4m10s", "3h12m", "2d4h".
 std::string ShowSpan(std::int64_t microseconds);
 
-// "60s", "500ms", "5m", "2h".
+// Parses "60s", "500ms", "5m" or "2h".
 absl::StatusOr<std::chrono::milliseconds> ParseSpan(std::string_view text);
 
 // The numbers of "3..7", "3,5,7" or "5", each once, in ascending order.
 absl::StatusOr<std::vector<std::uint16_t>> ParseNumbers(std::string_view text);
 
-// "5..9", or "9" for 0..9.
+// Parses "5..9", or "9" for 0..9.
 absl::StatusOr<RunRange> ParseRange(std::string_view text);
 
-// Nothing where the text is not a number: it is a path then. An error where the number is too
-// large.
+// Returns nullopt if the text is not a number, and so is a path. Returns an error if the number is
+// too large.
 std::optional<absl::StatusOr<std::uint64_t>> ParseRunSeed(std::string_view text);
 
-// Whether the user's NO_COLOR says so. An empty one does not (https://no-color.org).
+// Whether NO_COLOR is set and not empty (https://no-color.org).
 bool ColorsAreOff();
 bool IsTerminal(int file_descriptor);
 using Style = TextStyle;
 // The colors of a terminal.
 Style ColoredStyle();
-// The same for standard output; empty strings where that is no terminal or colors are off.
+// ColoredStyle() if standard output is a terminal and colors are on; else empty strings.
 Style StyleOfOutput();
-// `color` is one of the style's.
+// `color` is a field of `style`.
 std::string Colored(std::string_view color, std::string_view text, const Style& style);
 
-// --- What users and files bring in ---------------------------------------------------------------
+// --- Escaping text from users and files ----------------------------------------------------------
 
-// One word of a shell's line: quoted where the shell would not leave it as it is.
+// Returns `text` as one shell word, quoted if necessary.
 std::string ShellWord(std::string_view text);
-// A part of a shell's line that a file holds: the same words, each quoted anew, so that no sign
-// between them commands the shell.
+// Splits a command line from a file into words and quotes each again, so that the shell interprets
+// no special character in it.
 std::string ShellWords(std::string_view line);
 
-// The program's name, as it stands in the lines that a user is told to type.
+// The program's name, for the command lines that are suggested to the user.
 class Program {
  public:
   // `typed` is argv[0]: a name that the shell looks up, or a path.
   explicit Program(std::string_view typed) : typed_(typed) {}
 
-  // `arguments` as a line that can be pasted into the shell which the program was started from.
+  // A command line with `arguments` that the user can paste into the shell that started the
+  // program.
   std::string Typed(std::string_view arguments) const {
     return ShellWord(typed_) + " " + std::string(arguments);
   }
-  // The same for files: it does not depend on where the program lies.
+  // Like Typed(), but without the program's folder, for command lines that are saved in files.
   std::string Recorded(std::string_view arguments) const {
     return ShellWord(name()) + " " + std::string(arguments);
   }
@@ -92,22 +92,22 @@ class Program {
   std::string typed_;
 };
 
-// What a terminal shows and does not obey: control characters, and marks that turn the direction of
-// writing, are shown ("\x1b", "\u202e"), but for tabs and line breaks. Where it is `styled`, the
-// sequences of our own styles (StyleOfOutput) stay as they are.
+// Escapes text for a terminal. Control characters other than tabs and line breaks, and marks that
+// change the writing direction, become "\x1b" or "\u202e". If `styled`, the escape sequences of our
+// own styles (StyleOfOutput) are kept.
 std::string Printable(std::string_view text, bool styled);
-// The same on one line: a title with line breaks could pass for lines of ours.
+// Like Printable(), but on one line, so that a title with line breaks cannot fake our own output.
 std::string OneLine(std::string_view text);
 
-// The text with the new part of each pair in place of the old one.
+// Replaces each occurrence of a pair's first string with its second.
 std::string Replaced(
     std::string_view text,
     std::initializer_list<std::pair<absl::string_view, absl::string_view>> replacements);
 
-// In a paragraph or a cell of a table.
+// Escapes text for a Markdown paragraph or table cell.
 std::string MarkdownText(std::string_view text);
 
-// A cell of a CSV file, which no spreadsheet takes for a formula.
+// Escapes text as a CSV cell that no spreadsheet interprets as a formula.
 std::string CsvCell(std::string_view text);
 
 }  // namespace stampede
