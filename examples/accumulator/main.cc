@@ -20,8 +20,7 @@ using namespace stampede;  // NOLINT(google-build-using-namespace)
 constexpr std::uint16_t kReplicas = 3;
 constexpr NodeId kClient = NodeId::Client(0);
 
-// A node is a value and does nothing by itself: its host tells it what has happened, and does what
-// the node asks for in return.
+// A node is a passive value. Its host passes events to it and carries out the effects it returns.
 class Host {
  public:
   Host() {
@@ -31,21 +30,21 @@ class Host {
     StepNode(kClient, Boot<Vsr>());
   }
 
-  // The client's user wants `operation` done. Returns when nothing is under way any more.
+  // Invokes `operation` on the client. Returns when no message is in flight.
   void Invoke(const std::string& operation) {
     spdlog::info("\n{} is asked to: {}", kClient.ToString(), operation);
     StepNode(kClient, stampede::Invoke<Vsr>{Payload(operation)});
     DeliverAll();
   }
 
-  // A real host would watch a clock and do this when the time has come.
+  // Fires a timer. A real host would do this when its clock reaches the deadline.
   void Expire(NodeId id, vsr::Timer timer) {
     spdlog::info("\n{}'s {} timer runs out", id.ToString(), Show(timer));
     StepNode(id, stampede::Expire<Vsr>{timer});
     DeliverAll();
   }
 
-  // Shows what every replica has come to; whether it is the same everywhere.
+  // Prints each replica's state and returns whether all replicas agree.
   bool Agree() const {
     spdlog::info("");
     bool agree = true;
@@ -66,8 +65,8 @@ class Host {
     vsr::Message message;
   };
 
-  // One step of one node. Input carries all that a node may know of the world outside: a real host
-  // fills in its clock and random bits, which stay zero here.
+  // Takes one step of one node. Input is the node's only source of outside information. A real host
+  // fills in its clock and random bits, which are zero here.
   void StepNode(NodeId id, Input<Vsr>::Event event) {
     const Context<Vsr> context(cluster_, id);
     const Input<Vsr> input{.now = {}, .entropy = 0, .event = std::move(event)};
@@ -122,15 +121,15 @@ int main() {
   host.Invoke("sub 2");
   host.Invoke("add 10");
 
-  // r1 has not heard from the primary for too long. It leads the others into view 1.
+  // r1 has not heard from the primary for too long, so it starts a change to view 1.
   host.Expire(NodeId::Replica(1), vsr::Timer::kView);
 
-  // The client waits for nothing, so the reply out of view 1 was no news to it. It asks r0, which
-  // leads no more and stays silent; then it asks all replicas.
+  // The client has had no request open since the view change, so it does not know of view 1. It
+  // asks r0, which is no longer the primary and stays silent. Then it retries with all replicas.
   host.Invoke("add 7");
   host.Expire(kClient, vsr::Timer::kRetry);
 
-  // The backups learn with the next message of the primary that the last operation is committed.
+  // The primary's next heartbeat tells the backups that the last operation is committed.
   host.Expire(NodeId::Replica(1), vsr::Timer::kHeartbeat);
 
   if (!host.Agree()) {

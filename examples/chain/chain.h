@@ -1,6 +1,6 @@
 // Chain replication (R. van Renesse and F. B. Schneider, "Chain Replication for Supporting High
 // Throughput and Availability", OSDI 2004). r0 is the master, which forms chains of the servers r1,
-// r2, ...; what they replicate is a register. README.md says how it works.
+// r2, ...; they replicate a register. README.md says how it works.
 #ifndef STAMPEDE_EXAMPLES_CHAIN_CHAIN_H_
 #define STAMPEDE_EXAMPLES_CHAIN_CHAIN_H_
 
@@ -22,41 +22,41 @@ struct Chain {
   struct Members {
     std::uint64_t epoch = 0;
     std::vector<stampede::NodeId> servers;  // the head first, the tail last
-    stampede::ReplicaSet holders;           // known to hold every update that was answered
+    stampede::ReplicaSet holders;           // servers known to hold every answered update
     STAMPEDE_FIELDS(Members, epoch, servers, holders)
   };
 
-  // Writes a number, or reads: then the answer is what was written last.
+  // An operation writes a number, or is a read (nullopt) that returns the last number written.
   using Result = std::uint64_t;
   using Operation = std::optional<Result>;
 
   struct Store {
-    std::uint64_t updates = 0;  // so many were done
+    std::uint64_t updates = 0;  // number of updates applied
     std::uint64_t value = 0;
-    std::map<stampede::NodeId, std::uint64_t> sessions;  // the latest request to be done, by client
+    std::map<stampede::NodeId, std::uint64_t> sessions;  // each client's latest applied request
     STAMPEDE_FIELDS(Store, updates, value, sessions)
   };
 
-  // On the disk of a server; the master's has the members only.
+  // A server's durable state. The master stores only `members`.
   struct Durable {
     Members members;
-    bool serves = false;  // has the data of this epoch
+    bool serves = false;  // the server has the data of this epoch
     Store store;
     STAMPEDE_FIELDS(Durable, members, serves, store)
   };
 
   struct Master {
     Members members;
-    stampede::ReplicaSet alive;  // heard of since the latest check
+    stampede::ReplicaSet alive;  // servers heard from since the last check
     stampede::SyncToken syncs;
     STAMPEDE_FIELDS(Master, members, alive, syncs)
   };
 
   struct Update;
   struct Server {
-    Durable disk;              // what its disk holds, or soon will
+    Durable disk;              // the disk's contents after pending writes
     bool linked = false;       // the next server has the data of this epoch
-    std::vector<Update> sent;  // and has not acknowledged these
+    std::vector<Update> sent;  // updates that the next server has not acknowledged
     stampede::SyncToken syncs;
     STAMPEDE_FIELDS(Server, disk, linked, sent, syncs)
   };
@@ -71,7 +71,7 @@ struct Chain {
 
   // --------------------------------------------------------------------------------- Messages ---
 
-  // From a server to the master, from time to time; and the other way.
+  // A server sends Alive to the master periodically. The master sends NewChain to the servers.
   struct Alive {
     std::uint64_t epoch = 0;
     bool serves = false;
@@ -82,8 +82,8 @@ struct Chain {
     STAMPEDE_FIELDS(NewChain, members)
   };
 
-  // From a server to the next one of the chain: all data, when an epoch begins; one update; a
-  // question on its way to the tail. Ack answers the first two.
+  // A server sends these to the next server of the chain: Copy with all data when an epoch begins,
+  // Update with one update, and Query on its way to the tail. Ack answers Copy and Update.
   struct Copy {
     std::uint64_t epoch = 0;
     Store store;
@@ -101,7 +101,7 @@ struct Chain {
     std::uint64_t epoch = 0;
     stampede::NodeId client;
     std::uint64_t request = 0;
-    bool reads = false;  // else it asks once more for the answer to an update
+    bool reads = false;  // false: the client has retried an update and needs its answer
     STAMPEDE_FIELDS(Query, epoch, client, request, reads)
   };
   struct Ack {
@@ -110,7 +110,7 @@ struct Chain {
     STAMPEDE_FIELDS(Ack, epoch, updates)
   };
 
-  // From a client to the head; from the tail to the client.
+  // A client sends Request to the head. The tail sends Answer to the client.
   struct Request {
     std::uint64_t number = 0;
     Operation operation;
@@ -132,7 +132,7 @@ struct Chain {
   static void Step(const stampede::Context<Chain>& context, Client& self,
                    const stampede::Input<Chain>& input, stampede::Effects<Chain>& out);
 
-  // ------------------------------------------------------------ What the framework wants to know
+  // --- Declarations for the framework ------------------------------------------------------------
 
   enum class Timer : std::uint8_t { kCheck, kAlive, kRetry };
   friend constexpr auto EnumNames(Timer) { return stampede::Names("check", "alive", "retry"); }
@@ -144,15 +144,15 @@ struct Chain {
   static Replica NewReplica(const stampede::Context<Chain>& context) {
     return context.self == stampede::NodeId::Replica(0) ? Replica(Master()) : Replica(Server());
   }
-  // The master does not crash for good, and the chain does not lose all that hold its data.
+  // The master must not crash permanently, and at least one server with the data must survive.
   static bool WithinFaultModel(const stampede::Cluster<Chain>&, std::span<const Replica> nodes,
                                const stampede::ReplicaLosses& losses) {
     const stampede::ReplicaSet holders = std::get<Master>(nodes[0]).members.holders;
     return !losses.crashed.Contains(stampede::NodeId::Replica(0)) &&
            (holders & losses.crashed) != holders;
   }
-  // The master takes for alive whom it hears. Where such a server does not reach another, or is
-  // late, the chain waits for it, and nobody tells the master.
+  // The master considers every server that it hears alive. If such a server cannot reach another in
+  // time, the chain stalls and the master does not find out.
   static stampede::ReplicaSet CanProgress(const stampede::Cluster<Chain>&,
                                           stampede::ReplicaSet members,
                                           const stampede::Connectivity& connectivity) {
@@ -165,7 +165,7 @@ struct Chain {
   }
   static Operation DrawOperation(const stampede::Cluster<Chain>&, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index) {
-    const std::uint64_t value = index * 1000 + client;  // so none is written twice
+    const std::uint64_t value = index * 1000 + client;  // unique, so no value is written twice
     return stampede::Draw(key, value) % 2 == 0 ? Operation(value) : std::nullopt;
   }
 };

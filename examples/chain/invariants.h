@@ -1,4 +1,4 @@
-// What must hold of a chain.
+// The invariants of chain replication.
 #ifndef STAMPEDE_EXAMPLES_CHAIN_INVARIANTS_H_
 #define STAMPEDE_EXAMPLES_CHAIN_INVARIANTS_H_
 
@@ -37,8 +37,8 @@ class OneChainPerEpoch {
   std::map<std::uint64_t, std::vector<stampede::NodeId>> chains_;
 };
 
-// The paper's Update Propagation Invariant: whoever comes earlier in the chain has done all that
-// those behind it have.
+// The paper's Update Propagation Invariant: each server has applied all updates that the servers
+// after it in the chain have applied.
 class UpdatePropagation {
  public:
   static constexpr stampede::InvariantInfo kInfo = {

@@ -1,4 +1,4 @@
-// What master, servers and clients do.
+// The steps of the master, the servers and the clients.
 #include <algorithm>
 
 #include "chain.h"
@@ -16,11 +16,11 @@ using stampede::Synced;
 namespace {
 
 constexpr NodeId kMaster = NodeId::Replica(0);
-constexpr stampede::Duration kAlive = stampede::Milliseconds(4);   // between a server's messages
-constexpr stampede::Duration kCheck = stampede::Milliseconds(15);  // who is silent so long goes
+constexpr stampede::Duration kAlive = stampede::Milliseconds(4);   // interval of Alive messages
+constexpr stampede::Duration kCheck = stampede::Milliseconds(15);  // removal after this silence
 constexpr stampede::Duration kRetry = stampede::Milliseconds(20);  // of clients
 
-// Epoch 1, of all servers.
+// The chain of epoch 1, which has all servers.
 Chain::Members FirstChain(const Context<Chain>& context) {
   Chain::Members members;
   members.epoch = 1;
@@ -59,7 +59,7 @@ class MasterStep {
   void On(const Invoke<Chain>&) {}
 
  private:
-  // Who was silent is left out, who has come back is the new tail. The head must have all data.
+  // Removes silent servers and appends returning ones at the tail. The head must have all data.
   void FormChain() {
     Chain::Members next = self_.members;
     std::erase_if(next.servers, [&](NodeId server) { return !self_.alive.Contains(server); });
@@ -103,7 +103,7 @@ class ServerStep {
     }
     out_.SetTimer(Chain::Timer::kAlive, kAlive);
   }
-  // Says that it is there, and what the next server may have missed.
+  // Sends Alive to the master, and resends to the next server everything it has not acknowledged.
   void On(const Expire<Chain>&) {
     out_.Send(kMaster, Chain::Alive{disk_.members.epoch, disk_.serves});
     if (disk_.serves && HasNext()) {
@@ -148,7 +148,7 @@ class ServerStep {
 
   // -------------------------------------------------------------------- Updates and questions ---
 
-  // Only the head begins anything.
+  // Only the head accepts requests from clients.
   void On(NodeId from, const Chain::Request& request) {
     const bool reads = !request.operation.has_value();
     if (!disk_.serves) return;
@@ -174,12 +174,12 @@ class ServerStep {
   }
   void On(NodeId, const Chain::Ack& ack) {
     if (!IsOfThisEpoch(ack.epoch)) return;
-    // After a restart nothing counts as sent: an old Ack says too little then.
+    // A restart empties `sent`. Ignore an old Ack that leaves a gap before the updates in `sent`.
     if (ack.updates + self_.sent.size() < disk_.store.updates) return;
     self_.linked = true;
     std::erase_if(self_.sent, [&](const auto& update) { return update.place <= ack.updates; });
   }
-  // For others.
+  // Servers ignore these messages.
   void On(NodeId, const Chain::Alive&) {}
   void On(NodeId, const Chain::Answer&) {}
 
@@ -193,8 +193,8 @@ class ServerStep {
     self_.sent.push_back(update);
     out_.Send(Next(), update);
   }
-  // A question goes the way of updates. So every server of the chain has confirmed that its epoch
-  // is not over, and one of them is in the next chain.
+  // A query travels down the chain like an update. So every server of the chain confirms that the
+  // epoch is still current, and one of those servers is in the next chain.
   void Pass(const Chain::Query& query) {
     if (!IsTail()) return out_.Send(Next(), query);
     if (query.reads || disk_.store.sessions[query.client] == query.request) {
@@ -214,11 +214,11 @@ class ServerStep {
     return !disk_.members.servers.empty() && disk_.members.servers.back() == context_.self;
   }
   bool HasNext() const { return !IsTail(); }
-  // REQUIRES: it is in the chain, and not its tail.
+  // REQUIRES: this server is in the chain and is not the tail.
   NodeId Next() const {
     return *++std::find(disk_.members.servers.begin(), disk_.members.servers.end(), context_.self);
   }
-  // What this step sends from here on leaves when this is durable.
+  // Writes the state. Later messages of this step are held back until it is durable.
   void Persist() {
     out_.Write(disk_);
     out_.Sync(++self_.syncs);
@@ -235,7 +235,7 @@ class ClientStep {
   ClientStep(const Context<Chain>& context, Chain::Client& self, Effects<Chain>& out)
       : context_(context), self_(self), out_(out) {}
 
-  // One that starts again has forgotten its numbers: it goes on far beyond them.
+  // A restarted client has forgotten its request numbers, so it continues with much larger ones.
   void On(const Boot<Chain>& boot) { self_.request = std::uint64_t{boot.incarnation} << 32; }
   void On(const Invoke<Chain>& invoke) {
     ++self_.request;
@@ -256,7 +256,7 @@ class ClientStep {
   void On(const Synced&) {}
 
  private:
-  // It does not know the chain, so it asks all servers.
+  // The client does not know the chain, so it asks all servers.
   void Ask() {
     for (std::uint16_t i = 1; i < context_.replicas; ++i) {
       out_.Send(NodeId::Replica(i), Chain::Request{self_.request, self_.operation});

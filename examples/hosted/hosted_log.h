@@ -1,4 +1,4 @@
-// The log of ordered_log.h under Stampede.
+// Adapts OrderedLog (ordered_log.h) to run under Stampede.
 #ifndef STAMPEDE_EXAMPLES_HOSTED_HOSTED_LOG_H_
 #define STAMPEDE_EXAMPLES_HOSTED_HOSTED_LOG_H_
 
@@ -24,7 +24,7 @@ class HostedLog final : OrderedLog::Runtime {
   }
 
  private:
-  void Send(int to, const std::string& message) override {  // named by their first words
+  void Send(int to, const std::string& message) override {  // the first word names the type
     env_.Send(static_cast<std::uint16_t>(to), message.substr(0, 6), message);
   }
   std::function<void()> After(std::chrono::milliseconds time, std::function<void()> call) override {
@@ -43,12 +43,12 @@ class HostedLog final : OrderedLog::Runtime {
 
   Env& env_;
   File& file_ = env_.OpenFile("log");
-  Register register_;  // what the commands change
+  Register register_;  // the replicated state
   OrderedLog log_{
       {env_.self(), env_.nodes(), env_.IsPlanted(Defect::kSendsEarly)}, file_.Records(), *this};
 };
 
-// Server 0 must come back.
+// Server 0 must restart after a crash, so no crash is permanent.
 struct LogCluster : stampede::Hosted<HostedLog, LogCluster> {
   static stampede::FaultBudget Budget(const auto&) { return {.crashes = 0, .restarts = true}; }
 };

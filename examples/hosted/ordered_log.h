@@ -17,23 +17,23 @@
 
 class OrderedLog {
  public:
-  // What the process around it offers: sockets, an event loop, a disk.
+  // The services of the surrounding process: sockets, an event loop and a disk.
   class Runtime {
    public:
     virtual ~Runtime() = default;
     virtual void Send(int to, const std::string& message) = 0;
-    // Calls `callback` later; what is returned keeps it from being called.
+    // Calls `callback` after `time`. Returns a function that cancels the call.
     virtual std::function<void()> After(std::chrono::milliseconds time,
                                         std::function<void()> callback) = 0;
-    // Writes a record behind the others, and calls `done` when it is durable.
+    // Appends a record and calls `done` when it is durable.
     virtual void Append(const std::string& record, std::function<void()> done) = 0;
-    // The command is the `place`-th of all, from 1, and final.
+    // Executes the committed command at position `place`, counted from 1.
     virtual void Execute(std::size_t place, const std::string& command) = 0;
   };
   struct Options {
     int self = 0;
     int servers = 3;
-    bool sends_early = false;  // a defect for the test of the test
+    bool sends_early = false;  // a planted defect, to show that the test finds bugs
   };
 
   OrderedLog(const Options& options, std::vector<std::string> records, Runtime& runtime)
@@ -46,15 +46,15 @@ class OrderedLog {
     for (int server = 1; server < options_.servers && options_.self == 0; ++server) Feed(server);
   }
 
-  // Of server 0 only.
+  // Call only on server 0.
   void Submit(const std::string& command) {
     log_.push_back(command);
     const std::size_t place = log_.size();
     const auto send = [this] {
       for (int server = 1; server < options_.servers; ++server) Feed(server);
     };
-    // No copy may leave before server 0 has the record on its own disk: if it crashed now, it would
-    // give the place to another command.
+    // Server 0 must have the record on disk before it sends a copy. Otherwise it could crash and
+    // give the same place to another command.
     if (options_.sends_early) send();
     runtime_.Append(command, [this, place, send] {
       Stored(0, place);
@@ -94,8 +94,8 @@ class OrderedLog {
  private:
   static std::size_t Index(int server) { return static_cast<std::size_t>(server); }
 
-  // Sends the server the next record that it lacks, again and again until it has it. One that lacks
-  // none gets the last record, from time to time: so it learns which places are final.
+  // Sends the server its next missing record, and retries until the server has it. A server that is
+  // up to date gets the last record periodically, and so learns which places are committed.
   void Feed(int server) {
     auto& stop_retry = retries_[Index(server)];
     if (stop_retry) std::exchange(stop_retry, nullptr)();
@@ -114,7 +114,7 @@ class OrderedLog {
     stored_[Index(server)] = std::max(stored_[Index(server)], std::min(place, log_.size()));
     std::vector<std::size_t> places = stored_;
     std::sort(places.begin(), places.end());
-    ExecuteUpTo(places[(places.size() - 1) / 2]);  // a majority has as many, or more
+    ExecuteUpTo(places[(places.size() - 1) / 2]);  // a majority has at least this many records
   }
   void ExecuteUpTo(std::size_t place) {
     while (executed_ < place) {
@@ -126,8 +126,8 @@ class OrderedLog {
   const Options options_;
   Runtime& runtime_;
   std::vector<std::string> log_;
-  std::vector<std::size_t> stored_;             // so many records each server has on its disk
-  std::vector<std::function<void()>> retries_;  // by server: stops the one that is under way
+  std::vector<std::size_t> stored_;             // number of records on each server's disk
+  std::vector<std::function<void()>> retries_;  // by server: cancels the pending retry
   std::size_t executed_ = 0;
 };
 

@@ -1,5 +1,5 @@
-// canonical/raft, a library in C, behind the interfaces that it asks its users for: struct raft_io
-// (time, messages, a disk) and struct raft_fsm (the service that it replicates).
+// Runs the C library canonical/raft under Stampede by implementing its two interfaces: struct
+// raft_io (time, messages, a disk) and struct raft_fsm (the replicated service).
 #ifndef STAMPEDE_EXAMPLES_LIBRAFT_LIBRAFT_H_
 #define STAMPEDE_EXAMPLES_LIBRAFT_LIBRAFT_H_
 
@@ -45,7 +45,7 @@ class Server {
     io_.bootstrap = Bootstrap;
     io_.load = Load;
     io_.set_term = [](raft_io* io, raft_term term) { return Of(io).SaveMeta(term, 0); };
-    io_.set_vote = [](raft_io* io, raft_id vote) {  // in the term that it has set before
+    io_.set_vote = [](raft_io* io, raft_id vote) {  // keeps the stored term
       raft_term term = 0;
       Unpack(Of(io).meta_.At(1), term);
       return Of(io).SaveMeta(term, vote);
@@ -74,7 +74,7 @@ class Server {
       return raft_free(buffer->base), 0;
     };
     raft_init(&raft_, &io_, &fsm_, env_.self() + 1u, Address(env_.self() + 1u).c_str());
-    tracer_.enabled = env_.Logs();  // what the library says of itself stands in reports
+    tracer_.enabled = env_.Logs();  // reports include the library's trace messages
     tracer_.emit = [](raft_tracer* tracer, const char*, int, const char* message) {
       static_cast<Server*>(tracer->impl)->env_.Log("{}", std::string(message));
     };
@@ -114,7 +114,7 @@ class Server {
       const auto* of = reinterpret_cast<Asked*>(apply);
       if (status == 0) of->env->Answer(of->request, *static_cast<const std::uint64_t*>(result));
     };
-    raft_apply(&raft_, &asked->apply, &command, 1, done);  // an error where it does not lead
+    raft_apply(&raft_, &asked->apply, &command, 1, done);  // fails if this server is not the leader
   }
 
   stampede::ReplicaSummary Summary() {
@@ -148,7 +148,7 @@ class Server {
       tick(&io_);
     });
   }
-  // Some server loses its vote, or gets it back, where this one leads.
+  // Periodically demotes or promotes a random server. This has an effect only on the leader.
   void ChangeLater() {
     env_.SetTimer("change", stampede::Milliseconds(env_.Random(50, 300)), [this] {
       const raft_configuration& group = raft_.configuration;
@@ -162,9 +162,9 @@ class Server {
     });
   }
 
-  // --- Messages. Callbacks never come from inside the call that asks for them.
+  // --- Messages. A callback never runs inside the call that registers it. ------------------------
 
-  // The library may send to a server that it makes up.
+  // The library may send to a server id that does not exist.
   static int Send(raft_io* io, raft_io_send* request, const raft_message* to, raft_io_send_cb cb) {
     Env& env = Of(io).env_;
     const bool exists = 1 <= to->server_id && to->server_id <= env.nodes();
@@ -174,7 +174,7 @@ class Server {
       env.Send(static_cast<std::uint16_t>(to->server_id - 1), to->type - 1u, writer.Take());
     return env.Post([=] { cb(request, exists ? 0 : RAFT_NOCONNECTION); }), 0;
   }
-  // Writes, or reads. What is read belongs to the library.
+  // Serializes or deserializes a message. The library owns the memory of a deserialized message.
   template <class Archive>
   static void Carry(Archive& archive, raft_message& message) {
     if (message.type == RAFT_IO_APPEND_ENTRIES) {
@@ -243,7 +243,7 @@ class Server {
     }
     return Of(io).env_.Sync([=] { cb(request, 0); }), 0;
   }
-  // `trailing` entries before its end stay in the log; with none, it takes the place of the log.
+  // Keeps the snapshot's last `trailing` entries in the log. If 0, the snapshot replaces the log.
   static int PutSnapshot(raft_io* io, unsigned trailing, raft_io_snapshot_put* request,
                          const raft_snapshot* snapshot, raft_io_snapshot_put_cb cb) {
     Writer writer;

@@ -1,5 +1,5 @@
-// Tells the two ways apart in which the library loses a committed entry, so that a hunt groups
-// them.
+// Distinguishes the two ways in which the library loses a committed entry, so that a hunt puts them
+// into separate groups.
 #ifndef STAMPEDE_EXAMPLES_LIBRAFT_LOSSES_H_
 #define STAMPEDE_EXAMPLES_LIBRAFT_LOSSES_H_
 
@@ -12,8 +12,8 @@
 
 namespace libraft {
 
-// The part of `same-commands` in which a majority had stored every command that was executed. Then
-// the leader has counted rightly, and counting was not enough: figure 8 of the Raft paper.
+// Reports the violations of `same-commands` in which a majority had stored every executed command.
+// In these the leader counted correctly, but counting is not enough: figure 8 of the Raft paper.
 class MajorityCommands : public SameCommands<Libraft> {
  public:
   static constexpr stampede::InvariantInfo kInfo = {
@@ -52,7 +52,7 @@ class MajorityCommands : public SameCommands<Libraft> {
   }
   static bool Holds(const File& log, const Execution& execution) {
     if (execution.index > log.last()) return false;
-    if (execution.index < log.first()) return true;  // its snapshot does
+    if (execution.index < log.first()) return true;  // the entry is in the snapshot
     raft_term term = 0;
     int type = 0;
     std::string_view command;
@@ -60,7 +60,7 @@ class MajorityCommands : public SameCommands<Libraft> {
     return command == execution.command.view();
   }
 
-  absl::flat_hash_map<std::uint64_t, Bytes> judged_;  // by place: the first command
+  absl::flat_hash_map<std::uint64_t, Bytes> judged_;  // the first command executed at each index
   bool by_minority_ = false;
 };
 

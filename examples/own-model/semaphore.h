@@ -9,12 +9,12 @@
 #include "stampede/histories/own_model.h"
 
 struct Semaphore {
-  using State = std::int64_t;  // permits that are free
+  using State = std::int64_t;  // number of free permits
   struct Operation {
     bool acquires = false;
     std::int64_t permits = 0;
   };
-  using Observation = bool;  // whether there were as many permits
+  using Observation = bool;  // whether enough permits were free
 
   static constexpr std::string_view kName = "semaphore";
   static constexpr stampede::OperationDescription kOperations[] = {

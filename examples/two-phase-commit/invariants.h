@@ -1,4 +1,4 @@
-// What must hold of transactions.
+// The invariant of two-phase commit.
 #ifndef STAMPEDE_EXAMPLES_TWO_PHASE_COMMIT_INVARIANTS_H_
 #define STAMPEDE_EXAMPLES_TWO_PHASE_COMMIT_INVARIANTS_H_
 
@@ -11,8 +11,8 @@
 #include "stampede/invariants/invariants_of.h"
 #include "two_phase_commit.h"
 
-// A decision counts when it is known beyond the memory of the node that made it: another node
-// receives it, or it is read from a disk. Before that a crash may undo it.
+// A decision counts once another node receives it or it is read from a disk. Until then it exists
+// only in one node's memory, and a crash may undo it.
 class Atomicity {
  public:
   using P = TwoPhaseCommit;

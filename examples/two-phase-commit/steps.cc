@@ -1,4 +1,4 @@
-// What replicas and clients do.
+// The steps of replicas and clients.
 #include "two_phase_commit.h"
 
 using stampede::Boot;
@@ -16,14 +16,14 @@ namespace {
 using P = TwoPhaseCommit;
 
 constexpr stampede::Duration kRetry = stampede::Milliseconds(10);
-constexpr int kMostRounds = 3;  // then a transaction without all votes is aborted
+constexpr int kMostRounds = 3;  // rounds of asking for votes before the coordinator aborts
 
 class ReplicaStep {
  public:
   ReplicaStep(const Context<P>& context, P::Replica& self, std::uint64_t entropy, Effects<P>& out)
       : context_(context), self_(self), entropy_(entropy), out_(out) {}
 
-  // What it coordinated and had not decided is aborted: the votes are forgotten.
+  // A restarted coordinator has lost the votes, so it aborts its undecided transactions.
   void On(const Boot<P>& boot) {
     self_.disk = boot.disk;
     for (const auto& [transaction, entry] : boot.disk.entries) {
@@ -36,9 +36,9 @@ class ReplicaStep {
   void On(const Receive<P>& receive) {
     std::visit([&](const auto& message) { On(receive.from, message); }, receive.message);
   }
-  // Asks once more for what it misses: votes, or decisions.
+  // Asks again for missing votes and decisions.
   void On(const Expire<P>&) {
-    const auto open = self_.open;  // a decision takes it away
+    const auto open = self_.open;  // a copy, because Decide() erases from self_.open
     for (const auto& [transaction, state] : open) {
       if (state.rounds < kMostRounds) {
         AskForVotes(transaction);
@@ -80,7 +80,7 @@ class ReplicaStep {
     open->second.yes.Add(from);
     if (open->second.yes == context_.all_replicas()) Decide(vote.transaction, true);
   }
-  // A transaction of which it knows nothing was never decided, and never will be committed.
+  // Presumed abort: an unknown transaction was never decided and will never be committed.
   void On(NodeId from, const P::Ask& ask) {
     if (self_.open.contains(ask.transaction)) return;
     P::Entry& entry = self_.disk.entries[ask.transaction];
@@ -111,7 +111,7 @@ class ReplicaStep {
 
   // ------------------------------------------------------------------------- As a participant ---
 
-  // The vote that leaves is on the disk: it is given once.
+  // A participant votes once, and writes its vote to disk before sending it.
   void On(NodeId from, const P::Prepare& prepare) {
     const auto [entry, is_new] = self_.disk.entries.try_emplace(prepare.transaction);
     if (is_new) {
@@ -130,9 +130,9 @@ class ReplicaStep {
   }
   void On(NodeId, const P::Outcome&) {}
 
-  // Any node may have a reason of its own to refuse. One in eight times it has.
+  // A node may refuse for local reasons. Here it refuses one in eight transactions at random.
   bool VotesYes() const { return entropy_ % 8 != 0; }
-  // What this step sends from here on leaves when this is durable.
+  // Writes the state. Later messages of this step are held back until it is durable.
   void Persist() {
     out_.Write(self_.disk);
     out_.Sync(++self_.syncs);

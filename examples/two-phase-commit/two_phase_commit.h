@@ -1,6 +1,6 @@
-// Two-phase commit (J. Gray, "Notes on Data Base Operating Systems", 1978) with presumed abort. No
-// log, no leader: each replica takes part in all transactions and coordinates those that clients
-// bring to it. README.md says how it works.
+// Two-phase commit (J. Gray, "Notes on Data Base Operating Systems", 1978) with presumed abort.
+// There is no log and no leader. Each replica takes part in all transactions and coordinates the
+// ones that clients send to it. README.md says how it works.
 #ifndef STAMPEDE_EXAMPLES_TWO_PHASE_COMMIT_TWO_PHASE_COMMIT_H_
 #define STAMPEDE_EXAMPLES_TWO_PHASE_COMMIT_TWO_PHASE_COMMIT_H_
 
@@ -18,12 +18,11 @@ struct TwoPhaseCommit {
 
   // ----------------------------------------------------------------------------------- States ---
 
-  // The client that asked for it, and its number there. A client that has restarted counts anew
-  // from a number that it cannot have reached before.
+  // Identifies a transaction by its client and the client's number for it. A restarted client
+  // continues with a number that it cannot have used before.
   using Transaction = std::pair<stampede::NodeId, std::uint64_t>;
 
-  // Of one transaction, at one node. What stands here is on the disk before any other node hears of
-  // it.
+  // A node's record of one transaction. It is on disk before any other node learns its contents.
   struct Entry {
     stampede::NodeId coordinator;
     bool votes_yes = false;
@@ -38,7 +37,7 @@ struct TwoPhaseCommit {
   // A transaction that this node coordinates and that is not decided.
   struct Open {
     stampede::ReplicaSet yes;
-    int rounds = 0;  // in which it has asked for votes
+    int rounds = 0;  // how often the coordinator has asked for votes
     STAMPEDE_FIELDS(Open, yes, rounds)
   };
   struct Replica {
@@ -98,7 +97,7 @@ struct TwoPhaseCommit {
                    const stampede::Input<TwoPhaseCommit>& input,
                    stampede::Effects<TwoPhaseCommit>& out);
 
-  // ------------------------------------------------------------ What the framework wants to know
+  // --- Declarations for the framework ------------------------------------------------------------
 
   enum class Timer : std::uint8_t { kRetry };
   friend constexpr auto EnumNames(Timer) { return stampede::Names("retry"); }
@@ -107,7 +106,7 @@ struct TwoPhaseCommit {
     return stampede::Names("none", "vote-not-durable", "decision-not-durable", "gives-up-waiting");
   }
 
-  // It blocks while a coordinator is down, so it survives no crash for good.
+  // The protocol blocks while a coordinator is down, so no crash may be permanent.
   static stampede::FaultBudget Budget(const stampede::Cluster<TwoPhaseCommit>&) {
     return {.crashes = 0, .restarts = true};
   }
