@@ -12,16 +12,16 @@ namespace raft {
 
 // --- The leader ----------------------------------------------------------------------------------
 
-// Only a leader answers, and none that is handing over: the client asks the others.
+// Only a leader that is not transferring leadership answers. Otherwise the client tries the others.
 void ReplicaStep::On(NodeId from, const Request& request) {
   if (!IsLeader() || self_.lead.successor.has_value()) return;
   if (request.reads) return BeginRead(from, request);
   if (!IsDuplicate(from, request)) Append(EntryFor(from, request));
 }
 
-// A client that gets no answer sends its request again. The request has a place already if it was
-// executed, or stands in the part of the log that was not: a leader's log holds all that is or will
-// be committed from earlier terms.
+// A client that gets no answer sends its request again. The request is a duplicate if it was
+// executed or is in the unexecuted part of the log. That is a complete check, because a leader's
+// log holds every entry of earlier terms that is or will be committed.
 bool ReplicaStep::IsDuplicate(NodeId client, const Request& request) {
   const auto session = self_.sessions.find(request.client);
   if (session != self_.sessions.end() && request.request <= session->second.request) {
@@ -68,7 +68,7 @@ class ClientStep {
   ClientStep(const Context<Raft>& context, Client& self, Effects<Raft>& out)
       : context_(context), self_(self), out_(out) {}
 
-  // A client that starts again has forgotten how far it had counted, so it takes another name.
+  // A restarted client has forgotten its request number, so it takes a new id.
   void On(const Boot<Raft>& boot) {
     self_.id = std::uint64_t{boot.incarnation} << 16 | context_.self.index();
   }

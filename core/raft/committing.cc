@@ -1,4 +1,4 @@
-// Committing: the paper, section 5.4.2, and the execution of what is committed.
+// Committing entries (the paper, section 5.4.2) and executing them.
 #include <algorithm>
 #include <utility>
 
@@ -8,9 +8,8 @@ namespace stampede::raft {
 
 // --- The leader counts ---------------------------------------------------------------------------
 
-// Commits up to the last entry that is on the disks of a majority and counts. The search passes
-// over entries of earlier terms, and does not end at them: they are committed with the first entry
-// of this term.
+// Commits up to the last entry that is on a majority of disks and passes CountsForCommit(). The
+// search continues past entries of earlier terms, which are committed with this term's first entry.
 void ReplicaStep::CommitOnMajority() {
   Index commit = self_.commit;
   for (Index index = commit + 1; index <= last() && IsOnMajority(index); ++index) {
@@ -32,7 +31,7 @@ bool ReplicaStep::SearchesOn() const {
 //      r2 has.
 //   2. r0 leads term 3 and sends a to r1: two of three hold a. If r0 committed a now:
 //   3. r0 crashes. r2 leads term 4 with the vote of r1, since b is newer than a, and b replaces a.
-// With an entry of term 3 behind a, r1 would not vote for r2.
+// With an entry of term 3 after a, r1 would not vote for r2.
 bool ReplicaStep::CountsForCommit(Index index) const {
   if (TermAt(index) == self_.term || Planted(Defect::kCommitsOlderTerm)) return true;
   out_.Note(Mark::kOlderTermWaits);
@@ -55,17 +54,17 @@ bool ReplicaStep::IsHalfEnough(ReplicaSet copies) const {
          2 * (copies & voters).size() >= voters.size();
 }
 
-// The group that counts is the latest one, also for the entry that makes it the group:
-//   1. r0 alone votes, r1 and r2 learn. r0 appends the change to {r0 r1 r2}.
-//   2. If r0 committed it by the group before, r1 and r2 would not know of it.
-//   3. r0 crashes. Three voters should survive that, but r1 and r2 still believe that they learn.
+// The latest group commits entries, including the entry that creates this group:
+//   1. r0 alone votes, r1 and r2 are learners. r0 appends the change to {r0 r1 r2}.
+//   2. If r0 committed it with the previous group, r1 and r2 would not know of it.
+//   3. r0 crashes. Three voters should survive that, but r1 and r2 still think they are learners.
 Group ReplicaStep::GroupToCommit(Index index) const {
   const bool by_group_before = Planted(Defect::kLearnersAloneCommit) && index == self_.group_at;
   return by_group_before ? GroupUpTo(index - 1).group : self_.group;
 }
 
-// Does something only with the planted defect: the copy of a leader that votes no longer stands for
-// that of a voter. If r0 is leaving {r0 r1}, it would commit each entry before it has sent it.
+// Does something only with the planted defect: a leader that is no longer a voter counts its own
+// copy as a voter's. If r0 is leaving {r0 r1}, it would commit each entry before sending it.
 ReplicaSet ReplicaStep::CountItself(ReplicaSet copies) const {
   if (!Planted(Defect::kDemotedLeaderCountsItself)) return copies;
   const ReplicaSet missing = self_.group.voters - copies;
@@ -73,12 +72,12 @@ ReplicaSet ReplicaStep::CountItself(ReplicaSet copies) const {
   return copies;
 }
 
-// --- A follower is told --------------------------------------------------------------------------
+// --- A follower learns the commit index ----------------------------------------------------------
 
-// A follower commits only what the message has shown to be equal:
+// A follower commits only entries that the message has shown to match the leader's:
 //   1. r1 has a from a leader of term 1. r2 leads term 2 and has committed b in that place.
 //   2. r2 sends a message that covers the entry before, and says that two entries are committed.
-//   3. If r1 believed that of its own log, it would execute a.
+//   3. If r1 applied that to its own log, it would execute a.
 Index ReplicaStep::CommitOf(const AppendEntries& message, Index covered) const {
   return std::min(message.commit, Planted(Defect::kCommitsBeyondMatch) ? last() : covered);
 }
@@ -97,7 +96,7 @@ void ReplicaStep::CommitUpTo(Index index) {
 
 // --- Execution -----------------------------------------------------------------------------------
 
-// Entries are executed at once, or by a machine that takes its time.
+// Executes committed entries at once, or after a delay with the knob slow-machine.
 void ReplicaStep::Apply() {
   if (!context_.IsOn(Knob::kSlowMachine)) return ExecuteUpTo(self_.commit);
   if (self_.applying.has_value() || self_.applied == self_.commit) return;
@@ -112,9 +111,9 @@ void ReplicaStep::OnApplyTimer() {
   Apply();
 }
 
-// Does something only with the planted defect. A snapshot may have been taken over since:
+// Does something only with the planted defect. A snapshot may have been installed meanwhile:
 //   1. r1 begins to execute entry 2.
-//   2. It takes over a snapshot up to entry 5.
+//   2. It installs a snapshot up to entry 5.
 //   3. Entry 2 is done. If r1 said "executed up to 2" now, entries 3 to 5 would be executed again.
 void ReplicaStep::FallBackTo(Index applied) {
   if (Planted(Defect::kAppliedFallsAfterSnapshot)) self_.applied = std::min(self_.applied, applied);
@@ -122,7 +121,7 @@ void ReplicaStep::FallBackTo(Index applied) {
 
 void ReplicaStep::ExecuteUpTo(Index index) {
   if (self_.applied >= std::min(index, last())) return;
-  TakeSnapshot();  // before: the invariants look at what this step executes
+  TakeSnapshot();  // snapshot first: the invariants need the entries that this step executes
   while (self_.applied < std::min(index, last())) {
     ++self_.applied;
     Execute(self_.log[self_.applied]);

@@ -1,4 +1,4 @@
-// What is fixed for a cluster.
+// The configuration of a Raft cluster.
 #ifndef STAMPEDE_CORE_RAFT_CONFIG_H_
 #define STAMPEDE_CORE_RAFT_CONFIG_H_
 
@@ -16,23 +16,23 @@ namespace stampede::raft {
 struct Config {
   static constexpr std::uint16_t kMachines = 16;  // the most replicas of a cluster
 
-  // How many replicas vote at first: r0 .. ; 0: all. The others begin as learners.
+  // The number of initial voters, counted from r0; 0: all. The other replicas begin as learners.
   std::uint16_t members = 0;
   Defect defect = Defect::kNone;
 
   Duration heartbeat = Milliseconds(10);
-  // A follower that hears no leader waits so long, and up to as long again at random, before it
-  // stands. It wants to be at least five heartbeats: see Validate().
+  // A follower that hears no leader waits this long, plus a random time up to as long again, before
+  // it stands for election. Must be at least five heartbeats: see Validate().
   Duration election_timeout = Milliseconds(50);
   Duration client_retry = Milliseconds(60);
 
   ReadMode reads = ReadMode::kIndex;
   std::uint32_t batch = 64;               // the most entries of one message
   std::uint32_t snapshot_interval = 256;  // entries from one snapshot to the next; 0: none is taken
-  std::uint16_t snapshot_parts = 1;       // messages that it takes to send one
-  // Whether a replica may lose its disk. Then one that finds an empty disk does not vote any more.
+  std::uint16_t snapshot_parts = 1;       // messages needed to send one snapshot
+  // Whether a replica may lose its disk. If so, one that restarts with an empty disk stops voting.
   bool disks_fail = false;
-  // How many of a million operations that clients draw are about the group.
+  // How many of a million drawn operations change the members or the leader.
   std::uint32_t group_operations = 0;
 
   STAMPEDE_FIELDS(Config, members, defect, heartbeat, election_timeout, client_retry, reads, batch,

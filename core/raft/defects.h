@@ -1,7 +1,6 @@
-// Planted defects: known bugs of real implementations that can be switched on, one at a time, and
-// some reports that turned out to be harmless, on which checks must stay silent. Each
-// stands inside the function that takes the decision, guarded by Planted(). docs/raft-bugs.md is
-// their catalogue.
+// Planted defects: known bugs of real implementations that can be switched on, one at a time. Some
+// reported bugs turned out to be harmless, and no check may report them. Each defect is inside the
+// function that takes the decision, guarded by Planted(). docs/raft-bugs.md is their catalogue.
 #ifndef STAMPEDE_CORE_RAFT_DEFECTS_H_
 #define STAMPEDE_CORE_RAFT_DEFECTS_H_
 
@@ -121,7 +120,7 @@ constexpr auto EnumNames(Defect) {
   });
 }
 
-// All of them but kNone, with what each does wrong and where it was reported.
+// All defects except kNone, with what each does wrong and where it was reported.
 const std::array<DefectInfo, EnumNames(Defect{}).size() - 1>& DefectList();
 
 }  // namespace stampede::raft

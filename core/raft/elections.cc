@@ -6,7 +6,7 @@
 
 namespace stampede::raft {
 
-// A replica that hears no leader looks for one, unless it knows that it was removed.
+// A replica that hears no leader asks for pre-votes, unless it knows that it was removed.
 void ReplicaStep::OnElectionTimer() {
   SetElectionTimer();
   if (IsLeader() && !LeaderStandsAgain()) return CheckQuorum();
@@ -14,14 +14,14 @@ void ReplicaStep::OnElectionTimer() {
   if ((!removed || self_.blocks_election) && !IsInstalling()) AskForPreVotes();
 }
 
-// True only with the planted defect. The followers hear their leader, so they refuse its request on
-// its own behalf, and nobody leads.
+// True only with the planted defect. The followers still hear their leader, so they refuse that
+// same leader's vote request, and nobody leads.
 bool ReplicaStep::LeaderStandsAgain() const {
   return Planted(Defect::kLeaderCampaigns);
 }
 
-// A leader that a majority does not answer steps down: it can commit nothing, and the others may
-// have elected another one, whom its clients do not look for as long as it is there.
+// A leader steps down if no majority answers it. It cannot commit anything, and the others may have
+// elected a new leader, which its clients do not look for while it stays leader.
 void ReplicaStep::CheckQuorum() {
   ReplicaSet heard = std::exchange(self_.lead.heard, ReplicaSet());
   heard.Add(id_);
@@ -31,15 +31,15 @@ void ReplicaStep::CheckQuorum() {
   BecomeFollower();
 }
 
-// --- Standing ------------------------------------------------------------------------------------
+// --- Standing for election -----------------------------------------------------------------------
 
-// A replica that is taking over a snapshot is about to replace its log. It must not become a leader
+// A replica that is installing a snapshot is about to replace its log. It must not become a leader
 // meanwhile: a leader's log only grows.
 bool ReplicaStep::IsInstalling() const {
   return self_.installing && !Planted(Defect::kStandsWhileInstalling);
 }
 
-// Who does not vote does not stand, with two exceptions.
+// Only voters stand for election, with two exceptions: see IsRemovalOpen() and NoteBlocking().
 bool ReplicaStep::MayStand() const {
   if (HasLostItsVote() || IsInstalling()) return false;
   return self_.group.all_voters().Contains(id_) || IsRemovalOpen() || self_.blocks_election;
@@ -66,8 +66,8 @@ void ReplicaStep::NoteBlocking(const RequestVote& request) {
   if (!request.to_outsider && request.last < LastPlace()) self_.blocks_election = true;
 }
 
-// A replica raises its term only when a majority would vote for it. Otherwise one that was cut off
-// would come back with a high term, and depose a leader that is well.
+// A replica raises its term only when a majority would vote for it. Otherwise a replica that was
+// cut off would come back with a high term and depose a healthy leader.
 void ReplicaStep::AskForPreVotes() {
   ForgetLeader();
   self_.role = Role::kPreCandidate;
@@ -78,7 +78,7 @@ void ReplicaStep::AskForPreVotes() {
   CountVotes();
 }
 
-// Its own vote counts when it is durable: see On(Synced).
+// The candidate's own vote counts when it is durable: see On(Synced).
 void ReplicaStep::BeginElection(bool by_order) {
   self_.term = self_.term + 1;
   self_.vote = id_;
@@ -90,9 +90,9 @@ void ReplicaStep::BeginElection(bool by_order) {
   AskForVotes();
 }
 
-// Asks all machines whose vote is missing, and again with each heartbeat that would be due. Those
-// that do not vote are asked, too: the group that this replica knows may have been replaced, and
-// then the leader of the new one hears of this replica (see TellRemoved).
+// Asks all machines whose vote is missing, and asks again at each heartbeat interval. Non-voters
+// are asked too: this replica's group may have been replaced, and then the new group's leader
+// learns of this replica (see TellRemoved).
 void ReplicaStep::AskForVotes() {
   const bool pre = self_.role == Role::kPreCandidate;
   if (!pre && self_.role != Role::kCandidate) return;
@@ -107,9 +107,9 @@ void ReplicaStep::AskForVotes() {
 
 // --- Voting --------------------------------------------------------------------------------------
 
-// A vote is refused to a candidate that would replace a leader which is well (HearsLeader), whose
-// term is stale or for which this replica has voted otherwise (IsFreeToVoteFor), or whose log is
-// behind (IsUpToDate). A pre-vote asks the same and promises nothing.
+// A replica refuses its vote if it has a healthy leader (HearsLeader), if the term is stale or it
+// has voted for another candidate (IsFreeToVoteFor), or if the candidate's log is behind
+// (IsUpToDate). A pre-vote has the same conditions but promises nothing.
 void ReplicaStep::On(NodeId from, const RequestVote& request) {
   TellRemoved(from);
   bool granted = false;
@@ -127,8 +127,8 @@ void ReplicaStep::On(NodeId from, const RequestVote& request) {
   SendVote(from, Vote{self_.term, request.election, request.pre, granted});
 }
 
-// Whether a leader is there (the thesis, section 4.2.3). A leader is one itself: it steps down when
-// a majority no longer answers.
+// Whether this replica has a live leader (the thesis, section 4.2.3). A leader counts itself: it
+// steps down when a majority no longer answers.
 //   1. r0 leads r1 and r2. Its messages to r1 are lost, and r1 asks for pre-votes.
 //   2. r2 hears r0 and refuses. If r0 said yes, r1 would have two of three, and depose r0.
 bool ReplicaStep::HearsLeader() const {
@@ -136,17 +136,17 @@ bool ReplicaStep::HearsLeader() const {
   return self_.hears_leader;
 }
 
-// Who looks for a leader has none. If r1 and r2 went on to name r0, which is cut off, each would
-// refuse the other on its behalf, for ever.
+// A replica that asks for pre-votes forgets its leader. If r1 and r2 both kept r0, which is cut
+// off, as their leader, each would refuse the other's request for ever.
 void ReplicaStep::ForgetLeader() {
   if (Planted(Defect::kPreCandidateKeepsItsLeader)) return;
   self_.hears_leader = false;
 }
 
 // One vote in each term, first come, first served (section 5.2). A request of an earlier term is
-// stale: the sender may not know who was elected since. One of a later term is free. (Only for a
-// pre-vote this replica is not in that term yet.) In its own term, a replica that has voted says
-// yes to the same candidate once more: the first answer may have been lost.
+// stale: the sender may not know who was elected since. In a later term this replica has not voted
+// yet. (Only a pre-vote can name a later term here.) In its own term, a replica grants its vote to
+// the same candidate again, because the first answer may have been lost.
 bool ReplicaStep::IsFreeToVoteFor(NodeId candidate, Term election) const {
   if (HasLostItsVote()) return false;
   if (election != self_.term) return election > self_.term;
@@ -165,10 +165,10 @@ bool ReplicaStep::HasLostItsVote() const {
   return self_.lost_vote && !Planted(Defect::kLostMetaMeansTerm0);
 }
 
-// Section 5.4.1: no vote for a candidate whose log is behind, so that a leader holds all that is
-// committed. The log with the later last term is the newer one; if both are the same, the longer
-// one. Term and index together: if both had to be at least as great, a log that ends with (term 1,
-// index 2) and one that ends with (term 2, index 1) would refuse each other, for ever.
+// Section 5.4.1: no vote for a candidate whose log is behind, so that a leader holds all committed
+// entries. The log with the later last term is newer; with equal terms, the longer log is. Term and
+// index are compared as a pair. If each had to be at least as great, logs that end with (term 1,
+// index 2) and (term 2, index 1) would refuse each other for ever.
 bool ReplicaStep::IsUpToDate(const RequestVote& request) {
   const Place own = LastPlace();
   if (Planted(Defect::kVotesWithoutComparingLogs)) return true;
@@ -181,8 +181,8 @@ bool ReplicaStep::IsUpToDate(const RequestVote& request) {
   return false;
 }
 
-// If all entries are in the snapshot, the log ends with the last of them. With term 0 in its place,
-// this replica would vote for a candidate whose log is older.
+// If all entries are in the snapshot, the log ends with the snapshot's last entry. If this replica
+// used term 0 instead, it would vote for a candidate whose log is older.
 Place ReplicaStep::LastPlace() const {
   Place last = self_.last();
   if (Planted(Defect::kSnapshotTermForgotten) && self_.log.last() < self_.log.first()) {
@@ -208,7 +208,7 @@ void ReplicaStep::On(NodeId from, const Vote& vote) {
   CountVotes();
 }
 
-// Who refuses a pre-vote says its term, and the sender of the request takes it over:
+// The refusal of a pre-vote carries the voter's term, and the pre-candidate adopts that term:
 //   1. r2 was cut off in term 1. r0 and r1 are in term 5, and r1 leads.
 //   2. r2 comes back, and r1 crashes. The log of r2 is newer than that of r0.
 //   3. r2 asks for term 2, which is stale to r0. If r2 does not learn of term 5, it asks for term 2
@@ -237,8 +237,8 @@ void ReplicaStep::CountVotes() {
   Lead();
 }
 
-// The group is that of the latest entry of its kind in the log, committed or not, executed or not
-// (the thesis, section 4.1). If a replica went by the entries that it has executed:
+// Votes are counted in the group of the log's latest group entry, even if it is not committed or
+// executed (the thesis, section 4.1). If a replica used only the entries that it has executed:
 //   1. r3 and r4 join {r0 r1 r2}. r1 has executed both changes, r2 none.
 //   2. r1 is elected by r3 and r4, three of five.
 //   3. r2 is elected in the same term by r0, two of three.
@@ -258,7 +258,7 @@ void ReplicaStep::Lead() {
   self_.lead.peers.resize(context_.replicas);
   const bool small_steps = context_.IsOn(Knob::kSmallSteps);
   for (Peer& peer : self_.lead.peers) peer.next = (small_steps ? self_.commit : last()) + 1;
-  PeerOf(id_).match = last();  // written before its vote for itself was
+  PeerOf(id_).match = last();  // its log was durable before its own vote was
   SetElectionTimer();
   out_.SetTimer(Timer::kHeartbeat, config_.heartbeat);
   Append(Entry());
@@ -276,7 +276,7 @@ void ReplicaStep::Follow() {
   SetElectionTimer();
 }
 
-// The vote stays: it belongs to the term.
+// A replica keeps its vote when it becomes a follower, because the vote belongs to the term.
 //   1. r0 and r2 stand for term 2. r1 votes for r0, and r0 leads.
 //   2. r1 hears r0 and "becomes a follower" again. If that cleared its vote, the request of r2,
 //      which is late, would get a vote in term 2, too.
@@ -297,8 +297,8 @@ void ReplicaStep::SetElectionTimer() {
 
 // --- Transfer of the leadership ------------------------------------------------------------------
 
-// From now on the leader admits no requests. With the next answer of a follower it looks whether
-// the successor has the whole log. It gives up when its election timer runs out: see CheckQuorum().
+// From now on the leader admits no requests. At each answer of a follower it checks whether the
+// successor has the whole log. It gives up when its election timer runs out: see CheckQuorum().
 void ReplicaStep::BeginTransfer(NodeId successor) {
   if (successor == id_ || !self_.group.voters.Contains(successor)) return;
   out_.Note(Mark::kTransferBegun);
@@ -312,8 +312,8 @@ void ReplicaStep::ContinueTransfer() {
   out_.SendNow(*self_.lead.successor, TimeoutNow{self_.term});
 }
 
-// On its disk, not only sent: a successor that lacks an entry loses the election, and the group has
-// lost a leader that was well.
+// The log must be on the successor's disk, not only sent. A successor that lacks an entry loses the
+// election, and the group has then lost a healthy leader.
 bool ReplicaStep::HasWholeLog(const Peer& peer) const {
   if (Planted(Defect::kTransferToANodeThatStillWrites)) return peer.next > last();
   return peer.match == last();

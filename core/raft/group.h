@@ -1,4 +1,4 @@
-// Who belongs to the group, and who votes (the thesis, chapter 4).
+// The voters and learners of a Raft group (the thesis, chapter 4).
 #ifndef STAMPEDE_CORE_RAFT_GROUP_H_
 #define STAMPEDE_CORE_RAFT_GROUP_H_
 
@@ -20,7 +20,7 @@ struct Group {
   bool joint() const { return !next.empty(); }
   ReplicaSet all_voters() const { return voters | next; }
   ReplicaSet all() const { return voters | next | learners; }
-  // Whether they are a majority of the voters; of a joint group, of both sets (section 4.3).
+  // Whether `some` holds a majority of the voters; in a joint group, of both sets (section 4.3).
   bool IsMajority(ReplicaSet some) const {
     return IsMajorityOf(voters, some) && (!joint() || IsMajorityOf(next, some));
   }

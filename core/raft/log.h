@@ -1,4 +1,4 @@
-// The replicated log, and snapshots of what its entries have made.
+// The replicated log, client sessions and snapshots.
 #ifndef STAMPEDE_CORE_RAFT_LOG_H_
 #define STAMPEDE_CORE_RAFT_LOG_H_
 
@@ -22,9 +22,8 @@
 
 namespace stampede::raft {
 
-// An entry as the log matching property names it (the paper, section 5.3): two logs that hold the
-// same place are equal up to there. Of two last places the greater one is of the newer log (section
-// 5.4.1).
+// Identifies an entry by term and index. Two logs that hold the same place are equal up to it (log
+// matching: the paper, section 5.3). The log with the greater last place is newer (section 5.4.1).
 struct Place {
   Term term;
   Index index;
@@ -35,14 +34,14 @@ struct Place {
 enum class EntryKind : std::uint8_t {
   kNothing,    // the first entry of a leader, or a change of the group that it refuses
   kOperation,  // for the state machine
-  kGroup,      // changes the group, from the moment in which a log holds it
-  kLead,       // asks the leader to let another one lead
+  kGroup,      // changes the group as soon as a log holds the entry
+  kLead,       // asks the leader to transfer leadership
 };
 constexpr auto EnumNames(EntryKind) {
   return std::to_array<std::string_view>({"nothing", "operation", "group", "lead"});
 }
 
-// What two copies of a client's request share.
+// Identifies a client's request. Duplicates have the same id.
 struct RequestId {
   std::uint64_t client = 0;   // one incarnation of a client
   std::uint64_t request = 0;  // counts from 1; 0: an entry that no client asked for
@@ -57,7 +56,7 @@ struct Entry {
   std::uint64_t client = 0;
   std::uint64_t request = 0;
   Payload operation;
-  Group group;  // of kGroup: from here on
+  Group group;  // for kGroup: the new group
   STAMPEDE_FIELDS(Entry, term, kind, node, client, request, operation, group)
 
   std::string Name() const { return RequestId{client, request}.Name(); }
@@ -66,7 +65,7 @@ struct Entry {
 
 // A log, as files hold it.
 struct LogData {
-  Index size;                 // with the entries dropped
+  Index size;                 // including the dropped entries
   std::uint64_t dropped = 0;  // how many of the first entries were dropped
   std::vector<Entry> entries;
   STAMPEDE_FIELDS(LogData, size, dropped, entries)
@@ -92,8 +91,8 @@ struct ClientSession {
   STAMPEDE_FIELDS(ClientSession, request, result)
 };
 
-// By client. It is read, shown and stored like a std::map, but a copy and a fingerprint take
-// constant time.
+// The session of each client. It is read, shown and stored like a std::map, but a copy and a
+// fingerprint take constant time.
 class Sessions {
  public:
   using key_type = std::uint64_t;
@@ -127,12 +126,12 @@ class Sessions {
 class Snapshot {
  public:
   struct State {
-    Place last;  // the last entry that it stands for
-    Log log;     // up to there, with all entries dropped
+    Place last;  // the last entry that the snapshot covers
+    Log log;     // the log up to `last`, with all entries dropped
     ServiceHandle machine;
     Sessions sessions;
     Group group;
-    Index group_at;  // the entry that made it the group
+    Index group_at;  // the entry that created `group`
     STAMPEDE_FIELDS(State, last, log, machine, sessions, group, group_at)
   };
 
@@ -140,7 +139,7 @@ class Snapshot {
   explicit Snapshot(State state) : body_(new Body(std::move(state))) {}
 
   explicit operator bool() const { return static_cast<bool>(body_); }
-  // REQUIRES: there is one.
+  // REQUIRES: the snapshot is not empty.
   const State* operator->() const { return &body_->state; }
   Place last() const { return body_ ? body_->state.last : Place(); }
   Index index() const { return last().index; }

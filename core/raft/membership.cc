@@ -6,7 +6,7 @@
 
 namespace stampede::raft {
 
-// The group after entry `index`, and the entry that made it.
+// The group in effect after entry `index`, and the entry that created it.
 ReplicaStep::GroupEntry ReplicaStep::GroupUpTo(Index index) const {
   for (; index >= self_.log.first(); index = index - 1) {
     if (self_.log[index].kind == EntryKind::kGroup) return {self_.log[index].group, index};
@@ -15,15 +15,16 @@ ReplicaStep::GroupEntry ReplicaStep::GroupUpTo(Index index) const {
   return {config_.FirstGroup(context_.replicas), Index(0)};
 }
 
-// A snapshot does not undo a later change that stands behind it in the log.
+// A snapshot does not undo a group change that follows it in the log.
 ReplicaStep::GroupEntry ReplicaStep::GroupAfter(const Snapshot& snapshot) const {
   if (Planted(Defect::kOldGroupFromSnapshot)) return {snapshot->group, snapshot->group_at};
   return GroupUpTo(last());
 }
 
-// The next group on the way to the members that a client asks for; nothing if the group cannot
-// change now, or if no majority of the next one would be there. Who lacks entries first learns
-// (section 4.2.1): until such voters have caught up, the group could commit nothing.
+// The next group on the way to the members that a client asks for. Returns nothing if the group
+// cannot change now, or if no majority of the next group is caught up. New members that lack
+// entries first become learners (section 4.2.1): as voters they could block commits until they
+// catch up.
 std::optional<Group> ReplicaStep::NextGroup(ReplicaSet asked) const {
   if (!KnowsWhatIsCommitted() || !IsLastChangeDone()) return std::nullopt;
   if (!(asked - context_.all_replicas()).empty()) return std::nullopt;
@@ -58,7 +59,7 @@ bool ReplicaStep::IsLastChangeDone() const {
   return self_.group_at <= self_.commit || Planted(Defect::kTwoChangesAtOnce);
 }
 
-// The others that hold what is committed, and have answered lately.
+// This leader, and the replicas that hold all committed entries and have answered recently.
 ReplicaSet ReplicaStep::CaughtUp() const {
   ReplicaSet caught_up;
   for (const NodeId id : self_.lead.heard) {
@@ -68,8 +69,8 @@ ReplicaSet ReplicaStep::CaughtUp() const {
   return caught_up;
 }
 
-// The leader goes on when a change is committed. From a joint group it leads to the next one. If it
-// has no vote in the group any more, it steps down (section 4.2.2).
+// Continues a change once it is committed. From a joint group, the leader moves on to the new
+// group. If the leader is no longer a voter, it steps down (section 4.2.2).
 void ReplicaStep::FinishChange() {
   if (!IsLeader() || self_.group_at > self_.commit) return;
   if (self_.group.joint()) {
@@ -85,7 +86,7 @@ void ReplicaStep::FinishChange() {
   }
 }
 
-// Whoever began the change: that leader may have crashed.
+// Any leader continues a change, because the leader that began it may have crashed.
 bool ReplicaStep::ContinuesChange() const {
   return TermAt(self_.group_at) == self_.term || !Planted(Defect::kJointGroupNeverLeft);
 }
@@ -98,8 +99,8 @@ void ReplicaStep::TellRemoved(NodeId from) {
   SendEntries(from);
 }
 
-// True only with the planted defect. A replica that finds itself outside the group stands no more,
-// but it goes on to take entries: it may be reading of a group that was replaced since.
+// True only with the planted defect. A replica that finds itself outside the group no longer stands
+// for election, but it still accepts entries: that group may have been replaced since.
 //   1. r3 was removed, and has joined again. It knows of neither.
 //   2. r3 receives the first change. If it left now, it would never see the second.
 bool ReplicaStep::HasLeft() const {

@@ -14,7 +14,7 @@
 
 namespace stampede::raft {
 
-// A candidate asks for a vote; with `pre`, whether it would get one.
+// A candidate asks for a vote. With `pre`, it asks whether it would get one.
 struct RequestVote {
   Term election;  // the term that it wants to lead
   Place last;     // the last entry of its log
@@ -28,14 +28,14 @@ struct RequestVote {
 // The answer, yes or no.
 struct Vote {
   Term term;      // the sender's
-  Term election;  // of the request
+  Term election;  // the term named in the request
   bool pre = false;
   bool granted = false;
   static constexpr bool kShowsWhatDiffers = true;
   STAMPEDE_FIELDS(Vote, term, election, pre, granted)
 };
 
-// Leader to all others: the entries behind `previous`. Without entries it is a heartbeat.
+// Leader to all others: the entries after `previous`. Without entries it is a heartbeat.
 struct AppendEntries {
   Term term;
   Round round;
@@ -50,14 +50,14 @@ struct Appended {
   Term term;
   Round round;
   bool equal = false;      // the sender's disk holds the leader's log up to `index`
-  Index index;             // else: up to here both logs may be equal
+  Index index;             // if !equal: the logs may be equal up to here
   Index commit;            // the last entry that the sender knows as committed
-  bool lost_vote = false;  // the sender is part of no majority
+  bool lost_vote = false;  // the sender lost its disk and counts for no majority
   STAMPEDE_FIELDS(Appended, term, round, equal, index, commit, lost_vote)
 };
 
-// Leader to a replica that needs entries which the leader's log has dropped. A state machine is a
-// value here: a part stands for some of its bytes, and with the last part the receiver has it.
+// Leader to a replica that needs entries which the leader's log has dropped. The parts are only
+// simulated: each message carries the whole snapshot, and the receiver uses it after the last part.
 struct InstallSnapshot {
   Term term;
   Round round;
@@ -66,7 +66,7 @@ struct InstallSnapshot {
   STAMPEDE_FIELDS(InstallSnapshot, term, round, snapshot, part)
 };
 
-// The sender has so many parts of this snapshot.
+// The sender has received `parts` parts of the snapshot that ends at `index`.
 struct PartTaken {
   Term term;
   Round round;
@@ -76,7 +76,7 @@ struct PartTaken {
   STAMPEDE_FIELDS(PartTaken, term, round, index, parts, lost_vote)
 };
 
-// Leader to the replica that is to lead in its place: stand now.
+// Leader to its successor: start an election now.
 struct TimeoutNow {
   Term term;
   STAMPEDE_FIELDS(TimeoutNow, term)
@@ -87,7 +87,7 @@ struct Request {
   std::uint64_t client = 0;  // as in an Entry
   std::uint64_t request = 0;
   Payload operation;
-  bool reads = false;  // it may be answered without a place in the log
+  bool reads = false;  // the request may be answered without a log entry
   static constexpr bool kShowsWhatDiffers = true;
   STAMPEDE_FIELDS(Request, client, request, operation, reads)
 };

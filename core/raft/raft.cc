@@ -79,7 +79,7 @@ Raft::ObservableState Raft::Observe(const Replica& replica) {
           matches};
 }
 
-// A leader that no other replica follows into its group is where changes of the group go wrong.
+// Group changes go wrong when no other replica shares a leader's group, so that case scores higher.
 int Raft::Score(std::span<const Replica> replicas) {
   int score = 0;
   for (const Replica& replica : replicas) {
@@ -99,7 +99,7 @@ void Raft::Vary(std::uint64_t key, Cluster<Raft>& cluster) {
   config.snapshot_parts = static_cast<std::uint16_t>(Between(Draw(key, 6), 1, 3));
   config.disks_fail = Chance(Draw(key, 7), kMillion / 8);
   if (Chance(Draw(key, 8), kMillion / 2)) {
-    // Even groups have schedules of their own.
+    // Vary the size by one, because some schedules need a group of even size.
     const std::int64_t members = std::clamp<std::int64_t>(
         cluster.replicas + Between(Draw(key, 11), -1, 1), 1, Config::kMachines);
     config.members = static_cast<std::uint16_t>(members);
@@ -122,8 +122,8 @@ FaultBudget Raft::Budget(const Cluster<Raft>& cluster) {
   return budget;
 }
 
-// A majority is left of the latest group that is known as committed, and of each that may replace
-// it. Where disks fail, a replica that is down may come back without its vote.
+// A majority must survive in the latest group known as committed, and in each group that may
+// replace it. If disks fail, a replica that is down may come back without its vote.
 bool Raft::WithinFaultModel(const Cluster<Raft>& cluster, std::span<const Replica> replicas,
                             const ReplicaLosses& losses) {
   const ReplicaSet lost = cluster.config.disks_fail ? losses.unavailable : losses.crashed;
@@ -148,7 +148,7 @@ std::optional<Answer<Raft>> Raft::AnswerIn(const Message& message) {
 
 namespace {
 
-// Mostly the first group with one machine more or less, as an operator would ask for.
+// Usually draws the first group with one machine added or removed, as an operator would.
 Payload DrawMembers(const Cluster<Raft>& cluster, std::uint64_t draw) {
   constexpr std::array kChanges = {0u, 0u, 1u, 1u, 1u, 1u, 2u, 5u};
   ReplicaSet members = ReplicaSet::First(cluster.config.first_members(cluster.replicas));
@@ -180,7 +180,7 @@ Raft::Operation Raft::DrawOperation(const Cluster<Raft>& cluster, std::uint64_t 
                                     std::uint16_t client, std::uint64_t index, OperationKind kind) {
   const std::uint64_t draw = Draw(key, (std::uint64_t{client} << 48) | index);
   const std::string object = absl::StrCat("k", Below(Draw(draw, 1), 2));
-  const std::string value = absl::StrCat("c", client, ".", index);  // unique: tells writers apart
+  const std::string value = absl::StrCat("c", client, ".", index);  // unique for each write
   switch (kind) {
     case OperationKind::kGet: return Payload("get " + object);
     case OperationKind::kPut: return Payload("put " + object + " " + value);

@@ -23,7 +23,7 @@
 namespace stampede {
 
 // Operations are those of the state machine, a key-value store (core/kv/store.h), and
-//   members r0 r1 r3   the group shall consist of these; answers the group on the way there, or
+//   members r0 r1 r3   changes the group to these members; answers the next group on the way, or
 //                      "no" if it cannot change now
 //   lead r1            the leadership passes to r1, if it votes and has the whole log
 struct Raft {
@@ -46,7 +46,7 @@ struct Raft {
   using Durable = raft::Record;
 
   static absl::Status Validate(const Cluster<Raft>& cluster);
-  // With the state machine as it is before the first entry.
+  // A replica whose state machine is in its initial state.
   static Replica NewReplica(const Context<Raft>& context);
   static void Step(const Context<Raft>& context, Replica& self, const Input<Raft>& input,
                    Effects<Raft>& out);
@@ -57,7 +57,7 @@ struct Raft {
   static Status StatusOf(const Replica& replica) { return replica.role; }
   static ReplicaSet MembersOf(const Replica& replica) { return replica.group.all_voters(); }
 
-  // What invariants look at, in a few numbers.
+  // A digest of the state that invariants look at.
   struct ObservableState {
     raft::Role role{};
     raft::Term term;
@@ -69,16 +69,16 @@ struct Raft {
     std::uint64_t machine = 0;
     raft::Index group_at;
     raft::Group group;
-    std::uint64_t matches = 0;  // of a leader: their sum
+    std::uint64_t matches = 0;  // on a leader: the sum of the peers' match indices
     friend bool operator==(const ObservableState&, const ObservableState&) = default;
   };
   static ObservableState Observe(const Replica& replica);
 
-  // What a hunt varies: timers, reads, disks that fail, machines outside the first group, and
-  // operations about the group.
+  // Draws the options that a hunt varies: timers, reads, disks that fail, machines outside the
+  // first group, and operations on the group.
   static void Vary(std::uint64_t key, Cluster<Raft>& cluster);
-  // Any minority may crash for good, and all may restart with their disks. Leases rely on clocks
-  // that are nearly right.
+  // Any minority may crash permanently, and all replicas may restart with their disks. Leases need
+  // nearly accurate clocks.
   static FaultBudget Budget(const Cluster<Raft>& cluster);
   static bool WithinFaultModel(const Cluster<Raft>& cluster, std::span<const Replica> replicas,
                                const ReplicaLosses& losses);

@@ -1,18 +1,19 @@
 // Raft with a state machine of your own, which is one struct:
 //
 //   struct Counter {
-//     static constexpr std::string_view kName = "counter";  // of the protocol, in commands and
-//     files std::int64_t sum = 0; STAMPEDE_FIELDS(Counter, sum)
+//     static constexpr std::string_view kName = "counter";  // names the protocol
+//     std::int64_t sum = 0;
+//     STAMPEDE_FIELDS(Counter, sum)
 //
-//     // Executes an operation, and answers. Any text may come; one that begins with "get " changes
-//     // nothing. "members ..." and "lead ..." are about the group, and do not come here.
+//     // Executes any text and returns the answer. "get ..." must change nothing. Raft itself
+//     // handles "members ..." and "lead ...".
 //     std::string Apply(std::string_view operation);
 //     // An operation for hunts, drawn by these 64 random bits.
 //     static std::string Draw(std::uint64_t bits);
 //   };
 //   using CounterRaft = stampede::RaftOf<Counter>;
 //
-// Its invariants are there when stampede/invariants/raft/invariants.h is included.
+// Include stampede/invariants/raft/invariants.h to get its invariants.
 #ifndef STAMPEDE_CORE_RAFT_RAFT_OF_H_
 #define STAMPEDE_CORE_RAFT_RAFT_OF_H_
 
@@ -36,7 +37,7 @@
 namespace stampede {
 namespace raft {
 
-// A struct with a field list as a replicated service.
+// Adapts a struct with a field list to the Service interface.
 template <class Machine>
 class MachineService final : public Service {
  public:
@@ -57,13 +58,13 @@ class MachineService final : public Service {
 
 }  // namespace raft
 
-// Takes its steps as Raft does. Only types differ: a protocol's inputs and effects bear its name.
+// Forwards its steps to Raft. It converts inputs and effects, whose types depend on the protocol.
 template <class Machine>
 struct RaftOf : Raft {
   static constexpr std::string_view kName = Machine::kName;
   static constexpr std::string_view kTitle = Machine::kName;
   static constexpr std::uint32_t kBehaviour = Raft::kBehaviour;
-  using OperationKind = NoOperationKind;  // Draw() draws all
+  using OperationKind = NoOperationKind;  // Machine::Draw() chooses the kind itself
 
   static Replica NewReplica(const Context<RaftOf>&) {
     Replica replica;
@@ -97,7 +98,7 @@ struct RaftOf : Raft {
     return Answer<RaftOf>{answer->request, answer->result};
   }
 
-  // As Raft's.
+  // These functions forward to Raft.
   static absl::Status Validate(const Cluster<RaftOf>& cluster) {
     return Raft::Validate(AsRaft(cluster));
   }
@@ -134,7 +135,7 @@ struct RaftOf : Raft {
   static bool KeepsTerm(const Cluster<RaftOf>& cluster) { return Raft::KeepsTerm(AsRaft(cluster)); }
 
  private:
-  // Of a cluster, or of what a step sees of it.
+  // Converts a Cluster or a Context of this protocol.
   template <class Scene>
   static Cluster<Raft> AsRaft(const Scene& scene) {
     Cluster<Raft> cluster{scene.config, scene.replicas, scene.clients, {}};

@@ -1,13 +1,12 @@
-// Reads without a place in the log: the thesis, section 6.4.
+// Reads without a log entry: the thesis, section 6.4.
 #include <algorithm>
 
 #include "stampede/core/raft/replica_step.h"
 
 namespace stampede::raft {
 
-// The answer must hold all that was committed when the read was asked for. A leader knows how far
-// that goes when an entry of its own term is committed; until then the read waits for the last
-// entry.
+// A read must see every entry that was committed when the read arrived. A leader knows that commit
+// index once an entry of its own term is committed. Until then the read waits for the last entry.
 void ReplicaStep::BeginRead(NodeId client, const Request& request) {
   const bool knows = TermAt(self_.commit) == self_.term;
   const Index index = knows ? self_.commit : last();
@@ -17,7 +16,7 @@ void ReplicaStep::BeginRead(NodeId client, const Request& request) {
   AnswerReads();
 }
 
-// What confirms a read was sent after it was asked for:
+// Only a heartbeat sent after a read arrived can confirm the read:
 //   1. r0 leads. A heartbeat of r0 reaches r1, and the answer is late.
 //   2. r1 and r2 elect r1, which commits a write.
 //   3. A client asks r0. The late answer must not confirm that r0 still leads.
@@ -39,8 +38,8 @@ void ReplicaStep::AnswerReads() {
   });
 }
 
-// Whether a majority has answered the round, or a later one, and so has not left this term before.
-// A leader that is cut off does not know of the next one, which may have committed writes.
+// Whether a majority has answered this round or a later one, and so was still in this term then. A
+// leader that is cut off does not know of the next leader, which may have committed writes.
 bool ReplicaStep::IsConfirmed(Round round) const {
   if (Planted(Defect::kReadsWithoutQuorum)) return true;
   ReplicaSet answered;
@@ -52,7 +51,7 @@ bool ReplicaStep::IsConfirmed(Round round) const {
 
 // --- Leases --------------------------------------------------------------------------------------
 
-// A heartbeat begins to measure a lease, unless one is being measured already.
+// A heartbeat starts a new lease round, unless the previous round is still unconfirmed.
 void ReplicaStep::BeginLease() {
   Lease& lease = self_.lead.lease;
   if (config_.reads != ReadMode::kLease || !IsConfirmed(lease.round)) return;
@@ -60,9 +59,9 @@ void ReplicaStep::BeginLease() {
   lease.asked = input_.now;
 }
 
-// Who has answered the heartbeat supports no other candidate for an election timeout of its own
-// clock, which may run 5% fast. This clock may run 5% slow (Raft::Budget), and 1.05 * 1.05 * 0.9 is
-// less than 1.
+// A replica that answered the heartbeat supports no other candidate for an election timeout by its
+// own clock, which may run 5% fast. The leader's clock may run 5% slow (Raft::Budget). So the lease
+// lasts 0.9 timeouts: 1.05 * 1.05 * 0.9 is less than 1.
 void ReplicaStep::ExtendLease() {
   Lease& lease = self_.lead.lease;
   if (config_.reads != ReadMode::kLease || lease.round == Round(0)) return;
@@ -70,8 +69,8 @@ void ReplicaStep::ExtendLease() {
   lease.until = lease.asked + Duration(config_.election_timeout.microseconds() * 9 / 10);
 }
 
-// A lease ends. A successor that was told to stand does not wait for that, even if the order is
-// late, so from then on there are no leases in this term.
+// A successor that was told to stand does not wait for the lease to end, and that order may arrive
+// late. So after sending it, the leader uses no lease for the rest of its term.
 bool ReplicaStep::HasLease() const {
   if (config_.reads != ReadMode::kLease) return false;
   if (Planted(Defect::kLeaseWithoutCheckQuorum)) return true;

@@ -1,4 +1,4 @@
-// The state of one replica, what it keeps on its disk, and the state of a client: values.
+// The state of a replica, its durable record, and the state of a client. All are plain values.
 #ifndef STAMPEDE_CORE_RAFT_REPLICA_H_
 #define STAMPEDE_CORE_RAFT_REPLICA_H_
 
@@ -32,7 +32,7 @@ struct Record {
   STAMPEDE_FIELDS(Record, started, lost, term, vote, snapshot, log, commit)
 };
 
-// The last entry of a log. Where it holds none, it is the last of the snapshot.
+// The last entry of the log, or of the snapshot if the log holds no entry.
 inline Place LastOf(const Snapshot& snapshot, const Log& log) {
   return log.last() < log.first() ? snapshot.last() : Place{log[log.last()].term, log.last()};
 }
@@ -41,9 +41,9 @@ inline Place LastOf(const Snapshot& snapshot, const Log& log) {
 struct Peer {
   Index match;  // its disk holds the leader's log up to here
   Index next;   // the next entry to send
-  Round round;  // the latest that it has answered
+  Round round;  // the latest round that it has answered
   Snapshot snapshot;
-  std::uint16_t parts = 0;  // of the snapshot, which is being sent, it has so many parts
+  std::uint16_t parts = 0;  // parts received of `snapshot`, which is being sent
   STAMPEDE_FIELDS(Peer, match, next, round, snapshot, parts)
 };
 
@@ -56,8 +56,8 @@ struct Read {
   STAMPEDE_FIELDS(Read, index, round, client, request)
 };
 
-// Until then no other replica can be elected, by this replica's clock. It is measured from the
-// moment at which `round` began.
+// No other replica can be elected before `until`, by this replica's clock. The lease is measured
+// from `asked`, the time at which `round` began.
 struct Lease {
   Round round;
   LocalTime asked;
@@ -65,16 +65,16 @@ struct Lease {
   STAMPEDE_FIELDS(Lease, round, asked, until)
 };
 
-// What a replica knows as a leader; a new leader begins with nothing.
+// The state of a leader. It is reset when a replica becomes leader.
 struct Leadership {
   absl::InlinedVector<Peer, 7> peers;  // by index
   Round round{1};                      // the latest that was sent
-  ReplicaSet heard;                    // they have answered since the election timer ran out last
-  ReplicaSet removed;                  // do not know yet that they no longer belong to the group
+  ReplicaSet heard;                    // replicas that answered since the last election timeout
+  ReplicaSet removed;                  // removed replicas that do not know of their removal
   std::vector<Read> reads;
   Lease lease;
   std::optional<NodeId> successor;  // to whom the leadership is being transferred
-  bool told_successor = false;      // somebody may stand by this leader's order: no more leases
+  bool told_successor = false;      // TimeoutNow was sent, so no more leases in this term
   STAMPEDE_FIELDS(Leadership, peers, round, heard, removed, reads, lease, successor, told_successor)
 };
 
@@ -82,30 +82,30 @@ struct Replica {
   Role role = Role::kFollower;
   Term term;
   std::optional<NodeId> vote;  // in this term
-  bool lost_vote = false;      // its disk was lost, and nobody knows how it has voted
+  bool lost_vote = false;      // its disk was lost, so its earlier vote is unknown
 
-  Snapshot snapshot;  // the log begins behind it
+  Snapshot snapshot;  // the log begins after the snapshot
   Log log;
   Index commit;   // the last entry that is known as committed
   Index applied;  // the last entry that was executed
   ServiceHandle machine;
   Sessions sessions;
 
-  Group group;     // that of the latest entry of its kind in the log, committed or not
+  Group group;     // from the log's latest group entry, committed or not
   Index group_at;  // that entry; 0: the first group
   Index epoch;     // the latest such entry that is known as committed
 
-  bool hears_leader = false;  // has heard one within an election timeout
-  ReplicaSet votes;           // of a candidate: who has voted for it, or would
+  bool hears_leader = false;  // has heard a leader within an election timeout
+  ReplicaSet votes;           // on a candidate: the votes or pre-votes received
   bool told_to_stand = false;
   bool blocks_election = false;  // see ReplicaStep::NoteBlocking()
   Leadership lead;
 
-  Snapshot incoming;        // a snapshot of which not all parts are here
-  std::uint16_t parts = 0;  // so many are
+  Snapshot incoming;        // a snapshot that is partly received
+  std::uint16_t parts = 0;  // the number of its parts received
   // With knob slow-machine: what the state machine is doing.
   std::optional<Index> applying;  // executing the entries up to this one
-  Snapshot installing;            // taking over this snapshot
+  Snapshot installing;            // installing this snapshot
 
   // A write that is under way, and the last entry that it makes durable.
   struct Write {
@@ -113,7 +113,7 @@ struct Replica {
     Index last;
     STAMPEDE_FIELDS(Write, token, last)
   };
-  Record disk;  // as it is when all writes are done
+  Record disk;  // the disk's contents after all pending writes
   absl::InlinedVector<Write, 2> writes;
   SyncToken syncs;
 
@@ -128,7 +128,7 @@ struct Replica {
 struct Client {
   std::uint64_t id = 0;  // of this incarnation
   std::uint64_t requests = 0;
-  NodeId leader = NodeId::Replica(0);  // who answered last
+  NodeId leader = NodeId::Replica(0);  // the replica that answered last
   std::optional<Request> open;
   STAMPEDE_FIELDS(Client, id, requests, leader, open)
 };

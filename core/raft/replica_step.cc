@@ -1,4 +1,4 @@
-// What holds for every message and every step, and the disk.
+// Rules for every message and every step, and writes to the disk.
 #include "stampede/core/raft/replica_step.h"
 
 #include <algorithm>
@@ -15,9 +15,9 @@ void ReplicaStep::Take() {
   Persist();
 }
 
-// The first time, all replicas are in term 1 and have voted for r0, so the cluster begins with a
-// leader. Later a replica begins with what its disk holds. It knows then that entries are committed
-// up to the commit index of the record; the leader will tell it more.
+// At the first boot, all replicas are in term 1 and have voted for r0, so the cluster begins with a
+// leader. After a restart, a replica loads its disk. It then knows the commit index of the record,
+// and learns later commits from the leader.
 void ReplicaStep::On(const Boot<Raft>& boot) {
   const Record& disk = boot.disk;
   self_.disk = disk;
@@ -42,8 +42,8 @@ void ReplicaStep::On(const Boot<Raft>& boot) {
   CommitUpTo(disk.commit);
   if (boot.incarnation == 0 && id_ == NodeId::Replica(0)) return Lead();
   SetElectionTimer();
-  // This replica may have answered a leader just before it crashed, and that leader may have a
-  // lease on the strength of the answer.
+  // This replica may have answered a leader just before it crashed, and that leader's lease may
+  // rely on the answer.
   if (boot.incarnation == 0 || config_.reads != ReadMode::kLease) return;
   self_.hears_leader = true;
   out_.SetTimer(Timer::kSilence, config_.election_timeout);
@@ -56,7 +56,7 @@ void ReplicaStep::On(const Receive<Raft>& receive) {
           if constexpr (std::same_as<M, Appended>) {
             if (OverlooksTermOf(message)) return;
           }
-          // Those about votes have rules of their own.
+          // RequestVote and Vote have their own rules for terms.
           if constexpr (requires { message.term; } && !std::same_as<M, Vote>) {
             if (!IsOfThisTerm(receive.from, message.term)) return;
           }
@@ -67,7 +67,7 @@ void ReplicaStep::On(const Receive<Raft>& receive) {
 }
 
 // Section 5.1: a message of a later term makes this replica a follower in that term. The sender of
-// a stale message is told the present term: if it still leads an earlier one, it stops.
+// a stale message is told the present term: if it still leads an earlier term, it steps down.
 bool ReplicaStep::IsOfThisTerm(NodeId from, Term term) {
   if (term < self_.term) {
     Send(from, Appended{self_.term, Round(0), false, Index(0), Index(0)});
@@ -84,7 +84,7 @@ bool ReplicaStep::OverlooksTermOf(const Appended& answer) const {
          answer.term > self_.term && self_.commit == last();
 }
 
-// Whoever has heard a leader goes on to support it for an election timeout: see ExtendLease().
+// Keeps `hears_leader`: a replica supports its leader for an election timeout. See ExtendLease().
 void ReplicaStep::HearOfTerm(Term term) {
   if (term <= self_.term) return;
   self_.term = term;
@@ -106,17 +106,16 @@ void ReplicaStep::On(const Expire<Raft>& expire) {
       return Replicate();
     case Timer::kApply: return OnApplyTimer();
     case Timer::kInstall: Install(std::exchange(self_.installing, Snapshot())); return;
-    case Timer::kRetry: return;  // a client's
+    case Timer::kRetry: return;  // only clients use this timer
   }
 }
 
 // --- The disk ------------------------------------------------------------------------------------
 
-// Term, vote and log are durable before any message speaks of them (figure 2: persistent state):
-// the write goes ahead of all that this step sends with Send(). What a leader sends with SendNow()
-// leaves meanwhile (the thesis, section 10.2.1). It says nothing of what is being written: the
-// leader's term was durable before it was elected, and its own copy of an entry counts only when
-// the write is done.
+// Term, vote and log are durable before any message reveals them (figure 2: persistent state): the
+// write precedes everything that this step sends with Send(). A leader's SendNow() messages leave
+// during the write (the thesis, section 10.2.1). They do not depend on it: the leader's term was
+// durable before its election, and its own copy of an entry counts only when the write is done.
 void ReplicaStep::Persist() {
   Record& disk = self_.disk;
   const bool current = disk.started && disk.term == self_.term && disk.vote == VoteToWrite() &&
@@ -150,8 +149,8 @@ std::optional<NodeId> ReplicaStep::VoteToWrite() const {
   return Planted(Defect::kVoteNotDurable) ? std::nullopt : self_.vote;
 }
 
-// A write is done. Now the vote of a candidate for itself counts, and a leader's copy of what it
-// has written.
+// A write is durable. Now a candidate's own vote counts, as does a leader's own copy of the
+// entries.
 void ReplicaStep::On(const Synced& synced) {
   while (!self_.writes.empty() && self_.writes.front().token <= synced.token) {
     if (IsLeader()) PeerOf(id_).match = std::max(PeerOf(id_).match, self_.writes.front().last);
@@ -163,7 +162,7 @@ void ReplicaStep::On(const Synced& synced) {
   CountVotes();
 }
 
-// What is true of every replica between two steps.
+// Asserts what must hold for every replica between two steps.
 void ReplicaStep::CheckState() {
   out_.Assert(self_.applied <= self_.commit, "only what is committed is executed");
   out_.Assert(self_.commit <= last(), "only what the log holds is committed");

@@ -1,11 +1,11 @@
 // One step of a replica. Each chapter of the rules has a file, in the order of PROTOCOL.md:
-//   replica_step.cc  what holds for every message and every step; the disk
+//   replica_step.cc  rules for every message and every step; the disk
 //   elections.cc     who leads, and who may not
 //   replication.cc   how logs become equal
 //   committing.cc    which entries are safe, and their execution
-//   snapshots.cc     what stands for entries that were dropped
+//   snapshots.cc     snapshots, which replace dropped entries
 //   membership.cc    how the group changes
-//   reads.cc         answers without a place in the log
+//   reads.cc         reads without a log entry
 //   clients.cc       requests that take effect once; the client's side
 #ifndef STAMPEDE_CORE_RAFT_REPLICA_STEP_H_
 #define STAMPEDE_CORE_RAFT_REPLICA_STEP_H_
@@ -19,8 +19,8 @@
 
 namespace stampede::raft {
 
-// An object for one step. A decision that a planted defect changes is a function of its own, and
-// the defect stands inside that function: the rules read as if there were no defects.
+// Executes one step. Each decision that a planted defect changes is a separate function with the
+// defect inside, so the rules read as if there were no defects.
 class ReplicaStep {
  public:
   ReplicaStep(const Context<Raft>& context, Replica& self, const Input<Raft>& input,
@@ -165,10 +165,10 @@ class ReplicaStep {
   const Peer& PeerOf(NodeId id) const { return self_.lead.peers[id.index()]; }
   bool IsLeader() const { return self_.role == Role::kLeader; }
   Index last() const { return self_.log.last(); }
-  // Random, from `least` to twice as long.
+  // A random duration between `least` and twice `least`.
   Duration AtLeast(Duration least) const;
 
-  // A message that leaves when all that this replica has written is durable; see Persist().
+  // Sends a message that leaves when all of this replica's writes are durable; see Persist().
   template <class M>
   void Send(NodeId to, M message) {
     out_.Send(to, std::move(message));

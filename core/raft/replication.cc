@@ -1,6 +1,6 @@
-// Replication: the paper, section 5.3. The leader sends entries without waiting for answers to
-// those before, and a follower that refuses some says where both logs may be equal (the thesis,
-// section 10.2.2).
+// Replication: the paper, section 5.3. The leader sends entries without waiting for earlier
+// answers. A follower that refuses entries names an index at which both logs may be equal (the
+// thesis, section 10.2.2).
 #include <algorithm>
 #include <utility>
 
@@ -10,8 +10,8 @@ namespace stampede::raft {
 
 // --- The leader sends ----------------------------------------------------------------------------
 
-// Those that an entry removes from the group are sent entries until they know that it is committed.
-// A lease was given by the group before.
+// Replicas that a group entry removes still get entries until they know that it is committed. A
+// group entry also ends the lease, which the previous group granted.
 void ReplicaStep::Append(Entry entry) {
   entry.term = self_.term;
   const ReplicaSet before = self_.group.all() | self_.lead.removed;
@@ -27,9 +27,9 @@ void ReplicaStep::Replicate() {
   for (const NodeId other : others) SendEntries(other);
 }
 
-// Sends what the other one lacks, as far as one message goes, and expects it to arrive: the next
-// message continues behind it. Without entries this is a heartbeat. If a message is lost, the next
-// one is refused.
+// Sends one message of the entries that `to` lacks, and assumes that it arrives: the next message
+// continues after it. Without entries this is a heartbeat. If a message is lost, the follower
+// refuses the next one.
 void ReplicaStep::SendEntries(NodeId to) {
   Peer& peer = PeerOf(to);
   const Index previous = peer.next - 1;
@@ -50,8 +50,8 @@ std::uint32_t ReplicaStep::MostEntries() const {
   return context_.IsOn(Knob::kSmallSteps) ? 1 : config_.batch;
 }
 
-// The term of an entry; of one that the log does not hold, nothing. It is not term 0:
-//   1. r0 has dropped entries that r1 lacks. It sends a heartbeat behind such an entry, "term 0".
+// The term of an entry, or nullopt if the log does not hold it. Term 0 would be wrong:
+//   1. r0 has dropped entries that r1 lacks. It sends a heartbeat after such an entry, "term 0".
 //   2. r1 does not hold the entry, either: "term 0". It takes the logs for equal, and commits what
 //      it does not have.
 std::optional<Term> ReplicaStep::TermAt(Index index) const {
@@ -61,7 +61,7 @@ std::optional<Term> ReplicaStep::TermAt(Index index) const {
   return std::nullopt;
 }
 
-// --- A follower takes ----------------------------------------------------------------------------
+// --- A follower receives -------------------------------------------------------------------------
 
 void ReplicaStep::On(NodeId from, const AppendEntries& message) {
   Follow();
@@ -72,13 +72,13 @@ void ReplicaStep::On(NodeId from, const AppendEntries& message) {
   Acknowledge(from, message.round, IndexToAcknowledge(covered));
 }
 
-// Two logs that hold the same place are equal up to there. What is committed is equal everywhere.
+// Two logs that hold the same place are equal up to it. Committed entries are equal in all logs.
 bool ReplicaStep::IsEqualAt(const Place& previous) const {
   return previous.index <= self_.commit || TermAt(previous.index) == previous.term;
 }
 
-// Appends the entries that this log does not hold. An entry that conflicts with one of them goes,
-// and all behind it. Returns false, only with a planted defect, if the log no longer reaches them.
+// Appends the entries that this log lacks. A conflicting entry is removed with all entries after
+// it. Returns false, only with a planted defect, if that leaves a gap before the new entries.
 bool ReplicaStep::TakeEntries(const AppendEntries& message) {
   Index index = FirstIndexOf(message);
   for (const Entry& entry : message.entries) {
@@ -95,8 +95,8 @@ bool ReplicaStep::TakeEntries(const AppendEntries& message) {
   return true;
 }
 
-// Each entry has its place. A message from before the first entry is no exception if this log has
-// dropped its own first entries:
+// A message's entries follow `previous`, even if that is index 0 and this log has dropped its first
+// entries:
 //   1. r0 sends a to r1 twice. r1 stores a and b, and takes a snapshot.
 //   2. The second copy arrives. If r1 took its log for empty, it would append a once more.
 Index ReplicaStep::FirstIndexOf(const AppendEntries& message) const {
@@ -114,14 +114,14 @@ Index ReplicaStep::LastToKeep(Index conflict) const {
   return Planted(Defect::kConflictDropsAllUncommitted) ? self_.commit : conflict - 1;
 }
 
-// Does something only with the planted defect. Entries behind those of a message may be in the log
-// because a later message has overtaken this one, and this replica has acknowledged them.
+// Does something only with the planted defect. Entries after a message's last one must stay: a
+// later message may have overtaken this one, and this replica has acknowledged its entries.
 void ReplicaStep::CutUncovered(Index covered) {
   if (!Planted(Defect::kHeartbeatTruncates)) return;
   CutBehind(std::max(covered, self_.snapshot.index()));
 }
 
-// A change of the group holds from the moment in which the log has it, and no longer than that.
+// A group change is in effect exactly as long as the log holds its entry.
 void ReplicaStep::AddToLog(const Entry& entry) {
   self_.log.Append(entry);
   if (entry.kind != EntryKind::kGroup) return;
@@ -145,10 +145,10 @@ void ReplicaStep::Refuse(NodeId to, const AppendEntries& message) {
   Send(to, Appended{self_.term, message.round, false, index, self_.commit, HasLostItsVote()});
 }
 
-// The last index at which both logs may be equal. It lies before the place that was refused, and an
-// entry of a later term than the leader's at that place cannot be the leader's. All such entries
-// are passed over, however many there are: if the answer named the same index again, the leader
-// would send the same message, for ever.
+// The last index at which both logs may be equal. It is before the refused place. An entry with a
+// later term than the leader's at that place cannot match, so all such entries are skipped, however
+// many there are. If the answer named the same index again, the leader would resend the same
+// message for ever.
 Index ReplicaStep::IndexToTry(const Place& previous) const {
   if (Planted(Defect::kRefusalNamesTooHighIndex)) return last();
   const Index first = std::min(last(), previous.index - 1);
@@ -158,24 +158,24 @@ Index ReplicaStep::IndexToTry(const Place& previous) const {
   return index;
 }
 
-// What the message covered. Behind that, this log may differ from the leader's:
+// Acknowledges only the entries that the message covered. Later ones may differ from the leader's:
 //   1. r1 has a from a leader of term 1. r2 leads term 2 without it, and sends a heartbeat.
 //   2. r1 says that it is equal up to a. r2 appends b in that place, and counts r1.
 Index ReplicaStep::IndexToAcknowledge(Index covered) const {
   return Planted(Defect::kAcknowledgesWholeLog) ? last() : covered;
 }
 
-// Leaves when the entries are durable. Otherwise r1 could acknowledge a, crash and come back
-// without it; with r2 it would elect a leader that never had a.
+// The answer leaves when the entries are durable. Otherwise r1 could acknowledge a, crash and come
+// back without it; with r2 it would elect a leader that never had a.
 void ReplicaStep::Acknowledge(NodeId to, Round round, Index index) {
   const Appended answer{self_.term, round, true, index, self_.commit, HasLostItsVote()};
   if (Planted(Defect::kAcknowledgesBeforeWrite)) return out_.SendNow(to, answer);
   Send(to, answer);
 }
 
-// --- The leader is answered ----------------------------------------------------------------------
+// --- The leader receives answers -----------------------------------------------------------------
 
-// Round 0 answers no message of a leader: see IsOfThisTerm().
+// Round 0 marks the reply to a stale message, which only carries a term: see IsOfThisTerm().
 void ReplicaStep::On(NodeId from, const Appended& answer) {
   if (!IsLeader() || answer.round == Round(0)) return;
   Peer& peer = PeerOf(from);
@@ -201,7 +201,7 @@ void ReplicaStep::CountAnswer(NodeId from, Round round) {
   PeerOf(from).round = std::max(PeerOf(from).round, round);
 }
 
-// An answer that was overtaken by a later one takes nothing back.
+// A late answer never lowers the match index.
 Index ReplicaStep::MatchAfter(Index before, Index answered) const {
   return Planted(Defect::kMatchIndexFalls) ? answered : std::max(before, answered);
 }

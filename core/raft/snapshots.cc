@@ -6,7 +6,7 @@
 
 namespace stampede::raft {
 
-// Each replica takes snapshots by itself, and drops the entries that they stand for.
+// Each replica takes snapshots independently and drops the entries that they cover.
 void ReplicaStep::TakeSnapshot() {
   const std::uint32_t interval =
       context_.IsOn(Knob::kEagerSnapshots) ? 1 : config_.snapshot_interval;
@@ -22,8 +22,8 @@ void ReplicaStep::TakeSnapshot() {
       {last, std::move(dropped), self_.machine, self_.sessions, latest.group, latest.index});
 }
 
-// The leader sends the next part, and again with each heartbeat. A snapshot that it has begun to
-// send stays the same, whatever it has taken since.
+// The leader sends the next part, and resends it with each heartbeat. It finishes sending one
+// snapshot even if it has taken a newer one since.
 void ReplicaStep::SendSnapshot(NodeId to) {
   Peer& peer = PeerOf(to);
   if (!peer.snapshot) {
@@ -35,8 +35,8 @@ void ReplicaStep::SendSnapshot(NodeId to) {
   out_.SendNow(to, InstallSnapshot{self_.term, self_.lead.round, peer.snapshot, peer.parts});
 }
 
-// Takes the parts in their order. With the last one, this replica takes over the snapshot, unless
-// it knows that it has all of its entries already.
+// Accepts the parts in order and installs the snapshot after the last one. Skips a snapshot whose
+// entries this replica already knows as committed.
 void ReplicaStep::On(NodeId from, const InstallSnapshot& message) {
   Follow();
   if (self_.installing || HasLeft()) return;
@@ -63,8 +63,8 @@ void ReplicaStep::On(NodeId from, const InstallSnapshot& message) {
   Acknowledge(from, message.round, self_.commit);
 }
 
-// Figure 13, steps 6 to 8. Entries behind the snapshot stay if the log holds its last entry: then
-// they follow from it.
+// Figure 13, steps 6 to 8. Entries after the snapshot stay if the log holds the snapshot's last
+// entry, because they are then consistent with it.
 void ReplicaStep::Install(const Snapshot& snapshot) {
   out_.Assert(self_.role == Role::kFollower, "only a follower takes over a snapshot");
   out_.Note(Mark::kSnapshotInstalled);
@@ -105,7 +105,7 @@ void ReplicaStep::TakeTermOf(const Snapshot& snapshot) {
   self_.vote.reset();
 }
 
-// The receiver says how many parts it has: none, if it has started again.
+// The receiver reports how many parts it has. After a restart it has none.
 void ReplicaStep::On(NodeId from, const PartTaken& answer) {
   if (!IsLeader()) return;
   if (!answer.lost_vote) CountAnswer(from, answer.round);
@@ -115,8 +115,8 @@ void ReplicaStep::On(NodeId from, const PartTaken& answer) {
   SendSnapshot(from);
 }
 
-// A follower that is past the snapshot has what it needs. If the leader waited for exactly the last
-// entry of the snapshot, it would send nothing more to a follower that has got further otherwise.
+// A follower at or past the snapshot's last entry no longer needs it. If the leader waited for
+// exactly that index, it would send nothing more to a follower that advanced in another way.
 bool ReplicaStep::HasSnapshot(const Peer& peer, Index answered) const {
   if (Planted(Defect::kWaitsForExactlyThatIndex)) return answered == peer.snapshot.index();
   return std::max(peer.match, answered) >= peer.snapshot.index();

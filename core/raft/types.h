@@ -14,7 +14,7 @@ namespace stampede::raft {
 
 using Term = Number<struct TermTag>;
 using Index = Number<struct IndexTag>;  // the place of an entry in the log, from 1
-using Round = Number<struct RoundTag>;  // names what a leader sends, so that answers can name it
+using Round = Number<struct RoundTag>;  // numbers a leader's messages; answers repeat it
 
 enum class Role : std::uint8_t {
   kFollower,
@@ -30,8 +30,8 @@ enum class Timer : std::uint8_t {
   kElection,   // follower or candidate: stand; leader: is a majority still there?
   kSilence,    // follower: the leader has been silent for so long that another may be elected
   kHeartbeat,  // leader: send to all; candidate: ask again
-  kApply,      // the state machine has executed what it was given (knob slow-machine)
-  kInstall,    // the state machine has taken over a snapshot (knob slow-machine)
+  kApply,      // the state machine has executed the pending entries (knob slow-machine)
+  kInstall,    // the state machine has installed a snapshot (knob slow-machine)
   kRetry,      // client: no answer yet
 };
 constexpr auto EnumNames(Timer) {
@@ -42,8 +42,8 @@ constexpr auto EnumNames(Timer) {
 // How a leader answers operations that change nothing.
 enum class ReadMode : std::uint8_t {
   kIndex,  // from its own state, once a majority has confirmed that it still leads
-  kLease,  // from its own state, as long as no other can be elected by the clocks
-  kLog,    // as it answers any other
+  kLease,  // from its own state, while the clocks rule out another leader
+  kLog,    // through the log, like any other operation
 };
 constexpr auto EnumNames(ReadMode) {
   return std::to_array<std::string_view>({"index", "lease", "log"});
@@ -51,9 +51,9 @@ constexpr auto EnumNames(ReadMode) {
 
 // Ways in which a run may be unusual.
 enum class Knob : std::uint8_t {
-  kSlowMachine,     // to execute entries, or to take over a snapshot, takes time
-  kSmallSteps,      // a message carries one entry, and a new leader begins with the first open one
-  kPatientLeaders,  // a leader seldom looks whether it has a majority
+  kSlowMachine,     // executing entries or installing a snapshot takes time
+  kSmallSteps,      // one entry per message; a new leader sends from its first uncommitted entry
+  kPatientLeaders,  // a leader seldom checks whether it has a majority
   kLoudClients,     // a client sends each request to all replicas at once
   kEagerSnapshots,  // a replica takes a snapshot as often as it can
 };
