@@ -39,9 +39,9 @@ class Checkpoint {
   Checkpoint() = default;
   explicit Checkpoint(Snapshot snapshot);
 
-  // The operation it was taken after; 0 for none.
+  // The last operation that the checkpoint covers; 0 for none.
   OpNumber op() const { return body_ ? body_->snapshot.op : OpNumber(0); }
-  // REQUIRES: there is one.
+  // REQUIRES: the checkpoint is not empty.
   const Snapshot& operator*() const { return body_->snapshot; }
   const Snapshot* operator->() const { return &body_->snapshot; }
   explicit operator bool() const { return static_cast<bool>(body_); }

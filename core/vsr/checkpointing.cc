@@ -26,9 +26,9 @@ ClientTable ReplicaStep::ClientsForCheckpoint() const {
   return self_.clients;
 }
 
-// The log keeps the entries behind the checkpoint before the latest one, so that a replica that is
-// a little behind needs no checkpoint. It also keeps what this step has executed, because the
-// invariants look at those entries after the step.
+// The log keeps the entries after the previous checkpoint, so that a replica that is slightly
+// behind needs no checkpoint. It also keeps the entries that this step has executed, because the
+// invariants look at them after the step.
 void ReplicaStep::TruncateLog(OpNumber checkpoint_before) {
   if (checkpoint_before.value() <= self_.log.dropped()) return;
   if (Planted(Defect::kNeverTruncates)) return;
@@ -52,7 +52,7 @@ Checkpoint ReplicaStep::CheckpointFor(OpNumber after) const {
   return self_.checkpoint;
 }
 
-// The entries of this log for the same replica, up to `upto`.
+// The entries for a replica that holds the operations up to `after`, ending at `upto`.
 Entries ReplicaStep::EntriesFor(OpNumber after, OpNumber upto) const {
   Log log = self_.log;
   log.CutBehind(upto);
@@ -65,7 +65,7 @@ bool ReplicaStep::Reaches(OpNumber held, const Checkpoint& checkpoint, const Ent
                                          checkpoint.op() <= entries.last());
 }
 
-// Replaces the whole log by that of another replica, which holds all that this one has executed.
+// Replaces the whole log with another replica's, which holds everything this replica has executed.
 void ReplicaStep::InstallHistory(const History& history) {
   out_.Assert(HoldsExecuted(history.log), "a log that is installed holds all that was executed");
   if (self_.executed < history.log.first() - 1) InstallCheckpoint(history.checkpoint);
@@ -78,12 +78,12 @@ bool ReplicaStep::HoldsExecuted(const Log& log) const {
   const std::uint64_t executed = self_.executed.value();
   if (log.size() < executed) return false;
   if (executed < log.dropped() || executed < self_.log.dropped()) return true;
-  if (self_.log.size() < executed) return true;  // executed <= last has failed
+  if (self_.log.size() < executed) return true;  // CheckState() reports executed > last
   return log.ChainAt(executed) == self_.log.ChainAt(executed);
 }
 
-// Puts these entries of a later view, or of a later epoch, behind those that this replica has
-// executed. Its other entries go: see DropBeyond().
+// Appends entries of a later view or epoch after the entries that this replica has executed. Its
+// other entries are dropped: see DropBeyond().
 void ReplicaStep::InstallEntries(const Checkpoint& checkpoint, const Entries& entries) {
   out_.Assert(HoldsExecuted(entries.log()), "a log that is installed holds all that was executed");
   if (self_.executed < entries.first() - 1) {

@@ -16,8 +16,8 @@ struct Client {
   ClientId id;  // of this incarnation
   Epoch epoch;  // the latest epoch that the client knows of, and its members
   Members members;
-  View view;                  // the latest of that epoch that a reply named
-  OpNumber session;           // the latest; 0: none yet, or none needed
+  View view;                  // the latest view of that epoch named in a reply
+  OpNumber session;           // the latest session; 0: none yet, or none needed
   bool registered = false;    // whether it has a session and has not heard that it is gone
   RequestNumber request;      // of the latest operation
   bool waiting = false;       // whether the answer to that operation is outstanding

@@ -64,7 +64,7 @@ class ClientTable {
   };
 
   internal::SharedRows<Row, ByClient> rows_;
-  std::uint64_t digest_ = 0;  // the sum of the rows'
+  std::uint64_t digest_ = 0;  // the sum of the rows' digests
 };
 
 }  // namespace stampede::vsr

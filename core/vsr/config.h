@@ -1,4 +1,4 @@
-// What is fixed for a group of replicas and its clients.
+// The configuration of a group of replicas and its clients.
 #ifndef STAMPEDE_CORE_VSR_CONFIG_H_
 #define STAMPEDE_CORE_VSR_CONFIG_H_
 
@@ -41,11 +41,11 @@ struct Config {
   // perhaps the backups hear it, but it does not hear them.
   std::uint16_t stall_heartbeats = 6;
 
-  // Each time a replica has executed so many operations, it takes a checkpoint and drops the log up
-  // to the checkpoint before; 0: never.
+  // After every this many operations, a replica takes a checkpoint and drops the log up to the
+  // previous checkpoint; 0: never.
   std::uint32_t checkpoint_interval = 256;
-  // How many clients the client table remembers; clients then register. 0: all, without
-  // registering.
+  // How many clients the client table remembers; clients must then register. 0: the table remembers
+  // all clients, and they do not register.
   std::uint32_t sessions = 0;
   // How many of a million operations that clients draw are reconfigurations.
   std::uint32_t reconfigurations = 0;

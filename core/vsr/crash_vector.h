@@ -29,7 +29,7 @@ class CrashVector {
     body.of[replica.index()] = Narrow(incarnation);
     body.crashed.Add(replica);
   }
-  // Takes over the incarnations that are later in `other`. Returns the replicas that they are of.
+  // Adopts the incarnations that are later in `other`. Returns the replicas whose incarnation rose.
   ReplicaSet Learn(const CrashVector& other) {
     ReplicaSet news;
     if (other.body_.get() == body_.get() || !other.body_) return news;
@@ -42,7 +42,7 @@ class CrashVector {
     return news;
   }
 
-  // True for copies of one vector, and false for some that are equal. Constant time.
+  // True for copies of one vector; may be false for other equal vectors. Constant time.
   bool IsSharedWith(const CrashVector& other) const { return body_.get() == other.body_.get(); }
 
   friend bool operator==(const CrashVector& a, const CrashVector& b) {

@@ -1,5 +1,5 @@
 // Planted defects: known wrong decisions that can be switched on, one at a time, to see that the
-// checks catch them. Each stands inside the function that takes the decision, guarded by Planted().
+// checks catch them. Each is inside the function that takes the decision, guarded by Planted().
 #ifndef STAMPEDE_CORE_VSR_DEFECTS_H_
 #define STAMPEDE_CORE_VSR_DEFECTS_H_
 
@@ -145,7 +145,7 @@ constexpr auto EnumNames(Defect) {
   });
 }
 
-// All of them but kNone, with what each does wrong, for `stampede list defects`.
+// All defects except kNone, with what each does wrong, for `stampede list defects`.
 const std::array<DefectInfo, EnumNames(Defect{}).size() - 1>& DefectList();
 
 }  // namespace stampede::vsr

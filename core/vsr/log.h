@@ -32,7 +32,7 @@ struct Entry {
 
 // A log, or a part of one, as files hold it.
 struct LogData {
-  OpNumber size;              // with the dropped entries
+  OpNumber size;              // including the dropped entries
   std::uint64_t dropped = 0;  // how many of the first entries were dropped
   std::vector<Entry> entries;
   STAMPEDE_FIELDS(LogData, size, dropped, entries)

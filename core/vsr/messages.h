@@ -15,7 +15,7 @@
 
 namespace stampede::vsr {
 
-// Each message between replicas says this about its sender.
+// Information about the sender, carried by each message between replicas.
 struct Header {
   Epoch epoch;               // the epoch it is in
   CrashVector incarnations;  // the incarnations it knows of; in recovery mode crash-vector
@@ -44,7 +44,7 @@ struct History {
 
 // Client to primary, or to all machines if no answer came.
 struct Request {
-  Epoch epoch;  // the latest that the client knows of
+  Epoch epoch;  // the latest epoch that the client knows of
   ClientId client;
   OpNumber session;  // 0 until the client has one, and where none is needed
   RequestNumber request;
@@ -110,8 +110,8 @@ struct StartViewChange {
   STAMPEDE_FIELDS(StartViewChange, header, view)
 };
 
-// To the primary of the new view: what the sender holds. The sender promises to acknowledge nothing
-// more in lower views.
+// To the primary of the new view: the sender's log. The sender promises to acknowledge nothing more
+// in lower views.
 struct DoViewChange {
   Header header;
   View view;
@@ -139,8 +139,8 @@ struct GetState {
   STAMPEDE_FIELDS(GetState, header, view, after, nonce)
 };
 
-// Answers a GetState with the entries, or with a checkpoint and the entries behind it if the log
-// has dropped some of them.
+// Answers a GetState with the entries, or with a checkpoint and the entries after it if the log has
+// dropped some of them.
 struct NewState {
   Header header;
   View view;
@@ -154,7 +154,7 @@ struct NewState {
 // To all: the sender has lost its memory in a crash.
 struct Recovery {
   Header header;
-  View view;  // the least view that the sender may come back in
+  View view;  // the lowest view that the sender may come back in
   Nonce nonce;
   STAMPEDE_FIELDS(Recovery, header, view, nonce)
 };

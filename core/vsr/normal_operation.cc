@@ -190,7 +190,7 @@ void ReplicaStep::On(NodeId from, const PrepareOk& ok) {
   if (acked > self_.executed) CommitAcknowledged();
 }
 
-// The number that the acknowledgements of `backup` raise. Each backup has its own: the network may
+// The highest operation that `backup` has acknowledged. Each backup has its own: the network may
 // deliver a PrepareOk twice, and two copies do not show that two backups hold the operation.
 OpNumber& ReplicaStep::AckedBy(NodeId backup) {
   OpNumber* acked = &self_.acked[backup.index()];

@@ -44,7 +44,7 @@ bool ReplicaStep::EndsTheEpoch() const {
   return !ExecutesBehindReconfiguration();
 }
 
-// True only with the planted defect. The old epoch executes what it has admitted behind the
+// True only with the planted defect. The old epoch executes the operations admitted after the
 // reconfiguration, and the next epoch gives the same places to other operations.
 bool ReplicaStep::ExecutesBehindReconfiguration() const {
   return Planted(Defect::kAdmitsBehindReconfiguration) && self_.log.last() > self_.executed;
@@ -224,7 +224,7 @@ void ReplicaStep::On(NodeId, const NewEpochState& answer) {
 }
 
 // 5: a replaced replica retires when a quorum of the new group works: then the new group needs the
-// old one no more. A retired replica still answers those that have missed the epoch.
+// old one no more. A retired replica still answers nodes that have missed the epoch.
 void ReplicaStep::On(NodeId from, const EpochStarted&) {
   if (!self_.group.members.Contains(from)) return;
   self_.epoch_started.Add(from);
@@ -274,7 +274,7 @@ void ReplicaStep::AskForLaterEpoch(ReplicaSet asked) {
   SendAll(others, EpochQuery{});
 }
 
-// Whether this replica has what its epoch began with, and takes part in its views.
+// Whether this replica has its epoch's initial state and takes part in its views.
 bool ReplicaStep::IsActiveMember() const {
   return IsMember() && (self_.last_normal >= View(0) || TakesPartWithoutMemory());
 }

@@ -16,7 +16,7 @@
 namespace stampede::vsr {
 
 // A replica that takes part for the first time has promised nothing. A member of the first group
-// starts in view 0; any other machine stays fresh until an epoch calls it.
+// starts in view 0; any other machine stays fresh until an epoch makes it a member.
 void ReplicaStep::On(const Boot<Vsr>& boot) {
   self_.service = Vsr::NewService(config_);
   self_.acked.resize(replicas());
@@ -61,7 +61,7 @@ bool ReplicaStep::RestartsFromDisk() const {
   return mode == RecoveryMode::kDurableLog;
 }
 
-// The disk holds all that this replica has promised and acknowledged, so it goes on where it was.
+// The disk holds all that this replica has promised and acknowledged, so it resumes where it was.
 // It has lost only messages that it had collected, and the others send those again.
 void ReplicaStep::RestartFrom(const DurableRecord& disk) {
   out_.Note(Mark::kRestartedFromDisk);
@@ -90,7 +90,7 @@ void ReplicaStep::StartRecovery(const DurableRecord& disk) {
   RequestRecovery();
 }
 
-// The least view that this replica may come back in: in a lower one it would break its promise.
+// The lowest view that this replica may come back in: in a lower one it would break its promise.
 View ReplicaStep::LeastViewAfter(const DurableRecord& disk) const {
   return Planted(Defect::kPersistedViewIgnored) ? View(0) : disk.view;
 }

@@ -1,4 +1,4 @@
-// The state of one replica: a value.
+// The state of one replica, a plain value.
 #ifndef STAMPEDE_CORE_VSR_REPLICA_H_
 #define STAMPEDE_CORE_VSR_REPLICA_H_
 
@@ -48,7 +48,7 @@ struct DurableRecord {
 
 // Always holds between two steps, and is asserted in each: executed <= last; in status normal, view
 // = last_normal, else last_normal <= view; entries 1..executed never change; the log has dropped no
-// entry behind the checkpoint. The log and last_normal, which says whose log it is, change in one
+// entry after the checkpoint. The log and last_normal, which says whose log it is, change in one
 // step.
 struct Replica {
   Status status = Status::kFresh;
@@ -64,11 +64,11 @@ struct Replica {
   ClientTable clients;
   Group executed_group;
 
-  // Of a normal primary: up to which operation each backup has acknowledged, and for how many
+  // On a normal primary: up to which operation each backup has acknowledged, and for how many
   // heartbeats the oldest uncommitted operation has waited.
   PerReplica<OpNumber> acked;
   std::uint16_t stalled_heartbeats = 0;
-  // Of a normal primary: the heartbeats since a quorum last acknowledged something, and the backups
+  // On a normal primary: the heartbeats since a quorum last acknowledged something, and the backups
   // that have acknowledged something since.
   ReplicaSet heard;
   std::uint16_t unheard_heartbeats = 0;
@@ -80,13 +80,13 @@ struct Replica {
   bool do_view_change_sent = false;
 
   std::optional<Transfer> transfer;
-  Nonce last_nonce;  // of the latest question; no two incarnations use the same
+  Nonce last_nonce;  // the nonce of the latest request; no two incarnations use the same one
 
   PerReplica<std::optional<RecoveryResponse>> recovery_from;  // in status recovering
   bool lost_memory = false;  // whether a crash took its state, and it has not recovered yet
   ReplicaSet epoch_started;  // members of this epoch that are known to work in it
   CrashVector incarnations;  // in mode crash-vector
-  DurableRecord durable;     // what was last written
+  DurableRecord durable;     // the record last written
   SyncToken syncs;
 
   std::uint16_t fruitless_views = 0;  // views in a row without progress, for backoff

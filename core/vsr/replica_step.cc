@@ -19,8 +19,8 @@ constexpr std::uint8_t kInViews =
 constexpr std::uint8_t kAny = 0xff;
 
 // The statuses in which a replica acts on a message. In all others it ignores the message. A
-// message without a line is for every status. A fresh replica gets only messages about epochs,
-// because IsOfThisEpoch() drops the others.
+// message type that is not listed is accepted in every status. A fresh replica gets only messages
+// about epochs, because IsOfThisEpoch() drops the others.
 template <class M>
 constexpr std::uint8_t kStatusesFor = kAny;
 template <>
@@ -106,7 +106,7 @@ void ReplicaStep::On(const Receive<Vsr>& receive) {
       receive.message);
 }
 
-// Most senders know what this replica knows, and pass the first two tests at once.
+// Fast path: most senders have this replica's epoch and crash vector, and pass the first two tests.
 inline bool ReplicaStep::IsLikeOwn(const Header& header) const {
   return header.epoch == self_.group.epoch &&
          header.incarnations.IsSharedWith(self_.incarnations) && self_.status != Status::kFresh;
@@ -172,7 +172,7 @@ void ReplicaStep::On(const Expire<Vsr>& expire) {
     case Timer::kView: return OnViewTimer();
     case Timer::kResend: return OnResendTimer();
     case Timer::kEpoch: return OnEpochTimer();
-    case Timer::kRetry: return;  // a client's
+    case Timer::kRetry: return;  // only clients use this timer
   }
 }
 

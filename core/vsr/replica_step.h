@@ -1,12 +1,12 @@
-// One step of a replica. The rules stand in the order of the paper, and PROTOCOL.md explains them:
-//   replica_step.cc      what holds for every message, and after every step
+// One step of a replica. The rules follow the order of the paper, and PROTOCOL.md explains them:
+//   replica_step.cc      rules for every message, and checks after every step
 //   normal_operation.cc  section 4.1
 //   view_change.cc       section 4.2
 //   recovery.cc          section 4.3
 //   checkpointing.cc     section 5.1
 //   state_transfer.cc    section 5.2
 //   reconfiguration.cc   section 7
-//   timers.cc            what a replica does when it has waited long enough
+//   timers.cc            timeouts
 #ifndef STAMPEDE_CORE_VSR_REPLICA_STEP_H_
 #define STAMPEDE_CORE_VSR_REPLICA_STEP_H_
 
@@ -19,12 +19,12 @@
 
 namespace stampede::vsr {
 
-// An object for one step. Each handler of a message checks first whether the replica may act on the
+// Executes one step. Each handler of a message checks first whether the replica may act on the
 // message, and then acts.
 //
-// A decision that a planted defect changes is a function of its own, and the defect stands inside
-// that function: the rules read as if there were no defects. A function that does something, or
-// returns true, only with a defect says so first.
+// A decision that a planted defect changes is a function of its own, and the defect is inside that
+// function: the rules read as if there were no defects. A function that does something, or returns
+// true, only with a defect says so first.
 class ReplicaStep {
  public:
   ReplicaStep(const Context<Vsr>& context, Replica& self, const Input<Vsr>& input,
@@ -46,13 +46,13 @@ class ReplicaStep {
   void On(const Synced&) {}
   void On(const Invoke<Vsr>&) {}
 
-  // What holds for every message.
+  // Checks for every message.
   bool IsLikeOwn(const Header& header) const;
   bool IsOfLivingSender(NodeId from, const Header& header);
   bool IsOfThisEpoch(NodeId from, Epoch epoch);
   template <class M>
   bool ActsOn() const;
-  // And after every step.
+  // Checks after every step.
   void CheckState();
 
   // Normal operation.
@@ -224,7 +224,7 @@ class ReplicaStep {
     AddHeader(message);
     out_.Send(to, std::move(message));
   }
-  // To all in `to` but this replica.
+  // Sends to all in `to` except this replica.
   template <class M>
   void SendAll(Members to, M message) {
     AddHeader(message);

@@ -56,8 +56,8 @@ bool ReplicaStep::AdoptsViewAtOnce(View target) {
   return true;
 }
 
-// In its own view, this replica lacks only entries behind its last one. For a later view it asks
-// for all that it has not executed: the later view may hold other operations in those places.
+// In its own view, this replica lacks only entries after its last one. For a later view it asks for
+// all that it has not executed: the later view may hold other operations in those places.
 void ReplicaStep::SendGetState() {
   const bool same_view = self_.transfer->target == self_.view && self_.status == Status::kNormal;
   const OpNumber after = same_view ? self_.log.last() : self_.executed;
@@ -107,7 +107,7 @@ OpNumber ReplicaStep::LastToTransfer(OpNumber after) const {
   return self_.log.last();
 }
 
-// The answer counts if it leaves no gap behind the entries that this replica keeps: all of them in
+// The answer counts if it leaves no gap after the entries that this replica keeps: all of them in
 // its own view, only the executed ones for a later view. In its own view, another backup may answer
 // without new entries, because it lacks the same ones. Then this replica still waits for the answer
 // of the primary, which may be slow, and lets the view timer run on.

@@ -23,7 +23,7 @@ inline std::string TestNameOf(RecoveryMode mode) {
   return name;
 }
 
-// As GoogleTest shows one.
+// Prints a mode in GoogleTest's output.
 inline void PrintTo(RecoveryMode mode, std::ostream* out) {
   *out << EnumName(mode);
 }
@@ -51,7 +51,7 @@ class TestGroup {
     SendRequest(to, what);
   }
 
-  // The same for any request.
+  // Delivers an arbitrary request to replica `to`.
   void SendRequest(std::uint16_t to, const Request& request) {
     Step(to, Receive<Vsr>{NodeId::Client(IndexOf(request.client)), request});
   }
@@ -68,7 +68,7 @@ class TestGroup {
     SendRequest(to, reconfiguration);
   }
 
-  // The replica crashes and starts again with its disk. What it has sent stays under way.
+  // The replica crashes and restarts with its disk. Messages that it has sent stay in flight.
   void Restart(std::uint16_t replica) {
     nodes_[replica] = Replica();
     Step(replica, Boot<Vsr>{disks_[replica], ++incarnations_[replica]});
@@ -146,7 +146,7 @@ class TestGroup {
     return cluster;
   }
 
-  // What is written is durable at once.
+  // Takes one step of a replica. Writes are durable at once.
   void Step(std::uint16_t replica, Input<Vsr>::Event event) {
     const NodeId id = NodeId::Replica(replica);
     Effects<Vsr> out;

@@ -1,4 +1,4 @@
-// What a replica does when it has waited long enough. Liveness rests on these rules.
+// A replica's timeouts. Liveness depends on these rules.
 #include <algorithm>
 
 #include "stampede/core/keyed_random.h"
@@ -6,7 +6,7 @@
 
 namespace stampede::vsr {
 
-// The primary sends Commit, so that the backups stay in its view, or again every Prepare that a
+// The primary sends Commit, so that the backups stay in its view, or resends every Prepare that a
 // backup has not acknowledged. The commit number shows a backup which entries it lacks.
 void ReplicaStep::OnHeartbeatTimer() {
   if (!IsNormalPrimary()) return;
@@ -90,7 +90,7 @@ void ReplicaStep::AskForView() {
   RequestHigherView(self_.view, self_.group.members.After(id_));
 }
 
-// Sends again the question that this replica waits with, to another peer if it asks one at a time.
+// Resends the request that this replica is waiting on. A request to a single peer goes to the next.
 void ReplicaStep::OnResendTimer() {
   if (self_.status == Status::kRecovering) return RequestRecovery();
   if (self_.status == Status::kTransitioning) {

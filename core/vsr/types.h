@@ -35,8 +35,8 @@ using Nonce = Number<struct NonceTag>;  // names one question of a node; its ans
 // How a replica that lost its memory in a crash becomes a member of its group again.
 enum class RecoveryMode : std::uint8_t {
   kPersistedView,  // the view number is durable
-  kDurableLog,     // everything is: the group survives even if all members lose power at once
-  kCrashVector,    // nothing is; messages name the incarnations that their sender knows of
+  kDurableLog,     // the log is durable too: survives a power loss of all members at once
+  kCrashVector,    // nothing is durable; messages name the incarnations their sender knows of
   kPaper,          // as published: replicas forget promises, and operations are lost
 };
 constexpr auto EnumNames(RecoveryMode) {
@@ -71,7 +71,7 @@ constexpr auto EnumNames(EntryKind) {
 }
 
 enum class Timer : std::uint8_t {
-  kHeartbeat,  // primary: send Commit, or again what is not acknowledged
+  kHeartbeat,  // primary: send Commit, or resend unacknowledged Prepares
   kView,       // other members: the view makes no progress
   kResend,     // view change, state transfer, recovery: send the question again
   kEpoch,      // send StartEpoch again to members that have not said that they work

@@ -48,8 +48,8 @@ void ReplicaStep::On(NodeId from, const StartViewChange& message) {
 //   1. Of five replicas, only r3 still reaches all others. Primary r0 has lost its quorum.
 //   2. r3 leaves for view 3, and the others follow. Each of them hears only r3, and f is 2.
 //   3. No other replica sends a DoViewChange, so r3 never has the three that it needs.
-// Where the view is durable, safety does not need these messages (section 8.2), so that of the new
-// primary is enough. PROTOCOL.md says why mode crash-vector needs more.
+// Where the view is durable, safety does not need these messages (section 8.2), so the new
+// primary's StartViewChange is enough. PROTOCOL.md says why mode crash-vector needs more.
 bool ReplicaStep::HeardEnoughToVote() const {
   if (self_.start_view_change_from.size() >= Quorum() - 1) return true;
   return config_.remembers() && !Planted(Defect::kPaperVote) &&
@@ -168,8 +168,8 @@ void ReplicaStep::On(NodeId from, const StartView& message) {
   ExecuteUpTo(message.commit);
 }
 
-// The paper does not say when a replica may accept a StartView: only that of a higher view, or of
-// the view that the replica is changing to.
+// The paper does not say when a replica may accept a StartView. Here a replica accepts one only for
+// a higher view, or for the view that it is changing to.
 bool ReplicaStep::AcceptsStartView(NodeId from, View view) const {
   if (PrimaryOf(view) == id_ || from == id_) return false;
   if (view > self_.view) return true;
@@ -210,8 +210,8 @@ void ReplicaStep::ExecuteAgain(OpNumber commit) {
   }
 }
 
-// REQUIRES: the log is one of `view`. Log, view and last_normal change in one step: an old log with
-// the new last_normal could win the next view change (see AdoptsViewAtOnce).
+// REQUIRES: the log belongs to `view`. Log, view and last_normal change in one step: an old log
+// with the new last_normal could win the next view change (see AdoptsViewAtOnce).
 void ReplicaStep::EnterNormal(View view) {
   SetNormal(view);
   self_.lost_memory = false;

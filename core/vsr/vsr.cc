@@ -62,7 +62,7 @@ void Vsr::Step(const Context<Vsr>& context, Replica& self, const Input<Vsr>& inp
 
 NodeId Vsr::PrimaryOf(const Context<Vsr>& context, const Group& group, vsr::View view) {
   const auto members = static_cast<std::uint32_t>(group.members.size());
-  auto place = static_cast<std::uint32_t>(view.value());  // a narrow division is a fast one
+  auto place = static_cast<std::uint32_t>(view.value());  // 32-bit division is faster
   if (context.config.defect == vsr::Defect::kPrimaryDisagreed &&
       context.self.index() + 1u == context.config.first_members(context.replicas)) {
     place += members - 1;
@@ -140,8 +140,8 @@ ReplicaSet Vsr::CanProgress(const Cluster<Vsr>& cluster, ReplicaSet members,
   bool any = false;
   for (const NodeId primary : members& connectivity.running()) {
     ReplicaSet voters = connectivity.InTouchWith(primary) & members;
-    // If a vote needs more than the StartViewChange of the new primary, the voters must hear each
-    // other. So must they if the group may change: other links may be cut among the next members.
+    // If a vote needs more than the new primary's StartViewChange, the voters must hear each other.
+    // The same holds if the group may change: other links may be cut among the next members.
     if (!config.remembers() || changes) voters = Connected(voters, quorum, connectivity);
     if (voters.size() < quorum || !IsUndisturbed(primary, members, connectivity)) continue;
     core = core & voters;
@@ -235,7 +235,7 @@ Vsr::Operation Vsr::DrawOperation(const Cluster<Vsr>& cluster, std::uint64_t key
     return Payload(absl::StrCat(Chance(draw, kMillion / 3) ? "sub " : "add ", amount));
   }
   const std::string object = absl::StrCat("k", Below(Draw(draw, 1), 3));
-  const std::string value = absl::StrCat("c", client, ".", index);  // unique: tells writers apart
+  const std::string value = absl::StrCat("c", client, ".", index);  // unique for each write
   switch (kind) {
     case OperationKind::kGet: return Payload("get " + object);
     case OperationKind::kAppend: return Payload("append " + object + " " + value);

@@ -27,7 +27,7 @@ struct Vsr {
   static constexpr std::string_view kName = "vsr";
   static constexpr std::string_view kTitle = "Viewstamped Replication";
 
-  // What a progress display counts.
+  // The marks that the progress line counts.
   static constexpr std::array<std::pair<vsr::Mark, std::string_view>, 2> kHighlights = {
       {{vsr::Mark::kViewStarted, "view changes"}, {vsr::Mark::kCommitted, "commits"}}};
 
@@ -111,7 +111,7 @@ struct Vsr {
   // before.
   static bool WithinFaultModel(const Cluster<Vsr>& cluster, std::span<const Replica> replicas,
                                const ReplicaLosses& losses);
-  // While faults last: see "Progress while faults last" in PROTOCOL.md.
+  // The replicas that can make progress: see "Progress while faults last" in PROTOCOL.md.
   static ReplicaSet CanProgress(const Cluster<Vsr>& cluster, ReplicaSet members,
                                 const Connectivity& connectivity);
   // After this time a backup that hears nothing has left its view, and so has a primary whose
@@ -122,8 +122,8 @@ struct Vsr {
   static std::string_view Pending(const Context<Vsr>& context, const Replica& replica);
   static ReplicaSet MembersOf(const Replica& replica) { return replica.group.members.set(); }
 
-  // For invariants on replicated logs: the chain hash of entries 1..position, REQUIRES FirstHeld()
-  // - 1 <= position <= Summarize(replica).last; and the digest of the service's state.
+  // For invariants on replicated logs. ChainAt() is the chain hash of entries 1..position.
+  // REQUIRES: FirstHeld() - 1 <= position <= Summarize(replica).last.
   static std::uint64_t ChainAt(const Replica& replica, std::uint64_t position) {
     return replica.log.ChainAt(position);
   }
@@ -160,7 +160,7 @@ struct Vsr {
     return {entry.client.value(), entry.request.value()};
   }
   static LoggedOperation OperationAt(const Replica& replica, std::uint64_t position);
-  // The client's latest operation, as logs know it.
+  // The id of the client's latest operation.
   static RequestId RequestOf(const Client& client) {
     return {client.id.value(), client.request.value()};
   }
@@ -172,14 +172,14 @@ struct Vsr {
   static Operation DrawOperation(const Cluster<Vsr>& cluster, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index);
 
-  // The same of a given kind, if the service is a store. An accumulator ignores the kind.
+  // Operation kinds, for drawing an operation of a given kind. An accumulator ignores the kind.
   enum class OperationKind : std::uint8_t { kGet, kPut, kAppend, kCas };
   friend constexpr auto EnumNames(OperationKind) {
     return std::to_array<std::string_view>({"get", "put", "append", "cas"});
   }
   static Operation DrawOperation(const Cluster<Vsr>& cluster, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index, OperationKind kind);
-  // An operation of the service, or one about the group.
+  // OK if the operation is one of the service's, a reconfiguration or check-epoch.
   static absl::Status ValidateOperation(const Cluster<Vsr>& cluster, const Operation& operation);
 
   // Whether the operation changes nothing. A protocol might answer it without a place in the log.
