@@ -140,7 +140,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest, testing::ValuesIn(raft::DefectLis
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
   EXPECT_EQ(worker.Run(1).fingerprint, 9158380200190563968u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 13761161183225390537u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 1992760848419892124u);
 }
 
 }  // namespace

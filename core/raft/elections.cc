@@ -291,18 +291,23 @@ void ReplicaStep::BecomeFollower() {
 }
 
 void ReplicaStep::SetElectionTimer() {
-  const bool patient = IsLeader() && context_.IsOn(Knob::kPatientLeaders);
+  const bool patient =
+      IsLeader() && !self_.lead.successor.has_value() && context_.IsOn(Knob::kPatientLeaders);
   out_.SetTimer(Timer::kElection, AtLeast(config_.election_timeout * (patient ? 16 : 1)));
 }
 
 // --- Transfer of the leadership ------------------------------------------------------------------
 
 // From now on the leader admits no requests. At each answer of a follower it checks whether the
-// successor has the whole log. It gives up when its election timer runs out: see CheckQuorum().
+// successor has the whole log. It gives up after about an election timeout (see CheckQuorum()),
+// even if it otherwise checks its quorum seldom:
+//   1. r2 has crashed. Several clients ask r0 to let r2 lead.
+//   2. r0 admits one of these requests after the other, and each stops the group for a whole wait.
 void ReplicaStep::BeginTransfer(NodeId successor) {
   if (successor == id_ || !self_.group.voters.Contains(successor)) return;
   out_.Note(Mark::kTransferBegun);
   self_.lead.successor = successor;
+  SetElectionTimer();
 }
 
 void ReplicaStep::ContinueTransfer() {

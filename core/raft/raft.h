@@ -29,7 +29,7 @@ namespace stampede {
 struct Raft {
   static constexpr std::string_view kName = "raft";
   static constexpr std::string_view kTitle = "Raft";
-  static constexpr std::uint32_t kBehaviour = 2;
+  static constexpr std::uint32_t kBehaviour = 3;
   static constexpr std::array<std::pair<raft::Mark, std::string_view>, 2> kHighlights = {
       {{raft::Mark::kLed, "elections"}, {raft::Mark::kCommitted, "commits"}}};
 
