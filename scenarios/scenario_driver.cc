@@ -75,6 +75,12 @@ Json FoundFor(const Json& is, const Json& found) {
   return json;
 }
 
+bool IsWait(const scenario::Action& action) {
+  return std::holds_alternative<scenario::Run>(action) ||
+         std::holds_alternative<scenario::Until>(action) ||
+         std::holds_alternative<scenario::Settle>(action);
+}
+
 }  // namespace
 
 RunSettings SettingsOf(const scenario::Scenario& scenario) {
@@ -124,7 +130,7 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   if (!std::exchange(arranged_, true)) Arrange(run);
   if (run.steps() != seen_steps_) NoticeStep(run);
   if (!AnswersFit(run)) return DriverAct::kStuck;
-  if (DoDue(run)) return DriverAct::kActed;
+  if (DoDue(run)) return result_.stuck.empty() ? DriverAct::kActed : DriverAct::kStuck;
   if (next_in_order_ == in_order_.size()) {
     const bool settles = tolerant_ || run.settings().demand_progress;
     if (!settles || (run.healed() && run.settled())) return DriverAct::kDone;
@@ -244,10 +250,14 @@ bool ScenarioDriver::DoDue(RunControl& run) {
     ApplyFaults(nullptr, run);
     return true;
   }
-  const bool did =
-      internal::Visit([&](const auto& action) { return Perform(action, due.step, run); },
-                      scenario_->steps[due.step].action);
-  if (did) Finished(due.step, run);
+  const scenario::Action& action = scenario_->steps[due.step].action;
+  if (internal::Visit([&](const auto& what) { return Perform(what, due.step, run); }, action)) {
+    Finished(due.step, run);
+  } else if (IsWait(action) || std::holds_alternative<scenario::Check>(action)) {
+    // Other triggered steps may find nothing to act on. These would let a wrong run pass.
+    result_.stuck = why_;
+    result_.stuck_at = due.step;
+  }
   return true;
 }
 
@@ -285,9 +295,7 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
     result_.stuck_at = index;
     return Progress::kStuck;
   };
-  if (std::holds_alternative<scenario::Run>(action) ||
-      std::holds_alternative<scenario::Until>(action) ||
-      std::holds_alternative<scenario::Settle>(action)) {
+  if (IsWait(action)) {
     why_.clear();
     if (!IsWaitOver(index, begins, run)) return why_.empty() ? Progress::kWaits : stuck();
   } else {
@@ -451,6 +459,16 @@ std::string ScenarioDriver::Summaries(const RunControl& run) const {
 
 // --- What the actions do -------------------------------------------------------------------------
 
+bool ScenarioDriver::RefuseTriggeredWait() {
+  why_ = R"("run", "until" and "settle" cannot have a trigger; put the step in order)";
+  return tolerant_;
+}
+
+bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
+  if (run.healed()) why_ = "the run has healed, and no fault can begin after that";
+  return !run.healed();
+}
+
 bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, RunControl& run) {
   if (!run.Do(InvokeOperation{action.client, action.operation})) {
     why_ = "the clients of this scenario work by themselves";
@@ -490,6 +508,7 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, const MessagePatt
   const bool to_be_sent =
       action.verb == Verb::kDuplicate || action.verb == Verb::kDelay || action.verb == Verb::kHold;
   if (to_be_sent) {
+    if (!AcceptsFaults(run)) return false;
     AdversaryOf(run).Rule(pattern, MessageFaultOf(action), action.which != Which::kOldest);
     return true;
   }
@@ -504,11 +523,14 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, const MessagePatt
                                                             : Command(DropMessage{name});
     DrainDisks(run);
     if (run.Do(command)) continue;
-    why_ = name.to.ToString() + " is down or paused: " + ShowName(name, vocabulary_) +
-           " cannot arrive";
+    why_ =
+        name.to.ToString() + " is down or paused" +
+        (run.settings().network.ordered ? ", or an older message is ahead on the link: " : ": ") +
+        ShowName(name, vocabulary_) + " cannot arrive";
     return false;
   }
   if (action.verb == Verb::kDrop && (none || action.which == Which::kEvery)) {
+    if (!AcceptsFaults(run)) return false;
     AdversaryOf(run).Rule(pattern, MessageFaultOf(action), action.which == Which::kEvery);
     return true;
   }
@@ -546,6 +568,7 @@ void ScenarioDriver::ApplyFaults(const TimedFault* instant, RunControl& run) {
 }
 
 bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t, RunControl& run) {
+  if (!AcceptsFaults(run)) return false;
   if (IsInstant(action.fault)) {
     ApplyFaults(&action.fault, run);
     return true;
@@ -560,6 +583,7 @@ bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t, RunCon
 }
 
 bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t, RunControl& run) {
+  if (action.input.has_value() && !AcceptsFaults(run)) return false;
   const Duration down = action.span.value_or(Duration());
   const Command command =
       action.input.has_value()
@@ -588,7 +612,7 @@ bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t, RunCon
 }
 
 bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t, RunControl& run) {
-  if (action.links.empty()) return run.Do(HealAll{});
+  if (action.links.empty()) return run.healed() || run.Do(HealAll{});
   AdversaryOf(run).Mend(action.links);
   ApplyFaults(nullptr, run);
   return true;

@@ -80,10 +80,14 @@ class ScenarioDriver final : public RunDriver {
   bool Perform(const scenario::Resume& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Heal& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Check& action, std::size_t index, RunControl& run);
-  // These three actions only wait; IsWaitOver() handles them.
-  bool Perform(const scenario::Run&, std::size_t, RunControl&) { return true; }
-  bool Perform(const scenario::Until&, std::size_t, RunControl&) { return true; }
-  bool Perform(const scenario::Settle&, std::size_t, RunControl&) { return true; }
+  // These three actions only wait. IsWaitOver() handles them in order, so they come here only with
+  // a trigger.
+  bool Perform(const scenario::Run&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
+  bool Perform(const scenario::Until&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
+  bool Perform(const scenario::Settle&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
+  bool RefuseTriggeredWait();
+  // False after healing, with the reason in why_: the World no longer asks its adversary.
+  bool AcceptsFaults(const RunControl& run);
 
   bool ActOn(const scenario::OnMessages& action, const MessagePattern& pattern, RunControl& run);
   // Applies the adversary's active faults to the run now, plus `instant` once if it is not null.

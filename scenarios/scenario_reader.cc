@@ -125,12 +125,16 @@ class StepReader {
     if (Is("check")) ReadCheck();
     if (bool settle = true; Is("settle")) {
       fields_.Get("settle", settle);
+      if (!settle) fields_.ReportError(JsonMisfit(fields_.At("settle"), "true", Json(false)));
       step_.action = Settle{};
     }
   }
 
   void ReadFire() {
     fields_.Get("fire", step_.action, [this](const std::string& text) -> absl::StatusOr<Action> {
+      if (vocabulary_.timers.empty()) {
+        return absl::InvalidArgumentError("the protocol has no timers");
+      }
       const std::size_t space = text.find(' ');
       const auto node =
           space == std::string::npos ? std::nullopt : NodeId::Parse(text.substr(space + 1));

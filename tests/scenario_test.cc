@@ -86,5 +86,65 @@ TEST(Scenario, DoesNotPassWhereACheckGaveUp) {
   EXPECT_THAT(Disagreement({}, result), testing::HasSubstr("gave up"));
 }
 
+// How a scenario of VSR with these steps differs from passing.
+std::string ComplaintAbout(const std::string& steps) {
+  const AnyProtocol& vsr = RunnerOf("vsr");
+  const auto scenario =
+      ParseScenario(R"({"protocol": "vsr", "cluster": {"replicas": 3, "clients": 1}, "steps": [)" +
+                        steps + R"(], "expect": "pass"})",
+                    vsr.vocabulary());
+  if (!scenario.ok()) return std::string(scenario.status().message());
+  return Disagreement({}, *vsr.RunScenario(*scenario, false, {}));
+}
+
+TEST(Scenario, FailsIfACheckWithATriggerFails) {
+  for (const std::string trigger :
+       {R"("at": "5ms")", R"("after": "heartbeat#1 r0")", R"("when": "r0 is primary")"}) {
+    const auto check = [&](const std::string& view) {
+      return ComplaintAbout("{" + trigger + R"(, "check": "r0", "is": {"view": )" + view +
+                            R"(}}, {"run": "20ms"})");
+    };
+    EXPECT_EQ(check("0"), "") << trigger;
+    EXPECT_THAT(check("7"), testing::StartsWith("step 0 cannot be done: r0")) << trigger;
+  }
+}
+
+TEST(Scenario, MakesItsChecksAfterHealingTwice) {
+  const std::string heal = R"({"heal": "all"}, {"heal": "all"}, )";
+  EXPECT_EQ(ComplaintAbout(heal + R"({"check": "r0", "is": {"view": 0}})"), "");
+  EXPECT_THAT(ComplaintAbout(heal + R"({"check": "r0", "is": {"view": 7}})"),
+              testing::StartsWith("step 2 cannot be done"));
+}
+
+TEST(Scenario, FailsIfAFaultComesAfterHealing) {
+  for (const std::string fault :
+       {R"({"pause": "r0"})", R"({"clock-jump": "r1", "by": "1s"})", R"({"hold": "Commit r0->r1"})",
+        R"({"delay": "Commit r0->r1", "by": "1ms"})", R"({"drop": "Prepare r0->r1"})"}) {
+    EXPECT_EQ(ComplaintAbout(fault + R"(, {"heal": "all"})"), "") << fault;
+    EXPECT_THAT(ComplaintAbout(R"({"heal": "all"}, )" + fault), testing::HasSubstr("has healed"))
+        << fault;
+  }
+}
+
+TEST(Scenario, FailsIfAWaitHasATrigger) {
+  for (const std::string wait :
+       {R"("run": "1ms")", R"("until": "r1 is primary")", R"("settle": true)"}) {
+    EXPECT_THAT(ComplaintAbout(R"({"at": "5ms", )" + wait + R"(}, {"run": "20ms"})"),
+                testing::HasSubstr("cannot have a trigger"))
+        << wait;
+  }
+}
+
+TEST(Scenario, RefusesSettleFalse) {
+  EXPECT_THAT(ComplaintAbout(R"({"settle": false})"), testing::HasSubstr("/steps/0/settle"));
+}
+
+TEST(Scenario, RefusesATimerOfAProtocolWithoutTimers) {
+  const auto scenario = ParseScenario(
+      R"({"protocol": "p", "cluster": {"replicas": 1, "clients": 0}, "steps": [{"fire": "x"}]})",
+      {});
+  EXPECT_THAT(std::string(scenario.status().message()), testing::HasSubstr("has no timers"));
+}
+
 }  // namespace
 }  // namespace stampede
