@@ -43,14 +43,14 @@ class ClientHistory {
   void Start() {
     events_.clear();
     open_.clear();
-    complete_ = true;
+    dropped_ = 0;
   }
 
   // REQUIRES: a client took the step.
   void Learn(const Observation<P>& seen) {
     if (events_.size() >= kMost) {
       events_.erase(events_.begin(), events_.begin() + kMost / 2);
-      complete_ = false;
+      dropped_ += kMost / 2;
     }
     // Built in place: in some protocols gcc 12 wrongly warns that a temporary is uninitialized.
     const auto add = [&]<class What>(OperationNumber operation, What what) {
@@ -84,12 +84,14 @@ class ClientHistory {
 
   const std::vector<Event>& events() const { return events_; }
   // Whether events() goes back to the beginning of the run.
-  bool complete() const { return complete_; }
+  bool complete() const { return dropped_ == 0; }
+  // The number of events that came before those of events().
+  std::size_t dropped() const { return dropped_; }
 
   // "7 asked, 5 done, open: c0#3 c1#4".
   std::string Describe() const {
     std::string text;
-    if (complete_) {  // a finished operation has two events
+    if (complete()) {  // a finished operation has two events
       const std::size_t done = (events_.size() - open_.size()) / 2;
       text = std::to_string(done + open_.size()) + " asked, " + std::to_string(done) + " done, ";
     }
@@ -112,7 +114,7 @@ class ClientHistory {
 
   std::vector<Event> events_;
   std::vector<Open> open_;  // invoked, and neither answered nor abandoned
-  bool complete_ = true;
+  std::size_t dropped_ = 0;
 };
 
 }  // namespace stampede

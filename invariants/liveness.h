@@ -52,7 +52,7 @@ class Liveness {
   static std::vector<InvariantInfo> List() {
     std::vector<InvariantInfo> list;
     if (kHasClients<P>) list.push_back(kProgress);
-    if (kHasLog<P>) list.push_back(kConvergence);
+    if (kHasLog<P> || kHasDigest) list.push_back(kConvergence);
     if (kHasSummary<P>) list.push_back(kStability);
     if (kHasDuties) list.push_back(kDuties);
     return list;
@@ -116,6 +116,9 @@ class Liveness {
   }
 
  private:
+  static constexpr bool kHasDigest = requires(const typename P::Replica& replica) {
+    P::StateDigest(replica);
+  };
   static constexpr bool kHasDuties =
       requires(const Context<P>& context, const typename P::Replica& replica) {
     P::Pending(context, replica);

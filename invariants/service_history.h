@@ -24,8 +24,8 @@ struct ServiceHistory {
     const std::string_view verb = (*words)[0];
     if (verb == "add" || verb == "sub") {
       asked.function = Function::kAdd;
-      const std::int64_t amount = Number((*words)[1]);
-      asked.a = history.values.Number(verb == "add" ? amount : -amount);
+      const auto amount = static_cast<std::uint64_t>(Number((*words)[1]));  // wraps, as the service
+      asked.a = history.values.Number(static_cast<std::int64_t>(verb == "add" ? amount : -amount));
       return words->size() == 2;
     }
     asked.key = KeyNumber(history, (*words)[1]);

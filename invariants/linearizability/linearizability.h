@@ -101,13 +101,17 @@ class Linearizability {
 
   // Passes the new events of the clients' history to the checker.
   std::optional<Violation> Search(const Observation<P>& seen, const GhostState<P>& ghost) {
-    const auto& events = ghost.history.events();
+    const ClientHistory<P>& history = ghost.history;
     if (!search_.IsOn()) {
+      if (!history.complete()) {  // in a fork of a very long run
+        undecided_ = true;
+        return std::nullopt;
+      }
       search_.Begin(model_);
       open_.clear();
     }
-    for (; search_->fed < events.size(); ++search_->fed) {
-      if (!Take(events[search_->fed])) continue;
+    for (; search_->fed < history.dropped() + history.events().size(); ++search_->fed) {
+      if (!Take(history.events()[search_->fed - history.dropped()])) continue;
       auto verdict = search_->checker.Next();
       if (verdict == linearizability::Verdict::kUnknown) {
         verdict = search_->checker.Finish().verdict;
@@ -143,14 +147,15 @@ class Linearizability {
   }
 
   Violation Explain(const Observation<P>& seen, const GhostState<P>& ghost) {
-    const auto& events = ghost.history.events();
-    const auto& event = events[search_->fed];
-    const auto& invocation = InvocationOf(events, search_->fed);
-    std::vector<std::string> details = {
-        Show(std::get<Asked>(invocation.what).operation) + " was answered " +
-            Show(std::get<Answer>(event.what).result),
-        "it was invoked in step " + std::to_string(invocation.step) + " and answered in step " +
-            std::to_string(event.step)};
+    const ClientHistory<P>& history = ghost.history;
+    const auto& event = history.events()[search_->fed - history.dropped()];
+    std::vector<std::string> details;
+    if (const auto* invocation = InvocationOf(history, search_->fed)) {
+      details = {Show(std::get<Asked>(invocation->what).operation) + " was answered " +
+                     Show(std::get<Answer>(event.what).result),
+                 "it was invoked in step " + std::to_string(invocation->step) +
+                     " and answered in step " + std::to_string(event.step)};
+    }
     const auto last = static_cast<std::uint32_t>(search_->history.events.size() - 1);
     const auto conflict = linearizability::OnlineConflict(model_, search_->history, last);
     if (conflict.size() == 1) {
@@ -160,7 +165,7 @@ class Linearizability {
     } else {
       details.emplace_back("no order gives all of these answers, whatever the other answers were:");
       for (const std::uint32_t number : conflict) {
-        details.push_back(Describe(events, search_->origins[number]));
+        details.push_back(Describe(history, search_->origins[number]));
       }
     }
     return Violated(
@@ -170,25 +175,30 @@ class Linearizability {
   }
 
   // "  c1: "read" was answered "x", steps 40 to 52".
-  static std::string Describe(const std::vector<typename ClientHistory<P>::Event>& events,
-                              std::size_t answered) {
-    const auto& answer = events[answered];
-    const auto& invocation = InvocationOf(events, answered);
+  static std::string Describe(const ClientHistory<P>& history, std::size_t answered) {
+    const auto* invocation = InvocationOf(history, answered);
+    if (invocation == nullptr) return "  an operation from so long ago that it is not recorded";
+    const auto& answer = history.events()[answered - history.dropped()];
     return "  " + answer.client.ToString() + ": " +
-           Show(std::get<Asked>(invocation.what).operation) + " was answered " +
+           Show(std::get<Asked>(invocation->what).operation) + " was answered " +
            Show(std::get<Answer>(answer.what).result) + ", steps " +
-           std::to_string(invocation.step) + " to " + std::to_string(answer.step);
+           std::to_string(invocation->step) + " to " + std::to_string(answer.step);
   }
 
-  static const typename ClientHistory<P>::Event& InvocationOf(
-      const std::vector<typename ClientHistory<P>::Event>& events, std::size_t answered) {
-    std::size_t asked = answered;
-    while (events[asked].client != events[answered].client ||
-           events[asked].operation != events[answered].operation ||
-           !std::holds_alternative<Asked>(events[asked].what)) {
-      --asked;
+  // `answered` counts from the beginning of the run. Null if the history has dropped the
+  // invocation.
+  static const typename ClientHistory<P>::Event* InvocationOf(const ClientHistory<P>& history,
+                                                              std::size_t answered) {
+    if (answered < history.dropped()) return nullptr;
+    const auto& events = history.events();
+    const auto& answer = events[answered - history.dropped()];
+    for (std::size_t i = answered - history.dropped(); i-- > 0;) {
+      if (events[i].client == answer.client && events[i].operation == answer.operation &&
+          std::holds_alternative<Asked>(events[i].what)) {
+        return &events[i];
+      }
     }
-    return events[asked];
+    return nullptr;
   }
 
   using Asked = typename ClientHistory<P>::Invocation;

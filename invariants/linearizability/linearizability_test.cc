@@ -25,6 +25,16 @@ class HistoryTest : public testing::Test {
   }
   bool StartAgain(std::uint16_t client) { return Step(client, Boot<Abd>{{}, 1}, {}); }
 
+  // Goes on until the ghost state has dropped the beginning of the history.
+  void OutgrowTheHistory() {
+    for (int i = 0; i < 10 || ghost_.history.complete(); ++i) {
+      ASSERT_TRUE(Invoke(0, "write old"));
+      ASSERT_TRUE(Return(0, "ok"));
+    }
+  }
+  void Fork() { linearizability_ = Linearizability<Abd>(linearizability_); }
+  bool undecided() const { return linearizability_.undecided(); }
+
  private:
   // Whether the history is still linearizable.
   bool Step(std::uint16_t client, Input<Abd>::Event event, const Effects<Abd>& effects) {
@@ -75,6 +85,25 @@ TEST_F(HistoryTest, AnAnswerIsToWhatWasAskedLast) {
   EXPECT_TRUE(Return(0, "ok"));
   EXPECT_TRUE(Invoke(1, "read"));
   EXPECT_FALSE(Return(1, ""));
+}
+
+TEST_F(HistoryTest, AWrongAnswerIsFoundAfterTheHistoryWasTruncated) {
+  EXPECT_TRUE(Invoke(1, "read"));  // its invocation will be dropped
+  OutgrowTheHistory();
+  EXPECT_TRUE(Invoke(0, "write new"));
+  EXPECT_TRUE(Return(0, "ok"));
+  EXPECT_TRUE(Invoke(0, "read"));
+  EXPECT_TRUE(Return(0, "new"));
+  EXPECT_FALSE(Return(1, "never written"));
+}
+
+TEST_F(HistoryTest, AForkOfATruncatedHistoryIsUndecided) {
+  EXPECT_TRUE(Invoke(1, "write first"));  // may take effect at any time
+  OutgrowTheHistory();
+  Fork();
+  EXPECT_TRUE(Invoke(0, "read"));
+  EXPECT_TRUE(Return(0, "first"));
+  EXPECT_TRUE(undecided());
 }
 
 }  // namespace
