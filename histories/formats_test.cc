@@ -190,5 +190,51 @@ TEST(Formats, InitialValues) {
             "violation");
 }
 
+TEST(Formats, AnOperationThatTimedOutMayHaveHappenedThoughItIsNotOk) {
+  const auto table = [](const std::string& error) {
+    return "client,op,value,call,return,ok,error\na,write,1,1,2,false," + error +
+           "\nb,read,1,3,4,true,\n";
+  };
+  for (const char* error : {"timeout", "request timed out", "context deadline exceeded"}) {
+    EXPECT_EQ(OutcomeOf(table(error)).verdict, "ok") << error;
+  }
+  EXPECT_EQ(OutcomeOf(table("")).verdict, "violation");
+  EXPECT_EQ(OutcomeOf(table("refused")).verdict, "violation");
+  ReadOptions options;
+  options.outcomes["refused"] = stampede::Outcome::kInfo;
+  EXPECT_EQ(OutcomeOf(table("refused"), options).verdict, "ok");
+}
+
+TEST(Formats, AnArrayOfOperationsThatIsCutOffIsRefused) {
+  const std::string cut = R"([{"client": 0, "op": "write", "value": 1, "call": 1, "return": 2})";
+  EXPECT_TRUE(ReadHistory(cut + "]").ok());
+  for (const char* end : {"", ",\n"}) {
+    EXPECT_THAT(std::string(ReadHistory(cut + end).status().message()), HasSubstr("']'"));
+  }
+}
+
+TEST(Formats, EveryNameOfAnOperationSuggestsItsModel) {
+  const auto model = [](const std::string& f, const std::string& value) {
+    return OutcomeOf(R"({"process": 0, "type": "invoke", "f": ")" + f + R"(", "value": )" + value +
+                     "}\n")
+        .model;
+  };
+  EXPECT_EQ(model("offer", "1"), "queue");
+  EXPECT_EQ(model("poll", "null"), "queue");
+  EXPECT_EQ(model("has", "1"), "set");
+  EXPECT_EQ(model("member", "1"), "set");
+}
+
+TEST(Formats, ALongValueIsShortenedBetweenLetters) {
+  std::string letters;
+  for (int i = 0; i < 30; ++i) letters += "\u00e9";
+  for (const std::string& value : {letters, "x" + letters + "x"}) {
+    const std::string text =
+        "client,op,value,call,return\na,write,1,1,2\nb,read," + value + ",3,4\n";
+    const std::string json = CheckReportToJson(CheckRecorded("", text, *ReadHistory(text)));
+    EXPECT_THAT(json, HasSubstr("\u00e9...\u00e9"));
+  }
+}
+
 }  // namespace
 }  // namespace stampede

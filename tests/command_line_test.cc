@@ -354,6 +354,14 @@ TEST(CommandLine, ChecksAFolderOfHistories) {
   EXPECT_THAT(all.err, HasSubstr("the answer names the key 'b'"));
 }
 
+TEST(CommandLine, RefusesAFolderInWhichNoFileIsAHistory) {
+  const std::string folder = NewFolder();
+  std::ofstream(folder + "/results.edn") << "{:valid? true}";
+  const Result result = Stampede("check " + folder);
+  EXPECT_EQ(result.code, 2);
+  EXPECT_THAT(result.err, HasSubstr("there is no history"));
+}
+
 TEST(CommandLine, ChecksAHistoryForAWeakerConsistency) {
   const std::string folder = STAMPEDE_SOURCE_DIR "/tests/data/histories/";
   const std::string file = folder + "consistency/message-passing.jsonl";

@@ -9,6 +9,7 @@
 
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/enum_names.h"
+#include "stampede/core/internal/plain_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
 #include "stampede/histories/history_check.h"
@@ -204,8 +205,10 @@ absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& path
     std::move(list->unread.begin(), list->unread.end(), std::back_inserter(found.unread));
   }
   std::sort(found.passed_over.begin(), found.passed_over.end());
-  if (!found.inputs.empty() || found.unread.empty()) return found;
-  return absl::NotFoundError(found.unread.front());
+  if (!found.inputs.empty()) return found;
+  return absl::NotFoundError(found.unread.empty()
+                                 ? paths.front() + ": there is no history among its files"
+                                 : found.unread.front());
 }
 
 // The concatenated text of all files.
@@ -233,7 +236,7 @@ constexpr std::size_t kMostValue = 200;   // characters of a value shown in text
 
 std::string Shortened(std::string_view text, std::size_t most) {
   std::string shown;
-  for (const char letter : text.substr(0, most)) {
+  for (const char letter : text.substr(0, StartOfLetter(text, most))) {
     const auto byte = static_cast<unsigned char>(letter);
     shown += byte < 0x20 || byte == 0x7F ? ' ' : letter;
   }

@@ -14,6 +14,13 @@ namespace stampede {
 // Appends a code point.
 void AddUtf8(std::uint32_t letter, std::string& text);
 
+// The start of the UTF-8 letter that holds byte `at`: a text can be cut there. At most text.size().
+inline std::size_t StartOfLetter(std::string_view text, std::size_t at) {
+  if (at >= text.size()) return text.size();
+  while (at > 0 && (static_cast<unsigned char>(text[at]) & 0xC0) == 0x80) --at;
+  return at;
+}
+
 // Converts the bytes of a text file to UTF-8 with LF line ends:
 // - UTF-16 and UTF-32 become UTF-8. They are detected by a byte-order mark, or by the NULs among
 //   the first four bytes (RFC 4627, section 3).

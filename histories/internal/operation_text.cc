@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "stampede/core/internal/plain_text.h"
 #include "stampede/histories/internal/history_builder.h"
 #include "stampede/histories/internal/own_calls.h"
 
@@ -27,7 +28,8 @@ std::string Shortened(std::string shown) {
   }
   if (shown.size() <= kWidest) return shown;
   // Keep both ends, because long texts usually differ there.
-  return shown.substr(0, kWidest / 2 - 2) + "..." + shown.substr(shown.size() - kWidest / 2 + 1);
+  return shown.substr(0, StartOfLetter(shown, kWidest / 2 - 2)) + "..." +
+         shown.substr(StartOfLetter(shown, shown.size() - kWidest / 2 + 1));
 }
 
 std::string ShowValue(const History& history, ValueId value) {

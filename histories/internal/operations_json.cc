@@ -258,16 +258,15 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
   Datum datum;
   RecordedCalls calls;
   EtcdOperations etcd;
-  bool in_array = false;
   SkipJsonBlanks(scanner);
-  if (scanner.peek() == '[') {
-    in_array = true;
-    scanner.Skip();
-  }
+  const bool in_array = scanner.peek() == '[';
+  bool closed = !in_array;
+  if (in_array) scanner.Skip();
   while (true) {
     SkipJsonBlanks(scanner);
     if (scanner.done()) break;
     if (in_array && (scanner.peek() == ',' || scanner.peek() == ']')) {
+      closed = closed || scanner.peek() == ']';
       scanner.Skip();
       continue;
     }
@@ -291,6 +290,7 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
     }
     if (!status.ok()) return InLine(line, status);
   }
+  if (!closed) return InLine(scanner.line(), Expected("']'", "the end of the file"));
   etcd.LeaveOutLeased(calls, passed_over);
   return calls.Give(sink);
 }

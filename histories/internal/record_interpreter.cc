@@ -634,9 +634,9 @@ std::optional<ModelKind> ModelOfFunctions(const PassedOver& names, bool lists) {
   if (has({"transfer"})) return kBank;
   if (has({"renew", "expire"})) return kLease;
   if (has({"acquire", "release", "lock", "unlock"})) return kMutex;
-  if (has({"enqueue", "dequeue", "enq", "deq", kDrain})) return kQueue;
+  if (has({"enqueue", "dequeue", "enq", "deq", "offer", "poll", kDrain})) return kQueue;
   if (has({"push", "pop"})) return kStack;
-  if (has({"contains", "remove"})) return kSet;
+  if (has({"contains", "has", "member", "remove"})) return kSet;
   if (has({"append"})) return lists ? kList : kKv;
   if (has({"get", "put", "delete", "del"})) return kKv;
   if (has({"add"})) return lists ? kSet : kCounter;

@@ -65,6 +65,17 @@ std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& optio
   return others == options.outcomes.end() ? std::nullopt : std::optional(others->second);
 }
 
+// Whether an operation that is not ok, and has this error, may have taken effect all the same. A
+// client that stops waiting does not know what the server did.
+bool MayHaveHappened(std::string_view error, const ReadOptions& options) {
+  if (error.empty()) return false;
+  if (const auto outcome = OutcomeOf(error, options)) return *outcome == Outcome::kInfo;
+  const std::string words = LowerCase(error);
+  return std::ranges::any_of(std::array{"timeout", "timed out", "deadline"}, [&](const char* word) {
+    return words.find(word) != std::string::npos;
+  });
+}
+
 absl::Status UnknownOutcome(std::string_view text) {
   const std::string shown(text.substr(0, 60));
   return absl::InvalidArgumentError(
@@ -174,7 +185,7 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   }
   const std::string ok = fields[kOk] == nullptr ? "" : LowerCase(TextOf(*fields[kOk]));
   if (ok == "false" || ok == "0") {
-    end.type = "fail";
+    end.type = MayHaveHappened(error, options) ? "info" : "fail";
     end.has_error = !error.empty();
     end.error = error;
     return absl::OkStatus();

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "stampede/core/internal/plain_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/replay/report/markup.h"
 #include "stampede/replay/report/named_in_text.h"
@@ -59,7 +60,7 @@ std::string Format(const char* format, ...) {
 // Truncates the text to `most` bytes, at a UTF-8 character boundary, and appends an ellipsis.
 std::string Short(std::string text, std::size_t most) {
   if (text.size() <= most) return text;
-  while (most > 0 && (static_cast<unsigned char>(text[most]) & 0xC0) == 0x80) --most;
+  most = StartOfLetter(text, most);
   return text.substr(0, most) + "…";
 }
 
