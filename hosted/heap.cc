@@ -25,6 +25,7 @@ void Heap::Use() {
 
 void* Heap::Allocate(std::size_t size) {
   STAMPEDE_CHECK(current != nullptr, "a heap is used in steps of hosted nodes");
+  if (size > SIZE_MAX - sizeof(Block)) return nullptr;
   // Uses malloc and memset, because calloc in glibc 2.36 bypasses the thread cache of small blocks.
   auto* block = static_cast<Block*>(std::malloc(sizeof(Block) + size));
   if (block == nullptr) return nullptr;

@@ -3,6 +3,7 @@
 #define STAMPEDE_HOSTED_HEAP_H_
 
 #include <cstddef>
+#include <cstdint>
 
 namespace stampede::hosted {
 
@@ -19,7 +20,9 @@ class Heap {
 
   // Variants for allocator hooks whose first argument is a user-data pointer.
   static void* HookMalloc(void*, std::size_t size) { return Allocate(size); }
-  static void* HookCalloc(void*, std::size_t n, std::size_t size) { return Allocate(n * size); }
+  static void* HookCalloc(void*, std::size_t n, std::size_t size) {
+    return size != 0 && n > SIZE_MAX / size ? nullptr : Allocate(n * size);
+  }
   static void* HookRealloc(void*, void* block, std::size_t size) { return Reallocate(block, size); }
   static void HookFree(void*, void* block) { Free(block); }
 

@@ -202,10 +202,13 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     void Answer(const hosted::Request& request, const std::any& result, bool at_once) override {
       if constexpr (hosted::internal::TakesRequests<Node>) {
         using Asking = hosted::internal::Asking<Node>;
-        const auto* typed = std::any_cast<typename Asking::Result>(&result);
+        using Result = typename Asking::Result;
+        // Env::Answer() widens every integer, so that a literal fits any integral Result.
+        using Stored = std::conditional_t<std::integral<Result>, std::uint64_t, Result>;
+        const auto* typed = std::any_cast<Stored>(&result);
         if (typed == nullptr) return out_.Assert(false, "an answer is a Result");
-        Leave(NodeId::Client(request.client), typename Asking::Answer{request.number, *typed},
-              at_once);
+        Leave(NodeId::Client(request.client),
+              typename Asking::Answer{request.number, static_cast<Result>(*typed)}, at_once);
       }
     }
     void SetTimer(std::size_t kind, Duration after) override {

@@ -5,8 +5,10 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <limits>
 #include <string>
 
+#include "stampede/hosted/heap.h"
 #include "stampede/replay/protocol_registry.h"
 #include "stampede/replay/typed_protocol_driver.h"
 #include "tests/command.h"
@@ -174,6 +176,47 @@ TEST(Hosted, TheDebuggerMakesTheRunAgainInPlaceOfACopy) {
   const std::size_t second = debug.out.find("heard", first + 1);
   ASSERT_NE(second, std::string::npos) << debug.out;
   EXPECT_EQ(debug.out.substr(first, 12), debug.out.substr(second, 12));
+}
+
+// Answers with a signed number.
+class Negator {
+ public:
+  static constexpr auto kMessages = Names("Unused");
+  using Operation = std::int32_t;
+  using Result = std::int32_t;
+  static Operation DrawOperation(std::uint64_t, std::uint16_t client, std::uint64_t) {
+    return client;
+  }
+
+  explicit Negator(hosted::Env& env) : env_(env) {}
+  void OnMessage(const hosted::Message&) {}
+  void OnRequest(const hosted::Request& request, const Operation& operation) {
+    env_.Answer(request, -operation);
+  }
+
+ private:
+  hosted::Env& env_;
+};
+
+TEST(Hosted, AResultMayBeAnyInteger) {
+  using P = Hosted<Negator>;
+  const Cluster<P> cluster;
+  const Context<P> context(cluster, NodeId::Replica(0));
+  auto replica = NewReplica<P>(context);
+  Effects<P> out;
+  StepNode<P>(context, replica, {{}, 0, Boot<P>()}, out);
+  using Asking = hosted::internal::Asking<Negator>;
+  StepNode<P>(context, replica, {{}, 0, Receive<P>{NodeId::Client(0), Asking::Ask{1, 5}}}, out);
+  ASSERT_EQ(out.failed_claim(), "");
+  EXPECT_EQ(std::get<Asking::Answer>(out.message(out.items().back())).result, -5);
+}
+
+TEST(Hosted, AnAllocationThatCannotFitFails) {
+  hosted::Heap heap;
+  heap.Use();
+  constexpr std::size_t kMost = std::numeric_limits<std::size_t>::max();
+  EXPECT_EQ(hosted::Heap::HookCalloc(nullptr, kMost / 2 + 1, 2), nullptr);
+  EXPECT_EQ(hosted::Heap::Allocate(kMost), nullptr);
 }
 
 }  // namespace
