@@ -53,6 +53,7 @@ namespace internal {
 
 void HuntJob::Repeat(const Made& made) {
   const auto start = std::chrono::steady_clock::now();
+  progress_.repeated_run = made.run;
   progress_.same_process.fetch_add(1, std::memory_order_relaxed);
   const RunOutcome outcome = second_->Run(made.run_seed);
   if (DigestOf(outcome, *second_) != made.digest) {

@@ -50,6 +50,10 @@ absl::Status WriteFindingPage(const std::string& name, const AnyProtocol& protoc
   call.stop = [] { return ChildStop().load(); };
   const auto called = executor.Call([&] { return std::string(write().message()); }, call);
   if (!called.ok()) return called.status();
+  if (called->stopped) return absl::CancelledError("interrupted");
+  if (called->death.has_value()) {
+    return absl::UnavailableError("the process that writes " + name + ".html has died");
+  }
   return called->value.empty() ? absl::OkStatus() : absl::UnavailableError(called->value);
 }
 
@@ -114,9 +118,11 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const AnyPro
   }
   // After an interrupt, skip the page: `stampede report` can make it from the trace.
   if (!writes || ChildStop().load()) return report;
+  const auto written =
+      WriteFindingPage(name, protocol, runs, outputs.command, Executor(options.children), report);
+  if (absl::IsCancelled(written)) return report;
   report.page_file = name + ".html";
-  keep(report.page_file,
-       WriteFindingPage(name, protocol, runs, outputs.command, Executor(options.children), report));
+  keep(report.page_file, written);
   return report;
 }
 

@@ -334,7 +334,7 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
   const std::string& id = contents.state.hunt;
   if (!id.empty() && id != HuntId(contents.hunt, merged)) {
     damaged(absl::InvalidArgumentError(
-        progress + (id == HuntId(contents.hunt, !merged)
+        progress + (!merged && id == HuntId(contents.hunt, true)
                         ? ": it is of a merge, and there is no " + std::string(kMergedFile)
                         : ": it is of another hunt than " + std::string(kHuntFile))));
   }

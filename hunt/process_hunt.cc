@@ -204,7 +204,8 @@ class ProcessHunt {
   // Finds out why a child died by repeating its run alone in a new process.
   void AccountFor(const Death& death, const internal::JobProgress& progress) {
     const bool in_run = progress.in_run();  // false: the child was repeating a run
-    const std::uint64_t run = progress.run();
+    const bool repeats = !in_run && plan_.SeedOf(progress.repeated_run) == death.seed;
+    const std::uint64_t run = repeats ? progress.repeated_run.load() : progress.run();
     const std::uint64_t seed = in_run ? plan_.SeedOf(run) : death.seed;
     // The run was made, and only its repetition is missing.
     if (!in_run && death.from_outside) return;

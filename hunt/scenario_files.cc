@@ -174,6 +174,7 @@ class FileInChild {
   }
 
   bool StartAgain(const Death& death) {
+    if (death.from_outside) return Fail("the process that makes the run was " + death.how);
     const FatalStep fatal = death.AsFatalStep(death.run);
     const bool known = std::any_of(fatal_steps_.begin(), fatal_steps_.end(),
                                    [&](const FatalStep& step) { return step.run == fatal.run; });

@@ -44,13 +44,29 @@ struct Misbehaving {
     kIsKilled,
     kIsKilledInItsFourthRun,
     kLeavesItOpen,
+    kAbortsWhenRepeated,
   };
   friend constexpr auto EnumNames(Defect) {
-    return std::to_array<std::string_view>(
-        {"none", "throws", "throws-a-number", "aborts", "fails-a-check", "reads-null",
-         "divides-by-zero", "overflows-the-stack", "exits", "loops", "takes-memory",
-         "sets-timers-for-ever", "counts-in-a-static", "breaks-an-invariant", "invariant-aborts",
-         "floods", "is-killed", "is-killed-in-its-fourth-run", "leaves-it-open"});
+    return std::to_array<std::string_view>({"none",
+                                            "throws",
+                                            "throws-a-number",
+                                            "aborts",
+                                            "fails-a-check",
+                                            "reads-null",
+                                            "divides-by-zero",
+                                            "overflows-the-stack",
+                                            "exits",
+                                            "loops",
+                                            "takes-memory",
+                                            "sets-timers-for-ever",
+                                            "counts-in-a-static",
+                                            "breaks-an-invariant",
+                                            "invariant-aborts",
+                                            "floods",
+                                            "is-killed",
+                                            "is-killed-in-its-fourth-run",
+                                            "leaves-it-open",
+                                            "aborts-when-repeated"});
   }
 
   struct Pass {
@@ -126,6 +142,9 @@ struct Misbehaving {
         for (std::uint16_t i = 0; i < 2; ++i) out.Send(NodeId::Replica(i), Pass{self.number});
         break;
       // As the kernel does where memory is short.
+      case Defect::kAbortsWhenRepeated:  // a hunt repeats its first run after its second
+        if (CurrentRunPosition().runs == 3) std::abort();
+        break;
       case Defect::kIsKilled: std::raise(SIGKILL); break;
       case Defect::kIsKilledInItsFourthRun:
         if (CurrentRunPosition().runs == 4) std::raise(SIGKILL);

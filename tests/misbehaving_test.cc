@@ -458,5 +458,31 @@ TEST(Uncopied, IsSteppedBackByMakingItsRunAgain) {
   EXPECT_THAT(debug.out, HasSubstr("undone: drop Pass#"));
 }
 
+TEST(Misbehaving, AScenarioWhoseProcessIsKilledHasNoViolation) {
+  const std::string file = NewFolder() + "/killed.json";
+  const Result hunt = Command("hunt --defect aborts --jobs 1 --format json --out " + file +
+                              ".hunt" + std::string(kHuntFor));
+  const Json json = ParseJson(hunt.out.substr(0, hunt.out.find('\n'))).value()["finding"];
+  Json scenario = *ParseJson(TextOf(json["scenario_file"].get<std::string>()));
+  scenario["defect"] = "is-killed";
+  std::ofstream(file) << JsonLine(scenario);
+  const Result run = Command("run " + file);
+  EXPECT_NE(run.code, 0) << run.out;  // the file expects a crash
+  EXPECT_THAT(run.out + run.err, HasSubstr("killed by signal 9"));
+}
+
+TEST(Misbehaving, ARunThatEndsItsProcessWhenItIsRepeatedLeavesAFolderThatOpens) {
+  const std::string folder = NewFolder() + "/hunt";
+  const Result hunt = Command(
+      "hunt --defect aborts-when-repeated --strategy swarm --runs 20 --seed 3 --replicas 3 --jobs "
+      "1 "
+      "--out " +
+      folder);
+  EXPECT_EQ(hunt.code, 3) << hunt.out << hunt.err;
+  EXPECT_EQ(ParseJson(TextOf(folder + "/findings.jsonl")).value()["run"], 0);
+  const Result status = Command("status " + folder);
+  EXPECT_THAT(status.out + status.err, testing::Not(HasSubstr("another hunt")));
+}
+
 }  // namespace
 }  // namespace stampede

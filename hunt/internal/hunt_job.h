@@ -84,6 +84,8 @@ class JobProgress {
   // The last `most` runs that were begun, in order.
   std::vector<std::uint64_t> LatestRuns(std::size_t most) const;
 
+  Number repeated_run{0};  // the run whose repetition began last
+
   // Counters of repetitions. Not synchronized with the totals.
   Number same_process{0};
   Number second_process{0};
