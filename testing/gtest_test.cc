@@ -206,6 +206,16 @@ TEST(Scenario, AFolderIsATestForEachFile) {
   EXPECT_EQ(internal::ScenariosBelow("/nowhere").at(0).name, "NoScenarioFiles");
 }
 
+TEST(Scenario, FilesWhoseNamesDifferInPunctuationAreTwoTests) {
+  const std::string folder = testing::TempDir() + "/alike-scenarios";
+  std::filesystem::create_directories(folder);
+  for (const char* name : {"/a-b.json", "/a_b.json"}) std::ofstream(folder + name) << "{}";
+  const auto cases = internal::ScenariosBelow(folder);
+  ASSERT_EQ(cases.size(), 2u);
+  EXPECT_EQ(cases[0].name, "a_b");
+  EXPECT_EQ(cases[1].name, "a_b_2");
+}
+
 // Ninja names sources as seen from the top of the build tree, and ctest starts tests below it.
 TEST(Scenario, IsFoundBesideTheTest) {
   namespace fs = std::filesystem;

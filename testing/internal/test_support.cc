@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -141,13 +142,16 @@ std::vector<ScenarioCase> ScenariosBelow(const std::string& folder) {
     return {{"NoScenarioFiles", folder}};
   }
   std::vector<ScenarioCase> cases;
+  std::set<std::string> taken;
   for (const std::string& file : files->files) {
     std::string name;
     for (const char letter :
          std::filesystem::path(file).lexically_relative(folder).replace_extension().string()) {
       name += std::isalnum(static_cast<unsigned char>(letter)) != 0 ? letter : '_';
     }
-    cases.push_back({name, file});
+    std::string unique = name;
+    for (int n = 2; !taken.insert(unique).second; ++n) unique = name + "_" + std::to_string(n);
+    cases.push_back({unique, file});
   }
   return cases;
 }
