@@ -128,7 +128,9 @@ absl::StatusOr<TraceDifference> DiffTraces(std::string_view text_a, std::string_
       continue;
     }
     Json of_b = b->Step(place->second);
-    StepDifference changed{name, of_a.value("node", ""), NumberOf(of_a), NumberOf(of_b), {}};
+    const Json node = of_a.value("node", Json());
+    StepDifference changed{
+        name, node.is_string() ? node.get<std::string>() : "?", NumberOf(of_a), NumberOf(of_b), {}};
     ForgetTimes(of_a);
     ForgetTimes(of_b);
     if (of_a.contains("state") != of_b.contains("state")) {  // one trace is without states

@@ -173,6 +173,9 @@ class TypedRun final : public AnyRun, private StepObserver<P> {
       const std::size_t type = sends ? seen.effects.message(item).index() : 0;
       effects_.push_back(
           {item.kind, item.to, static_cast<std::uint8_t>(type), item.token, item.at_once});
+      if (item.kind == EffectKind::kReturn || item.kind == EffectKind::kGiveUp) {
+        effects_.back().operation = seen.effects.operation(item);
+      }
     }
     step.effects = effects_;
     marks_.clear();

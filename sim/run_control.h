@@ -127,10 +127,11 @@ enum class InputKind : std::uint8_t { kBoot, kReceive, kExpire, kSynced, kInvoke
 
 struct EffectView {
   EffectKind kind{};
-  NodeId to;              // of a send
-  std::uint8_t type = 0;  // of its message
-  SyncToken token;        // of a sync
-  bool at_once = false;   // of a send: it does not wait for a sync
+  NodeId to;                       // of a send
+  std::uint8_t type = 0;           // of its message
+  SyncToken token;                 // of a sync
+  bool at_once = false;            // of a send: it does not wait for a sync
+  OperationNumber operation = {};  // of kReturn and kGiveUp
 };
 
 // One step as data, valid only during the observer's call. Text is produced only on request.

@@ -123,6 +123,16 @@ TEST_P(DebuggedSeed, AChangedRunIsSavedAsAScenarioThatMakesIt) {
   Expect(debugger, "save x.json");  // it is run, and compared
 }
 
+TEST_P(DebuggedSeed, StaysWhereItWasIfASearchBackwardsIsInterrupted) {
+  Debugger debugger = NewDebugger();
+  Expect(debugger, "step 500");
+  int asked = 0;
+  debugger.StopWhen([&asked] { return ++asked > 3; });
+  const auto answer = debugger.Execute("back until r0.view >= 1000");
+  EXPECT_THAT(std::string(answer.status().message()), testing::HasSubstr("interrupted"));
+  EXPECT_EQ(debugger.position(), 500u);
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, DebuggedSeed, testing::Range(std::uint64_t{1}, std::uint64_t{9}));
 
 // --- The loss in a state transfer ----------------------------------------------------------------

@@ -458,5 +458,27 @@ TEST(Report, AHuntsFindingsHavePagesAndTheHuntHasOne) {
       std::filesystem::exists(folder + "-all/" + shown["groups"][0]["report"].get<std::string>()));
 }
 
+TEST(Report, GivesEachAnswerToItsOwnOperation) {
+  const RecordedRun run = RunOf("vsr", R"({
+    "protocol": "vsr", "cluster": {"replicas": 3, "clients": 2}, "options": {"sessions": 1},
+    "expect": "pass", "steps": [
+      {"invoke": "put x a,b", "client": "c0"}, {"run": "20ms"},
+      {"invoke": "put y 1", "client": "c1"}, {"run": "20ms"},
+      {"invoke": "put x lost", "client": "c0"}, {"run": "20ms"},
+      {"invoke": "get x", "client": "c0"}, {"run": "20ms"}]})");
+  ASSERT_EQ(run.operations.size(), 4u);
+  EXPECT_EQ(run.operations[2].answered_in, 0u);  // c0 was evicted, and gave it up
+  EXPECT_EQ(run.operations[3].answer, "a,b");
+}
+
+TEST(Report, ShowsAMessageThatAScenarioDropsAsDropped) {
+  const RecordedRun run = RunOf("vsr", R"({
+    "protocol": "vsr", "cluster": {"replicas": 3, "clients": 1}, "network": {"delivery": "manual"},
+    "timers": "manual", "expect": "pass",
+    "steps": [{"invoke": "get x"}, {"drop": "Request c0->r0"}]})");
+  ASSERT_EQ(run.messages.size(), 1u);
+  EXPECT_EQ(run.messages[0].end, report::MessageEnd::kDropped);
+}
+
 }  // namespace
 }  // namespace stampede

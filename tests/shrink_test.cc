@@ -295,6 +295,13 @@ TEST(Diff, AlignsByNameAndShowsWhereRunsPart) {
   EXPECT_THAT(text, HasSubstr("A \"put x 1\", B \"put x 7\""));
   EXPECT_THAT(text, HasSubstr("message \"Prepare#2 r0->r1\" {\"drop\":true}"));
   EXPECT_FALSE(DiffTraces("moo", one).ok());
+
+  const std::string edited = one.substr(0, one.find('\n')) + R"(
+{"step": 1, "name": "boot#1 r0", "node": 1}
+{"violation": {"summary": "x"}})";
+  const auto odd = DiffTraces(edited, edited);
+  ASSERT_TRUE(odd.ok()) << odd.status();
+  EXPECT_EQ(odd->same, 1u);
 }
 
 TEST(Replay, PlaysAPrefixAndExploresFromThere) {

@@ -276,6 +276,11 @@ Debugger::Answer Debugger::BackUntil(StopCondition condition) {
     if (found.has_value()) break;
     end = begin;
   }
+  // After an interrupt, a match may not be the latest one, and GoTo() would not move forward.
+  if (stop_()) {
+    StandAt(timeline_.At(from));
+    return absl::CancelledError("interrupted; still after step " + std::to_string(from));
+  }
   GoTo(found.value_or(from));
   if (!status.ok()) return status;
   if (found.has_value()) return ShowLastStep();

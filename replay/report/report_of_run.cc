@@ -15,6 +15,8 @@ constexpr std::size_t kMostScenarioSteps = 400;
 // is repeated, to keep details only for its end. A run of more than `most` steps is an error.
 template <class F>
 absl::StatusOr<ReportedRun> Keep(F&& make, const Vocabulary& vocabulary, std::uint64_t most) {
+  const absl::Status too_long =
+      absl::OutOfRangeError("the run has more than " + std::to_string(most) + " steps");
   ReportedRun kept;
   std::uint64_t details_from = 1;
   for (;;) {
@@ -30,12 +32,13 @@ absl::StatusOr<ReportedRun> Keep(F&& make, const Vocabulary& vocabulary, std::ui
     outputs.observer = &recorder;
     const absl::StatusOr<RunOutcome> outcome = make(outputs);
     if (!outcome.ok()) return outcome.status();
-    if (outcome->steps > most) {
-      return absl::OutOfRangeError("the run has more than " + std::to_string(most) + " steps");
-    }
+    if (outcome->steps > most) return too_long;
     if (details_from == 1 && outcome->steps >= outputs.until_step) {
-      const absl::StatusOr<RunOutcome> whole = make(RunOutputs());
+      RunOutputs unobserved;
+      if (most != kAnySteps) unobserved.until_step = most + 1;
+      const absl::StatusOr<RunOutcome> whole = make(unobserved);
       if (!whole.ok()) return whole.status();
+      if (whole->steps > most) return too_long;
       details_from = whole->steps - kMostDetails + 1;
       continue;
     }

@@ -124,7 +124,7 @@ void ReportRecorder::OnStep(const StepView& view) {
   if (!view.node.is_client() && any_run_ != nullptr) {
     step.summary = any_run_->summaries()[view.node.index()];
   }
-  AddOperations(view, step);
+  AddOperations(view);
   if (number >= details_from_) AddDetails(view, step);
   run_.steps.push_back(std::move(step));
 }
@@ -155,29 +155,23 @@ void ReportRecorder::AddDetails(const StepView& view, Step& step) {
   known = {std::move(state), block};
 }
 
-void ReportRecorder::AddOperations(const StepView& view, const Step& step) {
+void ReportRecorder::AddOperations(const StepView& view) {
   if (!view.node.is_client()) return;
+  const auto text = [](const Json& value) {
+    return value.is_string() ? value.get<std::string>() : JsonLine(value);
+  };
   const std::uint64_t number = run_.steps.size() + 1;
-  std::vector<std::size_t>& under_way = asked_[view.node];
+  std::vector<std::size_t>& asked = asked_[view.node];
   if (view.input == InputKind::kInvoke) {
-    const Json operation = *ParseJson(view.text->Operation());
-    under_way.push_back(run_.operations.size());
-    run_.operations.push_back(
-        {view.node, number, 0,
-         operation.is_string() ? operation.get<std::string>() : JsonLine(operation), ""});
+    asked.push_back(run_.operations.size());
+    run_.operations.push_back({view.node, number, 0, text(*ParseJson(view.text->Operation())), ""});
   }
-  for (const EffectView& effect : view.effects) {
-    if (effect.kind != EffectKind::kReturn || under_way.empty()) continue;
-    Operation& operation = run_.operations[under_way.front()];
-    under_way.erase(under_way.begin());
+  for (std::size_t i = 0; i < view.effects.size(); ++i) {
+    const std::uint64_t nth = view.effects[i].operation.value();
+    if (view.effects[i].kind != EffectKind::kReturn || nth == 0 || nth > asked.size()) continue;
+    Operation& operation = run_.operations[asked[nth - 1]];
     operation.answered_in = number;
-    constexpr std::string_view kAnswers = "answers ";
-    const std::size_t at = step.text.find(kAnswers);
-    if (at == std::string::npos) continue;
-    operation.answer = step.text.substr(at + kAnswers.size());
-    operation.answer = operation.answer.substr(0, operation.answer.find(", "));
-    const auto text = ParseJson(operation.answer);
-    if (text.ok() && text->is_string()) operation.answer = text->get<std::string>();
+    operation.answer = text((*ParseJson(view.TraceLine()))["effects"][i]["return"]);
   }
 }
 
@@ -291,6 +285,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
     Note(at, "release", std::nullopt, Show(release->message) + " is released");
   } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
     Note(at, "drop", std::nullopt, Show(drop->message) + " is dropped");
+    OnLost(drop->message, Loss::kDropped);
   } else if (const auto* crash = std::get_if<CrashNode>(&command)) {
     if (any_run_ != nullptr && any_run_->IsUp(crash->node)) {
       GoDown(crash->node, at, crash->loss, crash->down);

@@ -52,7 +52,7 @@ class ReportRecorder final : public WholeRunObserver {
   void GoDown(NodeId node, Time at, DiskLoss loss, Duration down);
   void ComeUp(NodeId node, Time at);
   void AddDetails(const StepView& view, Step& step);
-  void AddOperations(const StepView& view, const Step& step);
+  void AddOperations(const StepView& view);
   Message* Find(const MessageName& name);
   std::string Show(const MessageName& name) const;
 
@@ -65,7 +65,7 @@ class ReportRecorder final : public WholeRunObserver {
   std::map<std::uint64_t, std::size_t> under_way_;  // by packed name
   // The sending step of each message that has not left yet, by link and type. They leave in order.
   std::map<std::tuple<NodeId, NodeId, std::uint8_t>, std::vector<std::uint64_t>> leaving_;
-  std::map<NodeId, std::vector<std::size_t>> asked_;  // outstanding operations, oldest first
+  std::map<NodeId, std::vector<std::size_t>> asked_;  // indices in run_.operations, in order
 };
 
 }  // namespace stampede::report

@@ -103,6 +103,7 @@ test('nodes and message types are hidden; a link to a hidden step shows all agai
   await page.locator('.story .guilty .link').last().click();
   assert.match(await place(page), new RegExp(`^step ${steps.committed} `));
   assert.equal(await rows(page), all);
+  assert.equal(await page.locator('.menu summary', {hasText: 'Nodes'}).innerText(), 'Nodes');
   await page.locator('.menu summary', {hasText: 'Messages'}).click();
   await page.getByLabel('PrepareOk').uncheck();
   assert.equal(await page.locator('.message title', {hasText: 'PrepareOk'}).count(), 0);

@@ -51,7 +51,12 @@ export class Tabs {
 
 // --- A drop-down menu of checkboxes.
 
-export function menu(title: string, items: {name: string; value: number}[], hidden: Set<number>, changed: () => void): HTMLElement {
+export interface Menu {
+  element: HTMLElement;
+  update: () => void;  // call it after changing `hidden`
+}
+
+export function menu(title: string, items: {name: string; value: number}[], hidden: Set<number>, changed: () => void): Menu {
   const summary = h('summary', {}, title);
   const boxes: HTMLInputElement[] = [];
   const update = (): void => {
@@ -87,7 +92,7 @@ export function menu(title: string, items: {name: string; value: number}[], hidd
     fold.open = false;
     summary.focus();
   });
-  return fold;
+  return {element: fold, update};
 }
 
 // --- The light or dark theme. The reader's choice overrides the system's preference.

@@ -1,6 +1,6 @@
 // One run: the diagram, with its tools above it and its panels beside it.
 
-import {menu, Tabs} from './controls';
+import {menu, type Menu, Tabs} from './controls';
 import type {History, Run} from './data';
 import {Details} from './details';
 import {Diagram} from './diagram';
@@ -28,6 +28,7 @@ export class RunView {
   private axis: Axis;
   private byTime = false;
   private zoom = 1;
+  private readonly menus: Menu[] = [];
   private whyButton: HTMLButtonElement | null = null;
   private readonly rowsButton = h('button', {class: 'small', click: () => this.setTime(false)}, 'Steps');
   private readonly timeButton = h('button', {class: 'small', click: () => this.setTime(true)}, 'Time');
@@ -164,6 +165,8 @@ export class RunView {
     const nodes = model.names.map((name, value) => ({name, value}));
     const types = run.names.messages.map((name, value) => ({name, value}));
     const changed = (): void => this.rearrange();
+    this.menus.push(menu('Nodes', nodes, this.filter.nodes, changed));
+    if (types.length > 0) this.menus.push(menu('Messages', types, this.filter.types, changed));
     const guilty = model.guilty() > 0 && h('button', {class: 'small guilty', click: () => this.go(model.guilty())}, '\u2717 Guilty step');
     if (model.past) this.whyButton = h('button', {class: 'small', 'aria-pressed': 'false', click: () => void this.toggleWhy()}, 'Why: only its causes');
     const find = h('input', {type: 'search', class: 'find', placeholder: 'step or name', 'aria-label': 'Find a step by number or name', size: 14});
@@ -176,8 +179,7 @@ export class RunView {
       h('span', {class: 'group'}, h('button', {class: 'small', 'aria-label': 'Step before', click: () => this.along(-1)}, '\u2191'), h('button', {class: 'small', 'aria-label': 'Step after', click: () => this.along(1)}, '\u2193'), guilty, this.place),
       this.whyButton,
       h('span', {class: 'group', role: 'group', 'aria-label': 'Vertical axis'}, this.rowsButton, this.timeButton, ...this.zoomButtons),
-      menu('Nodes', nodes, this.filter.nodes, changed),
-      types.length > 0 && menu('Messages', types, this.filter.types, changed),
+      ...this.menus.map(({element}) => element),
       find,
       legend(),
     );
@@ -212,6 +214,7 @@ export class RunView {
     filter.nodes.clear();
     filter.types.clear();
     filter.why = null;
+    for (const {update} of this.menus) update();
     this.rearrange();
     announce(`All ${model.length} steps are shown again.`);
   }
