@@ -181,7 +181,7 @@ absl::StatusOr<ExploreReport> Explore(const AnyProtocol& protocol, const Explore
   }
   if (!options.by_sets() && (options.checkpoints.save || options.checkpoints.resume != nullptr)) {
     return absl::InvalidArgumentError(
-        "a search one by one, of every edge or for progress has no checkpoints");
+        "a search has no checkpoints if it goes one by one, takes every edge or checks progress");
   }
   if (options.entropy < 1 || options.entropy > 8) {
     return absl::InvalidArgumentError("a search tries 1 to 8 values of random bits");

@@ -99,8 +99,7 @@ TEST(ConsistencyLevels, AViolationIsExplainedInSentences) {
        "read -> 0 (line 9): that was there at first, and the client has read another value before, "
        "by read -> 1 (line 7)."},
       {"initial-any", Level::kReadYourWrites,
-       "read -> 6 (line 7) and read -> 5 (line 3): both can only have met what was there at "
-       "first."},
+       "read -> 6 (line 7) and read -> 5 (line 3): both must have seen the initial value."},
       {"message-passing", Level::kCausal,
        "x: read -> nil (line 9): that was there at first, but x: write 1 (line 3) comes before "
        "it."},
@@ -125,8 +124,9 @@ TEST(ConsistencyLevels, ACircleIsExplainedStepByStep) {
   for (const std::string& sentence : report.explanation->why) all += sentence + "\n";
   EXPECT_THAT(all, HasSubstr("x: write 1 (line 3) comes before y: read -> nil (line 7): client 0 "
                              "made it first."));
-  EXPECT_THAT(all, HasSubstr("y: read -> nil (line 7) comes before y: write 1 (line 5): that "
-                             "overwrites what it met, which was there at first."));
+  EXPECT_THAT(all,
+              HasSubstr("y: read -> nil (line 7) comes before y: write 1 (line 5): the second "
+                        "overwrites the value that the first saw, which is the initial value."));
   std::vector<std::uint32_t> lines;
   for (const SourceLine& line : report.conflict) lines.push_back(line.number);
   EXPECT_THAT(lines, ElementsAre(3, 5, 7, 9));

@@ -299,8 +299,7 @@ class LevelText {
                 "before, by " +
                 Name(its[1]) + "."};
       case Reason::kTwoInitials:
-        return {Name(its[0]) + " and " + Name(its[1]) +
-                ": both can only have met what was there at first."};
+        return {Name(its[0]) + " and " + Name(its[1]) + ": both must have seen the initial value."};
       case Reason::kOverwritten: return Hidden();
       case Reason::kCycle: return Cycle();
       case Reason::kNoOrder:
@@ -357,15 +356,17 @@ class LevelText {
         return first + " comes before " + second + ": client " + Show(link.first).client +
                " made it first.";
       case Link::Why::kReadsFrom:
-        return first + " comes before " + second + ", which met what it wrote.";
+        return first + " comes before " + second + ", which saw its value.";
       case Link::Why::kOverwritten:
-        return first + " comes before " + second + ": it comes before " + Name(link.witness) +
-               ", which met what the other one wrote.";
+        return first + " comes before " + second + ": the first precedes " + Name(link.witness) +
+               ", which saw the value of the second.";
       case Link::Why::kOverwrites: break;
     }
     const bool initial = link.witness >= history_.events.size();
-    return first + " comes before " + second + ": that overwrites what it met, " +
-           (initial ? "which was there at first." : "which is of " + Name(link.witness) + ".");
+    return first + " comes before " + second +
+           ": the second overwrites the value that the first saw, " +
+           (initial ? "which is the initial value."
+                    : "which comes from " + Name(link.witness) + ".");
   }
   void AddLinks(std::vector<std::string>& sentences) const {
     for (std::size_t i = 0; i < finding_.links.size() && i < kMostLinks; ++i) {

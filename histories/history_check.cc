@@ -140,7 +140,7 @@ void AddWarnings(const RecordedHistory& recorded, CheckReport& report) {
   if (recorded.out_of_order > 0) {
     const std::string order(EnumName(recorded.order));
     report.warnings.push_back(std::to_string(recorded.out_of_order) +
-                              " lines stood behind one of a later " + order +
+                              " lines came after a line with a later " + order +
                               ": the history was sorted by its " +
                               (recorded.order == HistoryOrder::kTime ? "times" : "indexes"));
   }

@@ -92,8 +92,8 @@ absl::Status ReadHeader(std::string_view text, const OwnType* own, Header& heade
     } else if (key == "model") {
       status = ReadModel(value, own, header);
     } else if (key == "initial" && own != nullptr && !value.is_nil()) {
-      status = absl::InvalidArgumentError("/initial: what objects hold at first, the model '" +
-                                          std::string(own->name) + "' says itself");
+      status = absl::InvalidArgumentError("/initial: the model '" + std::string(own->name) +
+                                          "' defines its own initial state");
     } else if (key == "initial") {
       status = ReadInitial(value, header.initial);
     } else {
@@ -339,7 +339,7 @@ absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dia
   if (interpreter->mixes_keys() && dialect.values_name_keys) {
     dialect.values_name_keys = false;
     reading.notes().emplace_back(
-        "values such as [1, 2] are lists: were they [KEY, VALUE], all operations would have them");
+        "values such as [1, 2] are lists, not [KEY, VALUE], because some operations have no key");
     return Interpret(reading, options, dialect, make, recorded);
   }
   auto history = interpreter->Finish();
@@ -436,8 +436,8 @@ absl::StatusOr<RecordedHistory> ReadHistory(std::string_view text, const ReadOpt
   }
   const auto& initial = options.initial.has_value() ? options.initial : header.initial;
   if (initial.has_value() && header.own != nullptr) {
-    return absl::InvalidArgumentError("what objects hold at first, the model '" +
-                                      std::string(header.own->name) + "' says itself");
+    return absl::InvalidArgumentError("the model '" + std::string(header.own->name) +
+                                      "' defines its own initial state");
   }
   if (initial.has_value()) SetInitial(*initial, recorded);
   recorded.passed_over = reading.passed_over();

@@ -197,11 +197,12 @@ INSTANTIATE_TEST_SUITE_P(
                    "line 3: a second header: each history needs a file of its own"},
         BrokenCase{"AnotherFile", "{\"name\": 1}\n",
                    "no line of it has a process and an operation (\"process\" and \"f\")"},
-        BrokenCase{
-            "AnsweredFalse",
-            kJsonHeader + "{\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"value\": 1}\n"
-                          "{\"process\": 0, \"type\": \"ok\", \"value\": false}\n",
-            "line 3: /value: 'write' is answered false: what did not happen is of type fail"},
+        BrokenCase{"AnsweredFalse",
+                   kJsonHeader +
+                       "{\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"value\": 1}\n"
+                       "{\"process\": 0, \"type\": \"ok\", \"value\": false}\n",
+                   "line 3: /value: 'write' is answered false: give type fail to an operation that "
+                   "did not happen"},
         BrokenCase{"FunctionOfAnotherModel",
                    kJsonHeader +
                        "{\"process\": 0, \"type\": \"invoke\", \"f\": \"append\", \"value\": "

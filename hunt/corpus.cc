@@ -191,7 +191,7 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
   }
   if (verdict.decisions > 0) {
     text += "; " + std::to_string(verdict.decisions - verdict.skipped) + " of the " +
-            std::to_string(verdict.decisions) + " decisions of its trace still came up";
+            std::to_string(verdict.decisions) + " decisions of its trace still applied";
   }
   return text;
 }
@@ -219,7 +219,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
       IsFatal(entry.invariant));
   if (!called.ok()) return called.status();
   if (called->death.has_value()) {
-    return absl::InternalError("what it tries ends the process: " + called->death->how);
+    return absl::InternalError("a candidate run ended the process: " + called->death->how);
   }
   const auto shortened = internal::ReadResult<Shorter>(called->value);
   if (!shortened.ok()) return shortened.status();

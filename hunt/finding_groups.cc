@@ -129,8 +129,9 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
     if (reported_.contains(finding.run)) continue;
     auto report = Report(finding, stop);
     if (absl::IsAborted(report.status()) && IsOfAnotherBuild(finding)) {
-      PutIntoGroup(ReportWithoutStory(finding, setup_.options,
-                                      "another build found it, and its run goes otherwise now"));
+      PutIntoGroup(
+          ReportWithoutStory(finding, setup_.options,
+                             "another build found it, and this build does not reproduce the run"));
     } else if (absl::IsAborted(report.status())) {
       finished.nondeterministic.push_back({finding.run, finding.outcome.seed});
     } else if (absl::IsCancelled(report.status())) {

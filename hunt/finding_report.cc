@@ -163,8 +163,9 @@ absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
   if (!called.ok()) return called.status();
   if (called->stopped) return absl::CancelledError("interrupted");
   if (!called->death.has_value()) return ReadReport(called->value);
-  return ReportWithoutStory(finding, options,
-                            "while it was told again, " + called->death->AsFatalStep(1).summary);
+  return ReportWithoutStory(
+      finding, options,
+      "while the run was repeated for the report, " + called->death->AsFatalStep(1).summary);
 }
 
 std::string ShowFinding(const FindingReport& report, const TextStyle& style) {

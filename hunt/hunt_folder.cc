@@ -63,8 +63,8 @@ absl::Status HuntFolder::Begin(const HuntDescription& hunt, const Options& optio
   }
   if (IsMerged(path_)) {
     return absl::FailedPreconditionError(path_ +
-                                         " was merged of other folders, and the next merge would "
-                                         "replace it: make what is missing in a new folder");
+                                         " is the result of a merge, and the next merge would "
+                                         "replace it: make the missing runs in a new folder");
   }
   if (auto status = Compare(hunt, options); !status.ok()) return status;
   ClearDrafts();

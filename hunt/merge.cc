@@ -183,7 +183,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   const HuntState& state = contents.state;
   if (state.made.empty() && !contents.findings.empty()) {
     merged_.damaged.push_back(contents.path + "/" + kProgressFile +
-                              ": it says nothing of the runs that found something");
+                              ": it lists no runs, although the folder has findings");
   }
   HuntState& sum = merged_.state;
   merged_.ended += state.ended ? 1 : 0;

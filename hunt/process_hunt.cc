@@ -215,7 +215,7 @@ class ProcessHunt {
       // The run does not count as made, so a resumed hunt makes it again.
       Death unconfirmed = death;
       unconfirmed.said +=
-          "\nthe hunt ended before this run was made alone: runs before it may have had a part";
+          "\nthe hunt ended before this run was repeated alone: earlier runs may be the cause";
       return AddFinding(run, seed, unconfirmed.AsOutcome());
     }
     const std::optional<Death>& again = alone->death;
@@ -310,8 +310,8 @@ class ProcessHunt {
       return std::string();
     });
     const std::string runs = std::to_string(latest_runs.size() - 1) + " runs made before it ";
-    if (!again.ok() || again->stopped) return runs + "it was not tried";
-    return runs + (again->death.has_value() ? "it does again" : "it does not either");
+    if (!again.ok() || again->stopped) return runs + "the run was not repeated";
+    return runs + (again->death.has_value() ? "the failure recurs" : "the failure does not recur");
   }
 
   // Processor time used by this process and its ended children since the hunt began.

@@ -56,7 +56,7 @@ TEST(Profiles, WhatDoesNotFitIsRefusedWithItsPlace) {
   EXPECT_THAT(complaint(R"({"fault_rates": {"drop": 1, "hold": 0.5}})"),
               HasSubstr("add up to 1.5"));
   EXPECT_THAT(complaint(R"({"no_faults": ["drop"], "fault_rates": {"drop": 1}})"),
-              HasSubstr("/fault_rates/drop: this one stands in \"no_faults\", too"));
+              HasSubstr("/fault_rates/drop: this fault is also listed in \"no_faults\""));
   EXPECT_THAT(complaint(R"({"latency": "long"})"), HasSubstr("/latency: 'long' is not a range"));
 }
 

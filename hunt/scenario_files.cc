@@ -147,7 +147,8 @@ class FileInChild {
     const auto ended = std::move(child_);
     if (ended->death().has_value()) return StartAgain(*ended->death());
     const auto json = ParseJson(ended->TakeOutput());
-    if (!json.ok() || !FromJson(*json, result_).ok()) return Fail("it came to no result");
+    if (!json.ok() || !FromJson(*json, result_).ok())
+      return Fail("the child process returned no result");
     result_.seconds = taken;
     return false;
   }
@@ -178,7 +179,7 @@ class FileInChild {
     const FatalStep fatal = death.AsFatalStep(death.run);
     const bool known = std::any_of(fatal_steps_.begin(), fatal_steps_.end(),
                                    [&](const FatalStep& step) { return step.run == fatal.run; });
-    if (known || death.run == 0) return Fail("it could not be told again: " + fatal.summary);
+    if (known || death.run == 0) return Fail("the run could not be repeated: " + fatal.summary);
     fatal_steps_.push_back(fatal);
     Start();
     return child_ != nullptr;

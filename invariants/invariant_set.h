@@ -39,8 +39,7 @@ template <class P, class... Is>
 class InvariantSet {
  public:
   // Stands for the protocol's Effects::Assert calls. A violation is named after the failed claim.
-  static constexpr InvariantInfo kAssertions = {"assertions",
-                                                "what a step of the protocol asserts holds"};
+  static constexpr InvariantInfo kAssertions = {"assertions", "the protocol's assertions hold"};
 
   // The invariants that apply to P.
   static std::vector<InvariantInfo> List() {

@@ -105,7 +105,7 @@ absl::StatusOr<RunSpec> SpecOfScenario(const AnyProtocol& protocol,
     if (on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate &&
         spec.settings.network.ordered) {
       return absl::InvalidArgumentError("/steps/" + std::to_string(i) +
-                                        "/duplicate: on an ordered network nothing comes twice");
+                                        "/duplicate: an ordered network cannot duplicate messages");
     }
     const auto* invoke = std::get_if<scenario::Invoke>(&scenario.steps[i].action);
     if (invoke == nullptr) continue;

@@ -272,7 +272,8 @@ bool ScenarioDriver::IsWaitOver(std::size_t index, bool begins, RunControl& run)
     if (begins) deadline_ = run.now() + until->within;
     if (Holds(until->condition, watches_.contains(index) ? watches_[index] : 0, run)) return true;
     if (run.now() < deadline_) return false;
-    why_ = "this did not come true within " + ShowDuration(until->within) + "; " + Summaries(run);
+    why_ =
+        "the condition was not met within " + ShowDuration(until->within) + "; " + Summaries(run);
     return tolerant_;
   }
   if (begins) run.Do(HealAll{});  // settle
@@ -471,7 +472,7 @@ bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
 
 bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, RunControl& run) {
   if (!run.Do(InvokeOperation{action.client, action.operation})) {
-    why_ = "the clients of this scenario work by themselves";
+    why_ = "a scenario with a workload cannot invoke operations";
     return false;
   }
   const std::uint16_t client = action.client.index();

@@ -199,7 +199,7 @@ class StepReader {
     if (!inject.lasts) fields_.Get("for", inject.span);
     if (span != nullptr && IsInstant(inject.fault)) {
       fields_.ReportError(
-          absl::InvalidArgumentError(fields_.At("for") + ": a clock jumps once, and stays there"));
+          absl::InvalidArgumentError(fields_.At("for") + ": a clock jump has no duration"));
     }
     step_.action = std::move(inject);
   }

@@ -8,13 +8,13 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
       expects ? "expected a violation of " + expect.violation : "expected no violation";
   if (!result.stuck.empty()) {
     return (result.stuck_at == ScenarioResult::kNoStep
-                ? "the story cannot go on: "
+                ? "the scenario cannot continue: "
                 : "step " + std::to_string(result.stuck_at) + " cannot be done: ") +
            result.stuck;
   }
   if (!result.run.violation.has_value()) {
     if (result.run.undecided) return expected + ", but a check gave up before it could tell";
-    return expects ? expected + ", but the story came to its end without one" : "";
+    return expects ? expected + ", but the scenario ended without one" : "";
   }
   const Violation& violation = *result.run.violation;
   const std::string came = violation.invariant + " was violated: " + violation.summary;

@@ -56,7 +56,7 @@ absl::Status ValidateMix(const std::vector<OperationWeight>& mix,
         (kinds.empty() ? "; the protocol declares none" : Suggestion(kind, kinds)));
   }
   if (!mix.empty() && sum == 0) {
-    return absl::InvalidArgumentError("some kind of operation has a weight above 0");
+    return absl::InvalidArgumentError("at least one kind of operation must have a weight above 0");
   }
   return absl::OkStatus();
 }

@@ -106,7 +106,7 @@ TEST(Mix, OfKindsThatThereAreNotIsRefused) {
   EXPECT_THAT(complaint({{"tow", 1}}),
               HasSubstr("there is no kind of operation 'tow', did you mean "
                         "'two'?; one of one, two, three"));
-  EXPECT_THAT(complaint({{"two", 0}}), HasSubstr("has a weight above 0"));
+  EXPECT_THAT(complaint({{"two", 0}}), HasSubstr("must have a weight above 0"));
 }
 
 TEST(Mix, IsWrittenAsItIsRead) {

@@ -54,7 +54,7 @@ std::string BlindnessOf(const HuntResult& result, const UndecidedAllowance& allo
       return "the process of run seed " + std::to_string(run.run_seed) + " was twice " + run.killed;
     }
   }
-  if (totals.runs == 0 && !result.unfinished.empty()) return "no run came to its end";
+  if (totals.runs == 0 && !result.unfinished.empty()) return "no run finished";
   if (allowance.Covers(totals.undecided, totals.runs)) return "";
   return std::to_string(totals.undecided) + " of " + std::to_string(totals.runs) +
          " runs are undecided, that of run seed " + std::to_string(totals.undecided_seed) +
@@ -129,7 +129,7 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   if (!hunt->nondeterministic.empty()) {
     const std::string& what = hunt->nondeterministic.front().what;
     if (!what.empty()) {
-      text += "What one run leaves behind changes another. Run seed " +
+      text += "State left by one run changes another. Run seed " +
               std::to_string(hunt->nondeterministic.front().run_seed) + ": " + what + "\n";
     }
     text += "NOT DETERMINISTIC: the run of run seed " +
@@ -141,7 +141,8 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   }
   return text + std::to_string(hunt->totals.runs) + " runs, " +
          std::to_string(hunt->totals.events) + " events" +
-         (hunt->in_process ? ", in this process: a step that ends it ends the test" : "") + "\n";
+         (hunt->in_process ? ", in the test's process: a step that crashes ends the test" : "") +
+         "\n";
 }
 
 }  // namespace stampede

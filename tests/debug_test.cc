@@ -199,7 +199,7 @@ TEST(Debug, GoesToANodeAMessageAMarkAFieldAndTheViolation) {
                              "until r1.status != \"normal\"\n");
   EXPECT_THAT(debug.out, HasSubstr("it holds already"));
   EXPECT_EQ(debug.code, 2);  // r1 never leaves normal
-  EXPECT_THAT(debug.err, HasSubstr("this does not come up until"));
+  EXPECT_THAT(debug.err, HasSubstr("the condition is not met up to"));
   const Result invariant = Debug(kLoss, "until invariant\nwhere\nback until r2.view >= 2\n");
   EXPECT_EQ(invariant.code, 0) << invariant.err;
   EXPECT_THAT(invariant.out, HasSubstr("VIOLATION quorum-durability"));
@@ -334,7 +334,7 @@ TEST(Debug, AsksAClientAndForgetsWhatCameLater) {
                              "goto 8\ninvoke c1 put y 7\nstep\nback 3\ncrash r2\nrun\n"
                              "invoke r0 put y 7\n");
   EXPECT_EQ(debug.code, 2);
-  EXPECT_THAT(debug.out, HasSubstr("is taken back: 1"));
+  EXPECT_THAT(debug.out, HasSubstr("are discarded: 1"));
   EXPECT_THAT(debug.err, HasSubstr("r0 is not a client"));
 }
 
@@ -351,7 +351,7 @@ TEST(Debug, SaysWhatIsWrongWithALine) {
   EXPECT_THAT(wrong("s"), HasSubstr("'s' is the beginning of several commands: step show state"));
   EXPECT_THAT(wrong("step -1"), HasSubstr("'-1' is not a number of steps"));
   EXPECT_THAT(wrong("goto there"), HasSubstr("'there' is not the number of a step"));
-  EXPECT_THAT(wrong("goto"), HasSubstr("it reads `goto STEP`"));
+  EXPECT_THAT(wrong("goto"), HasSubstr("usage: `goto STEP`"));
   EXPECT_THAT(wrong("why not"), HasSubstr("why takes no arguments"));
   EXPECT_THAT(wrong("next r9"), HasSubstr("this run has no r9"));
   EXPECT_THAT(wrong("until dawn"), HasSubstr("a condition reads"));
@@ -360,7 +360,7 @@ TEST(Debug, SaysWhatIsWrongWithALine) {
   EXPECT_THAT(wrong("until message Prepar r0->r1"), HasSubstr("Prepare"));
   EXPECT_THAT(wrong("state r1.log.size.x"), HasSubstr("log.size has no 'x': it is 0"));
   EXPECT_THAT(wrong("deliver StartView r0->*"), HasSubstr("no StartView r0->* is in flight"));
-  EXPECT_THAT(wrong("hold Prepare r0->r1"), HasSubstr("is called by its whole name"));
+  EXPECT_THAT(wrong("hold Prepare r0->r1"), HasSubstr("needs the whole name"));
   EXPECT_THAT(wrong("fire dinner r1"), HasSubstr("'dinner' is not a timer of vsr"));
   EXPECT_THAT(wrong("crash r1 heart"), HasSubstr("'heart' is not what a disk can lose"));
   EXPECT_THAT(wrong("restart r1"), HasSubstr("r1 is up"));

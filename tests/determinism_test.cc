@@ -273,7 +273,7 @@ TEST(Determinism, ACommandWithinAProgramSaysThatThereIsNoSecondProcess) {
   testing::internal::CaptureStdout();
   EXPECT_EQ(RunCommandLine(argv.size(), argv.data(), Protocols()), 0);
   EXPECT_THAT(testing::internal::GetCapturedStdout(),
-              HasSubstr("none in a second process: this program is more than the command."));
+              HasSubstr("none in a second process: the command is embedded in another program."));
 }
 
 HuntSettings<Gossip> With(Gossip::Defect defect) {

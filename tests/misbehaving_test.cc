@@ -157,8 +157,9 @@ TEST(Misbehaving, WhatRunsLeaveBehindIsNotTakenForTheRunsOwnDoing) {
       "hunt --defect counts-in-a-static --strategy swarm --runs 1000 --seed 3 --jobs 1 "
       "--replicas 3 --repeat-every 0");
   EXPECT_EQ(hunt.code, 3) << hunt.out;
-  EXPECT_THAT(hunt.out, AllOf(HasSubstr("What one run leaves behind changes another."),
-                              HasSubstr("SIGABRT"), HasSubstr("made before it it does again")));
+  EXPECT_THAT(hunt.out,
+              AllOf(HasSubstr("State left by one run changes another."), HasSubstr("SIGABRT"),
+                    HasSubstr("made before it the failure recurs")));
 }
 
 TEST(Misbehaving, UndecidedRunsStandFirstAndAreAllowedByNumberOrShare) {
@@ -209,7 +210,7 @@ TEST(Misbehaving, AProcessThatIsKilledFromOutsideSaysNothingOfTheProtocol) {
   for (const Result* each : {&hunt, &merged}) {
     EXPECT_THAT(each->out, HasSubstr("killed by signal 9"));
     EXPECT_THAT(each->out, testing::Not(HasSubstr("not deterministic")));
-    EXPECT_THAT(each->out, testing::Not(HasSubstr("leaves behind")));
+    EXPECT_THAT(each->out, testing::Not(HasSubstr("State left by one run")));
   }
 }
 

@@ -101,7 +101,7 @@ TEST(Shards, AreRefusedWhereTheyWouldNotFitTogether) {
            {"--shard 0/2 --shard-from-env --seed 1 --runs 10", "only one of them"},
            {"--runs 10..5", "a range such as 500..1000"},
            {"--runs 1e6", "neither a number of runs"},
-           {"--allow-known", "--corpus says what is known"}}) {
+           {"--allow-known", "needs --corpus"}}) {
     const Result result = Stampede("hunt abd " + arguments);
     EXPECT_EQ(result.code, 2) << arguments;
     EXPECT_THAT(result.err, HasSubstr(says)) << arguments;

@@ -62,7 +62,7 @@ const std::map<std::string, std::string>& EndOtherwise() {
       // A replica that waits for its epoch asks all machines, so it learns of it sooner.
       {"scenarios-1/vsr-6.5b-replaced-replica-without-memory.json", "r3/status is \"normal\""},
       // A recorded run of random faults, in which other messages are sent now.
-      {"scenarios-1/vsr-3463576403492555317.json", "the story came to its end without one"},
+      {"scenarios-1/vsr-3463576403492555317.json", "the scenario ended without one"},
   };
   return scenarios;
 }

@@ -426,7 +426,7 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
   OptionErrors errors;
   errors.RefuseIf(defects->size() * options.plan.repeats > kMostScoreboardHunts,
                   "--repeats: " + std::to_string(defects->size()) +
-                      " defects that often are more than " + WithCommas(kMostScoreboardHunts) +
+                      " defects with so many repeats exceed " + WithCommas(kMostScoreboardHunts) +
                       " hunts");
   errors.RefuseIf(options.plan.cap == 0, "--cap: with 0 events no run is made");
   errors.Note(options.children.Parse());

@@ -317,7 +317,7 @@ std::string ShowReached(const CheckReport& report, const CheckSettings& settings
     case HitLimit::kUnsupported:
     case HitLimit::kNone:
       shown += linearizable
-                   ? "there are too many ways in which the object can have begun, or gone on"
+                   ? "the object has too many possible states"
                    : "where texts are appended, this is decided only if a stronger level holds";
       break;
   }

@@ -111,8 +111,7 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   options.required = errors.Take(
       ParseRequired(options.require, *options.chosen->protocol, options.possible_faults),
       "--require");
-  errors.RefuseIf(options.allow_known && options.corpus.empty(),
-                  "--allow-known: --corpus says what is known");
+  errors.RefuseIf(options.allow_known && options.corpus.empty(), "--allow-known needs --corpus");
   errors.RefuseIf(options.out.empty() && (options.resume || options.resume_with_this_build),
                   "--resume: --out names the hunt's folder");
   return errors.first();
@@ -134,7 +133,7 @@ absl::StatusOr<std::vector<std::string>> SecondCommand(std::vector<std::string> 
   std::ifstream file("/proc/self/cmdline", std::ios::binary);
   for (std::string argument; std::getline(file, argument, '\0');) started.push_back(argument);
   if (arguments != started) {
-    return absl::UnavailableError("this program is more than the command");
+    return absl::UnavailableError("the command is embedded in another program");
   }
   // Insert the flag before any "--", after which it would not be parsed as an option.
   arguments.insert(std::find(arguments.begin(), arguments.end(), "--"), kServeRepetitions);

@@ -299,8 +299,8 @@ std::string ShowNondeterminism(const HuntResult& result,
   if (result.nondeterministic.empty()) return "";
   const Nondeterminism& first = result.nondeterministic.front();
   if (first.where == RepeatedIn::kAlone) {
-    return Colored(style.red, "What one run leaves behind changes another.", style) +
-           "\nRun seed " + std::to_string(first.run_seed) + ": " + first.what +
+    return Colored(style.red, "State left by one run changes another.", style) + "\nRun seed " +
+           std::to_string(first.run_seed) + ": " + first.what +
            ".\nA step may depend on its state and its input, and on nothing else: no static "
            "variables. Or it\nhas damaged memory: build with -fsanitize=address.\n";
   }

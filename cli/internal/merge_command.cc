@@ -51,7 +51,7 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
             "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
             ", the first is run " + std::to_string(group.run) + "\n";
     if (each.folder.empty()) {
-      text += "  Its story is not told (yet)\n";
+      text += "  Its story has not been written yet\n";
     } else {
       const std::string folder = out.empty() ? each.folder : out + "/groups/" + group.id;
       text += "  Its story:   " + OneLine(folder) + "/story.txt" +
@@ -92,7 +92,7 @@ std::string ShowMerged(const MergedHunt& merged, const AnyProtocol& protocol,
   for (const std::string& unread : merged.unread) text += "Not read: " + OneLine(unread) + "\n";
   if (merged.builds.size() > 1) {
     text += warning(std::to_string(merged.builds.size()) +
-                    " different builds made these runs: a run of one may be another in the next.") +
+                    " different builds made these runs: one run seed may give different runs.") +
             "\n";
   }
   if (!merged.made_twice.empty()) {

@@ -28,7 +28,7 @@ void OnInterrupt(int signal) {
 }
 
 void OnTheEnd(int) {
-  constexpr std::string_view kText = "ended by SIGTERM before all was told\n";
+  constexpr std::string_view kText = "ended by SIGTERM before the report was complete\n";
   if (write(STDERR_FILENO, kText.data(), kText.size()) < 0) _exit(kWasInterrupted);
   _exit(kWasInterrupted);
 }

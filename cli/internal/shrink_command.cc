@@ -139,7 +139,7 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
   if (!called.ok()) return RefuseInput(called.status());
   if (called->stopped) return kWasInterrupted;
   if (!called->death.has_value()) return PrintCalled(called->value);
-  LogError("it cannot be shrunk: what it tries ends the process");
+  LogError("cannot shrink the run: a candidate run ends the process");
   return kNondeterminism;
 }
 

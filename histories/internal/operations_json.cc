@@ -48,7 +48,7 @@ absl::Status SetField(std::optional<CallField> field, const std::string& name, c
   if (fields[*field] != nullptr && field == CallField::kClient) return absl::OkStatus();
   if (fields[*field] != nullptr) {
     return absl::InvalidArgumentError("'" + name.substr(0, 64) +
-                                      "' says again what another key has said");
+                                      "' has the same meaning as an earlier key");
   }
   fields[*field] = &value;
   return absl::OkStatus();

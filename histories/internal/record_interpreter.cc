@@ -487,8 +487,9 @@ class ObjectInterpreter final : public RecordInterpreter {
       return absl::OkStatus();
     }
     if (value->is_bool() && !HappensAnyway(function_)) {
-      return absl::InvalidArgumentError("/value: '" + std::string(FunctionName(function_)) +
-                                        "' is answered false: what did not happen is of type fail");
+      return absl::InvalidArgumentError(
+          "/value: '" + std::string(FunctionName(function_)) +
+          "' is answered false: give type fail to an operation that did not happen");
     }
     ValueId said = ValueTable::kNil;
     if (auto status = Value(*value, "/value: ", said); !status.ok()) return status;

@@ -34,7 +34,8 @@ template <class P>
 class Copies {
  public:
   static constexpr InvariantInfo kInfo = {
-      "copies", "what a leader counts as a copy is on the disk of its follower, and stays there"};
+      "copies",
+      "entries that a leader counts as copies are on the follower's disk, and stay there"};
   static constexpr Scope kScope = Scope::kState;
 
   void Start(const Cluster<P>& cluster) { known_.assign(cluster.replicas, {}); }

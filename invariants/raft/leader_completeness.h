@@ -32,7 +32,8 @@ template <class P>
 class LeaderCompleteness {
  public:
   static constexpr InvariantInfo kInfo = {
-      "leader-completeness", "who leads, or could be elected, holds all that was committed"};
+      "leader-completeness",
+      "every leader and every electable replica holds all committed entries"};
   static constexpr Scope kScope = Scope::kState;
 
   void Start(const Cluster<P>& cluster) {

@@ -176,7 +176,7 @@ absl::StatusOr<std::string> Debugger::Execute(std::string_view line) {
     return absl::InvalidArgumentError(std::string((*command)->name) + " takes no arguments");
   }
   if (!wanted.empty() && wanted[0] != '[' && arguments.empty()) {
-    return absl::InvalidArgumentError("it reads `" + usage + "`");
+    return absl::InvalidArgumentError("usage: `" + usage + "`");
   }
   return (this->*(*command)->run)(arguments);
 }
@@ -255,7 +255,7 @@ Debugger::Answer Debugger::GoUntil(StopCondition condition) {
   const std::uint64_t end = position();
   const bool ended = here_.run->ended();
   GoTo(from);
-  return absl::NotFoundError("this does not come up until " +
+  return absl::NotFoundError("the condition is not met up to " +
                              std::string(ended ? "the end of the run, step " : "step ") +
                              std::to_string(end) + "; still after step " + std::to_string(from));
 }
@@ -284,7 +284,7 @@ Debugger::Answer Debugger::BackUntil(StopCondition condition) {
   GoTo(found.value_or(from));
   if (!status.ok()) return status;
   if (found.has_value()) return ShowLastStep();
-  return absl::NotFoundError("this does not come up before step " + std::to_string(from));
+  return absl::NotFoundError("the condition is not met before step " + std::to_string(from));
 }
 
 Debugger::Answer Debugger::DoRun(const std::string&) {
@@ -422,7 +422,7 @@ Debugger::Answer Debugger::DoInvariants(const std::string&) {
   for (const auto& [about, fact] : here_.run->GhostFacts()) {
     if (!fact.empty()) text += "  " + about + ": " + fact + "\n";
   }
-  return text.empty() ? "they keep nothing\n" : text;
+  return text.empty() ? "the invariants keep no state\n" : text;
 }
 
 Debugger::Answer Debugger::DoList(const std::string& arguments) {
@@ -568,7 +568,7 @@ Debugger::Answer Debugger::ByHandDone(std::variant<Command, DecideMessage, Decid
   if (!status.ok()) return absl::FailedPreconditionError(refusal);
   if (position() == before && shown.empty()) shown = "done\n";
   if (later > 0) {
-    shown += "What was done by hand later than here is taken back: " + std::to_string(later) + "\n";
+    shown += "Later changes by hand are discarded: " + std::to_string(later) + "\n";
   }
   return shown + ShowEnd();
 }
@@ -619,7 +619,7 @@ Debugger::Answer Debugger::DoHold(const std::string& arguments) {
   if (!pattern.ok()) return pattern.status();
   if (!pattern->IsName()) {
     return absl::InvalidArgumentError(
-        "what is to be held is called by its whole name, such as " +
+        "hold needs the whole name of a message, such as " +
         ShowName({0, NodeId::Replica(0), NodeId::Replica(1), 3, 0}, protocol_.vocabulary()));
   }
   if (!MessagesInFlight(*pattern).empty()) {
@@ -681,7 +681,7 @@ Debugger::Answer Debugger::DoInvoke(const std::string& arguments) {
   const auto client = ParseNode(who);
   if (!client.ok()) return client.status();
   if (!client->is_client()) return absl::InvalidArgumentError(who + " is not a client");
-  if (what.empty()) return absl::InvalidArgumentError("it reads `invoke CLIENT OPERATION`");
+  if (what.empty()) return absl::InvalidArgumentError("usage: `invoke CLIENT OPERATION`");
   const std::string operation = ParseJson(what).ok() ? what : JsonLine(Json(what));
   const auto status =
       protocol_.CheckOperation(timeline_.recorded().spec, operation, "the operation");

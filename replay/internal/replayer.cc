@@ -141,7 +141,7 @@ bool SameVerdict(const std::optional<Violation>& a, const std::optional<Violatio
 std::string ShowApplied(std::uint64_t skipped, std::uint64_t decisions) {
   return std::to_string(decisions - skipped) + " of " + std::to_string(decisions) +
          " decisions of the trace applied" +
-         (skipped == 0 ? "" : "; what the others are about did not occur");
+         (skipped == 0 ? "" : "; the others concern events that did not occur");
 }
 
 absl::StatusOr<Replayed> AnyProtocol::Replay(std::string_view text, const ReplayChoices& choices,

@@ -144,7 +144,7 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
             return check.node.ToString() + " must be in the state " + check.fields;
           },
           [](const scenario::Settle&) {
-            return std::string("all faults end, and everything must get well");
+            return std::string("all faults end, and the cluster must recover");
           }},
       action);
 }

@@ -55,8 +55,8 @@ void ReadFaultChoice(ObjectReader& fields, FaultChoice& choice) {
     }
     const FaultKind kind = parsed->front().kind;
     if (std::find(kinds.begin(), kinds.end(), kind) != kinds.end()) {
-      fields.ReportError(absl::InvalidArgumentError(fields.At("fault_rates") + "/" + name +
-                                                    ": this one stands in \"no_faults\", too"));
+      fields.ReportError(absl::InvalidArgumentError(
+          fields.At("fault_rates") + "/" + name + ": this fault is also listed in \"no_faults\""));
     }
     choice.SetRate(parsed->front());
   }

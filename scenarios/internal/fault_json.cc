@@ -85,7 +85,7 @@ void ReadFields(ObjectReader& fields, F& fault) {
   if constexpr (requires { fault.IsValid(); }) {
     if (fault.IsValid()) return;
     fields.ReportError(absl::InvalidArgumentError(fields.where() + ": " + std::string(F::kName) +
-                                                  " cannot be as much or as little as that"));
+                                                  " has an amount that is out of range"));
   }
 }
 

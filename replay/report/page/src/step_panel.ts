@@ -173,7 +173,7 @@ export class StepPanel {
       if (was === text) return h('tr', {}, h('th', {scope: 'row'}, about), h('td', {}, text));
       return h('tr', {}, h('th', {scope: 'row'}, about), h('td', {class: 'changed'}, h('strong', {}, text), was !== undefined && h('span', {class: 'was'}, 'was ', h('del', {}, was))));
     });
-    return h('section', {}, h('table', {class: 'known'}, h('caption', {}, 'What they keep of the run'), h('tbody', {}, ...rows)));
+    return h('section', {}, h('table', {class: 'known'}, h('caption', {}, 'State kept by the invariants'), h('tbody', {}, ...rows)));
   }
 
   private invariants(step: number): HTMLElement | null {
