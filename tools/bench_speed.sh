@@ -24,9 +24,12 @@ build_commit() {
 hunt() { "$@" "${world[@]}" >"$scratch/hunt.json" 2>"$scratch/errors" || [[ $? -eq 4 ]]; }
 events() { jq -e '[.. | .events? | numbers] | max' "$scratch/hunt.json"; }
 
+# On the first core that this process may use, in a scratch folder of its own.
 events_a_second() {
-  local TIMEFORMAT='%U %S'
-  { time hunt "$@" --runs 3000; } 2>"$scratch/time" || { echo "failed: $*" >&2; exit 1; }
+  local TIMEFORMAT='%U %S' core scratch=$scratch/$BASHPID
+  core=$(taskset -cp $$ | sed 's/.*: //; s/[-,].*//')
+  mkdir "$scratch"
+  { time hunt taskset -c "$core" "$@" --runs 3000; } 2>"$scratch/time" || { echo "failed: $*" >&2; exit 1; }
   awk -v events="$(events)" '{ print events / ($1 + $2) }' "$scratch/time"
 }
 
@@ -63,9 +66,12 @@ echo '|---|---|---|---|---|---|---|---|---|---|'
 jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' bench/baseline.json |
   while read -r protocol commit options; do
     for _ in 1 2 3 4 5; do
+      # Both at once: the kernel lets them take turns, so a machine that changes its speed slows both alike.
       # shellcheck disable=SC2086  # the options are words
-      before=$(events_a_second "build/baseline/$commit/build/release/cli/stampede" hunt "$protocol" $options)
+      events_a_second "build/baseline/$commit/build/release/cli/stampede" hunt "$protocol" $options >"$scratch/before" &
       now=$(events_a_second "$program" hunt "$protocol" "${today[@]}")
+      wait $!
+      before=$(<"$scratch/before")
       awk "BEGIN { print $now / $before, $now / 1e6 }"
     done | sort -g | awk -v protocol="$protocol" -v commit="$commit" \
       'NR == 3 { printf "| %s | %.1f | %s: %.2f |", protocol, $2, commit, $1 }'
