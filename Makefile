@@ -89,6 +89,7 @@ build: configure
 install: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
 	cmake --install build/release --prefix $(PREFIX) >/dev/null
+	@echo 'Installed $(PREFIX)/bin/stampede. `stampede new NAME` starts a project for a protocol of yours.'
 
 # Builds the command, hunts with it, and sets the preset up to use the profile. Only runs in this process
 # leave a profile: children end without writing theirs.

@@ -185,7 +185,7 @@ std::string ShowVerdict(const HuntResult& result, std::chrono::duration<double> 
                      Speed(totals.runs, totals.events, seconds) + ")\n";
   if (totals.halted > 0) {
     text += Counted(totals.halted, "run", "runs") +
-            " halted rightly: the faults destroyed more than the fault model allows.\n";
+            " halted, which is no violation: more failed than the protocol promises to survive.\n";
   }
   if (result.interrupted) text += "Interrupted; everything found so far is below.\n";
   for (const Finding& extra : result.extra) {
@@ -272,7 +272,8 @@ std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<doub
   const auto share = [](double part, double whole) {
     return Decimal("%.1f%%", whole > 0 ? 100 * part / whole : 0.0);
   };
-  std::string text = Counted(repetitions.same_process, "run was", "runs were") + " repeated (" +
+  std::string text = "To check determinism, " +
+                     Counted(repetitions.same_process, "run was", "runs were") + " repeated (" +
                      share(static_cast<double>(repetitions.same_process),
                            static_cast<double>(result.totals.runs)) +
                      " of all, in " + share(repetitions.time.count(), threads_time.count()) +

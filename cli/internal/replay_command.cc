@@ -239,8 +239,8 @@ class ReplayOutput {
     std::cout << "\nNo violation in " << outcome.steps << " steps, "
               << ShowMilliseconds(outcome.end) << " of virtual time.\n";
     if (outcome.halted()) {
-      std::cout << "The run halted rightly: the faults destroyed more than the fault model "
-                   "allows.\n";
+      std::cout << "The run halted, which is no violation: more failed than the protocol promises "
+                   "to survive.\n";
     }
     if (outcome.undecided) std::cout << "Undecided: a check gave up.\n";
     if (!report_.trace_file.empty()) std::cout << "Its trace: " << report_.trace_file << "\n";
