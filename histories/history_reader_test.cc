@@ -12,11 +12,9 @@ namespace {
 
 using linearizability::Event;
 using linearizability::Finding;
-using linearizability::Function;
 using linearizability::ModelKind;
 using linearizability::Verdict;
 using testing::ElementsAre;
-using testing::HasSubstr;
 
 Finding FindingOf(const std::string& text) {
   auto recorded = ReadHistory(text);

@@ -16,7 +16,6 @@
 
 namespace stampede {
 
-using linearizability::Event;
 using linearizability::Function;
 using linearizability::History;
 using linearizability::ModelKind;
