@@ -147,6 +147,11 @@ TEST(FieldTypes, EqualityAndFingerprintSeeEachOfThem) {
   EXPECT_EQ(fingerprints.size(), 1 + All::FieldNames().size());
 }
 
+TEST(FieldTypes, EmptyPayloadsHaveOneFingerprint) {
+  EXPECT_EQ(Payload(""), Payload());
+  EXPECT_EQ(Fingerprint(Payload("")), Fingerprint(Payload()));
+}
+
 TEST(FieldTypes, AreShownInOneLine) {
   EXPECT_EQ(Show(Filled()),
             R"(All{flag true, number 1152921504606846976, term 7, color green, text "text", )"

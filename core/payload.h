@@ -34,6 +34,7 @@ class Payload {
  private:
   struct Body {
     explicit Body(std::string text) : bytes(std::move(text)) {
+      if (bytes.empty()) return;  // equal to Payload(), so its digest is 0 too
       Hasher hasher;
       hasher.Add(std::string_view(bytes));
       digest = hasher.value();
