@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "stampede/core/raft/raft.h"
 #include "stampede/core/raft/raft_of.h"
@@ -90,6 +91,32 @@ TEST(RaftHunt, AMachineOfOnesOwnSurvives) {
   EXPECT_GT(result.totals.marks[static_cast<std::size_t>(raft::Mark::kCommitted)].runs, 500u);
   EXPECT_FALSE(
       HuntRaft<RaftOf<Counter>>(1, 20'000, raft::Defect::kReadsWithoutQuorum).findings.empty());
+}
+
+TEST(RaftHunt, AMachineOfOnesOwnKeepsRaftsLogLines) {
+  using P = RaftOf<Counter>;
+  Cluster<P> cluster;
+  cluster.replicas = 1;
+  const Context<P> context(cluster, NodeId::Replica(0));
+  P::Replica replica = P::NewReplica(context);
+  std::vector<std::string> lines;
+  Effects<P> out;
+  out.LogTo(&lines);
+  P::Step(context, replica, {.now = {}, .entropy = 0, .event = Boot<P>{{}, /*incarnation=*/1}},
+          out);
+  // After a restart, the only replica elects itself when its timers expire and its syncs are done.
+  for (std::size_t i = 0; i < out.items().size() && i < 100 && lines.empty(); ++i) {
+    const auto item = out.items()[i];
+    Input<P> input{.now = LocalTime() + Seconds(10), .entropy = i, .event = Expire<P>{item.timer}};
+    if (item.kind == EffectKind::kSync) {
+      input.event = Synced{item.token};
+    } else if (item.kind != EffectKind::kSetTimer) {
+      continue;
+    }
+    P::Step(context, replica, input, out);
+  }
+  ASSERT_EQ(lines.size(), 1u);
+  EXPECT_TRUE(lines[0].starts_with("leads term 2: ")) << lines[0];
 }
 
 class RaftDefectTest : public testing::TestWithParam<DefectInfo> {};

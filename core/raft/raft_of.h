@@ -26,6 +26,7 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "stampede/core/fingerprint.h"
@@ -165,6 +166,8 @@ struct RaftOf : Raft {
                          Effects<RaftOf>& out) {
     const Cluster<Raft> cluster = AsRaft(context);
     Effects<Raft> done;
+    std::vector<std::string> lines;
+    if (out.logs()) done.LogTo(&lines);
     Raft::Step(Context<Raft>(cluster, context.self), self,
                Input<Raft>{input.now, input.entropy, internal::Visit(ToRaft(), input.event)}, done);
     for (const auto& item : done.items()) {
@@ -185,6 +188,7 @@ struct RaftOf : Raft {
       }
     }
     for (const raft::Mark mark : done.marks()) out.Note(mark);
+    for (const std::string& line : lines) out.Log("{}", line);
     if (!done.failed_claim().empty()) out.Assert(false, done.failed_claim());
   }
 };
