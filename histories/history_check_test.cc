@@ -171,6 +171,22 @@ TEST(HistoryCheck, SaysNothingMoreWhereTheLimitsEndIt) {
               HasSubstr(R"("reached":{"limit":"configurations","key":"","line":)"));
 }
 
+TEST(HistoryCheck, TheElementsOfASetShareTheLimitOnConfigurations) {
+  std::string text = "{\"stampede_history\": 1, \"model\": \"set\"}\n";
+  for (int element = 0; element < 200; ++element) {
+    for (const char* type : {"invoke", "ok"}) {
+      for (const char* function : {"add", "remove"}) {
+        text += std::string(R"({"process": ")") + function + R"(", "type": ")" + type +
+                R"(", "f": ")" + function + R"(", "value": )" + std::to_string(element) + "}\n";
+      }
+    }
+  }
+  ASSERT_EQ(Check(text).finding.verdict, Verdict::kOk);
+  const CheckReport limited = Check(text, {.configurations = 50});
+  EXPECT_EQ(limited.finding.verdict, Verdict::kUnknown);
+  EXPECT_LE(limited.reached.configurations, 50u);
+}
+
 TEST(HistoryCheck, CutsLongLinesAndHidesControlCharacters) {
   const std::string text = "INFO  jepsen.util - 0\t:invoke\t:read\tnil" + std::string(200, ' ') +
                            "\nINFO  jepsen.util - 0\t:ok\t:read\t3\n";

@@ -286,8 +286,10 @@ ObjectFinding CheckObject(ModelKind model, const History& history,
     auto parts = EventsByElement(history, events);
     if (parts.size() > 1) {
       std::vector<ObjectFinding> findings;
+      OfflineLimits left = limits;
       for (const auto& part : parts) {
-        findings.push_back(CheckObject(model, history, part, limits, with_finals));
+        findings.push_back(CheckObject(model, history, part, left, with_finals));
+        left.configurations -= std::min(left.configurations, findings.back().configurations);
       }
       return MostSerious(std::move(findings));
     }
