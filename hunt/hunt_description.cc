@@ -59,15 +59,26 @@ std::string LinkerId(const dl_phdr_info& object) {
   return "";
 }
 
-int AddId(dl_phdr_info* object, std::size_t, void* ids) {
-  const std::string_view path = object->dlpi_name == nullptr ? "" : object->dlpi_name;
-  // Skip system libraries: another libc makes the same runs.
-  const bool is_of_system =
-      path.starts_with("/lib") || path.starts_with("/usr/lib") || path.starts_with("linux-vdso");
-  if (!is_of_system) {
-    std::string& text = *static_cast<std::string*>(ids);
-    text += (text.empty() ? "" : "+") + LinkerId(*object);
+// Stands in for the build id of a file that was linked without one.
+std::string HashOfFile(const std::string& path) {
+  std::uint64_t hash = 0;
+  if (const auto bytes = ReadBytes(path); bytes.ok()) {
+    for (const char byte : *bytes) hash = Mix(hash, static_cast<unsigned char>(byte));
   }
+  return "program-" + std::to_string(hash);
+}
+
+int AddId(dl_phdr_info* object, std::size_t, void* ids) {
+  // The loader gives the program itself an empty name.
+  const std::string path = object->dlpi_name == nullptr ? "" : object->dlpi_name;
+  // Skip system libraries: another libc makes the same runs.
+  if (path.starts_with("/lib") || path.starts_with("/usr/lib") || path.starts_with("linux-vdso")) {
+    return 0;
+  }
+  std::string id = LinkerId(*object);
+  if (id.empty()) id = HashOfFile(path.empty() ? "/proc/self/exe" : path);
+  std::string& text = *static_cast<std::string*>(ids);
+  text += (text.empty() ? "" : "+") + id;
   return 0;
 }
 
@@ -76,13 +87,7 @@ int AddId(dl_phdr_info* object, std::size_t, void* ids) {
 std::string BuildId() {
   std::string ids;
   dl_iterate_phdr(AddId, &ids);
-  if (!ids.empty()) return ids;
-  // The program was linked without build ids, so hash its bytes.
-  std::uint64_t hash = 0;
-  if (const auto program = ReadBytes("/proc/self/exe"); program.ok()) {
-    for (const char byte : *program) hash = Mix(hash, static_cast<unsigned char>(byte));
-  }
-  return "program-" + std::to_string(hash);
+  return ids;
 }
 
 }  // namespace stampede
