@@ -264,6 +264,10 @@ TEST(HuntCommand, ADryRunSaysWhatCoreHoursCover) {
   EXPECT_EQ(result.code, 0) << result.err;
   EXPECT_THAT(result.out, HasSubstr("50 core-hours cover "));
   EXPECT_THAT(result.out, HasSubstr("1,000,000 runs take "));
+
+  const Result junit = Stampede("hunt abd --dry-run --format junit");
+  EXPECT_EQ(junit.code, 2);
+  EXPECT_THAT(junit.err, HasSubstr("use --format human or json"));
 }
 
 }  // namespace

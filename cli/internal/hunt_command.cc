@@ -111,6 +111,8 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   options.required = errors.Take(
       ParseRequired(options.require, *options.chosen->protocol, options.possible_faults),
       "--require");
+  errors.RefuseIf(options.dry_run && options.format == "junit",
+                  "--dry-run has no test results to report: use --format human or json");
   errors.RefuseIf(options.allow_known && options.corpus.empty(), "--allow-known needs --corpus");
   errors.RefuseIf(options.out.empty() && (options.resume || options.resume_with_this_build),
                   "--resume: --out names the hunt's folder");
