@@ -159,9 +159,13 @@ TEST(Findings, AreReportedWhileTheHuntGoesOn) {
 }
 
 TEST(Hunts, ThatTimeEndsSayWhatWasRepeated) {
-  const Result hunt = Stampede(
-      "hunt abd --replicas 3 --clients 1 --events 300000 --seed 1 --jobs 1 "
-      "--repeat-every 1 --for 3s");
+#ifdef NDEBUG
+  const std::string events = "300000";
+#else
+  const std::string events = "30000";  // a debug build is too slow to repeat a longer run in time
+#endif
+  const Result hunt = Stampede("hunt abd --replicas 3 --clients 1 --events " + events +
+                               " --seed 1 --jobs 1 --repeat-every 1 --for 3s");
   EXPECT_EQ(hunt.code, 0) << hunt.out;
   EXPECT_THAT(hunt.out, Not(HasSubstr("No run was repeated")));
 }
