@@ -23,7 +23,8 @@ Commands::Commands(const CommandContext& context, std::string_view first)
           "where several hold, the first of 3, 1,\n130, 4, 5, 2, 0.") {
   const auto add = [&](const std::string& name, CommandFunction* function, std::string_view help) {
     Subcommand command = arguments.AddCommand(name, help);
-    const bool has_options = first.empty() || first.starts_with('-') || first == name;
+    const bool any_command = first.empty() || (first.starts_with('-') && first != "--version");
+    const bool has_options = any_command || first == name;
     all.emplace_back(command, has_options ? function(command, context) : CommandWork());
   };
 #define STAMPEDE_ADD_COMMAND(name, function, help) add(name, function, help);
