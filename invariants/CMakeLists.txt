@@ -7,7 +7,8 @@ stampede_library(invariants
     linearizability/history_of.h linearizability/internal/conflict_search.h
     linearizability/internal/foresight.h linearizability/internal/hash_slots.h
     linearizability/internal/offline_model.h linearizability/internal/offline_models.h
-    linearizability/internal/offline_search.h linearizability/internal/timeline.h
+    linearizability/internal/offline_search.h linearizability/internal/run_search.h
+    linearizability/internal/timeline.h
     linearizability/internal/translators.h linearizability/internal/unique_register.h
     linearizability/linearizability.h linearizability/log_states.h linearizability/log_witness.h
     linearizability/model.h linearizability/models.h linearizability/offline_checker.h
@@ -17,8 +18,8 @@ stampede_library(invariants
   SOURCES
     linearizability/history_checker.cc linearizability/internal/conflict_search.cc
     linearizability/internal/offline_models.cc linearizability/internal/offline_search.cc
-    linearizability/internal/unique_register.cc linearizability/log_states.cc
-    linearizability/value_table.cc
+    linearizability/internal/run_search.cc linearizability/internal/unique_register.cc
+    linearizability/log_states.cc linearizability/value_table.cc
   DEPENDS
     absl::flat_hash_map stampede::core stampede::kv)
 
@@ -31,7 +32,8 @@ stampede_test(invariants_test
 stampede_test(linearizability_test
   SOURCES
     linearizability/history_checker_test.cc linearizability/linearizability_test.cc
-    linearizability/online_checker_test.cc linearizability/value_table_test.cc
+    linearizability/log_states_test.cc linearizability/online_checker_test.cc
+    linearizability/run_search_test.cc linearizability/value_table_test.cc
   DEPENDS
     stampede::abd_invariants)
 

@@ -44,13 +44,23 @@ class ClientHistory {
     events_.clear();
     open_.clear();
     dropped_ = 0;
+    asked_for_all_ = false;
+    dropped_early_ = false;
   }
+
+  // A brief history keeps far fewer events, until somebody calls events() or complete(). If that
+  // comes too late, missed() is true, and the run must be made again with a history that is not
+  // brief. Runs are deterministic, so a hunt can do that, and it hardly ever has to.
+  void SetBrief(bool brief) { brief_ = brief; }
+  bool missed() const { return asked_for_all_ && dropped_early_; }
 
   // REQUIRES: a client took the step.
   void Learn(const Observation<P>& seen) {
-    if (events_.size() >= kMost) {
-      events_.erase(events_.begin(), events_.begin() + kMost / 2);
-      dropped_ += kMost / 2;
+    const std::size_t most = brief_ && !asked_for_all_ ? kMostIfBrief : kMost;
+    if (events_.size() >= most) {
+      events_.erase(events_.begin(), events_.begin() + static_cast<std::ptrdiff_t>(most / 2));
+      dropped_ += most / 2;
+      dropped_early_ = dropped_early_ || most < kMost;
     }
     // Built in place: in some protocols gcc 12 wrongly warns that a temporary is uninitialized.
     const auto add = [&]<class What>(OperationNumber operation, What what) {
@@ -82,11 +92,21 @@ class ClientHistory {
     }
   }
 
-  const std::vector<Event>& events() const { return events_; }
+  const std::vector<Event>& events() const {
+    asked_for_all_ = true;
+    return events_;
+  }
   // Whether events() goes back to the beginning of the run.
-  bool complete() const { return dropped_ == 0; }
-  // The number of events that came before those of events().
+  bool complete() const {
+    asked_for_all_ = true;
+    return dropped_ == 0;
+  }
+
+  // For those who follow the history as it grows. Events are numbered from the beginning of the
+  // run; those from dropped() up to size() are there.
   std::size_t dropped() const { return dropped_; }
+  std::size_t size() const { return dropped_ + events_.size(); }
+  const Event& at(std::size_t number) const { return events_[number - dropped_]; }
 
   // "7 asked, 5 done, open: c0#3 c1#4".
   std::string Describe() const {
@@ -111,10 +131,14 @@ class ClientHistory {
   };
 
   static constexpr std::size_t kMost = std::size_t{1} << 19;
+  static constexpr std::size_t kMostIfBrief = std::size_t{1} << 14;
 
   std::vector<Event> events_;
   std::vector<Open> open_;  // invoked, and neither answered nor abandoned
   std::size_t dropped_ = 0;
+  bool brief_ = false;
+  bool dropped_early_ = false;
+  mutable bool asked_for_all_ = false;
 };
 
 }  // namespace stampede

@@ -72,7 +72,8 @@ class DecidedLog {
       row.by = seen.node;
       row.step = seen.step;
     }
-    if (size_ - forgotten_ >= 2 * kKept) Forget(seen);
+    // Well before 2 * kKept rows, because one more would double the vector's memory.
+    if (size_ - forgotten_ >= kKept * 7 / 4) Forget(seen);
   }
 
   std::uint64_t size() const { return size_; }

@@ -125,6 +125,9 @@ class InvariantSet {
         client};
   }
   const GhostState<P>& ghost() const { return ghost_; }
+  // See ClientHistory::SetBrief().
+  void SetBriefHistory(bool brief) { ghost_.history.SetBrief(brief); }
+  bool missed_history() const { return ghost_.history.missed(); }
 
   // Everything that the set remembers about a run. An exhaustive search saves and loads it.
   struct Memory {

@@ -45,11 +45,7 @@ class SwarmWorker final : public RunWorker {
   SwarmWorker& operator=(const SwarmWorker&) = delete;
 
   RunOutcome Run(std::uint64_t seed) override {
-    const RunOptions<P> options = DrawRunOptions(seed, settings_);
-    Use(StrategyOf(seed, settings_.strategy));
-    adversaries_[strategy_]->Start(seed, ShapeOf(options, settings_.beyond_fault_model));
-    run_.Start(options, seed);
-    const RunOutcome outcome = run_.Finish();
+    const RunOutcome outcome = MakeInLittleMemory(seed);
     Count(outcome);
     return outcome;
   }
@@ -64,6 +60,22 @@ class SwarmWorker final : public RunWorker {
   }
 
  private:
+  RunOutcome MakeInLittleMemory(std::uint64_t seed) {
+    if constexpr (requires { run_.checks().missed_history(); }) {
+      run_.checks().SetBriefHistory(true);
+      RunOutcome outcome = Make(seed);
+      if (!run_.checks().missed_history()) return outcome;
+      run_.checks().SetBriefHistory(false);
+    }
+    return Make(seed);
+  }
+  RunOutcome Make(std::uint64_t seed) {
+    const RunOptions<P> options = DrawRunOptions(seed, settings_);
+    Use(StrategyOf(seed, settings_.strategy));
+    adversaries_[strategy_]->Start(seed, ShapeOf(options, settings_.beyond_fault_model));
+    run_.Start(options, seed);
+    return run_.Finish();
+  }
   void Use(Strategy strategy) {
     std::swap(run_.adversary(), idle_[strategy_]);
     strategy_ = static_cast<std::size_t>(strategy);

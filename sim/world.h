@@ -813,7 +813,13 @@ template <Protocol P>
 void World<P>::PlanCrashes(const WindowStart& start) {
   CrashPoint crash;
   while (adversary_.NextCrash(start, crash)) {
-    nodes_[slots_.SlotOf(crash.node)].crashes.push_back(crash);
+    // Crashes of a node that is down for good would pile up. Only a command can restart it, so a
+    // few of them are enough.
+    constexpr std::size_t kMostWhileGone = 1024;
+    Node& node = nodes_[slots_.SlotOf(crash.node)];
+    if (node.up || node.returns || node.crashes.size() < kMostWhileGone) {
+      node.crashes.push_back(crash);
+    }
     observer_.OnCrashPlanned(crash);
   }
 }

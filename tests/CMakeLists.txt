@@ -41,7 +41,8 @@ stampede_test(explore_test SOURCES explore_test.cc
   LONG_CASES Explore.BestFirstFindsFigure8AndTheMembershipBugOf2015)
 # It replaces operator new, as sanitizers do.
 if(NOT STAMPEDE_SANITIZE)
-  stampede_test(allocations_test SOURCES allocations_test.cc DEPENDS stampede::shipped_protocols)
+  stampede_test(allocations_test SOURCES allocations_test.cc DEPENDS stampede::shipped_protocols
+    LONG_CASES Shipped/LongRunTest.*)
 endif()
 stampede_test(misbehaving_test LONG SOURCES misbehaving_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(hosted_test SOURCES hosted_hunt_test.cc hosted_test.cc DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)

@@ -134,6 +134,31 @@ TEST(AbdHunt, ChecksCanBeCopiedInTheMiddleOfARun) {
   EXPECT_TRUE(run.observer().copy->settled());
 }
 
+// Looks at the history for the first time when a brief one has long dropped its beginning.
+struct ReadsHistoryLate {
+  static constexpr InvariantInfo kInfo = {"late", "reports what the history holds"};
+  static constexpr Scope kScope = Scope::kAll;
+  static constexpr std::size_t kEvents = 20'000;
+
+  void Start(const Cluster<Abd>&) {}
+  std::optional<Violation> After(const Observation<Abd>& seen, const GhostState<Abd>& ghost) {
+    if (ghost.history.size() < kEvents) return std::nullopt;
+    return Violated(kInfo, seen, ghost.history.events().size() >= kEvents ? "all" : "a part", {});
+  }
+};
+
+TEST(AbdHunt, AnInvariantThatAsksLateGetsTheWholeHistory) {
+  using Checks = InvariantSet<Abd, ReadsHistoryLate>;
+  HuntSettings<Abd> settings;
+  settings.fault_events = 10'000'000;
+  SwarmWorker<Abd, Checks> worker(settings, Checks());
+  const RunOutcome outcome = worker.Run(1);
+  ASSERT_TRUE(outcome.violation.has_value());
+  EXPECT_EQ(outcome.violation->summary, "all");
+  EXPECT_EQ(worker.totals().runs, 1u);
+  EXPECT_EQ(worker.totals().events, outcome.steps);
+}
+
 // The witness and the search agree: with the commit order hidden from it, linearizability finds
 // nothing wrong with VSR either.
 struct SearchedVsr : InvariantSet<Vsr, Linearizability<Vsr, /*kSearchAlways=*/true>> {};

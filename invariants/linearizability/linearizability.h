@@ -2,7 +2,6 @@
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_LINEARIZABILITY_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_LINEARIZABILITY_H_
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -18,7 +17,7 @@
 #include "stampede/invariants/linearizability/history.h"
 #include "stampede/invariants/linearizability/history_checker.h"
 #include "stampede/invariants/linearizability/history_of.h"
-#include "stampede/invariants/linearizability/internal/conflict_search.h"
+#include "stampede/invariants/linearizability/internal/run_search.h"
 #include "stampede/invariants/linearizability/log_witness.h"
 
 namespace stampede {
@@ -59,7 +58,6 @@ class Linearizability {
     search_.Stop();
     undecided_ = false;
     witness_.Start(cluster);
-    open_.clear();
     searching_ = kSearchAlways || !kHasLog<P>;
   }
 
@@ -92,81 +90,59 @@ class Linearizability {
   }
 
  private:
-  // An operation that is neither answered nor abandoned. Tracked only during the search.
-  struct Open {
-    NodeId client;
-    OperationNumber number;
-    linearizability::Event invocation;
-  };
+  using Verdict = linearizability::Verdict;
 
-  // Passes the new events of the clients' history to the checker.
+  // Passes the new events of the clients' history to the search.
   std::optional<Violation> Search(const Observation<P>& seen, const GhostState<P>& ghost) {
     const ClientHistory<P>& history = ghost.history;
     if (!search_.IsOn()) {
-      if (!history.complete()) {  // in a fork of a very long run
+      if (history.dropped() > 0) {  // in a fork of a very long run
         undecided_ = true;
         return std::nullopt;
       }
       search_.Begin(model_);
-      open_.clear();
+      taken_ = 0;
     }
-    for (; search_->fed < history.dropped() + history.events().size(); ++search_->fed) {
-      if (!Take(history.events()[search_->fed - history.dropped()])) continue;
-      auto verdict = search_->checker.Next();
-      if (verdict == linearizability::Verdict::kUnknown) {
-        verdict = search_->checker.Finish().verdict;
-        undecided_ = verdict == linearizability::Verdict::kUnknown;
-      }
-      if (verdict == linearizability::Verdict::kViolation) return Explain(seen, ghost);
+    for (; taken_ < history.size(); ++taken_) {
+      const Verdict verdict = Take(history.at(taken_));
+      if (verdict == Verdict::kViolation) return Explain(seen, history);
+      undecided_ = undecided_ || verdict == Verdict::kUnknown;
     }
     return std::nullopt;
   }
 
-  // Adds one event to the checker's history. Returns false if the checker does not need the event.
-  // An abandoned operation simply stays unanswered.
-  bool Take(const typename ClientHistory<P>::Event& event) {
+  Verdict Take(const typename ClientHistory<P>::Event& event) {
+    const linearizability::RunSearch::Name name = {event.client.code(), event.operation.value()};
     if (const auto* asked = std::get_if<Asked>(&event.what)) {
       linearizability::Event invocation;
-      if (!HistoryOf<P>::Asked(asked->operation, search_->history, invocation)) return false;
-      invocation.operation = search_->operations++;
-      open_.push_back({event.client, event.operation, invocation});
-      search_->Add(invocation);
-      return true;
+      if (!HistoryOf<P>::Asked(asked->operation, search_->history(), invocation)) {
+        return Verdict::kOk;  // the type does not have this operation
+      }
+      return search_->Invoke(name, invocation, taken_);
     }
-    const auto open = std::find_if(open_.begin(), open_.end(), [&event](const Open& candidate) {
-      return candidate.client == event.client && candidate.number == event.operation;
-    });
-    if (open == open_.end()) return false;  // the type does not have this operation
-    const Open closed = *open;
-    *open = open_.back();
-    open_.pop_back();
+    const std::optional<linearizability::Event> invocation = search_->Close(name);
     const auto* answer = std::get_if<Answer>(&event.what);
-    if (answer == nullptr) return false;
-    search_->Add(AnswerTo<P>(closed.invocation, answer->result, search_->history));
-    return true;
+    if (!invocation.has_value() || answer == nullptr) return Verdict::kOk;
+    return search_->Answer(AnswerTo<P>(*invocation, answer->result, search_->history()), taken_);
   }
 
-  Violation Explain(const Observation<P>& seen, const GhostState<P>& ghost) {
-    const ClientHistory<P>& history = ghost.history;
-    const auto& event = history.events()[search_->fed - history.dropped()];
+  Violation Explain(const Observation<P>& seen, const ClientHistory<P>& history) {
+    const auto& event = history.at(taken_);
     std::vector<std::string> details;
-    if (const auto* invocation = InvocationOf(history, search_->fed)) {
+    if (const auto* invocation = InvocationOf(history, taken_)) {
       details = {Show(std::get<Asked>(invocation->what).operation) + " was answered " +
                      Show(std::get<Answer>(event.what).result),
                  "it was invoked in step " + std::to_string(invocation->step) +
                      " and answered in step " + std::to_string(event.step)};
     }
-    const auto last = static_cast<std::uint32_t>(search_->history.events.size() - 1);
-    const auto conflict = linearizability::OnlineConflict(model_, search_->history, last);
+    const std::vector<std::size_t> conflict = search_->Conflict();
     if (conflict.size() == 1) {
       details.emplace_back("no order gives that answer, whatever the other answers were");
     } else if (conflict.empty() || conflict.size() > kMostShown) {
       details.emplace_back("everything before that answer is linearizable");
     } else {
       details.emplace_back("no order gives all of these answers, whatever the other answers were:");
-      for (const std::uint32_t number : conflict) {
-        details.push_back(Describe(history, search_->origins[number]));
-      }
+      for (const std::size_t number : conflict) details.push_back(Describe(history, number));
     }
     return Violated(
         kInfo, seen,
@@ -178,7 +154,7 @@ class Linearizability {
   static std::string Describe(const ClientHistory<P>& history, std::size_t answered) {
     const auto* invocation = InvocationOf(history, answered);
     if (invocation == nullptr) return "  an operation from so long ago that it is not recorded";
-    const auto& answer = history.events()[answered - history.dropped()];
+    const auto& answer = history.at(answered);
     return "  " + answer.client.ToString() + ": " +
            Show(std::get<Asked>(invocation->what).operation) + " was answered " +
            Show(std::get<Answer>(answer.what).result) + ", steps " +
@@ -189,8 +165,8 @@ class Linearizability {
   // invocation.
   static const typename ClientHistory<P>::Event* InvocationOf(const ClientHistory<P>& history,
                                                               std::size_t answered) {
-    if (answered < history.dropped()) return nullptr;
     const auto& events = history.events();
+    if (answered < history.dropped()) return nullptr;
     const auto& answer = events[answered - history.dropped()];
     for (std::size_t i = answered - history.dropped(); i-- > 0;) {
       if (events[i].client == answer.client && events[i].operation == answer.operation &&
@@ -204,33 +180,6 @@ class Linearizability {
   using Asked = typename ClientHistory<P>::Invocation;
   using Answer = typename ClientHistory<P>::Answer;
   static constexpr std::size_t kMostShown = 8;  // answers
-  static constexpr linearizability::Limits kLimits = {2'000'000, std::uint64_t{64} << 20};
-
-  // The history in the checker's form, and the checker.
-  struct Running {
-    explicit Running(linearizability::ModelKind of)
-        : model(of), nothing(history.values.size()), checker(of, history, kLimits) {}
-    void Restart() {
-      history.events.clear();
-      history.keys.clear();
-      history.values.Truncate(nothing);
-      origins.clear();
-      fed = 0;
-      operations = 0;
-      checker.Start();
-    }
-    const linearizability::ModelKind model;
-    linearizability::History history;
-    const std::size_t nothing;  // size of the value table of an empty history
-    linearizability::HistoryChecker checker;
-    void Add(const linearizability::Event& event) {
-      history.events.push_back(event);
-      origins.push_back(fed);
-    }
-    std::vector<std::size_t> origins;  // for each event its number in the clients' history
-    std::size_t fed = 0;               // number of events taken from the clients' history
-    std::uint32_t operations = 0;
-  };
 
   // The search of this run, if it has begun. The search is not copied: a copy of the invariant
   // searches again from the start of the history when needed.
@@ -245,26 +194,26 @@ class Linearizability {
 
     void Stop() { on_ = false; }  // keeps the memory for the next run
     void Begin(linearizability::ModelKind model) {
-      if (running_ == nullptr || running_->model != model) {
-        running_ = std::make_unique<Running>(model);
+      if (running_ == nullptr || running_->model() != model) {
+        running_ = std::make_unique<linearizability::RunSearch>(model);
       } else {
-        running_->Restart();
+        running_->Start();
       }
       on_ = true;
     }
     bool IsOn() const { return on_; }
-    Running* operator->() { return running_.get(); }
+    linearizability::RunSearch* operator->() { return running_.get(); }
 
    private:
-    std::unique_ptr<Running> running_;
+    std::unique_ptr<linearizability::RunSearch> running_;
     bool on_ = false;
   };
 
   linearizability::ModelKind model_{};
   OwnSearch search_;
+  std::size_t taken_ = 0;  // events of the clients' history that the search has
   bool undecided_ = false;
   typename LogWitnessOf<P>::Type witness_;
-  std::vector<Open> open_;
   bool searching_ = false;
 };
 

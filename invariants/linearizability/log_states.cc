@@ -18,8 +18,8 @@ std::vector<LogStates::Version>& LogStates::VersionsOf(std::uint32_t key) {
   if (key >= objects_.size()) objects_.resize(key + std::size_t{1});
   std::vector<Version>& versions = objects_[key];
   if (versions.empty()) {
-    WithTranslator(model_, history_, [&](const auto& translator) {
-      versions.push_back({0, static_cast<std::int64_t>(translator.MakeModel().Initial())});
+    WithTranslator(model_, history_, [&]<class Translator>(const Translator& translator) {
+      versions.emplace_back().state<Translator>() = translator.MakeModel().Initial();
     });
   }
   return versions;
@@ -30,37 +30,44 @@ void LogStates::Execute(const Event& invocation, std::uint64_t place) {
   if (versions.size() >= 2 * kKept) {
     versions.erase(versions.begin(), versions.end() - static_cast<std::ptrdiff_t>(kKept));
   }
-  WithTranslator(model_, history_, [&](const auto& translator) {
-    using State = typename std::decay_t<decltype(translator)>::Model::State;
-    const auto before = static_cast<State>(versions.back().state);
+  WithTranslator(model_, history_, [&]<class Translator>(const Translator& translator) {
+    const auto before = versions.back().state<Translator>();
     const auto after =
         translator.MakeModel().Step(before, translator.OperationOf(invocation), nullptr);
     if (after.has_value() && *after != before) {
-      versions.push_back({place, static_cast<std::int64_t>(*after)});
+      versions.emplace_back(Version{.place = place}).state<Translator>() = *after;
     }
   });
 }
 
 std::optional<std::uint64_t> LogStates::PlaceOf(const Event& invocation, const Event& answer,
                                                 std::uint64_t floor) {
-  const std::vector<Version>& versions = VersionsOf(invocation.key);
+  std::vector<Version>& versions = VersionsOf(invocation.key);
   auto at = std::upper_bound(
       versions.begin(), versions.end(), floor,
       [](std::uint64_t place, const Version& version) { return place < version.place; });
   if (at != versions.begin()) --at;
   return WithTranslator(
-      model_, history_, [&](const auto& translator) -> std::optional<std::uint64_t> {
-        using State = typename std::decay_t<decltype(translator)>::Model::State;
+      model_, history_,
+      [&]<class Translator>(const Translator& translator) -> std::optional<std::uint64_t> {
         const auto model = translator.MakeModel();
         const auto operation = translator.OperationOf(invocation);
         const auto seen = translator.ObservationOf(answer);
         for (; at != versions.end(); ++at) {
-          if (model.Step(static_cast<State>(at->state), operation, &seen).has_value()) {
+          if (model.Step(at->state<Translator>(), operation, &seen).has_value()) {
             return std::max(floor, at->place);
           }
         }
         return std::nullopt;
       });
+}
+
+void LogStates::ForgetValues(std::vector<ValueId*> in_use) {
+  if (history_.initial.has_value()) in_use.push_back(&*history_.initial);
+  for (std::vector<Version>& versions : objects_) {
+    for (Version& version : versions) in_use.push_back(&version.value);
+  }
+  history_.values.KeepOnly(in_use);
 }
 
 }  // namespace stampede::linearizability

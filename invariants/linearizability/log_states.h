@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_INVARIANTS_LINEARIZABILITY_LOG_STATES_H_
 #define STAMPEDE_INVARIANTS_LINEARIZABILITY_LOG_STATES_H_
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -31,11 +32,25 @@ class LogStates {
   std::optional<std::uint64_t> PlaceOf(const Event& invocation, const Event& answer,
                                        std::uint64_t floor);
 
+  // ValueTable::KeepOnly() for the values of the kept states and those that `in_use` points to.
+  void ForgetValues(std::vector<ValueId*> in_use);
+
  private:
   // The state of an object from position `place` until its next version.
   struct Version {
-    std::uint64_t place;
-    std::int64_t state;  // a ValueId, or the sum of an accumulator
+    std::uint64_t place = 0;
+    ValueId value = ValueTable::kNil;  // the state of a cell
+    std::int64_t sum = 0;              // the state of an accumulator
+
+    // The one of the two that `Translator` works on.
+    template <class Translator>
+    auto& state() {
+      if constexpr (std::same_as<typename Translator::Model::State, ValueId>) {
+        return value;
+      } else {
+        return sum;
+      }
+    }
   };
   // At least this many of an object's latest versions are kept.
   static constexpr std::size_t kKept = 1 << 12;

@@ -57,6 +57,7 @@ class LogWitness {
     if (follows_states_) {
       if (const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event)) {
         Follow(NameOf(seen.node.index(), invoke->number), invoke->operation);
+        if (states_.history().values.crowded()) ForgetValues();
       }
     }
     for (const auto& item : seen.effects.items()) {
@@ -101,7 +102,7 @@ class LogWitness {
     }
     if (follows_states_) {
       if (name != kNobody) Execute(name, seen_rows_);
-    } else if (ghost.history.complete()) {
+    } else if (ghost.history.dropped() == 0) {
       decided_.push_back(name);
     }
     return true;
@@ -128,13 +129,14 @@ class LogWitness {
   // Starts tracking the objects' states. Returns false if the history is already truncated.
   bool FollowStates(const GhostState<P>& ghost) {
     if (follows_states_) return true;
-    if (!ghost.history.complete()) return false;
+    if (ghost.history.dropped() > 0) return false;
     follows_states_ = true;
     states_.Start(model_);
     absl::flat_hash_map<Name, std::uint64_t> places;  // never iterated
     for (std::size_t i = 0; i < decided_.size(); ++i) places.emplace(decided_[i], i + 1);
     std::vector<Operation> decided(decided_.size(), Operation{kNobody, {}});
-    for (const auto& event : ghost.history.events()) {
+    for (std::size_t number = 0; number < ghost.history.size(); ++number) {
+      const auto& event = ghost.history.at(number);
       const auto* asked = std::get_if<typename ClientHistory<P>::Invocation>(&event.what);
       if (asked == nullptr) continue;
       const Name name = NameOf(event.client.index(), event.operation);
@@ -157,6 +159,14 @@ class LogWitness {
     if (!HistoryOf<P>::Asked(operation, states_.history(), invocation)) return;
     if (operations_.size() == kMostFollowed) operations_.erase(operations_.begin());
     operations_.push_back({name, invocation});
+  }
+
+  void ForgetValues() {
+    std::vector<linearizability::ValueId*> in_use;
+    for (Operation& operation : operations_) {
+      in_use.insert(in_use.end(), {&operation.invocation.a, &operation.invocation.b});
+    }
+    states_.ForgetValues(std::move(in_use));
   }
 
   void Execute(const Name& name, std::uint64_t place) {

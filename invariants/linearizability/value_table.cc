@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t kFewestSlots = 64;
 constexpr std::size_t kMostSlotsKept = 1 << 12;
+constexpr std::size_t kFewestCrowded = 1 << 14;
 constexpr std::uint64_t kPrime = (std::uint64_t{1} << 61) - 1;
 constexpr std::uint64_t kBase = 0x0B5A3C1E9D7F2461u;
 
@@ -201,6 +202,7 @@ std::string ValueTable::Show(ValueId value) const {
 
 void ValueTable::Truncate(std::size_t size) {
   values_.resize(std::min(size, values_.size()));
+  crowded_at_ = kFewestCrowded;
   std::size_t end = 0;
   for (const Value& value : values_) {
     if (value.kind == Kind::kText && value.flat) end = std::max(end, value.offset + value.length);
@@ -229,6 +231,32 @@ void ValueTable::Truncate(std::size_t size) {
     values_.push_back(Value{});
     Text("");
   }
+}
+
+void ValueTable::KeepOnly(std::span<ValueId* const> in_use) {
+  std::vector<bool> needed(values_.size());
+  for (const ValueId* id : in_use) needed[*id] = true;
+  for (std::size_t id = values_.size(); id-- > 0;) {  // a text is younger than its parts
+    if (!needed[id] || values_[id].flat) continue;
+    needed[values_[id].parts.first] = true;
+    needed[values_[id].parts.second] = true;
+  }
+  ValueTable kept;
+  std::vector<ValueId> numbers(values_.size(), kNil);  // new ones, by old ones
+  for (ValueId id = kEmpty; id < values_.size(); ++id) {
+    if (!needed[id]) continue;
+    const Value& value = values_[id];
+    if (value.kind == Kind::kNumber) {
+      numbers[id] = kept.Number(value.number);
+    } else if (value.flat) {
+      numbers[id] = kept.Text(Flat(value));
+    } else {
+      numbers[id] = kept.Concat(numbers[value.parts.first], numbers[value.parts.second]);
+    }
+  }
+  for (ValueId* id : in_use) *id = numbers[*id];
+  kept.crowded_at_ = std::max(kFewestCrowded, 2 * std::max(kept.size(), in_use.size()));
+  *this = std::move(kept);
 }
 
 std::size_t ValueTable::bytes() const {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,6 +52,11 @@ class ValueTable {
   std::size_t size() const { return values_.size(); }
   // Forgets all values from number `size` on. O(number of values).
   void Truncate(std::size_t size);
+  // Forgets all values but those that `in_use` points to, and writes their new numbers there. kNil
+  // and kEmpty stay. O(number of values). REQUIRES: no pointer is there twice.
+  void KeepOnly(std::span<ValueId* const> in_use);
+  // Whether the table is large and has doubled since KeepOnly(), which is then worth its cost.
+  bool crowded() const { return values_.size() >= crowded_at_; }
 
   // Approximate memory in use.
   std::size_t bytes() const;
@@ -105,6 +111,7 @@ class ValueTable {
   std::vector<Slot> slots_;    // by hash
   std::vector<Pair> concats_;  // by hash of both parts
   std::size_t concat_count_ = 0;
+  std::size_t crowded_at_ = 0;
 };
 
 }  // namespace stampede::linearizability

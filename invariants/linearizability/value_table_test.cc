@@ -1,5 +1,6 @@
 #include "stampede/invariants/linearizability/value_table.h"
 
+#include <array>
 #include <gtest/gtest.h>
 #include <string>
 
@@ -16,6 +17,24 @@ TEST(ValueTable, EqualValuesHaveEqualNumbers) {
   EXPECT_EQ(values.Show(ValueTable::kNil), "nil");
   EXPECT_EQ(values.Show(values.Number(-7)), "-7");
   EXPECT_EQ(values.Show(values.Text("x y")), "\"x y\"");
+}
+
+TEST(ValueTable, KeepsOnlyWhatIsInUseAndItsParts) {
+  ValueTable values;
+  values.Text("unused");
+  ValueId number = values.Number(7);
+  values.Number(8);
+  ValueId whole = values.Concat(values.Concat(values.Text("a"), values.Text("b")), number);
+  ValueId same = whole;
+  ValueId nil = ValueTable::kNil;
+  ValueId empty = ValueTable::kEmpty;
+  values.KeepOnly(std::array{&number, &whole, &same, &nil, &empty});
+  EXPECT_EQ(values.size(), 8u);  // nil, "", 7, "a", "b", "ab", "7", "ab7"
+  EXPECT_EQ(number, values.Number(7));
+  EXPECT_EQ(whole, values.Text("ab7"));
+  EXPECT_EQ(same, whole);
+  EXPECT_EQ(nil, ValueTable::kNil);
+  EXPECT_EQ(empty, ValueTable::kEmpty);
 }
 
 TEST(ValueTable, AConcatenationIsTheTextHoweverItWasMade) {
