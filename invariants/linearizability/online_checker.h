@@ -577,6 +577,10 @@ Progress OnlineChecker<M>::Explore(Budget& budget, Configurations* all) {
       goal_ = kNoIndex;
       return Progress::kLinearizable;
     }
+    // Finding a child is a pass over the open operations, even if the child is then dismissed.
+    // With thousands of them, a search that counted only configurations would run for hours.
+    budget.configurations -=
+        std::min<std::uint64_t>(budget.configurations, timeline_.open().words() / 8);
     if (budget.configurations == 0 || IsTooBig(budget)) return Progress::kSuspended;
     if (all != nullptr && all->size() > kMostEnds) return Progress::kSuspended;
     Node& node = nodes_.back();

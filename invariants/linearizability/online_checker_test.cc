@@ -189,6 +189,18 @@ TEST(OnlineChecker, SeesAStaleAnswerWithoutASearch) {
   }
 }
 
+// Each of the open operations is tried and dismissed, and finding it is a pass over all of them.
+TEST(OnlineChecker, PassesOverThousandsOfOpenOperationsCountAgainstTheBudget) {
+  using Operation = CellModel::Operation;
+  OnlineChecker<CellModel> checker;
+  for (ValueId value = 2; value < 5'000; ++value) checker.Invoke({Function::kCas, value, 1});
+  Budget budget{.configurations = 1'000};
+  const Index read = checker.Invoke(Operation{});
+  EXPECT_EQ(checker.Return(read, {1, true}, budget), Progress::kSuspended);
+  budget = Budget();
+  EXPECT_EQ(checker.Continue(budget), Progress::kViolation);
+}
+
 TEST(OnlineChecker, AgreesWithTheDefinitionOnRegistersWithCas) {
   ExpectBoth(CheckMany(CellModel(), 1, 40'000, {}), 40'000);
 }
