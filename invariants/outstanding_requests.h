@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/observation.h"
 
@@ -27,9 +28,20 @@ class OutstandingRequests {
     bool done = true;
   };
 
+  // A given-up request is forgotten when the log has gone far beyond it. Counting the requests that
+  // were given up since would be wrong: leaders that commit nothing for 400,000 steps hand an entry
+  // on, while clients give up 20,000 others.
+  static bool IsOvertaken(std::uint64_t floor, std::uint64_t latest_answered) {
+    return latest_answered > floor + 4096;
+  }
+  static constexpr std::size_t kFewestToForget = 1024;
+
   void Start() {
     clients_.clear();
     given_up_.clear();
+    first_given_up_.clear();
+    forget_at_ = kFewestToForget;
+    forgot_ = false;
   }
 
   // Records a client's invocation or restart. REQUIRES: a client took the step.
@@ -46,8 +58,7 @@ class OutstandingRequests {
     if (free == requests.end()) {
       free = requests.emplace(requests.end());
     } else if (free->position == 0 && !free->reads_only) {
-      if (given_up_.size() == kMostGivenUp) given_up_.erase(given_up_.begin());
-      given_up_.push_back({seen.node.index(), *free});
+      KeepGivenUp({seen.node.index(), *free}, latest_answered);
     }
     *free = {invoke->number,
              RequestOf<P>(seen.client(), invoke->number),
@@ -62,12 +73,24 @@ class OutstandingRequests {
     for (Request& request : Of(client)) {
       if (request.id == id && request.position == 0) return &request;
     }
-    for (GivenUp& given_up : given_up_) {
-      Request& request = given_up.request;
-      if (given_up.client == client && request.id == id && request.position == 0) return &request;
+    const auto first = first_given_up_.find(HashOf(id));
+    if (first == first_given_up_.end()) return nullptr;
+    for (std::size_t i = first->second; i < given_up_.size(); ++i) {
+      Request& request = given_up_[i].request;
+      if (given_up_[i].client == client && request.id == id && request.position == 0)
+        return &request;
     }
     return nullptr;
   }
+
+  bool IsOutstanding(std::size_t client, OperationNumber number) {
+    return std::ranges::any_of(Of(client), [&](const Request& request) {
+      return request.number == number && !request.done;
+    });
+  }
+
+  // Whether Undecided() may miss a write, because it was given up too long ago.
+  bool forgot() const { return forgot_; }
 
   // Marks the request of operation `number` as done and returns it. Returns nullptr if the
   // operation is not outstanding; that is a protocol error and is reported elsewhere.
@@ -90,9 +113,7 @@ class OutstandingRequests {
       }
       // A restarted client is done with its operation, and gives the next one a different id.
       hasher.Add(std::uint64_t{request.done});
-      if constexpr (requires { Mix(request.id.client, request.id.request); }) {
-        hasher.Add(Mix(request.id.client, request.id.request));
-      }
+      if constexpr (kHashesIds) hasher.Add(HashOf(request.id));
     };
     for (std::size_t client = 0; client < clients_.size(); ++client) {
       for (const Request& request : clients_[client]) add(client, request);
@@ -101,6 +122,14 @@ class OutstandingRequests {
   }
 
  private:
+  static constexpr bool kHashesIds = requires(typename P::RequestId id) {
+    Mix(id.client, id.request);
+  };
+  static std::uint64_t HashOf([[maybe_unused]] const typename P::RequestId& id) {
+    if constexpr (kHashesIds) return Mix(id.client, id.request);
+    return 0;
+  }
+
   std::vector<Request>& Of(std::size_t client) {
     if (client >= clients_.size()) clients_.resize(client + 1);
     return clients_[client];
@@ -110,12 +139,31 @@ class OutstandingRequests {
     std::size_t client;
     Request request;
   };
-  // More than the clients of a usual run can give up. The oldest request may still be in a log. If
-  // it is forgotten and then decided, the log explains no read of it, and a costly search begins.
-  static constexpr std::size_t kMostGivenUp = 1024;
+  void KeepGivenUp(const GivenUp& given_up, std::uint64_t latest_answered) {
+    std::size_t indexed = given_up_.size();
+    if (given_up_.size() >= forget_at_) {
+      std::erase_if(given_up_, [&](const GivenUp& old) {
+        if (old.request.position != 0) return true;
+        const bool overtaken = IsOvertaken(old.request.floor, latest_answered);
+        forgot_ = forgot_ || overtaken;
+        return overtaken;
+      });
+      forget_at_ = std::max(kFewestToForget, 2 * given_up_.size());
+      first_given_up_.clear();
+      indexed = 0;
+    }
+    given_up_.push_back(given_up);
+    for (; indexed < given_up_.size(); ++indexed) {
+      first_given_up_.try_emplace(HashOf(given_up_[indexed].request.id), indexed);
+    }
+  }
 
   std::vector<std::vector<Request>> clients_;
   std::vector<GivenUp> given_up_;  // the oldest first
+  // By hash of an id, its first index in given_up_. Never iterated.
+  absl::flat_hash_map<std::uint64_t, std::size_t> first_given_up_;
+  std::size_t forget_at_ = kFewestToForget;
+  bool forgot_ = false;
 };
 
 }  // namespace stampede

@@ -39,7 +39,9 @@ class LogWitness {
     seen_rows_ = 0;
     decided_.clear();
     follows_states_ = false;
+    lacks_write_ = false;
     operations_.clear();
+    forget_at_ = Requests::kFewestToForget;
   }
 
   // Whether the step can change the verdict.
@@ -57,6 +59,7 @@ class LogWitness {
     if (follows_states_) {
       if (const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event)) {
         Follow(NameOf(seen.node.index(), invoke->number), invoke->operation);
+        if (operations_.size() >= forget_at_) ForgetGivenUp();
         if (states_.history().values.crowded()) ForgetValues();
       }
     }
@@ -80,7 +83,8 @@ class LogWitness {
   }
 
  private:
-  using Request = typename OutstandingRequests<P>::Request;
+  using Requests = OutstandingRequests<P>;
+  using Request = typename Requests::Request;
   // A client and the number of its operation.
   using Name = std::pair<std::size_t, std::uint64_t>;
   static Name NameOf(std::size_t client, OperationNumber number) {
@@ -88,7 +92,9 @@ class LogWitness {
   }
   struct Operation {
     Name name;
-    linearizability::Event invocation;
+    std::optional<linearizability::Event> invocation;  // none if the type has no such operation
+    bool reads_only = false;
+    std::uint64_t floor = 0;  // at least that of its request
   };
 
   bool Decide(const typename DecidedLog<P>::Row& row, const GhostState<P>& ghost) {
@@ -100,11 +106,16 @@ class LogWitness {
       if (seen_rows_ <= request->floor) return false;
       name = NameOf(row.logged.node, request->number);
     }
+    // States that lack a forgotten write would explain a read that misses it.
+    const bool may_be_forgotten = request == nullptr &&
+                                  row.logged.request != decltype(row.logged.request)() &&
+                                  requests_.forgot();
+    lacks_write_ = lacks_write_ || may_be_forgotten;
     if (follows_states_) {
-      if (name != kNobody) Execute(name, seen_rows_);
-    } else if (ghost.history.dropped() == 0) {
-      decided_.push_back(name);
+      if (request != nullptr && !Execute(name) && !request->reads_only) lacks_write_ = true;
+      return !lacks_write_;
     }
+    if (ghost.history.dropped() == 0) decided_.push_back(name);
     return true;
   }
 
@@ -119,17 +130,18 @@ class LogWitness {
                                            const ResultOf<P>& result, const GhostState<P>& ghost) {
     if (!request.reads_only || !FollowStates(ghost)) return std::nullopt;
     const auto operation = Find(NameOf(seen.node.index(), request.number));
-    if (operation == operations_.end()) return request.floor;  // not an operation of the type
-    const linearizability::Event invocation = operation->invocation;
+    if (operation == operations_.end()) return std::nullopt;
+    const std::optional<linearizability::Event> invocation = operation->invocation;
     operations_.erase(operation);
-    const auto answer = AnswerTo<P>(invocation, result, states_.history());
-    return states_.PlaceOf(invocation, answer, request.floor);
+    if (!invocation.has_value()) return request.floor;
+    const auto answer = AnswerTo<P>(*invocation, result, states_.history());
+    return states_.PlaceOf(*invocation, answer, request.floor);
   }
 
-  // Starts tracking the objects' states. Returns false if the history is already truncated.
+  // Starts tracking the objects' states. Returns false if a part of the past is forgotten.
   bool FollowStates(const GhostState<P>& ghost) {
     if (follows_states_) return true;
-    if (ghost.history.dropped() > 0) return false;
+    if (ghost.history.dropped() > 0 || lacks_write_) return false;
     follows_states_ = true;
     states_.Start(model_);
     absl::flat_hash_map<Name, std::uint64_t> places;  // never iterated
@@ -142,12 +154,12 @@ class LogWitness {
       const Name name = NameOf(event.client.index(), event.operation);
       Follow(name, asked->operation);
       const auto place = places.find(name);
-      if (place == places.end() || operations_.empty() || operations_.back().name != name) continue;
+      if (place == places.end()) continue;
       decided[place->second - 1] = operations_.back();
       operations_.pop_back();
     }
     for (std::size_t i = 0; i < decided.size(); ++i) {
-      if (decided[i].name != kNobody) states_.Execute(decided[i].invocation, i + 1);
+      if (const auto& invocation = decided[i].invocation) states_.Execute(*invocation, i + 1);
     }
     decided_.clear();
     return true;
@@ -156,24 +168,36 @@ class LogWitness {
   // Remembers an invoked operation until it is executed or, if it is a read, answered.
   void Follow(const Name& name, const OperationOf<P>& operation) {
     linearizability::Event invocation;
-    if (!HistoryOf<P>::Asked(operation, states_.history(), invocation)) return;
-    if (operations_.size() == kMostFollowed) operations_.erase(operations_.begin());
-    operations_.push_back({name, invocation});
+    const bool known = HistoryOf<P>::Asked(operation, states_.history(), invocation);
+    operations_.push_back({name, known ? std::optional(invocation) : std::nullopt,
+                           P::ReadsOnly(operation), latest_answered_});
+  }
+
+  // If a forgotten write is decided after all, the witness fails and a search decides.
+  void ForgetGivenUp() {
+    std::erase_if(operations_, [&](const Operation& operation) {
+      const auto [client, number] = operation.name;
+      return !requests_.IsOutstanding(client, OperationNumber(number)) &&
+             (operation.reads_only || Requests::IsOvertaken(operation.floor, latest_answered_));
+    });
+    forget_at_ = std::max(Requests::kFewestToForget, 2 * operations_.size());
   }
 
   void ForgetValues() {
     std::vector<linearizability::ValueId*> in_use;
     for (Operation& operation : operations_) {
-      in_use.insert(in_use.end(), {&operation.invocation.a, &operation.invocation.b});
+      if (auto& event = operation.invocation) in_use.insert(in_use.end(), {&event->a, &event->b});
     }
     states_.ForgetValues(std::move(in_use));
   }
 
-  void Execute(const Name& name, std::uint64_t place) {
+  // Executes the operation at the latest position. Returns false if it is forgotten.
+  bool Execute(const Name& name) {
     const auto operation = Find(name);
-    if (operation == operations_.end()) return;
-    states_.Execute(operation->invocation, place);
+    if (operation == operations_.end()) return false;
+    if (const auto& invocation = operation->invocation) states_.Execute(*invocation, seen_rows_);
     operations_.erase(operation);
+    return true;
   }
 
   // Finds the latest operation with this name, because a restarted client reuses numbers.
@@ -184,18 +208,18 @@ class LogWitness {
   }
 
   static constexpr Name kNobody = {~std::size_t{0}, 0};
-  // Limits operations_, in which given-up, undecided operations pile up. The oldest is dropped.
-  static constexpr std::size_t kMostFollowed = 1024;
 
   linearizability::ModelKind model_{};
-  OutstandingRequests<P> requests_;
+  Requests requests_;
   std::uint64_t latest_answered_ = 0;  // highest position of any answered operation
   std::uint64_t seen_rows_ = 0;        // rows of the decided log processed so far
   // The operation at each log position. Filled only until state tracking starts.
   std::vector<Name> decided_;
   bool follows_states_ = false;
+  bool lacks_write_ = false;
   linearizability::LogStates states_;
   std::vector<Operation> operations_;  // invoked, not executed; only while states are tracked
+  std::size_t forget_at_ = Requests::kFewestToForget;
 };
 
 }  // namespace stampede

@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 #include <limits>
 #include <optional>
-
 #include <vector>
 
 #include "stampede/core/hash.h"
@@ -127,10 +126,10 @@ TEST(RunSearch, ForgettingChangesNoVerdict) {
 
 // The schedule in the comment of SettledValues::Settle().
 TEST(RunSearch, KeepsAValueThatALaterOneHasOverwritten) {
-  const std::vector<Act> acts = {Reads(1),       Answered(1),  Reads(1),    Answered(1),
-                                 Writes(0, 1),   Writes(1, 2), Answered(1), Writes(2, 3),
-                                 Answered(0),    Reads(1),     Answered(1, 2), Answered(2),
-                                 Reads(0),       Answered(0, 1)};
+  const std::vector<Act> acts = {Reads(1),     Answered(1),   Reads(1),       Answered(1),
+                                 Writes(0, 1), Writes(1, 2),  Answered(1),    Writes(2, 3),
+                                 Answered(0),  Reads(1),      Answered(1, 2), Answered(2),
+                                 Reads(0),     Answered(0, 1)};
   RunSearch search(ModelKind::kRegister, acts.size() - 2);
   EXPECT_EQ(VerdictOf(search, acts), Verdict::kViolation);
 }

@@ -255,7 +255,7 @@ void ValueTable::KeepOnly(std::span<ValueId* const> in_use) {
     }
   }
   for (ValueId* id : in_use) *id = numbers[*id];
-  kept.crowded_at_ = std::max(kFewestCrowded, 2 * std::max(kept.size(), in_use.size()));
+  kept.crowded_at_ = std::max(kFewestCrowded, 2 * kept.size() + in_use.size() / 8);
   *this = std::move(kept);
 }
 

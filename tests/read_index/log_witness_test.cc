@@ -36,7 +36,7 @@ class RandomHistory {
     Open& open = open_[client];
     if (!open.call.has_value()) {
       if (calls_.size() == kOperations) return false;
-      Invoke(client);
+      Invoke(client, Draw(2) == 0);
     } else if (Draw(8) == 0) {
       Restart(client);
     } else if (!open.writes) {
@@ -50,6 +50,27 @@ class RandomHistory {
     if (!lost_.empty() && Draw(6) == 0) DecideLost();
     return true;
   }
+
+  // Client 0 gives up operations, the first of which is a write. Client 1 reads.
+  void GiveUp(int operations) {
+    for (int i = 0; i < operations; ++i) {
+      Invoke(0, i % 2 == 0);
+      Restart(0);
+    }
+  }
+  void Write(int operations) {
+    for (int i = 0; i < operations; ++i) {
+      Invoke(2, true);
+      Decide(2);
+      Answer(2, "");
+    }
+  }
+  const std::string& DecideTheFirstWrite() {
+    DecideLost();
+    return values_.back();
+  }
+  void BeginARead() { Invoke(1, false); }
+  void AnswerTheRead(const std::string& value) { Answer(1, value); }
 
   bool witness() const { return explained_; }
   bool invariant() const { return !violated_; }
@@ -68,10 +89,10 @@ class RandomHistory {
 
   std::uint64_t Draw(std::uint64_t below) { return stampede::Draw(seed_, ++draws_) % below; }
 
-  void Invoke(std::uint16_t client) {
+  void Invoke(std::uint16_t client, bool writes) {
     ReadIndex::Client& self = clients_[client];
     Open& open = open_[client];
-    open = {calls_.size(), Draw(2) == 0, false, values_.size() - 1, {}};
+    open = {calls_.size(), writes, false, values_.size() - 1, {}};
     const std::string value = std::to_string(Draw(3));
     open.entry = {1, client, self.client, ++self.requests, value};
     Call<CellModel> call;
@@ -187,6 +208,49 @@ TEST(LogWitness, ExplainsOnlyWhatIsLinearizable) {
   EXPECT_GT(linearizable, 1000);
   EXPECT_GT(explained, 1000);
   EXPECT_LT(linearizable, static_cast<int>(kHistories) - 1000);
+}
+
+class GivenUpTest : public testing::Test {
+ protected:
+  // From the first read on, the witness follows the states.
+  GivenUpTest() {
+    history_.BeginARead();
+    history_.AnswerTheRead("");
+  }
+
+  RandomHistory history_{1, false};
+};
+
+TEST_F(GivenUpTest, TheWitnessExplainsAReadOfAWriteFromBeforeALongStall) {
+  history_.GiveUp(50'000);
+  history_.BeginARead();
+  history_.AnswerTheRead(history_.DecideTheFirstWrite());
+  EXPECT_TRUE(history_.witness());
+}
+
+// Its states would lack the write, and so explain a stale read.
+TEST_F(GivenUpTest, TheWitnessFailsIfAWriteThatItHasForgottenIsDecided) {
+  history_.GiveUp(2);
+  history_.Write(5'000);
+  history_.GiveUp(3'000);
+  history_.DecideTheFirstWrite();
+  EXPECT_FALSE(history_.witness());
+  EXPECT_TRUE(history_.invariant());
+}
+
+TEST_F(GivenUpTest, ASlowReadIsStillChecked) {
+  history_.BeginARead();
+  history_.GiveUp(3'000);
+  history_.AnswerTheRead("never written");
+  EXPECT_FALSE(history_.invariant());
+}
+
+TEST_F(GivenUpTest, TheWitnessExplainsASlowRead) {
+  history_.BeginARead();
+  history_.Write(5'000);
+  history_.GiveUp(3'000);
+  history_.AnswerTheRead("");
+  EXPECT_TRUE(history_.witness());
 }
 
 // A replica that drops what it executes cannot show which operation differs.
