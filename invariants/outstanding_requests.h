@@ -160,7 +160,7 @@ class OutstandingRequests {
 
   std::vector<std::vector<Request>> clients_;
   std::vector<GivenUp> given_up_;  // the oldest first
-  // By hash of an id, its first index in given_up_. Never iterated.
+  // By hash of an id, its first index in given_up_; never iterated.
   absl::flat_hash_map<std::uint64_t, std::size_t> first_given_up_;
   std::size_t forget_at_ = kFewestToForget;
   bool forgot_ = false;
