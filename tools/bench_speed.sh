@@ -20,6 +20,24 @@ build_commit() {
     cmake --build --preset release -j "$(nproc)" --target stampede) >&2
 }
 
+# Prints the program of the source tree $1 that hunts the protocol $2. An example is a project of its
+# own, and is built as a user would: against the installed tree.
+program_of() {
+  if [[ ! -d $1/examples/$2 ]]; then
+    if [[ $1 == . ]]; then echo "$program"; else echo "$1/build/release/cli/stampede"; fi
+    return
+  fi
+  local build
+  build=$(realpath "$1")/build
+  {
+    cmake --build "$build/release" -j "$(nproc)" --target stampede_installed &&
+      cmake --install "$build/release" --prefix "$build/installed" &&
+      cmake -S "$1/examples/$2" -B "$build/$2" -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$build/installed" &&
+      cmake --build "$build/$2" -j "$(nproc)" --target "$2"
+  } >"$scratch/build.log" 2>&1 || { cat "$scratch/build.log" >&2; exit 1; }
+  echo "$build/$2/$2"
+}
+
 # Exit code 4 only says that a check gave up in some run.
 hunt() { "$@" "${world[@]}" >"$scratch/hunt.json" 2>"$scratch/errors" || [[ $? -eq 4 ]]; }
 events() { jq -e '[.. | .events? | numbers] | max' "$scratch/hunt.json"; }
@@ -36,7 +54,7 @@ events_a_second() {
 # A function counts for the first part whose pattern its name matches, with all that is inlined in it.
 split_by_part() {
   hunt valgrind --tool=callgrind --callgrind-out-file="$scratch/profile" \
-    "$program" hunt "$1" "${today[@]}" --in-process --runs 200
+    "$1" hunt "$2" "${today[@]}" --in-process --runs 200
   callgrind_annotate --threshold=100 --auto=no "$scratch/profile" | awk -v events="$(events)" '
     !/^ *[0-9,]+ \(.*:/ { next }
     {
@@ -49,7 +67,7 @@ split_by_part() {
       else if (name ~ /inearizability|Specification|DecidedLog|History|Witness|Observe/) part = 2
       else if (name ~ /Adversary|Swarm|Fault|Coverage|Window/) part = 4
       else if (name ~ /World::|Network|EventQueue|Timers|Disks|Workload|Run::/) part = 3
-      else if (name ~ /stampede::/) part = 1
+      else if (name ~ /stampede::|Chain::|Step::/) part = 1
       else part = 6
       parts[part] += count; all += count
     }
@@ -65,15 +83,17 @@ echo '| protocol | million events a second | times that of | instructions an eve
 echo '|---|---|---|---|---|---|---|---|---|---|'
 jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' bench/baseline.json |
   while read -r protocol commit options; do
+    earlier=$(program_of "build/baseline/$commit" "$protocol")
+    present=$(program_of . "$protocol")
     for _ in 1 2 3 4 5; do
       # Both at once: the kernel lets them take turns, so a machine that changes its speed slows both alike.
       # shellcheck disable=SC2086  # the options are words
-      events_a_second "build/baseline/$commit/build/release/cli/stampede" hunt "$protocol" $options >"$scratch/before" &
-      now=$(events_a_second "$program" hunt "$protocol" "${today[@]}")
+      events_a_second "$earlier" hunt "$protocol" $options >"$scratch/before" &
+      now=$(events_a_second "$present" hunt "$protocol" "${today[@]}")
       wait $!
       before=$(<"$scratch/before")
       awk "BEGIN { print $now / $before, $now / 1e6 }"
     done | sort -g | awk -v protocol="$protocol" -v commit="$commit" \
       'NR == 3 { printf "| %s | %.1f | %s: %.2f |", protocol, $2, commit, $1 }'
-    split_by_part "$protocol"
+    split_by_part "$present" "$protocol"
   done
