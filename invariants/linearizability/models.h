@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "stampede/core/check.h"
 #include "stampede/core/hash.h"
 #include "stampede/invariants/linearizability/history.h"
 #include "stampede/invariants/linearizability/model.h"
@@ -48,6 +49,7 @@ class CellModel {
       case Function::kDelete: return ValueTable::kEmpty;
       default: break;
     }
+    STAMPEDE_CHECK(values_ != nullptr, "a register is not appended to");
     return values_->Concat(state, operation.a);
   }
 

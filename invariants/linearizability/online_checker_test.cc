@@ -189,6 +189,10 @@ TEST(OnlineChecker, SeesAStaleAnswerWithoutASearch) {
   }
 }
 
+TEST(OnlineCheckerDeathTest, SaysThatARegisterHasNoAppend) {
+  EXPECT_DEATH(CellModel().Step(0, {Function::kAppend, 1, 0}, nullptr), "is not appended to");
+}
+
 // Each of the open operations is tried and dismissed, and finding it is a pass over all of them.
 TEST(OnlineChecker, PassesOverThousandsOfOpenOperationsCountAgainstTheBudget) {
   using Operation = CellModel::Operation;

@@ -22,6 +22,7 @@ namespace stampede::linearizability {
 class Bits {
  public:
   Bits() = default;
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): it loses track of the unique_ptr
   Bits(const Bits& other) : first_(other.first_), rest_(Copied(other)) {}
   Bits(Bits&&) noexcept = default;
   Bits& operator=(const Bits& other) {
