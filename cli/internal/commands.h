@@ -79,8 +79,8 @@ void AddLogOption(Arguments& arguments, std::string& level);
 // The program with all its commands.
 struct Commands {
   // If `first`, the first argument, names a command, only that command gets its options: building
-  // all options takes longer than many commands run. `context` must have protocols and must outlive
-  // this object.
+  // all options takes longer than many commands run. `--version` gets none. `context` must have
+  // protocols and must outlive this object.
   explicit Commands(const CommandContext& context, std::string_view first = "");
 
   // The work of the command that the user named. REQUIRES: arguments.Parse() returned true.
