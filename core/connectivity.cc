@@ -8,7 +8,7 @@ namespace stampede {
 void Connectivity::Reset(std::uint16_t replicas, std::uint16_t clients) {
   replicas_ = replicas;
   running_ = ReplicaSet::First(replicas);
-  anything_lasts_ = false;
+  anything_lasts_ = loses_ = false;
   whole_ = true;
   nodes_.assign(std::size_t{replicas} + clients, {running_, running_, running_});
 }
@@ -20,6 +20,7 @@ Connectivity Connectivity::Among(std::uint16_t first, std::uint16_t count) const
   among.replicas_ = count;
   among.running_ = inward(running_);
   among.anything_lasts_ = anything_lasts_;
+  among.loses_ = loses_;
   for (std::size_t slot = first; slot < std::size_t{first} + count; ++slot) {
     const Node& node = nodes_[slot];
     among.nodes_.push_back(

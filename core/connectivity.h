@@ -21,6 +21,8 @@ class Connectivity {
   // Whether any fault lasts, and whether all running nodes still reach each other.
   bool anything_lasts() const { return anything_lasts_; }
   bool whole() const { return whole_; }
+  // Whether links go on to lose a few of their messages. They still count as working.
+  bool loses() const { return loses_; }
 
   // The replicas that are neither permanently down nor permanently paused.
   ReplicaSet running() const { return running_; }
@@ -39,6 +41,7 @@ class Connectivity {
 
   void SetRunning(ReplicaSet running) { running_ = running; }
   void SetLasting() { anything_lasts_ = true; }
+  void SetLosing() { loses_ = true; }
   // Records that messages from `from` to `to` are lost.
   void Cut(NodeId from, NodeId to);
   // Records that some messages from `from` to `to` are lost.
@@ -65,6 +68,7 @@ class Connectivity {
   ReplicaSet running_;
   bool anything_lasts_ = false;
   bool whole_ = true;
+  bool loses_ = false;
   std::vector<Node> nodes_;  // replicas, then clients
 };
 

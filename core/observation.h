@@ -35,6 +35,9 @@ struct Observation {
   bool crashed = false;                  // the node crashed in this step, after `effects`
   std::span<const DurableOf<P>> disks = {};    // each replica's disk, as a restart would find it
   const Connectivity* connectivity = nullptr;  // after healing: which nodes still reach which
+  // Since when no fault has struck, but for replicas that are lost for good; later than `now` while
+  // one does. Known only if P has BoundsOfLeaders.
+  Time calm_since = Time(std::int64_t{1} << 60);
 
   // The ids of the entries in `replicas` and `summaries`.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas.size()); }

@@ -119,6 +119,12 @@ namespace stampede {
 //     How long recovery after healing may take, if messages take up to `latency`; 30 s are always
 //     allowed. An error says why these timers promise no liveness. A hunt then draws other timers,
 //     or says that it does not check liveness. Default: UsualLivenessBound (liveness_bound.h).
+// static LeaderBounds BoundsOfLeaders(const Cluster<P>&)
+//     How many Timeouts a group may be without a leader, and whether a leader stays while no fault
+//     strikes. Needs Summarize, and no layout. Default: nothing is promised.
+// static bool MovesLeader(const Operation&)
+//     Whether the operation may cost the leader its place: a transfer, a change of members. Those
+//     bounds pause for it. Default: none does.
 // static std::string_view Pending(const Context<P>&, const Replica&)
 //     A duty that the replica has yet to do and must finish after healing ("let go of its log");
 //     empty if it has none. Default: none.
@@ -272,6 +278,12 @@ template <class P>
 inline constexpr bool kHasSummary = requires(const Context<P>& context,
                                              const typename P::Replica& replica) {
   { P::Summarize(context, replica) } -> std::same_as<ReplicaSummary>;
+};
+
+// Whether P has BoundsOfLeaders.
+template <class P>
+inline constexpr bool kBoundsLeaders = requires(const Cluster<P>& cluster) {
+  P::BoundsOfLeaders(cluster);
 };
 
 // -------------------------------------------------------------------------------------------------

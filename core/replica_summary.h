@@ -34,6 +34,16 @@ struct FaultBudget {
   ClockBounds clocks = {};     // the allowed errors of node clocks
 };
 
+// What a protocol promises of its leaders while no fault strikes. The numbers count Timeouts; 0
+// promises nothing. invariants/timeliness.h checks them.
+struct LeaderBounds {
+  // From the loss of a leader that had settled in, until another one leads.
+  int failover = 0;
+  // The longest time without a leader after any faults, with all that replicas have backed off.
+  int leaderless = 0;
+  bool stays = false;  // a leader that has settled in stays
+};
+
 // The replicas that are currently out of service.
 struct ReplicaLosses {
   ReplicaSet crashed;      // permanently down

@@ -18,6 +18,7 @@
 #include "stampede/invariants/internal/part_checks.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/invariants/liveness.h"
+#include "stampede/invariants/timeliness.h"
 
 namespace stampede {
 
@@ -53,6 +54,7 @@ class InvariantSet {
     (List<Is>(list), ...);
     list.push_back(kAssertions);
     for (const InvariantInfo& info : Liveness<P>::List()) list.push_back(info);
+    Timeliness<P>::List(list);
     return list;
   }
 
@@ -71,7 +73,7 @@ class InvariantSet {
       claims_off_.emplace_back(name);
       return true;
     }
-    bool found = liveness_.Disable(name);
+    bool found = liveness_.Disable(name) || timeliness_.Disable(name);
     ForEachPart(*this, [&](auto& part) { found |= part.Disable(name); });
     std::size_t i = 0;
     ((Is::kInfo.name == name ? (off_[i] = true, found = true) : false, ++i), ...);
@@ -96,6 +98,7 @@ class InvariantSet {
     ((off_[i++] ? names.emplace_back(Is::kInfo.name), 0 : 0), ...);
     ForEachPart(*this, [&](const auto& part) { part.AddDisabled(names); });
     for (const std::string& name : liveness_.disabled()) names.push_back(name);
+    for (const std::string& name : timeliness_.disabled()) names.push_back(name);
     return names;
   }
 
@@ -106,6 +109,7 @@ class InvariantSet {
     ForEachPart(*this, [&](auto& part) { part.Start(cluster, brief_); });
     std::apply([&](auto&... invariant) { (invariant.Start(cluster), ...); }, invariants_);
     liveness_.Start(demand);
+    if constexpr (kBoundsLeaders<P>) timeliness_.Start(cluster);
   }
 
   // Whether all invariants hold after the step. If not, violation() describes the failure.
@@ -125,15 +129,24 @@ class InvariantSet {
     if (AskAll(seen, scope, std::index_sequence_for<Is...>())) return false;
     if (!seen.effects.failed_claim().empty() && IsAssertionBroken(seen)) [[unlikely]]
       return false;
+    if constexpr (kBoundsLeaders<P>) {
+      if (auto late = timeliness_.After(seen)) [[unlikely]] {
+        Keep(*late);
+        return false;
+      }
+    }
     if (!seen.healed) return true;
     violation_ = liveness_.After(seen, scope == Scope::kState);
+    if constexpr (kBoundsLeaders<P>) {
+      if (liveness_.settled()) timeliness_.NoteTime(seen);
+    }
     return !violation_.has_value();
   }
 
   // REQUIRES: CheckAfterStep() was false.
   const Violation& violation() const { return *violation_; }
 
-  bool settled() const { return liveness_.settled(); }
+  bool settled() const { return liveness_.settled() && (halted() || !timeliness_.waits()); }
   bool halted() const { return liveness_.halted(); }
   bool at_rest() const { return liveness_.at_rest(); }
 
@@ -161,6 +174,9 @@ class InvariantSet {
   // Call when the run has healed and has no events left. Afterwards it is settled, or violated.
   std::optional<Violation> CheckQuiet(const Observation<P>& seen, std::optional<NodeId> waiting) {
     std::optional<Violation> violation = liveness_.WhenQuiet(seen);
+    if constexpr (kBoundsLeaders<P>) {
+      if (!violation.has_value() && !halted()) violation = timeliness_.Conclude(seen, true);
+    }
     if (!violation.has_value() || violation->invariant != kProgressName || !waiting.has_value()) {
       return violation;
     }
@@ -179,6 +195,9 @@ class InvariantSet {
         if (!violation.has_value()) violation = invariant.AtEnd(seen, ghost_);
       }
     });
+    if constexpr (kBoundsLeaders<P>) {
+      if (!violation.has_value() && !halted()) violation = timeliness_.Conclude(seen, false);
+    }
     return violation;
   }
   // How many of the run's `answers` the most thorough invariant has judged.
@@ -359,6 +378,7 @@ class InvariantSet {
   bool assertions_off_ = false;
   std::vector<std::string> claims_off_;
   Liveness<P> liveness_;
+  Timeliness<P> timeliness_;
   std::optional<Violation> violation_;
 };
 

@@ -166,7 +166,9 @@ class Liveness {
         kLeastLivenessBound * (seen.connectivity->anything_lasts() && !progress_demanded_ ? 2 : 1);
     patience_ = Duration(
         std::min(bound_, std::max(usual, TimeoutOf<P>(seen.cluster) * 64)).microseconds() / 8);
-    watched_ = seen.connectivity->anything_lasts() && kHasSummary<P> && Demands(kStability);
+    // A few lost heartbeats may always cost a term.
+    watched_ = seen.connectivity->anything_lasts() && !seen.connectivity->loses() &&
+               kHasSummary<P> && Demands(kStability);
     changes_ = 0;
     calm_ = watched_ ? TimeoutOf<P>(seen.cluster) : Duration();
     highest_ = {};
@@ -184,6 +186,8 @@ class Liveness {
   }
 
   bool IsAtRest(const Observation<P>& seen) const {
+    // Replicas without a log may rely on the clients' last operations to make up for what was lost.
+    if (!kHasLog<P> && seen.connectivity->loses()) return seen.clients_done;
     return seen.clients_done && Converged(seen, core_) && !FindDuty(seen).has_value();
   }
 

@@ -41,8 +41,8 @@ void ScenarioRecorder::OnStep(const StepView& step) {
   }
   if (!step.crashed) return;
   Add(now_, scenario::InOrder{},
-      scenario::Crash{step.node, last_input_, crash_.effect, crash_.loss,
-                      SpanOfCrash(crash_.down)});
+      scenario::Crash{step.node, last_input_, crash_.effect, crash_.loss, SpanOfCrash(crash_.down),
+                      crash_.tear});
 }
 
 void ScenarioRecorder::OnSent(const MessageName& name, const MessageFault& fault, Time) {
@@ -111,7 +111,8 @@ void ScenarioRecorder::OnCommand(const Command& command, Time now) {
   } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
     about(Verb::kDrop, drop->message);
   } else if (const auto* crash = std::get_if<CrashNode>(&command)) {
-    add(scenario::Crash{crash->node, std::nullopt, 0, crash->loss, SpanOfCrash(crash->down)});
+    add(scenario::Crash{crash->node, std::nullopt, 0, crash->loss, SpanOfCrash(crash->down),
+                        crash->tear});
   } else if (const auto* restart = std::get_if<RestartNode>(&command)) {
     add(scenario::Restart{restart->node});
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
@@ -244,7 +245,7 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   };
   const bool violated = outcome.violation.has_value();
   const bool of_liveness = violated && IsOfLiveness(outcome.violation->invariant);
-  if (!violated || of_liveness) {
+  if ((!violated && outcome.ending != Ending::kBrief) || of_liveness) {
     if (healed_at_.has_value()) append(scenario::Run{*healed_at_ + Microseconds(1) - Time()});
     append(scenario::Settle{});
   } else {

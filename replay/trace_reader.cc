@@ -50,14 +50,15 @@ class CommandReader {
       if (json_.contains("to")) invoke.to = Node("to");
       return invoke;
     }
+    if (verb == "invoke-drawn") return InvokeDrawn{Node("client")};
     if (verb == "fire") return ReadFire();
     if (verb == "deliver") return DeliverMessage{Message()};
     if (verb == "release") return ReleaseMessage{Message()};
     if (verb == "drop") return DropMessage{Message()};
-    if (verb == "crash") return CrashNode{Node("node"), Loss(), Down()};
+    if (verb == "crash") return CrashNode{Node("node"), Loss(), Down(), Tear()};
     if (verb == "restart") return RestartNode{Node("node")};
     if (verb == "crash-during-step") {
-      CrashDuringStep crash{Input(), Node("node"), 0, Loss(), Down()};
+      CrashDuringStep crash{Input(), Node("node"), 0, Loss(), Down(), Tear()};
       Keep(FromJson(json_.value("effect", Json()), crash.effect, "/effect"));
       return crash;
     }
@@ -67,9 +68,10 @@ class CommandReader {
       return faults.ok() ? ChangeFaults{*std::move(faults)} : ChangeFaults();
     }
     if (verb != "heal") {
-      constexpr std::array<std::string_view, 10> kVerbs = {
-          "invoke",  "fire",          "deliver", "release", "drop", "crash", "crash-during-step",
-          "restart", "change-faults", "heal"};
+      constexpr std::array<std::string_view, 11> kVerbs = {
+          "invoke",        "fire",  "deliver",           "release",
+          "drop",          "crash", "crash-during-step", "restart",
+          "change-faults", "heal",  "invoke-drawn"};
       Error("/do: there is no command '" + verb.substr(0, 32) + "'" + Suggestion(verb, kVerbs));
     }
     return HealAll{};
@@ -121,6 +123,11 @@ class CommandReader {
       Error("/loss: unsynced, nothing, everything, torn, stale or corrupted");
     }
     return parsed.value_or(DiskLoss::kUnsynced);
+  }
+  std::uint64_t Tear() {
+    std::uint64_t tear = 0;
+    if (json_.contains("tear")) Keep(FromJson(json_["tear"], tear, "/tear"));
+    return tear;
   }
   Duration Down() {
     Duration span;

@@ -35,28 +35,35 @@ class CommandWriter {
   Json operator()(const ReleaseMessage& command) const { return About("release", command.message); }
   Json operator()(const DropMessage& command) const { return About("drop", command.message); }
   Json operator()(const CrashNode& command) const {
-    return {{"do", "crash"},
-            {"node", ToJson(command.node)},
-            {"loss", ToJson(command.loss)},
-            {"down", ToJson(command.down)}};
+    return WithTear(command.tear, {{"do", "crash"},
+                                   {"node", ToJson(command.node)},
+                                   {"loss", ToJson(command.loss)},
+                                   {"down", ToJson(command.down)}});
   }
   Json operator()(const RestartNode& command) const {
     return {{"do", "restart"}, {"node", ToJson(command.node)}};
   }
   Json operator()(const CrashDuringStep& command) const {
-    return {{"do", "crash-during-step"},
-            {"node", ToJson(command.node)},
-            {"input", ShowInputName(command.input, vocabulary_)},
-            {"effect", command.effect},
-            {"loss", ToJson(command.loss)},
-            {"down", ToJson(command.down)}};
+    return WithTear(command.tear, {{"do", "crash-during-step"},
+                                   {"node", ToJson(command.node)},
+                                   {"input", ShowInputName(command.input, vocabulary_)},
+                                   {"effect", command.effect},
+                                   {"loss", ToJson(command.loss)},
+                                   {"down", ToJson(command.down)}});
   }
   Json operator()(const ChangeFaults& command) const {
     return {{"do", "change-faults"}, {"faults", FaultsToJson(command.faults)}};
   }
   Json operator()(const HealAll&) const { return {{"do", "heal"}}; }
+  Json operator()(const InvokeDrawn& command) const {
+    return {{"do", "invoke-drawn"}, {"client", ToJson(command.client)}};
+  }
 
  private:
+  static Json WithTear(std::uint64_t tear, Json json) {
+    if (tear != 0) json["tear"] = ToJson(tear);
+    return json;
+  }
   Json About(const char* verb, const MessageName& name) const {
     return {{"do", verb}, {"message", ShowName(name, vocabulary_)}};
   }

@@ -110,7 +110,8 @@ struct Crash {
   std::uint32_t effects = 0;  // how many effects of that step still leave the node
   DiskLoss loss = DiskLoss::kUnsynced;
   std::optional<Duration> span;  // time until the restart; unset: no restart
-  STAMPEDE_FIELDS(Crash, node, input, effects, loss, span)
+  std::uint64_t tear = 0;        // see CrashPoint
+  STAMPEDE_FIELDS(Crash, node, input, effects, loss, span, tear)
 };
 // Sets the random bits of the step that `input` causes, replacing those drawn from the salt.
 struct Entropy {

@@ -182,10 +182,10 @@ bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t index, R
     crashes_in_.emplace(*action.input, index);
   }
   const Duration down = action.span.value_or(Duration());
-  const Command command =
-      action.input.has_value()
-          ? Command(CrashDuringStep{*action.input, action.node, action.effects, action.loss, down})
-          : Command(CrashNode{action.node, action.loss, down});
+  const Command command = action.input.has_value()
+                              ? Command(CrashDuringStep{*action.input, action.node, action.effects,
+                                                        action.loss, down, action.tear})
+                              : Command(CrashNode{action.node, action.loss, down, action.tear});
   if (run.Do(command)) return true;
   why_ = action.node.ToString() + " is down already";
   return false;

@@ -228,6 +228,7 @@ class StepReader {
       fields_.Get("effects", crash.effects);
     }
     fields_.Get("loss", crash.loss);
+    fields_.Get("tear", crash.tear);
     ReadSpan(crash.span);
     step_.action = crash;
   }

@@ -51,6 +51,7 @@ class ActionWriter {
       json_["effects"] = action.effects;
     }
     if (action.loss != DiskLoss::kUnsynced) json_["loss"] = ToJson(action.loss);
+    if (action.tear != 0) json_["tear"] = ToJson(action.tear);
     For(action.span);
   }
   void operator()(const Entropy& action) {

@@ -1,6 +1,6 @@
-// Commands change a run from outside, between two steps. A scenario's driver issues them, and a
-// trace records them. The adversary (adversary.h), not a command, decides the faults of future
-// messages and of windows.
+// Commands change a run from outside, between two steps. A scenario's driver or a directing
+// adversary issues them, and a trace records them. No command decides the faults of future messages
+// or of windows.
 #ifndef STAMPEDE_SIM_COMMAND_H_
 #define STAMPEDE_SIM_COMMAND_H_
 
@@ -26,6 +26,11 @@ struct InvokeOperation {
   std::optional<NodeId> to = std::nullopt;
 };
 
+// A client that draws its own operations ends its thinking, and invokes the next one now.
+struct InvokeDrawn {
+  NodeId client;
+};
+
 // Expires a set timer now.
 struct FireTimer {
   NodeId node;
@@ -49,7 +54,8 @@ struct DropMessage {  // drops the message
 struct CrashNode {
   NodeId node;
   DiskLoss loss = DiskLoss::kUnsynced;
-  Duration down;  // time until the restart; zero: no restart
+  Duration down;           // time until the restart; zero: no restart
+  std::uint64_t tear = 0;  // see CrashPoint
 };
 
 // A node that is down restarts with what its disk holds.
@@ -64,6 +70,7 @@ struct CrashDuringStep {
   std::uint32_t effect = 0;
   DiskLoss loss = DiskLoss::kUnsynced;
   Duration down;
+  std::uint64_t tear = 0;
 };
 
 // Replaces the faults of nodes and links until the next window begins.
@@ -76,7 +83,7 @@ struct HealAll {};
 
 using Command =
     std::variant<InvokeOperation, FireTimer, DeliverMessage, ReleaseMessage, DropMessage, CrashNode,
-                 RestartNode, CrashDuringStep, ChangeFaults, HealAll>;
+                 RestartNode, CrashDuringStep, ChangeFaults, HealAll, InvokeDrawn>;
 
 }  // namespace stampede
 

@@ -64,9 +64,12 @@ struct RunSettings {
   Sabotage sabotage = Sabotage::kNone;
   // After healing, a client that gives up its last operation asks again, until it is answered.
   bool insist = true;
+  // A brief run ends this many steps after healing at the latest. 0: it waits for its liveness.
+  std::uint64_t calm_events = 0;
+  bool guess_roles = false;  // the adversary sees guesses (engine/role_guess.h), not summaries
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
-                  demand_progress, sabotage, insist)
+                  demand_progress, sabotage, insist, calm_events, guess_roles)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

@@ -22,10 +22,11 @@ enum class Ending : std::uint8_t {
   kHalted,       // losses exceeded the fault model, and the protocol stopped safely
   kStuck,        // the driver or the run waited for something that never happened
   kInterrupted,  // Interrupt() was called
+  kBrief,        // RunSettings::calm_events ended the run before its liveness was judged
 };
 constexpr auto EnumNames(Ending) {
   return std::to_array<std::string_view>(
-      {"none", "done", "violation", "halted", "stuck", "interrupted"});
+      {"none", "done", "violation", "halted", "stuck", "interrupted", "brief"});
 }
 
 struct RunOutcome {

@@ -69,9 +69,10 @@ struct RunTotals {
   std::vector<Tally> transitions;     // of replicas' statuses, at index from * statuses + to
   std::vector<Tally> struck;          // replicas, by fault and status: see struck_by.h
   AnswerCounts answers;
+  std::uint64_t brief = 0;  // runs that ended before their liveness was judged
   STAMPEDE_FIELDS(RunTotals, runs, events, fewest_events, undecided, undecided_seed, halted,
                   virtual_time, fingerprint, faults, cuts, marks, measures, received, transitions,
-                  struck, answers)
+                  struck, answers, brief)
 
   void Add(const RunTotals& other);
 };
@@ -88,6 +89,7 @@ void AddCommonTotals(Sum& sum, const Other& other) {
   sum.undecided += other.undecided;
   sum.undecided_seed = std::max(sum.undecided_seed, other.undecided_seed);
   sum.halted += other.halted;
+  sum.brief += other.brief;
   sum.virtual_time = sum.virtual_time + other.virtual_time;
   sum.fingerprint += other.fingerprint;
   sum.cuts.Add(other.cuts);

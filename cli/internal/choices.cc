@@ -67,6 +67,7 @@ std::string OptionsOf(const RunChoices& choices) {
     options += " --disable " + ShellWord(name);
   }
   if (choices.beyond_fault_model) options += " --beyond-fault-model";
+  if (choices.guess_roles) options += " --guess-roles";
   if (!choices.knobs.empty()) options += " --knobs " + absl::StrJoin(choices.knobs, ",");
   if (!choices.no_knobs.empty()) options += " --no-knobs " + absl::StrJoin(choices.no_knobs, ",");
   if (choices.strategy != usual.strategy) {
@@ -331,6 +332,8 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
            "How a run chooses its faults: " + absl::StrJoin(strategies, ", ") + ", or " +
                std::string(kPortfolio) + ", a mix of all")
       .Offers(strategies);
+  command.AddFlag("--guess-roles", choices_.guess_roles,
+                  "Strategies guess who leads, as they do for a protocol without Summarize");
 }
 
 void ChoiceOptions::AddLoad(Subcommand& command) {

@@ -180,6 +180,9 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
             " halted, which is no violation: more failed than the protocol promises to survive" +
             (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
   }
+  if (totals.brief > 0) {
+    text += Counted(totals.brief, "run was", "runs were") + " brief, and judged for safety only.\n";
+  }
   if (result.interrupted) text += "Interrupted.\n";
   if (!result.findings.empty()) {
     const std::string violating = Counted(result.findings.size(), "run violates", "runs violate");

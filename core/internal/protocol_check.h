@@ -288,6 +288,20 @@ constexpr bool MeetsContract() {
                   "NeededByClients must be static ReplicaSet NeededByClients(const Cluster<P>&, "
                   "ReplicaSet, ReplicaSet)");
     return false;
+  } else if constexpr (!(!kNames_BoundsOfLeaders<P> || requires(const Cluster<P>& cluster) {
+                         { P::BoundsOfLeaders(cluster) } -> std::same_as<LeaderBounds>;
+                       })) {
+    static_assert(kNever,
+                  "BoundsOfLeaders must be static LeaderBounds BoundsOfLeaders(const Cluster<P>&)");
+    return false;
+  } else if constexpr (kNames_BoundsOfLeaders<P> && (!kNames_Summarize<P> || kHasLayout<P>)) {
+    static_assert(kNever, "BoundsOfLeaders needs Summarize, and a protocol without kLayout");
+    return false;
+  } else if constexpr (!(!kNames_MovesLeader<P> || requires(const OperationOf<P>& operation) {
+                         { P::MovesLeader(operation) } -> std::convertible_to<bool>;
+                       })) {
+    static_assert(kNever, "MovesLeader must be static bool MovesLeader(const Operation&)");
+    return false;
   } else if constexpr (!(!kNames_NeedsDurations<P> || requires(const Cluster<P>& cluster) {
                          { P::NeedsDurations(cluster) } -> std::convertible_to<std::string_view>;
                        })) {

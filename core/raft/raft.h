@@ -101,6 +101,14 @@ struct Raft {
   static Duration Timeout(const Cluster<Raft>& cluster) {
     return cluster.config.election_timeout * 2;
   }
+  // An election takes one timeout at most, and votes may split several times in a row.
+  template <class P>
+  static LeaderBounds BoundsOfLeaders(const Cluster<P>&) {
+    return {.failover = 12, .leaderless = 16, .stays = true};
+  }
+  static bool MovesLeader(const Operation& operation) {
+    return operation.bytes().starts_with("lead ") || operation.bytes().starts_with("members ");
+  }
   // A template, so that a derived protocol need not define it.
   template <class P>
   static absl::StatusOr<Duration> LivenessBound(const Cluster<P>& cluster, Duration latency) {

@@ -334,6 +334,13 @@ absl::StatusOr<Duration> Vsr::LivenessBound(const Config& config, std::uint16_t 
   return std::max({Timeout({config}), config.resend, config.client_retry}) * (8 * backoff);
 }
 
+// Backups whose waits have doubled may wait for the old view, for one whose primary is lost, and
+// for each other.
+LeaderBounds Vsr::LeaderBoundsOf(const Config& config, std::uint16_t clients) {
+  if (!LivenessBound(config, clients, Duration()).ok()) return {};
+  return {.failover = 4, .leaderless = 4 + (3 << config.backoff_doublings), .stays = true};
+}
+
 ServiceHandle Vsr::NewService(const Config& config) {
   if (config.service == vsr::ServiceKind::kAccumulator) {
     return ServiceHandle(std::make_unique<kv::Accumulator>());

@@ -125,6 +125,15 @@ struct Vsr {
   // After this time a backup that hears nothing has left its view, and so has a primary whose
   // oldest operation finds no quorum.
   static Duration Timeout(const Cluster<Vsr>& cluster);
+  // A template, like LivenessBound.
+  template <class P>
+  static LeaderBounds BoundsOfLeaders(const Cluster<P>& cluster) {
+    return LeaderBoundsOf(cluster.config, cluster.clients);
+  }
+  static LeaderBounds LeaderBoundsOf(const Config& config, std::uint16_t clients);
+  static bool MovesLeader(const Operation& operation) {
+    return operation.bytes().starts_with("reconfigure ");
+  }
   // The duty that a replica has yet to do: to retire, to take a checkpoint, to truncate its log, or
   // to forget a session.
   static std::string_view Pending(const Context<Vsr>& context, const Replica& replica);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
+#include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/sim/faults/fault_kinds.h"
 
@@ -34,6 +35,7 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
     case FaultKind::kLastingOneWayIsolation:
     case FaultKind::kLastingSlowNode:
     case FaultKind::kLastingCuts:
+    case FaultKind::kLastingLoss:
     // Only hosted nodes have files, and they are refused.
     case FaultKind::kReadErrors:
     case FaultKind::kShortWrites: return "";
@@ -77,8 +79,8 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
   std::vector<std::string> liveness;
   for (const InvariantInfo& info : protocol.invariants()) {
     if (std::ranges::find(options.disable, info.name) != options.disable.end()) continue;
-    const bool checked =
-        !IsOfLiveness(info.name) || (options.progress && info.name == kProgressName);
+    const bool checked = (!IsOfLiveness(info.name) && !IsOfTime(info.name)) ||
+                         (options.progress && info.name == kProgressName);
     (checked ? bounds.checked : liveness).emplace_back(info.name);
   }
   std::vector<std::string>& missed = bounds.not_searched;

@@ -99,9 +99,11 @@ absl::StatusOr<RecordedFinding> ReadFinding(std::string_view line) {
 bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   const RunRange part = hunt.part();
   if (finding.run < part.from || finding.run >= part.to) return false;
-  const std::uint64_t plain = RunSeed(hunt.hunt_seed, finding.run);
-  if (finding.run_seed != SeedNaming(StrategyOf(finding.run_seed, std::nullopt), plain))
+  const Strategy named = StrategyOf(finding.run_seed, std::nullopt);
+  if (finding.run_seed != SeedNaming(named, RunSeed(hunt.hunt_seed, finding.run, named)) &&
+      finding.run_seed != RunSeed(hunt.hunt_seed, finding.run, Strategy::kBranches)) {
     return false;
+  }
   const std::string seed = " replay " + std::to_string(finding.run_seed);
   const std::size_t at = finding.replay_command.find(seed);
   if (at == std::string::npos) return true;  // the command is another program's

@@ -91,6 +91,7 @@ void ForEachField(State& state, const F& f) {
   f("answers", state.counts.answers);
   f("second_opinions", state.second_opinions);
   f("disabled", state.disabled);
+  f("brief", state.counts.brief);
 }
 
 }  // namespace

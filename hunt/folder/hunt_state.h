@@ -30,6 +30,7 @@ struct NamedCounts {
   Tally cuts;
   NamedTotals named;
   AnswerCounts answers = {};
+  std::uint64_t brief = 0;
 
   void Add(const NamedCounts& other);
 };

@@ -90,7 +90,13 @@ class HuntGaps {
   // A run also halts when it waits for an invariant that is disabled. A few may all halt by chance.
   void AddHalted() {
     constexpr std::uint64_t kFew = 10;
-    if (Has("disabled") || totals_.runs < kFew || totals_.halted < totals_.runs) return;
+    const std::uint64_t waited = totals_.runs - totals_.brief;
+    if (Has("disabled") || totals_.halted < waited) return;
+    if (totals_.halted < kFew) {
+      if (totals_.brief == 0) return;
+      return gaps_.push_back(
+          {kNothingFound, "brief runs", "No run was judged for its liveness: make more runs."});
+    }
     gaps_.push_back(
         {kUndecided,
          "halted runs",

@@ -59,6 +59,11 @@ std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run) {
   return Draw(SubKey(hunt_seed, "run"), run);
 }
 
+std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run, Strategy strategy) {
+  if (strategy != Strategy::kBranches) return RunSeed(hunt_seed, run);
+  return FamilyOf(strategy, RunSeed(hunt_seed, run & ~kBranchBits)) | (run & kBranchBits);
+}
+
 bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
   if (plan.repeat_every == 0) return false;
   if (run < plan.repeat_every) return run == 0;
@@ -69,7 +74,9 @@ bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
 }
 
 std::uint64_t HuntPlan::SeedOf(std::uint64_t run) const {
-  return portfolio ? PortfolioSeed(RunSeed(seed, run)) : RunSeed(seed, run);
+  if (!portfolio) return RunSeed(seed, run, branches ? Strategy::kBranches : Strategy::kSwarm);
+  const Strategy strategy = StrategyOf(PortfolioSeed(RunSeed(seed, run)), std::nullopt);
+  return SeedNaming(strategy, RunSeed(seed, run, strategy));
 }
 
 RunRanges HuntPlan::ToMake() const {

@@ -15,6 +15,7 @@
 #include "stampede/core/time.h"
 #include "stampede/hunt/runs/determinism.h"
 #include "stampede/hunt/runs/run_ranges.h"
+#include "stampede/sim/adversaries/strategy.h"
 #include "stampede/sim/run_totals.h"
 
 namespace stampede {
@@ -54,6 +55,7 @@ struct HuntPlan {
   std::uint64_t first = 0;  // the number of the first run
   RunRanges made = {};      // runs to skip because they were made before
   bool portfolio = false;   // run seeds name strategies: see SeededRuns::is_portfolio()
+  bool branches = false;    // all runs are of Strategy::kBranches
 
   RunRanges ToMake() const;
   std::uint64_t SeedOf(std::uint64_t run) const;
@@ -87,6 +89,9 @@ struct HuntResult {
 
 // The run seed of run number `run` of a hunt with one strategy.
 std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run);
+
+// The same for a run of `strategy`, before its seed names it. Neighbouring branches are a family.
+std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run, Strategy strategy);
 
 // Whether the hunt repeats this run to check determinism.
 bool IsRepeated(const HuntPlan& plan, std::uint64_t run);

@@ -22,6 +22,7 @@ void ForEachNumber(Totals& totals, const F& f) {
   f(totals.undecided);
   f(totals.undecided_seed);
   f(totals.halted);
+  f(totals.brief);
   f(totals.fingerprint);
   WithFields(totals.answers, [&f](auto&... count) { (f(count), ...); });
   const auto tally = [&f](auto& counted) {

@@ -140,6 +140,7 @@ Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
   }
   json["unfinished"] = ToJson(result.unfinished);
   json["halted"] = ToJson(totals.halted);
+  json["brief"] = ToJson(totals.brief);
   json["interrupted"] = result.interrupted;
   json["repeated_runs"] = ToJson(result.repetitions.same_process);
   json["repeated_in_second_process"] = ToJson(result.repetitions.second_process);

@@ -364,6 +364,7 @@ absl::StatusOr<HuntResult> HuntWith(
     std::chrono::milliseconds interval,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer) {
   plan.portfolio = runs.is_portfolio();
+  plan.branches = runs.StrategyOf(0) == Strategy::kBranches;
   const auto new_worker = [&runs] { return runs.NewWorker(); };
   if (!executor.in_process()) {
     return HuntInProcesses(plan, *executor.children(), new_worker, stop, progress, interval,

@@ -363,6 +363,7 @@ std::string Debugger::ShowEnd() const {
     case Ending::kStuck:
       text += "stuck: what it waits for never comes, or a check of its scenario failed";
       break;
+    case Ending::kBrief: text += "as a brief run does, before its liveness is judged"; break;
     case Ending::kInterrupted: text += "interrupted"; break;
     default:
       text += timeline_.recorded().outcome.ending == Ending::kInterrupted && !timeline_.changed()

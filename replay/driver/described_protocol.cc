@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "stampede/core/internal/suggest.h"
+#include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/protocol_run.h"
 #include "stampede/scenarios/internal/layout_json.h"
@@ -165,7 +166,8 @@ std::string FitLiveness(AnyHuntSettings& settings, AnyDriverChecks& checks) {
   const std::vector<std::string> off = checks.disabled();
   std::vector<std::string_view> asked;
   for (const InvariantInfo& info : checks.List()) {
-    if (stampede::IsOfLiveness(info.name) && std::ranges::find(off, info.name) == off.end())
+    if ((stampede::IsOfLiveness(info.name) || IsOfTime(info.name)) &&
+        std::ranges::find(off, info.name) == off.end())
       asked.push_back(info.name);
   }
   if (asked.empty()) return "";
@@ -286,6 +288,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   settings.profile = choices.profile;
   settings.workload = choices.workload;
   settings.sabotage = choices.sabotage;
+  settings.guess_roles = choices.guess_roles;
   if (choices.sabotage != Sabotage::kNone && !has_clients()) {
     return absl::InvalidArgumentError(std::string(name()) +
                                       " has no clients: there are no answers to spoil");
@@ -396,7 +399,7 @@ RunSpec DescribedRuns::SpecOf(std::uint64_t seed) const {
 
 std::unique_ptr<Adversary> DescribedRuns::AdversaryOf(std::uint64_t seed) const {
   auto adversary = NewAdversary(StrategyOf(seed), settings_.base->facts().vocabulary.roles);
-  adversary->Start(seed, ShapeOf(*OptionsOf(seed), settings_.beyond_fault_model));
+  adversary->Start(seed, ShapeOf(*OptionsOf(seed), settings_));
   return adversary;
 }
 

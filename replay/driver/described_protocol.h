@@ -69,9 +69,7 @@ class DescribedRuns : public SeededRuns {
   std::unique_ptr<RunWorker> NewWorker() const override;
   RunSpec SpecOf(std::uint64_t seed) const override;
   std::unique_ptr<Adversary> AdversaryOf(std::uint64_t seed) const override;
-  Strategy StrategyOf(std::uint64_t seed) const override {
-    return stampede::StrategyOf(seed, settings_.strategy);
-  }
+  Strategy StrategyOf(std::uint64_t seed) const override { return StrategyOfRun(seed, settings_); }
   bool is_portfolio() const override { return !settings_.strategy.has_value(); }
   const ProtocolDriver& protocol() const override { return protocol_; }
   std::vector<std::string> disabled() const override;

@@ -18,14 +18,24 @@ namespace stampede {
 
 absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices) {
   const FaultChoice& faults = choices.profile.faults;
-  if (faults.off.empty() && faults.rates.empty() && !choices.beyond_fault_model) {
-    return choices.strategy;
+  const bool of_swarm = !faults.rates.empty() || choices.beyond_fault_model;
+  if (!choices.strategy.has_value()) return of_swarm ? Strategy::kSwarm : choices.strategy;
+  const auto refuse = [&](const std::string& why) {
+    return absl::InvalidArgumentError("the strategy '" + std::string(EnumName(*choices.strategy)) +
+                                      "' " + why);
+  };
+  if (of_swarm && choices.strategy != Strategy::kSwarm) {
+    return refuse(
+        "has faults of its own: only the swarm has chosen rates of faults, and disks that lose or "
+        "falsify what was synced");
   }
-  if (choices.strategy.value_or(Strategy::kSwarm) == Strategy::kSwarm) return Strategy::kSwarm;
-  return absl::InvalidArgumentError(
-      "the strategy '" + std::string(EnumName(*choices.strategy)) +
-      "' has faults of its own: only the swarm has chosen faults, and disks that lose or falsify "
-      "what was synced");
+  if (const auto missing = MissingFor(*choices.strategy, faults))
+    return refuse("needs the fault '" + std::string(EnumName(*missing)) + "', which is off");
+  if (IsTimeless(*choices.strategy) &&
+      (choices.profile.latency.has_value() || choices.workload.per_second != 0)) {
+    return refuse("has no times: it keeps no latency and no rate of operations");
+  }
+  return choices.strategy;
 }
 
 RunOutcome SeededRuns::Record(std::uint64_t seed, const RunOutputs& outputs) const {

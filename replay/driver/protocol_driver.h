@@ -56,10 +56,12 @@ struct RunChoices {
   Sabotage sabotage = Sabotage::kNone;  // spoils the protocol, to test its invariants
   // Sizes of groups that are not drawn, by the name of a group or of a role.
   std::vector<std::pair<std::string, std::uint64_t>> groups = {};
+  bool guess_roles = false;  // strategies guess the roles of replicas, whatever Summarize says
 };
 
-// The strategy of the runs. Only the swarm supports custom kinds and rates of faults, and
-// beyond_fault_model. These options select the swarm; another strategy with them is an error.
+// The strategy of the runs. Only the swarm supports rates of faults and beyond_fault_model. These
+// options select the swarm; another strategy with them is an error. So is a chosen strategy that
+// cannot work with the other choices.
 absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices);
 
 class ProtocolDriver;

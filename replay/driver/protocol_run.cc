@@ -15,15 +15,22 @@ class HuntWorker final : public AnySwarmWorker, public HistorySource {
  public:
   HuntWorker(const ProtocolTable& table, const AnyHuntSettings& settings,
              std::unique_ptr<AnyDriverChecks> checks)
-      : AnySwarmWorker(settings), run_(table, std::move(checks)) {
+      : AnySwarmWorker(settings), nodes_(table.nodes), run_(table, std::move(checks)) {
     Attach(run_);
   }
 
   std::optional<ModelledHistory> LatestHistory() const override {
-    return HistoryForChecker(run_.checks(), run_.any_world().nodes());
+    const auto& run = static_cast<const OwnedRun&>(latest());
+    return HistoryForChecker(run.checks(), run.any_world().nodes());
   }
 
  private:
+  std::unique_ptr<CheckedRun> Fork(const CheckedRun& run) const override {
+    if (nodes_.copy == nullptr) return nullptr;
+    return std::make_unique<OwnedRun>(nodes_, static_cast<const OwnedRun&>(run));
+  }
+
+  const NodesTable nodes_;
   OwnedRun run_;
 };
 
@@ -34,9 +41,9 @@ OwnedRun::OwnedRun(const ProtocolTable& table, std::unique_ptr<AnyDriverChecks> 
   Attach(world_, *checks_);
 }
 
-OwnedRun::OwnedRun(const ProtocolTable& table, const OwnedRun& other)
+OwnedRun::OwnedRun(const NodesTable& nodes, const OwnedRun& other)
     : CheckedRun(other),
-      world_(other.world_, table.nodes.copy(other.world_.nodes())),
+      world_(other.world_, nodes.copy(other.world_.nodes())),
       checks_(other.checks_->Clone()) {
   Attach(world_, *checks_);
 }

@@ -19,8 +19,9 @@ namespace stampede::internal {
 class OwnedRun : public CheckedRun {
  public:
   OwnedRun(const ProtocolTable& table, std::unique_ptr<AnyDriverChecks> checks);
-  // A fork. REQUIRES: table.nodes.copy is set.
-  OwnedRun(const ProtocolTable& table, const OwnedRun& other);
+  // Forks. REQUIRES: nodes.copy is set.
+  OwnedRun(const NodesTable& nodes, const OwnedRun& other);
+  OwnedRun(const ProtocolTable& table, const OwnedRun& other) : OwnedRun(table.nodes, other) {}
 
   const AnyDriverChecks& checks() const { return *checks_; }
 

@@ -106,6 +106,9 @@ Evidence EvidenceOf(const RunOutcome& outcome) {
         {kNothingFound, "halted runs",
          "The run halted before all was done. That is no violation: more failed than the protocol "
          "promises to survive, or that part of liveness is not checked."});
+  } else if (outcome.ending == Ending::kBrief) {
+    evidence.gaps.push_back({kNothingFound, "brief runs",
+                             "The run is a brief one: it ended before its liveness was judged."});
   }
   return evidence;
 }

@@ -200,6 +200,10 @@ std::string InPlainWords(const TimedFault& fault) {
                    return Links(slow.links) + (slow.links.size() == 1 ? " is " : " are ") +
                           ShowDuration(slow.by) + " slower";
                  },
+                 [](const fault::LossyLink& lossy) {
+                   return Links(lossy.links) + (lossy.links.size() == 1 ? " loses" : " lose") +
+                          " one message in " + std::to_string(lossy.one_in);
+                 },
                  [](const fault::SlowDisk& slow) {
                    return Owners("disk", "disks", slow.nodes) +
                           (slow.nodes.size() == 1 ? " takes " : " take ") + ShowDuration(slow.by) +

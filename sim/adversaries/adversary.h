@@ -48,6 +48,8 @@ struct Healing {
   absl::FunctionRef<bool(const FaultState&)> promises_progress;
 };
 
+class CheckedRun;
+
 class Adversary {
  public:
   virtual ~Adversary() = default;
@@ -94,7 +96,15 @@ class Adversary {
   // Whether Entropy() need not be called.
   bool leaves_entropy() const { return leaves_entropy_; }
 
+  // From step number directs_from() on and until healing, a run without a driver calls Direct()
+  // instead of advancing by itself. Each call gives a command or advances the run, by one step of a
+  // node at most.
+  virtual void Direct(CheckedRun&) {}
+  std::uint64_t directs_from() const { return directs_from_; }
+  static constexpr std::uint64_t kNever = ~std::uint64_t{0};
+
  protected:
+  std::uint64_t directs_from_ = kNever;
   bool leaves_entropy_ = false;
   bool has_urgent_crash_ = false;
   bool watches_replicas_ = false;

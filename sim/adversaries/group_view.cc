@@ -63,6 +63,10 @@ void GroupView::AddOutward(const FaultState& seen, bool with_clients, FaultState
     each_link(link.from, link.to,
               [&](std::size_t a, std::size_t b) { run.SlowLink(a, b, link.by); });
   }
+  for (const FaultState::LossyLinkState& link : seen.lossy_links()) {
+    each_link(link.from, link.to,
+              [&](std::size_t a, std::size_t b) { run.LossyLink(a, b, link.one_in); });
+  }
 }
 
 }  // namespace stampede::internal

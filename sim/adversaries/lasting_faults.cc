@@ -29,6 +29,7 @@ class Lasting {
     switch (kind_) {
       case FaultKind::kLastingCuts: return StrikeLinks();
       case FaultKind::kLastingDrift: return StrikeClocks();
+      case FaultKind::kLastingLoss: return LoseSome();
       default: return StrikeNodes();
     }
   }
@@ -87,8 +88,15 @@ class Lasting {
   void CutOff(std::size_t victim, bool inward, bool outward, std::uint64_t draw) {
     const std::size_t others =
         (Mix(draw, 1) & 1) != 0 ? healing_.slots.nodes() : healing_.slots.replicas;
+    const std::size_t replicas = healing_.slots.replicas;
+    const std::size_t spared = plan_.lasting_spares_link && replicas > 1
+                                   ? (victim + 1 + Below(Mix(draw, 3), replicas - 1)) % replicas
+                                   : victim;
+    // One direction of the spared link is cut in half of the cases.
+    if (spared != victim && inward && outward && (Mix(draw, 4) & 1) != 0)
+      (Mix(draw, 5) & 1) != 0 ? faults_.Cut(spared, victim) : faults_.Cut(victim, spared);
     for (std::size_t other = 0; other < others; ++other) {
-      if (other == victim) continue;
+      if (other == victim || other == spared) continue;
       if (inward) faults_.Cut(other, victim);
       if (outward) faults_.Cut(victim, other);
     }
@@ -137,6 +145,22 @@ class Lasting {
     return links;
   }
 
+  // The links between replicas. With many of them, each loses less, so that a round of messages
+  // among all still gets through now and then.
+  bool LoseSome() {
+    const std::size_t replicas = healing_.slots.replicas;
+    constexpr std::size_t kMostReplicas = 16;
+    if (replicas < 2 || replicas > kMostReplicas) return false;
+    const auto least = static_cast<std::int64_t>(4 * replicas);
+    const std::int64_t one_in = LogBetween(Draw(key_, 11), least, 8 * least);
+    for (std::size_t a = 0; a < replicas; ++a) {
+      for (std::size_t b = 0; b < replicas; ++b) {
+        if (a != b) faults_.LossyLink(a, b, one_in);
+      }
+    }
+    return true;
+  }
+
   bool StrikeClocks() {
     for (std::size_t row = 0; row < kSwarmFaults.size(); ++row) {
       if (kSwarmFaults[row].kind != FaultKind::kClockDrift) continue;
@@ -172,7 +196,7 @@ class Lasting {
 std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
                                            const SwarmPlan& plan, const Healing& healing,
                                            FaultState& faults) {
-  if (!plan.lasting.has_value()) return std::nullopt;
+  if (!plan.lasting.has_value() || shape.brief) return std::nullopt;
   Lasting lasting(*plan.lasting, seed, shape, plan, healing, faults);
   return lasting.Strike() ? plan.lasting : std::nullopt;
 }
@@ -180,7 +204,7 @@ std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape&
 std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
                                            const Healing& healing, FaultState& faults) {
   const internal::NamedDraws draw(SubKey(seed, "lasting kind"));
-  if (!draw.Flip("lasts", kMillion / 2)) return std::nullopt;
+  if (shape.brief || !draw.Flip("lasts", kMillion / 4 * 3)) return std::nullopt;
   SwarmPlan plan;
   const std::int64_t drift = Narrower(shape.faults.clocks, shape.budget.clocks).drift_per_million;
   for (const SwarmFault& fault : kSwarmFaults) {
@@ -190,6 +214,9 @@ std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape&
   plan.lasting = draw.Flip("cuts", kMillion / 3)
                      ? FaultKind::kLastingCuts
                      : kLastingFaults[Below(draw.Bits("kind"), kLastingFaults.size())];
+  if (draw.Flip("loss", kMillion / 12)) plan.lasting = FaultKind::kLastingLoss;
+  if (!shape.faults.Allows(*plan.lasting)) return std::nullopt;
+  plan.lasting_spares_link = draw.Flip("spares a link", kMillion / 2);
   plan.lasting_client_cut = draw.Flip("client cut", kMillion / 4);
   return DrawLastingFaults(seed, shape, plan, healing, faults);
 }

@@ -19,7 +19,7 @@ std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape&
                                            const SwarmPlan& plan, const Healing& healing,
                                            FaultState& faults);
 
-// The same for a strategy without a SwarmPlan: in half of the runs, one kind lasts.
+// The same for a strategy without a SwarmPlan: in most runs that are not brief, one kind lasts.
 std::optional<FaultKind> DrawLastingFaults(std::uint64_t seed, const SwarmShape& shape,
                                            const Healing& healing, FaultState& faults);
 

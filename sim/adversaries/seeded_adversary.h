@@ -17,6 +17,11 @@ class SeededAdversary : public Adversary {
   // Begins a run; may be called again for the next one.
   virtual void Start(std::uint64_t seed, const SwarmShape& shape) = 0;
 
+  // Whether the run has come to the branch of its family (strategy.h). A fork can then go on as any
+  // run of the family, after BranchAs().
+  virtual bool at_branch() const { return false; }
+  virtual void BranchAs(std::uint64_t /*seed*/) {}
+
   // How often each kind of fault occurred in this run.
   virtual const std::array<std::uint64_t, kFaultKindCount>& counts() const { return counts_; }
 

@@ -23,10 +23,13 @@ enum class Strategy : std::uint8_t {
   kSprints,     // the swarm in short, busy runs
   kQuorums,     // quorum_adversary.h
   kPriorities,  // priority_adversary.h
+  kWalks,       // walk.h, from the start
+  kBranches,    // walk.h, from a state that another strategy has reached
+  kFailovers,   // failover_adversary.h
 };
 constexpr auto EnumNames(Strategy) {
-  return std::to_array<std::string_view>(
-      {"swarm", "exceptions", "places", "sprints", "quorums", "priorities"});
+  return std::to_array<std::string_view>({"swarm", "exceptions", "places", "sprints", "quorums",
+                                          "priorities", "walks", "branches", "failovers"});
 }
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 
@@ -45,13 +48,32 @@ std::uint64_t PortfolioSeed(std::uint64_t plain);
 // The strategy of the run of `seed`: the chosen one, or else the one that the seed names.
 Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen);
 
+// Runs of kBranches whose seeds differ only in these bits are a *family*: they are the same run up
+// to their branch.
+inline constexpr std::uint64_t kBranchBits = 63;
+// The seed from which a run's options and its beginning follow.
+constexpr std::uint64_t FamilyOf(Strategy strategy, std::uint64_t seed) {
+  return strategy == Strategy::kBranches ? seed & ~kBranchBits : seed;
+}
+
+// A kind of fault without which the strategy cannot work, and which `faults` switch off.
+std::optional<FaultKind> MissingFor(Strategy strategy, const FaultChoice& faults);
+// Whether the strategy decides when messages arrive and clients ask, whatever their usual times.
+constexpr bool IsTimeless(Strategy strategy) {
+  return strategy == Strategy::kWalks || strategy == Strategy::kBranches;
+}
+
 // How a run differs from a long run with mostly idle clients, within the user's settings.
 struct RunShape {
   std::uint64_t fault_events = 0;
   std::optional<Duration> think_max = {};  // of clients
   bool fewest_replicas = false;
   bool most_clients = false;
-  bool drawn_mix = false;  // of operations
+  bool drawn_mix = false;         // of operations
+  bool two_kinds = false;         // the drawn mix has two kinds
+  bool few_clients = false;       // two or three, whose first operations conflict
+  bool ordered = false;           // the network is, though the protocol allows any
+  std::uint64_t calm_events = 0;  // see RunSettings
 };
 // Draws the shape of the run of `seed`, with at most `most` steps before healing.
 RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most);
@@ -59,8 +81,9 @@ inline std::uint64_t FaultEventsOf(Strategy strategy, std::uint64_t seed, std::u
   return DrawRunShape(strategy, seed, most).fault_events;
 }
 
+// The strategy alone, for one group of replicas.
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy);
-// The adversary of this strategy for a protocol with these roles, which may be none.
+// The adversary of a whole run, with its twists, for a protocol with these roles or none.
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy, std::span<const LayoutRole> roles);
 
 }  // namespace stampede

@@ -121,6 +121,7 @@ std::optional<FaultKind> DrawLasting(const NamedDraws& draw, const FaultChoice& 
       return kind;
     }
   }
+  if (pick < choice.RateOf(FaultKind::kLastingLoss).value_or(0)) return FaultKind::kLastingLoss;
   if (on.empty() || !draw.Flip("lasting", kMillion / 2)) return std::nullopt;
   return on[static_cast<std::size_t>(
       draw.Uniform("lasting kind", 0, static_cast<std::int64_t>(on.size()) - 1))];

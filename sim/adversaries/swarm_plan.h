@@ -35,6 +35,8 @@ struct SwarmShape {
   bool files = false;                 // replicas have file systems
   ClusterLayout layout = {};
   std::vector<FaultBudget> group_budgets = {};  // if the layout is declared
+  bool brief = false;         // the run ends soon after healing, so no fault lasts
+  bool exact_events = false;  // the run must not heal before `fault_events`
 };
 
 struct SwarmPlan {
@@ -96,6 +98,7 @@ struct SwarmPlan {
 
   std::optional<FaultKind> lasting;  // the kind that lasts after healing
   bool lasting_client_cut = false;   // lasting cuts include one between a client and a replica
+  bool lasting_spares_link = false;  // a replica that is cut off keeps one link
 
   bool IsOn(FaultKind fault) const { return on[static_cast<std::size_t>(fault)]; }
 };

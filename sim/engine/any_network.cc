@@ -33,6 +33,11 @@ std::uint32_t AnyNetwork::Enclose(const MessageName& name, std::uint64_t step, b
   return index;
 }
 
+bool AnyNetwork::IsLostByChance(const MessageName& name, const FaultState& faults) const {
+  const std::int64_t one_in = faults.LossOf(slots_.SlotOf(name.from), slots_.SlotOf(name.to));
+  return one_in != 0 && Between(Draw(Mix(options_.salt, 1), name.Packed()), 1, one_in) == 1;
+}
+
 void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer) {
   observer.OnSent(name, MessageFault(), now);
   observer.OnLost(name, Loss::kCut);
@@ -148,6 +153,13 @@ void AnyNetwork::PutOldestFirst(std::uint32_t index) {
 bool AnyNetwork::IsOldest(std::uint32_t index) const {
   const MessageName& name = envelopes_[index].name;
   return connections_(slots_.SlotOf(name.from), slots_.SlotOf(name.to)).in_flight.front() == index;
+}
+
+std::optional<MessageName> AnyNetwork::OldestBeside(const MessageName& name) const {
+  const std::size_t from = slots_.SlotOf(name.from);
+  const std::size_t to = slots_.SlotOf(name.to);
+  if (!connections_.Has(from, to) || connections_(from, to).in_flight.empty()) return std::nullopt;
+  return envelopes_[connections_(from, to).in_flight.front()].name;
 }
 
 void AnyNetwork::TakeOutOldest(std::uint32_t index, Time now, EventQueue& queue) {

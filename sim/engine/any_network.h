@@ -79,7 +79,8 @@ class AnyNetwork {
     const MessageName name{type, from, to, sends_.Next(sender, receiver, type), 0};
     Time arrival = at.now;
     if (at.faults_strike) {
-      if (at.faults.IsCut(sender, receiver)) {
+      if (at.faults.IsCut(sender, receiver) ||
+          (!at.faults.lossy_links().empty() && IsLostByChance(name, at.faults))) {
         LoseOnCutLink(name, at.now, observer);
         return {};
       }
@@ -124,6 +125,8 @@ class AnyNetwork {
   void PutOldestFirst(std::uint32_t index);
   // Whether the message is the oldest in flight on its link.
   bool IsOldest(std::uint32_t index) const;
+  // The oldest message in flight on the link of `name`, if there is one.
+  std::optional<MessageName> OldestBeside(const MessageName& name) const;
   // Like TakeOut(), for the oldest message of a link when a command delivers it. Releases the
   // messages that it blocked.
   void TakeOutOldest(std::uint32_t index, Time now, EventQueue& queue);
@@ -186,6 +189,7 @@ class AnyNetwork {
     return index;
   }
   std::uint32_t Enclose(const MessageName& name, std::uint64_t step, bool held);
+  bool IsLostByChance(const MessageName& name, const FaultState& faults) const;
   void LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer);
   Sent SendUnusually(MessageName name, MessageFault fault, Time arrival, std::uint64_t step,
                      ObserverRef& observer, EventQueue& queue);

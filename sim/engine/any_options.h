@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <string>
 
 #include "absl/status/statusor.h"
 #include "stampede/core/cluster.h"
@@ -46,6 +47,11 @@ class AnyOptions {
   virtual FaultBudget Budget() const = 0;
   virtual FaultBudget GroupBudget(const ReplicaGroup& group) const = 0;
   virtual Duration Timeout() const = 0;
+  // The text of a client's index-th operation under this salt of the workload; "" if unknown.
+  virtual std::string ShowDrawnOperation(std::uint64_t /*salt*/, std::uint16_t /*client*/,
+                                         std::uint64_t /*index*/) const {
+    return "";
+  }
 };
 
 // Like Validate() in sim/run_options.h.

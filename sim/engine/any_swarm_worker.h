@@ -30,9 +30,15 @@ class AnySwarmWorker : public RunWorker {
   explicit AnySwarmWorker(AnyHuntSettings settings);
   // The constructor of a derived class calls this.
   void Attach(CheckedRun& run);
+  // The run that was made last: the attached one, or a fork.
+  const CheckedRun& latest() const { return branch_ != nullptr ? *branch_ : *run_; }
 
  private:
-  RunOutcome Make(std::uint64_t seed);
+  // Null if the run cannot be copied. Each run of a family then repeats its beginning.
+  virtual std::unique_ptr<CheckedRun> Fork(const CheckedRun&) const { return nullptr; }
+
+  RunOutcome Make(std::uint64_t seed, bool may_fork);
+  void KeepTrunk(std::uint64_t family);
   void Count(const RunOutcome& outcome);
 
   const AnyHuntSettings settings_;
@@ -40,7 +46,11 @@ class AnySwarmWorker : public RunWorker {
   CheckedRun* run_ = nullptr;
   std::array<SeededAdversary*, kStrategyCount> adversaries_{};  // owned by run_ or idle_
   std::array<AnyAdversary, kStrategyCount> idle_;
-  std::size_t strategy_ = 0;  // the strategy whose adversary is in run_
+  std::size_t strategy_ = 0;            // the strategy whose adversary is in run_
+  std::unique_ptr<CheckedRun> trunk_;   // the latest family's run, at its branch
+  std::uint64_t family_ = 0;            // of `trunk_`
+  std::unique_ptr<CheckedRun> branch_;  // the latest run, if it is a fork of `trunk_`
+  std::uint64_t shared_steps_ = 0;      // that the latest run has from its trunk
   RunTotals totals_;
 };
 

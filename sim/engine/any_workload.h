@@ -72,6 +72,7 @@ class AnyWorkload {
   void Excuse(std::uint16_t client, bool excused = true) { clients_[client].excused = excused; }
   bool IsExcused(std::uint16_t client) const { return clients_[client].excused; }
 
+  bool IsThinking(std::uint16_t client) const { return clients_[client].thinking; }
   bool IsWaiting(std::uint16_t client) const { return !clients_[client].outstanding.empty(); }
   // Whether the client's next operation is another attempt to get any answer.
   bool KeepsGivingUp(std::uint16_t client) const {

@@ -56,6 +56,9 @@ void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
   clocks_.Start(slots_, options.network.salt, options.clock_offset_max);
   paused_events_.clear();
   receivers_.clear();
+  calm_.Start(nodes().facts().bounds_leaders, options, nodes().Timeout());
+  guesses_roles_ = options.guess_roles;
+  if (guesses_roles_) guess_.Start(slots_);
   for (std::uint32_t slot = 0; slot < slots_.nodes(); ++slot) {
     states_[slot].id = slots_.IdOf(slot);
     states_[slot].slot = slot;
@@ -91,8 +94,8 @@ template <class Give>
     all.SetFileFaults(node.slot, faults_.node(node.slot));
   give(all);
   is_unusual_ = input == InputKind::kBoot || input == InputKind::kInvoke || turn.is_unusual ||
-                node.may_crash || node.is_steered || adversary_.has_urgent_crash() ||
-                (healed_ && !progress_.connectivity().whole());
+                node.may_crash || node.is_steered || guesses_roles_ ||
+                adversary_.has_urgent_crash() || (healed_ && !progress_.connectivity().whole());
   if (is_unusual_) ReactToStep(node);
   fingerprint_ = turn.fingerprint;
 }
@@ -102,6 +105,7 @@ void AnyWorld::ReactToStep(Node& node) {
   const Turn& turn = nodes().turn();
   role_changed_ = false;
   if (turn.summary_changed || input_ == InputKind::kBoot) ReactToChange(node);
+  if (guesses_roles_ && !healed_ && !node.id.is_client()) ReactToGuess(node);
   if (adversary_.has_urgent_crash()) PlanCrashes(window_start());
   // After a change of members, different clients may be cut off from the replicas.
   if (healed_ && progress_.MembersChanged(nodes(), up_))
@@ -133,10 +137,23 @@ void AnyWorld::ReactToChange(Node& node) {
       progress_.ExcuseClients(scene(), *parts_.workload);
     return;
   }
+  if (guesses_roles_) return;
   if (turn.summary_changed && adversary_.get().watches_replicas()) {
     adversary_.get().OnReplicaChange(node.id, before, after);
   }
   if (role_changed_ && !boots) PlanCrashAt(RoleChange(node));
+}
+
+// Like ReactToChange(), with what the step suggests of the replica's role.
+void AnyWorld::ReactToGuess(Node& node) {
+  const ReplicaSummary before = guess_.roles()[node.slot];
+  const bool has_status = !nodes().facts().statuses.empty();
+  role_changed_ = guess_.Learn(node.id, cause_.packed_name, nodes().turn().effects(),
+                               has_status ? nodes().StatusOf(node.slot) : 0);
+  const ReplicaSummary& after = guess_.roles()[node.slot];
+  if (adversary_.get().watches_replicas() && after != before)
+    adversary_.get().OnReplicaChange(node.id, before, after);
+  if (role_changed_ && input_ != InputKind::kBoot) PlanCrashAt(RoleChange(node));
 }
 
 // Sends a client's request to the replica that a scenario has chosen. After healing the client must
@@ -236,11 +253,9 @@ void AnyWorld::FinishStep() {
 }
 
 void AnyWorld::FinishUnusualStep(Node& node) {
-  if (std::exchange(nodes().turn().crashed, false)) Crash(node, node.crash.loss, node.crash.down);
-  if (role_changed_ && parts_.network->held() > 0 && !healed_) {
-    parts_.network->ReleaseHeld(RoleChange(node), false, now_, adversary_, *parts_.observer,
-                                queue_);
-  }
+  if (std::exchange(nodes().turn().crashed, false))
+    Crash(node, node.crash.loss, node.crash.down, node.crash.tear);
+  if (role_changed_ && parts_.network->held() > 0 && !healed_) ReleaseHeld(RoleChange(node));
   if (!node.id.is_client()) return;
   // A client may have several operations outstanding.
   if (input_ == InputKind::kBoot || (input_ == InputKind::kInvoke && node.up))
@@ -338,17 +353,26 @@ bool AnyWorld::InvokeNext(const Scheduled& event) {
   AnyWorkload& workload = *parts_.workload;
   const auto client = static_cast<std::uint16_t>(event.index());
   Node& node = states_[slots_.SlotOf(NodeId::Client(client))];
+  // InvokeDrawn has been faster if the event is not that of the client's next operation.
+  const std::uint64_t name =
+      PackedName(NameKind::kInvoke, node.id, 0, workload.invoked(client) + 1);
+  if (!workload.IsThinking(client) || event.tie() != queue_.TieOf(name)) return false;
   if (!node.up || node.starts == 0) {  // its boot schedules it again
     workload.Forget(client);
     return false;
   }
   if (PutOffWhilePaused(event, node.slot)) return false;
-  const OperationNumber number = workload.Begin(client);
-  cause_.step = 0;
-  TakeStep(node, InputKind::kInvoke,
-           PackedName(NameKind::kInvoke, node.id, 0, workload.invoked(client)),
-           [number](AnyNodes& all) { all.Invoke(number); });
+  TakeInvocation(node);
   return true;
+}
+
+void AnyWorld::TakeInvocation(Node& client) {
+  AnyWorkload& workload = *parts_.workload;
+  const OperationNumber number = workload.Begin(client.id.index());
+  cause_.step = 0;
+  TakeStep(client, InputKind::kInvoke,
+           PackedName(NameKind::kInvoke, client.id, 0, workload.invoked(client.id.index())),
+           [number](AnyNodes& all) { all.Invoke(number); });
 }
 
 // Makes the writes durable, emits waiting effects up to the next sync, and gives the node Synced.

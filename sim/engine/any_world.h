@@ -25,9 +25,11 @@
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/command.h"
 #include "stampede/sim/engine/any_nodes.h"
+#include "stampede/sim/engine/calm.h"
 #include "stampede/sim/engine/clocks.h"
 #include "stampede/sim/engine/disks.h"
 #include "stampede/sim/engine/event_queue.h"
+#include "stampede/sim/engine/role_guess.h"
 #include "stampede/sim/engine/timers.h"
 #include "stampede/sim/engine/who_must_progress.h"
 
@@ -46,6 +48,7 @@ class AnyWorld {
 
   // The adversary and the observer can be set before Start() or during a run.
   AnyAdversary& adversary() { return adversary_; }
+  const AnyAdversary& adversary() const { return adversary_; }
   ObserverRef& observer() { return *parts_.observer; }
 
   // Begins a run, and reuses the memory of earlier ones. REQUIRES: `options` are valid RunOptions
@@ -92,6 +95,9 @@ class AnyWorld {
   Time now() const { return now_; }
   std::uint64_t steps() const { return step_; }
   bool healed() const { return healed_; }
+  std::uint64_t healed_after() const { return healed_after_; }  // steps. REQUIRES: healed()
+  // See Observation::calm_since. REQUIRES: the protocol has bounds for its leaders.
+  Time calm_since() const { return network().held() > 0 ? Time(Calm::kNever) : calm_.since(); }
   // The hash of everything that has happened in the run so far.
   std::uint64_t fingerprint() const { return fingerprint_; }
   const RunSettings& settings() const { return *parts_.settings; }
@@ -99,6 +105,10 @@ class AnyWorld {
   AnyNodes& nodes() { return *nodes_.get(); }
   const AnyNodes& nodes() const { return *nodes_.get(); }
   std::span<const ReplicaSummary> summaries() const { return nodes().summaries(); }
+  // The summaries as the adversary sees them.
+  std::span<const ReplicaSummary> roles() const {
+    return guesses_roles_ ? guess_.roles() : summaries();
+  }
   ReplicaSet up() const { return up_; }
   const Coverage& coverage() const { return nodes().coverage().counts(); }
   const AnyNetwork& network() const { return *parts_.network; }
@@ -125,6 +135,13 @@ class AnyWorld {
   // The current window and step counts; valid until the next step.
   WindowStart window_start();
   bool IsUp(NodeId node) const { return states_[slots_.SlotOf(node)].up; }
+  bool WillRestart(NodeId node) const {
+    return !IsUp(node) && states_[slots_.SlotOf(node)].returns;
+  }
+  const DiskQueue& disk(NodeId node) const { return states_[slots_.SlotOf(node)].disk; }
+  const NodeClock& clock(NodeId node) const { return clocks_[slots_.SlotOf(node)]; }
+  // Whether the protocol promises to survive this crash in addition to the existing losses.
+  bool IsWithinFaultModel(const CrashPoint& crash) const;
   bool IsTimerSet(NodeId node, std::uint8_t timer) const {
     return !timers_.AllSet(slots_.SlotOf(node), timer).empty();
   }
@@ -146,6 +163,7 @@ class AnyWorld {
     std::uint32_t effect = 0;
     DiskLoss loss = DiskLoss::kUnsynced;
     Duration down;
+    std::uint64_t tear = 0;
   };
   // What the World knows of a node.
   struct Node {
@@ -188,6 +206,7 @@ class AnyWorld {
   inline bool Deliver(const Scheduled& event);
   inline bool ExpireTimer(const Scheduled& event);
   bool InvokeNext(const Scheduled& event);
+  void TakeInvocation(Node& client);
   bool FinishSync(const Scheduled& event);
   bool BootNode(Node& node);
   bool IsIdle(Time end, std::uint64_t& idle_windows) const;
@@ -202,6 +221,7 @@ class AnyWorld {
   void TakeStep(Node& node, InputKind input, std::uint64_t packed_name, const Give& give);
   void ReactToStep(Node& node);
   void ReactToChange(Node& node);
+  void ReactToGuess(Node& node);
   void Steer(Node& client);
   void MarkAnswered(const Node& node);
   template <bool kWaited>
@@ -214,13 +234,14 @@ class AnyWorld {
 
   // Crashes, windows of faults and healing: world_faults.cc.
   void CutOffAtCrash(Node& node);
-  void Crash(Node& node, DiskLoss loss, Duration down);
+  void Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tear);
   void PlanCrashAt(const ReleasePoint& change);
   void PlanCrashes(const WindowStart& start);
-  bool IsWithinFaultModel(const CrashPoint& crash) const;
+  std::uint64_t TearOf(const Node& node, DiskLoss loss, std::uint64_t chosen) const;
   ReleasePoint RoleChange(const Node& node) const;
   void BeginWindow(std::uint64_t window);
   void ApplyFaults();
+  void ReleaseHeld(const ReleasePoint& point);
   void Resume(const Scheduled& event);
   void ResumePausedEvents();
   void ResumeAtWindow();
@@ -236,6 +257,7 @@ class AnyWorld {
   // Commands: world_commands.cc.
   enum class Did : std::uint8_t { kNothing, kIt, kItByAStep };
   Did DoNow(const InvokeOperation&) { return Did::kNothing; }
+  Did DoNow(const InvokeDrawn& command);
   Did DoNow(const FireTimer& command);
   Did DoNow(const DeliverMessage& command);
   Did DoNow(const ReleaseMessage& command);
@@ -253,11 +275,13 @@ class AnyWorld {
   std::uint64_t entropy_salt_ = 0;
   bool has_files_ = false;
   bool has_timer_values_ = false;
+  bool guesses_roles_ = false;
 
   Time now_;
   std::uint64_t step_ = 0;
   std::uint64_t fingerprint_ = 0;
   bool healed_ = false;
+  std::uint64_t healed_after_ = 0;
 
   // The latest step.
   std::size_t latest_slot_ = 0;
@@ -280,6 +304,8 @@ class AnyWorld {
   bool faults_strike_ = false;  // faults_.StrikesMessages()
   FaultState earlier_faults_;   // the faults before the latest change
   WhoMustProgress progress_;
+  Calm calm_;
+  RoleGuess guess_;
   std::vector<std::uint64_t> node_steps_;  // the storage of WindowStart::node_steps
   EventQueue queue_;
 };

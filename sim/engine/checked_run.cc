@@ -16,6 +16,7 @@ void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::u
   outcome_ = RunOutcome();
   outcome_.seed = seed;
   fault_events_ = options.fault_events;
+  calm_events_ = options.calm_events;
   latest_ = Time();
   latest_step_ = 0;
   // More steps than a correct run takes at one virtual time. Even with constant latency, each node
@@ -26,6 +27,11 @@ void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::u
   if (!checks_->demands_liveness()) storm_.GrantLittle();
   checks_->Start(options);
   world_->Start(options, seed);
+}
+
+void CheckedRun::GoOnAs(std::uint64_t seed) {
+  outcome_.seed = seed;
+  world_->nodes().turn().position->BeginRun(seed);
 }
 
 // --- Checking a step -----------------------------------------------------------------------------
@@ -85,9 +91,16 @@ void CheckedRun::CheckThatTimePasses() {
 
 // --- Going on ------------------------------------------------------------------------------------
 
+// REQUIRES: the run has healed.
+std::uint64_t CheckedRun::LastStep() const {
+  return calm_events_ == 0 ? RunPosition::kNoStep : world_->healed_after() + calm_events_;
+}
+
 // Takes steps up to number `until`, or until one needs more than its checks.
 void CheckedRun::Hurry(std::uint64_t until) {
-  until = std::min({until, next_look_, world_->healed() ? until : fault_events_});
+  const std::uint64_t limit =
+      world_->healed() ? LastStep() : std::min(fault_events_, adversary().get().directs_from());
+  until = std::min({until, next_look_, limit});
   switch (world_->Advance(AnyWorld::kForever, checks_, world_->observer().observes() ? 0 : until)) {
     case AnyWorld::Stop::kNoStep: return HealOrEnd();
     case AnyWorld::Stop::kUnchecked: Check(); break;
@@ -101,7 +114,11 @@ void CheckedRun::Hurry(std::uint64_t until) {
 void CheckedRun::GoOn(bool driven, std::uint64_t until) {
   if (checks_->settled() && !IsDriverInCharge()) return EndAsDone();
   if (!world_->healed() && world_->steps() >= fault_events_) world_->Heal();
-  if (!driven) return Hurry(until);
+  if (world_->healed() && world_->steps() >= LastStep()) return EndWith(Ending::kBrief);
+  if (!driven) {
+    const bool directed = !world_->healed() && world_->steps() >= adversary().get().directs_from();
+    return directed ? adversary().get().Direct(*this) : Hurry(until);
+  }
   switch (AskDriver()) {
     case DriverAct::kPassed: return Wait(AnyWorld::kForever);
     case DriverAct::kActed: return;

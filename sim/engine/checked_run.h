@@ -18,8 +18,8 @@
 namespace stampede {
 
 // A run has faults for settings.fault_events steps and then heals. It ends when its checks are
-// settled, when the driver is done, or at the first violation. A derived class owns the World and
-// the checks.
+// settled or its calm_events are over, when the driver is done, or at the first violation. A
+// derived class owns the World and the checks.
 class CheckedRun {
  public:
   virtual ~CheckedRun() = default;
@@ -30,6 +30,9 @@ class CheckedRun {
 
   // REQUIRES: `options` are valid RunOptions of the protocol, for a cluster of `size`.
   void Start(const RunSettings& options, const NodeSlots& size, std::uint64_t seed);
+
+  // Makes a fork the thread's next run, that of `seed`.
+  void GoOnAs(std::uint64_t seed);
 
   // Advances the run until a node has taken a step. The observer sees the step after the checks.
   // Returns false if the run has ended.
@@ -47,6 +50,7 @@ class CheckedRun {
   AnyWorld& any_world() { return *world_; }
   const AnyWorld& any_world() const { return *world_; }
   AnyChecks& any_checks() { return *checks_; }
+  const AnyChecks& any_checks() const { return *checks_; }
 
   // For drivers and manual stepping: like the functions of the World, but each step is checked.
   bool AdvanceBefore(Time end);
@@ -75,6 +79,7 @@ class CheckedRun {
   virtual bool IsDriverInCharge() const { return driver_.in_charge(); }
 
   void GoOn(bool driven, std::uint64_t until);
+  std::uint64_t LastStep() const;
   void Hurry(std::uint64_t until);
   void Check();
   void CheckClosely(bool holds);
@@ -93,6 +98,7 @@ class CheckedRun {
   AnyRunDriver driver_;
   RunOutcome outcome_;
   std::uint64_t fault_events_ = 0;
+  std::uint64_t calm_events_ = 0;
   std::uint64_t most_steps_at_once_ = 0;
   Time latest_;
   std::uint64_t latest_step_ = 0;  // the step at which the time `latest_` was first seen

@@ -1,10 +1,13 @@
 #include "stampede/sim/engine/draw_options.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/keyed_random.h"
 
 namespace stampede {
@@ -44,7 +47,59 @@ std::uint64_t CountReplicatedGroups(const ClusterLayout& layout) {
   return std::max<std::uint64_t>(count, 1);
 }
 
+// Two kinds that meet all the time find what a write and a read do to each other.
+std::vector<OperationWeight> DrawTwoKinds(std::uint64_t key, ProtocolFacts::Names kinds) {
+  const std::size_t first = Below(Draw(key, 1), kinds.size());
+  const std::size_t second = (first + 1 + Below(Draw(key, 2), kinds.size() - 1)) % kinds.size();
+  return {{std::string(kinds[std::min(first, second)]), 1},
+          {std::string(kinds[std::max(first, second)]), 1}};
+}
+
+// Of a few salts, the one under which the clients' first operations conflict most. Two operations
+// seem to conflict if they have a number or a short word in the same place: "get k1", "put k1 7".
+std::uint64_t SaltOfConflicts(std::uint64_t key, const AnyOptions& options) {
+  constexpr std::uint64_t kSalts = 4;
+  constexpr std::uint64_t kOperations = 4;
+  const std::uint16_t clients = options.shape().clients;
+  std::pair<int, std::uint64_t> best = {-1, key};
+  std::vector<std::uint64_t> names;
+  for (std::uint64_t i = 0; i < kSalts && clients > 0; ++i) {
+    const std::uint64_t salt = Draw(key, i);
+    names.clear();
+    int conflicts = 0;
+    for (std::uint64_t n = 0; n < kOperations; ++n) {
+      const std::string text = options.ShowDrawnOperation(
+          salt, static_cast<std::uint16_t>(n % clients), 1 + n / clients);
+      std::uint64_t place = 0;
+      for (const absl::string_view word :
+           absl::StrSplit(text, absl::ByAnyChar(" ,{}\""), absl::SkipEmpty())) {
+        ++place;
+        if (word.size() > 2 && std::ranges::none_of(word, absl::ascii_isdigit)) continue;
+        const std::uint64_t name = SubKey(place, {word.data(), word.size()});
+        conflicts += static_cast<int>(std::ranges::count(names, name));
+        names.push_back(name);
+      }
+    }
+    best = std::max(best, {conflicts, salt});
+  }
+  return best.second;
+}
+
+// Of the numbers that the user allows, the one that is nearest to `wanted`.
+std::uint16_t NearestTo(int wanted, const std::vector<std::uint16_t>& allowed) {
+  return std::ranges::min(allowed, {}, [wanted](int number) { return std::abs(number - wanted); });
+}
+
 }  // namespace
+
+Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
+  const Strategy named = StrategyOf(seed, settings.strategy);
+  const bool timed =
+      settings.profile.latency.has_value() || settings.workload.interval() != Duration();
+  const bool possible =
+      !MissingFor(named, settings.profile.faults).has_value() && !(timed && IsTimeless(named));
+  return possible ? named : Strategy::kSprints;
+}
 
 std::vector<OperationWeight> DrawMixOf(std::uint64_t key, ProtocolFacts::Names kinds) {
   std::vector<OperationWeight> mix;
@@ -88,12 +143,12 @@ AnyOptions::Shape DrawSizesOfGroups(std::uint64_t key, const AnyHuntSettings& se
 
 void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions& options) {
   const ProtocolFacts& facts = options.facts();
-  const std::uint64_t key = SubKey(seed, "run options");
+  const Strategy strategy = StrategyOfRun(seed, settings);
+  const std::uint64_t key = SubKey(FamilyOf(strategy, seed), "run options");
   const auto pick = [key](const std::vector<std::uint16_t>& from, std::uint64_t name) {
     return from[Below(Draw(key, name), from.size())];
   };
-  const RunShape shape =
-      DrawRunShape(StrategyOf(seed, settings.strategy), seed, settings.fault_events);
+  const RunShape shape = DrawRunShape(strategy, seed, settings.fault_events);
   AnyOptions::Shape sizes;
   sizes.replicas =
       shape.fewest_replicas ? std::ranges::min(settings.replicas) : pick(settings.replicas, 1);
@@ -106,13 +161,14 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   if (facts.has_clients) {
     sizes.clients =
         shape.most_clients ? std::ranges::max(settings.clients) : pick(settings.clients, 2);
+    if (shape.few_clients) sizes.clients = NearestTo(shape.most_clients ? 3 : 2, settings.clients);
   }
   options.SetShape(sizes);
   DrawCluster(key, settings, options).IgnoreError();  // Validate() reports it
 
   RunSettings& run = options.settings() = RunSettings();
   run.liveness_bound = options.LivenessBound(settings.fixed.latency).value_or(kLeastLivenessBound);
-  run.workload.salt = Draw(key, 3);
+  run.workload.salt = shape.few_clients ? SaltOfConflicts(Draw(key, 3), options) : Draw(key, 3);
   // Think times range from almost no pause to pauses long enough for whole view changes.
   run.workload.think_max =
       shape.think_max.value_or(Microseconds(LogBetween(Draw(key, 4), 2'000, 512'000)));
@@ -121,6 +177,8 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
                       facts.draws_kinds && (shape.drawn_mix || !facts.draws_operations));
   run.workload.mix =
       drawn ? DrawMixOf(Draw(key, 10), facts.operation_kinds) : settings.workload.weights;
+  if (drawn && shape.two_kinds && facts.operation_kinds.size() > 2)
+    run.workload.mix = DrawTwoKinds(Draw(key, 10), facts.operation_kinds);
   run.workload.outstanding =
       settings.workload.outstanding != 0
           ? settings.workload.outstanding
@@ -135,7 +193,14 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   run.fault_events = settings.exact_events
                          ? settings.fault_events
                          : shape.fault_events * CountReplicatedGroups(options.layout());
-  run.network.ordered = facts.network == Network::kOrdered;
+  run.calm_events = shape.calm_events * CountReplicatedGroups(options.layout()) *
+                    std::max<std::uint64_t>(1, (options.shape().replicas + sizes.clients) / 6);
+  run.guess_roles = strategy != Strategy::kSwarm &&
+                    (settings.guess_roles ||
+                     (!facts.vocabulary.summarizes && Chance(Draw(key, 13), kMillion / 8 * 7)));
+  // So little time passes in a walk that no timer fires by itself.
+  if (IsTimeless(strategy)) run.disk_latency = Microseconds(4);
+  run.network.ordered = facts.network == Network::kOrdered || shape.ordered;
   run.sabotage = settings.sabotage;
   settings.profile.ApplyTo(run);
 }
@@ -159,7 +224,14 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
       .fault_events = settings.fault_events,
       .files = options.facts().has_files,
       .layout = layout,
-      .group_budgets = std::move(group_budgets)};
+      .group_budgets = std::move(group_budgets),
+      .brief = settings.calm_events != 0};
+}
+
+SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings) {
+  SwarmShape shape = ShapeOf(options, settings.beyond_fault_model);
+  shape.exact_events = settings.exact_events;
+  return shape;
 }
 
 }  // namespace stampede

@@ -33,7 +33,12 @@ struct AnyHuntSettings {
   FixedSettings fixed;
   bool checks_liveness = true;
   GroupSizes groups = {};
+  bool guess_roles = false;  // even if the protocol has Summarize
 };
+
+// The strategy that makes the run of `seed`. If the settings rule out the one that the seed names,
+// it is kSprints.
+Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings);
 
 // The sizes of the groups of a run with about so many replicas, or with any number.
 AnyOptions::Shape DrawSizesOfGroups(std::uint64_t key, const AnyHuntSettings& settings,
@@ -57,6 +62,8 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
 
 // The facts about a run that a random adversary needs.
 SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model = false);
+// The same for a run of a hunt.
+SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings);
 
 }  // namespace stampede
 

@@ -77,6 +77,12 @@ class EventQueue {
   // The random draw for the named event. It determines the tie and, for a message, the latency.
   std::uint64_t DrawOf(std::uint64_t packed_name) const { return Draw(salt_, packed_name); }
 
+  // The tie of an event other than a window.
+  std::uint32_t TieOf(std::uint64_t packed_name) const {
+    return (static_cast<std::uint32_t>(DrawOf(packed_name)) | 1u) &
+           ((1u << Scheduled::kTieBits) - 1);
+  }
+
   void Schedule(Time at, std::uint64_t packed_name, EventKind kind, std::uint32_t index) {
     ScheduleDrawn(at, DrawOf(packed_name), kind, index);
   }

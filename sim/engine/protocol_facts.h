@@ -28,6 +28,7 @@ struct ProtocolFacts {
   bool draws_operations = false;  // it has DrawOperation without a kind
   bool draws_kinds = false;       // and with one
   bool has_timer_values = false;
+  bool bounds_leaders = false;  // it has BoundsOfLeaders
 };
 
 namespace internal {
@@ -59,7 +60,8 @@ inline constexpr ProtocolFacts kFactsOf = {
     .has_files = kHasFiles<P>,
     .draws_operations = kDrawsOperations<P>,
     .draws_kinds = kHasOperationKinds<P>,
-    .has_timer_values = kHasTimerValues<P>};
+    .has_timer_values = kHasTimerValues<P>,
+    .bounds_leaders = kBoundsLeaders<P>};
 
 }  // namespace stampede
 

@@ -49,6 +49,14 @@ class Timers {
   // The places of the node's timers of this kind that are set, the one that is due first in front.
   std::vector<std::uint32_t> AllSet(std::size_t slot, std::size_t kind) const;
 
+  // Calls visit(place) for each timer of the node that is set.
+  template <class F>
+  void ForEachSet(std::size_t slot, const F& visit) const {
+    ForEachPlace(slot, [&](std::uint32_t place) {
+      if (timers_[place].set) visit(place);
+    });
+  }
+
   // Sets the timer, in step `step`, to expire at `deadline`.
   void Set(std::uint32_t place, Time deadline, std::uint64_t step, EventQueue& queue) {
     TimerState& state = timers_[place];

@@ -15,6 +15,7 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
   connectivity.Reset(slots.replicas, slots.clients);
   if (faults.IsNone()) return;
   connectivity.SetLasting();
+  if (!faults.lossy_links().empty()) connectivity.SetLosing();
   // A link counts as slow unless a round trip takes less than half a timeout.
   const Duration late(scene.nodes.Timeout().microseconds() / 4);
   for (std::size_t a = 0; a < slots.nodes(); ++a) {

@@ -9,6 +9,12 @@ namespace stampede {
 
 bool AnyWorld::Do(const Command& command, absl::FunctionRef<void()> in_step) {
   const Did did = internal::Visit([this](const auto& which) { return DoNow(which); }, command);
+  // A crash for good is no disturbance: it begins a failover.
+  const bool disturbs = !std::holds_alternative<CrashNode>(command) &&
+                        !std::holds_alternative<CrashDuringStep>(command) &&
+                        !std::holds_alternative<ChangeFaults>(command) &&
+                        !std::holds_alternative<HealAll>(command);
+  if (did != Did::kNothing && disturbs) calm_.DisturbUntil(now_);
   if (did == Did::kItByAStep) {
     in_step();
     FinishStep();
@@ -45,6 +51,16 @@ bool AnyWorld::Invoke(const InvokeOperation& command, absl::FunctionRef<void()> 
   if (command.to.has_value()) receivers_[{client, workload().enqueued(client)}] = *command.to;
   ScheduleInvoke(client);
   return true;
+}
+
+AnyWorld::Did AnyWorld::DoNow(const InvokeDrawn& command) {
+  if (!command.client.is_client() || !slots_.Exists(command.client)) return Did::kNothing;
+  Node& node = states_[slots_.SlotOf(command.client)];
+  if (!node.up || faults_.node(node.slot).paused || !workload().IsThinking(node.id.index()))
+    return Did::kNothing;
+  observer().OnCommand(command, now_);
+  TakeInvocation(node);
+  return Did::kItByAStep;
 }
 
 AnyWorld::Did AnyWorld::DoNow(const FireTimer& command) {
@@ -91,8 +107,10 @@ AnyWorld::Did AnyWorld::DoNow(const DropMessage& command) {
 
 AnyWorld::Did AnyWorld::DoNow(const CrashNode& command) {
   if (!slots_.Exists(command.node) || !IsUp(command.node)) return Did::kNothing;
-  observer().OnCommand(command, now_);
-  Crash(states_[slots_.SlotOf(command.node)], command.loss, command.down);
+  Node& node = states_[slots_.SlotOf(command.node)];
+  const std::uint64_t tear = TearOf(node, command.loss, command.tear);
+  observer().OnCommand(CrashNode{command.node, command.loss, command.down, tear}, now_);
+  Crash(node, command.loss, command.down, tear);
   return Did::kIt;
 }
 
@@ -106,7 +124,7 @@ AnyWorld::Did AnyWorld::DoNow(const CrashDuringStep& command) {
   if (!slots_.Exists(command.node)) return Did::kNothing;
   observer().OnCommand(command, now_);
   Node& node = states_[slots_.SlotOf(command.node)];
-  node.planned.push_back({command.input, command.effect, command.loss, command.down});
+  node.planned.push_back({command.input, command.effect, command.loss, command.down, command.tear});
   node.may_crash = true;
   return Did::kIt;
 }

@@ -18,6 +18,7 @@ void AnyWorld::CutOffAtCrash(Node& node) {
   for (const PlannedCrash& planned : node.planned) {
     if (planned.input != cause_.packed_name) continue;
     node.crash = {node.id, node.steps, planned.effect, planned.loss, planned.down};
+    node.crash.tear = planned.tear;
     found = true;
   }
   const auto due = [&](const CrashPoint& planned) {
@@ -33,6 +34,7 @@ void AnyWorld::CutOffAtCrash(Node& node) {
   std::erase_if(node.crashes, due);
   node.may_crash = !node.crashes.empty() || !node.planned.empty();
   if (!found || healed_) return;
+  node.crash.tear = TearOf(node, node.crash.loss, node.crash.tear);
   parts_.observer->OnCrash(node.crash);
   node.up = false;
   nodes().turn().crashed = true;
@@ -40,8 +42,16 @@ void AnyWorld::CutOffAtCrash(Node& node) {
   nodes().CutEffectsAfter(node.crash.effect);
 }
 
+// Observers learn the result, so a recorded crash keeps the same writes when earlier crashes are
+// taken away. A scenario without a salt says exactly what a torn crash of records keeps.
+std::uint64_t AnyWorld::TearOf(const Node& node, DiskLoss loss, std::uint64_t chosen) const {
+  if (chosen != 0 || (!has_files_ && (loss != DiskLoss::kTorn || entropy_salt_ == 0)))
+    return chosen;
+  return Draw(entropy_salt_, PackedName(NameKind::kBoot, node.id, 1, node.starts));
+}
+
 // Discards what the node loses in a crash, and schedules its restart unless `down` is zero.
-void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down) {
+void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tear) {
   Cover([&](auto& coverage, const auto& replicas) {
     coverage.OnCrash(node.slot, loss, down, replicas);
   });
@@ -51,8 +61,8 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down) {
   timers_.CancelAll(node.slot);
   node.disk.syncing = node.disk.put_off = false;
   node.disk.waiting.clear();
-  nodes().Crash(node.slot, loss, std::exchange(node.disk.unsynced, 0),
-                Draw(entropy_salt_, PackedName(NameKind::kBoot, node.id, 1, node.starts)));
+  nodes().Crash(node.slot, loss, std::exchange(node.disk.unsynced, 0), tear);
+  if (node.returns) calm_.DisturbUntil(node.returns_at);
   if (network().ordered()) parts_.network->LoseAllTo(node.id, *parts_.observer);
   // Planned crashes that waited for a sync to finish do not apply to the next incarnation.
   std::erase_if(node.crashes, [&](const CrashPoint& planned) {
@@ -70,7 +80,7 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down) {
 }
 
 ReleasePoint AnyWorld::RoleChange(const Node& node) const {
-  const ReplicaSummary after = node.id.is_client() ? ReplicaSummary() : summaries()[node.slot];
+  const ReplicaSummary after = node.id.is_client() ? ReplicaSummary() : roles()[node.slot];
   return {window_,      true, node.id, after.epoch, after.term, after.serving, cause_.packed_name,
           after.leading};
 }
@@ -99,7 +109,6 @@ void AnyWorld::PlanCrashes(const WindowStart& start) {
   }
 }
 
-// Whether the protocol promises to survive this crash in addition to the existing losses.
 bool AnyWorld::IsWithinFaultModel(const CrashPoint& crash) const {
   if (crash.node.is_client()) return true;
   ReplicaLosses losses;
@@ -133,15 +142,18 @@ void AnyWorld::BeginWindow(std::uint64_t window) {
   ApplyFaults();
   ResumeAtWindow();
   PlanCrashes(start);
-  if (network().held() > 0) {
-    parts_.network->ReleaseHeld({.window = window_, .node = {}}, healed_, now_, adversary_,
-                                *parts_.observer, queue_);
-  }
+  if (network().held() > 0) ReleaseHeld({.window = window_, .node = {}});
   queue_.Schedule(now_ + settings().window, PackedName(NameKind::kWindow, NodeId(), 0, window + 1),
                   EventKind::kWindow, 0);
 }
 
+void AnyWorld::ReleaseHeld(const ReleasePoint& point) {
+  calm_.DisturbUntil(now_);
+  parts_.network->ReleaseHeld(point, healed_, now_, adversary_, *parts_.observer, queue_);
+}
+
 void AnyWorld::CountMessageFault(NodeId from, NodeId to, const MessageFault& fault) {
+  calm_.DisturbUntil(now_ + fault.delay + fault.copy_delay);
   Cover([&](auto& coverage, const auto& replicas) {
     coverage.OnMessageFault(from, to, fault, replicas);
   });
@@ -151,6 +163,7 @@ void AnyWorld::CountMessageFault(NodeId from, NodeId to, const MessageFault& fau
 // jumps, their deadlines move.
 void AnyWorld::ApplyFaults() {
   faults_strike_ = faults_.StrikesMessages();
+  calm_.OnFaults(faults_, now_, healed_);
   clocks_.Apply(faults_, now_, [this](std::size_t slot, const NodeClock& old, Duration jump) {
     timers_.FollowClock(slot, old, clocks_[slot], jump, now_, queue_);
   });
@@ -192,6 +205,7 @@ void AnyWorld::ResumeAtWindow() {
 void AnyWorld::Heal() {
   STAMPEDE_CHECK(!healed_, "a run heals once");
   nodes().turn().healed = healed_ = true;
+  healed_after_ = step_;
   faults_.Reset(slots_);
   ReplicaSet returning;
   for (const NodeId id : ReplicaSet::First(slots_.replicas) - up_) {
@@ -200,15 +214,14 @@ void AnyWorld::Heal() {
   const auto promises_progress = [&](const FaultState& faults) {
     return WhoMustProgress::IsPromised({nodes(), settings(), faults, up_}, returning);
   };
-  adversary_.OnHeal({slots_, up_, summaries(), promises_progress}, faults_);
+  adversary_.OnHeal({slots_, up_, roles(), promises_progress}, faults_);
   faults_.ClearJumps();
   Cover([&](auto& coverage, const auto& replicas) { coverage.OnHeal(faults_, replicas); });
   parts_.observer->OnHeal(faults_);
   progress_.Heal(scene());
   ApplyFaults();
   ResumePausedEvents();
-  parts_.network->ReleaseHeld({.window = window_, .node = {}}, true, now_, adversary_,
-                              *parts_.observer, queue_);
+  if (network().held() > 0) ReleaseHeld({.window = window_, .node = {}});
   if (timers_.manual()) timers_.Enable(now_, queue_);
   parts_.workload->Finish();
   progress_.ExcuseClients(scene(), *parts_.workload);

@@ -32,7 +32,8 @@ struct MessageFault {
 // effects have left. The node restarts from its disk after `down`, or never if `down` is zero. With
 // `within_fault_model`, the crash is skipped if, together with the existing losses, it exceeds what
 // the protocol promises to survive. With `settled`, the crash waits for the first step from `step`
-// on in which the node neither has nor starts a sync.
+// on in which the node neither has nor starts a sync. `tear` chooses the writes that a torn
+// crash keeps; with 0 they follow from the run's salt and the number of the node's boots.
 struct CrashPoint {
   NodeId node;
   std::uint64_t step = 0;
@@ -41,7 +42,8 @@ struct CrashPoint {
   Duration down;
   bool within_fault_model = false;
   bool settled = false;
-  STAMPEDE_FIELDS(CrashPoint, node, step, effect, loss, down, within_fault_model, settled)
+  std::uint64_t tear = 0;
+  STAMPEDE_FIELDS(CrashPoint, node, step, effect, loss, down, within_fault_model, settled, tear)
 };
 
 }  // namespace stampede

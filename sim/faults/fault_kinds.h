@@ -44,6 +44,7 @@ enum class FaultKind : std::uint8_t {
   kLastingDrift = 25,
   kReadErrors = 26,
   kShortWrites = 27,
+  kLastingLoss = 28,
 };
 constexpr auto EnumNames(FaultKind) {
   return std::to_array<std::string_view>({"drop",
@@ -73,7 +74,8 @@ constexpr auto EnumNames(FaultKind) {
                                           "lasting-cuts",
                                           "lasting-drift",
                                           "read-errors",
-                                          "short-writes"});
+                                          "short-writes",
+                                          "lasting-loss"});
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
@@ -108,6 +110,7 @@ constexpr std::string_view Describe(FaultKind kind) {
       "after healing, clocks go on to run fast or slow",
       "reads of a hosted node's file system fail",
       "writes to a hosted node's file system take only half of the bytes",
+      "after healing, all links go on to lose a few of their messages",
   };
   return kText[static_cast<std::size_t>(kind)];
 }
@@ -132,7 +135,8 @@ constexpr bool IsOfFiles(FaultKind kind) {
   return kind == FaultKind::kReadErrors || kind == FaultKind::kShortWrites;
 }
 
-// The kinds that last after healing. A run has at most one of them.
+// The kinds that last after healing. A run has at most one of them, or else kLastingLoss. The swarm
+// has that only at a chosen rate, because stored scenarios rely on its draws among these.
 inline constexpr std::array kLastingFaults = {
     FaultKind::kLastingPause,    FaultKind::kLastingIsolation, FaultKind::kLastingOneWayIsolation,
     FaultKind::kLastingSlowNode, FaultKind::kLastingCuts,      FaultKind::kLastingDrift};
@@ -140,7 +144,7 @@ constexpr bool IsLasting(FaultKind kind) {
   for (const FaultKind lasting : kLastingFaults) {
     if (kind == lasting) return true;
   }
-  return false;
+  return kind == FaultKind::kLastingLoss;
 }
 
 // One row of kSwarmFaults: how a swarm draws a temporary fault of nodes or links.

@@ -47,6 +47,7 @@ class FaultState {
     row_words_ = (slots.nodes() + 63) / 64;
     cut_.assign(slots.nodes() * row_words_, 0);
     slow_links_.clear();
+    lossy_links_.clear();
   }
 
   const NodeSlots& slots() const { return slots_; }
@@ -67,7 +68,7 @@ class FaultState {
 
   // Whether any fault here loses or delays messages.
   bool StrikesMessages() const {
-    std::uint64_t any = slow_links_.size();
+    std::uint64_t any = slow_links_.size() | lossy_links_.size();
     for (const std::uint64_t word : cut_) any |= word;
     for (const NodeFaults& node : nodes_)
       any |= static_cast<std::uint64_t>(node.slow.microseconds());
@@ -107,11 +108,36 @@ class FaultState {
   };
   const std::vector<SlowLinkState>& slow_links() const { return slow_links_; }
 
+  // The link loses one message in this many; 0: none. Linear in the number of lossy links.
+  std::int64_t LossOf(std::size_t from, std::size_t to) const {
+    for (const LossyLinkState& link : lossy_links_) {
+      if (link.from == from && link.to == to) return link.one_in;
+    }
+    return 0;
+  }
+  // Of two losses on one link the greater wins. REQUIRES: one_in > 0.
+  void LossyLink(std::size_t from, std::size_t to, std::int64_t one_in) {
+    for (LossyLinkState& link : lossy_links_) {
+      if (link.from != from || link.to != to) continue;
+      link.one_in = std::min(link.one_in, one_in);
+      return;
+    }
+    lossy_links_.push_back({from, to, one_in});
+  }
+  struct LossyLinkState {
+    std::size_t from = 0;
+    std::size_t to = 0;
+    std::int64_t one_in = 0;
+  };
+  const std::vector<LossyLinkState>& lossy_links() const { return lossy_links_; }
+
   // Merges in the faults of `other`, except clock jumps. The longer of two delays wins, and a drift
   // in `other` replaces the clock rate. REQUIRES: both have the same slots.
   void Add(const FaultState& other) {
     for (std::size_t i = 0; i < cut_.size(); ++i) cut_[i] |= other.cut_[i];
     for (const SlowLinkState& link : other.slow_links_) SlowLink(link.from, link.to, link.by);
+    for (const LossyLinkState& link : other.lossy_links_)
+      LossyLink(link.from, link.to, link.one_in);
     for (std::size_t slot = 0; slot < nodes_.size(); ++slot) {
       NodeFaults& node = nodes_[slot];
       const NodeFaults& added = other.nodes_[slot];
@@ -126,7 +152,8 @@ class FaultState {
   }
   bool IsNone() const {
     const auto healthy = [](const NodeFaults& node) { return node == NodeFaults(); };
-    return slow_links_.empty() && std::all_of(nodes_.begin(), nodes_.end(), healthy) &&
+    return slow_links_.empty() && lossy_links_.empty() &&
+           std::all_of(nodes_.begin(), nodes_.end(), healthy) &&
            std::all_of(cut_.begin(), cut_.end(), [](std::uint64_t word) { return word == 0; });
   }
   void ClearJumps() {
@@ -139,6 +166,7 @@ class FaultState {
   std::size_t row_words_ = 0;
   std::vector<std::uint64_t> cut_;  // a row of bits for each sender
   std::vector<SlowLinkState> slow_links_;
+  std::vector<LossyLinkState> lossy_links_;
 };
 
 }  // namespace stampede

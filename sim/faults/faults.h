@@ -150,6 +150,26 @@ struct SlowLink {  // messages on the links take `by` longer
   }
 };
 
+struct LossyLink {  // the links lose one message in `one_in`, chosen by the hash of its name
+  static constexpr std::string_view kName = "lossy-link";
+  std::vector<LinkPattern> links;
+  std::int64_t one_in = 2;
+  STAMPEDE_FIELDS(LossyLink, links, one_in)
+
+  bool IsValid() const { return 2 <= one_in && one_in <= std::int64_t{kMillion}; }
+  void Apply(FaultState& state) const {
+    ForEachLink(state.slots(), links,
+                [&](std::size_t a, std::size_t b) { state.LossyLink(a, b, one_in); });
+  }
+  static std::vector<LossyLink> In(const FaultState& state) {
+    std::vector<LossyLink> found;
+    for (const auto& [from, to, loss] : state.lossy_links()) {
+      found.push_back({{{state.slots().IdOf(from), state.slots().IdOf(to), false}}, loss});
+    }
+    return found;
+  }
+};
+
 struct SlowDisk {  // syncs of the nodes take `by` longer
   static constexpr std::string_view kName = "slow-disk";
   std::vector<NodeId> nodes;
@@ -249,7 +269,7 @@ struct ClockJump {  // the nodes' clocks jump ahead once
 using TimedFault =
     std::variant<fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink,
                  fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
-                 fault::ReadErrors, fault::ShortWrites>;
+                 fault::ReadErrors, fault::ShortWrites, fault::LossyLink>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

@@ -60,6 +60,7 @@ class ProtocolNodes final : public AnyNodes {
     seen.step = world.steps();
     seen.now = world.now();
     seen.up = world.up();
+    if constexpr (kBoundsLeaders<P>) seen.calm_since = world.calm_since();
     seen.crashed = nodes.turn_.crashed;
     seen.connectivity = &world.connectivity();
     if (world.healed()) {
@@ -241,7 +242,6 @@ class ProtocolNodes final : public AnyNodes {
   void Persist(std::size_t slot, std::size_t count) override {
     disks_[slot].writes.Persist(count, durable_[slot]);
   }
-  // A scenario without a salt says exactly what a torn crash keeps.
   void Crash(std::size_t slot, DiskLoss loss, std::size_t unsynced, std::uint64_t key) override {
     if constexpr (kHasFiles<P>) {
       const Durable synced = durable_[slot];
@@ -249,7 +249,7 @@ class ProtocolNodes final : public AnyNodes {
       Lose(slot, loss, unsynced, 0);
       P::KeepParts(synced, latest, loss, key, durable_[slot]);
     } else {
-      Lose(slot, loss, unsynced, options_.entropy_salt == 0 ? 0 : key);
+      Lose(slot, loss, unsynced, key);
     }
   }
 

@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <string>
 
+#include "stampede/core/show.h"
 #include "stampede/sim/engine/any_options.h"
 
 namespace stampede {
@@ -54,6 +56,16 @@ class ProtocolOptions final : public AnyOptions {
     return Budget();
   }
   Duration Timeout() const override { return TimeoutOf<P>(options_.cluster); }
+  std::string ShowDrawnOperation([[maybe_unused]] std::uint64_t salt,
+                                 [[maybe_unused]] std::uint16_t client,
+                                 [[maybe_unused]] std::uint64_t index) const override {
+    if constexpr (kDrawsOperations<P>) {
+      return Show(P::DrawOperation(options_.cluster, salt, client, index));
+    } else if constexpr (kHasOperationKinds<P>) {
+      return Show(P::DrawOperation(options_.cluster, salt, client, index, OperationKindOf<P>{}));
+    }
+    return "";
+  }
 
  private:
   RunOptions<P> options_;
