@@ -1,14 +1,14 @@
 stampede_library(replay
   HEADERS
-    compression.h exit_codes.h readable.h recording.h run_difference.h run_recorder.h same_finding.h scenario_recorder.h
-    state_text.h story_writer.h trace.h trace_diff.h trace_writer.h
+    compression.h exit_codes.h readable.h recording.h run_difference.h run_recorder.h same_finding.h
+    scenario_recorder.h state_text.h story_writer.h trace.h trace_diff.h trace_writer.h
     debug/debugger.h debug/run_timeline.h debug/stop_condition.h
     driver/client_history_text.h driver/define_checks.h driver/define_driver.h driver/define_nodes.h
     driver/described_protocol.h driver/driver_history.h driver/history_source.h driver/new_protocol_driver.h
-    driver/protocol_driver.h driver/protocol_registry.h driver/protocol_run.h driver/protocol_table.h driver/run_spec.h
-    driver/setting_text.h driver/step_text.h driver/swarm_runs.h driver/typed_protocol_driver.h
+    driver/protocol_driver.h driver/protocol_registry.h driver/protocol_run.h driver/protocol_table.h
+    driver/run_spec.h driver/setting_text.h driver/step_text.h driver/swarm_runs.h driver/typed_protocol_driver.h
     internal/json_difference.h internal/replayer.h internal/scenario_run.h internal/verdict.h
-    shrink/drops_as_cuts.h shrink/schedule_events.h shrink/shrink.h
+    shrink/drops_as_cuts.h shrink/schedule_events.h shrink/shrink.h shrink/subsets.h shrink/walk_search.h
   SOURCES
     compression.cc readable.cc recording.cc run_difference.cc run_recorder.cc same_finding.cc scenario_recorder.cc
     state_text.cc story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
@@ -16,7 +16,7 @@ stampede_library(replay
     driver/client_history_text.cc driver/described_protocol.cc driver/driver_history.cc driver/protocol_driver.cc
     driver/protocol_registry.cc driver/protocol_run.cc driver/setting_text.cc driver/step_text.cc
     internal/json_difference.cc internal/replayer.cc internal/verdict.cc
-    shrink/drops_as_cuts.cc shrink/schedule_reducer.cc shrink/shrink.cc
+    shrink/drops_as_cuts.cc shrink/schedule_reducer.cc shrink/shrink.cc shrink/subsets.cc shrink/walk_search.cc
   DEPENDS
     stampede::json stampede::sim stampede::scenarios stampede::invariants
   PRIVATE_DEPENDS

@@ -19,6 +19,13 @@ scenario::Scenario ReadableSchedule(
     scenario::Scenario schedule,
     const std::function<ScenarioResult(const scenario::Scenario&)>& run_scenario);
 
+// The number of steps, counting consecutive deliveries as one.
+std::size_t CountRows(const scenario::Scenario& schedule);
+
+// Moves steps past their neighbours so that more deliveries are consecutive, while it `fails`.
+scenario::Scenario WithFewerRows(scenario::Scenario schedule,
+                                 const std::function<bool(const scenario::Scenario&)>& fails);
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_REPLAY_READABLE_H_

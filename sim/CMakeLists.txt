@@ -7,7 +7,7 @@ stampede_library(sim
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walk.h adversaries/walk_adversary.h
-    adversaries/wrapping_adversary.h
+    adversaries/walk_style.h adversaries/wrapping_adversary.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
@@ -23,7 +23,8 @@ stampede_library(sim
     adversaries/groups_adversary.cc adversaries/lasting_faults.cc adversaries/partition_shapes.cc
     adversaries/planned_adversary.cc adversaries/priority_adversary.cc adversaries/quorum_adversary.cc
     adversaries/strategy.cc adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc
-    adversaries/walk.cc adversaries/walk_adversary.cc adversaries/wrapping_adversary.cc
+    adversaries/walk.cc adversaries/walk_adversary.cc adversaries/walk_phases.cc adversaries/walk_style.cc
+    adversaries/wrapping_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/coverage.cc engine/draw_options.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc

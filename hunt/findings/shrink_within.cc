@@ -5,12 +5,14 @@
 #include <vector>
 
 #include "stampede/hunt/process/run_executor.h"
+#include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
+#include "stampede/replay/shrink/walk_search.h"
 
 namespace stampede {
 namespace {
@@ -26,18 +28,8 @@ bool HasClocks(const Scenario& scenario) {
   });
 }
 
-// The number of steps in a schedule, counting consecutive deliveries as one.
-std::size_t CountRows(const Scenario& schedule) {
-  std::size_t rows = 0;
-  bool delivers = false;
-  for (const scenario::Step& step : schedule.steps) {
-    const auto* on = std::get_if<scenario::OnMessages>(&step.action);
-    const bool also = on != nullptr && on->verb == scenario::OnMessages::Verb::kDeliver;
-    rows += also && delivers ? 0 : 1;
-    delivers = also;
-  }
-  return rows;
-}
+// A scenario with more steps is hard to read, and worth more work.
+constexpr std::size_t kFewSteps = 10;
 
 // Shrinks one run. Run() lists the phases in order.
 class LimitedShrinker {
@@ -53,18 +45,22 @@ class LimitedShrinker {
     // Shrink the whole run's schedule first: its runs are the shortest, so there is a readable
     // result when time is up. A schedule of the shrunk scenario may be shorter still, since its
     // failure can have other causes.
-    share_ = 0.5;
+    share_ = 0.25;
     const auto of_whole = ScheduleOf(whole);
-    share_ = of_whole.has_value() ? 0.75 : 1;
+    share_ = of_whole.has_value() ? 0.45 : 0.6;
     report_.shrunk = ShrinkFurther(whole);
     // Holds have become drops by now.
     if (const Scenario cut = WithCuts(report_.shrunk.scenario); cut != report_.shrunk.scenario) {
       report_.shrunk = ShrinkFurther(cut);
     }
-    share_ = 1;
-    const auto of_shrunk = ScheduleOf(report_.shrunk.scenario);
-    KeepIfBetter(of_shrunk);
+    share_ = 0.7;
+    const Scenario timed = report_.shrunk.scenario;
+    KeepIfBetter(ScheduleOf(timed));
     KeepIfBetter(of_whole);
+    share_ = 1;
+    SearchShorter(whole);
+    if (!report_.shrunk.finished && report_.shrunk.scenario == timed)
+      report_.shrunk = ShrinkFurther(timed);
     report_.shrunk.finished &= !reached_limit_;
     report_.shrunk.runs = runs_;
     MakeLastRun();
@@ -170,6 +166,22 @@ class LimitedShrinker {
     return ShrinkFurther(*schedule).scenario;
   }
 
+  // Walks have no times, so they are no way to a violation of liveness.
+  void SearchShorter(const Scenario& whole) {
+    constexpr std::size_t kMostFound = 4;
+    const auto is_short = [this] { return report_.shrunk.scenario.steps.size() <= kFewSteps; };
+    if (is_short() || waits_ || IsOfTime(invariant_) || !executor_.in_process()) return;
+    constexpr std::uint64_t kMostWalks = 2'000;
+    std::uint64_t walks = 0;
+    const std::vector<Scenario> found = FindByWalks(protocol_, whole, signature_, kMostFound, [&] {
+      ++runs_;
+      return ++walks > std::min(kMostWalks, limits_.runs / 4) || IsStopped();
+    });
+    for (const Scenario& walk : found) {
+      if (!is_short()) KeepIfBetter(ScheduleOf(walk));
+    }
+  }
+
   Shrunk ShrinkFurther(const Scenario& from) {
     if (patience_.has_value()) {
       Shrunk quickly = ShrinkAsItIs(WithBound(from, *patience_));
@@ -192,8 +204,12 @@ class LimitedShrinker {
     return shrunk;
   }
 
-  void KeepIfBetter(const std::optional<Scenario>& schedule) {
+  void KeepIfBetter(std::optional<Scenario> schedule) {
     Scenario& best = report_.shrunk.scenario;
+    if (schedule.has_value() && CountRows(*schedule) > kFewSteps && !IsStopped()) {
+      schedule = WithFewerRows(*std::move(schedule),
+                               [this](const Scenario& variant) { return FailsAlike(variant); });
+    }
     if (!schedule.has_value() || !IsBetter(*schedule, best)) return;
     best = *schedule;
     if (IsStopped()) return;  // no time to make it more readable
@@ -204,11 +220,13 @@ class LimitedShrinker {
   // Whether the schedule is easier to read than the scenario. The schedule wins a tie, because its
   // times do not matter. A schedule of few actions also wins if actions plus run steps are fewer,
   // as when the scenario just fails by itself. Clock faults are hard to follow, so against a
-  // scenario with them, consecutive deliveries count as one step.
+  // scenario with them, and where either is long, consecutive deliveries count as one step.
   bool IsBetter(const Scenario& schedule, const Scenario& scenario) const {
     constexpr std::size_t kFew = 12;
     const std::size_t actions = CountActions(schedule);
     const std::size_t others = CountActions(scenario);
+    if (std::max(CountRows(schedule), scenario.steps.size()) > kFewSteps)
+      return CountRows(schedule) <= scenario.steps.size();
     if (HasClocks(scenario) && CountRows(schedule) <= scenario.steps.size()) return true;
     return actions <= others || (actions <= kFew && actions + run_(schedule).run.steps <
                                                         others + run_(scenario).run.steps);

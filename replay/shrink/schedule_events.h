@@ -25,13 +25,13 @@ struct SentMessage {
 };
 
 struct ScheduleEvent {
-  enum class Kind : std::uint8_t { kInvoke, kFire, kDeliver, kCrash, kRestart };
+  enum class Kind : std::uint8_t { kInvoke, kFire, kDeliver, kCrash, kRestart, kDrop };
   // The pseudo event index of a node's first boot.
   static constexpr std::size_t kBoot = ~std::size_t{0};
 
   Kind kind = Kind::kDeliver;
   Duration elapsed;        // on the clock of taker(), since its first boot
-  NodeId node;             // the node concerned; for kDeliver, the sender
+  NodeId node;             // the node concerned; for kDeliver and kDrop, the sender
   std::string operation;   // of kInvoke, JSON
   std::uint8_t timer = 0;  // of kFire
   std::string timer_value;
@@ -39,6 +39,7 @@ struct ScheduleEvent {
   SentMessage sent;              // ... and which of its messages it is
   std::uint8_t copy = 0;
   DiskLoss loss = DiskLoss::kUnsynced;  // of kCrash
+  std::uint64_t tear = 0;
   // For kCrash: the node crashed during a step or with a sync pending. Of the preceding event's
   // syncs, only those already reported to the node are durable.
   bool unsynced = false;
@@ -56,6 +57,9 @@ struct ScheduleEvent {
 // reaction belongs to the event that began the sync.
 class EventObserver final : public RunObserver {
  public:
+  // On an `ordered` network a lost message is an event, because it breaks its connection.
+  explicit EventObserver(bool ordered) : ordered_(ordered) {}
+
   // The events so far, and for each crash the pair (index of the event to follow, own index).
   std::vector<ScheduleEvent> events;
   std::vector<std::pair<std::size_t, std::size_t>> crashes;
@@ -128,12 +132,21 @@ class EventObserver final : public RunObserver {
     sent.pop_front();
   }
 
-  void OnCrash(const CrashPoint& crash) override { losses_[crash.node.code()] = crash.loss; }
+  void OnLost(const MessageName& name, Loss why) override {
+    if (!ordered_ || why == Loss::kConnectionBroken) return;
+    ScheduleEvent& event = events.emplace_back();
+    event.kind = ScheduleEvent::Kind::kDrop;
+    event.node = name.from;
+    event.producer = origins_[name.Packed()].event;
+    event.sent = origins_[name.Packed()].sent;
+  }
+
+  void OnCrash(const CrashPoint& crash) override { crash_ = crash; }
   void OnCommand(const Command& command, Time) override {
     const auto* crash = std::get_if<CrashNode>(&command);
     if (crash == nullptr) return;
     const NodeId node = crash->node;
-    AddCrash(node, crash->loss, IsSyncing(node), FirstUnsynced(node, LastEvent()));
+    AddCrash(node, crash->loss, crash->tear, IsSyncing(node), FirstUnsynced(node, LastEvent()));
   }
 
  private:
@@ -169,7 +182,7 @@ class EventObserver final : public RunObserver {
   // had no pending write, kNothing and kTorn become kUnsynced, so that no write after the crash
   // point survives.
   void CrashedIn(const StepView& step) {
-    DiskLoss loss = losses_[step.node.code()];
+    DiskLoss loss = crash_.loss;
     const bool wrote =
         IsSyncing(step.node) ||
         std::any_of(step.effects.begin(), step.effects.end(),
@@ -177,14 +190,15 @@ class EventObserver final : public RunObserver {
     if (!wrote && (loss == DiskLoss::kNothing || loss == DiskLoss::kTorn)) {
       loss = DiskLoss::kUnsynced;
     }
-    AddCrash(step.node, loss, true, FirstUnsynced(step.node, LastEventOf(step.node)));
+    AddCrash(step.node, loss, crash_.tear, true, FirstUnsynced(step.node, LastEventOf(step.node)));
   }
 
-  void AddCrash(NodeId node, DiskLoss loss, bool unsynced, std::size_t after) {
+  void AddCrash(NodeId node, DiskLoss loss, std::uint64_t tear, bool unsynced, std::size_t after) {
     ScheduleEvent crash;
     crash.kind = ScheduleEvent::Kind::kCrash;
     crash.node = node;
     crash.loss = loss;
+    crash.tear = tear;
     crash.unsynced = unsynced;
     crashes.emplace_back(after, events.size());
     events.push_back(std::move(crash));
@@ -214,7 +228,7 @@ class EventObserver final : public RunObserver {
   // The last event in which the node took a step.
   std::size_t LastEventOf(NodeId node) const {
     for (std::size_t i = events.size(); i-- > 0;) {
-      if (events[i].taker() == node) return i;
+      if (events[i].taker() == node && events[i].kind != ScheduleEvent::Kind::kDrop) return i;
     }
     return LastEvent();
   }
@@ -226,8 +240,9 @@ class EventObserver final : public RunObserver {
   absl::flat_hash_map<std::uint16_t, std::deque<std::size_t>> syncing_;  // events, by node
   // The messages sent so far, by node and event (or kBoot).
   absl::flat_hash_map<std::pair<std::uint16_t, std::size_t>, std::vector<SentMessage>> sent_;
-  absl::flat_hash_map<std::uint64_t, Origin> origins_;   // by message
-  absl::flat_hash_map<std::uint16_t, DiskLoss> losses_;  // by node: its latest crash in a step
+  absl::flat_hash_map<std::uint64_t, Origin> origins_;  // by message
+  CrashPoint crash_;                                    // the latest in a step
+  bool ordered_;
 };
 
 }  // namespace stampede::internal

@@ -28,6 +28,7 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/shrink/schedule_events.h"
 #include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/subsets.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/run_control.h"
@@ -35,6 +36,7 @@
 namespace stampede {
 namespace {
 
+using internal::CountKept;
 using internal::EventObserver;
 using internal::ScheduleEvent;
 using internal::SentMessage;
@@ -122,7 +124,7 @@ class ScheduleReducer {
       keeps_clocks_ = true;
       std::optional<Schedule> timed = Shortest(stop);
       if (!best.has_value() && !timed.has_value()) {
-        takes_any_ = true;
+        first_stand_in_ = StandIn::kOldest;
         timed = Shortest(stop);
       }
       keeps_clocks_ = false;
@@ -134,7 +136,7 @@ class ScheduleReducer {
     if (!best.has_value()) return std::nullopt;
     spec_.replicas = best->replicas;
     leaps_ = best->leaps;
-    takes_any_ = best->takes_any;
+    stand_in_ = best->stand_in;
     return Concrete(best->keep);
   }
 
@@ -145,15 +147,19 @@ class ScheduleReducer {
     std::uint64_t input = 0;
     std::size_t effects = 0;
   };
+  // What a delivery takes if its event no longer sends the message: another one of that type on
+  // that link. So the first of several attempts can stand in for a later one. And in code that
+  // continues while it writes, the sending event depends on when the sync completed.
+  enum class StandIn : std::uint8_t { kNone, kOldest, kNewest };
   // A candidate: the kept events, the number of replicas, and the clock leap before each event.
   struct Schedule {
     std::vector<bool> keep;
     std::uint16_t replicas = 0;
     std::vector<Duration> leaps;
-    bool takes_any = false;
+    StandIn stand_in{};
 
     std::size_t length() const {
-      return Kept(keep) + leaps.size() -
+      return CountKept(keep) + leaps.size() -
              static_cast<std::size_t>(std::count(leaps.begin(), leaps.end(), Duration()));
     }
   };
@@ -165,7 +171,7 @@ class ScheduleReducer {
 
   // Runs the scenario and records its events.
   bool Record() {
-    EventObserver observer;
+    EventObserver observer(spec_.settings.network.ordered);
     auto run = BeginScenario(protocol_, spec_, std::make_shared<scenario::Scenario>(scenario_),
                              false, &observer);
     if (!run.ok()) return false;
@@ -216,9 +222,7 @@ class ScheduleReducer {
     std::vector<ScheduleEvent> moved(events_.size());
     for (std::size_t i = 0; i < events_.size(); ++i) {
       ScheduleEvent& event = events_[i];
-      const bool delivers =
-          event.kind == ScheduleEvent::Kind::kDeliver && event.producer != ScheduleEvent::kBoot;
-      if (delivers) event.producer = place[event.producer];
+      if (event.producer != ScheduleEvent::kBoot) event.producer = place[event.producer];
       moved[place[i]] = std::move(event);
     }
     events_ = std::move(moved);
@@ -228,6 +232,7 @@ class ScheduleReducer {
   std::optional<Schedule> Shortest(const std::function<bool()>& stop) {
     std::vector<bool> all(events_.size(), true);
     leaps_.assign(events_.size(), Duration());
+    stand_in_ = first_stand_in_;
     if (!Fails(all)) return std::nullopt;
     const std::uint16_t whole = spec_.replicas;
     for (std::uint16_t replicas = 3; replicas < whole && ending_.empty() && spec_.groups[0] == 0;
@@ -236,20 +241,28 @@ class ScheduleReducer {
       if (Fails(all)) break;
       spec_.replicas = whole;
     }
+    const internal::SubsetSearch search{[this](std::vector<bool>& keep) { return Restrict(keep); },
+                                        stop};
     // The result depends on the order in which events are removed, so try several orders.
-    constexpr std::uint64_t kOrders = 8;
+    constexpr std::uint64_t kOrders = 6;
     constexpr std::size_t kShort = 12;
-    std::vector<bool> best = all;
-    for (std::uint64_t order = 0; order < kOrders; ++order) {
-      if (order > 0 && (Kept(best) <= kShort || !ending_.empty())) break;
+    Restrict(all);
+    Schedule best{all, spec_.replicas, {}, stand_in_};
+    for (std::uint64_t order = 0; order < kOrders && !stop(); ++order) {
+      if (order > 0 && (CountKept(best.keep) <= kShort || !ending_.empty())) break;
       std::vector<bool> keep = all;
-      order_ = order;
-      Minimize(keep, stop);
-      if (Kept(keep) < Kept(best)) best = std::move(keep);
-      if (stop()) break;
+      for (const StandIn stand_in : {first_stand_in_, StandIn::kNewest, StandIn::kOldest}) {
+        stand_in_ = stand_in;
+        if (!Restrict(keep)) continue;
+        search.RemoveChunks(keep, order);
+        if (CountKept(keep) < CountKept(best.keep)) best = {keep, spec_.replicas, {}, stand_in};
+      }
     }
-    if (!Fails(best)) return std::nullopt;  // Fails() also sets leaps_ for `best`
-    return Schedule{std::move(best), spec_.replicas, leaps_, takes_any_};
+    stand_in_ = best.stand_in;
+    while (ending_.empty() && search.RemovePair(best.keep)) search.RemoveChunks(best.keep, 0);
+    if (!Fails(best.keep)) return std::nullopt;
+    best.leaps = leaps_;  // Fails() has set them
+    return best;
   }
 
   // Whether the kept events fire one timer of a node repeatedly.
@@ -361,17 +374,19 @@ class ScheduleReducer {
   bool DoEvent(std::size_t index, AnyRun& run, Done& done) {
     const ScheduleEvent& event = events_[index];
     switch (event.kind) {
+      case ScheduleEvent::Kind::kDrop:
       case ScheduleEvent::Kind::kDeliver: {
         const auto message = MessageOf(event, run);
         if (!message.has_value()) return false;
         done.name = *message;
-        return run.Do(DeliverMessage{done.name});
+        return event.kind == ScheduleEvent::Kind::kDrop ? run.Do(DropMessage{done.name})
+                                                        : run.Do(DeliverMessage{done.name});
       }
       case ScheduleEvent::Kind::kFire:
         return run.Do(FireTimer{event.node, event.timer, event.timer_value});
       case ScheduleEvent::Kind::kCrash:
         done.crash_in = crash_in_;
-        return run.Do(CrashNode{event.node, event.loss, {}});
+        return run.Do(CrashNode{event.node, event.loss, {}, event.tear});
       case ScheduleEvent::Kind::kRestart: return run.Do(RestartNode{event.node});
       case ScheduleEvent::Kind::kInvoke:
         if (!run.HasRoom(event.node.index()) || !run.IsUp(event.node)) return false;
@@ -394,15 +409,17 @@ class ScheduleReducer {
       name.copy = event.copy;
       return name;
     }
-    std::optional<MessageName> oldest;
-    if (!takes_any_ || event.copy != 0) return oldest;
+    std::optional<MessageName> other;
+    if (stand_in_ == StandIn::kNone || event.copy != 0) return other;
     run.ForEachInFlight([&](const MessageName& name, bool, std::uint64_t) {
       if (name.type != event.sent.type || name.from != event.node || name.to != event.sent.to) {
         return;
       }
-      if (!oldest.has_value() || name.Packed() < oldest->Packed()) oldest = name;
+      if (!other.has_value() ||
+          (name.Packed() < other->Packed()) == (stand_in_ == StandIn::kOldest))
+        other = name;
     });
-    return oldest;
+    return other;
   }
 
   // Completes the event's syncs. Before a crash, completes only as many as in the recorded run.
@@ -417,7 +434,7 @@ class ScheduleReducer {
   }
 
   static scenario::Crash CrashOf(const Done& done, const ScheduleEvent& event) {
-    scenario::Crash crash{event.node, std::nullopt, 0, event.loss, {}};
+    scenario::Crash crash{event.node, std::nullopt, 0, event.loss, {}, event.tear};
     if (done.crash_in.input != 0) {
       crash.input = done.crash_in.input;
       crash.effects = static_cast<std::uint32_t>(done.crash_in.effects);
@@ -425,74 +442,14 @@ class ScheduleReducer {
     return crash;
   }
 
-  void Minimize(std::vector<bool>& keep, const std::function<bool()>& stop) {
-    if (!Fails(keep)) return;
-    Restrict(keep);
-    for (bool better = true; better && !stop();) {
-      better = false;
-      for (std::size_t size = Kept(keep) / 2; size >= 1; size /= 2) {
-        better |= RemoveChunks(keep, size, stop);
-      }
-      if (!better && ending_.empty()) better = RemovePairs(keep, stop);
-    }
-  }
-
-  // Tries to remove each chunk of `size` events: from the end if order_ is 0, else shuffled.
-  bool RemoveChunks(std::vector<bool>& keep, std::size_t size, const std::function<bool()>& stop) {
-    bool better = false;
-    std::vector<std::size_t> kept;
-    for (std::size_t i = 0; i < keep.size(); ++i) {
-      if (keep[i]) kept.push_back(i);
-    }
-    std::vector<std::size_t> begins;
-    for (std::size_t begin = 0; begin < kept.size(); begin += size) begins.push_back(begin);
-    std::sort(begins.begin(), begins.end(), [this](std::size_t a, std::size_t b) {
-      if (order_ == 0) return a > b;
-      return std::pair(Draw(order_, a), a) < std::pair(Draw(order_, b), b);
-    });
-    for (const std::size_t begin : begins) {
-      if (stop()) return better;
-      std::vector<bool> fewer = keep;
-      bool any = false;
-      for (std::size_t i = begin; i < std::min(begin + size, kept.size()); ++i) {
-        any |= fewer[kept[i]];
-        fewer[kept[i]] = false;
-      }
-      if (!any || !Fails(fewer)) continue;
-      keep = std::move(fewer);
-      Restrict(keep);
-      better = true;
-    }
-    return better;
-  }
-
-  bool RemovePairs(std::vector<bool>& keep, const std::function<bool()>& stop) {
-    constexpr std::size_t kFew = 80;
-    if (Kept(keep) > kFew) return false;
-    for (std::size_t j = keep.size(); j-- > 0;) {
-      if (!keep[j]) continue;
-      for (std::size_t i = j; i-- > 0;) {
-        if (!keep[i] || stop()) continue;
-        std::vector<bool> fewer = keep;
-        fewer[i] = fewer[j] = false;
-        if (!Fails(fewer)) continue;
-        keep = std::move(fewer);
-        Restrict(keep);
-        return true;
-      }
-    }
-    return false;
-  }
-
-  // After Fails() returned true, drops the events that it did not execute, including those after
-  // the violation. Keeps them if the violation disappears without them.
-  void Restrict(std::vector<bool>& keep) {
+  // Whether the events fail. If so, drops those that were not executed, including those after the
+  // violation, unless the violation disappears without them.
+  bool Restrict(std::vector<bool>& keep) {
+    if (!Fails(keep)) return false;
     std::vector<bool> done(keep.size(), false);
     for (const Done& what : done_) done[what.event] = true;
     if (done != keep && Fails(done)) keep = std::move(done);
-  }
-  static std::size_t Kept(const std::vector<bool>& keep) {
-    return static_cast<std::size_t>(std::count(keep.begin(), keep.end(), true));
+    return true;
   }
   // Whether the next kept event is a crash, with unsynced writes, of the node that takes `event`.
   bool CrashesNext(const std::vector<bool>& keep, std::size_t event) const {
@@ -544,6 +501,8 @@ class ScheduleReducer {
     schedule.saboteur = scenario_.saboteur;
     schedule.replicas = spec_.replicas;
     schedule.clients = scenario_.clients;
+    schedule.groups = scenario_.groups;
+    schedule.disks = scenario_.disks;
     schedule.disable = scenario_.disable;
     schedule.network_salt = scenario_.network_salt;  // also determines the clock offsets
     schedule.entropy_salt = scenario_.entropy_salt;
@@ -582,6 +541,9 @@ class ScheduleReducer {
           add(CrashOf(done, event));
           break;
         case ScheduleEvent::Kind::kRestart: add(scenario::Restart{event.node}); break;
+        case ScheduleEvent::Kind::kDrop:
+          add(scenario::OnMessages{Verb::kDrop, {PatternOf(done.name)}, {}, {}});
+          break;
         case ScheduleEvent::Kind::kDeliver:
           add(scenario::OnMessages{Verb::kDeliver, {PatternOf(done.name)}, {}, {}});
           break;
@@ -596,13 +558,11 @@ class ScheduleReducer {
   const ProtocolDriver& protocol_;
   const scenario::Scenario& scenario_;
   RunSpec spec_;
-  std::uint64_t order_ = 0;  // seed of the order in which chunks are removed; 0: from the end
   std::string signature_;
   std::vector<ScheduleEvent> events_;
   absl::flat_hash_map<std::uint16_t, std::vector<std::uint64_t>> boot_entropy_;
-  // If an event no longer sends a message, deliver the oldest message of that kind instead. In code
-  // that continues while it writes, the sending event depends on when the sync completed.
-  bool takes_any_ = false;
+  StandIn stand_in_ = StandIn::kNone;
+  StandIn first_stand_in_ = StandIn::kNone;  // with which all events fail
   // Before each event, the clock of its taker leaps to its value in the recorded run.
   bool keeps_clocks_ = false;
   std::vector<Duration> leaps_;  // by event; computed if keeps_clocks_, else applied as given
@@ -624,9 +584,7 @@ class ScheduleReducer {
 std::optional<scenario::Scenario> ProtocolDriver::Schedule(
     const scenario::Scenario& scenario, const std::function<bool()>& stop) const {
   auto spec = SpecOfScenario(*this, scenario);
-  // Ordered networks are unsupported: with manual delivery, a message lost in a broken connection
-  // would block the later ones.
-  if (!spec.ok() || spec->settings.network.ordered) return std::nullopt;
+  if (!spec.ok()) return std::nullopt;
   return ScheduleReducer(*this, scenario, *std::move(spec)).Reduce(stop);
 }
 

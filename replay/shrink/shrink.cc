@@ -125,6 +125,7 @@ Cost CostOf(const Scenario& scenario) {
     if (const auto* rate = RateOf(action)) times += CostOfTime(Duration(*rate));
     if (const auto* crash = std::get_if<Crash>(&action)) {
       items += crash->loss == DiskLoss::kUnsynced ? 0 : 1;
+      times += static_cast<std::uint64_t>(std::bit_width(crash->tear));
     }
   }
   return {scenario.steps.size(), items, settings, times};
@@ -616,6 +617,11 @@ class Shrinker {
         auto* crash = std::get_if<Crash>(&step.action);
         if (crash != nullptr) crash->loss = DiskLoss::kUnsynced;
       });
+      for (std::uint64_t tear = 0; tear < 8; ++tear) {
+        better |= TryWithStep(i, [tear](Step& step) {
+          if (auto* crash = std::get_if<Crash>(&step.action)) crash->tear = tear;
+        });
+      }
       better |= TryHoldAsDelay(i);
       better |= TryWithStep(i, [](Step& step) {  // turn a hold into a drop
         auto* on = std::get_if<OnMessages>(&step.action);

@@ -90,7 +90,7 @@ RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most)
   shape.two_kinds = draw.Flip("two kinds", kMillion / 2);
   shape.ordered = draw.Flip("ordered", kMillion / 8);
   // Damage shows within a few rounds of messages. Liveness takes many timeouts to judge.
-  if (draw.Flip("brief", timeless ? kMillion / 8 * 7 : kMillion / 2))
+  if (draw.Flip("brief", timeless ? kMillion / 16 * 15 : kMillion / 2))
     shape.calm_events = static_cast<std::uint64_t>(draw.Logarithmic("calm", 32, 127));
   // The adversaries of these heal a run when they are done.
   if (timeless || strategy == Strategy::kFailovers) shape.fault_events = most;

@@ -1,7 +1,6 @@
 #include "stampede/sim/adversaries/walk_adversary.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/adversaries/lasting_faults.h"
@@ -89,7 +88,7 @@ void WalkAdversary::Direct(CheckedRun& run) {
     stage_ = Stage::kWalking;
     walk_.Begin(SubKey(seed_, "walk"), shape(), run);
   }
-  walk_.Act(shape(), std::exchange(role_changed_, false), run);
+  walk_.Act(shape(), run);
 }
 
 void WalkAdversary::Watch(CheckedRun& run) {

@@ -132,8 +132,11 @@ void AnyNetwork::SendOff(std::uint32_t index, Time now, EventQueue& queue) {
 }
 
 std::optional<std::uint32_t> AnyNetwork::Find(const MessageName& name) const {
+  const std::uint64_t packed_name = name.Packed();
   for (std::uint32_t i = 0; i < envelopes_.size(); ++i) {
-    if (envelopes_[i].in_flight && envelopes_[i].name == name) return i;
+    const Envelope& envelope = envelopes_[i];
+    if (envelope.packed_name == packed_name && envelope.in_flight && envelope.name == name)
+      return i;
   }
   return std::nullopt;
 }

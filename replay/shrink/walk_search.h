@@ -1,0 +1,25 @@
+// Looks for the same failure in small timeless worlds (sim/adversaries/walk.h). Taking steps away
+// cannot turn a long way to a failure into another, short one. A search can.
+#ifndef STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
+#define STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/scenarios/scenario.h"
+
+namespace stampede {
+
+// Up to `most` runs with the settings of `like` and few nodes that end in a violation with this
+// signature (SignatureOf), the shortest first. `stop` is polled before each run.
+std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
+                                            const scenario::Scenario& like,
+                                            const std::string& signature, std::size_t most,
+                                            const std::function<bool()>& stop);
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
