@@ -1,6 +1,7 @@
-// Planted defects: known bugs of real implementations that can be switched on, one at a time. Some
-// reported bugs turned out to be harmless, and no check may report them. Each defect is inside the
-// function that takes the decision, guarded by Planted(). docs/raft-bugs.md is their catalogue.
+// Planted defects, most of them known bugs of real implementations, that can be switched on, one at
+// a time. Some reported bugs turned out to be harmless, and no check may report them. Each defect
+// is inside the function that takes the decision, guarded by Planted(). docs/raft-bugs.md is their
+// catalogue.
 #ifndef STAMPEDE_CORE_RAFT_DEFECTS_H_
 #define STAMPEDE_CORE_RAFT_DEFECTS_H_
 
@@ -59,6 +60,20 @@ enum class Defect : std::uint8_t {
   kReadsWithoutQuorum,
   kReadConfirmedByOldHeartbeat,
   kLeaseWithoutCheckQuorum,
+  kCandidateForgetsItsVote,
+  kSnapshotTakesTheLatestGroup,
+  kOldTermConfirmsReads,
+  kSoleVoterShortcut,
+  kOutsiderNeverStands,
+  kLostDiskConfirmsReads,
+  kObeysAnOldTimeoutNow,
+  kLeaseAfterAFailedTransfer,
+  kRestartForgetsTheLease,
+  kLeaseCountsFromTheAnswer,
+  kLearnersConfirmReads,
+  kVotesOnlyForKnownMembers,
+  kDeposedLeaderKeepsItsTimer,
+  kChangeForgetsWhoAnswered,
   // Harmless.
   kHalfIsEnough,
   kSnapshotKeepsConflictingTail,
@@ -113,6 +128,20 @@ constexpr auto EnumNames(Defect) {
       "reads-without-quorum",
       "read-confirmed-by-old-heartbeat",
       "lease-without-check-quorum",
+      "candidate-forgets-its-vote",
+      "snapshot-takes-the-latest-group",
+      "old-term-confirms-reads",
+      "sole-voter-shortcut",
+      "outsider-never-stands",
+      "lost-disk-confirms-reads",
+      "obeys-an-old-timeout-now",
+      "lease-after-a-failed-transfer",
+      "restart-forgets-the-lease",
+      "lease-counts-from-the-answer",
+      "learners-confirm-reads",
+      "votes-only-for-known-members",
+      "deposed-leader-keeps-its-timer",
+      "change-forgets-who-answered",
       "half-is-enough",
       "snapshot-keeps-conflicting-tail",
       "term-and-vote-in-two-writes",

@@ -25,7 +25,7 @@ bool ReplicaStep::LeaderStandsAgain() const {
 void ReplicaStep::CheckQuorum() {
   ReplicaSet heard = std::exchange(self_.lead.heard, ReplicaSet());
   heard.Add(id_);
-  if (std::exchange(self_.lead.successor, std::nullopt)) out_.Note(Mark::kTransferGivenUp);
+  GiveTransferUp();
   if (self_.group.IsMajority(heard)) return;
   out_.Note(Mark::kMajorityLost);
   BecomeFollower();
@@ -63,6 +63,7 @@ bool ReplicaStep::IsRemovalOpen() const {
 //      still. If r1 does not stand, nobody leads.
 void ReplicaStep::NoteBlocking(const RequestVote& request) {
   if (Planted(Defect::kRemovedNodeMayNotStand) || self_.group.all_voters().Contains(id_)) return;
+  if (Planted(Defect::kOutsiderNeverStands)) return;
   if (!request.to_outsider && request.last < LastPlace()) self_.blocks_election = true;
 }
 
@@ -148,10 +149,17 @@ void ReplicaStep::ForgetLeader() {
 // yet. (Only a pre-vote can name a later term here.) In its own term, a replica grants its vote to
 // the same candidate again, because the first answer may have been lost.
 bool ReplicaStep::IsFreeToVoteFor(NodeId candidate, Term election) const {
-  if (HasLostItsVote()) return false;
+  if (HasLostItsVote() || RefusesStranger(candidate)) return false;
   if (election != self_.term) return election > self_.term;
   if (!self_.vote.has_value()) return true;
   return *self_.vote == candidate && !Planted(Defect::kRepeatedRequestRefused);
+}
+
+// True only with the planted defect. A voter's group may be out of date (the thesis, section 4.1):
+//   1. r2 is cut off while {r0 r1 r2} becomes {r0 r2 r3}.
+//   2. r0 crashes. r3 needs the vote of r2, which has never heard of r3, and whose log is behind.
+bool ReplicaStep::RefusesStranger(NodeId candidate) const {
+  return Planted(Defect::kVotesOnlyForKnownMembers) && !self_.group.all().Contains(candidate);
 }
 
 // A replica whose disk was lost does not know how it has voted. It stores entries, but it votes no
@@ -276,18 +284,33 @@ void ReplicaStep::Follow() {
   SetElectionTimer();
 }
 
+void ReplicaStep::BecomeFollower() {
+  if (!KeepsItsVote()) self_.vote.reset();
+  if (self_.role == Role::kFollower) return;
+  if (IsLeader()) AnswerUncommitted();
+  const bool keeps_timer = KeepsTimerOfLeader();
+  self_.role = Role::kFollower;
+  self_.lead = Leadership();
+  out_.CancelTimer(Timer::kHeartbeat);
+  if (!keeps_timer) SetElectionTimer();
+}
+
+// True only with the planted defect. A leader's timer may run much longer than a follower's:
+//   1. r0 seldom checks its quorum, and appends an entry that nobody gets.
+//   2. r1 wins the next term and crashes. r0 hears of that term from r2, and steps down.
+//   3. r0 refuses r2, whose log is behind. Nobody leads until the timer of r0 runs out.
+bool ReplicaStep::KeepsTimerOfLeader() const {
+  return Planted(Defect::kDeposedLeaderKeepsItsTimer) && IsLeader();
+}
+
 // A replica keeps its vote when it becomes a follower, because the vote belongs to the term.
 //   1. r0 and r2 stand for term 2. r1 votes for r0, and r0 leads.
 //   2. r1 hears r0 and "becomes a follower" again. If that cleared its vote, the request of r2,
 //      which is late, would get a vote in term 2, too.
-void ReplicaStep::BecomeFollower() {
-  if (Planted(Defect::kVoteForgottenOnStepDown)) self_.vote.reset();
-  if (self_.role == Role::kFollower) return;
-  if (IsLeader()) AnswerUncommitted();
-  self_.role = Role::kFollower;
-  self_.lead = Leadership();
-  out_.CancelTimer(Timer::kHeartbeat);
-  SetElectionTimer();
+// The same holds for r2, which has voted for itself, when it hears r0.
+bool ReplicaStep::KeepsItsVote() const {
+  if (Planted(Defect::kCandidateForgetsItsVote)) return self_.role != Role::kCandidate;
+  return !Planted(Defect::kVoteForgottenOnStepDown);
 }
 
 void ReplicaStep::SetElectionTimer() {
@@ -315,6 +338,15 @@ void ReplicaStep::ContinueTransfer() {
   out_.Note(Mark::kTransferTold);
   self_.lead.told_successor = true;
   out_.SendNow(*self_.lead.successor, TimeoutNow{self_.term});
+}
+
+// The leader admits requests again, but it remembers that it has told its successor to stand:
+//   1. r0 tells r1 to stand. The message is late, and r0 gives the transfer up.
+//   2. The message arrives. r2 votes for r1 though it hears r0, and r1 commits.
+//   3. A client asks r0. If r0 used its lease again, it would read a stale state.
+void ReplicaStep::GiveTransferUp() {
+  if (std::exchange(self_.lead.successor, std::nullopt)) out_.Note(Mark::kTransferGivenUp);
+  if (Planted(Defect::kLeaseAfterAFailedTransfer)) self_.lead.told_successor = false;
 }
 
 // The log must be on the successor's disk, not only sent. A successor that lacks an entry loses the

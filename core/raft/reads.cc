@@ -41,12 +41,30 @@ void ReplicaStep::AnswerReads() {
 // Whether a majority has answered this round or a later one, and so was still in this term then. A
 // leader that is cut off does not know of the next leader, which may have committed writes.
 bool ReplicaStep::IsConfirmed(Round round) const {
-  if (Planted(Defect::kReadsWithoutQuorum)) return true;
+  if (Planted(Defect::kReadsWithoutQuorum) || TakesItselfForSoleVoter()) return true;
   ReplicaSet answered;
   for (const NodeId id : context_.all_replicas()) {
     if (id == id_ || PeerOf(id).round >= round) answered.Add(id);
   }
-  return self_.group.IsMajority(answered);
+  return self_.group.IsMajority(answered) || ConfirmsWithLearners(answered);
+}
+
+// True only with the planted defect:
+//   1. r0 leads {r0 r1 r2}, and is cut off together with the learner r3.
+//   2. r1 and r2 elect r1, which commits.
+//   3. A client asks r0. r0 and r3 are two, but no majority of the voters.
+bool ReplicaStep::ConfirmsWithLearners(ReplicaSet answered) const {
+  const Group& group = self_.group;
+  return Planted(Defect::kLearnersConfirmReads) && !group.joint() &&
+         2 * (answered & group.all()).size() > group.voters.size();
+}
+
+// True only with the planted defect. The only voter of a group need not be its leader:
+//   1. r0 leads {r0 r1} and appends the change to {r1}. r1 gets it, and its answer is lost.
+//   2. r1 elects itself and commits.
+//   3. A client asks r0, which still leads. It must ask r1.
+bool ReplicaStep::TakesItselfForSoleVoter() const {
+  return Planted(Defect::kSoleVoterShortcut) && self_.group.voters.size() == 1;
 }
 
 // --- Leases --------------------------------------------------------------------------------------
@@ -66,7 +84,15 @@ void ReplicaStep::ExtendLease() {
   Lease& lease = self_.lead.lease;
   if (config_.reads != ReadMode::kLease || lease.round == Round(0)) return;
   if (!IsConfirmed(lease.round)) return;
-  lease.until = lease.asked + Duration(config_.election_timeout.microseconds() * 9 / 10);
+  lease.until = LeaseStart() + Duration(config_.election_timeout.microseconds() * 9 / 10);
+}
+
+// A lease runs from when its heartbeat left, because the answer may have been on its way for long:
+//   1. r0 leads and reaches only r1. r1 answers a heartbeat and hears no more. The answer is late.
+//   2. A timeout after that heartbeat, r1 votes for r2, which commits.
+//   3. A client asks r0, less than a timeout after the answer has arrived.
+LocalTime ReplicaStep::LeaseStart() const {
+  return Planted(Defect::kLeaseCountsFromTheAnswer) ? input_.now : self_.lead.lease.asked;
 }
 
 // A successor that was told to stand does not wait for the lease to end, and that order may arrive

@@ -42,11 +42,17 @@ void ReplicaStep::On(const Boot<Raft>& boot) {
   CommitUpTo(disk.commit);
   if (boot.incarnation == 0 && !disk.started && id_ == NodeId::Replica(0)) return Lead();
   SetElectionTimer();
-  // This replica may have answered a leader just before it crashed, and that leader's lease may
-  // rely on the answer.
-  if (boot.incarnation == 0 || config_.reads != ReadMode::kLease) return;
+  if (boot.incarnation == 0 || !MayHaveGrantedLease()) return;
   self_.hears_leader = true;
   out_.SetTimer(Timer::kSilence, config_.election_timeout);
+}
+
+// A replica may have answered a leader just before it crashed, and a lease may rely on the answer:
+//   1. r0 leads and reaches only r1. r2 asks for pre-votes, and r1 refuses.
+//   2. r1 answers a heartbeat, crashes and restarts. If it voted at once, r2 would lead and commit.
+//   3. A client asks r0, whose lease has not ended.
+bool ReplicaStep::MayHaveGrantedLease() const {
+  return config_.reads == ReadMode::kLease && !Planted(Defect::kRestartForgetsTheLease);
 }
 
 void ReplicaStep::On(const Receive<Raft>& receive) {
@@ -55,6 +61,10 @@ void ReplicaStep::On(const Receive<Raft>& receive) {
         if constexpr (!std::same_as<M, Reply>) {
           if constexpr (std::same_as<M, Appended>) {
             if (OverlooksTermOf(message)) return;
+            CountOldAnswer(receive.from, message);
+          }
+          if constexpr (std::same_as<M, TimeoutNow>) {
+            if (ObeysOldOrder(message)) return On(receive.from, message);
           }
           // RequestVote and Vote have their own rules for terms.
           if constexpr (requires { message.term; } && !std::same_as<M, Vote>) {
@@ -82,6 +92,23 @@ bool ReplicaStep::IsOfThisTerm(NodeId from, Term term) {
 bool ReplicaStep::OverlooksTermOf(const Appended& answer) const {
   return Planted(Defect::kHeartbeatAnswersDoNotEndATerm) && IsLeader() &&
          answer.term > self_.term && self_.commit == last();
+}
+
+// Does something only with the planted defect. Rounds count from 1 in each term:
+//   1. r1 answers round 2 of r0 in term 1. The answer is late, and arrives when r0 leads term 2.
+//   2. r1 leads term 3 and commits. r0 does not hear of it.
+//   3. A client asks r0, which begins round 2. If the old answer counted, r0 would read at once.
+void ReplicaStep::CountOldAnswer(NodeId from, const Appended& answer) {
+  if (!Planted(Defect::kOldTermConfirmsReads)) return;
+  if (IsLeader() && answer.term < self_.term) CountAnswer(from, answer.round);
+}
+
+// True only with the planted defect. Only the leader that gave the order has given up its lease:
+//   1. r0 tells r1 twice to stand, in term 1. One of the messages is late.
+//   2. r0 leads term 3, and has a lease.
+//   3. If r1 obeyed now, r2 would vote for it though it hears r0, and r0 would read a stale state.
+bool ReplicaStep::ObeysOldOrder(const TimeoutNow& order) const {
+  return Planted(Defect::kObeysAnOldTimeoutNow) && order.term < self_.term;
 }
 
 // Keeps `hears_leader`: a replica supports its leader for an election timeout. See ExtendLease().

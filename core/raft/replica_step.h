@@ -41,8 +41,11 @@ class ReplicaStep {
   void On(const Expire<Raft>& expire);
   void On(const Synced& synced);
   void On(const Invoke<Raft>&) {}
+  bool MayHaveGrantedLease() const;
   bool IsOfThisTerm(NodeId from, Term term);
   bool OverlooksTermOf(const Appended& answer) const;
+  bool ObeysOldOrder(const TimeoutNow& order) const;
+  void CountOldAnswer(NodeId from, const Appended& answer);
   void HearOfTerm(Term term);
   void Persist();
   bool WritesTermFirst() const;
@@ -64,6 +67,7 @@ class ReplicaStep {
   bool HearsLeader() const;
   void ForgetLeader();
   bool IsFreeToVoteFor(NodeId candidate, Term election) const;
+  bool RefusesStranger(NodeId candidate) const;
   bool HasLostItsVote() const;
   bool IsUpToDate(const RequestVote& request);
   Place LastPlace() const;
@@ -76,14 +80,18 @@ class ReplicaStep {
   void Lead();
   void Follow();
   void BecomeFollower();
+  bool KeepsTimerOfLeader() const;
+  bool KeepsItsVote() const;
   void SetElectionTimer();
   void BeginTransfer(NodeId successor);
   void ContinueTransfer();
+  void GiveTransferUp();
   bool HasWholeLog(const Peer& peer) const;
   void On(NodeId from, const TimeoutNow& message);
 
   // Replication.
   void Append(Entry entry);
+  void ForgetSupport();
   void Replicate();
   void SendEntries(NodeId to);
   std::uint32_t MostEntries() const;
@@ -102,6 +110,7 @@ class ReplicaStep {
   void Acknowledge(NodeId to, Round round, Index index);
   void On(NodeId from, const Appended& answer);
   Index IndexAfterRefusal(const Appended& refusal) const;
+  bool ShowsSupport(const Appended& answer) const;
   void CountAnswer(NodeId from, Round round);
   Index MatchAfter(Index before, Index answered) const;
 
@@ -139,6 +148,7 @@ class ReplicaStep {
   };
   GroupEntry GroupUpTo(Index index) const;
   GroupEntry GroupAfter(const Snapshot& snapshot) const;
+  GroupEntry GroupForSnapshot() const;
   std::optional<Group> NextGroup(ReplicaSet asked) const;
   bool KnowsWhatIsCommitted() const;
   bool IsLastChangeDone() const;
@@ -153,8 +163,11 @@ class ReplicaStep {
   Round RoundForRead();
   void AnswerReads();
   bool IsConfirmed(Round round) const;
+  bool ConfirmsWithLearners(ReplicaSet answered) const;
+  bool TakesItselfForSoleVoter() const;
   void BeginLease();
   void ExtendLease();
+  LocalTime LeaseStart() const;
   bool HasLease() const;
 
   // Clients.

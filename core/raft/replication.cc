@@ -10,15 +10,21 @@ namespace stampede::raft {
 
 // --- The leader sends ----------------------------------------------------------------------------
 
-// Replicas that a group entry removes still get entries until they know that it is committed. A
-// group entry also ends the lease, which the previous group granted.
+// Replicas that a group entry removes still get entries until they know that it is committed.
 void ReplicaStep::Append(Entry entry) {
   entry.term = self_.term;
   const ReplicaSet before = self_.group.all() | self_.lead.removed;
   AddToLog(entry);
   self_.lead.removed = before - self_.group.all();
-  if (entry.kind == EntryKind::kGroup) self_.lead.lease = Lease();
+  if (entry.kind == EntryKind::kGroup) ForgetSupport();
   Replicate();
+}
+
+// A group entry ends the lease, which the previous group granted. But the leader remembers who has
+// answered: its quorum check may be due before the first answer to that entry can arrive.
+void ReplicaStep::ForgetSupport() {
+  self_.lead.lease = Lease();
+  if (Planted(Defect::kChangeForgetsWhoAnswered)) self_.lead.heard.Clear();
 }
 
 void ReplicaStep::Replicate() {
@@ -180,7 +186,7 @@ void ReplicaStep::Acknowledge(NodeId to, Round round, Index index) {
 void ReplicaStep::On(NodeId from, const Appended& answer) {
   if (!IsLeader() || answer.round == Round(0)) return;
   Peer& peer = PeerOf(from);
-  if (!answer.lost_vote) CountAnswer(from, answer.round);
+  if (ShowsSupport(answer)) CountAnswer(from, answer.round);
   if (answer.commit >= self_.group_at) self_.lead.removed.Remove(from);
   if (answer.equal) {
     if (!answer.lost_vote) peer.match = MatchAfter(peer.match, answer.index);
@@ -203,6 +209,13 @@ Index ReplicaStep::IndexAfterRefusal(const Appended& refusal) const {
   Index index = std::min(refusal.index, last());
   while (index > Index(0) && TermAt(index) > refusal.index_term) index = index - 1;
   return index;
+}
+
+// A replica that has lost its disk may have forgotten a later term:
+//   1. r0 is cut off. r1 leads term 2, and commits with r2.
+//   2. r2 loses its disk, and answers r0 in term 1. If that counted, r0 would read a stale state.
+bool ReplicaStep::ShowsSupport(const Appended& answer) const {
+  return !answer.lost_vote || Planted(Defect::kLostDiskConfirmsReads);
 }
 
 void ReplicaStep::CountAnswer(NodeId from, Round round) {

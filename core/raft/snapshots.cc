@@ -15,11 +15,22 @@ void ReplicaStep::TakeSnapshot() {
   Log dropped = self_.log;
   dropped.CutBehind(self_.applied);
   dropped.DropFirst(self_.applied.value());
-  const GroupEntry latest = GroupUpTo(self_.applied);
+  const GroupEntry latest = GroupForSnapshot();
   const Place last{self_.log[self_.applied].term, self_.applied};
   self_.log.DropFirst(self_.applied.value());
   self_.snapshot = Snapshot(
       {last, std::move(dropped), self_.machine, self_.sessions, latest.group, latest.index});
+}
+
+// A snapshot holds the group of its last entry, not the one in effect:
+//   1. r0 appends a change that nobody gets, and takes a snapshot of the entries before it.
+//   2. r1 leads the next term, and its first entry removes the change from the log of r0.
+//   3. r0 goes back to the group of its snapshot. If that were the changed one, r0 would complete a
+//      change that no other replica knows of.
+ReplicaStep::GroupEntry ReplicaStep::GroupForSnapshot() const {
+  GroupEntry executed = GroupUpTo(self_.applied);
+  if (Planted(Defect::kSnapshotTakesTheLatestGroup)) executed.group = self_.group;
+  return executed;
 }
 
 // The leader sends the next part, and resends it with each heartbeat. It finishes sending one

@@ -57,14 +57,13 @@ class ClientStep {
   }
 
   // If no answer comes, the client sends its request to every machine: another replica may be the
-  // primary now, and all the members that this client knows of may have been replaced and switched
-  // off.
+  // primary now.
   void On(const Expire<Vsr>&) {
     if (!self_.waiting) return;
     out_.Note(Mark::kClientRetried);
     if (self_.retries < config_.backoff_doublings) ++self_.retries;
     const Request request = TheRequest();
-    for (const NodeId replica : Members::First(replicas())) out_.Send(replica, request);
+    for (const NodeId replica : WhomToAskAgain()) out_.Send(replica, request);
     SetRetryTimer();
   }
 
@@ -128,6 +127,12 @@ class ClientStep {
     self_.members = message.group.members;
     self_.view = vsr::View(0);
     if (self_.waiting) SendToPrimary();
+  }
+
+  // All the members that this client knows of may have been replaced and switched off.
+  Members WhomToAskAgain() const {
+    if (config_.defect == Defect::kClientAsksOnlyMembers) return self_.members;
+    return Members::First(replicas());
   }
 
   bool MustRegister() const {

@@ -148,7 +148,7 @@ bool ReplicaStep::ObeysOlderView(View view) const {
 void ReplicaStep::On(NodeId from, const Prepare& prepare) {
   if (HasMissed(prepare.view, from)) return RequestHigherView(prepare.view, from);
   if (!IsBackupIn(prepare.view, from)) return;
-  SetViewTimer();
+  StayAfterPrepare();
   if (AppendPrepared(prepare)) {
     Send(from, PrepareOk{{}, prepare.view, self_.log.last()});
   } else {
@@ -156,6 +156,12 @@ void ReplicaStep::On(NodeId from, const Prepare& prepare) {
     RequestState(self_.view, from);
   }
   ExecuteUpTo(prepare.commit);
+}
+
+// A Prepare shows that the primary works, too. A busy primary may send nothing else: where a backup
+// has not acknowledged the last operation yet, the heartbeat is a Prepare.
+void ReplicaStep::StayAfterPrepare() {
+  if (!Planted(Defect::kPrepareIsNoSignOfLife)) SetViewTimer();
 }
 
 // Returns false, and appends nothing, if this replica lacks entries before the prepared one.
@@ -183,11 +189,19 @@ void ReplicaStep::Acknowledge() {
 
 // Step 5: an operation is committed when a quorum holds it, and so are all operations before it.
 void ReplicaStep::On(NodeId from, const PrepareOk& ok) {
-  if (!IsPrimary() || ok.view != self_.view) return;
+  if (!IsPrimary() || !CountsInThisView(ok)) return;
   HearFrom(from);
   OpNumber& acked = AckedBy(from);
   acked = std::max(acked, std::min(ok.op, self_.log.last()));
   if (acked > self_.executed) CommitAcknowledged();
+}
+
+// An acknowledgement is about the log of its view. With five replicas:
+//   1. r1 acknowledges a in view 0. The PrepareOk is late, and view 2 begins without a.
+//   2. r0 leads view 5 and gives b the place of a. Only r2 gets b.
+//   3. The PrepareOk arrives. If it counted, r0 would commit b, which two of five hold.
+bool ReplicaStep::CountsInThisView(const PrepareOk& ok) const {
+  return ok.view == self_.view || (Planted(Defect::kOldPrepareOkCounts) && ok.view < self_.view);
 }
 
 // The highest operation that `backup` has acknowledged. Each backup has its own: the network may
@@ -249,8 +263,15 @@ void ReplicaStep::ExecuteUpTo(OpNumber heard) {
     Execute(entry);
     TakeCheckpoint();
   }
-  self_.fruitless_views = 0;
-  self_.stalled_heartbeats = 0;
+  NoteProgress();
+}
+
+// An executed operation shows that the view works. If the doubled wait stayed, a few view changes
+// would make every later failover slow. If the count of stalled heartbeats stayed, a busy primary
+// would leave its view: each heartbeat finds some operation on its way.
+void ReplicaStep::NoteProgress() {
+  if (!Planted(Defect::kBackoffNeverReset)) self_.fruitless_views = 0;
+  if (!Planted(Defect::kStallCountNeverReset)) self_.stalled_heartbeats = 0;
 }
 
 // Steps 5 and 7: every replica executes the operation and records its result; only the primary

@@ -153,8 +153,16 @@ bool ReplicaStep::WaitsForEpochState() const {
 bool ReplicaStep::HoldsStartOf(const Group& group) const {
   if (group.start < self_.log.first() || group.start > self_.log.last()) return false;
   const Entry& entry = self_.log[group.start];
-  return entry.kind == EntryKind::kReconfiguration && entry.epoch == group.start_epoch &&
-         entry.view == group.start_view;
+  return entry.kind == EntryKind::kReconfiguration && WasProposedFor(entry, group);
+}
+
+// Views count from 0 in each epoch, so the view alone does not identify the entry:
+//   1. r0 is cut off, and appends a and a reconfiguration in view 0.
+//   2. The others reconfigure twice. The second time is operation 2, in view 0 of epoch 1.
+//   3. r0 hears of epoch 2. If it took its own operation 2 for that one, it would execute a.
+bool ReplicaStep::WasProposedFor(const Entry& entry, const Group& group) const {
+  return entry.view == group.start_view &&
+         (entry.epoch == group.start_epoch || Planted(Defect::kStartEntryOfAnotherEpoch));
 }
 
 // 4: a member that has operations 1..start works in the epoch. It begins in view 0, or in the view
@@ -253,7 +261,13 @@ void ReplicaStep::OnEpochTimer() {
     out_.Note(Mark::kEpochAnnouncedAgain);
     Send(other, StartEpoch{{}, self_.group});
   }
-  if (!IsMember()) AskForLaterEpoch(silent);
+  if (MayOutliveSuccessors()) AskForLaterEpoch(silent);
+}
+
+// Whether this replica was replaced, so that the members that it waits for may be gone for good.
+// AskForLaterEpoch() has the schedule.
+bool ReplicaStep::MayOutliveSuccessors() const {
+  return !IsMember() && !Planted(Defect::kReplacedAsksOnlySuccessors);
 }
 
 // In section 7.1.2 only replaced replicas announce the epoch again. They may be down for good, and

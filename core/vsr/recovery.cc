@@ -95,11 +95,16 @@ View ReplicaStep::LeastViewAfter(const DurableRecord& disk) const {
   return Planted(Defect::kPersistedViewIgnored) ? View(0) : disk.view;
 }
 
-// Asks every machine: the members that this replica remembers may all have been replaced and
-// switched off. The paper does not say how a replica finds its group then.
 void ReplicaStep::RequestRecovery() {
   out_.SetTimer(Timer::kResend, config_.resend);
-  SendAll(Members::First(replicas()), Recovery{{}, self_.view, self_.last_nonce});
+  SendAll(AskedForRecovery(), Recovery{{}, self_.view, self_.last_nonce});
+}
+
+// Asks every machine: the members that this replica remembers may all have been replaced and
+// switched off. The paper does not say how a replica finds its group then.
+Members ReplicaStep::AskedForRecovery() const {
+  if (Planted(Defect::kRecoveryAsksOnlyMembers)) return self_.group.members;
+  return Members::First(replicas());
 }
 
 // Step 2: a normal replica answers, unless its view is lower than the sender's. The sender has left

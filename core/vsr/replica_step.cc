@@ -123,7 +123,7 @@ bool ReplicaStep::IsOfLivingSender(NodeId from, const Header& header) {
     out_.Note(Mark::kOldIncarnationDropped);
     return false;
   }
-  for (const NodeId other : self_.incarnations.Learn(header.incarnations)) {
+  for (const NodeId other : LearnIncarnations(from, header)) {
     auto& do_view_change = self_.do_view_change_from[other.index()];
     auto& recovery = self_.recovery_from[other.index()];
     if (self_.start_view_change_from.Contains(other) || do_view_change.has_value() ||
@@ -132,9 +132,28 @@ bool ReplicaStep::IsOfLivingSender(NodeId from, const Header& header) {
     }
     self_.start_view_change_from.Remove(other);
     do_view_change.reset();
-    recovery.reset();
+    if (!KeepsAnswersOfCrashed()) recovery.reset();
   }
   return true;
+}
+
+// Returns the replicas whose crash is news. A replica learns of the crashes of third replicas, too:
+// one that recovers may not have reached it. See step 3 at IsOfLivingSender().
+ReplicaSet ReplicaStep::LearnIncarnations(NodeId from, const Header& header) {
+  if (!Planted(Defect::kLearnsOnlyTheSendersCrash)) {
+    return self_.incarnations.Learn(header.incarnations);
+  }
+  CrashVector of_sender;
+  of_sender.Set(from, header.incarnations.of(from));
+  return self_.incarnations.Learn(of_sender);
+}
+
+// True only with the planted defect. Those who answer a recovery must still know of that crash:
+//   1. r2 of five replicas leaves for view 1, and crashes. r1 answers it, crashes, and recovers.
+//   2. r0 and r3 answer r2, and name the crash of r1. If r1 still counted, r2 would recover.
+//   3. r1 and r4 obey the old StartViewChange of r2. r4 votes, crashes, and recovers in view 0.
+bool ReplicaStep::KeepsAnswersOfCrashed() const {
+  return Planted(Defect::kKeepsAnswersOfTheCrashed);
 }
 
 // A replica acts only on messages of its own epoch. It tells the sender of an earlier epoch which

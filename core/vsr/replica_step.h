@@ -49,6 +49,8 @@ class ReplicaStep {
   // Checks for every message.
   bool IsLikeOwn(const Header& header) const;
   bool IsOfLivingSender(NodeId from, const Header& header);
+  bool KeepsAnswersOfCrashed() const;
+  ReplicaSet LearnIncarnations(NodeId from, const Header& header);
   bool IsOfThisEpoch(NodeId from, Epoch epoch);
   template <class M>
   bool ActsOn() const;
@@ -71,14 +73,17 @@ class ReplicaStep {
   bool IsBackupIn(View view, NodeId from);
   bool ObeysOlderView(View view) const;
   bool AppendPrepared(const Prepare& prepare);
+  void StayAfterPrepare();
   bool AppendOverGap(const Prepare& prepare);
   Prepare PrepareOf(OpNumber op) const;
+  bool CountsInThisView(const PrepareOk& ok) const;
   OpNumber& AckedBy(NodeId backup);
   int AcksNeeded() const;
   void CommitAcknowledged();
   int BackupsHolding(OpNumber op) const;
   void StayAfterHeartbeat();
   void ExecuteUpTo(OpNumber heard);
+  void NoteProgress();
   void Execute(const Entry& entry);
   void OpenSession(const Entry& entry);
   void EvictOldestSession();
@@ -110,6 +115,7 @@ class ReplicaStep {
   void EnterNormal(View view);
   void SetNormal(View view);
   void ForgetCollected();
+  bool KeepsStartViewChanges() const;
 
   // Recovery.
   void On(NodeId from, const Recovery& question);
@@ -121,6 +127,7 @@ class ReplicaStep {
   void StartRecovery(const DurableRecord& disk);
   View LeastViewAfter(const DurableRecord& disk) const;
   void RequestRecovery();
+  Members AskedForRecovery() const;
   bool SendsLogToRecovering() const;
   bool IsAnswerToThisRecovery(const RecoveryResponse& answer) const;
   int RecoveryAnswersNeeded() const;
@@ -183,6 +190,7 @@ class ReplicaStep {
   bool ReachesStart(const Group& group);
   void DropUnexecuted();
   bool HoldsStartOf(const Group& group) const;
+  bool WasProposedFor(const Entry& entry, const Group& group) const;
   bool WaitsForEpochState() const;
   void StartInEpoch(View view);
   void Retire();
@@ -192,11 +200,13 @@ class ReplicaStep {
   bool IsActiveMember() const;
   bool TakesPartWithoutMemory() const;
   bool AnnouncesEpoch() const;
+  bool MayOutliveSuccessors() const;
   void AskForLaterEpoch(ReplicaSet asked);
 
   // Timers.
   void OnHeartbeatTimer();
   void OnViewTimer();
+  bool SuspectsLaterEpoch() const;
   bool WaitsForOthers() const;
   void OnResendTimer();
   void OnEpochTimer();

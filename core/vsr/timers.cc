@@ -65,7 +65,7 @@ void ReplicaStep::HearFrom(NodeId backup) {
 // a later one.
 void ReplicaStep::OnViewTimer() {
   if (IsNormalPrimary() || !IsActiveMember()) return;
-  if (self_.status == Status::kViewChange) AskForLaterEpoch(self_.group.members.set());
+  if (SuspectsLaterEpoch()) AskForLaterEpoch(self_.group.members.set());
   if (WaitsForOthers()) {
     out_.Note(Mark::kViewChangeWaited);
     SetViewTimer();
@@ -74,6 +74,13 @@ void ReplicaStep::OnViewTimer() {
   }
   if (self_.fruitless_views < config_.backoff_doublings) ++self_.fruitless_views;
   ChangeView(self_.view + 1, Mark::kViewChangeStarted);
+}
+
+// A view change may fail because the epoch is over:
+//   1. r2 is cut off while r3, r4 and r5 replace the group. r0 and r1 are switched off.
+//   2. r2 comes back. If it spoke only to its members, it would change its view for ever.
+bool ReplicaStep::SuspectsLaterEpoch() const {
+  return self_.status == Status::kViewChange && !Planted(Defect::kViewChangeAsksOnlyMembers);
 }
 
 // A replica that is cut off must not raise its view again and again: all others would have to

@@ -239,11 +239,19 @@ void ReplicaStep::SetNormal(View view) {
 
 // A message of another replica counts only in the view, and the epoch, that it was sent for.
 void ReplicaStep::ForgetCollected() {
-  self_.start_view_change_from.Clear();
+  if (!KeepsStartViewChanges()) self_.start_view_change_from.Clear();
   for (auto& message : self_.do_view_change_from) message.reset();
   for (auto& answer : self_.recovery_from) answer.reset();
   self_.do_view_change_sent = false;
   std::fill(self_.acked.begin(), self_.acked.end(), OpNumber(0));
+}
+
+// True only with the planted defect. In mode crash-vector, with five replicas:
+//   1. r3 hears r1 and r2 leave for view 1, which begins without r3.
+//   2. r3 leaves for view 2, and only r4 follows. If r1 and r2 still counted, r3 would vote.
+//   3. r3 crashes, and recovers in view 1.
+bool ReplicaStep::KeepsStartViewChanges() const {
+  return Planted(Defect::kKeepsStartViewChanges) && self_.status == Status::kViewChange;
 }
 
 }  // namespace stampede::vsr

@@ -33,11 +33,16 @@ struct Paxos {
     kCountsOldPromise,
     kHalfIsEnough,
     kWritesAgain,
+    kSameValueKeepsItsBallot,
+    kSameValueIsNotWritten,
+    kRepeatedAcceptBeforeSync,
   };
   friend constexpr auto EnumNames(Defect) {
     return stampede::Names("none", "promises-before-sync", "accepts-before-sync", "ballot-reused",
                            "accept-keeps-promise", "takes-latest-answer", "read-skips-accept",
-                           "counts-twice", "counts-old-promise", "half-is-enough", "writes-again");
+                           "counts-twice", "counts-old-promise", "half-is-enough", "writes-again",
+                           "same-value-keeps-its-ballot", "same-value-is-not-written",
+                           "repeated-accept-before-sync");
   }
 
   struct Ballot {

@@ -32,6 +32,30 @@ void KeepAndAnswer(Paxos::Acceptor& self, const std::string& key, const Paxos::R
   if (!hurries) out.Send(to, answer);
 }
 
+// True only with the planted defect. Accepting the same value again raises its ballot:
+//   1. Of three acceptors, the first takes b in ballot 1, and the third takes c in ballot 2.
+//   2. A read has the first two accept b in ballot 3, and returns b.
+//   3. A read asks the first and the third. If b still had ballot 1 there, c would win.
+bool SparesWrite(const Context& context, const Paxos::Register& held, const Paxos::Accept& accept) {
+  return Planted(context, Defect::kSameValueKeepsItsBallot) && held.value == accept.value &&
+         held.promised == accept.ballot;
+}
+
+// True only with the planted defect. A new ballot for the same value must reach the disk, too.
+// Otherwise a restart after step 2 of SparesWrite() brings the old ballot back.
+bool KeepsInMemoryOnly(const Context& context, const Paxos::Register& held,
+                       const Paxos::Accept& accept) {
+  return Planted(context, Defect::kSameValueIsNotWritten) && held.value == accept.value &&
+         held.promised == accept.ballot;
+}
+
+// True only with the planted defect. The first Accept may still be on its way to a slow disk. If
+// the acceptor answers the copy and crashes, a chosen value is on a minority.
+bool AnswersCopyAtOnce(const Context& context, const Paxos::Register& held,
+                       const Paxos::Accept& accept) {
+  return Planted(context, Defect::kRepeatedAcceptBeforeSync) && held.accepted == accept.ballot;
+}
+
 template <class Question>
 void AskAcceptors(const Context& context, Paxos::Round& round, const Question& question,
                   Paxos::Effects& out) {
@@ -100,11 +124,18 @@ void Paxos::OnMessage(const Context& context, Acceptor& self, NodeId from, const
 
 void Paxos::OnMessage(const Context& context, Acceptor& self, NodeId from, const Accept& accept,
                       Effects& out) {
-  const Ballot promised = self.registers.Get(accept.key).promised;
+  const Register held = self.registers.Get(accept.key);
+  const Ballot promised = held.promised;
   if (accept.ballot < promised) return out.Send(from, Refusal{accept.ballot, promised});
+  if (SparesWrite(context, held, accept)) return out.Send(from, Accepted{accept.ballot});
+  if (AnswersCopyAtOnce(context, held, accept)) return out.SendNow(from, Accepted{accept.ballot});
   // An acceptor may get an Accept without its Prepare, and an older Accept after it.
   const Register now{Planted(context, Defect::kAcceptKeepsPromise) ? promised : accept.ballot,
                      accept.ballot, accept.value};
+  if (KeepsInMemoryOnly(context, held, accept)) {
+    self.registers.Put(accept.key, now);
+    return out.Send(from, Accepted{accept.ballot});
+  }
   KeepAndAnswer(self, accept.key, now, from, Accepted{accept.ballot},
                 Planted(context, Defect::kAcceptsBeforeSync), out);
 }
@@ -240,6 +271,13 @@ std::span<const stampede::DefectInfo> Paxos::Defects() {
       {"half-is-enough", 0, "half of an even number of acceptors is a quorum", kChoosing, kLinear},
       {"writes-again", 0, "a write that was refused in its second phase is tried again",
        "Apache Cassandra, CASSANDRA-6013", kLinear},
+      {"same-value-keeps-its-ballot", 0,
+       "an acceptor that holds the value already does not note the ballot that it accepts", "",
+       kLinear},
+      {"same-value-is-not-written", 0,
+       "an acceptor that holds the value already raises its ballot in memory only", "", kLinear},
+      {"repeated-accept-before-sync", 0,
+       "an acceptor answers the copy of an Accept while it still writes the first", "", kLinear},
   });
   return kDefects;
 }

@@ -37,6 +37,14 @@ std::string Write(const std::string& verb, std::istream& words, Shard& shard) {
   return "ok";
 }
 
+// A drop is for the copy of its own move. That the shard is frozen is not enough:
+//   1. A drop is late, and the master restarts. The shard comes back, and is frozen for a new move.
+//   2. The master crashes before the install. If the late drop counted, no copy would be left.
+bool MayDrop(const Shard& shard, std::uint64_t epoch, Defect planted) {
+  if (planted == Defect::kDropsWhateverIsFrozen) return !shard.serves;
+  return epoch == shard.epoch || planted == Defect::kOldDrop;
+}
+
 // The epoch fences off what an earlier life of the master has asked.
 std::string Move(const std::string& verb, std::istream& words, Defect planted, Shard& shard) {
   std::uint64_t epoch = 0;
@@ -47,7 +55,7 @@ std::string Move(const std::string& verb, std::istream& words, Defect planted, S
   } else if (verb == "install" &&
              (epoch > shard.epoch || (epoch == shard.epoch && planted == Defect::kInstallsAgain))) {
     shard = ShardIn(words, epoch);
-  } else if (verb == "drop" && (epoch == shard.epoch || planted == Defect::kOldDrop)) {
+  } else if (verb == "drop" && MayDrop(shard, epoch, planted)) {
     shard = {shard.epoch, shard.serves, "", {}};
   }
   return verb == "freeze" || verb == "copy" ? TextOf(shard, planted) : "ok";

@@ -20,11 +20,12 @@ enum class Defect : std::uint8_t {
   kTableStaysBehind,
   kRetryIsNew,
   kForgetsMove,
+  kDropsWhateverIsFrozen,
 };
 constexpr auto EnumNames(Defect) {
   return stampede::Names("none", "frozen-reads", "copies-before-freeze", "installs-again",
                          "old-drop", "drops-before-install", "table-stays-behind", "retry-is-new",
-                         "forgets-move");
+                         "forgets-move", "drops-whatever-is-frozen");
 }
 
 inline constexpr std::string_view kElsewhere = "elsewhere";

@@ -145,6 +145,8 @@ std::span<const stampede::DefectInfo> Store::Defects() {
       {"retry-is-new", 0, "a client gives a write a new number when it asks again", kRifl,
        "linearizability"},
       {"forgets-move", 0, "a master that restarts leaves a shard frozen", kLab, "progress"},
+      {"drops-whatever-is-frozen", 0, "a drop of any epoch empties a shard that is frozen", "",
+       "linearizability"},
   });
   return kDefects;
 }
