@@ -124,7 +124,10 @@ ReplicaSet LedMajority(ReplicaSet members, const Connectivity& connectivity,
   if (!led.empty()) return led;
   const ReplicaSet majority = ConnectedMajority(members, connectivity);
   for (const NodeId id : majority) {
-    if (!(connectivity.InTouchWith(id) - majority).empty()) return {};
+    for (const NodeId outside : connectivity.InTouchWith(id) - majority) {
+      const int voters = (connectivity.InTouchWith(outside) & members).size();
+      if (!members.Contains(outside) || 2 * voters > members.size()) return {};
+    }
   }
   return majority;
 }

@@ -2,8 +2,8 @@ stampede_library(sim
   HEADERS
     command.h hunt_settings.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
     run_totals.h sabotage.h swarm_worker.h workload_choice.h world.h
-    adversaries/adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h adversaries/group_view.h
-    adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
+    adversaries/adversary.h adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
+    adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walk.h adversaries/walk_adversary.h
@@ -19,12 +19,12 @@ stampede_library(sim
     typed/protocol_options.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
     names.cc run_options.cc run_totals.cc workload_choice.cc
-    adversaries/failover_adversary.cc adversaries/fault_plan.cc adversaries/group_view.cc
-    adversaries/groups_adversary.cc adversaries/lasting_faults.cc adversaries/partition_shapes.cc
-    adversaries/planned_adversary.cc adversaries/priority_adversary.cc adversaries/quorum_adversary.cc
-    adversaries/strategy.cc adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc
-    adversaries/walk.cc adversaries/walk_adversary.cc adversaries/walk_phases.cc adversaries/walk_style.cc
-    adversaries/wrapping_adversary.cc
+    adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
+    adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
+    adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
+    adversaries/quorum_adversary.cc adversaries/strategy.cc adversaries/swarm_adversary.cc adversaries/swarm_plan.cc
+    adversaries/twisted_adversary.cc adversaries/walk.cc adversaries/walk_adversary.cc adversaries/walk_phases.cc
+    adversaries/walk_style.cc adversaries/wrapping_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/coverage.cc engine/draw_options.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/sim/adversaries/exile_adversary.h"
 #include "stampede/sim/adversaries/failover_adversary.h"
 #include "stampede/sim/adversaries/fault_plan.h"
 #include "stampede/sim/adversaries/groups_adversary.h"
@@ -21,7 +22,7 @@ namespace {
 
 // Runs differ much in length: docs/hunting.md has the shares of the time.
 constexpr std::array<std::uint32_t, kStrategyCount> kShares = {
-    30'000, 20'000, 40'000, 80'000, 180'000, 30'000, 300'000, 300'000, 20'000};
+    15'000, 15'000, 30'000, 45'000, 115'000, 15'000, 530'000, 120'000, 5'000, 80'000, 30'000};
 static_assert(std::accumulate(kShares.begin(), kShares.end(), 0u) == kMillion);
 
 // The top 16 bits of a seed that names a strategy are kFirstTag plus the strategy's number.
@@ -63,7 +64,9 @@ std::optional<FaultKind> MissingFor(Strategy strategy, const FaultChoice& faults
   switch (strategy) {
     case Strategy::kSwarm:
     case Strategy::kSprints:
-    case Strategy::kFailovers: return std::nullopt;
+    case Strategy::kFailovers:
+    case Strategy::kTwists: return std::nullopt;
+    case Strategy::kExiles: return first_off({FaultKind::kPartition});
     case Strategy::kExceptions:
     case Strategy::kQuorums: return first_off({FaultKind::kPartition, FaultKind::kDrop});
     case Strategy::kPlaces: return first_off({FaultKind::kRestart, FaultKind::kTargetedCrash});
@@ -84,18 +87,29 @@ RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most)
   shape.fault_events =
       static_cast<std::uint64_t>(draw.Logarithmic("events", shortest, 8 * shortest - 1));
   shape.think_max = Microseconds(draw.Logarithmic("think", 4'000, 255'999));
-  shape.fewest_replicas = draw.Flip("fewest replicas", timeless ? kMillion / 4 * 3 : kMillion / 2);
+  shape.fewest_replicas = draw.Flip("fewest replicas", timeless ? kMillion / 3 * 2 : kMillion / 2);
+  shape.middle_replicas = timeless && draw.Flip("middle replicas", kMillion / 8 * 7);
   shape.most_clients = draw.Flip("most clients", kMillion / 2);
   shape.drawn_mix = draw.Flip("drawn mix", kMillion / 2);
   shape.two_kinds = draw.Flip("two kinds", kMillion / 2);
   shape.ordered = draw.Flip("ordered", kMillion / 8);
   // Damage shows within a few rounds of messages. Liveness takes many timeouts to judge.
-  if (draw.Flip("brief", timeless ? kMillion / 16 * 15 : kMillion / 2))
-    shape.calm_events = static_cast<std::uint64_t>(draw.Logarithmic("calm", 32, 127));
+  if (draw.Flip("brief", timeless ? kMillion / 32 * 31 : kMillion / 2))
+    shape.calm_events = static_cast<std::uint64_t>(
+        draw.Logarithmic("calm", timeless ? 8 : 32, timeless ? 63 : 127));
   // The adversaries of these heal a run when they are done.
   if (timeless || strategy == Strategy::kFailovers) shape.fault_events = most;
   if (strategy == Strategy::kWalks) shape.few_clients = true;
+  // Twists and exiles wait for what the clients bring about.
+  if (strategy == Strategy::kTwists || strategy == Strategy::kExiles)
+    shape.think_max = Microseconds(draw.Logarithmic("think", 1'000, 31'999));
+  if (strategy == Strategy::kExiles) {
+    shape.fault_events = most;
+    shape.fewest_replicas = draw.Flip("fewest replicas", kMillion / 4 * 3);
+    shape.calm_events = 0;
+  }
   if (strategy == Strategy::kFailovers) {
+    shape.think_max = Microseconds(draw.Logarithmic("think", 1'000, 255'999));
     shape.fault_events = 4 * most;
     shape.calm_events = 0;
   }
@@ -112,7 +126,9 @@ std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy) {
     case Strategy::kPriorities: return std::make_unique<PriorityAdversary>();
     case Strategy::kWalks:
     case Strategy::kBranches:
-    case Strategy::kFailovers: return NewAdversary(strategy, {});
+    case Strategy::kFailovers:
+    case Strategy::kTwists:
+    case Strategy::kExiles: return NewAdversary(strategy, {});
   }
   return std::make_unique<SwarmAdversary>();
 }
@@ -122,6 +138,8 @@ std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy,
   if (IsTimeless(strategy))
     return std::make_unique<WalkAdversary>(strategy == Strategy::kBranches, roles);
   if (strategy == Strategy::kFailovers) return std::make_unique<FailoverAdversary>(roles);
+  if (strategy == Strategy::kExiles) return std::make_unique<ExileAdversary>();
+  if (strategy == Strategy::kTwists) return std::make_unique<TwistedAdversary>(nullptr);
   auto plain = roles.empty() ? NewAdversary(strategy) : std::make_unique<GroupsAdversary>(strategy);
   if (strategy == Strategy::kSwarm) return plain;
   return std::make_unique<TwistedAdversary>(std::move(plain));

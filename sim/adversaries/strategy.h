@@ -26,10 +26,13 @@ enum class Strategy : std::uint8_t {
   kWalks,       // walk.h, from the start
   kBranches,    // walk.h, from a state that another strategy has reached
   kFailovers,   // failover_adversary.h
+  kTwists,      // twisted_adversary.h, in an otherwise quiet run
+  kExiles,      // exile_adversary.h
 };
 constexpr auto EnumNames(Strategy) {
   return std::to_array<std::string_view>({"swarm", "exceptions", "places", "sprints", "quorums",
-                                          "priorities", "walks", "branches", "failovers"});
+                                          "priorities", "walks", "branches", "failovers", "twists",
+                                          "exiles"});
 }
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 
@@ -71,7 +74,8 @@ struct RunShape {
   bool most_clients = false;
   bool drawn_mix = false;         // of operations
   bool two_kinds = false;         // the drawn mix has two kinds
-  bool few_clients = false;       // two or three, whose first operations conflict
+  bool middle_replicas = false;   // the second smallest group
+  bool few_clients = false;       // two to four, whose first operations conflict
   bool ordered = false;           // the network is, though the protocol allows any
   std::uint64_t calm_events = 0;  // see RunSettings
 };

@@ -1,9 +1,10 @@
 #include "stampede/sim/adversaries/twisted_adversary.h"
 
 #include <algorithm>
-#include <cstddef>
+#include <string_view>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/sim/adversaries/lasting_faults.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/engine/checked_run.h"
 
@@ -11,70 +12,105 @@ namespace stampede {
 
 void TwistedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   Reset(shape);
-  StartInner(seed, shape);
-  key_ = SubKey(seed, "twist");
+  if (!alone_) StartInner(seed, shape);
+  seed_ = seed;
+  key_ = SubKey(seed, "twists");
   const internal::NamedDraws draw(key_);
-  twist_ = draw.Flip("twisted", kMillion / 2) ? static_cast<Twist>(draw.Uniform("twist", 1, 5))
-                                              : Twist::kNone;
-  if (!IsPossible(twist_)) twist_ = Twist::kNone;
-  held_.clear();
-  begun_ = false;
-  window_ = stalled_until_ = 0;
-  if (twist_ == Twist::kNone) return;
-  const auto half =
-      static_cast<std::int64_t>(std::min<std::uint64_t>(shape.fault_events, 4'000) / 2);
-  from_step_ =
-      static_cast<std::uint64_t>(draw.Logarithmic("from", 1, std::max<std::int64_t>(1, half)));
-  replica_ =
-      NodeId::Replica(static_cast<std::uint16_t>(Below(draw.Bits("replica"), shape.replicas)));
-  client_ = NodeId::Client(static_cast<std::uint16_t>(
-      Below(draw.Bits("client"), std::max<std::uint16_t>(1, shape.clients))));
-  type_ = static_cast<std::uint8_t>(Below(draw.Bits("type"), shape.message_types));
-  // Healing does not end a delay, and liveness bounds allow for half a second.
-  const auto timeout = std::clamp<std::int64_t>(shape.timeout.microseconds(), 4, 125'000);
-  span_ = Microseconds(draw.Logarithmic("span", timeout / 2, 4 * timeout));
-  chance_ = draw.Rate("chance", kMillion / 32, kMillion / 2);
-  at_once_ = draw.Flip("at once", kMillion / 2);
-  if (twist_ == Twist::kSameRole) {
-    if (draw.Flip("all types", kMillion / 2)) type_.reset();
-    if (type_.has_value()) chance_ *= 2;
-    roles_.assign(shape.replicas, {});
-    watches_replicas_ = true;
+  for (std::size_t twist = 0; twist < kTwists; ++twist) {
+    on_[twist] = IsPossible(static_cast<Twist>(twist)) &&
+                 Chance(Draw(Mix(key_, 1), twist), alone_ ? kMillion / 2 : kMillion / 8);
   }
-  if (twist_ == Twist::kStall) directs_from_ = from_step_;
+  held_.clear();
+  deaf_.Clear();
+  begun_ = false;
+  window_ = stalled_until_ = deaf_until_ = 0;
+  if (on_.none()) return;
+  const auto latest = std::clamp<std::uint64_t>(shape.fault_events / 4, 1, 1'000);
+  from_step_ =
+      static_cast<std::uint64_t>(draw.Logarithmic("from", 1, static_cast<std::int64_t>(latest))) -
+      1;
+  slow_type_ = static_cast<std::uint8_t>(Below(draw.Bits("slow type"), shape.message_types));
+  slow_by_ = Span(draw.Bits("slow by"));
+  held_type_ = static_cast<std::uint8_t>(Below(draw.Bits("held type"), shape.message_types));
+  hold_chance_ = draw.Rate("hold", kMillion / 8, kMillion - 1);
+  if (draw.Flip("all types", kMillion / 4)) {
+    held_type_.reset();
+    hold_chance_ /= 8;
+  }
+  seen_types_.reset();
+  new_types_ = slow_new_type_ = held_new_type_ = 0;
+  const auto new_type = [&](std::string_view name) {
+    return static_cast<int>(1 + (draw.Logarithmic(name, 1, 7) - 1) / 2);
+  };
+  if (draw.Flip("new types", kMillion / 3 * 2)) {
+    from_step_ = std::max<std::uint64_t>(from_step_, 12 * std::uint64_t{shape.replicas});
+    slow_new_type_ = new_type("slow");
+    held_new_type_ = held_type_.has_value() ? new_type("held") : 0;
+    slow_type_ = shape.message_types;
+    if (held_new_type_ > 0) held_type_ = shape.message_types;
+  }
+  at_once_ = draw.Flip("at once", kMillion / 2);
+  stall_chance_ = draw.Rate("stall", kMillion / 64, kMillion / 2);
+  roles_.assign(shape.replicas, {});
+  watches_replicas_ = true;
+  if (on_[kStall]) directs_from_ = from_step_;
 }
 
 bool TwistedAdversary::IsPossible(Twist twist) const {
   switch (twist) {
-    case Twist::kNone: return true;
-    case Twist::kSlowType: return Allows(FaultKind::kDelay) && Allows(FaultKind::kReorder);
-    case Twist::kClientCut: return Allows(FaultKind::kCutLink) && shape().clients > 0;
-    case Twist::kAway: return Allows(FaultKind::kPartition) && shape().replicas > 2;
-    case Twist::kSameRole: return Allows(FaultKind::kHold) && !shape().ordered;
-    case Twist::kStall: return Allows(FaultKind::kFullDisk);
+    case kSlowType: return Allows(FaultKind::kDelay) && Allows(FaultKind::kReorder);
+    case kClientCut: return Allows(FaultKind::kCutLink) && shape().clients > 0;
+    case kSameRole: return Allows(FaultKind::kHold) && !shape().ordered;
+    case kStall: return Allows(FaultKind::kFullDisk);
+    case kDeafLeader: return Allows(FaultKind::kDrop) && Allows(FaultKind::kOneWayPartition);
+    case kTwists: break;
   }
   return false;
 }
 
+// Healing does not end a delay, and liveness bounds allow for half a second.
+Duration TwistedAdversary::Span(std::uint64_t draw) const {
+  const auto timeout = std::clamp<std::int64_t>(shape().timeout.microseconds(), 4, 125'000);
+  return Microseconds(LogBetween(draw, timeout / 2, 4 * timeout - 1));
+}
+
+std::uint64_t TwistedAdversary::WindowAfterSpan(std::uint64_t draw) const {
+  return window_ + 1 +
+         static_cast<std::uint64_t>(Span(draw).microseconds() / shape().window.microseconds());
+}
+
 MessageFault TwistedAdversary::OnSend(const MessageName& message) {
   MessageFault fault = WrappingAdversary::OnSend(message);
+  if (on_.any() && !seen_types_[message.type]) NoteType(message.type);
   if (!begun_ || fault.drop || fault.hold) return fault;
-  if (twist_ == Twist::kSlowType && message.type == type_) {
-    fault.delay = std::max(fault.delay, span_);
-    Count(FaultKind::kDelay);
-  } else if (twist_ == Twist::kSameRole && HoldsForRole(message)) {
+  if (!message.from.is_client() && !message.to.is_client() && deaf_.Contains(message.to)) {
+    fault = {};
+    fault.drop = true;
+    Count(FaultKind::kDrop);
+  } else if (on_[kSameRole] && HoldsForRole(message)) {
     fault = {};
     fault.hold = true;
     Count(FaultKind::kHold);
+  } else if (on_[kSlowType] && message.type == slow_type_) {
+    fault.delay = std::max(fault.delay, slow_by_);
+    Count(FaultKind::kDelay);
   }
   return fault;
+}
+
+void TwistedAdversary::NoteType(std::uint8_t type) {
+  seen_types_.set(type);
+  if (!begun_) return;
+  ++new_types_;
+  if (new_types_ == slow_new_type_) slow_type_ = type;
+  if (new_types_ == held_new_type_) held_type_ = type;
 }
 
 bool TwistedAdversary::HoldsForRole(const MessageName& message) {
   constexpr std::size_t kMostHeld = 12;
   if (message.to.is_client() || held_.size() >= kMostHeld) return false;
-  if (type_.has_value() && message.type != *type_) return false;
-  if (!Chance(Draw(key_, message.Packed()), chance_)) return false;
+  if (held_type_.has_value() && message.type != *held_type_) return false;
+  if (!Chance(Draw(key_, message.Packed()), hold_chance_)) return false;
   held_.push_back({message, roles_[message.to.index()]});
   return true;
 }
@@ -82,65 +118,54 @@ bool TwistedAdversary::HoldsForRole(const MessageName& message) {
 void TwistedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   WrappingAdversary::OnWindow(start, faults);
   window_ = start.window;
-  begun_ = twist_ != Twist::kNone && start.step >= from_step_;
-  if (!begun_) return;
-  const auto part = [&](std::size_t slot) {
-    faults.Cut(slot, replica_.index());
-    faults.Cut(replica_.index(), slot);
-  };
-  if (twist_ == Twist::kClientCut) {
-    part(faults.slots().SlotOf(client_));
-    Count(FaultKind::kCutLink);
-  } else if (twist_ == Twist::kAway) {
-    for (std::size_t slot = 0; slot < faults.nodes(); ++slot) {
-      if (slot != replica_.index()) part(slot);
-    }
-    Count(FaultKind::kPartition);
-  } else if (window_ < stalled_until_) {
-    faults.node(replica_.index()).disk_full = true;
-  }
+  begun_ = on_.any() && start.step >= from_step_;
+  if (window_ >= deaf_until_) deaf_.Clear();
+  if (window_ < stalled_until_) faults.node(stalled_.index()).disk_full = true;
+  if (!begun_ || !on_[kClientCut]) return;
+  const std::size_t replica = Below(Mix(key_, 2), shape().replicas);
+  const std::size_t client = shape().replicas + Below(Mix(key_, 3), shape().clients);
+  faults.Cut(client, replica);
+  faults.Cut(replica, client);
+  Count(FaultKind::kCutLink);
 }
 
 void TwistedAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& before,
                                        const ReplicaSummary& after) {
   WrappingAdversary::OnReplicaChange(node, before, after);
-  if (twist_ == Twist::kSameRole) roles_[node.index()] = after;
+  if (on_.none()) return;
+  roles_[node.index()] = after;
+  if (!after.leading) deaf_.Remove(node);
+  if (!on_[kDeafLeader] || after.term <= before.term || !deaf_.empty()) return;
+  const std::uint64_t draw = Draw(Mix(key_, 4), after.term);
+  if (Chance(draw, kMillion / 3)) return;
+  for (const NodeId id : ReplicaSet::First(roles_.size())) {
+    const ReplicaSummary& role = roles_[id.index()];
+    const bool same_group =
+        !shape().layout.is_declared() ||
+        shape().layout.GroupOf(id).number == shape().layout.GroupOf(node).number;
+    if (role.leading && role.term < after.term && same_group) deaf_.Add(id);
+  }
+  deaf_until_ = WindowAfterSpan(Mix(draw, 1));
 }
 
 bool TwistedAdversary::Releases(const MessageName& message, const ReleasePoint& point) {
   const auto held = std::ranges::find(held_, message, &Held::message);
   if (held == held_.end()) return WrappingAdversary::Releases(message, point);
-  if (point.role_change && point.node == message.to) {
-    const ReplicaSummary& then = held->role;
-    held->due = point.serving == then.serving && point.leading == then.leading &&
-                (point.term != then.term || point.epoch != then.epoch);
-  }
-  const bool now = point.role_change
-                       ? at_once_
-                       : Chance(Draw(Mix(key_, point.window), message.Packed()), kMillion / 2);
-  if (!held->due || !now) return false;
+  const ReplicaSummary& then = held->role;
+  const ReplicaSummary& now = roles_[message.to.index()];
+  const bool again = now.serving == then.serving && now.leading == then.leading &&
+                     (now.term != then.term || now.epoch != then.epoch);
+  const bool moment = point.role_change
+                          ? at_once_ && point.node == message.to
+                          : Chance(Draw(Mix(key_, point.window), message.Packed()), kMillion / 3);
+  if (!again || !moment) return false;
   held_.erase(held);
   return true;
 }
 
 void TwistedAdversary::OnHeal(const Healing& healing, FaultState& faults) {
-  if (twist_ == Twist::kAway && SwitchOffReplaced(healing, faults)) {
-    Count(FaultKind::kLastingPause);
-    return Dismiss();
-  }
-  WrappingAdversary::OnHeal(healing, faults);
-}
-
-// Returns false, and leaves `faults` empty, if no machine was replaced or the group needs one.
-bool TwistedAdversary::SwitchOffReplaced(const Healing& healing, FaultState& faults) const {
-  if (shape().brief || !Allows(FaultKind::kLastingPause)) return false;
-  for (const NodeId id : healing.up) {
-    const ReplicaSummary& summary = healing.summaries[id.index()];
-    faults.node(id.index()).paused = id != replica_ && !summary.member && summary.epoch > 0;
-  }
-  if (!faults.IsNone() && healing.promises_progress(faults)) return true;
-  faults.Reset(healing.slots);
-  return false;
+  if (!alone_) return WrappingAdversary::OnHeal(healing, faults);
+  if (const auto kind = DrawLastingFaults(seed_, shape(), healing, faults)) Count(*kind);
 }
 
 // Watches each step for a sync that begins.
@@ -150,14 +175,12 @@ void TwistedAdversary::Direct(CheckedRun& run) {
   if (run.ended() || world.healed() || window_ < stalled_until_) return;
   const NodeId node = world.latest_node();
   if (node.is_client() || !world.disk(node).syncing ||
-      world.disk(node).sync_in_step != world.steps() ||
-      !Chance(Draw(key_, world.cause().packed_name), chance_)) {
+      world.disk(node).sync_in_step != world.steps())
     return;
-  }
-  replica_ = node;
-  begun_ = true;
-  stalled_until_ = window_ + 1 +
-                   static_cast<std::uint64_t>(span_.microseconds() / shape().window.microseconds());
+  const std::uint64_t draw = Draw(Mix(key_, 5), world.cause().packed_name);
+  if (!Chance(draw, stall_chance_)) return;
+  stalled_ = node;
+  stalled_until_ = WindowAfterSpan(Mix(draw, 1));
   FaultState faults = world.faults();
   faults.ClearJumps();
   faults.node(node.index()).disk_full = true;

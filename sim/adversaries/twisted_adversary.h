@@ -1,8 +1,11 @@
 // Twists are situations that the fault model allows, and that independent faults hardly ever bring
-// about. Half of the runs of every timed strategy but the swarm have one on top.
+// about. The strategy `twists` has several in an otherwise quiet run. Other timed strategies, but
+// not the swarm, have one now and then.
 #ifndef STAMPEDE_SIM_ADVERSARIES_TWISTED_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARIES_TWISTED_ADVERSARY_H_
 
+#include <bitset>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -15,16 +18,10 @@ namespace stampede {
 
 class TwistedAdversary final : public WrappingAdversary {
  public:
-  enum class Twist : std::uint8_t {
-    kNone,
-    kSlowType,   // one type of message outlasts a timeout, as a large transfer does
-    kClientCut,  // a client and one replica do not reach each other
-    kAway,       // one replica is cut off until healing, when replaced machines are switched off
-    kSameRole,   // messages are held until their receiver has left its role and has it again
-    kStall,      // a disk stalls just as a write begins
-  };
-
-  explicit TwistedAdversary(std::unique_ptr<SeededAdversary> inner) { SetInner(std::move(inner)); }
+  // `inner` may be null.
+  explicit TwistedAdversary(std::unique_ptr<SeededAdversary> inner) : alone_(inner == nullptr) {
+    SetInner(std::move(inner));
+  }
   std::unique_ptr<Adversary> Clone() const override {
     return std::make_unique<TwistedAdversary>(*this);
   }
@@ -39,31 +36,52 @@ class TwistedAdversary final : public WrappingAdversary {
   void Direct(CheckedRun& run) override;
 
  private:
+  enum Twist : std::uint8_t {
+    kSlowType,    // one type of message outlasts a timeout, as a large transfer does
+    kClientCut,   // a client and one replica do not reach each other
+    kSameRole,    // messages are held until their receiver has left its role and has it again
+    kStall,       // a disk stalls just as a write begins
+    kDeafLeader,  // a leader hears only its clients from the moment that another term begins
+    kTwists,
+  };
   struct Held {
     MessageName message;
     ReplicaSummary role;  // of its receiver when it was sent
-    bool due = false;     // the receiver has that role again
   };
 
   bool IsPossible(Twist twist) const;
+  // The first window after a span of half a timeout to four timeouts from now.
+  std::uint64_t WindowAfterSpan(std::uint64_t draw) const;
+  Duration Span(std::uint64_t draw) const;
+  void NoteType(std::uint8_t type);
   bool HoldsForRole(const MessageName& message);
-  bool SwitchOffReplaced(const Healing& healing, FaultState& faults) const;
 
+  bool alone_;
+  std::uint64_t seed_ = 0;
   std::uint64_t key_ = 0;
-  Twist twist_ = Twist::kNone;
+  std::bitset<kTwists> on_;
   std::uint64_t from_step_ = 0;
   bool begun_ = false;
-  NodeId replica_;
-  NodeId client_;
-  std::optional<std::uint8_t> type_;  // none: all
-  Duration span_;                     // of the delay, or of the stall
-  std::uint32_t chance_ = 0;          // that a message is held, or a write stalls
-  bool at_once_ = false;              // held messages arrive right at the role change
-
-  std::vector<ReplicaSummary> roles_;
-  std::vector<Held> held_;
   std::uint64_t window_ = 0;
-  std::uint64_t stalled_until_ = 0;  // the first window in which the disk of `replica_` works again
+  std::vector<ReplicaSummary> roles_;
+
+  // Types of messages in the order in which the run first sends them, once it is under way. Rare
+  // types come early in this list, because the usual ones were sent before.
+  std::bitset<256> seen_types_;
+  int new_types_ = 0;
+  int slow_new_type_ = 0;  // the number of such a type, from 1; 0: the type is drawn among all
+  int held_new_type_ = 0;
+  std::uint8_t slow_type_ = 0;
+  Duration slow_by_;
+  std::optional<std::uint8_t> held_type_;  // none: all
+  std::uint32_t hold_chance_ = 0;
+  bool at_once_ = false;  // held messages arrive right at the role change
+  std::vector<Held> held_;
+  std::uint32_t stall_chance_ = 0;
+  NodeId stalled_;
+  std::uint64_t stalled_until_ = 0;  // a window
+  ReplicaSet deaf_;
+  std::uint64_t deaf_until_ = 0;
 };
 
 }  // namespace stampede

@@ -9,9 +9,10 @@ namespace stampede {
 
 void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
-  key_ = key;
+  key_ = phase_key_ = key;
   draws_ = 0;
-  style_ = DrawWalkStyle(key, shape);
+  style_ = DrawWalkStyle(key, shape, world.nodes().facts().vocabulary.summarizes);
+  heard_ = NodeId::Client(0);
   // Clocks with the usual bound may jump any way: the swarm lets them jump in every window.
   longest_jump_ = Narrower(shape.faults.clocks, shape.budget.clocks).jump;
   if (longest_jump_ >= ClockBounds().jump) longest_jump_ = Seconds(3600);
@@ -20,11 +21,15 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   seen_steps_ = world.steps();
   until_ = world.steps() == 0 ? world.now() + kMoment : world.now();
   idle_ = 0;
-  left_ = 0;
+  // A cluster that has just booted comes to rest first, in most walks.
+  move_ = Move::kRevive;
+  end_ = End::kDelivery;
+  left_ = world.steps() == 0 && Flip(kMillion / 4 * 3) ? 8 * shape.replicas : 0;
+  timers_ = 0;
   is_made_ = true;
-  phase_began_ = world.steps() - std::min<std::uint64_t>(world.steps(), 8);
   roles_.assign(world.roles().begin(), world.roles().end());
   leader_.reset();
+  changed_.reset();
   for (const NodeId id : world.up()) {
     const ReplicaSummary& role = roles_[id.index()];
     if (role.leading && (!leader_.has_value() || role.term > roles_[leader_->index()].term))
@@ -33,6 +38,10 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   stalled_.Clear();
   circle_ = ReplicaSet::First(shape.replicas);
   ready_.clear();
+  world.network().ForEachInFlight(
+      [this](const MessageName& message, bool held, std::uint64_t step) {
+        if (!held) MakeReady(message, step << 8);
+      });
   if (!world.faults().IsNone()) ChangeStalls({}, run);
 }
 
@@ -72,6 +81,13 @@ void Walk::NoticeStep(CheckedRun& run) {
     ReplicaSet stalled = stalled_;
     stalled.Add(node);
     Count(FaultKind::kFullDisk);
+    // The sender tries again while the first attempt is still being written.
+    if (style_.duplicate > 0 && IsNameOfMessage(world.cause().packed_name) &&
+        Flip(kMillion / 3 * 2)) {
+      MessageName copy = MessageName::Unpack(world.cause().packed_name);
+      copy.copy = 1;
+      MakeReady(copy, seen_steps_ << 8);
+    }
     return ChangeStalls(stalled, run);
   }
   // A restart at the start of the next phase may find the write under way.
@@ -131,15 +147,22 @@ void Walk::MakeReady(const MessageName& message, std::uint64_t age) {
 MessageFault Walk::OnSend(const MessageName& message) {
   MessageFault fault;
   taken_up_ |= !message.from.is_client() && !message.to.is_client();
-  const bool arrives = IsInside(message) && !Flip(style_.late);
-  fault.drop = !arrives && Flip(style_.lose);
+  if (asking_ && !message.to.is_client()) asked_.Add(message.to);
+  // A round gets to a random quorum if its questions are late. Late answers would only stop it.
+  const bool answers = message.to == heard_ || message.to.is_client() || message.from.is_client();
+  const bool arrives = IsInside(message) && !Flip(answers ? style_.late / 4 : style_.late);
+  fault.drop = !arrives && !asking_ && Flip(style_.lose);
   fault.hold = !fault.drop;
   Count(fault.drop ? FaultKind::kDrop : FaultKind::kHold);
   if (!arrives) return fault;
   // A broadcast reaches its receivers in any order.
   MakeReady(message, (seen_steps_ + 1) << 8 | Next() >> 56);
-  fault.duplicate = Flip(style_.duplicate);  // the copy waits
-  if (fault.duplicate) Count(FaultKind::kDuplicate);
+  fault.duplicate = Flip(style_.duplicate);
+  if (!fault.duplicate) return fault;
+  Count(FaultKind::kDuplicate);
+  MessageName copy = message;
+  copy.copy = 1;
+  if (Flip(kMillion / 8)) MakeReady(copy, (seen_steps_ + 2) << 8);  // else it waits
   return fault;
 }
 
@@ -155,6 +178,7 @@ bool Walk::Deliver(CheckedRun& run) {
         network.ordered() ? network.OldestBeside(next->name).value_or(next->name) : next->name;
     *next = ready_.back();
     ready_.pop_back();
+    heard_ = message.from;
     if (!run.Do(DeliverMessage{message})) continue;
     if (end_ == End::kDelivery) --left_;
     return true;
@@ -162,23 +186,25 @@ bool Walk::Deliver(CheckedRun& run) {
   return false;
 }
 
-// Chooses the waiting messages that may arrive in a new phase: most of those that the last phase
-// has cut off, and some older ones.
+// Chooses the waiting messages that may arrive in a new phase: often those that the last phase has
+// cut off, and a few older ones. Each old message that arrives undoes some of what replicas do not
+// know, which the walk has built up.
 void Walk::Revive(const AnyWorld& world) {
-  ready_.clear();
+  const bool spares = (probes_ || move_ == Move::kRestart) && Flip(kMillion / 4 * 3);
+  const bool goes_on = style_.flows || (!spares && Flip(kMillion / 2));
+  std::erase_if(ready_, [&](const Ready& ready) { return !goes_on || !IsInside(ready.name); });
+  std::uint32_t chance = spares ? 0 : style_.revive;
+  if (move_ == Move::kRevive)
+    chance = internal::OneOf(Next(), {kMillion / 8, kMillion / 2, kMillion});
+  if (idle_ > 4) chance = kMillion;
+  if (chance == 0) return;
   // They arrive before the messages of the move, or among them.
   const bool first = Flip(kMillion / 2);
-  const std::uint32_t old =
-      move_ == Move::kRevive ? std::max(style_.revive, kMillion / 2) : style_.revive;
-  const std::uint32_t recent = Flip(kMillion / 2) ? kMillion : old;
   world.network().ForEachInFlight([&](const MessageName& message, bool, std::uint64_t step) {
-    if (!IsInside(message)) return;
     const std::uint64_t draw = Draw(phase_key_, message.Packed());
-    if (idle_ <= 4 && !Chance(draw, step > phase_began_ && message.copy == 0 ? recent : old))
-      return;
-    MakeReady(message, (first ? step : seen_steps_ + 1 + (draw & 7)) << 8);
+    if (IsInside(message) && Chance(draw, chance))
+      MakeReady(message, (first ? step : seen_steps_ + 1 + (draw & 7)) << 8);
   });
-  phase_began_ = world.steps();
 }
 
 }  // namespace stampede

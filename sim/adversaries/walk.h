@@ -72,13 +72,17 @@ class Walk {
 
   // Phases: walk_phases.cc.
   void BeginPhase(CheckedRun& run);
+  ReplicaSet Deposed() const;
+  NodeId ChooseVictim(const AnyWorld& world);
   Move DrawMove();
   void DrawCircle(const AnyWorld& world, Move move);
   void DrawEnd(Move move);
   void Reach(const ReplicaSummary& before, const ReplicaSummary& after, NodeId replica);
   void Make(Move move, const SwarmShape& shape, CheckedRun& run);
+  bool Invoke(CheckedRun& run);
   bool GoOn(CheckedRun& run);
-  bool Restart(const SwarmShape& shape, CheckedRun& run);
+  void Ask(const SwarmShape& shape, CheckedRun& run);
+  bool Restart(NodeId node, const SwarmShape& shape, CheckedRun& run);
   std::optional<SetTimer> ChooseTimer(const AnyWorld& world);
   bool FireNext(std::optional<NodeId> of, CheckedRun& run);
   bool Fire(std::optional<SetTimer> timer, ReplicaSet along, CheckedRun& run);
@@ -95,19 +99,24 @@ class Walk {
   int idle_ = 0;  // phases in a row without a step
   ReplicaSet stalled_;
   std::vector<ReplicaSummary> roles_;
-  std::optional<NodeId> leader_;  // the latest
+  std::optional<NodeId> leader_;   // the latest
+  std::optional<NodeId> changed_;  // the replica with the latest change of role
 
   // The phase.
   std::uint64_t phase_key_ = 0;
-  std::uint64_t phase_began_ = 0;  // after this step
   ReplicaSet circle_;
   Move move_{};
   bool is_made_ = true;
   End end_{};
   std::int64_t left_ = 0;  // events of the kind `end_`
   int timers_ = 0;         // that may still fire when no message is ready
-  NodeId mover_;           // the leader of kLead, the client of kAsk
+  NodeId mover_;           // the leader of kLead, the client of kAsk, the victim of kRestart
+  bool probes_ = false;    // the move is for a deposed leader
+  bool asking_ = false;    // `mover_` is taking the step in which it invokes
+  ReplicaSet asked_;       // by that step
+  NodeId heard_;           // the sender of the message that was delivered last
   bool taken_up_ = false;  // a replica has sent to a replica
+  std::vector<std::uint32_t> fired_;  // the places of the timers that kElect has fired
   std::vector<Ready> ready_;
 };
 

@@ -23,14 +23,37 @@ void Walk::BeginPhase(CheckedRun& run) {
   ++idle_;
   phase_key_ = Next();
   move_ = DrawMove();
-  is_made_ = taken_up_ = false;
+  is_made_ = taken_up_ = probes_ = false;
+  fired_.clear();
   DrawCircle(world, move_);
   DrawEnd(move_);
-  if (!stalled_.empty() && Flip(kMillion / 3)) ChangeStalls({}, run);
+  if (!stalled_.empty() && move_ != Move::kRestart && Flip(kMillion / 3)) ChangeStalls({}, run);
   Revive(world);
 }
 
+// The replicas that still believe that they lead, though another one does.
+ReplicaSet Walk::Deposed() const {
+  ReplicaSet deposed;
+  for (const NodeId id : ReplicaSet::First(roles_.size())) {
+    if (roles_[id.index()].leading && id != leader_) deposed.Add(id);
+  }
+  return deposed;
+}
+
+// A node has most at stake if its write is under way, if it has just changed its role, or if it has
+// taken the last step.
+NodeId Walk::ChooseVictim(const AnyWorld& world) {
+  if (!stalled_.empty() && Flip(kMillion / 4 * 3)) return SomeReplicaOf(stalled_, Next());
+  if (changed_.has_value() && Flip(kMillion / 3)) return *changed_;
+  return Flip(kMillion / 2) && !circle_.empty() ? SomeReplicaOf(circle_, Next())
+                                                : world.latest_node();
+}
+
 Move Walk::DrawMove() {
+  // A leader that does not know that it is deposed is worth a question.
+  const bool has_clients = style_.weights[static_cast<std::size_t>(Move::kAsk)] > 0;
+  if (has_clients && !Deposed().empty() && Flip(kMillion / 5)) return Move::kAsk;
+  if (!stalled_.empty() && style_.most_restarts > 0 && Flip(kMillion / 3)) return Move::kRestart;
   const auto& weights = style_.weights;
   std::uint64_t pick = Below(Next(), std::accumulate(weights.begin(), weights.end(), 0u));
   std::size_t number = 0;
@@ -38,6 +61,11 @@ Move Walk::DrawMove() {
   const auto move = static_cast<Move>(number);
   if (move == Move::kRestart && style_.most_restarts == 0) return Move::kRevive;
   if (move == Move::kLead && !leader_.has_value()) return Move::kTimer;
+  const bool is_for_leader = move == Move::kLead || move == Move::kAsk;
+  if (is_for_leader && leader_.has_value() && !roles_[leader_->index()].leading &&
+      Flip(kMillion / 4 * 3)) {
+    return Move::kElect;
+  }
   return idle_ > 8 ? Move::kTimer : move;
 }
 
@@ -47,20 +75,24 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
   const ReplicaSet all = ReplicaSet::First(roles_.size());
   ReplicaSet inside;
   ReplicaSet outside;
-  const bool of_leader = move == Move::kLead || move == Move::kAsk;
-  if (leader_.has_value() && move == Move::kElect && Flip(kMillion / 8 * 7)) outside.Add(*leader_);
-  if (leader_.has_value() && of_leader) {
-    // Most often the latest leader, but one that was deposed may not know it.
-    ReplicaSet leaders;
-    for (const NodeId id : all) {
-      if (roles_[id.index()].leading) leaders.Add(id);
-    }
-    inside.Add(leaders.empty() || Flip(kMillion / 3 * 2) ? *leader_
-                                                         : SomeReplicaOf(leaders, Next()));
-    mover_ = *inside.begin();
+  if (leader_.has_value() && move == Move::kElect && Flip(kMillion / 8 * 7) &&
+      (roles_[leader_->index()].leading || Flip(kMillion / 2))) {
+    outside.Add(*leader_);
   }
+  if (leader_.has_value() && (move == Move::kLead || move == Move::kAsk)) {
+    const ReplicaSet deposed = Deposed();
+    probes_ = !deposed.empty() && Flip(move == Move::kAsk ? kMillion / 2 : kMillion / 4);
+    mover_ = probes_ ? SomeReplicaOf(deposed, Next()) : *leader_;
+    inside.Add(mover_);
+    if (probes_ && Flip(kMillion / 8 * 7)) outside.Add(*leader_);
+  }
+  if (move == Move::kRestart) {
+    mover_ = ChooseVictim(world);
+    if (!mover_.is_client()) inside.Add(mover_);
+  }
+  if (style_.flows) return;
   const bool fits = (inside - circle_).empty() && (outside & circle_).empty();
-  if (fits && Flip(kMillion / 3)) return;
+  if (fits && move != Move::kRestart && Flip(kMillion / 3)) return;
   circle_ = all - outside;
   if (!Flip(style_.split)) return;
   for (const ReplicaGroup group : world.nodes().layout()) {
@@ -73,7 +105,10 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
       }
     }
     int size = members.size() / 2 + 1;
-    if (Flip(move == Move::kElect ? kMillion / 16 : kMillion / 3))
+    // A replica that has lost its memory needs a majority besides itself.
+    if (move == Move::kRestart && Flip(kMillion / 3 * 2)) {
+      ++size;
+    } else if (Flip(move == Move::kElect ? kMillion / 16 : kMillion / 3))
       size = static_cast<int>(Between(Next(), 1, size));
     while ((members & circle_).size() > size && !((members & circle_) - inside).empty())
       circle_.Remove(SomeReplicaOf((members & circle_) - inside, Next()));
@@ -85,9 +120,14 @@ void Walk::DrawEnd(Move move) {
   end_ = End::kDelivery;
   left_ = 16 * static_cast<std::int64_t>(roles_.size()) + style_.longest_phase;
   if (move == Move::kAsk) timers_ = 2;
+  if (style_.flows) {
+    left_ = LogBetween(Next(), 1, style_.longest_phase);
+    return;
+  }
+  if (probes_ || (move == Move::kRestart && Flip(kMillion / 2))) return;
   if (move == Move::kElect)
     timers_ =
-        leader_.has_value() ? 4 * circle_.size() + 4 : static_cast<int>(Between(Next(), 1, 4));
+        leader_.has_value() ? 2 * circle_.size() + 3 : static_cast<int>(Between(Next(), 1, 4));
   if (!Flip(style_.cut_short)) return;
   end_ =
       move == Move::kElect
@@ -106,13 +146,13 @@ void Walk::Reach(const ReplicaSummary& before, const ReplicaSummary& after, Node
     leader_ = replica;
     if (move_ == Move::kElect) timers_ = 0;
   }
+  const bool new_role =
+      before.term != after.term || before.serving != after.serving || before.epoch != after.epoch;
+  if (new_role) changed_ = replica;
   bool reached = false;
   switch (end_) {
     case End::kDelivery: break;
-    case End::kRoleChange:
-      reached = before.term != after.term || before.serving != after.serving ||
-                before.epoch != after.epoch;
-      break;
+    case End::kRoleChange: reached = new_role; break;
     case End::kLeader: reached = ascends; break;
     case End::kAppend: reached = after.last > before.last; break;
     case End::kCommit: reached = after.committed > before.committed; break;
@@ -126,20 +166,54 @@ void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   switch (move) {
     case Move::kElect:
+      if (style_.flows) FireNext(std::nullopt, run);
+      break;
     case Move::kRevive: break;
     case Move::kLead: FireNext(mover_, run); break;
-    case Move::kAsk:
-      mover_ = NodeId::Client(static_cast<std::uint16_t>(Below(Next(), shape.clients)));
-      // A client that has its answer is preferred to one that would ask again.
-      if (world.IsWaiting(mover_.index()))
-        mover_ = NodeId::Client(static_cast<std::uint16_t>(Below(Next(), shape.clients)));
-      if (!run.Do(InvokeDrawn{mover_})) FireNext(mover_, run);
-      break;
+    case Move::kAsk: Ask(shape, run); break;
     case Move::kTimer:
       Fire(ChooseTimer(world), Flip(kMillion / 2) ? circle_ : ReplicaSet(), run);
       break;
-    case Move::kRestart: Restart(shape, run); break;
+    case Move::kRestart: Restart(mover_, shape, run); break;
   }
+}
+
+// A new operation is preferred to an old one that is asked again. A client that waits gets rid of
+// its operation by a restart.
+void Walk::Ask(const SwarmShape& shape, CheckedRun& run) {
+  const AnyWorld& world = run.any_world();
+  const std::uint64_t first = Below(Next(), shape.clients);
+  const std::uint64_t tries = Flip(kMillion / 4) && !probes_ ? 1 : shape.clients;
+  for (std::uint64_t i = 0; i < tries; ++i) {
+    mover_ = NodeId::Client(static_cast<std::uint16_t>((first + i) % shape.clients));
+    if (Invoke(run)) return;
+  }
+  if (tries > 1 && world.IsWaiting(mover_.index()) && Flip(kMillion / 2) &&
+      Restart(mover_, shape, run)) {
+    is_made_ = false;
+    return;
+  }
+  FireNext(mover_, run);
+}
+
+// Where no leader is sure, any replica may serve a client. One that it asks joins the circle, in
+// place of another one of its group.
+bool Walk::Invoke(CheckedRun& run) {
+  const AnyWorld& world = run.any_world();
+  asked_.Clear();
+  asking_ = true;
+  const bool invoked = run.Do(InvokeDrawn{mover_});
+  asking_ = false;
+  const bool is_sure = leader_.has_value() && (!world.settings().guess_roles || Flip(kMillion / 4));
+  if (is_sure || asked_.empty() || !(asked_ & circle_).empty()) return invoked;
+  const NodeId joins = SomeReplicaOf(asked_, Next());
+  const ReplicaSet peers = circle_ & world.nodes().layout().GroupOf(joins).members();
+  if (!peers.empty()) circle_.Remove(SomeReplicaOf(peers, Next()));
+  circle_.Add(joins);
+  world.network().ForEachInFlight([&](const MessageName& message, bool, std::uint64_t step) {
+    if (step == world.steps() && message.to == joins) MakeReady(message, step << 8);
+  });
+  return true;
 }
 
 // No message is ready. Returns whether a timer keeps the phase going.
@@ -149,12 +223,10 @@ bool Walk::GoOn(CheckedRun& run) {
   return !taken_up_ && run.any_world().IsWaiting(mover_.index()) && FireNext(mover_, run);
 }
 
-// Most often the node that has just taken a step: what it has sent and written is at stake.
-bool Walk::Restart(const SwarmShape& shape, CheckedRun& run) {
+bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   CrashPoint crash;
-  crash.node =
-      Flip(kMillion / 3) && !circle_.empty() ? SomeReplicaOf(circle_, Next()) : world.latest_node();
+  crash.node = node;
   crash.down = kMoment;
   FaultBudget budget = shape.budget;
   if (crash.node.is_client()) {
@@ -165,12 +237,12 @@ bool Walk::Restart(const SwarmShape& shape, CheckedRun& run) {
     if (!budget.restarts) return false;
     crash.loss = internal::OneOf(
         Next(), {DiskLoss::kUnsynced, DiskLoss::kUnsynced, DiskLoss::kNothing, DiskLoss::kTorn});
-    if (budget.wipes && Flip(kMillion / 3)) crash.loss = DiskLoss::kEverything;
+    if (budget.wipes && Flip(kMillion / 2)) crash.loss = DiskLoss::kEverything;
   }
   if (!world.IsUp(crash.node) || !world.IsWithinFaultModel(crash)) return false;
   run.Do(CrashNode{crash.node, crash.loss, crash.down});
   Count(crash.node.is_client() ? FaultKind::kClientCrash : FaultKind::kTargetedCrash);
-  --style_.most_restarts;
+  if (!node.is_client()) --style_.most_restarts;
   until_ = world.now() + crash.down + kMoment;
   return true;
 }
@@ -194,15 +266,22 @@ bool Walk::FireNext(std::optional<NodeId> of, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   const Timers& timers = world.timers();
   std::optional<SetTimer> next;
+  // A heartbeat would take up all turns.
+  const auto rank = [&](std::uint32_t place) {
+    return std::pair(std::ranges::count(fired_, place), timers.at(place).deadline);
+  };
   const auto consider = [&](NodeId node) {
     timers.ForEachSet(world.slots().SlotOf(node), [&](std::uint32_t place) {
-      if (!next.has_value() || timers.at(place).deadline < timers.at(next->place).deadline)
-        next = {node, place};
+      if (!next.has_value() || rank(place) < rank(next->place)) next = {node, place};
     });
   };
-  if (of.has_value()) consider(*of);
-  for (const NodeId node : of.has_value() ? ReplicaSet() : circle_) consider(node);
-  return Fire(next, of.has_value() ? ReplicaSet() : circle_, run);
+  if (of.has_value()) {
+    consider(*of);
+    return Fire(next, {}, run);
+  }
+  for (const NodeId node : circle_) consider(node);
+  if (next.has_value()) fired_.push_back(next->place);
+  return Fire(next, circle_, run);
 }
 
 // The replicas `along` wait as long, but stop short of their own timers of that kind. So they too

@@ -7,7 +7,7 @@
 
 namespace stampede {
 
-WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape) {
+WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_leaders) {
   using internal::OneOf;
   using Order = WalkStyle::Order;
   const internal::NamedDraws draw(key);
@@ -20,29 +20,39 @@ WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape) {
   WalkStyle style;
   style.order = OneOf(draw.Bits("order"), {Order::kOldest, Order::kOldest, Order::kNewest,
                                            Order::kAny, Order::kByMessage, Order::kByLink});
-  style.steps = static_cast<std::uint64_t>(draw.Logarithmic("steps", 24 * size, 96 * size - 1));
+  style.steps = static_cast<std::uint64_t>(draw.Logarithmic("steps", 16 * size, 64 * size - 1));
   style.longest_phase = draw.Logarithmic("phase", size, 16 * size - 1);
-  style.split = chance("split", {0, 8, 12, 16, 16});
-  style.late = style.split == 0 ? chance("late", {2, 4, 6}) : chance("late", {0, 0, 0, 1, 4});
-  style.lose = allowed(FaultKind::kDrop) ? chance("lose", {0, 0, 8, 14}) : 0;
-  style.revive = chance("revive", {1, 4, 8, 16});
+  style.split = chance("split", {0, 8, 12, 12, 16, 16, 16, 16});
+  if (!has_leaders && draw.Flip("no circles", kMillion / 8)) style.split = 0;
+  style.late = style.split == 0 ? chance("late", {3, 5, 7}) : chance("late", {0, 0, 0, 0, 1, 3});
+  style.lose = allowed(FaultKind::kDrop) ? chance("lose", {0, 8, 14, 14}) : 0;
+  style.revive = chance("revive", {0, 0, 0, 1, 4, 16});
   if (allowed(FaultKind::kDuplicate) && !shape.ordered)
-    style.duplicate = chance("duplicate", {0, 0, 1, 6});
-  style.cut_short = chance("cut short", {4, 8, 12});
+    style.duplicate = chance("duplicate", {0, 0, 0, 2, 16});
+  style.cut_short = chance("cut short", {3, 6, 10});
   if (allowed(FaultKind::kFullDisk)) style.stall = chance("stall", {0, 0, 0, 0, 1, 4});
   style.hasty = draw.Flip("hasty", kMillion / 8);
   const auto weigh = [&](Move move, std::initializer_list<std::uint32_t> weights) {
     const auto number = static_cast<std::size_t>(move);
     style.weights[number] = OneOf(Draw(key, number), weights);
   };
-  weigh(Move::kElect, {0, 4, 8, 8});
-  weigh(Move::kLead, {0, 1, 2, 4});
+  weigh(Move::kElect, {2, 4, 8, 8});
+  weigh(Move::kLead, {0, 1, 2});
   if (shape.clients > 0) weigh(Move::kAsk, {2, 4, 8});
   weigh(Move::kTimer, {0, 1, 1, 8});
-  if (allowed(FaultKind::kRestart) && allowed(FaultKind::kTargetedCrash))
-    weigh(Move::kRestart, {0, 0, 1, 4});
   weigh(Move::kRevive, {1, 2, 4});
-  style.most_restarts = static_cast<int>(draw.Logarithmic("most restarts", 1, 7));
+  if (allowed(FaultKind::kRestart) && allowed(FaultKind::kTargetedCrash)) {
+    weigh(Move::kRestart, {shape.budget.wipes ? 4u : 0u, 1, 2, 6});
+    style.most_restarts = static_cast<int>(draw.Logarithmic("most restarts", 1, 7));
+  }
+  style.flows = draw.Flip("flows", has_leaders ? kMillion / 16 : kMillion / 6);
+  if (!style.flows) return style;
+  style.order = OneOf(draw.Bits("order"), {Order::kAny, Order::kByMessage, Order::kByLink});
+  style.split = 0;
+  style.late = chance("late", {0, 0, 2});
+  style.longest_phase = draw.Logarithmic("phase", size, 8 * size - 1);
+  weigh(Move::kElect, {0, 1});
+  weigh(Move::kTimer, {1, 2, 4});
   return style;
 }
 

@@ -42,11 +42,13 @@ struct WalkStyle {
   std::uint32_t duplicate = 0;
   std::uint32_t cut_short = 0;  // that a phase ends before its messages have all arrived
   std::uint32_t stall = 0;      // that a disk stalls when a sync begins
+  bool flows = false;           // no circles, and a phase ends nothing: any message may be next
   bool hasty = false;           // messages arrive while syncs are under way
   std::array<std::uint32_t, kMoves> weights{};  // by Move
   int most_restarts = 0;
 };
-WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape);
+// A protocol without leaders gathers a quorum for each round, so fewer of its walks have circles.
+WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_leaders);
 
 namespace internal {
 

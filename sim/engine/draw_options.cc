@@ -85,6 +85,28 @@ std::uint64_t SaltOfConflicts(std::uint64_t key, const AnyOptions& options) {
   return best.second;
 }
 
+// Draws the cluster. Some strategies have more to do in some configurations, and draw several times
+// to find one: exiles need spare machines, and walks can wipe disks where that is promised.
+void DrawClusterFor(Strategy strategy, std::uint64_t key, const AnyHuntSettings& settings,
+                    const AnyOptions::Shape& sizes, AnyOptions& options) {
+  const auto draw = [&](std::uint64_t number) {
+    options.SetShape(sizes);
+    // Validate() reports an error.
+    DrawCluster(number == 0 ? key : Draw(SubKey(key, "cluster"), number), settings, options)
+        .IgnoreError();
+  };
+  const bool exiles = strategy == Strategy::kExiles;
+  const std::uint64_t draws =
+      exiles || (IsTimeless(strategy) && Chance(Draw(key, 14), kMillion / 4)) ? 6 : 0;
+  std::pair<int, std::uint64_t> best = {0, 0};
+  for (std::uint64_t number = 0; number < draws; ++number) {
+    draw(number);
+    const int worth = exiles ? options.shape().replicas : int{options.Budget().wipes};
+    if (worth > best.first) best = {worth, number};
+  }
+  draw(best.second);
+}
+
 // Of the numbers that the user allows, the one that is nearest to `wanted`.
 std::uint16_t NearestTo(int wanted, const std::vector<std::uint16_t>& allowed) {
   return std::ranges::min(allowed, {}, [wanted](int number) { return std::abs(number - wanted); });
@@ -152,6 +174,8 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   AnyOptions::Shape sizes;
   sizes.replicas =
       shape.fewest_replicas ? std::ranges::min(settings.replicas) : pick(settings.replicas, 1);
+  if (shape.middle_replicas && !shape.fewest_replicas)
+    sizes.replicas = NearestTo(std::ranges::min(settings.replicas) + 2, settings.replicas);
   if (!facts.vocabulary.roles.empty()) {
     std::optional<std::uint16_t> total;
     if (settings.fixed.replicas || shape.fewest_replicas)
@@ -161,10 +185,10 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   if (facts.has_clients) {
     sizes.clients =
         shape.most_clients ? std::ranges::max(settings.clients) : pick(settings.clients, 2);
-    if (shape.few_clients) sizes.clients = NearestTo(shape.most_clients ? 3 : 2, settings.clients);
+    if (shape.few_clients)
+      sizes.clients = NearestTo(static_cast<int>(Between(Draw(key, 2), 2, 4)), settings.clients);
   }
-  options.SetShape(sizes);
-  DrawCluster(key, settings, options).IgnoreError();  // Validate() reports it
+  DrawClusterFor(strategy, key, settings, sizes, options);
 
   RunSettings& run = options.settings() = RunSettings();
   run.liveness_bound = options.LivenessBound(settings.fixed.latency).value_or(kLeastLivenessBound);
