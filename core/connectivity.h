@@ -92,7 +92,7 @@ ReplicaSet ConnectedMajority(ReplicaSet members, const Connectivity& connectivit
 // The latest leader that is in touch with a majority of `members`, and the members in touch with
 // it. Suits protocols whose members keep a leader that they hear, even if others do not (Raft with
 // pre-vote and check-quorum). Without such a leader, any replica of a connected majority may become
-// leader. That majority is then returned only if no outside replica is in touch with any of it.
+// leader. That majority is then returned only if no replica beside it could be elected.
 ReplicaSet LedMajority(ReplicaSet members, const Connectivity& connectivity,
                        std::span<const ReplicaSummary> summaries);
 

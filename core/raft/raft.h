@@ -104,7 +104,7 @@ struct Raft {
   // An election takes one timeout at most, and votes may split several times in a row.
   template <class P>
   static LeaderBounds BoundsOfLeaders(const Cluster<P>&) {
-    return {.failover = 12, .leaderless = 16, .stays = true};
+    return {.failover = 12, .leaderless = 12, .stays = true};
   }
   static bool MovesLeader(const Operation& operation) {
     return operation.bytes().starts_with("lead ") || operation.bytes().starts_with("members ");

@@ -22,7 +22,7 @@ namespace {
 
 // Runs differ much in length: docs/hunting.md has the shares of the time.
 constexpr std::array<std::uint32_t, kStrategyCount> kShares = {
-    15'000, 15'000, 30'000, 45'000, 115'000, 15'000, 530'000, 120'000, 5'000, 80'000, 30'000};
+    15'000, 15'000, 30'000, 50'000, 130'000, 20'000, 490'000, 100'000, 5'000, 120'000, 25'000};
 static_assert(std::accumulate(kShares.begin(), kShares.end(), 0u) == kMillion);
 
 // The top 16 bits of a seed that names a strategy are kFirstTag plus the strategy's number.

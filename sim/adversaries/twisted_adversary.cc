@@ -49,6 +49,9 @@ void TwistedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
     slow_type_ = shape.message_types;
     if (held_new_type_ > 0) held_type_ = shape.message_types;
   }
+  deaf_at_append_ = draw.Flip("deaf at append", kMillion / 2)
+                        ? draw.Rate("deaf", kMillion / 32, kMillion / 4)
+                        : 0;
   at_once_ = draw.Flip("at once", kMillion / 2);
   stall_chance_ = draw.Rate("stall", kMillion / 64, kMillion / 2);
   roles_.assign(shape.replicas, {});
@@ -135,8 +138,13 @@ void TwistedAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& before
   if (on_.none()) return;
   roles_[node.index()] = after;
   if (!after.leading) deaf_.Remove(node);
-  if (!on_[kDeafLeader] || after.term <= before.term || !deaf_.empty()) return;
-  const std::uint64_t draw = Draw(Mix(key_, 4), after.term);
+  if (!on_[kDeafLeader] || !deaf_.empty()) return;
+  const std::uint64_t draw = Draw(Mix(key_, 4), after.term << 32 | after.last);
+  if (after.leading && after.last > before.last && Chance(draw, deaf_at_append_)) {
+    deaf_.Add(node);
+    deaf_until_ = WindowAfterSpan(Mix(draw, 1));
+  }
+  if (after.term <= before.term) return;
   if (Chance(draw, kMillion / 3)) return;
   for (const NodeId id : ReplicaSet::First(roles_.size())) {
     const ReplicaSummary& role = roles_[id.index()];
@@ -153,8 +161,8 @@ bool TwistedAdversary::Releases(const MessageName& message, const ReleasePoint& 
   if (held == held_.end()) return WrappingAdversary::Releases(message, point);
   const ReplicaSummary& then = held->role;
   const ReplicaSummary& now = roles_[message.to.index()];
-  const bool again = now.serving == then.serving && now.leading == then.leading &&
-                     (now.term != then.term || now.epoch != then.epoch);
+  const bool again =
+      now.serving == then.serving && now.leading == then.leading && now.term != then.term;
   const bool moment = point.role_change
                           ? at_once_ && point.node == message.to
                           : Chance(Draw(Mix(key_, point.window), message.Packed()), kMillion / 3);

@@ -41,7 +41,7 @@ class TwistedAdversary final : public WrappingAdversary {
     kClientCut,   // a client and one replica do not reach each other
     kSameRole,    // messages are held until their receiver has left its role and has it again
     kStall,       // a disk stalls just as a write begins
-    kDeafLeader,  // a leader hears only its clients from the moment that another term begins
+    kDeafLeader,  // a leader hears only its clients, from an append on or when another term begins
     kTwists,
   };
   struct Held {
@@ -79,7 +79,8 @@ class TwistedAdversary final : public WrappingAdversary {
   std::vector<Held> held_;
   std::uint32_t stall_chance_ = 0;
   NodeId stalled_;
-  std::uint64_t stalled_until_ = 0;  // a window
+  std::uint64_t stalled_until_ = 0;   // a window
+  std::uint32_t deaf_at_append_ = 0;  // a chance
   ReplicaSet deaf_;
   std::uint64_t deaf_until_ = 0;
 };

@@ -1,6 +1,7 @@
 #include "stampede/sim/adversaries/walk_adversary.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/adversaries/lasting_faults.h"
@@ -9,18 +10,6 @@
 #include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
-namespace {
-
-// How many marks, types of messages and changes of status the run has had.
-std::size_t CountCovered(const Coverage& coverage) {
-  std::size_t covered = 0;
-  for (const auto* counts : {&coverage.marks, &coverage.received, &coverage.transitions}) {
-    for (const std::uint64_t count : *counts) covered += count > 0 ? 1 : 0;
-  }
-  return covered;
-}
-
-}  // namespace
 
 void WalkAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   Reset(shape);
@@ -91,14 +80,32 @@ void WalkAdversary::Direct(CheckedRun& run) {
   walk_.Act(shape(), run);
 }
 
+// Of all that has happened since the last call, how often the rarest has; 0 if nothing has.
+std::uint64_t WalkAdversary::CountRarest(const Coverage& coverage) {
+  covered_.resize(coverage.marks.size() + coverage.received.size() + coverage.transitions.size());
+  std::uint64_t rarest = 0;
+  auto before = covered_.begin();
+  for (const auto* counts : {&coverage.marks, &coverage.received, &coverage.transitions}) {
+    for (const std::uint64_t count : *counts) {
+      if (std::exchange(*before++, count) != count && (rarest == 0 || count < rarest))
+        rarest = count;
+    }
+  }
+  return rarest;
+}
+
 void WalkAdversary::Watch(CheckedRun& run) {
   const AnyWorld& world = run.any_world();
-  if (stage_ == Stage::kBefore) covered_ = CountCovered(world.coverage());
+  if (stage_ == Stage::kBefore) CountRarest(world.coverage());
   stage_ = Stage::kWatching;
   role_changed_ = false;
   run.Wait(AnyWorld::kForever);
   if (world.healed()) return;
-  const bool notable = at_role_change_ ? role_changed_ : CountCovered(world.coverage()) > covered_;
+  // What has happened n times is a branch with a chance of about 1 in n squared.
+  const std::uint64_t times = CountRarest(world.coverage());
+  const std::uint64_t draw = Draw(FamilyOf(Strategy::kBranches, seed_), world.steps());
+  const bool notable =
+      at_role_change_ ? role_changed_ : times > 0 && Below(draw, times * times + 1) == 0;
   if (!notable && world.steps() < last_step_) return;
   Dismiss();
   stage_ = Stage::kAtBranch;

@@ -1,6 +1,5 @@
 // The strategies `walks` and `branches`. A walk (walk.h) begins with the run, or at a *branch*:
-// just after a run of another strategy has done something for the first time, or has changed a
-// role.
+// just after a run of another strategy has done something rare, or has changed a role.
 #ifndef STAMPEDE_SIM_ADVERSARIES_WALK_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARIES_WALK_ADVERSARY_H_
 
@@ -9,10 +8,12 @@
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <vector>
 
 #include "stampede/core/groups/layout.h"
 #include "stampede/sim/adversaries/walk.h"
 #include "stampede/sim/adversaries/wrapping_adversary.h"
+#include "stampede/sim/engine/coverage.h"
 
 namespace stampede {
 
@@ -40,6 +41,7 @@ class WalkAdversary final : public WrappingAdversary {
   enum class Stage : std::uint8_t { kBefore, kWatching, kAtBranch, kWalking };
 
   void Watch(CheckedRun& run);
+  std::uint64_t CountRarest(const Coverage& coverage);
 
   bool branches_;
   std::span<const LayoutRole> roles_;
@@ -48,9 +50,10 @@ class WalkAdversary final : public WrappingAdversary {
   Walk walk_;
 
   // While it watches for the branch.
-  bool at_role_change_ = false;  // or else at something new
+  bool at_role_change_ = false;  // or else at something rare
   bool role_changed_ = false;
-  std::size_t covered_ = 0;
+  std::vector<std::uint64_t>
+      covered_;                  // how often each mark, type of message and change of status was
   std::uint64_t last_step_ = 0;  // at which it branches anyway
   mutable std::array<std::uint64_t, kFaultKindCount> with_walk_{};
 };
