@@ -46,6 +46,7 @@ add_subdirectory(scenarios)
 add_subdirectory(replay)
 add_subdirectory(explore)
 add_subdirectory(hunt)
+add_subdirectory(external)
 # Ninja compiles in this order. If the long cli came last, the other cores would wait for it.
 add_subdirectory(cli)
 add_subdirectory(protocols)

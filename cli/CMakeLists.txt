@@ -13,7 +13,9 @@ endforeach()
 list(APPEND template_files
   raft/CMakeLists.txt raft/README.md raft/main.cc raft/protocol_name.cc raft/protocol_name.h
   raft/protocol_name_driver.h raft/protocol_name_test.cc
-  raft/scenarios/heartbeat-truncates.json)
+  raft/scenarios/heartbeat-truncates.json
+  python/.gitignore python/README.md python/node.py python/pyproject.toml python/test_node.py
+  go/.gitignore go/README.md go/go.mod go/node.go go/node_test.go)
 list(TRANSFORM template_files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/templates/
      OUTPUT_VARIABLE template_paths)
 list(JOIN template_files " " template_list)
@@ -54,7 +56,8 @@ set_source_files_properties(internal/commands.cc PROPERTIES
 
 # A project that adds Stampede as a subdirectory has a target of this name itself, perhaps.
 if(stampede_IS_TOP_LEVEL OR STAMPEDE_INSTALL)
-  stampede_executable(stampede SOURCES main.cc DEPENDS stampede::main stampede::shipped_protocols)
+  stampede_executable(stampede SOURCES main.cc DEPENDS stampede::main stampede::shipped_protocols
+                      stampede::external)
 endif()
 
 # What is installed beside the program. It is made by the program, so that it cannot be out of date.

@@ -64,17 +64,38 @@ int DoWithOutput(const CommandWork& work, const Arguments& arguments) {
 }
 
 int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocols,
-             const Explorers& explorers) {
+             const Explorers& explorers, NodeLoader* load_node) {
   // Accept "help" and "help COMMAND", as other tools do.
   if (argc >= 2 && std::string_view(argv[1]) == "help") {
     std::vector<const char*> asked = {argv[0]};
     if (argc >= 3) asked.push_back(argv[2]);
     asked.push_back(argc >= 3 ? "--help-all" : "--help");
-    return Dispatch(static_cast<int>(asked.size()), asked.data(), protocols, explorers);
+    return Dispatch(static_cast<int>(asked.size()), asked.data(), protocols, explorers, load_node);
   }
-  const Program program(argc > 0 ? argv[0] : "stampede");
-  const CommandContext context{program, protocols, {argv, argv + argc}, nullptr, &explorers};
-  Commands commands(context, argc > 1 ? argv[1] : "");
+  // The options of commands depend on the protocol, so the node is asked before they are parsed.
+  std::vector<std::string> others(argv, argv + argc);
+  const std::string node = load_node == nullptr ? "" : TakeNodeOption(others);
+  const Program program(argc > 0 ? argv[0] : "stampede", node);
+  ProtocolRegistry of_node;
+  std::vector<std::string> required;
+  if (!node.empty()) {
+    auto loaded = load_node(node);
+    if (!loaded.ok()) {
+      StartLog("info", program.name()).IgnoreError();
+      return RefuseInput(loaded.status(), "--node " + ShellWord(node));
+    }
+    of_node.Add(std::move(loaded->driver));
+    required = std::move(loaded->required);
+  }
+  const Explorers no_explorers;
+  const CommandContext context{program,
+                               node.empty() ? protocols : of_node,
+                               {argv, argv + argc},
+                               nullptr,
+                               node.empty() ? &explorers : &no_explorers,
+                               load_node != nullptr,
+                               std::move(required)};
+  Commands commands(context, others.size() > 1 ? others[1] : "");
   if (const char* level = std::getenv("STAMPEDE_LOG")) commands.level = level;
   const auto refused =
       Parse(argc, argv, commands.arguments, commands.level, program,
@@ -188,7 +209,12 @@ int Printing(Work work) {
 
 int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
                    const Explorers& explorers) {
-  return Printing([&] { return Dispatch(argc, argv, protocols, explorers); });
+  return RunCommandLine(argc, argv, protocols, explorers, nullptr);
+}
+
+int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
+                   const Explorers& explorers, NodeLoader* load_node) {
+  return Printing([&] { return Dispatch(argc, argv, protocols, explorers, load_node); });
 }
 
 int RunCheckCommandLine(int argc, const char* const* argv, const OwnType& type) {

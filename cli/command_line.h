@@ -2,6 +2,11 @@
 #ifndef STAMPEDE_CLI_COMMAND_LINE_H_
 #define STAMPEDE_CLI_COMMAND_LINE_H_
 
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
 #include "stampede/explore/explorer.h"
 #include "stampede/histories/own_model.h"
 #include "stampede/replay/driver/protocol_registry.h"
@@ -22,6 +27,17 @@ namespace stampede {
 // REQUIRES: `protocols` is not empty.
 int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
                    const Explorers& explorers = {});
+
+// What the option --node makes of its command.
+struct NodeProtocol {
+  std::unique_ptr<ProtocolDriver> driver;
+  std::vector<std::string> required;  // marks without which a check has seen nothing
+};
+using NodeLoader = absl::StatusOr<NodeProtocol>(const std::string& command);
+
+// The same, with the option --node. Its protocol then replaces `protocols`.
+int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
+                   const Explorers& explorers, NodeLoader* load_node);
 
 // Runs only the `check` command, on histories of `type`. The arguments omit the word "check".
 int RunCheckCommandLine(int argc, const char* const* argv, const OwnType& type);

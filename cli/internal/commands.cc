@@ -33,6 +33,11 @@ Commands::Commands(const CommandContext& context, std::string_view first)
 #undef STAMPEDE_ADD_COMMAND
   arguments.AddVersion("stampede " STAMPEDE_VERSION);
   AddLogOption(arguments, level);
+  if (context.takes_node) {
+    arguments.shared().Add("--node", node,
+                           "The shell command that starts your node in Python, Go or another "
+                           "language. Its protocol replaces the built-in ones");
+  }
   arguments.RenameOption("--without", "--disable");
   arguments.RenameOption("--beyond-promise", "--beyond-fault-model");
 }
@@ -44,7 +49,8 @@ const CommandWork& Commands::chosen() const {
 }
 
 ProgramDescription DescribeProgram(const CommandContext& context) {
-  const CommandContext by_name{Program(context.program.name()), context.protocols};
+  CommandContext by_name{Program(context.program.name()), context.protocols};
+  by_name.takes_node = context.takes_node;
   return Commands(by_name).arguments.Describe();
 }
 

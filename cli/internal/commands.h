@@ -30,6 +30,9 @@ struct CommandContext {
   const OwnType* own_type = nullptr;
   // The explorers that `explore` can use.
   const Explorers* explorers = nullptr;
+  bool takes_node = false;  // the program has the option --node
+  // The marks that every hunt requires.
+  std::vector<std::string> required = {};
 };
 
 // What a command does once its options are parsed.
@@ -92,6 +95,7 @@ struct Commands {
   const CommandWork& chosen() const;
 
   std::string level = "info";  // of messages
+  std::string node;            // read before parsing: see TakeNodeOption()
   Arguments arguments;
   std::vector<std::pair<Subcommand, CommandWork>> all;
 };

@@ -113,9 +113,10 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   }
   options.allowance = errors.Take(ParseAllowance(options.allow_undecided), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);
+  std::vector<std::string> require = options.context.required;
+  require.insert(require.end(), options.require.begin(), options.require.end());
   options.required = errors.Take(
-      ParseRequired(options.require, *options.chosen->protocol, options.possible_faults),
-      "--require");
+      ParseRequired(require, *options.chosen->protocol, options.possible_faults), "--require");
   errors.RefuseIf(options.dry_run && options.format == "junit",
                   "--dry-run has no test results to report: use --format human or json");
   errors.RefuseIf(options.sabotage && options.dry_run,
@@ -161,9 +162,10 @@ class OneHunt {
         second_(SecondCommand(options.context.typed)),
         blind_spots_(internal::BlindSpots(*chosen_.runs)),
         known_({options.corpus, chosen_.protocol, chosen_.choices.defect, options.allow_known}) {
-    for (std::size_t i = 1; i < options.context.typed.size(); ++i) {
-      line_typed_ += (i > 1 ? " " : "") + ShellWord(options.context.typed[i]);
-    }
+    std::vector<std::string> typed = options.context.typed;
+    TakeNodeOption(typed);  // Program adds it again
+    for (std::size_t i = 1; i < typed.size(); ++i)
+      line_typed_ += (i > 1 ? " " : "") + ShellWord(typed[i]);
   }
 
   int Run() {

@@ -11,6 +11,7 @@
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/process/helpers.h"
 
 namespace stampede {
 namespace {
@@ -69,12 +70,16 @@ bool HasWord(std::string_view text, std::string_view word) {
   return false;
 }
 
+bool IsLanguage(std::string_view kind) {
+  return std::ranges::count(ProjectLanguages(), kind, &ProjectKind::name) > 0;
+}
+
 // The templates of a project: the files of its kind, and the common files that they do not replace.
 std::vector<ProjectTemplate> FilesOf(std::string_view kind) {
   std::vector<ProjectTemplate> files;
   for (const std::string_view folder : {kind, std::string_view("common")}) {
     for (const ProjectTemplate& file : ProjectTemplates()) {
-      if (file.folder != folder) continue;
+      if (file.folder != folder || (folder != kind && IsLanguage(kind))) continue;
       const bool replaced = std::any_of(files.begin(), files.end(),
                                         [&](const auto& other) { return other.path == file.path; });
       if (!replaced) files.push_back(file);
@@ -83,10 +88,11 @@ std::vector<ProjectTemplate> FilesOf(std::string_view kind) {
   return files;
 }
 bool IsCode(std::string_view path) {
-  return path.ends_with(".h") || path.ends_with(".cc");
+  return path.ends_with(".h") || path.ends_with(".cc") || path.ends_with(".py");
 }
 
 absl::StatusOr<ProjectKind> KindNamed(std::string_view name) {
+  if (IsLanguage(name)) return *std::ranges::find(ProjectLanguages(), name, &ProjectKind::name);
   std::vector<std::string_view> names;
   for (const ProjectKind& kind : ProjectKinds()) {
     if (kind.name == name) return kind;
@@ -109,16 +115,41 @@ absl::Status CheckIsFree(const std::string& folder) {
 struct NewOptions {
   std::string name;
   std::string kind;
+  std::string language = "c++";
 };
 
-int MakeProject(const NewOptions& options) {
-  const auto project = WriteNewProject(".", options.name, options.kind);
+absl::Status CheckChoice(const NewOptions& options) {
+  if (IsLanguage(options.language) == options.kind.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(options.kind.empty()
+                                        ? "--protocol is required, or --language python or go"
+                                        : "--protocol is for C++: in " + options.language +
+                                              " there is one kind of project");
+}
+
+void SayHowToHuntNode(const NewProject& project, const Program& program) {
+  const bool is_go = project.kind.name == "go";
+  const std::string hunt =
+      program.Typed(is_go ? R"(hunt --node "go run .")" : R"(hunt --node "python3 node.py")");
+  std::cout
+      << "  " << hunt << " --defect " << project.kind.defect << "\n"
+      << "  " << hunt << " --runs 100\n"
+      << (is_go ? "  go test\n\n" : "  pytest\n\n")
+      << "The first hunt finds the defect, the second nothing. README.md says how to go on.\n";
+}
+
+int MakeProject(const NewOptions& options, const Program& stampede) {
+  const auto project =
+      WriteNewProject(".", options.name, options.kind.empty() ? options.language : options.kind);
   if (!project.ok()) return RefuseInput(project.status());
   const std::string program = "build/" + project->names.program;
   std::cout << "Made " << options.name << "/, a project of " << project->files.size()
             << " files with the defect " << project->kind.defect << " planted. Next:\n\n"
-            << "  cd " << options.name << "\n"
-            << "  cmake -B build && cmake --build build -j 2\n"
+            << "  cd " << options.name << "\n";
+  if (IsLanguage(project->kind.name)) {
+    SayHowToHuntNode(*project, stampede);
+    return kNothingFound;
+  }
+  std::cout << "  cmake -B build && cmake --build build -j 2\n"
             << "  " << program << " hunt --runs 1000\n"
             << "  " << program << " hunt --runs 1000 --defect " << project->kind.defect << "\n"
             << "  ctest --test-dir build --output-on-failure\n\n"
@@ -139,6 +170,14 @@ std::span<const ProjectKind> ProjectKinds() {
       {"raft", "a state machine of yours, replicated by Raft", "heartbeat-truncates"},
   };
   return kKinds;
+}
+
+std::span<const ProjectKind> ProjectLanguages() {
+  static constexpr ProjectKind kLanguages[] = {
+      {"python", "a primary and its backups", "answers-before-sync"},
+      {"go", "a primary and its backups", "answers-before-sync"},
+  };
+  return kLanguages;
 }
 
 absl::StatusOr<ProjectNames> NamesOfProject(std::string_view name) {
@@ -178,10 +217,14 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   if (auto status = CheckIsFree(project.folder); !status.ok()) return status;
 
   const std::string guard = absl::AsciiStrToUpper(names->program);
+  // It stands between double quotes, in TOML or go.mod.
+  const std::string package =
+      Replaced(internal::PackageFolder(kind->name), {{"\\", "\\\\"}, {"\"", "\\\""}});
   const auto fill = [&](std::string_view text) {
     return Replaced(text, {{"ProtocolName", names->type},
                            {"protocol_name", names->program},
                            {"PROTOCOL_NAME", guard},
+                           {"PACKAGE_FOLDER", package},
                            {"planted-defect", {kind->defect.data(), kind->defect.size()}}});
   };
   for (const ProjectTemplate& file : files) {
@@ -192,7 +235,7 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   return project;
 }
 
-CommandWork NewCommand(Subcommand& command, const CommandContext&) {
+CommandWork NewCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<NewOptions>();
   command.Add("name", options->name, "The name of the folder, the protocol and the program")
       .Required();
@@ -200,8 +243,11 @@ CommandWork NewCommand(Subcommand& command, const CommandContext&) {
   for (const ProjectKind& kind : ProjectKinds()) {
     kinds += (kinds.empty() ? "" : "; ") + std::string(kind.name) + ": " + std::string(kind.what);
   }
-  command.Add("--protocol", options->kind, kinds).Required();
-  return {.run = [options] { return MakeProject(*options); }};
+  command.Add("--protocol", options->kind, "For C++. " + kinds);
+  command.Add("--language", options->language, "The language of the nodes")
+      .OneOf({"c++", "python", "go"});
+  return {.run = [options, &context] { return MakeProject(*options, context.program); },
+          .check = [options] { return CheckChoice(*options); }};
 }
 
 }  // namespace stampede

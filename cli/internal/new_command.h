@@ -2,7 +2,7 @@
 //
 // A template is a real source file with these placeholders: ProtocolName for the protocol's type;
 // protocol_name and PROTOCOL_NAME for files, targets and include guards; planted-defect for the
-// name of the planted defect.
+// name of the planted defect; PACKAGE_FOLDER for the place of the package for Python or Go.
 #ifndef STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 #define STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 
@@ -21,6 +21,8 @@ struct ProjectKind {
   std::string_view defect;  // the name of its planted defect
 };
 std::span<const ProjectKind> ProjectKinds();
+// The projects in other languages than C++, one for each. They have none of the common files.
+std::span<const ProjectKind> ProjectLanguages();
 
 // A project's names in code. "my-store", "my_store" and "MyStore" all give the type MyStore and the
 // program my_store.
@@ -39,7 +41,8 @@ struct NewProject {
 };
 
 // Writes the project into the folder `parent`/`name`, which must be missing or empty. Returns an
-// error if the name or the kind is invalid, or if a file cannot be written.
+// error if the name or the kind is invalid, or if a file cannot be written. A language is a kind
+// too.
 absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std::string& name,
                                            std::string_view kind);
 

@@ -155,13 +155,29 @@ std::string ShellWord(std::string_view text) {
   return "'" + Replaced(text, {{"'", "'\\''"}}) + "'";
 }
 
+std::string TakeNodeOption(std::vector<std::string>& words) {
+  constexpr std::string_view kJoined = "--node=";
+  std::string command;
+  for (auto word = words.begin(); word != words.end() && *word != "--";) {
+    const bool is_joined = word->starts_with(kJoined);
+    if (!is_joined && *word != "--node") {
+      ++word;
+      continue;
+    }
+    const bool has_next = !is_joined && word + 1 != words.end();
+    command = is_joined ? word->substr(kJoined.size()) : has_next ? word[1] : "";
+    word = words.erase(word, word + (has_next ? 2 : 1));
+  }
+  return command;
+}
+
 std::string ShellWords(std::string_view line) {
-  std::string words;
+  std::vector<std::string> words;
   std::string word;
   bool in_word = false;
   bool quoted = false;
   const auto end_word = [&] {
-    if (in_word) words += (words.empty() ? "" : " ") + ShellWord(word);
+    if (in_word) words.push_back(word);
     word.clear();
     in_word = false;
   };
@@ -180,7 +196,11 @@ std::string ShellWords(std::string_view line) {
     }
   }
   end_word();
-  return words;
+  TakeNodeOption(words);
+  std::string quoted_again;
+  for (const std::string& one : words)
+    quoted_again += (quoted_again.empty() ? "" : " ") + ShellWord(one);
+  return quoted_again;
 }
 
 std::string Printable(std::string_view text, bool styled) {

@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_CLI_INTERNAL_TEXT_H_
 #define STAMPEDE_CLI_INTERNAL_TEXT_H_
 
+#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cstdint>
@@ -51,23 +52,26 @@ std::string Colored(std::string_view color, std::string_view text, const Style& 
 // Returns `text` as one shell word, quoted if necessary.
 std::string ShellWord(std::string_view text);
 // Splits a command line from a file into words and quotes each again, so that the shell interprets
-// no special character in it.
+// no special character in it. Leaves out --node, because a file must not choose what is executed.
 std::string ShellWords(std::string_view line);
+// Removes each `--node COMMAND` from `words`. Returns the last command, or "" if there is none.
+std::string TakeNodeOption(std::vector<std::string>& words);
 
 // The program's name, for the command lines that are suggested to the user.
 class Program {
  public:
-  // `typed` is argv[0]: a name that the shell looks up, or a path.
-  explicit Program(std::string_view typed) : typed_(typed) {}
+  // `typed` is argv[0]: a name that the shell looks up, or a path. `node` is the value of --node.
+  explicit Program(std::string_view typed, std::string_view node = "")
+      : typed_(typed), node_(node.empty() ? "" : " --node " + ShellWord(node)) {}
 
   // A command line with `arguments` that the user can paste into the shell that started the
   // program.
   std::string Typed(std::string_view arguments) const {
-    return ShellWord(typed_) + " " + std::string(arguments);
+    return ShellWord(typed_) + " " + WithNode(arguments);
   }
   // Like Typed(), but without the program's folder, for command lines that are saved in files.
   std::string Recorded(std::string_view arguments) const {
-    return ShellWord(name()) + " " + std::string(arguments);
+    return ShellWord(name()) + " " + WithNode(arguments);
   }
 
   // The last part of the path.
@@ -75,7 +79,13 @@ class Program {
   const std::string& typed() const { return typed_; }
 
  private:
+  // After the command's name, where it is an option whatever follows.
+  std::string WithNode(std::string_view arguments) const {
+    return std::string(arguments).insert(std::min(arguments.find(' '), arguments.size()), node_);
+  }
+
   std::string typed_;
+  std::string node_;
 };
 
 // Escapes text for a terminal. Control characters other than tabs and line breaks, and marks that

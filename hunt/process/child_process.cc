@@ -10,7 +10,6 @@
 #include <exception>
 #include <fcntl.h>
 #include <filesystem>
-#include <fstream>
 #include <new>
 #include <poll.h>
 #include <sys/mman.h>
@@ -23,6 +22,7 @@
 #include <utility>
 
 #include "stampede/hunt/files/write_all.h"
+#include "stampede/hunt/process/helpers.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/sim/run.h"
 
@@ -98,10 +98,7 @@ std::vector<std::string> Lines(const std::string& text, std::size_t most) {
 // Whether the process sleeps in a system call: state S of proc(5). A process that is stopped, waits
 // for a processor or is swapped in has another state.
 bool Sleeps(pid_t process) {
-  std::string stat;
-  std::getline(std::ifstream("/proc/" + std::to_string(process) + "/stat"), stat, '\0');
-  const std::size_t name_end = stat.rfind(')');
-  return name_end != std::string::npos && stat.compare(name_end, 3, ") S") == 0;
+  return internal::StatOf(process).starts_with('S');
 }
 
 // The size of this process's address space, in bytes.
@@ -122,6 +119,7 @@ std::uint64_t AddressSpace() {
 
 struct ChildProcess::Shared {
   RunPosition position;
+  internal::HelperTable helpers;
   std::atomic<bool> stop{false};
   char how[1'024] = {};  // set by the child before it exits with kThrew
 };
@@ -261,6 +259,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   if (children_print_to_error) dup2(VisibleStandardError(), STDOUT_FILENO);
   Shared& shared = **child->shared_;
   KeepRunPositionIn(shared.position);
+  internal::KeepHelpersIn(shared.helpers);
   child_stop = &shared.stop;
   const auto threw = [&shared](const char* type, const char* what) {
     int status = 0;
@@ -278,6 +277,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
     const std::type_info* type = abi::__cxa_current_exception_type();
     threw(type == nullptr ? "something" : type->name(), "");
   }
+  if (shared.helpers.end_all != nullptr) shared.helpers.end_all();
   std::fflush(nullptr);
   _exit(kDone);
 }
@@ -312,13 +312,14 @@ nanoseconds ChildProcess::ProcessorTime() const {
   clockid_t clock = 0;
   timespec time{};
   if (clock_getcpuclockid(process_, &clock) != 0 || clock_gettime(clock, &time) != 0) return {};
-  return std::chrono::seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
+  return std::chrono::seconds(time.tv_sec) + nanoseconds(time.tv_nsec) + (*shared_)->helpers.Time();
 }
 
 bool ChildProcess::Watch() {
   if (process_ < 0) return false;
   Read();
   LookForHang();
+  LookAtHelpers();
   Reap(WNOHANG);
   return process_ > 0;
 }
@@ -355,12 +356,21 @@ void ChildProcess::LookForHang() {
   }
   // After a long gap this process was stopped or busy, and does not know what the child did.
   constexpr nanoseconds kLongestGap = std::chrono::milliseconds(250);
-  if (in_step && Sleeps(process_)) waited_ += std::min(since_last_look, kLongestGap);
+  if (in_step && Sleeps(process_) && !(*shared_)->helpers.AnyRuns())
+    waited_ += std::min(since_last_look, kLongestGap);
   const int outside = run == 0 ? kPatienceAtFirst : kPatience;
   if (killed_ || taken - seen_at_ + waited_ < (in_step ? 1 : outside) * limits_.step_timeout)
     return;
   Kill();
   hangs_ = true;
+}
+
+// Runtimes such as Go's reserve far more addresses than they use, so no rlimit suits a helper.
+void ChildProcess::LookAtHelpers() {
+  if (killed_ || limits_.memory == 0 || (*shared_)->helpers.MemoryGrowth() <= limits_.memory)
+    return;
+  Kill();
+  helpers_took_too_much_ = true;
 }
 
 void ChildProcess::Reap(int options) {
@@ -371,9 +381,10 @@ void ChildProcess::Reap(int options) {
   } while (ended < 0 && errno == EINTR);
   if (ended == 0) return;
   process_ = -1;
+  internal::OwnHelpers().Adopt((*shared_)->helpers);
   Read();
   const bool fine = WIFEXITED(status) && WEXITSTATUS(status) == kDone;
-  if (!hangs_ && (fine || killed_)) return;
+  if (!hangs_ && !helpers_took_too_much_ && (fine || killed_)) return;
   death_ = Death{};
   const RunPosition& position = (*shared_)->position;
   death_->seed = position.seed.load();
@@ -387,6 +398,10 @@ void ChildProcess::Reap(int options) {
     death_->kind = Death::Kind::kHang;
     death_->blocked = 2 * waited_ > limits_.step_timeout;
     death_->how = std::to_string(limits_.step_timeout.count()) + " ms";
+  } else if (helpers_took_too_much_) {
+    death_->kind = Death::Kind::kMemory;
+    death_->in_step = true;  // helpers work only in steps
+    death_->how = std::to_string(limits_.memory >> 20) + " MiB";
   } else if (WIFSIGNALED(status)) {
     const int signal = WTERMSIG(status);
     death_->from_outside = ComesFromOutside(signal);

@@ -101,7 +101,7 @@ class ChildProcess {
   // Sets the child's ChildStop().
   void AskToStop();
 
-  // The processor time that the child has used.
+  // The processor time that the child and its helpers (helpers.h) have used.
   std::chrono::nanoseconds ProcessorTime() const;
 
  private:
@@ -109,6 +109,7 @@ class ChildProcess {
   ChildProcess() = default;
   void Read();
   void LookForHang();
+  void LookAtHelpers();
   void Reap(int options);
 
   ChildLimits limits_;
@@ -119,6 +120,7 @@ class ChildProcess {
   std::string output_;
   bool killed_ = false;  // by us
   bool hangs_ = false;
+  bool helpers_took_too_much_ = false;
   std::optional<Death> death_;
   // The child's position and processor time when it was last seen to make progress.
   std::uint64_t seen_run_ = 0;

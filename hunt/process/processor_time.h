@@ -4,17 +4,21 @@
 #include <chrono>
 #include <sys/resource.h>
 
+#include "stampede/hunt/process/helpers.h"
+
 namespace stampede::internal {
 
 // The processor time used by this process (RUSAGE_SELF), or by its descendants that have ended
-// (RUSAGE_CHILDREN).
+// (RUSAGE_CHILDREN). The helpers of a process count as part of it.
 inline std::chrono::microseconds ProcessorTime(int who) {
   rusage usage{};
   getrusage(who, &usage);
   const auto time = [](const timeval& value) {
     return std::chrono::seconds(value.tv_sec) + std::chrono::microseconds(value.tv_usec);
   };
-  return time(usage.ru_utime) + time(usage.ru_stime);
+  const auto helpers = who == RUSAGE_SELF ? OwnHelpers().Time() : OwnHelpers().unreported();
+  return time(usage.ru_utime) + time(usage.ru_stime) +
+         std::chrono::duration_cast<std::chrono::microseconds>(helpers);
 }
 
 }  // namespace stampede::internal

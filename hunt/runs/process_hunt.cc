@@ -235,8 +235,10 @@ class ProcessHunt {
       ++result_.totals.runs;
       result_.totals.events += death.step;
     }
+    // The memory of helpers is looked at now and then, so the step of such a death varies.
     const bool is_same = in_run && again.has_value() && again->seed == seed &&
-                         again->step == death.step && again->kind == death.kind;
+                         again->kind == death.kind &&
+                         (again->step == death.step || death.kind == Death::Kind::kMemory);
     if (is_same || death.from_outside) return AddFinding(run, seed, OutcomeWithout(*again, seed));
     internal::Keep(plan_, {run, seed, RepeatedIn::kAlone, HowItDiffers(death, again, progress)},
                    result_);

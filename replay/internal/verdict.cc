@@ -71,7 +71,9 @@ std::vector<Gap> BlindSpots(const ProtocolDriver& protocol, std::span<const std:
                     "no invariants",
                     "The protocol names no invariant, so only its assertions are checked.",
                     {"If a header has its InvariantsOf, name that header as INVARIANTS of "
-                     "stampede_add_protocol."}});
+                     "stampede_add_protocol.",
+                     "A node in another process declares a workload, checks or invariants in its "
+                     "hello."}});
   }
   if (!disabled.empty()) {
     gaps.push_back(

@@ -1,0 +1,15 @@
+package main
+
+import (
+	"testing"
+
+	"stampede/stampedetest"
+)
+
+func TestSurvivesFaults(t *testing.T) {
+	stampedetest.Hunt(t, 50)
+}
+
+func TestChecksNoticeThePlantedDefect(t *testing.T) {
+	stampedetest.Find(t, 1000, "--defect", "planted-defect")
+}

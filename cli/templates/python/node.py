@@ -1,0 +1,82 @@
+"""A key-value store. Node 0 is the primary: it orders all operations in a log, which the others copy."""
+
+import stampede
+from stampede import Message, Request, Timer
+
+PRIMARY = 0
+
+
+class ProtocolName(stampede.Node):
+    def on_start(self) -> None:
+        self.log: list[Request] = []
+        self.data: dict[str, int] = {}
+        for request in self.env.disk.entries():
+            self.execute(request)
+        self.env.report(data=self.data)
+        if self.env.id != PRIMARY:
+            self.env.set_timer("fetch", 0.05)
+
+    def on_request(self, request: Request) -> None:
+        if self.env.id != PRIMARY:
+            self.env.reply_error(request, "temporarily-unavailable")  # the client asks the next node
+            return
+        self.env.disk.append(request)
+        # What follows a sync leaves the node when the disk is done.
+        if not self.env.is_planted("planted-defect"):
+            self.env.disk.sync()
+        old = self.data.get(request["key"])
+        self.execute(request)
+        if request["type"] == "read":
+            self.env.reply(request, old)
+        elif request["type"] == "cas" and old != request["from"]:
+            self.env.reply_error(request, "precondition-failed")
+        else:
+            self.env.reply(request)
+        if self.env.is_planted("planted-defect"):
+            self.env.disk.sync()
+
+    def on_timer(self, timer: Timer) -> None:
+        self.env.send(PRIMARY, "Fetch", {"have": len(self.log)})
+        self.env.set_timer("fetch", 0.05)
+
+    def on_message(self, message: Message) -> None:
+        have = message.body["have"]
+        if message.type == "Fetch" and have < len(self.log):
+            self.env.send(message.sender, "Entries", {"have": have, "entries": self.log[have:]})
+        elif message.type == "Entries" and have == len(self.log):
+            for request in message.body["entries"]:
+                self.env.disk.append(request)  # no sync: it can be fetched again
+                self.execute(request)
+            self.env.mark("a backup catches up")
+
+    def execute(self, request: Request) -> None:
+        self.log.append(request)
+        self.env.execute(len(self.log), request)
+        if request["type"] == "write":
+            self.data[request["key"]] = request["value"]
+        elif request["type"] == "cas" and self.data.get(request["key"]) == request["from"]:
+            self.data[request["key"]] = request["to"]
+        self.env.report(last=len(self.log), committed=len(self.log), data=self.data)
+
+
+def primary_is_ahead(nodes: dict[int, ProtocolName]) -> None:
+    """No backup has a longer log than the primary."""
+    if PRIMARY in nodes:
+        for number, node in nodes.items():
+            assert len(node.log) <= len(nodes[PRIMARY].log), f"r{number} is ahead of the primary"
+
+
+if __name__ == "__main__":
+    stampede.serve(
+        ProtocolName,
+        name="protocol_name",
+        messages=["Fetch", "Entries"],
+        timers=["fetch"],
+        marks=["a backup catches up"],
+        defects={"planted-defect": "the primary answers before the operation is durable"},
+        workload="kv",
+        checks=["same-commands", "convergence"],
+        invariants=[primary_is_ahead],
+        faults=stampede.Faults(crashes=0),  # nobody takes the primary's place, so all must return
+        progress="whole-network",
+    )

@@ -1,0 +1,326 @@
+package stampede
+
+import (
+	"encoding/base64"
+	"fmt"
+	"math/rand"
+	"sort"
+	"strconv"
+	"time"
+)
+
+// step is the step that is being taken. All nodes of the process share it.
+type step struct {
+	effects []byte
+	now     int64
+	verbose bool
+	node    *Env
+	state   uint64 // of SplitMix64: seeding Go's own generator takes as long as a step
+	rand    *rand.Rand
+}
+
+func (s *step) Uint64() uint64 {
+	s.state += 0x9E3779B97F4A7C15
+	bits := (s.state ^ s.state>>30) * 0xBF58476D1CE4E5B9
+	bits = (bits ^ bits>>27) * 0x94D049BB133111EB
+	return bits ^ bits>>31
+}
+func (s *step) Int63() int64    { return int64(s.Uint64() >> 1) }
+func (s *step) Seed(seed int64) { s.state = uint64(seed) }
+
+// effect writes the keys of one effect into the step.
+type effect struct{ *step }
+
+func (s *step) begin(verb string) effect {
+	if len(s.effects) > 1 {
+		s.effects = append(s.effects, "},"...)
+	}
+	s.effects = append(append(append(s.effects, `{"do":"`...), verb...), '"')
+	return effect{s}
+}
+
+func (e effect) raw(key string, text []byte) effect {
+	e.effects = append(append(append(append(e.effects, `,"`...), key...), `":`...), text...)
+	return e
+}
+
+func (e effect) number(key string, number int64) effect {
+	e.raw(key, nil)
+	e.effects = strconv.AppendInt(e.effects, number, 10)
+	return e
+}
+
+func (e effect) text(key, text string) effect {
+	for i := 0; i < len(text); i++ {
+		if text[i] < ' ' || text[i] > '~' || text[i] == '"' || text[i] == '\\' {
+			return e.raw(key, encode(text))
+		}
+	}
+	e.raw(key, nil)
+	e.effects = append(append(append(e.effects, '"'), text...), '"')
+	return e
+}
+
+// An Env is the world of one node. Values are encoded as by json.Marshal, at once.
+type Env struct {
+	ID          int
+	Nodes       int              // they are numbered from 0
+	Groups      map[string][]int // by name
+	Group       string           // that of this node
+	Peers       []int            // the other nodes of that group
+	Incarnation int              // counts the node's starts from 0
+	Disk        Disk
+
+	step     *step
+	knobs    map[string]bool
+	defects  map[string]bool
+	role     *role
+	position [2]uint64
+}
+
+type role struct {
+	term             uint64
+	leading, serving bool
+}
+
+func (e *Env) begin(verb string) effect {
+	if e.step.node != e {
+		panic(fmt.Sprintf("the Env of node %d is used outside of that node's step", e.ID))
+	}
+	return e.step.begin(verb)
+}
+
+// Now is the time on the node's clock. It stands still during a step.
+func (e *Env) Now() time.Time { return time.UnixMicro(1_700_000_000e6 + e.step.now).UTC() }
+
+// Rand follows from the bits of the current step. A library may keep it.
+func (e *Env) Rand() *rand.Rand { return e.step.rand }
+
+// Verbose says whether somebody reads the log lines of this step. Use it for nothing else.
+func (e *Env) Verbose() bool { return e.step.verbose }
+
+// IsOn says whether this run has the knob on. It panics unless the knob is declared.
+func (e *Env) IsOn(knob string) bool { return declared(e.knobs, "knob", knob) }
+
+// IsPlanted says whether this run has the defect. It panics unless the defect is declared.
+func (e *Env) IsPlanted(defect string) bool { return declared(e.defects, "defect", defect) }
+
+func declared(all map[string]bool, what, name string) bool {
+	on, known := all[name]
+	if !known {
+		panic(fmt.Sprintf("the protocol declares no %s %q", what, name))
+	}
+	return on
+}
+
+// Send sends a message. It leaves when the syncs before it are done.
+func (e *Env) Send(to int, messageType string, body any) { e.send(to, messageType, encode(body)) }
+
+// SendAtOnce sends a message that does not wait for a sync.
+func (e *Env) SendAtOnce(to int, messageType string, body any) {
+	e.send(to, messageType, encode(body)).raw("at_once", []byte("true"))
+}
+
+// Broadcast sends to all Peers.
+func (e *Env) Broadcast(messageType string, body any) {
+	text := encode(body)
+	for _, peer := range e.Peers {
+		e.send(peer, messageType, text)
+	}
+}
+
+// SendBytes sends a message in another encoding. Reports show the result of describe, if that is not
+// nil. It is called only in verbose steps.
+func (e *Env) SendBytes(to int, messageType string, bytes []byte, describe func() any) {
+	body := []byte("null")
+	if describe != nil && e.step.verbose {
+		body = encode(describe())
+	}
+	e.send(to, messageType, body).text("bytes", base64.StdEncoding.EncodeToString(bytes))
+}
+
+func (e *Env) send(to int, messageType string, body []byte) effect {
+	return e.begin("send").number("to", int64(to)).text("type", messageType).raw("body", body)
+}
+
+// SetTimer sets a timer, in place of one with the same name.
+func (e *Env) SetTimer(name string, after time.Duration) { e.setTimer(name, after) }
+
+// SetKeyedTimer sets a timer, in place of one with the same name and key.
+func (e *Env) SetKeyedTimer(name string, key any, after time.Duration) {
+	text := encode(key)
+	e.setTimer(name, after).raw("key", text)
+}
+
+func (e *Env) setTimer(name string, after time.Duration) effect {
+	if after < 0 {
+		after = 0
+	}
+	return e.begin("set-timer").text("name", name).number("after", after.Microseconds())
+}
+
+// CancelTimer does nothing if the timer is not set.
+func (e *Env) CancelTimer(name string) { e.begin("cancel-timer").text("name", name) }
+
+// CancelKeyedTimer does nothing if the timer is not set.
+func (e *Env) CancelKeyedTimer(name string, key any) {
+	text := encode(key)
+	e.begin("cancel-timer").text("name", name).raw("key", text)
+}
+
+// Reply answers ok. Only a read has a value: a number, a slice of numbers for a set, or nil if
+// nothing was written.
+func (e *Env) Reply(request Request, value any) {
+	text := encode(value)
+	if elements, isSet := value.([]int64); isSet && elements == nil {
+		text = []byte("[]")
+	}
+	e.reply(request).raw("value", text)
+}
+
+// ReplyError answers that the operation had no effect, or with Timeout and Crash perhaps.
+func (e *Env) ReplyError(request Request, err Error) { e.reply(request).text("error", string(err)) }
+
+func (e *Env) reply(request Request) effect {
+	return e.begin("reply").number("client", int64(request.Client)).number("id", request.ID)
+}
+
+// ReportRole tells checks and strategies who leads. A candidate does not serve.
+func (e *Env) ReportRole(term uint64, leading, serving bool) {
+	if now := (role{term, leading, serving}); e.role == nil || *e.role != now {
+		e.role = &role{term, leading, serving}
+		e.begin("report").number("term", int64(term)).
+			raw("leading", encode(leading)).raw("serving", encode(serving))
+	}
+}
+
+// ReportRecovering says whether the node has lost its memory, and not yet got it back.
+func (e *Env) ReportRecovering(recovering bool) {
+	e.begin("report").raw("recovering", encode(recovering))
+}
+
+// ReportLog tells strategies the length of the node's log, and how much of it is executed.
+func (e *Env) ReportLog(last, committed uint64) {
+	if now := [2]uint64{last, committed}; now != e.position {
+		e.position = now
+		e.begin("report").number("last", int64(last)).number("committed", int64(committed))
+	}
+}
+
+// ReportState gives reports, scenarios and the debugger something to show of this node.
+func (e *Env) ReportState(state any) {
+	text := encode(state)
+	e.begin("report").raw("state", text)
+}
+
+// ReportData gives what must become the same at all nodes of a group.
+func (e *Env) ReportData(data any) {
+	text := encode(data)
+	e.begin("report").raw("data", text)
+}
+
+// Execute says that this node executes command at place index of its log.
+func (e *Env) Execute(index uint64, command any) {
+	text := encode(command)
+	e.begin("execute").number("index", int64(index)).raw("command", text)
+}
+
+// Mark says that the run has reached this point. Hunts list the marks that no run reached.
+func (e *Env) Mark(name string) { e.begin("mark").text("name", name) }
+
+// Assert makes a finding with the name claim, unless the condition holds.
+func (e *Env) Assert(condition bool, claim string) {
+	if !condition {
+		e.begin("fail").text("claim", claim)
+	}
+}
+
+// Logf adds a line to this step in stories and reports, as fmt.Printf does.
+func (e *Env) Logf(format string, values ...any) {
+	if e.step.verbose {
+		text := fmt.Sprintf(format, values...)
+		e.begin("log").text("text", text)
+	}
+}
+
+// A Disk has keyed records and one log. A crash may lose the writes that no sync has covered.
+type Disk struct {
+	env     *Env
+	records map[string]JSON
+	log     []JSON
+	dropped int
+}
+
+// Get decodes the record into value, and says whether there is one.
+func (d *Disk) Get(key string, value any) bool {
+	record, found := d.records[key]
+	if found {
+		record.Decode(value)
+	}
+	return found
+}
+
+// Keys returns the keys of the records, sorted.
+func (d *Disk) Keys() []string {
+	keys := make([]string, 0, len(d.records))
+	for key := range d.records {
+		keys = append(keys, key)
+	}
+	sort.Strings(keys)
+	return keys
+}
+
+// Entries returns the log, and the number of entries before it that were dropped.
+func (d *Disk) Entries() (entries []JSON, dropped int) {
+	return append([]JSON(nil), d.log...), d.dropped
+}
+
+// Put writes a record.
+func (d *Disk) Put(key string, value any) {
+	d.records[key] = encode(value)
+	d.env.begin("put").text("key", key).raw("value", d.records[key])
+}
+
+// Erase removes a record.
+func (d *Disk) Erase(key string) {
+	delete(d.records, key)
+	d.env.begin("erase").text("key", key)
+}
+
+// Append adds an entry to the log.
+func (d *Disk) Append(entry any) {
+	d.log = append(d.log, encode(entry))
+	d.env.begin("append").raw("value", d.log[len(d.log)-1])
+}
+
+// Truncate keeps the first size entries of the log. Dropped entries count.
+func (d *Disk) Truncate(size int) {
+	d.log = d.log[:d.held(size)]
+	d.env.begin("truncate").number("size", int64(size))
+}
+
+// Drop lets go of the first count entries of the log. Dropped entries count.
+func (d *Disk) Drop(count int) {
+	more := d.held(count)
+	d.log, d.dropped = d.log[more:], d.dropped+more
+	d.env.begin("drop").number("count", int64(count))
+}
+
+// held returns how many of the first count entries are in d.log.
+func (d *Disk) held(count int) int {
+	if count -= d.dropped; count < 0 {
+		return 0
+	} else if count < len(d.log) {
+		return count
+	}
+	return len(d.log)
+}
+
+// Sync makes all writes so far durable. Later messages and replies wait for that.
+func (d *Disk) Sync() { d.env.begin("sync") }
+
+// SyncThen is like Sync. The node, which must be a [Syncer], gets the token when the sync is done.
+func (d *Disk) SyncThen(token any) {
+	text := encode(token)
+	d.env.begin("sync").raw("token", text)
+}

@@ -1,0 +1,236 @@
+// Package stampede runs the nodes of a distributed protocol under Stampede, which finds bugs by
+// simulation.
+//
+// Implement [Node], and call [Serve] in main. The command
+//
+//	stampede hunt --node "go run ."
+//
+// then hunts it, and so does stampedetest.Hunt in a test.
+//
+// A step must depend only on its node and its input. So it takes time from [Env.Now] and chance
+// from [Env.Rand], starts no goroutines, and lets no order of a map reach its effects. All nodes
+// live in one process, so they keep nothing in global variables.
+package stampede
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// A Node lives from its start to its crash. A restart makes a new one.
+type Node interface {
+	// OnStart is called first. The disk of env holds what has survived.
+	OnStart(env *Env)
+	OnMessage(message Message)
+	OnTimer(timer Timer)
+	// OnRequest answers with Env.Reply or Env.ReplyError, in this step or a later one.
+	OnRequest(request Request)
+}
+
+// A Syncer is a Node that calls [Disk.SyncThen].
+type Syncer interface {
+	OnSynced(token JSON)
+}
+
+// JSON is a value that a node has encoded earlier.
+type JSON json.RawMessage
+
+// Decode fills in value as json.Unmarshal does. It panics if the value does not fit.
+func (j JSON) Decode(value any) {
+	if len(j) == 0 {
+		j = JSON("null")
+	}
+	if err := json.Unmarshal(j, value); err != nil {
+		panic(err)
+	}
+}
+
+// MarshalJSON lets a value be passed on as it came.
+func (j JSON) MarshalJSON() ([]byte, error) {
+	if len(j) == 0 {
+		return []byte("null"), nil
+	}
+	return j, nil
+}
+
+// UnmarshalJSON keeps a copy of data.
+func (j *JSON) UnmarshalJSON(data []byte) error {
+	*j = append((*j)[:0], data...)
+	return nil
+}
+
+// A Message comes from another node. It has Bytes if it was sent with [Env.SendBytes].
+type Message struct {
+	From  int
+	Type  string
+	Body  JSON
+	Bytes []byte
+}
+
+// A Timer has expired. It has a Key if it was set with [Env.SetKeyedTimer].
+type Timer struct {
+	Name string
+	Key  JSON
+}
+
+// A Request is a client's operation. It can go into messages, logs and the disk.
+type Request struct {
+	Client  int    `json:"client"`
+	ID      int64  `json:"id"`   // grows with each operation of the client
+	Type    string `json:"type"` // "read", "write", "cas" or "add"
+	Key     string `json:"key,omitempty"`
+	Value   int64  `json:"value,omitempty"`
+	From    int64  `json:"from,omitempty"`
+	To      int64  `json:"to,omitempty"`
+	Delta   int64  `json:"delta,omitempty"`
+	Element int64  `json:"element,omitempty"`
+}
+
+// An Error is an answer other than ok.
+type Error string
+
+// After the first five, the operation certainly had no effect.
+const (
+	KeyDoesNotExist        Error = "key-does-not-exist"
+	PreconditionFailed     Error = "precondition-failed"
+	TemporarilyUnavailable Error = "temporarily-unavailable"
+	Abort                  Error = "abort"
+	TxnConflict            Error = "txn-conflict"
+	Timeout                Error = "timeout"
+	Crash                  Error = "crash"
+)
+
+// A Workload says what clients ask.
+type Workload string
+
+// The workloads. Without one there are no clients.
+const (
+	Register Workload = "register"
+	KV       Workload = "kv"
+	Counter  Workload = "counter"
+	Set      Workload = "set"
+)
+
+// A Check rests on what nodes report.
+type Check string
+
+// They read [Env.ReportRole], [Env.Execute] and [Env.ReportData].
+const (
+	ElectionSafety Check = "election-safety"
+	SameCommands   Check = "same-commands"
+	Convergence    Check = "convergence"
+)
+
+// A Promise says who must make progress while faults last.
+type Promise string
+
+// The first is the default.
+const (
+	ConnectedMajority Promise = "connected-majority"
+	LedMajority       Promise = "led-majority"
+	WholeNetwork      Promise = "whole-network"
+)
+
+// A Defect can be planted with --defect.
+type Defect struct {
+	Name string `json:"name"`
+	What string `json:"what"`
+}
+
+// An Invariant is asked after each step. Check gets the running nodes by number, with nil for the
+// others, and returns an error if it does not hold.
+type Invariant[N Node] struct {
+	Name  string                `json:"name"`
+	What  string                `json:"what"`
+	Check func(nodes []N) error `json:"-"`
+}
+
+// AnyMinority is a value of Faults.Crashes.
+const AnyMinority = -1
+
+// Faults are those of machines that the protocol promises to survive.
+type Faults struct {
+	Crashes  int  // how many nodes may crash for ever
+	Restarts bool // any node may crash and restart with its disk
+	Wipes    bool // or with an empty disk
+}
+
+// MarshalJSON writes the faults as the hello has them.
+func (f Faults) MarshalJSON() ([]byte, error) {
+	all := map[string]any{"restarts": f.Restarts, "wipes": f.Wipes}
+	if f.Crashes != AnyMinority {
+		all["crashes"] = f.Crashes
+	}
+	return json.Marshal(all)
+}
+
+// Clocks are the largest errors of clocks that the protocol allows.
+type Clocks struct {
+	Offset time.Duration
+	Drift  float64 // 1: from half to twice the true speed
+	Jump   time.Duration
+}
+
+// A Role has groups of nodes with one task, such as shards.
+type Role struct {
+	Name          string  `json:"name"`
+	Groups        int     `json:"groups,omitempty"` // 0: one
+	Least         int     `json:"least,omitempty"`  // nodes in each group; 0: one
+	Most          int     `json:"most,omitempty"`   // 0: as Least
+	Faults        *Faults `json:"faults,omitempty"` // of each group; nil: those of the protocol
+	Zone          string  `json:"zone,omitempty"`   // the groups of a zone fail together
+	ServesClients bool    `json:"serves_clients"`
+}
+
+// A Protocol declares what its nodes do. docs/node-protocol.md describes each field as a key of the
+// hello. Only New and Name are required.
+type Protocol[N Node] struct {
+	New             func() N       `json:"-"`
+	Name            string         `json:"name"`
+	Messages        []string       `json:"messages,omitempty"`
+	Timers          []string       `json:"timers,omitempty"`
+	Marks           []string       `json:"marks,omitempty"`
+	Knobs           []string       `json:"knobs,omitempty"`
+	Defects         []Defect       `json:"defects,omitempty"`
+	Workload        Workload       `json:"workload,omitempty"`
+	Repeats         bool           `json:"repeats"`
+	NotLinearizable bool           `json:"-"`
+	Checks          []Check        `json:"checks,omitempty"`
+	Invariants      []Invariant[N] `json:"invariants,omitempty"`
+	Layout          []Role         `json:"layout,omitempty"`
+	Faults          *Faults        `json:"faults,omitempty"` // nil: any minority, and restarts
+	Clocks          *Clocks        `json:"-"`
+	Ordered         bool           `json:"-"` // the network keeps the order of messages, as TCP does
+	Progress        Promise        `json:"progress,omitempty"`
+	Timeout         time.Duration  `json:"-"`
+	Behaviour       int            `json:"behaviour"`
+}
+
+func (p Protocol[N]) hello() []byte {
+	var all map[string]any
+	JSON(encode(p)).Decode(&all)
+	all["version"] = 1
+	all["linearizable"] = !p.NotLinearizable
+	if p.Ordered {
+		all["network"] = "ordered"
+	}
+	if p.Timeout != 0 {
+		all["timeout"] = p.Timeout.Microseconds()
+	}
+	if c := p.Clocks; c != nil {
+		all["clocks"] = map[string]int64{
+			"offset":            c.Offset.Microseconds(),
+			"drift_per_million": int64(c.Drift * 1e6),
+			"jump":              c.Jump.Microseconds(),
+		}
+	}
+	return append(encode(all), '\n')
+}
+
+func encode(value any) []byte {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return text
+}

@@ -1,0 +1,240 @@
+"""What a node gets, and what it can do."""
+
+import base64
+import json
+from collections.abc import Collection
+from typing import Any, Literal, NamedTuple, TypedDict
+
+# NaN and the infinities are no JSON.
+encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
+
+
+class Message(NamedTuple):
+    """A message from another node. Its body has been through JSON, unless it is bytes."""
+
+    sender: int
+    type: str
+    body: Any
+
+
+class Timer(NamedTuple):
+    """A timer that has expired."""
+
+    name: str
+    key: Any
+
+
+# `from` is a keyword, so the class syntax cannot name it.
+_Operands = TypedDict(
+    "_Operands",
+    {"key": str, "value": int, "from": int, "to": int, "delta": int, "element": int},
+    total=False,
+)
+
+
+class Request(_Operands):
+    """A client's operation. It is plain JSON, so it can go into messages, logs and the disk."""
+
+    client: int
+    id: int  # grows with each operation of the client
+    type: Literal["read", "write", "cas", "add"]
+
+
+Error = Literal[
+    "key-does-not-exist",
+    "precondition-failed",
+    "temporarily-unavailable",
+    "abort",
+    "txn-conflict",
+    "timeout",
+    "crash",
+]
+
+
+class Step:
+    """The step that is being taken. All nodes of the process share it."""
+
+    def __init__(self) -> None:
+        self.effects: list[str] = []
+        self.now = 0  # microseconds
+        self.verbose = False
+        self.node: Env | None = None
+
+
+class Disk:
+    """Keyed records and one log. A crash may lose the writes that no sync has covered."""
+
+    def __init__(self, env: "Env", content: dict[str, Any]) -> None:
+        self._emit = env._emit
+        self._records = {key: encode(value) for key, value in content["records"].items()}
+        self._log = [encode(entry) for entry in content["log"]]
+        self.dropped: int = content["dropped"]  # entries before those of `entries()`
+
+    def get(self, key: str, default: Any = None) -> Any:
+        return json.loads(self._records[key]) if key in self._records else default
+
+    def keys(self) -> list[str]:
+        return sorted(self._records)
+
+    def entries(self) -> list[Any]:
+        """Returns a copy of the log."""
+        return [json.loads(entry) for entry in self._log]
+
+    def put(self, key: str, value: Any) -> None:
+        text = self._records[key] = encode(value)
+        self._emit(f'{{"do":"put","key":{encode(key)},"value":{text}}}')
+
+    def erase(self, key: str) -> None:
+        self._records.pop(key, None)
+        self._emit(f'{{"do":"erase","key":{encode(key)}}}')
+
+    def append(self, entry: Any) -> None:
+        self._log.append(encode(entry))
+        self._emit(f'{{"do":"append","value":{self._log[-1]}}}')
+
+    def truncate(self, size: int) -> None:
+        """Keeps the first `size` entries of the log. Dropped entries count."""
+        del self._log[max(0, size - self.dropped) :]
+        self._emit(f'{{"do":"truncate","size":{size:d}}}')
+
+    def drop(self, count: int) -> None:
+        """Lets go of the first `count` entries of the log. Dropped entries count."""
+        more = max(0, min(count - self.dropped, len(self._log)))
+        del self._log[:more]
+        self.dropped += more
+        self._emit(f'{{"do":"drop","count":{count:d}}}')
+
+    def sync(self, token: Any = None) -> None:
+        """Makes all writes so far durable. Later messages and replies wait for that.
+
+        With a token, `on_synced` gets it when the sync is done.
+        """
+        self._emit(encode({"do": "sync", "token": token}))
+
+
+class Env:
+    """The world of one node, from its start to its crash."""
+
+    def __init__(self, step: Step, hello: dict[str, Any], start: dict[str, Any]) -> None:
+        self._step = step
+        self._knobs = {name: name in start["knobs"] for name in hello["knobs"]}
+        self._defects = {one["name"]: one["name"] == start.get("defect") for one in hello["defects"]}
+        self._reported = ""
+        self.id: int = start["node"]
+        self.nodes: list[int] = list(range(start["nodes"]))
+        self.groups: dict[str, list[int]] = start["groups"]
+        self.group: str = next(name for name, ids in self.groups.items() if self.id in ids)
+        self.peers: list[int] = [node for node in self.groups[self.group] if node != self.id]
+        self.incarnation: int = start["incarnation"]  # counts the node's starts from 0
+        self.disk = Disk(self, start["disk"])
+
+    def _emit(self, effect: str) -> None:
+        if self._step.node is not self:
+            raise RuntimeError(f"the Env of node {self.id} is used outside of that node's step")
+        self._step.effects.append(effect)
+
+    @property
+    def now(self) -> float:
+        """The node's clock, in seconds. It stands still during a step."""
+        return self._step.now / 1e6
+
+    @property
+    def verbose(self) -> bool:
+        """Whether somebody reads the log lines of this step. Use it for nothing else."""
+        return self._step.verbose
+
+    def is_on(self, knob: str) -> bool:
+        """Whether this run has the knob on. Raises KeyError unless it is declared."""
+        return self._knobs[knob]
+
+    def is_planted(self, defect: str) -> bool:
+        """Whether this run has the defect. Raises KeyError unless it is declared."""
+        return self._defects[defect]
+
+    def send(self, to: int, type: str, body: Any = None, *, at_once: bool = False) -> None:
+        """Sends JSON or bytes. With `at_once` the message does not wait for a sync."""
+        effect: dict[str, Any] = {"do": "send", "to": to, "type": type}
+        if isinstance(body, bytes):
+            effect["bytes"] = base64.b64encode(body).decode()
+        else:
+            effect["body"] = body
+        if at_once:
+            effect["at_once"] = True
+        self._emit(encode(effect))
+
+    def broadcast(self, type: str, body: Any = None) -> None:
+        """Sends to the other nodes of this node's group."""
+        for peer in self.peers:
+            self.send(peer, type, body)
+
+    def set_timer(self, name: str, seconds: float, key: Any = None) -> None:
+        """Sets a timer, in place of one with the same name and key."""
+        after = max(0, round(seconds * 1e6))
+        self._emit(encode({"do": "set-timer", "name": name, "after": after, "key": key}))
+
+    def cancel_timer(self, name: str, key: Any = None) -> None:
+        self._emit(encode({"do": "cancel-timer", "name": name, "key": key}))
+
+    def reply(self, request: Request, value: int | Collection[int] | None = None) -> None:
+        """Answers ok. A read has a value: None if nothing was written."""
+        if not (value is None or isinstance(value, int)):
+            value = sorted(value) if isinstance(value, (set, frozenset)) else value
+        self._emit(
+            encode({"do": "reply", "client": request["client"], "id": request["id"], "value": value})
+        )
+
+    def reply_error(self, request: Request, error: Error = "temporarily-unavailable") -> None:
+        """Answers that the operation had no effect, or with "timeout" and "crash" perhaps."""
+        self._emit(
+            encode({"do": "reply", "client": request["client"], "id": request["id"], "error": error})
+        )
+
+    def report(
+        self,
+        *,
+        term: int | None = None,
+        leading: bool | None = None,
+        serving: bool | None = None,
+        recovering: bool | None = None,
+        last: int | None = None,
+        committed: int | None = None,
+        state: Any = None,
+        data: Any = None,
+    ) -> None:
+        """Tells checks, strategies and reports about this node. What is None stays as it was.
+
+        `state` is only shown. `data` must become the same at all nodes of a group.
+        """
+        given = {
+            "do": "report",
+            "term": term,
+            "leading": leading,
+            "serving": serving,
+            "recovering": recovering,
+            "last": last,
+            "committed": committed,
+            "state": state,
+            "data": data,
+        }
+        effect = encode({key: value for key, value in given.items() if value is not None})
+        if effect != self._reported:
+            self._reported = effect
+            self._emit(effect)
+
+    def execute(self, index: int, command: Any) -> None:
+        """Says that this node executes `command` at place `index` of its log."""
+        self._emit(encode({"do": "execute", "index": index, "command": command}))
+
+    def mark(self, name: str) -> None:
+        """Says that the run has reached this point. Hunts list the marks that no run reached."""
+        self._emit(encode({"do": "mark", "name": name}))
+
+    def check(self, condition: object, claim: str) -> None:
+        """Makes a finding with the name `claim`, unless the condition holds."""
+        if not condition:
+            self._emit(encode({"do": "fail", "claim": claim}))
+
+    def log(self, text: str) -> None:
+        """Adds a line to this step in stories and reports, as `print` does."""
+        if self._step.verbose:
+            self._emit(encode({"do": "log", "text": text}))

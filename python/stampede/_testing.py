@@ -1,0 +1,55 @@
+"""Hunts and scenarios as tests, for pytest or unittest."""
+
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+
+Path = str | os.PathLike[str]
+
+_FOUND = 1  # the exit code of a violation
+
+
+def _stampede(node: Path, arguments: list[str], expected: int) -> str:
+    __tracebackhide__ = True
+    program = shutil.which(os.environ.get("STAMPEDE", "stampede"))
+    if program is None:
+        raise FileNotFoundError("the command stampede is not on the PATH, nor named by STAMPEDE")
+    command = [program, *arguments, "--node", shlex.join([sys.executable, os.fspath(node)])]
+    done = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    if done.returncode != expected:
+        raise AssertionError(
+            f"{shlex.join(command)}\nexited with {done.returncode}, not {expected}:\n"
+            f"{done.stdout}{done.stderr}"
+        )
+    return done.stdout
+
+
+def _hunt(options: tuple[str, ...], runs: int, seed: int, defect: str | None) -> list[str]:
+    planted = ["--defect", defect] if defect else []
+    return ["hunt", "--runs", str(runs), "--seed", str(seed), *planted, *options]
+
+
+def hunt(node: Path, *options: str, runs: int = 100, seed: int = 1) -> str:
+    """Hunts the nodes of the script `node`, and returns what the hunt printed.
+
+    Raises AssertionError if it finds something, or if a check had nothing to look at. `options`
+    are those of `stampede hunt`.
+    """
+    __tracebackhide__ = True
+    return _stampede(node, _hunt(options, runs, seed, None), 0)
+
+
+def find(
+    node: Path, *options: str, defect: str | None = None, runs: int = 1000, seed: int = 1
+) -> str:
+    """Like `hunt`, but raises AssertionError unless the hunt finds a violation."""
+    __tracebackhide__ = True
+    return _stampede(node, _hunt(options, runs, seed, defect), _FOUND)
+
+
+def run(node: Path, *scenarios: Path) -> str:
+    """Runs scenario files or folders. Raises AssertionError unless each ends as it expects."""
+    __tracebackhide__ = True
+    return _stampede(node, ["run", *map(os.fspath, scenarios)], 0)
