@@ -179,6 +179,7 @@ func (s *server[N]) check(given *input) {
 func stack() string {
 	counters := make([]uintptr, 40)
 	frames := runtime.CallersFrames(counters[:runtime.Callers(1, counters)])
+	_, thisFile, _, _ := runtime.Caller(0)
 	var lines []string
 	for more := true; more; {
 		var frame runtime.Frame
@@ -186,7 +187,7 @@ func stack() string {
 		if strings.HasPrefix(frame.Function, "stampede.serve") {
 			break
 		}
-		if !strings.HasPrefix(frame.Function, "runtime.") && !strings.HasPrefix(frame.Function, "stampede.") {
+		if !strings.HasPrefix(frame.Function, "runtime.") && frame.File != thisFile {
 			lines = append(lines, fmt.Sprintf("%s:%d in %s", frame.File, frame.Line, frame.Function))
 		}
 	}

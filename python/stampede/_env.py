@@ -2,7 +2,7 @@
 
 import base64
 import json
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from typing import Any, Literal, NamedTuple, TypedDict
 
 # NaN and the infinities are no JSON.
@@ -151,11 +151,24 @@ class Env:
         """Whether this run has the defect. Raises KeyError unless it is declared."""
         return self._defects[defect]
 
-    def send(self, to: int, type: str, body: Any = None, *, at_once: bool = False) -> None:
-        """Sends JSON or bytes. With `at_once` the message does not wait for a sync."""
+    def send(
+        self,
+        to: int,
+        type: str,
+        body: Any = None,
+        *,
+        at_once: bool = False,
+        describe: Callable[[], Any] | None = None,
+    ) -> None:
+        """Sends JSON or bytes. With `at_once` the message does not wait for a sync.
+
+        Reports show the result of `describe` in place of bytes. It is called only in verbose steps.
+        """
         effect: dict[str, Any] = {"do": "send", "to": to, "type": type}
         if isinstance(body, bytes):
             effect["bytes"] = base64.b64encode(body).decode()
+            if describe is not None and self._step.verbose:
+                effect["body"] = describe()
         else:
             effect["body"] = body
         if at_once:

@@ -59,6 +59,9 @@ def take_over(step: Step) -> StepRandom:
     def seed_from_step(self: random.Random, a: Any = None, version: int = 2) -> None:
         seed(self, chance.getrandbits(64) if a is None else a, version)
 
+    def wall(clock: int) -> int:
+        return step.now + (_EPOCH if clock == time.CLOCK_REALTIME else 0)
+
     replacements: list[tuple[object, object]] = [
         (time.time, lambda: (_EPOCH + step.now) / 1e6),
         (time.time_ns, lambda: (_EPOCH + step.now) * 1000),
@@ -66,6 +69,8 @@ def take_over(step: Step) -> StepRandom:
         (time.monotonic_ns, lambda: step.now * 1000),
         (time.perf_counter, lambda: step.now / 1e6),
         (time.perf_counter_ns, lambda: step.now * 1000),
+        (time.clock_gettime, lambda clock: wall(clock) / 1e6),
+        (time.clock_gettime_ns, lambda clock: wall(clock) * 1000),
         (time.sleep, _refusal("sleep", "set a timer")),
         (os.urandom, chance.randbytes),
     ]

@@ -20,7 +20,8 @@ absl::StatusOr<const ProtocolDriver*> ProtocolRegistry::Find(std::string_view na
     names.push_back(protocol->name());
   }
   return absl::InvalidArgumentError("there is no protocol '" + std::string(name) + "'" +
-                                    Suggestion(name, names));
+                                    Suggestion(name, names) +
+                                    " (that of nodes in Python or Go needs stampede's --node)");
 }
 
 }  // namespace stampede

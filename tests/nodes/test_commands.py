@@ -1,0 +1,155 @@
+"""Every tool works with --node, in the projects that `stampede new` writes."""
+
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+
+import pytest
+from conftest import ROOT, hunt, stampede
+
+NODE = shlex.join([sys.executable, "node.py", "it's; quoted"])
+DEFECT = ["--defect", "answers-before-sync"]
+
+
+def run(*command, cwd, **variables):
+    done = subprocess.run(
+        command, cwd=cwd, env={**os.environ, **variables}, capture_output=True, text=True
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+@pytest.fixture(scope="module")
+def finding(python_project):
+    code, said = hunt(NODE, *DEFECT, "--shrink-for", "20s", runs=100, cwd=python_project)
+    assert code == 1, said
+    scenario = re.search(r"\n    \{\n.*?\n    \}\n", said, re.DOTALL)[0]
+    (python_project / "found.json").write_text(scenario)
+    return said
+
+
+def test_the_printed_command_replays(python_project, finding):
+    command = re.search(r"Replay it: +(.*)", finding)[1]
+    done = subprocess.run(command, shell=True, cwd=python_project, capture_output=True, text=True)
+    assert done.returncode == 1 and re.search("VIOLATION .*", finding)[0] in done.stdout
+
+
+def test_the_tools_take_the_scenario(python_project, finding):
+    def tool(*words, stdin=""):
+        return stampede(*words, node=NODE, cwd=python_project, stdin=stdin)
+
+    assert tool("run", "found.json", "--trace", "found.jsonl")[0] == 0
+    code, said = tool("replay", "found.jsonl")
+    assert code == 1 and "VIOLATION" in said, said
+    tool("shrink", "found.jsonl", "-o", "short.json")
+    assert tool("run", "short.json")[0] == 0
+    assert len(json.loads((python_project / "short.json").read_text())["steps"]) <= 10
+    assert tool("report", "found.json", "-o", "found.html")[0] == 0
+    assert "Request" in tool("report", "found.json", "--format", "svg")[1]
+    said = tool("debug", "found.json", stdin="continue\nback 2\nshow r0\nquit\n")[1]
+    assert "VIOLATION" in said and "committed" in said, said
+    code, said = stampede("run", "found.json", cwd=python_project)
+    assert code == 2 and "--node" in said, said
+
+
+def test_scenarios_name_fields_answers_and_disks(python_project, tmp_path):
+    write = {"client": 9, "id": 1, "type": "write", "key": "a", "value": 5}
+
+    def outcome(answer=5, field="have"):
+        steps = [
+            {"invoke": {"type": "read", "key": "a"}, "client": "c0", "to": "r0", "answers": answer},
+            {"until": f"received Entries r0->r1 with {field} == 0", "within": "1s"},
+            {"check": "r1", "is": {"data": {"a": 5}}},
+            {"settle": True},
+        ]
+        scenario = {"version": 2, "protocol": "my_store", "cluster": {"replicas": 3, "clients": 1}}
+        scenario |= {"disks": {"r0": {"log": [json.dumps(write)]}}, "steps": steps, "expect": "pass"}
+        (tmp_path / "s.json").write_text(json.dumps(scenario))
+        return stampede("run", tmp_path / "s.json", node=NODE, cwd=python_project)
+
+    assert outcome()[0] == 0, outcome()[1]
+    assert outcome(answer=6)[0] == 1
+    assert "did you mean 'have'?" in outcome(field="hav")[1]
+
+
+def test_jobs_and_shards_make_the_same_runs(python_project, tmp_path):
+    def tool(*words):
+        code, said = stampede(*words, "--log", "off", node=NODE, cwd=python_project)
+        assert code == 0, said
+        return said
+
+    same = ["hunt", "--runs", 8, "--seed", 1, "--format", "json"]
+    prints = {json.loads(tool(*same, "--jobs", n))["hunt"]["fingerprint"] for n in (1, 2)}
+    for shard in 0, 1:
+        tool(*same, "--jobs", 1, "--shard", f"{shard}/2", "--out", tmp_path / str(shard))
+    assert len(prints) == 1
+    assert prints.pop() in tool("merge", tmp_path / "0", tmp_path / "1", "-o", tmp_path / "all", "--format", "json")
+
+
+def test_a_folder_cannot_name_the_node(python_project, tmp_path):
+    hunt(NODE, *DEFECT, "--out", tmp_path / "out", runs=100, cwd=python_project)
+    description = tmp_path / "out" / "hunt.json"
+    changed = json.loads(description.read_text())
+    changed["options"] += " --node 'touch smuggled' --node=smuggled"
+    changed["command"] += " --node smuggled"
+    description.write_text(json.dumps(changed))
+    said = stampede("merge", tmp_path / "out", "-o", tmp_path / "all", node=NODE, cwd=python_project)[1]
+    assert "replay --node" in said and "smuggled" not in said, said
+
+
+def test_bench_finds_the_defect(python_project):
+    code, said = stampede("bench", "hunting", "--repeats", 2, "--jobs", 1, node=NODE, cwd=python_project)
+    assert code == 0 and re.search(r"answers-before-sync.* 2( of |/)2", said), said
+
+
+def test_the_python_project_passes_its_tests(python_project):
+    assert "2 passed" in run(sys.executable, "-m", "pytest", "-q", cwd=python_project)
+
+
+def test_the_go_project_passes_its_tests(go_project):
+    assert run("go", "test", "-v", cwd=go_project).count("--- PASS") == 2
+
+
+@pytest.fixture(scope="module")
+def repository(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("origin") / "stampede.git"
+    for package in "python", "go":
+        shutil.copytree(ROOT / package, folder / package)
+    run("git", "init", "-q", "-b", "main", cwd=folder)
+    run("git", "add", ".", cwd=folder)
+    run("git", "-c", "user.name=t", "-c", "user.email=t@example.com", "commit", "-qm", "t", cwd=folder)
+    return folder
+
+
+@pytest.mark.parametrize("source", ["{}/python", "git+file://{}#subdirectory=python"])
+def test_pip_installs_the_package(repository, tmp_path, source):
+    offline = ["--no-index", "--no-build-isolation", "--target", str(tmp_path)]
+    run(sys.executable, "-m", "pip", "install", *offline, source.format(repository), cwd=tmp_path)
+    assert (tmp_path / "stampede" / "py.typed").exists()
+    run(sys.executable, "-c", "from stampede import serve", cwd=tmp_path)
+
+
+def test_go_gets_the_module_from_git(repository, go_project, tmp_path):
+    shutil.copy(go_project / "node.go", tmp_path)
+    # Git takes the address for the folder, so nothing leaves the machine.
+    offline = {
+        "GIT_CONFIG_COUNT": "1",
+        "GIT_CONFIG_KEY_0": f"url.file://{repository}.insteadOf",
+        "GIT_CONFIG_VALUE_0": "https://git.invalid/stampede",
+        "GIT_ALLOW_PROTOCOL": "file:https",
+        "GOPRIVATE": "git.invalid",
+        "GOPROXY": "off",
+        "GOFLAGS": "-modcacherw",
+        "GOMODCACHE": str(tmp_path / "_modules"),
+    }
+    for words in (
+        "mod init example.com/mine",
+        "mod edit -replace stampede=git.invalid/stampede.git/go@main",
+        "get stampede",
+        "build .",
+    ):
+        run("go", *words.split(), cwd=tmp_path, **offline)

@@ -1,0 +1,91 @@
+"""What hunts of external nodes notice, and that they say so when they have checked nothing."""
+
+import pytest
+from conftest import hunt, python, stampede
+
+WORKLOADS = ["register", "kv", "counter", "set"]
+SHORT = ["--events", 300, "--replicas", 3]
+
+
+@pytest.mark.parametrize("workload", WORKLOADS)
+def test_a_correct_server_passes(workload):
+    code, said = hunt(python("server.py", workload), *SHORT, runs=20)
+    assert code == 0 and "Nothing found." in said, said
+
+
+@pytest.mark.parametrize("workload", WORKLOADS)
+def test_the_saboteur_is_caught(workload):
+    node = python("server.py", workload)
+    # Adding an element twice changes nothing.
+    kinds = ["wrong-answer", "stale", "forgets"] if workload == "set" else [None]
+    for kind in kinds:
+        only = ["--saboteur", kind] if kind else []
+        code, said = stampede(
+            "hunt", "--sabotage", *only, "--runs", 200, "--seed", 1, "--jobs", 1, *SHORT, node=node
+        )
+        assert code == 0 and "noticed by linearizability" in said, said
+
+
+def test_the_saboteur_is_caught_in_go(go_project):
+    options = ["--sabotage", "--runs", 200, "--seed", 1, "--jobs", 1, *SHORT]
+    code, said = stampede("hunt", *options, node="go run .", cwd=go_project)
+    assert code == 0 and "noticed by linearizability" in said, said
+
+
+@pytest.mark.parametrize(
+    ("workload", "quirk", "violation"),
+    [
+        ("counter", "executes-repeats", "linearizability"),
+        ("register", "lies", "failed-operations"),
+        ("set", "lies", "failed-operations"),
+        ("kv", "mute", "progress"),
+        ("kv", "refuses", "progress"),
+        ("kv", "two-leaders", "election-safety"),
+        ("kv", "diverges", "convergence"),
+        ("kv", "asserts", "requests are welcome"),
+        ("kv", "invariant", "few-writes\n  it holds a lot"),
+    ],
+)
+def test_each_check_fires(workload, quirk, violation):
+    code, said = hunt(python("server.py", workload, quirk), *SHORT, runs=100)
+    assert code == 1 and f"VIOLATION {violation}" in said, said
+
+
+@pytest.mark.parametrize(
+    ("quirk", "name"), [("invariant", "few-writes"), ("asserts", "requests are welcome")]
+)
+def test_own_checks_can_be_disabled(quirk, name):
+    code, said = hunt(python("server.py", "kv", quirk), "--disable", name, *SHORT, runs=3)
+    assert code == 0 and f"Not checked: {name}" in said, said
+
+
+def test_a_server_that_knows_repeated_requests_passes():
+    code, said = hunt(python("server.py", "counter", "repeats"), *SHORT, runs=30)
+    assert code == 0, said
+
+
+def test_a_check_without_reports_is_no_success():
+    code, said = hunt(python("server.py", "kv", "reports-nothing"), *SHORT, runs=3)
+    assert code == 5, said
+    for mark in "leads", "executes a command", "reports its data":
+        assert f"it never came up: a node {mark}" in said
+
+
+def test_a_node_that_declares_nothing_is_told_so():
+    assert "only its assertions are checked" in hunt(python("server.py", "none"))[1]
+
+
+def test_the_package_owns_clocks_and_chance():
+    code, said = hunt(python("server.py", "kv", "draws"), "--repeat-every", 1, *SHORT, runs=4)
+    assert code == 0 and "in a second process.\nAll repetitions came out the same" in said, said
+
+
+def test_a_global_is_nondeterminism():
+    node = python("server.py", "kv", "counts-in-a-global")
+    code, said = hunt(node, "--repeat-every", 1, *SHORT, runs=4)
+    assert code == 3, said
+
+
+def test_roles_bytes_keyed_timers_and_disks():
+    code, said = hunt(python("shards.py"), "--require", "recovers,hears a,hears b", runs=15)
+    assert code == 0 and "Not checked: linearizability" in said, said
