@@ -1,5 +1,6 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
 .PHONY: train-pgo train-package test-old-programs self-test bench-compile
+.PHONY: check-nodes test-nodes test-nodes-all
 .PHONY: help chaos large hunt test test-all configure build install bench bench-check pgo scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
         format-check lint tidy develop-tools clean report-page check-report-page test-browser
 
@@ -28,6 +29,8 @@ help:
 	@echo 'make hunt [ARGS="--for 60s --defect NAME ..."]   hunt Viewstamped Replication'
 	@echo 'make test [PRESET=release]     build and run the tests that take moments'
 	@echo 'make test-all [PRESET=release] all tests'
+	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
+	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes half an hour'
 	@echo 'make build [PRESET=release]    build all; JOBS=N limits the jobs'
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
 	@echo 'make pgo                       build/pgo/cli/stampede: a faster command, trained on hunts; needs gcc'
@@ -85,6 +88,18 @@ test: configure
 test-all: build
 	ctest --preset $(PRESET) -j $(JOBS) $(CTEST_ARGS)
 
+check-nodes:
+	@tools/install-dependencies.sh nodes
+	tools/check_nodes.sh
+
+# Debian's Python, because that has Debian's packages.
+test-nodes: NODE_TESTS = not slow
+test-nodes test-nodes-all: configure
+	@tools/install-dependencies.sh nodes
+	@cmake --build --preset release -j $(JOBS) --target stampede
+	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 \
+	  /usr/bin/python3 -m pytest -q -p no:cacheprovider -m '$(NODE_TESTS)' tests/nodes
+
 configure:
 	@tools/install-dependencies.sh build
 	@cmake --preset $(PRESET) --log-level=WARNING >/dev/null
@@ -122,6 +137,7 @@ bench: build
 	build/release/bench/witness_benchmark
 	build/release/bench/stateright/stateright_compare
 	@tools/install-dependencies.sh bench
+	tools/bench_nodes.sh build/release/cli/stampede
 	tools/bench_speed.sh build/release/cli/stampede
 
 bench-compile:
@@ -162,7 +178,7 @@ self-test: build
 nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt self-test campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check bench-compile scoreboard \
-         pgo install deb test-old-programs test-browser test-deb test-slurm
+         pgo install deb test-old-programs test-nodes-all test-browser test-deb test-slurm
 
 deb: train-package
 	@tools/install-dependencies.sh package

@@ -2,6 +2,7 @@
 # Installs what is missing to build Stampede (`build`, the default), to work on it (`develop`), to
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
+# `nodes` installs what the packages for Python and Go and their examples are tested with.
 # `bench` installs what counts instructions. The one place that names what a build needs.
 set -euo pipefail
 
@@ -12,6 +13,8 @@ develop=(clang clang-format clang-tidy)
 package=(debootstrap dpkg-dev)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
+nodes=(git golang-go golang-etcd-server-dev mypy python3-pip python3-pysyncobj python3-pytest
+       python3-setuptools python3-venv python3-wheel)
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)
@@ -22,11 +25,12 @@ case "${1:-build}" in
   develop) wanted=("${build[@]}" "${develop[@]}") ;;
   package) wanted=("${build[@]}" "${package[@]}") ;;
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
-  bench) wanted=(valgrind) ;;
+  bench) wanted=(valgrind golang-go python3) ;;
+  nodes) wanted=("${nodes[@]}") ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|bench]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|nodes|bench]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

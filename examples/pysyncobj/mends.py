@@ -1,8 +1,23 @@
-def apply(r, w):
-    receive = w._onMessageReceivedCallback
-    def mended(node, message):
-        part = message.get("serialized", True)
-        if part is None or (part is not True and not part[2]):
-            message["commit_index"] = r.raftCommitIndex
-        receive(node, message)
-    w.setOnMessageReceivedCallback(mended)
+"""Works around the bugs that README.md describes, by changing the messages that arrive."""
+
+from typing import Any
+
+from pysyncobj import SyncObj
+from pysyncobj.node import Node
+from pysyncobj.transport import Transport
+
+
+def apply(raft: SyncObj, transport: Transport) -> None:
+    receive = transport._onMessageReceivedCallback
+
+    def mended(sender: Node, message: dict[str, Any]) -> None:
+        # The lost write: until a snapshot is complete, nothing says that the logs agree.
+        if "serialized" in message and not (message["serialized"] or (False,))[-1]:
+            message["commit_index"] = raft.raftCommitIndex
+        # The follower that never catches up: of several refusals, the lowest counts.
+        if message.get("reset") and raft._isLeader():
+            before = raft._SyncObj__raftNextIndex[sender]
+            message["next_node_idx"] = min(message["next_node_idx"], before)
+        receive(sender, message)
+
+    transport.setOnMessageReceivedCallback(mended)

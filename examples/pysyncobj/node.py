@@ -19,6 +19,10 @@ from stampede import Message, Request, Timer
 PERIOD = 0.02
 MOST_ELECTION_TIMEOUT = 0.28
 
+MENDED = "--mended" in sys.argv
+# Small batches bring out a second bug, which would sometimes end a hunt before the first.
+SMALL_BATCHES = MENDED or "--small-batches" in sys.argv
+
 running: "Server"  # the node that takes a step
 
 
@@ -62,6 +66,7 @@ class Server(stampede.Node):
     def on_start(self) -> None:
         global running
         running = self
+        small = SMALL_BATCHES and self.env.is_on("small-batches")
         conf = SyncObjConf(
             autoTick=False,
             appendEntriesPeriod=PERIOD,
@@ -69,7 +74,7 @@ class Server(stampede.Node):
             raftMaxTimeout=MOST_ELECTION_TIMEOUT,
             leaderFallbackTimeout=6.0,
             logCompactionMinEntries=5 if self.env.is_on("snapshots") else 5000,
-            appendEntriesBatchSizeBytes=100 if self.env.is_on("small-batches") else 1 << 16,
+            appendEntriesBatchSizeBytes=100 if small else 1 << 16,
         )
         self.nodes = [Node(number) for number in self.env.nodes]
         self.wire = Wire(None, None, None)
@@ -77,7 +82,7 @@ class Server(stampede.Node):
         self.register = Register(me, self.nodes, conf, nodeClass=Node, transport=self.wire)
         for peer in self.env.peers:
             self.wire._onNodeConnected(self.nodes[peer])
-        if "--mended" in sys.argv:
+        if MENDED:
             mends.apply(self.register, self.wire)
         self.on_timer(Timer("tick", None))
 
@@ -139,7 +144,7 @@ if __name__ == "__main__":
         ],
         timers=["tick"],
         marks=["a part of a snapshot arrives"],
-        knobs=["snapshots", "small-batches"],
+        knobs=["snapshots", "small-batches"] if SMALL_BATCHES else ["snapshots"],
         workload="register",
         checks=["election-safety", "same-commands", "convergence"],
         network="ordered",  # it runs over TCP

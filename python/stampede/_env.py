@@ -118,7 +118,9 @@ class Env:
     def __init__(self, step: Step, hello: dict[str, Any], start: dict[str, Any]) -> None:
         self._step = step
         self._knobs = {name: name in start["knobs"] for name in hello["knobs"]}
-        self._defects = {one["name"]: one["name"] == start.get("defect") for one in hello["defects"]}
+        self._defects: dict[str, bool] = {
+            one["name"]: one["name"] == start.get("defect") for one in hello["defects"]
+        }
         self._reported = ""
         self.id: int = start["node"]
         self.nodes: list[int] = list(range(start["nodes"]))
@@ -193,13 +195,17 @@ class Env:
         if not (value is None or isinstance(value, int)):
             value = sorted(value) if isinstance(value, (set, frozenset)) else value
         self._emit(
-            encode({"do": "reply", "client": request["client"], "id": request["id"], "value": value})
+            encode(
+                {"do": "reply", "client": request["client"], "id": request["id"], "value": value}
+            )
         )
 
     def reply_error(self, request: Request, error: Error = "temporarily-unavailable") -> None:
         """Answers that the operation had no effect, or with "timeout" and "crash" perhaps."""
         self._emit(
-            encode({"do": "reply", "client": request["client"], "id": request["id"], "error": error})
+            encode(
+                {"do": "reply", "client": request["client"], "id": request["id"], "error": error}
+            )
         )
 
     def report(

@@ -52,4 +52,4 @@ def find(
 def run(node: Path, *scenarios: Path) -> str:
     """Runs scenario files or folders. Raises AssertionError unless each ends as it expects."""
     __tracebackhide__ = True
-    return _stampede(node, ["run", *map(os.fspath, scenarios)], 0)
+    return _stampede(node, ["run", *(os.fspath(one) for one in scenarios)], 0)

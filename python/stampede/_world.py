@@ -15,9 +15,10 @@ _EPOCH = 1_700_000_000 * 10**6  # what time.time() adds to a node's clock, in mi
 
 
 class StepRandom(random.Random):
-    """SplitMix64 from the bits of a step. Seeding Python's own generator takes as long as a step."""
+    """SplitMix64 from the bits of a step. Seeding Python's generator takes as long as a step."""
 
     state = 0
+    gauss_next: float | None
 
     def _next(self) -> int:
         bits = self.state = (self.state + 0x9E3779B97F4A7C15) & _MASK
@@ -40,7 +41,9 @@ def fix_hash_salt() -> None:
     if not sys.flags.hash_randomization:
         return
     if os.environ.get("PYTHONHASHSEED") == "0":
-        sys.exit("stampede: Python ignores PYTHONHASHSEED with -E, -I or -R, so runs would not repeat")
+        sys.exit(
+            "stampede: Python ignores PYTHONHASHSEED with -E, -I or -R, so runs would not repeat"
+        )
     os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
 
 

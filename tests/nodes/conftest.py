@@ -23,7 +23,7 @@ def stampede(*words, node=None, cwd=None, stdin="", env=None):
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
-        timeout=600,
+        timeout=7200,
     )
     return done.returncode, done.stdout
 

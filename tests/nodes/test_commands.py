@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 import pytest
+
 from conftest import ROOT, hunt, stampede
 
 NODE = shlex.join([sys.executable, "node.py", "it's; quoted"])
@@ -67,7 +68,11 @@ def test_scenarios_name_fields_answers_and_disks(python_project, tmp_path):
             {"settle": True},
         ]
         scenario = {"version": 2, "protocol": "my_store", "cluster": {"replicas": 3, "clients": 1}}
-        scenario |= {"disks": {"r0": {"log": [json.dumps(write)]}}, "steps": steps, "expect": "pass"}
+        scenario |= {
+            "disks": {"r0": {"log": [json.dumps(write)]}},
+            "steps": steps,
+            "expect": "pass",
+        }
         (tmp_path / "s.json").write_text(json.dumps(scenario))
         return stampede("run", tmp_path / "s.json", node=NODE, cwd=python_project)
 
@@ -87,7 +92,9 @@ def test_jobs_and_shards_make_the_same_runs(python_project, tmp_path):
     for shard in 0, 1:
         tool(*same, "--jobs", 1, "--shard", f"{shard}/2", "--out", tmp_path / str(shard))
     assert len(prints) == 1
-    assert prints.pop() in tool("merge", tmp_path / "0", tmp_path / "1", "-o", tmp_path / "all", "--format", "json")
+    assert prints.pop() in tool(
+        "merge", tmp_path / "0", tmp_path / "1", "-o", tmp_path / "all", "--format", "json"
+    )
 
 
 def test_a_folder_cannot_name_the_node(python_project, tmp_path):
@@ -97,12 +104,16 @@ def test_a_folder_cannot_name_the_node(python_project, tmp_path):
     changed["options"] += " --node 'touch smuggled' --node=smuggled"
     changed["command"] += " --node smuggled"
     description.write_text(json.dumps(changed))
-    said = stampede("merge", tmp_path / "out", "-o", tmp_path / "all", node=NODE, cwd=python_project)[1]
+    said = stampede(
+        "merge", tmp_path / "out", "-o", tmp_path / "all", node=NODE, cwd=python_project
+    )[1]
     assert "replay --node" in said and "smuggled" not in said, said
 
 
 def test_bench_finds_the_defect(python_project):
-    code, said = stampede("bench", "hunting", "--repeats", 2, "--jobs", 1, node=NODE, cwd=python_project)
+    code, said = stampede(
+        "bench", "hunting", "--repeats", 2, "--jobs", 1, node=NODE, cwd=python_project
+    )
     assert code == 0 and re.search(r"answers-before-sync.* 2( of |/)2", said), said
 
 
@@ -121,7 +132,17 @@ def repository(tmp_path_factory):
         shutil.copytree(ROOT / package, folder / package)
     run("git", "init", "-q", "-b", "main", cwd=folder)
     run("git", "add", ".", cwd=folder)
-    run("git", "-c", "user.name=t", "-c", "user.email=t@example.com", "commit", "-qm", "t", cwd=folder)
+    run(
+        "git",
+        "-c",
+        "user.name=t",
+        "-c",
+        "user.email=t@example.com",
+        "commit",
+        "-qm",
+        "t",
+        cwd=folder,
+    )
     return folder
 
 

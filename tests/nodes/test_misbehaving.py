@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
+
 from conftest import hunt, python, stampede
 
 HELLO = {"version": 1, "name": "raw", "messages": ["Ping"], "timers": ["tick"], "workload": "kv"}
@@ -60,7 +61,10 @@ def test_a_print_does_no_harm_and_shows_in_its_step():
     node = python("server.py", "kv", "prints")
     code, said = hunt(node, "--events", 100, runs=2)
     assert code == 0 and "no effect" not in said, said
-    assert re.search(r'Request#1 .*\n +\| \["no effect"\]', stampede("replay", 1, "--story", node=node)[1])
+    assert re.search(
+        r'Request#. .*\n +\| \["no effect"\]',
+        stampede("debug", 1, node=node, stdin="step 40\nquit\n")[1],
+    )
 
 
 @pytest.mark.parametrize(

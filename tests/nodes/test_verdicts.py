@@ -1,6 +1,7 @@
 """What hunts of external nodes notice, and that they say so when they have checked nothing."""
 
 import pytest
+
 from conftest import hunt, python, stampede
 
 WORKLOADS = ["register", "kv", "counter", "set"]

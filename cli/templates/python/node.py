@@ -1,4 +1,4 @@
-"""A key-value store. Node 0 is the primary: it orders all operations in a log, which the others copy."""
+"""A key-value store. Node 0 is the primary: it keeps a log of all operations, which others copy."""
 
 import stampede
 from stampede import Message, Request, Timer
@@ -18,7 +18,9 @@ class ProtocolName(stampede.Node):
 
     def on_request(self, request: Request) -> None:
         if self.env.id != PRIMARY:
-            self.env.reply_error(request, "temporarily-unavailable")  # the client asks the next node
+            self.env.reply_error(
+                request, "temporarily-unavailable"
+            )  # the client asks the next node
             return
         self.env.disk.append(request)
         # What follows a sync leaves the node when the disk is done.

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Checks the sources in Python and Go: ruff, mypy, gofmt, go vet, and the tests of the Go module.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# Debian 12 has no ruff. Its versions format differently, so this takes one.
+version=0.16.9
+ruff=build/ruff-$version/bin/ruff
+if [[ $(ruff --version 2>/dev/null) == "ruff $version" ]]; then
+  ruff=ruff
+elif [[ ! -x $ruff ]]; then
+  if command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$PWD/build/ruff-$version" -c conda-forge "ruff=$version" >/dev/null || true
+  else
+    /usr/bin/python3 -m venv "build/ruff-$version" && "build/ruff-$version/bin/pip" install -q "ruff==$version" || true
+  fi
+  if [[ ! -x $ruff ]]; then
+    echo "ruff $version is missing, and neither micromamba nor pip could install it. Put it on the PATH." >&2
+    exit 1
+  fi
+fi
+
+mapfile -t python < <(git ls-files '*.py')
+"$ruff" check --no-cache --quiet --config ruff.toml "${python[@]}"
+"$ruff" format --no-cache --quiet --diff --config ruff.toml "${python[@]}"
+# Tests need no annotations. Two files are called node.py, so they take two calls.
+typed() { MYPYPATH=python mypy --strict --ignore-missing-imports --no-error-summary --cache-dir build/mypy "$@"; }
+typed python/stampede bench/nodes/*.py examples/pysyncobj/*.py
+typed cli/templates/python/node.py
+
+unformatted=$(git ls-files '*.go' | xargs gofmt -l)
+[[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }
+(cd go && go vet ./... && go test .)
+(cd bench/nodes && go vet .)
+examples/etcd-raft/build.sh vet
