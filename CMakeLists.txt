@@ -66,7 +66,7 @@ endif()
 
 stampede_precompile(library
   stampede_scenarios stampede_replay stampede_explore stampede_report stampede_hunt stampede_histories
-  stampede_cli stampede_testing stampede_vsr_nodes stampede_abd_nodes stampede_raft_nodes
+  stampede_cli stampede_external stampede_testing stampede_vsr_nodes stampede_abd_nodes stampede_raft_nodes
   stampede_vsr_driver stampede_abd_driver stampede_raft_driver)
 # They run for moments between runs, and are most of what is compiled.
 foreach(library scenarios replay report hunt cli testing)

@@ -57,7 +57,7 @@ set_source_files_properties(internal/commands.cc PROPERTIES
 # A project that adds Stampede as a subdirectory has a target of this name itself, perhaps.
 if(stampede_IS_TOP_LEVEL OR STAMPEDE_INSTALL)
   stampede_executable(stampede SOURCES main.cc DEPENDS stampede::main stampede::shipped_protocols
-                      stampede::external)
+                      stampede_external)
 endif()
 
 # What is installed beside the program. It is made by the program, so that it cannot be out of date.

@@ -79,7 +79,10 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
   ProtocolRegistry of_node;
   std::vector<std::string> required;
   if (!node.empty()) {
-    auto loaded = load_node(node);
+    const bool explores = others.size() > 1 && others[1] == "explore";
+    auto loaded = !explores ? load_node(node)
+                            : absl::InvalidArgumentError(
+                                  "explore copies states, which it cannot do in another process");
     if (!loaded.ok()) {
       StartLog("info", program.name()).IgnoreError();
       return RefuseInput(loaded.status(), "--node " + ShellWord(node));
@@ -87,12 +90,11 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
     of_node.Add(std::move(loaded->driver));
     required = std::move(loaded->required);
   }
-  const Explorers no_explorers;
   const CommandContext context{program,
                                node.empty() ? protocols : of_node,
                                {argv, argv + argc},
                                nullptr,
-                               node.empty() ? &explorers : &no_explorers,
+                               &explorers,
                                load_node != nullptr,
                                std::move(required)};
   Commands commands(context, others.size() > 1 ? others[1] : "");

@@ -74,6 +74,19 @@ TEST(WriteNewProject, NamesEveryPlaceAfterTheProject) {
   }
 }
 
+TEST(WriteNewProject, GivesOtherLanguagesNoFileOfCpp) {
+  for (const ProjectKind& language : ProjectLanguages()) {
+    const auto project = WriteNewProject(EmptyFolder(), "my-store", language.name);
+    ASSERT_TRUE(project.ok()) << project.status();
+    EXPECT_THAT(project->files, testing::AllOf(testing::Contains("README.md"),
+                                               Not(testing::Contains("CMakeLists.txt"))));
+    for (const std::string& file : project->files) {
+      for (const std::string word : {"ProtocolName", "protocol_name", "planted-", "PACKAGE_FOLDER"})
+        EXPECT_THAT(ReadFile(project->folder + "/" + file).value(), Not(HasSubstr(word))) << file;
+    }
+  }
+}
+
 TEST(WriteNewProject, LeavesAFolderAloneInWhichThereIsSomething) {
   const std::string parent = EmptyFolder();
   std::filesystem::create_directories(parent + "/store");

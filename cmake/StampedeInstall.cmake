@@ -34,7 +34,7 @@ endforeach()
 install(DIRECTORY scenarios COMPONENT stampede DESTINATION ${CMAKE_INSTALL_DATADIR}/stampede
         FILES_MATCHING PATTERN *.json PATTERN README.md PATTERN internal EXCLUDE)
 # The command looks for them at ../share/stampede from its own folder.
-install(DIRECTORY python go COMPONENT stampede DESTINATION ${CMAKE_INSTALL_BINDIR}/../share/stampede
+install(DIRECTORY python go COMPONENT stampede DESTINATION share/stampede
         PATTERN __pycache__ EXCLUDE PATTERN .*_cache EXCLUDE PATTERN build EXCLUDE PATTERN *.egg-info EXCLUDE)
 
 # --- The libraries, as a CMake package -----------------------------------------------------------

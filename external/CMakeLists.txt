@@ -1,13 +1,9 @@
-# Only the command `stampede` links it. Its headers are not public.
-stampede_library(external
-  HEADERS
-    checks.h driver.h growing_set.h hello.h json_scanner.h operations.h program.h protocol.h reader.h session.h
-    value.h
-  SOURCES
-    checks.cc client.cc driver.cc growing_set.cc hello.cc json_scanner.cc operations.cc program.cc protocol.cc
-    reader.cc replica.cc value.cc
-  DEPENDS
-    stampede::hunt)
+# Only the command `stampede` links it. It is no part of the package, so no project of a user compiles it.
+add_library(stampede_external STATIC
+  checks.cc client.cc driver.cc growing_set.cc hello.cc json_scanner.cc operations.cc program.cc protocol.cc
+  reader.cc replica.cc value.cc)
+set_target_properties(stampede_external PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(stampede_external PUBLIC stampede::hunt PRIVATE stampede_build_flags)
 
 # The command finds the packages below ../share/stampede, in the build folder as when installed.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/stampede)
@@ -16,4 +12,4 @@ foreach(language python go)
        SYMBOLIC)
 endforeach()
 
-stampede_test(external_test SOURCES external_test.cc DEPENDS stampede::external)
+stampede_test(external_test SOURCES external_test.cc DEPENDS stampede_external)

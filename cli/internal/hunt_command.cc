@@ -623,6 +623,10 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
                      "The same 1,000 runs each time, for CI");
   command.AddExample("--for 8h --keep-going -o found",
                      "Hunt overnight, and keep a scenario and a page of each kind of finding");
+  if (context.takes_node) {
+    command.AddExample(R"(--node "python3 node.py")",
+                       "Hunt your own nodes in Python or Go. Every command takes --node");
+  }
   AddHowLong(command, *options);
   options->choices.AddTo(
       command, context.program, "protocol,--protocol",

@@ -11,8 +11,8 @@ def apply(raft: SyncObj, transport: Transport) -> None:
     receive = transport._onMessageReceivedCallback
 
     def mended(sender: Node, message: dict[str, Any]) -> None:
-        # The lost write: until a snapshot is complete, nothing says that the logs agree.
-        if "serialized" in message and not (message["serialized"] or (False,))[-1]:
+        # The lost write: a part of a snapshot, even the last, does not say that the logs agree.
+        if "serialized" in message:
             message["commit_index"] = raft.raftCommitIndex
         # The follower that never catches up: of several refusals, the lowest counts.
         if message.get("reset") and raft._isLeader():

@@ -26,7 +26,7 @@ def misbehave():
     if QUIRK == "grows":
         while True:
             kept.append(b"x" * (1 << 20))
-    if QUIRK == "throws":
+    if QUIRK.endswith("throws"):
         {}["missing"]
     if QUIRK == "sleeps":
         time.sleep(1)
@@ -70,8 +70,8 @@ class Server(stampede.Node):
         return answer
 
     def on_request(self, request):
+        self.env.check(QUIRK not in ("asserts", "asserts-and-throws"), "requests are welcome")
         misbehave()
-        self.env.check(QUIRK != "asserts", "requests are welcome")
         if QUIRK == "draws":
             chance = [random.Random().random(), imported_by_name(), random.gauss(0, 1)]
             clocks = [time.time(), time.monotonic_ns(), time.clock_gettime(time.CLOCK_MONOTONIC)]

@@ -51,7 +51,7 @@ def test_the_tools_take_the_scenario(python_project, finding):
     assert len(json.loads((python_project / "short.json").read_text())["steps"]) <= 10
     assert tool("report", "found.json", "-o", "found.html")[0] == 0
     assert "Request" in tool("report", "found.json", "--format", "svg")[1]
-    said = tool("debug", "found.json", stdin="continue\nback 2\nshow r0\nquit\n")[1]
+    said = tool("debug", "found.json", stdin="run\nback 2\nstate r0\nquit\n")[1]
     assert "VIOLATION" in said and "committed" in said, said
     code, said = stampede("run", "found.json", cwd=python_project)
     assert code == 2 and "--node" in said, said
@@ -72,6 +72,7 @@ def test_scenarios_name_fields_answers_and_disks(python_project, tmp_path):
             "disks": {"r0": {"log": [json.dumps(write)]}},
             "steps": steps,
             "expect": "pass",
+            "disable": ["linearizability"],  # it takes the store for empty at first
         }
         (tmp_path / "s.json").write_text(json.dumps(scenario))
         return stampede("run", tmp_path / "s.json", node=NODE, cwd=python_project)
@@ -81,6 +82,7 @@ def test_scenarios_name_fields_answers_and_disks(python_project, tmp_path):
     assert "did you mean 'have'?" in outcome(field="hav")[1]
 
 
+@pytest.mark.slow
 def test_jobs_and_shards_make_the_same_runs(python_project, tmp_path):
     def tool(*words):
         code, said = stampede(*words, "--log", "off", node=NODE, cwd=python_project)
@@ -107,7 +109,20 @@ def test_a_folder_cannot_name_the_node(python_project, tmp_path):
     said = stampede(
         "merge", tmp_path / "out", "-o", tmp_path / "all", node=NODE, cwd=python_project
     )[1]
-    assert "replay --node" in said and "smuggled" not in said, said
+    commands = [line for line in said.splitlines() if re.search(r"stampede \w+ --", line)]
+    assert commands and not any("smuggled" in line for line in commands), said
+
+
+def test_explore_says_why_not():
+    code, said = stampede("explore", node="true")
+    assert code == 2 and "explore copies states" in said, said
+
+
+def test_the_node_of_the_manual_passes(tmp_path):
+    manual = (ROOT / "docs/python-and-go.md").read_text()
+    (tmp_path / "node.py").write_text(re.search(r"```python\n(.*?)```", manual, re.DOTALL)[1])
+    code, said = hunt(NODE, "--events", 300, cwd=tmp_path)
+    assert code == 0, said
 
 
 def test_bench_finds_the_defect(python_project):
@@ -146,7 +161,10 @@ def repository(tmp_path_factory):
     return folder
 
 
-@pytest.mark.parametrize("source", ["{}/python", "git+file://{}#subdirectory=python"])
+@pytest.mark.parametrize(
+    "source",
+    [pytest.param("{}/python", marks=pytest.mark.slow), "git+file://{}#subdirectory=python"],
+)
 def test_pip_installs_the_package(repository, tmp_path, source):
     offline = ["--no-index", "--no-build-isolation", "--target", str(tmp_path)]
     run(sys.executable, "-m", "pip", "install", *offline, source.format(repository), cwd=tmp_path)

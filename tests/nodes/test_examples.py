@@ -31,7 +31,7 @@ def test_the_scenarios_of_pysyncobj_fail_unless_it_is_mended():
     )
     assert code == 0, said
     said = stampede("run", PYSYNCOBJ / "scenarios", "--jobs", 1, node=SYNCOBJ + " --mended")[1]
-    assert "ok " not in said and "VIOLATION" not in said, said
+    assert said.count("the scenario ended without one") == 2, said
 
 
 @pytest.mark.parametrize("runs", [30, pytest.param(10_000, marks=slow)])

@@ -14,7 +14,10 @@ def test_a_correct_server_passes(workload):
     assert code == 0 and "Nothing found." in said, said
 
 
-@pytest.mark.parametrize("workload", WORKLOADS)
+@pytest.mark.parametrize(
+    "workload",
+    ["kv", "set", *(pytest.param(one, marks=pytest.mark.slow) for one in ("register", "counter"))],
+)
 def test_the_saboteur_is_caught(workload):
     node = python("server.py", workload)
     # Adding an element twice changes nothing.
@@ -58,6 +61,11 @@ def test_each_check_fires(workload, quirk, violation):
 def test_own_checks_can_be_disabled(quirk, name):
     code, said = hunt(python("server.py", "kv", quirk), "--disable", name, *SHORT, runs=3)
     assert code == 0 and f"Not checked: {name}" in said, said
+
+
+def test_a_disabled_assertion_hides_no_exception():
+    node = python("server.py", "kv", "asserts-and-throws")
+    assert "VIOLATION exception" in hunt(node, "--disable", "assertions", runs=1)[1]
 
 
 def test_a_server_that_knows_repeated_requests_passes():

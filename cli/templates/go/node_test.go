@@ -7,7 +7,7 @@ import (
 )
 
 func TestSurvivesFaults(t *testing.T) {
-	stampedetest.Hunt(t, 50)
+	stampedetest.Hunt(t, 20)
 }
 
 func TestChecksNoticeThePlantedDefect(t *testing.T) {

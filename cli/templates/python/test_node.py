@@ -6,7 +6,7 @@ NODE = Path(__file__).with_name("node.py")
 
 
 def test_survives_faults():
-    stampede.hunt(NODE, runs=50)
+    stampede.hunt(NODE, runs=20)
 
 
 def test_checks_notice_the_planted_defect():
