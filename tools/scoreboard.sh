@@ -11,7 +11,7 @@ kept=$(dirname "$program")
 tables=$(mktemp)
 trap 'rm -f "$tables"' EXIT
 
-printf '# Scoreboard\n\n`make scoreboard` writes this file. [Hunting](../docs/hunting.md) explains it.\n' >"$tables"
+printf '# Scoreboard\n\n`make scoreboard` writes this file. [Its page](../docs/scoreboard.md) explains it.\n' >"$tables"
 for protocol in vsr abd raft; do
   printf '\n## %s\n\n' "$protocol"
   "$program" bench hunting "$protocol" "$@" --format markdown -o "$kept/scoreboard-$protocol.json"
