@@ -99,6 +99,9 @@ TEST(ConnectivityTest, AMajorityLedByTheLatestLeaderThatAMajorityHears) {
       {{{0, 1}}, {{0, 1}, {1, 2}}, {1, 2, 3, 4}},                  // the later one
       {{{0, 1}}, {}, {}},                                          // r0 or r1 may come to lead
       {{{3, 0}, {3, 1}, {3, 2}, {4, 0}, {4, 1}, {4, 2}}, {}, {0, 1, 2}},
+      {{{3, 1}, {3, 2}, {3, 4}, {4, 0}, {4, 1}, {4, 2}},
+       {},
+       {0, 1, 2}},  // r3 gets two votes at most
   };
   for (const LedCase& c : cases) {
     std::vector<ReplicaSummary> summaries(5);

@@ -17,6 +17,7 @@
 #include "stampede/protocols/raft_runs.h"
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/swarm_worker.h"
+#include "tests/hard_defects.h"
 #include "tests/print_defect.h"
 
 namespace stampede {
@@ -158,7 +159,8 @@ TEST_P(RaftDefectTest, IsCaughtByTheInvariantItShouldTrip) {
   FAIL() << "tripped " << testing::PrintToString(tripped) << ", not " << GetParam().invariant;
 }
 
-INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest, testing::ValuesIn(raft::DefectList()),
+INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
+                         testing::ValuesIn(WithoutHardDefects(raft::DefectList())),
                          [](const auto& test) {
                            std::string name(test.param.name);
                            for (char& letter : name) letter = letter == '-' ? '_' : letter;

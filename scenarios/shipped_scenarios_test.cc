@@ -92,6 +92,41 @@ INSTANTIATE_TEST_SUITE_P(Scenarios, CorpusTest,
                            return name;
                          });
 
+// These defects cost less time than an invariant allows in the story, so a condition shows them.
+TEST(Corpus, StoriesOfTimeFailWithTheDefectOfTheirName) {
+  for (const std::string name : {"vsr/backoff-never-reset", "vsr/stall-count-never-reset",
+                                 "raft/deposed-leader-keeps-its-timer", "raft/change-forgets-who-answered"}) {
+    Json json = *ParseJson(*ReadFile(kFolder + "/" + name + ".json"), /*comments=*/true);
+    json["defect"] = name.substr(name.find('/') + 1);
+    const ProtocolDriver& protocol = **Protocols().Find(*ScenarioProtocol(json.dump()));
+    const auto scenario = ParseScenario(json.dump(), protocol.vocabulary()).value();
+    EXPECT_THAT(Disagreement(scenario.expect, protocol.RunScenario(scenario, false, {}).value()),
+                HasSubstr("failed")) << name;
+  }
+}
+
+TEST(Corpus, ALossyLinkLosesItsShareAfterHealingAndNoOtherLinkLoses) {
+  const ProtocolDriver& raft = **Protocols().Find("raft");
+  const auto scenario = ParseScenario(R"({"protocol": "raft", "cluster": {"replicas": 3, "clients": 0},
+      "steps": [{"lossy-link": "r0->r1", "one_in": 10, "for": "ever"}, {"heal": "all"}, {"run": "20s"}],
+      "expect": "pass"})", raft.vocabulary());
+  std::stringstream trace;
+  RunOutputs outputs;
+  outputs.trace = &trace;
+  ASSERT_TRUE(raft.RunScenario(scenario.value(), false, outputs).ok());
+  double lost = 0;
+  double arrived = 0;
+  for (std::string line; std::getline(trace, line);) {
+    const Json json = *ParseJson(line);
+    arrived += json.contains("step") && json.value("name", "").ends_with("r0->r1") ? 1 : 0;
+    if (!json.contains("lost")) continue;
+    EXPECT_THAT(json.value("lost", ""), testing::EndsWith("r0->r1"));
+    ++lost;
+  }
+  ASSERT_GT(arrived, 1000);
+  EXPECT_NEAR(lost / (lost + arrived), 0.1, 0.03);
+}
+
 // The examples that teach the format are run like any other scenario.
 TEST(Corpus, TheExamplesOfTheReadmeComeOutAsTheySay) {
   const std::string readme = *ReadFile(kFolder + "/README.md");

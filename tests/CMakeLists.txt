@@ -9,7 +9,7 @@ endif()
 # Tests that need the same templates share a program, so that a unity build compiles those once.
 stampede_test(shipped_protocols_test
   SOURCES ../protocols/abd_hunt_test.cc ../sim/fork_test.cc ../protocols/large_cluster_test.cc
-  ../protocols/raft_hunt_test.cc ../protocols/vsr_hunt_test.cc
+  ../protocols/raft_hunt_test.cc ../protocols/strategies_test.cc ../protocols/vsr_hunt_test.cc
   DEPENDS stampede::hunt stampede::shipped_protocols
   # Millions of events each. The scenarios of these defects are short tests.
   LONG_CASES
@@ -22,7 +22,7 @@ stampede_test(own_protocols_test
     ../invariants/assertions_test.cc ../invariants/convergence_test.cc ../replay/every_effect_test.cc
     ../replay/driver/knobs_test.cc ../replay/log_lines_test.cc
     ../invariants/newest_epoch_test.cc ../invariants/outstanding_test.cc random_peers_test.cc
-    ../replay/driver/setting_text_test.cc
+    ../replay/driver/setting_text_test.cc ../invariants/timeliness_test.cc
   DEPENDS stampede::hunt stampede::histories)
 stampede_test(command_test
   SOURCES
