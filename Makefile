@@ -30,7 +30,7 @@ help:
 	@echo 'make test [PRESET=release]     build and run the tests that take moments'
 	@echo 'make test-all [PRESET=release] all tests'
 	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
-	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes half an hour'
+	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes 15 minutes'
 	@echo 'make build [PRESET=release]    build all; JOBS=N limits the jobs'
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
 	@echo 'make pgo                       build/pgo/cli/stampede: a faster command, trained on hunts; needs gcc'
