@@ -72,8 +72,8 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
 }
 
 TEST(FindingText, ReachesBackToTheCauseAndShowsWhatChanged) {
-  const std::string steps =
-      PartOf(HuntOfDefect("--defect stale-read").out, "Steps that led", "Replay it");
+  const std::string steps = PartOf(HuntOfDefect("--defect stale-read --strategy swarm").out,
+                                   "Steps that led", "Replay it");
   EXPECT_THAT(steps, testing::HasSubstr("view started by its primary"));
   EXPECT_THAT(steps, testing::HasSubstr("view: 0 -> 1"));
   EXPECT_THAT(steps, testing::Not(testing::ContainsRegex("sync#[0-9]+ r[0-9]\n")));

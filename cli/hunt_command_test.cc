@@ -28,7 +28,7 @@ TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
   EXPECT_THAT(counted.out, HasSubstr("% of runs"));
   const Result brief = Stampede("hunt abd --runs 1 --seed 1 --events 1");
   EXPECT_THAT(brief.out, testing::ContainsRegex("Came up: [0-9]+ of 8 marks, [0-9]+ of 4 types of "
-                                                "messages, [0-9]+ of 26 kinds of faults"));
+                                                "messages, [0-9]+ of 27 kinds of faults"));
   EXPECT_THAT(brief.out, testing::ContainsRegex("Never came up: .*client restarted"));
   EXPECT_THAT(brief.out, testing::Not(HasSubstr("% of runs")));
 }
@@ -76,7 +76,7 @@ TEST(HuntCommand, WhatShardsRequireIsForTheMergeToJudge) {
 // Every mark, and every fault that its runs may have. Where a change makes one of them rare, more
 // runs are the answer; where it makes one impossible, the change is wrong or the mark is.
 TEST(HuntCommand, RunsOfOurProtocolsReachAllThatTheyShould) {
-  for (const std::string hunt : {"abd --runs 300", "vsr --runs 3000", "raft --runs 1500"}) {
+  for (const std::string hunt : {"abd --runs 300", "vsr --runs 3000", "raft --runs 4000"}) {
     const Result result = Stampede("hunt " + hunt + " --seed 1 --repeat-every 0 --require all");
     EXPECT_EQ(result.code, 0) << result.out << result.err;
   }
@@ -88,7 +88,8 @@ TEST(HuntCommand, MixesShortRunsInUnlessTheEventsAreChosen) {
     return ParseJson(hunt.out)->at("hunt").at("fewest_events").get<std::uint64_t>();
   };
   EXPECT_LT(fewest(""), 500u);
-  EXPECT_GE(fewest(" --events 2000"), 2'000u);
+  // A walk heals sooner when nothing is left to do, and a latency rules walks out.
+  EXPECT_GE(fewest(" --events 2000 --latency 1ms"), 2'000u);
   EXPECT_GE(fewest(" --strategy swarm"), 2'000u);
 }
 
@@ -242,7 +243,7 @@ TEST(HuntCommand, TheWorkloadCanBeChosen) {
   std::filesystem::remove_all(folder);
   const std::string choice = " --mix get=3,cas=1 --rate 200/s";
   const Result hunt =
-      Stampede("hunt --defect start-view-keeps-tail --seed 4 --no-shrink --out " + folder + choice);
+      Stampede("hunt --defect start-view-keeps-tail --seed 5 --no-shrink --out " + folder + choice);
   ASSERT_EQ(hunt.code, 1) << hunt.err;
   EXPECT_THAT(hunt.out, HasSubstr(choice + "\n"));
   const std::string path = PathIn(folder, ".trace.jsonl");

@@ -38,6 +38,7 @@ struct Observation {
   // Since when no fault has struck, but for replicas that are lost for good; later than `now` while
   // one does. Known only if P has BoundsOfLeaders.
   Time calm_since = Time(std::int64_t{1} << 60);
+  Time lost_at = {};  // when a replica last crashed for good, or the run healed. Known likewise
 
   // The ids of the entries in `replicas` and `summaries`.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas.size()); }

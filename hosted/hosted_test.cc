@@ -153,7 +153,8 @@ TEST(Hosted, OneSyncCoversWhatWasWrittenWhileTheDiskWasBusy) {
 }
 
 TEST(Hosted, ACrashInAConstructorOrDestructorIsTheNodesFinding) {
-  const std::string hunt = " hunt --runs 20 --seed 1 --jobs 1 --replicas 3 --no-shrink --defect ";
+  const std::string hunt =
+      " hunt --runs 20 --seed 1 --jobs 1 --replicas 3 --strategy swarm --no-shrink --defect ";
   for (const std::string defect : {"throws-as-it-starts", "throws-as-it-ends"}) {
     const Result found = Stampede(hunt + defect, Protocols());
     EXPECT_EQ(found.code, 1) << found.out << found.err;

@@ -337,6 +337,11 @@ class Liveness {
                       duty.node.ToString() + " still has to " + std::string(duty.what) + late,
                       std::move(details));
     }
+    if constexpr (kHasSummary<P> && kHasDigest && !kHasLog<P>) {
+      // A summary does not show what differs.
+      for (const NodeId id : core_)
+        details.push_back(id.ToString() + " holds " + Show(seen.replica(id)).substr(0, kMostShown));
+    }
     return Violated(kConvergence, seen, "the replicas still have not converged" + late,
                     std::move(details));
   }

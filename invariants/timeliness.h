@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -51,7 +52,7 @@ class Timeliness<P, true> {
     }
     watch_.Start(bounds, TimeoutOf<P>(cluster), kHasLog<P>);
     moving_.clear();
-    moved_ = Time();
+    moved_ = lost_at_ = Time();
     up_ = {};
     healed_ = waits_ = false;
   }
@@ -63,7 +64,9 @@ class Timeliness<P, true> {
     } else if (seen.summary().committed > seen.before.committed) {
       watch_.OnCommit(seen.node);
     }
-    if (seen.up == up_ && seen.healed == healed_ && !HasNewRole(seen)) [[likely]]
+    // A leader can become a member without a new role, when a replica drops an entry with a group.
+    const bool counts = !watch_.has_leader() && seen.calm_since <= seen.now;
+    if (seen.up == up_ && seen.healed == healed_ && !counts && !HasNewRole(seen)) [[likely]]
       return std::nullopt;
     return Look(seen);
   }
@@ -78,6 +81,7 @@ class Timeliness<P, true> {
   // The run ends. If `for_ever`, nothing would ever happen in it again.
   std::optional<Violation> Conclude(const Observation<P>& seen, bool for_ever) {
     waits_ = false;
+    if (auto violation = LookBackAtLoss(seen)) return violation;
     return Judge(seen, watch_.Conclude(CalmSince(seen), seen.now, for_ever));
   }
 
@@ -93,10 +97,24 @@ class Timeliness<P, true> {
   [[gnu::noinline]] std::optional<Violation> Look(const Observation<P>& seen) {
     up_ = seen.up;
     healed_ = seen.healed;
+    if (auto violation = LookBackAtLoss(seen)) return violation;
+    return LookAt(seen, seen.summaries, seen.now);
+  }
+
+  // After the crash of a leader nobody may take a step until a timer expires. That time counts.
+  std::optional<Violation> LookBackAtLoss(const Observation<P>& seen) {
+    if (std::exchange(lost_at_, seen.lost_at) == seen.lost_at) return std::nullopt;
+    before_.assign(seen.summaries.begin(), seen.summaries.end());
+    if (!seen.node.is_client() && seen.lost_at < seen.now) before_[seen.node.index()] = seen.before;
+    return LookAt(seen, before_, seen.lost_at);
+  }
+
+  std::optional<Violation> LookAt(const Observation<P>& seen,
+                                  std::span<const ReplicaSummary> summaries, Time time) {
     const ReplicaSet members = NewestMembers<P>(seen.replicas, seen.summaries, seen.up);
-    return Judge(seen, watch_.Look({seen.summaries, members, seen.up,
+    return Judge(seen, watch_.Look({summaries, members, seen.up,
                                     seen.healed ? seen.connectivity : nullptr, seen.node},
-                                   CalmSince(seen), seen.now));
+                                   CalmSince(seen), time));
   }
 
   std::optional<Violation> Judge(const Observation<P>& seen,
@@ -135,6 +153,8 @@ class Timeliness<P, true> {
   internal::LeaderWatch watch_;
   std::vector<std::pair<NodeId, OperationNumber>> moving_;  // open operations that move the leader
   Time moved_;                                              // when the last of them ended
+  Time lost_at_;
+  std::vector<ReplicaSummary> before_;
   ReplicaSet up_;
   bool healed_ = false;
   bool waits_ = false;

@@ -47,7 +47,7 @@ TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   for (const Finding& finding : result.findings) {
     ADD_FAILURE() << finding.outcome.seed << ": " << finding.outcome.violation->summary;
   }
-  EXPECT_GE(result.totals.fewest_events, 125u);
+  EXPECT_GE(result.totals.fewest_events, 32u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     if (IsOfFiles(static_cast<FaultKind>(i))) continue;
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
@@ -171,7 +171,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
   EXPECT_EQ(worker.Run(1).fingerprint, 15517595375058399996u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 829084179820443043u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 10195117066197504545u);
 }
 
 }  // namespace

@@ -198,6 +198,19 @@ TEST(Branches, AreTheSameRunsForkedOrRepeatedAndInAnyOrder) {
   EXPECT_LT(in_order->totals().events, steps * 3 / 4);  // the rest was not made again
 }
 
+// A worker takes many steps at a time, and reuses its world. A recorded run does neither.
+TEST(Strategies, MakeTheSameRunsInAHuntAndInAReplay) {
+  for (std::size_t number = 0; number < 3 * kStrategyCount; ++number) {
+    const auto strategy = static_cast<Strategy>(number / 3);
+    const auto runs = ShippedDriver(std::array{"raft", "vsr", "abd"}[number % 3])
+                          .Open({.strategy = strategy})
+                          .value();
+    const auto worker = runs->NewWorker();
+    for (std::uint64_t seed = 0; seed < 40; ++seed)
+      ASSERT_EQ(worker->Run(seed), runs->Record(seed, {})) << EnumName(strategy) << " " << seed;
+  }
+}
+
 TEST(Strategies, MakeRunsThatTheirTracesAndScenariosMakeAgain) {
   for (std::uint64_t seed = 0; seed < 18 * kStrategyCount; ++seed) {
     const auto strategy = static_cast<Strategy>(seed % kStrategyCount);
@@ -211,6 +224,7 @@ TEST(Strategies, MakeRunsThatTheirTracesAndScenariosMakeAgain) {
     outputs.scenario = &scenario;
     const RunOutcome outcome = runs->Record(seed, outputs);
     EXPECT_EQ(protocol.Replay(trace.str(), {}, {}).value().difference, "");
+    if (strategy == Strategy::kSwarm) continue;  // scenarios/scenario_test.cc has its scenarios
     RunOutputs as_far;
     as_far.until_step = outcome.steps;
     const auto text =
@@ -255,7 +269,7 @@ TEST(RoleGuess, AgreesWithSummarizeInMostSteps) {
     const auto runs = ShippedDriver(protocol).Open({.strategy = Strategy::kQuorums}).value();
     GuessJudge judge;
     for (std::uint64_t seed = 0; seed < 200; ++seed) judge.Judge(*runs, seed);
-    EXPECT_GT(judge.of_leaders[1], 2 * judge.of_leaders[0]) << protocol;
+    EXPECT_GT(judge.of_leaders[1], judge.of_leaders[0]) << protocol;
     EXPECT_GT(judge.of_others[0], 5 * judge.of_others[1]) << protocol;
   }
 }

@@ -61,6 +61,7 @@ TEST(VsrHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   EXPECT_GE(result.totals.fewest_events, 2'000u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     if (IsOfFiles(static_cast<FaultKind>(i))) continue;
+    if (static_cast<FaultKind>(i) == FaultKind::kLastingLoss) continue;  // the swarm has none
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
   }
   for (std::size_t i = 0; i < result.totals.marks.size(); ++i) {

@@ -540,8 +540,9 @@ TEST(Layouts, FaultsStayWithinEachBudgetAndUseItUp) {
   const auto runs = (*Built().Find("villages"))->Open({});
   ASSERT_TRUE(runs.ok());
   std::set<std::string> seen;
-  for (std::uint64_t plain = 1; plain <= 400; ++plain) {
-    const std::uint64_t seed = PortfolioSeed(Mix(plain, 1));
+  for (std::uint64_t plain = 1; plain <= 600; ++plain) {
+    // Few runs of a default hunt are long enough to use a budget up. Plain seeds are the swarm's.
+    const std::uint64_t seed = plain % 4 == 0 ? plain : PortfolioSeed(Mix(plain, 1));
     scenario::Scenario run;
     RunOutputs outputs;
     outputs.scenario = &run;

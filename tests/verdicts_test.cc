@@ -176,6 +176,22 @@ TEST(Verdicts, AHuntSaysFirstThatNoInvariantChecksTheAnswers) {
   EXPECT_THAT(HuntFlawed("checked"), Ends(1, "VIOLATION linearizability"));
 }
 
+TEST(Verdicts, AHuntSaysWhenItCannotCheckTheBoundsOnLeaders) {
+  const auto hunt = [](const std::string& options) {
+    return Stampede("hunt raft --seed 1 --runs 20 --jobs 1 " + options, ShippedProtocols());
+  };
+  EXPECT_THAT(hunt("--latency 10ms --set election_timeout=100ms --set heartbeat=20ms"),
+              Ends(0, "but the bounds on leaders were not checked"));
+  EXPECT_THAT(hunt("--faults drop"), Ends(0, "No failover is checked"));
+  EXPECT_THAT(hunt(""), Ends(0, "Nothing found."));
+}
+
+TEST(Verdicts, SharesOfStrategiesAreThoseThatTheOptionsLeave) {
+  const Result hunt = Stampede("hunt abd --runs 20 --jobs 1 --latency 1ms", ShippedProtocols());
+  EXPECT_THAT(hunt, Ends(0, "sprints 64%"));
+  EXPECT_THAT(hunt, testing::Not(Ends(0, "walks")));
+}
+
 TEST(Verdicts, AnInvariantThatSawNoAnswerHasCheckedNothing) {
   EXPECT_THAT(HuntFlawed("--defect silent --disable progress"),
               Ends(4, "No operation was answered"));

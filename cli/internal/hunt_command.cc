@@ -380,6 +380,12 @@ class OneHunt {
     for (const Nondeterminism& found : finished->nondeterministic) {
       LogError("the run of run seed " + std::to_string(found.run_seed) +
                " did not repeat: the protocol is not deterministic");
+      // No report will show this violation, and it often names the cause.
+      for (const Finding& finding : result.findings) {
+        const auto& violation = finding.outcome.violation;
+        if (finding.outcome.seed != found.run_seed || !violation.has_value()) continue;
+        LogError("the first time it violated " + violation->invariant + ": " + violation->summary);
+      }
       result.nondeterministic.push_back(found);
     }
     known_.PutNewFirst(finished->groups);

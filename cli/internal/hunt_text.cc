@@ -1,10 +1,12 @@
 #include "stampede/cli/internal/hunt_text.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 
 #include "absl/strings/str_join.h"
 #include "stampede/hunt/runs/hunt_summary.h"
+#include "stampede/sim/engine/draw_options.h"
 
 namespace stampede {
 namespace {
@@ -118,11 +120,21 @@ std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& 
 std::string ShowStrategies(const RunChoices& choices) {
   const auto strategy = ChooseStrategy(choices);
   if (!strategy.ok() || strategy->has_value()) return "";
+  // A strategy that the options rule out gives its runs to another.
+  AnyHuntSettings settings;
+  settings.profile = choices.profile;
+  settings.workload = choices.workload;
+  std::array<double, kStrategyCount> shares{};
+  for (std::size_t i = 0; i < kStrategyCount; ++i) {
+    settings.strategy = static_cast<Strategy>(i);
+    shares[static_cast<std::size_t>(StrategyOfRun(0, settings))] +=
+        static_cast<double>(ShareOf(*settings.strategy)) * 100 / kMillion;
+  }
   std::string text;
   for (std::size_t i = 0; i < kStrategyCount; ++i) {
-    const auto each = static_cast<Strategy>(i);
-    text += (text.empty() ? "" : ", ") + std::string(EnumName(each)) +
-            Decimal(" %.0f%%", static_cast<double>(ShareOf(each)) * 100 / kMillion);
+    if (shares[i] == 0) continue;
+    text += (text.empty() ? "" : ", ") + std::string(EnumName(static_cast<Strategy>(i))) +
+            Decimal(" %.3g%%", shares[i]);
   }
   return "Strategies, by their share of the runs: " + text + "\n";
 }
@@ -180,7 +192,7 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
             " halted, which is no violation: more failed than the protocol promises to survive" +
             (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
   }
-  if (totals.brief > 0) {
+  if (totals.brief > 0 && result.findings.empty()) {
     text += Counted(totals.brief, "run was", "runs were") + " brief, and judged for safety only.\n";
   }
   if (result.interrupted) text += "Interrupted.\n";

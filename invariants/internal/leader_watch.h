@@ -58,6 +58,7 @@ class LeaderWatch {
   bool IsWaiting(Time calm, Time now) const;
   std::optional<Miss> Conclude(Time calm, Time now, bool for_ever) const;
 
+  bool has_leader() const { return state_.leader.has_value(); }
   // The replicas that run and are not cut off.
   ReplicaSet working() const { return state_.working; }
 

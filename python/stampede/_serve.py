@@ -55,6 +55,11 @@ def _thrown(error: BaseException) -> dict[str, str]:
     return {"what": f"{type(error).__name__}: {what}", "details": "\n".join(lines[-30:])}
 
 
+def _is_deferred(function: Callable[..., object]) -> bool:
+    kinds = (inspect.iscoroutinefunction, inspect.isgeneratorfunction, inspect.isasyncgenfunction)
+    return any(kind(one) for kind in kinds for one in (function, inspect.unwrap(function)))
+
+
 class _Server(Generic[N]):
     def __init__(
         self,
@@ -164,8 +169,15 @@ def serve(
     """
     if "STAMPEDE_NODE" not in os.environ:
         sys.exit(f'This is a node. Hunt it: stampede hunt --node "python3 {sys.argv[0]}"')
-    if invariants and not __debug__:
-        sys.exit("stampede: Python's -O would switch off the assertions of the invariants")
+    if not __debug__:
+        sys.exit("stampede: Python's -O would switch off the assertions of the node")
+    handlers = ("on_start", "on_message", "on_timer", "on_request", "on_synced")
+    for function in (*(getattr(node_class, handler) for handler in handlers), *invariants):
+        if _is_deferred(function):
+            sys.exit(
+                f"stampede: {function.__name__} is async or yields, so a call would not run it."
+                " Make it a plain function"
+            )
     _world.fix_hash_salt()
     by_name = {function.__name__.strip("_").replace("_", "-"): function for function in invariants}
     if len(by_name) < len(invariants):

@@ -310,7 +310,7 @@ TEST(Debug, SavesShippedScenariosAsTheSameRuns) {
   // These come out as other runs, and `save` says so.
   const std::set<std::string> differing = {"checkpoint-omits-clients-new-member",
                                            "partial-partition-constrained-election",
-                                           "primary-hears-nobody"};
+                                           "primary-hears-nobody", "start-entry-of-another-epoch"};
   std::size_t count = 0;
   for (const auto& file : std::filesystem::directory_iterator(kScenarios)) {
     if (file.path().extension() != ".json" || differing.contains(file.path().stem().string()))

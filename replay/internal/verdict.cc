@@ -5,9 +5,42 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/core/run_position.h"
+#include "stampede/invariants/internal/leader_watch.h"
+#include "stampede/sim/engine/calm.h"
 
 namespace stampede::internal {
 namespace {
+
+// The bounds on leaders hold only in calm runs, and `failover` needs a fault that takes a leader
+// away.
+void AddUnjudgedBounds(const SeededRuns& runs, std::vector<Gap>& gaps) {
+  const std::vector<InvariantInfo> invariants = runs.protocol().invariants();
+  if (std::ranges::find(invariants, kFailoverName, &InvariantInfo::name) == invariants.end())
+    return;
+  constexpr std::uint64_t kSamples = 256;
+  for (std::uint64_t seed = 0; seed < kSamples; ++seed) {
+    const RunSpec spec = runs.SpecOf(seed * 0x9e37'79b9);
+    const SwarmShape shape = runs.protocol().ShapeOf(spec);
+    Calm calm;
+    calm.Start(true, spec.settings, shape.timeout);
+    calm.OnFaults(FaultState(), Time(), /*healed=*/true);
+    if (calm.since() == Time(Calm::kNever)) continue;
+    using enum FaultKind;
+    for (const FaultKind kind :
+         {kCrash, kRestart, kTargetedCrash, kLastingPause, kLastingIsolation}) {
+      if (shape.faults.Allows(kind)) return;
+    }
+    gaps.push_back({kNothingFound, "failover",
+                    "No failover is checked: none of the chosen faults takes a leader away."});
+    return;
+  }
+  gaps.push_back({kNothingFound,
+                  "bounds on leaders",
+                  "The bounds on leaders are not checked: a message and a sync take more than a "
+                  "sixteenth of the timeout.",
+                  {"Choose a lower --latency, or longer timers."},
+                  "the bounds on leaders were not checked"});
+}
 
 Gap AnswersUnchecked(const ProtocolDriver& protocol) {
   Gap gap{kNothingFound, std::string(kAnswersUnchecked),
@@ -91,6 +124,8 @@ std::vector<Gap> BlindSpots(const SeededRuns& runs) {
          "Liveness is not checked: " + why + ".",
          {"The protocol promises it only with timers that fit each other and the latency."},
          "liveness was not checked"});
+  } else {
+    AddUnjudgedBounds(runs, gaps);
   }
   return gaps;
 }

@@ -429,7 +429,7 @@ TEST(Report, SaysWhereADiagramIsTooLongForMermaid) {
 TEST(Report, AHuntsFindingsHavePagesAndTheHuntHasOne) {
   const std::string folder = NewFolder() + "/hunt";
   const Result hunt = Stampede(
-      "hunt abd --defect no-write-back --seed 1 --runs 40 --keep-going "
+      "hunt abd --defect no-write-back --seed 1 --runs 200 --keep-going "
       "--out " +
       folder);
   ASSERT_EQ(hunt.code, 1) << hunt.err;

@@ -17,14 +17,16 @@ void ExileAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   const internal::NamedDraws draw(key_);
   leaves_at_ = static_cast<std::uint64_t>(draw.Logarithmic("leaves", 1, 255));
   returns_at_ = leaves_at_ + static_cast<std::uint64_t>(draw.Logarithmic("away", 128, 511));
-  is_away_ = changes_ = false;
+  directs_from_ = leaves_at_;
+  is_away_ = changes_ = is_due_ = false;
+  known_.Clear();
   moved_for_ = 0;
   members_ = ReplicaSet::First(shape.replicas);
 }
 
 void ExileAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   if (is_away_) CutOff(faults);
-  if (start.step >= leaves_at_) directs_from_ = 0;
+  is_due_ = start.step >= leaves_at_;
 }
 
 void ExileAdversary::OnReplicaChange(NodeId, const ReplicaSummary& before,
@@ -43,7 +45,7 @@ void ExileAdversary::CutOff(FaultState& faults) const {
 
 // Looks at the group once in each window.
 void ExileAdversary::Direct(CheckedRun& run) {
-  directs_from_ = kNever;
+  if (!std::exchange(is_due_, false)) return run.Wait(AnyWorld::kForever);
   const AnyWorld& world = run.any_world();
   members_ = world.nodes().NewestMembers(world.up());
   if (!is_away_) return Leave(run);

@@ -32,6 +32,7 @@ class ExileAdversary final : public WrappingAdversary {
   std::uint64_t key_ = 0;
   std::uint64_t leaves_at_ = 0;   // steps
   std::uint64_t returns_at_ = 0;  // unless the members change
+  bool is_due_ = false;           // a window has begun since the last look
   bool is_away_ = false;
   bool changes_ = false;  // the members have changed
   NodeId exile_;

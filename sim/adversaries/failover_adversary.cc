@@ -18,7 +18,8 @@ void FailoverAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   peace_ =
       1 + static_cast<std::uint64_t>(draw.Logarithmic("peace", 4, 31) *
                                      shape.timeout.microseconds() / shape.window.microseconds());
-  window_ = stirred_ = faults_until_ = 0;
+  window_ = stirred_ = faults_until_ = directs_from_ = 0;
+  is_due_ = false;
   if (!draw.Flip("faults first", kMillion / 2)) return;
   const bool quorums = draw.Flip("quorums", kMillion / 2) &&
                        !MissingFor(Strategy::kQuorums, shape.faults).has_value();
@@ -38,7 +39,7 @@ void FailoverAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   WrappingAdversary::OnWindow(start, faults);
   // A group that is never at peace heals after half of its steps.
   const bool over = window_ >= stirred_ + peace_ || start.step >= shape().fault_events / 2;
-  if (over && !shape().exact_events) directs_from_ = 0;
+  is_due_ |= over && !shape().exact_events;
 }
 
 void FailoverAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& before,
@@ -48,6 +49,7 @@ void FailoverAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& befor
 }
 
 void FailoverAdversary::Direct(CheckedRun& run) {
+  if (!is_due_) return run.Wait(AnyWorld::kForever);
   run.Do(HealAll{});
 }
 

@@ -35,6 +35,7 @@ class FailoverAdversary final : public WrappingAdversary {
   std::uint64_t peace_ = 0;         // windows without a fault or a change of term
   std::uint64_t window_ = 0;
   std::uint64_t stirred_ = 0;  // the latest window with either
+  bool is_due_ = false;        // to heal
 };
 
 }  // namespace stampede

@@ -98,6 +98,7 @@ class AnyWorld {
   std::uint64_t healed_after() const { return healed_after_; }  // steps. REQUIRES: healed()
   // See Observation::calm_since. REQUIRES: the protocol has bounds for its leaders.
   Time calm_since() const { return network().held() > 0 ? Time(Calm::kNever) : calm_.since(); }
+  Time lost_at() const { return calm_.lost_at(); }
   // The hash of everything that has happened in the run so far.
   std::uint64_t fingerprint() const { return fingerprint_; }
   const RunSettings& settings() const { return *parts_.settings; }

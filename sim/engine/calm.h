@@ -23,6 +23,10 @@ class Calm {
   // Later than now while the run is not calm.
   Time since() const { return struck_ ? Time(kNever) : since_; }
 
+  // When a replica last crashed for good, or the run healed.
+  Time lost_at() const { return lost_at_; }
+
+  void OnLoss(Time now) { lost_at_ = now; }
   void DisturbUntil(Time end) { since_ = std::max(since_, end); }
   // The faults of nodes and links are these from `now` on.
   void OnFaults(const FaultState& faults, Time now, bool healed) {
@@ -38,6 +42,7 @@ class Calm {
   Time struck_at_;    // when the present faults began
   Duration lingers_;  // the longest that they delay a message or a sync
   Time since_;
+  Time lost_at_;
 };
 
 }  // namespace stampede

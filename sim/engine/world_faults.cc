@@ -63,6 +63,7 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tea
   node.disk.waiting.clear();
   nodes().Crash(node.slot, loss, std::exchange(node.disk.unsynced, 0), tear);
   if (node.returns) calm_.DisturbUntil(node.returns_at);
+  if (!node.returns && !node.id.is_client()) calm_.OnLoss(now_);
   if (network().ordered()) parts_.network->LoseAllTo(node.id, *parts_.observer);
   // Planned crashes that waited for a sync to finish do not apply to the next incarnation.
   std::erase_if(node.crashes, [&](const CrashPoint& planned) {
@@ -206,6 +207,7 @@ void AnyWorld::Heal() {
   STAMPEDE_CHECK(!healed_, "a run heals once");
   nodes().turn().healed = healed_ = true;
   healed_after_ = step_;
+  calm_.OnLoss(now_);
   faults_.Reset(slots_);
   ReplicaSet returning;
   for (const NodeId id : ReplicaSet::First(slots_.replicas) - up_) {

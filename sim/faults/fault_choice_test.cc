@@ -69,6 +69,8 @@ class FaultKindTest : public testing::TestWithParam<FaultKind> {};
 
 TEST_P(FaultKindTest, ThatIsOffNeverOccurs) {
   FaultChoice choice;
+  // The swarm has this kind only at a given rate. Other strategies draw it.
+  if (GetParam() == FaultKind::kLastingLoss) choice.SetRate({GetParam(), kMillion});
   EXPECT_GT(Of(GetParam(), CountsOf(choice, 50)), 0u);
   choice.SwitchOff({GetParam()});
   EXPECT_EQ(Of(GetParam(), CountsOf(choice, 50)), 0u);

@@ -60,7 +60,10 @@ class ProtocolNodes final : public AnyNodes {
     seen.step = world.steps();
     seen.now = world.now();
     seen.up = world.up();
-    if constexpr (kBoundsLeaders<P>) seen.calm_since = world.calm_since();
+    if constexpr (kBoundsLeaders<P>) {
+      seen.calm_since = world.calm_since();
+      seen.lost_at = world.lost_at();
+    }
     seen.crashed = nodes.turn_.crashed;
     seen.connectivity = &world.connectivity();
     if (world.healed()) {

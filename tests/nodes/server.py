@@ -23,6 +23,10 @@ def misbehave():
     if QUIRK == "exits":
         print("last words")
         os._exit(7)
+    if QUIRK == "exits-late":
+        kept.append(0)
+        if len(kept) == 150:
+            os._exit(7)
     if QUIRK == "grows":
         while True:
             kept.append(b"x" * (1 << 20))
@@ -99,6 +103,17 @@ def few_writes(nodes):
     assert all(len(node.done) < 3 for node in nodes.values()), "it holds a lot"
 
 
+async def is_async(self, *_):
+    raise AssertionError
+
+
+def yields(nodes):
+    yield False
+
+
+if QUIRK.startswith("async-"):
+    setattr(Server, QUIRK.removeprefix("async-"), is_async)
+
 stampede.serve(
     Server,
     name="server",
@@ -109,7 +124,7 @@ stampede.serve(
         "diverges": ["convergence"],
         "reports-nothing": ["election-safety", "same-commands", "convergence"],
     }.get(QUIRK, []),
-    invariants=[few_writes] if QUIRK == "invariant" else [],
+    invariants={"invariant": [few_writes], "yields": [yields]}.get(QUIRK, []),
     faults=stampede.Faults(crashes=0),
     progress="whole-network",
 )

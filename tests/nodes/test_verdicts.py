@@ -97,6 +97,28 @@ def test_a_global_is_nondeterminism():
     assert code == 3, said
 
 
+def test_replicas_that_differ_show_their_data():
+    said = hunt(python("server.py", "kv", "diverges"), *SHORT, runs=100)[1]
+    assert "r0 holds Node{" in said and "r1 holds Node{" in said, said
+
+
+def test_a_finding_that_does_not_repeat_is_named():
+    code, said = hunt(python("server.py", "kv", "exits-late"), *SHORT, runs=40)
+    assert code == 3 and "the first time it violated" in said and "code 7" in said, said
+
+
+@pytest.mark.parametrize("quirk", ["async-on_start", "async-on_timer", "yields"])
+def test_code_that_would_not_run_is_refused(quirk):
+    code, said = hunt(python("server.py", "kv", quirk), runs=1)
+    assert code == 2 and "would not run it" in said, said
+
+
+def test_python_without_assertions_is_refused():
+    options = ["hunt", "--runs", 1]
+    code, said = stampede(*options, node=python("server.py", "kv"), env={"PYTHONOPTIMIZE": "1"})
+    assert code == 2 and "-O would switch off" in said, said
+
+
 def test_roles_bytes_keyed_timers_and_disks():
     code, said = hunt(python("shards.py"), "--require", "recovers,hears a,hears b", runs=15)
     assert code == 0 and "Not checked: linearizability" in said, said
