@@ -429,7 +429,7 @@ TEST(Report, SaysWhereADiagramIsTooLongForMermaid) {
 TEST(Report, AHuntsFindingsHavePagesAndTheHuntHasOne) {
   const std::string folder = NewFolder() + "/hunt";
   const Result hunt = Stampede(
-      "hunt abd --defect no-write-back --seed 1 --runs 200 --keep-going "
+      "hunt abd --defect no-write-back --seed 1 --runs 600 --keep-going "
       "--out " +
       folder);
   ASSERT_EQ(hunt.code, 1) << hunt.err;
@@ -445,7 +445,7 @@ TEST(Report, AHuntsFindingsHavePagesAndTheHuntHasOne) {
   ASSERT_FALSE(page.empty());
   ASSERT_EQ(Stampede("report " + folder + " -o " + folder + "/report.html").code, 0);
   const Json shown = DataOf(TextOf(folder + "/report.html"))[0]["hunt"];
-  EXPECT_EQ(shown["runs"], 40);
+  EXPECT_EQ(shown["runs"], 600);
   ASSERT_FALSE(shown["groups"].empty());
   EXPECT_TRUE(
       std::filesystem::exists(folder + "/" + shown["groups"][0]["report"].get<std::string>()));
