@@ -94,22 +94,26 @@ INSTANTIATE_TEST_SUITE_P(Scenarios, CorpusTest,
 
 // These defects cost less time than an invariant allows in the story, so a condition shows them.
 TEST(Corpus, StoriesOfTimeFailWithTheDefectOfTheirName) {
-  for (const std::string name : {"vsr/backoff-never-reset", "vsr/stall-count-never-reset",
-                                 "raft/deposed-leader-keeps-its-timer", "raft/change-forgets-who-answered"}) {
+  for (const std::string name :
+       {"vsr/backoff-never-reset", "vsr/stall-count-never-reset",
+        "raft/deposed-leader-keeps-its-timer", "raft/change-forgets-who-answered"}) {
     Json json = *ParseJson(*ReadFile(kFolder + "/" + name + ".json"), /*comments=*/true);
     json["defect"] = name.substr(name.find('/') + 1);
     const ProtocolDriver& protocol = **Protocols().Find(*ScenarioProtocol(json.dump()));
     const auto scenario = ParseScenario(json.dump(), protocol.vocabulary()).value();
     EXPECT_THAT(Disagreement(scenario.expect, protocol.RunScenario(scenario, false, {}).value()),
-                HasSubstr("failed")) << name;
+                HasSubstr("failed"))
+        << name;
   }
 }
 
 TEST(Corpus, ALossyLinkLosesItsShareAfterHealingAndNoOtherLinkLoses) {
   const ProtocolDriver& raft = **Protocols().Find("raft");
-  const auto scenario = ParseScenario(R"({"protocol": "raft", "cluster": {"replicas": 3, "clients": 0},
+  const auto scenario =
+      ParseScenario(R"({"protocol": "raft", "cluster": {"replicas": 3, "clients": 0},
       "steps": [{"lossy-link": "r0->r1", "one_in": 10, "for": "ever"}, {"heal": "all"}, {"run": "20s"}],
-      "expect": "pass"})", raft.vocabulary());
+      "expect": "pass"})",
+                    raft.vocabulary());
   std::stringstream trace;
   RunOutputs outputs;
   outputs.trace = &trace;

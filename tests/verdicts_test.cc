@@ -180,8 +180,7 @@ TEST(Verdicts, AHuntSaysWhenItCannotCheckTheBoundsOnLeaders) {
   const auto hunt = [](const std::string& options) {
     return Stampede("hunt raft --seed 1 --runs 20 --jobs 1 " + options, ShippedProtocols());
   };
-  EXPECT_THAT(hunt("--profile wan"),
-              Ends(0, "but the bounds on leaders were not checked"));
+  EXPECT_THAT(hunt("--profile wan"), Ends(0, "but the bounds on leaders were not checked"));
   EXPECT_THAT(hunt("--faults drop"), Ends(0, "No failover is checked"));
   EXPECT_THAT(hunt(""), Ends(0, "Nothing found."));
 }
