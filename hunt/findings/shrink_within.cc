@@ -206,9 +206,14 @@ class LimitedShrinker {
 
   void KeepIfBetter(std::optional<Scenario> schedule) {
     Scenario& best = report_.shrunk.scenario;
-    if (schedule.has_value() && CountRows(*schedule) > kFewSteps && !IsStopped()) {
-      schedule = WithFewerRows(*std::move(schedule),
-                               [this](const Scenario& variant) { return FailsAlike(variant); });
+    // Joining rows takes runs in the square of their number.
+    constexpr std::size_t kMostRows = 100;
+    const std::size_t rows = schedule.has_value() ? CountRows(*schedule) : 0;
+    if (rows > kFewSteps && rows <= kMostRows) {
+      std::uint64_t tried = 0;
+      schedule = WithFewerRows(*std::move(schedule), [&](const Scenario& variant) {
+        return ++tried <= limits_.runs / 10 && !IsStopped() && FailsAlike(variant);
+      });
     }
     if (!schedule.has_value() || !IsBetter(*schedule, best)) return;
     best = *schedule;
