@@ -224,7 +224,8 @@ TEST_F(Resume, AFolderHasOneWriterAndADeadOneKeepsNothing) {
 
 TEST_F(Resume, AShardThatIsToldToStopSaysSoAndGoesOn) {
   const std::string shard =
-      "hunt vsr --seed 5 --runs 100000 --shard 1/50 --resume --jobs 2 --out " + In("shard");
+      "hunt vsr --seed 5 --runs 100000 --strategy swarm --shard 1/50 --resume --jobs 2 --out " +
+      In("shard");
   const CommandProcess hunt = Start(shard);
   std::this_thread::sleep_for(std::chrono::milliseconds(500));
   hunt.Send(SIGTERM);

@@ -103,7 +103,8 @@ def test_replicas_that_differ_show_their_data():
 
 
 def test_a_finding_that_does_not_repeat_is_named():
-    code, said = hunt(python("server.py", "kv", "exits-late"), *SHORT, runs=40)
+    node = python("server.py", "kv", "exits-late")
+    code, said = hunt(node, "--repeat-every", 0, *SHORT, runs=40)
     assert code == 3 and "the first time it violated" in said and "code 7" in said, said
 
 
