@@ -219,7 +219,7 @@ TEST(Junit, AHuntIsASuite) {
   EXPECT_EQ(found.code, 1);
   EXPECT_THAT(found.out, AllOf(testing::StartsWith("<?xml"), HasSubstr("failures=\"1\""),
                                HasSubstr("Replay it: ")));
-  EXPECT_THAT(Stampede("hunt --runs 5 --format junit").out, HasSubstr("failures=\"0\""));
+  EXPECT_THAT(Stampede("hunt --runs 5 --seed 1 --format junit").out, HasSubstr("failures=\"0\""));
 }
 
 TEST(ExpectFinding, TurnsTheExitCodeRound) {

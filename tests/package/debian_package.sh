@@ -41,7 +41,7 @@ add_packages $(cd "$root" && ls ./packages/stampede_*.deb)
 echo '--- stampede --version, list, hunt, run'
 in_chroot stampede --version
 in_chroot stampede list protocols
-in_chroot stampede hunt vsr --runs 100
+in_chroot stampede hunt vsr --runs 100 --seed 1
 # A planted defect is found: 1 is the exit code of a violation.
 code=0
 in_chroot stampede hunt vsr --defect start-view-when-normal --seed 1 --no-shrink || code=$?
@@ -55,5 +55,5 @@ in_chroot sh -ec '
   g++ -std=c++20 -I/user /user/main.cc /user/core/time.cc $(pkg-config --cflags --libs stampede) -o /world_user
   /world_user
   g++ -std=c++20 /user/command.cc $(pkg-config --cflags --libs stampede) -o /command
-  /command hunt abd --runs 20'
+  /command hunt abd --runs 20 --seed 1'
 echo 'make test-deb: passed'

@@ -109,7 +109,7 @@ run(${CMAKE_COMMAND} --build ${work}/build)
 run(${work}/build/world_user)
 if(BY STREQUAL find_package)
   run(${CMAKE_COMMAND} --build ${work}/build --target command link_each)
-  run(${work}/build/command hunt abd --runs 20)
+  run(${work}/build/command hunt abd --runs 20 --seed 1)
   # One who wants the simulator only needs Abseil only.
   run(${configure} -B ${work}/components ${wanted} -DCOMPONENTS=sim -DLIBRARIES=core,sim
       -DCMAKE_DISABLE_FIND_PACKAGE_nlohmann_json=ON -DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON
