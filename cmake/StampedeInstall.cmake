@@ -80,6 +80,9 @@ install(FILES ${PROJECT_BINARY_DIR}/stampedeConfig.cmake cmake/StampedeProtocol.
 
 # What is below stands behind: a linker that reads static libraries goes through them once.
 set(STAMPEDE_PC_LIBS "")
+get_property(apart GLOBAL PROPERTY STAMPEDE_LIBRARIES_APART)
+list(TRANSFORM apart PREPEND stampede_)
+list(REMOVE_ITEM targets "" ${apart})
 foreach(target IN LISTS targets)
   get_target_property(type ${target} TYPE)
   if(type STREQUAL "STATIC_LIBRARY")

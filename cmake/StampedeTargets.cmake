@@ -136,19 +136,25 @@ function(stampede_record_dependencies name)
   set_property(GLOBAL APPEND PROPERTY STAMPEDE_LIBRARIES ${name})
 endfunction()
 
-# stampede_library(<name> HEADERS ... [SOURCES ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
+# stampede_library(<name> [APART] [PIC] HEADERS ... [SOURCES ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
 #
 # Makes stampede::<name>. Every header must compile alone: the target
 # all_verify_interface_header_sets checks it. Headers of PRIVATE_DEPENDS are for SOURCES only: they
 # do not reach the library's users. Of $<BUILD_INTERFACE:...> users do not even need the library.
+# A library that is APART is neither in stampede::stampede nor in what pkg-config links. One with PIC can
+# be a part of a shared object.
 function(stampede_library name)
-  cmake_parse_arguments(ARG "" "" "HEADERS;SOURCES;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
+  cmake_parse_arguments(ARG "APART;PIC" "" "HEADERS;SOURCES;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
   set(target stampede_${name})
   if(ARG_SOURCES)
     add_library(${target} STATIC ${ARG_SOURCES})
     set(scope PUBLIC)
     target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:stampede_build_flags>
                           ${ARG_PRIVATE_DEPENDS})
+    if(ARG_PIC)
+      set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+      target_compile_options(${target} PRIVATE -fno-semantic-interposition -fvisibility-inlines-hidden)
+    endif()
   else()
     add_library(${target} INTERFACE)
     set(scope INTERFACE)
@@ -169,11 +175,16 @@ function(stampede_library name)
                  FILES ${ARG_HEADERS})
   target_link_libraries(${target} ${scope} ${ARG_DEPENDS})
   stampede_record_dependencies(${name} ${ARG_DEPENDS} ${ARG_PRIVATE_DEPENDS})
+  if(ARG_APART)
+    set_property(GLOBAL APPEND PROPERTY STAMPEDE_LIBRARIES_APART ${name})
+  endif()
 endfunction()
 
-# Makes stampede::stampede: all libraries that were declared.
+# Makes stampede::stampede: all libraries that were declared, but those that are APART.
 function(stampede_umbrella)
   get_property(libraries GLOBAL PROPERTY STAMPEDE_LIBRARIES)
+  get_property(apart GLOBAL PROPERTY STAMPEDE_LIBRARIES_APART)
+  list(REMOVE_ITEM libraries "" ${apart})
   list(TRANSFORM libraries PREPEND stampede::)
   add_library(stampede_stampede INTERFACE)
   add_library(stampede::stampede ALIAS stampede_stampede)

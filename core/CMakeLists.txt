@@ -1,4 +1,4 @@
-stampede_library(core
+stampede_library(core PIC
   HEADERS
     check.h clock_bounds.h cluster.h connectivity.h defect.h disk.h disk_faults.h effects.h enum_names.h
     equal.h field_type.h fields.h fingerprint.h hash.h input.h keyed_random.h liveness_bound.h network.h
@@ -27,7 +27,7 @@ stampede_library(core
 target_compile_options(stampede_core INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU,Clang,AppleClang>:-ffp-contract=off>)
 
 # Apart from core, so that a library user who reads and writes no files does not get nlohmann/json.
-stampede_library(json
+stampede_library(json PIC
   HEADERS json.h internal/json_value.h
   SOURCES json.cc internal/json_reader.cc internal/json_writer.cc
   DEPENDS stampede::core nlohmann_json::nlohmann_json)

@@ -16,17 +16,29 @@ enum class DiskLoss : std::uint8_t {
   kTorn,        // the last unsynced write; earlier ones have reached the disk
   kStale,       // the last synced write: the sync lied, and the node finds the previous record
   kCorrupted,   // the record cannot be read: the node starts as with an empty disk
+  // Only the process ends. A file system keeps unsynced changes readable, and a later crash can
+  // lose them. A disk of records keeps all writes, also those behind a sync, but the last `tear`.
+  kKilled,
+  // For file systems. A disk of records takes the first for kTorn, and the others for kUnsynced.
+  kGarbled,      // as kTorn, and what a file lacks of its data is garbage instead of zeros
+  kRotten,       // as kUnsynced, and a bit of a synced sector flips
+  kMisdirected,  // as kUnsynced, and a synced sector lands on another one too
 };
 constexpr auto EnumNames(DiskLoss) {
-  return std::to_array<std::string_view>(
-      {"unsynced", "nothing", "everything", "torn", "stale", "corrupted"});
+  return std::to_array<std::string_view>({"unsynced", "nothing", "everything", "torn", "stale",
+                                          "corrupted", "killed", "garbled", "rotten",
+                                          "misdirected"});
 }
 
-// The faults that file system calls suffer during one step. Only hosted nodes make such calls.
+// The faults that calls of files and sockets suffer during one step. Only hosted nodes make them.
 struct FileFaults {
   bool full = false;
   bool read_errors = false;
   bool short_writes = false;
+  bool sync_errors = false;
+  bool resets = false;
+  bool fragments = false;
+  bool full_buffers = false;
 };
 
 // Whether the nodes of P have a file system. Then P has two more members:
@@ -37,6 +49,16 @@ struct FileFaults {
 template <class P>
 inline constexpr bool kHasFiles = requires(typename P::Replica& replica) {
   P::SetFileFaults(replica, FileFaults());
+};
+
+// Whether hunts make syncs of P's files fail, and whether P's nodes have sockets.
+template <class P>
+inline constexpr bool kSyncsFail = requires {
+  requires P::kSyncsFail;
+};
+template <class P>
+inline constexpr bool kHasSockets = requires {
+  requires P::kHasSockets;
 };
 
 }  // namespace stampede

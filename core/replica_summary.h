@@ -32,6 +32,7 @@ struct FaultBudget {
   bool wipes = false;          // any replica may crash and restart with an empty disk
   bool client_crashes = true;  // clients may crash and restart without their state
   ClockBounds clocks = {};     // the allowed errors of node clocks
+  int rots = 0;                // on how many replicas synced bytes of files may rot or go astray
 };
 
 // What a protocol promises of its leaders while no fault strikes. The numbers count Timeouts; 0

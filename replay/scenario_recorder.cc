@@ -115,6 +115,10 @@ void ScenarioRecorder::OnCommand(const Command& command, Time now) {
                         crash->tear});
   } else if (const auto* restart = std::get_if<RestartNode>(&command)) {
     add(scenario::Restart{restart->node});
+  } else if (const auto* sync = std::get_if<FinishSync>(&command)) {
+    add(scenario::Sync{sync->node});
+  } else if (const auto* clock = std::get_if<SetClock>(&command)) {
+    add(scenario::Clock{clock->node, clock->reads});
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
     NoteFaults(now, change->faults, behind);
   } else if (std::holds_alternative<HealAll>(command)) {
@@ -232,6 +236,7 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   scenario.disk_latency = settings.disk_latency;
   scenario.liveness_bound = settings.liveness_bound;
   scenario.manual_timers = settings.manual_timers;
+  scenario.served = settings.served;
   scenario.saboteur = settings.sabotage;
   scenario.disable = spec_.disabled;
   scenario.knobs = spec_.knobs;

@@ -57,6 +57,12 @@ class CommandReader {
     if (verb == "drop") return DropMessage{Message()};
     if (verb == "crash") return CrashNode{Node("node"), Loss(), Down(), Tear()};
     if (verb == "restart") return RestartNode{Node("node")};
+    if (verb == "sync") return FinishSync{Node("node")};
+    if (verb == "set-clock") {
+      SetClock clock{Node("node"), {}};
+      Keep(FromJson(json_.value("reads", Json()), clock.reads, "/reads"));
+      return clock;
+    }
     if (verb == "crash-during-step") {
       CrashDuringStep crash{Input(), Node("node"), 0, Loss(), Down(), Tear()};
       Keep(FromJson(json_.value("effect", Json()), crash.effect, "/effect"));
@@ -68,10 +74,11 @@ class CommandReader {
       return faults.ok() ? ChangeFaults{*std::move(faults)} : ChangeFaults();
     }
     if (verb != "heal") {
-      constexpr std::array<std::string_view, 11> kVerbs = {
+      constexpr std::array<std::string_view, 13> kVerbs = {
           "invoke",        "fire",  "deliver",           "release",
           "drop",          "crash", "crash-during-step", "restart",
-          "change-faults", "heal",  "invoke-drawn"};
+          "change-faults", "heal",  "invoke-drawn",      "sync",
+          "set-clock"};
       Error("/do: there is no command '" + verb.substr(0, 32) + "'" + Suggestion(verb, kVerbs));
     }
     return HealAll{};

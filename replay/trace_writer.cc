@@ -54,6 +54,12 @@ class CommandWriter {
   Json operator()(const ChangeFaults& command) const {
     return {{"do", "change-faults"}, {"faults", FaultsToJson(command.faults)}};
   }
+  Json operator()(const FinishSync& command) const {
+    return {{"do", "sync"}, {"node", ToJson(command.node)}};
+  }
+  Json operator()(const SetClock& command) const {
+    return {{"do", "set-clock"}, {"node", ToJson(command.node)}, {"reads", ToJson(command.reads)}};
+  }
   Json operator()(const HealAll&) const { return {{"do", "heal"}}; }
   Json operator()(const InvokeDrawn& command) const {
     return {{"do", "invoke-drawn"}, {"client", ToJson(command.client)}};

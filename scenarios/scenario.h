@@ -157,8 +157,18 @@ struct Never {
   std::optional<Duration> span;
   STAMPEDE_FIELDS(Never, condition, span)
 };
+// See the commands FinishSync and SetClock.
+struct Sync {
+  NodeId node;
+  STAMPEDE_FIELDS(Sync, node)
+};
+struct Clock {
+  NodeId node;
+  LocalTime reads;
+  STAMPEDE_FIELDS(Clock, node, reads)
+};
 using Action = std::variant<Invoke, Fire, OnMessages, Inject, Crash, Entropy, Restart, Resume, Heal,
-                            Run, Until, Check, Settle, CheckThat, Never>;
+                            Run, Until, Check, Settle, CheckThat, Never, Sync, Clock>;
 
 // Where something was read from. It is for messages, and makes no difference to ==.
 template <class T>
@@ -237,6 +247,7 @@ struct Scenario {
   std::string disks = {};  // JSON: what replicas start from, by name; empty: empty disks
   GroupSizes groups = {};
   Origin<std::shared_ptr<const std::string>> text = {};  // of its file; may be null
+  bool served = false;                                   // see RunSettings
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

@@ -202,6 +202,20 @@ bool ScenarioDriver::Perform(const scenario::Restart& action, std::size_t, RunCo
   return false;
 }
 
+bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, RunControl& run) {
+  if (run.Do(FinishSync{action.node})) return true;
+  why_ = run.settings().served && !run.healed()
+             ? action.node.ToString() + " has no sync that can end"
+             : R"(syncs end by themselves, unless the scenario is "served" and has not healed)";
+  return false;
+}
+
+bool ScenarioDriver::Perform(const scenario::Clock& action, std::size_t, RunControl& run) {
+  if (run.Do(SetClock{action.node, action.reads})) return true;
+  why_ = "a clock reads at most 2^61 microseconds";
+  return false;
+}
+
 bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t, RunControl& run) {
   AdversaryOf(run).Resume(action.nodes);
   ApplyFaults(nullptr, run);

@@ -83,6 +83,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.liveness_bound = expect.no_progress_within.value_or(scenario.liveness_bound);
   settings.demand_progress = expect.progress || expect.no_progress_within.has_value();
   settings.manual_timers = scenario.manual_timers;
+  settings.served = scenario.served;
   settings.sabotage = scenario.saboteur;
   settings.insist = !LooksAfterHealing(scenario);
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps

@@ -84,6 +84,8 @@ class ScenarioDriver final : public RunDriver {
   bool Perform(const scenario::Crash& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Entropy& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Restart& action, std::size_t index, RunControl& run);
+  bool Perform(const scenario::Sync& action, std::size_t index, RunControl& run);
+  bool Perform(const scenario::Clock& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Resume& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Heal& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Check& action, std::size_t index, RunControl& run);

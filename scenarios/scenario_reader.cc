@@ -116,6 +116,15 @@ class StepReader {
       fields_.Get("restart", restart.node, ParseNode);
       step_.action = restart;
     }
+    if (Sync sync; Is("sync")) {
+      fields_.Get("sync", sync.node, ParseNode);
+      step_.action = sync;
+    }
+    if (Clock clock; Is("clock")) {
+      fields_.Get("clock", clock.node, ParseNode);
+      fields_.Get("reads", clock.reads);
+      step_.action = clock;
+    }
     if (Is("heal")) ReadHeal();
     if (scenario::Run run; Is("run")) {
       fields_.Get("run", run.span);
@@ -515,6 +524,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   }
   fields.ReportError(ReadNetwork(fields.Find("network"), scenario));
   fields.Get("timers", scenario.manual_timers, ParseManual);
+  fields.Get("served", scenario.served);
   fields.Get("clock_offset_max", scenario.clock_offset_max);
   fields.Get("entropy", scenario.entropy_salt);
   fields.Get("disk_latency", scenario.disk_latency);

@@ -59,6 +59,11 @@ class ActionWriter {
     json_["in"] = ShowInputName(action.input, vocabulary_);
   }
   void operator()(const Restart& action) { json_["restart"] = action.node.ToString(); }
+  void operator()(const Sync& action) { json_["sync"] = action.node.ToString(); }
+  void operator()(const Clock& action) {
+    json_["clock"] = action.node.ToString();
+    json_["reads"] = ToJson(action.reads);
+  }
   void operator()(const Resume& action) { json_["resume"] = NodesToJson(action.nodes); }
   void operator()(const Heal& action) {
     json_["heal"] = action.links.empty() ? Json("all") : LinksToJson(action.links);
@@ -153,6 +158,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   if (scenario.ordered.has_value()) network["ordered"] = *scenario.ordered;
   if (!network.empty()) json["network"] = network;
   if (scenario.manual_timers) json["timers"] = "manual";
+  if (scenario.served) json["served"] = true;
   if (scenario.clock_offset_max != usual.clock_offset_max) {
     json["clock_offset_max"] = ShowDuration(scenario.clock_offset_max);
   }

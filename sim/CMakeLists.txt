@@ -22,9 +22,10 @@ stampede_library(sim
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
     adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
-    adversaries/quorum_adversary.cc adversaries/strategy.cc adversaries/swarm_adversary.cc adversaries/swarm_plan.cc
-    adversaries/twisted_adversary.cc adversaries/walk.cc adversaries/walk_adversary.cc adversaries/walk_phases.cc
-    adversaries/walk_style.cc adversaries/wrapping_adversary.cc
+    adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
+    adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walk.cc
+    adversaries/walk_adversary.cc adversaries/walk_phases.cc adversaries/walk_style.cc
+    adversaries/wrapping_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/coverage.cc engine/draw_options.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc

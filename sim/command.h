@@ -81,9 +81,26 @@ struct ChangeFaults {
 // Calls World::Heal().
 struct HealAll {};
 
-using Command =
-    std::variant<InvokeOperation, FireTimer, DeliverMessage, ReleaseMessage, DropMessage, CrashNode,
-                 RestartNode, CrashDuringStep, ChangeFaults, HealAll, InvokeDrawn>;
+// The node's sync ends now. Only for a run that is `served` (run_options.h), before it heals.
+struct FinishSync {
+  NodeId node;
+};
+
+// The node's clock reads this now, and runs on from there. Timers keep their deadlines.
+struct SetClock {
+  NodeId node;
+  LocalTime reads;
+
+  // Leaves room for all that a run adds.
+  static constexpr bool CanRead(LocalTime time) {
+    constexpr std::int64_t kMost = std::int64_t{1} << 61;
+    return -kMost <= time.microseconds() && time.microseconds() <= kMost;
+  }
+};
+
+using Command = std::variant<InvokeOperation, FireTimer, DeliverMessage, ReleaseMessage,
+                             DropMessage, CrashNode, RestartNode, CrashDuringStep, ChangeFaults,
+                             HealAll, InvokeDrawn, FinishSync, SetClock>;
 
 }  // namespace stampede
 

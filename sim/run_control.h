@@ -179,6 +179,8 @@ struct StepView {
     virtual std::string Operation() const = 0;                      // of kInvoke: JSON
     virtual std::string TimerValue() const { return ""; }  // of kExpire: as FireTimer::value
     virtual std::string State() const = 0;                 // of the node, after the step: JSON
+    // Mix() of the fingerprints of the input and of the effects. Other steps do not change it.
+    virtual std::uint64_t Digest() const { return 0; }
   };
   const Text* text = nullptr;
   LocalTime local;  // the time on the node's own clock

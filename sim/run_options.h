@@ -67,9 +67,12 @@ struct RunSettings {
   // A brief run ends this many steps after healing at the latest. 0: it waits for its liveness.
   std::uint64_t calm_events = 0;
   bool guess_roles = false;  // the adversary sees guesses (engine/role_guess.h), not summaries
+  // The nodes are those of a real cluster. Until healing, only FinishSync ends a sync. A client
+  // numbers its operations from its incarnation times 2^32.
+  bool served = false;
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
-                  demand_progress, sabotage, insist, calm_events, guess_roles)
+                  demand_progress, sabotage, insist, calm_events, guess_roles, served)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

@@ -31,6 +31,7 @@ FaultBudget BudgetOfAllGroups(const ClusterLayout& layout, BudgetOfGroup budget_
     all.crashes += one.crashes;
     all.restarts |= one.restarts;
     all.wipes |= one.wipes;
+    all.rots = group.number == 0 ? one.rots : std::min(all.rots, one.rots);
     all.client_crashes &= one.client_crashes;
     all.clocks = group.number == 0 ? one.clocks : Narrower(all.clocks, one.clocks);
   }
@@ -38,8 +39,9 @@ FaultBudget BudgetOfAllGroups(const ClusterLayout& layout, BudgetOfGroup budget_
 }
 
 FaultBudget CommonBudget(const FaultBudget& a, const FaultBudget& b) {
-  return {std::min(a.crashes, b.crashes), a.restarts && b.restarts, a.wipes && b.wipes,
-          a.client_crashes && b.client_crashes, Narrower(a.clocks, b.clocks)};
+  return {
+      std::min(a.crashes, b.crashes),       a.restarts && b.restarts,     a.wipes && b.wipes,
+      a.client_crashes && b.client_crashes, Narrower(a.clocks, b.clocks), std::min(a.rots, b.rots)};
 }
 
 bool IsWithinBudget(const ReplicaGroup& group, const FaultBudget& budget,

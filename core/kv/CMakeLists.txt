@@ -1,4 +1,4 @@
-stampede_library(kv
+stampede_library(kv PIC
   HEADERS accumulator.h operation.h service.h store.h
   SOURCES accumulator.cc operation.cc store.cc
   DEPENDS stampede::core)

@@ -1,4 +1,4 @@
-stampede_library(raft
+stampede_library(raft PIC
   HEADERS
     config.h defects.h given_disk.h group.h log.h messages.h raft.h raft_of.h replica.h replica_step.h types.h
   SOURCES

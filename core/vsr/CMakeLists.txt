@@ -1,4 +1,4 @@
-stampede_library(vsr
+stampede_library(vsr PIC
   HEADERS
     checkpoint.h client.h client_table.h config.h crash_vector.h defects.h group.h log.h messages.h
     replica.h replica_step.h types.h vsr.h

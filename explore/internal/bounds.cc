@@ -38,6 +38,13 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
     case FaultKind::kLastingLoss:
     // Only hosted nodes have files, and they are refused.
     case FaultKind::kReadErrors:
+    case FaultKind::kKill:
+    case FaultKind::kGarbage:
+    case FaultKind::kRot:
+    case FaultKind::kSyncErrors:
+    case FaultKind::kResets:
+    case FaultKind::kFragments:
+    case FaultKind::kFullBuffers:
     case FaultKind::kShortWrites: return "";
     case FaultKind::kDuplicate:
       return budget.repeat > 0 ? "a third arrival of one message" : "messages that arrive twice";

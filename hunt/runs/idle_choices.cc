@@ -34,6 +34,18 @@ std::string_view WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolD
       return unless(protocol.has_disks(), "the protocol writes to no disk");
     case FaultKind::kReadErrors:
     case FaultKind::kShortWrites: return unless(shape.files, "only hosted nodes have file systems");
+    case FaultKind::kKill:
+    case FaultKind::kGarbage:
+    case FaultKind::kRot:
+      if (!shape.files) return "only hosted nodes have file systems";
+      if (!shape.budget.restarts) return "the protocol's Budget allows no restart";
+      return unless(kind != FaultKind::kRot || shape.budget.rots > 0,
+                    "the protocol's Budget allows no rot");
+    case FaultKind::kSyncErrors:
+      return unless(shape.syncs_fail, "the nodes have no files, or do not declare kSyncsFail");
+    case FaultKind::kResets:
+    case FaultKind::kFragments:
+    case FaultKind::kFullBuffers: return unless(shape.sockets, "the nodes have no sockets");
     default:
       return unless((kind != FaultKind::kCrash && !IsLasting(kind)) || shape.budget.crashes > 0,
                     "the protocol's Budget allows the loss of no replica");

@@ -119,6 +119,9 @@ class ProtocolValues final : public AnyValues {
     const auto* receive = EventOf<Receive<P>>(nodes);
     return receive != nullptr ? Show(receive->message) : Show(EventOf<Invoke<P>>(nodes)->operation);
   }
+  std::uint64_t DigestOfStep(const AnyNodes& nodes) const override {
+    return Mix(Fingerprint(Nodes::Of(nodes).input()), Fingerprint(Nodes::Of(nodes).effects()));
+  }
   SyncToken SyncedToken(const AnyNodes& nodes) const override {
     return EventOf<Synced>(nodes)->token;
   }

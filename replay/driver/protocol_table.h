@@ -55,6 +55,7 @@ class AnyValues {
                               ValueWriter& out) const = 0;  // that it invoked
   virtual std::string ShowInput(
       const AnyNodes& nodes) const = 0;  // its message, operation or timer's value
+  virtual std::uint64_t DigestOfStep(const AnyNodes& nodes) const = 0;
   virtual SyncToken SyncedToken(const AnyNodes& nodes) const = 0;
   // The message, record or answer of effect number `effect`.
   virtual void WriteEffect(const AnyNodes& nodes, std::size_t effect, ValueWriter& out) const = 0;

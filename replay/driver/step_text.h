@@ -22,6 +22,7 @@ class StepText final : public StepView::Text {
   std::string Operation() const override;
   std::string TimerValue() const override;
   std::string State() const override;
+  std::uint64_t Digest() const override { return values_.DigestOfStep(nodes_); }
 
  private:
   std::string ShowEffects(const StepView& step) const;

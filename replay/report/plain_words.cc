@@ -131,6 +131,13 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
           [&](const scenario::Entropy& entropy) {
             return "the random bits of " + ShowInputName(entropy.input, vocabulary) + " are chosen";
           },
+          [](const scenario::Sync& sync) {
+            return "the sync of " + sync.node.ToString() + " ends";
+          },
+          [](const scenario::Clock& clock) {
+            return "the clock of " + clock.node.ToString() + " is set to " +
+                   std::to_string(clock.reads.microseconds()) + " microseconds";
+          },
           [](const scenario::Restart& restart) { return restart.node.ToString() + " restarts"; },
           [](const scenario::Resume& resume) {
             return Show(resume.nodes) + (resume.nodes.size() == 1 ? " goes on" : " go on");
@@ -174,6 +181,10 @@ std::string InPlainWords(DiskLoss loss) {
     case DiskLoss::kTorn: return ", and its last write is torn";
     case DiskLoss::kStale: return ", and its last sync was a lie";
     case DiskLoss::kCorrupted: return ", and its disk cannot be read";
+    case DiskLoss::kKilled: return ", but only its process ends";
+    case DiskLoss::kGarbled: return ", and its torn writes leave garbage";
+    case DiskLoss::kRotten: return ", and a bit of what it had synced flips";
+    case DiskLoss::kMisdirected: return ", and a sector that it had synced overwrites another";
   }
   return "";
 }
@@ -218,6 +229,18 @@ std::string InPlainWords(const TimedFault& fault) {
                  },
                  [](const fault::ShortWrites& writes) {
                    return "writes to " + Owners("disk", "disks", writes.nodes) + " are cut short";
+                 },
+                 [](const fault::SyncErrors& errors) {
+                   return "syncs of " + Owners("disk", "disks", errors.nodes) + " fail";
+                 },
+                 [](const fault::Resets& resets) {
+                   return "connections of " + Show(resets.nodes) + " are reset";
+                 },
+                 [](const fault::Fragments& fragments) {
+                   return "bytes reach " + Show(fragments.nodes) + " in pieces";
+                 },
+                 [](const fault::FullBuffers& full) {
+                   return "the send buffers of " + Show(full.nodes) + " are nearly full";
                  },
                  [](const fault::ClockDrift& drift) {
                    return Owners("clock", "clocks", drift.nodes) +

@@ -318,6 +318,7 @@ class ScheduleReducer {
   bool Fails(const std::vector<bool>& keep) {
     RunSpec spec = spec_;
     spec.settings.manual_timers = true;
+    spec.settings.served = false;
     spec.settings.fault_events = std::numeric_limits<std::uint64_t>::max();
     spec.settings.workload.scripted.assign(spec.clients, std::numeric_limits<std::uint64_t>::max());
     // By sending event: the sender and identity of each message whose duplicate is delivered.

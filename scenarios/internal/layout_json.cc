@@ -79,7 +79,9 @@ Json StepWithNumbers(Json step, const ClusterLayout& layout) {
       const std::string text = item.value().get<std::string>();
       const std::size_t node = text.rfind(' ') + 1;
       item.value() = text.substr(0, node) + layout.WithNumbers(text.substr(node));
-    } else if ((item.key() == "crash" || item.key() == "restart") && item.value().is_string()) {
+    } else if ((item.key() == "crash" || item.key() == "restart" || item.key() == "sync" ||
+                item.key() == "clock") &&
+               item.value().is_string()) {
       item.value() = layout.WithNumbers(item.value().get<std::string>());  // one node, no group
     } else {
       item.value() = Numbered(item.value(), layout);

@@ -19,6 +19,8 @@
 
 namespace stampede {
 
+struct FaultChoice;
+
 // A moment at which held messages may be released: the start of a window, or a role change. In a
 // role change a replica changes its epoch or term, starts or stops serving, or restarts.
 struct ReleasePoint {
@@ -46,6 +48,14 @@ struct Healing {
   std::span<const ReplicaSummary> summaries;
   // Whether the protocol promises progress if the given faults last.
   absl::FunctionRef<bool(const FaultState&)> promises_progress;
+};
+
+// A replica with a file system is going to crash and restart.
+struct FileCrash {
+  const FaultChoice& faults;  // that the run may have
+  std::uint64_t run_key = 0;  // random bits of the run
+  std::uint64_t draw = 0;     // and of this crash
+  bool may_rot = false;       // the protocol survives it if this replica's synced bytes change
 };
 
 class CheckedRun;
@@ -80,6 +90,9 @@ class Adversary {
   virtual void OnReplicaChange(NodeId, const ReplicaSummary& /*before*/,
                                const ReplicaSummary& /*after*/) {}
   bool watches_replicas() const { return watches_replicas_; }
+
+  // Returns what the crash loses, which the adversary has chosen as `loss` without knowing files.
+  virtual DiskLoss LossOfFiles(const FileCrash&, DiskLoss loss) { return loss; }
 
   // A replica has restarted after a crash.
   virtual void OnRestart(NodeId) {}

@@ -22,6 +22,9 @@ class SeededAdversary : public Adversary {
   virtual bool at_branch() const { return false; }
   virtual void BranchAs(std::uint64_t /*seed*/) {}
 
+  // The same in all strategies.
+  DiskLoss LossOfFiles(const FileCrash& crash, DiskLoss loss) override;
+
   // How often each kind of fault occurred in this run.
   virtual const std::array<std::uint64_t, kFaultKindCount>& counts() const { return counts_; }
 

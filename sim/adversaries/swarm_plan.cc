@@ -85,6 +85,10 @@ void DrawKinds(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan)
   for (const FaultKind kind : {FaultKind::kReadErrors, FaultKind::kShortWrites}) {
     if (!shape.files) plan.on[static_cast<std::size_t>(kind)] = false;
   }
+  if (!shape.syncs_fail) plan.on[static_cast<std::size_t>(FaultKind::kSyncErrors)] = false;
+  for (const FaultKind kind : kSocketFaults) {
+    if (!shape.sockets) plan.on[static_cast<std::size_t>(kind)] = false;
+  }
   if (shape.ordered) {
     for (const FaultKind kind : {FaultKind::kDuplicate, FaultKind::kReorder}) {
       plan.on[static_cast<std::size_t>(kind)] = false;

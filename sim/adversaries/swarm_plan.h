@@ -37,6 +37,8 @@ struct SwarmShape {
   std::vector<FaultBudget> group_budgets = {};  // if the layout is declared
   bool brief = false;         // the run ends soon after healing, so no fault lasts
   bool exact_events = false;  // the run must not heal before `fault_events`
+  bool syncs_fail = false;    // replicas expect that the sync of a file may fail
+  bool sockets = false;       // replicas have sockets
 };
 
 struct SwarmPlan {

@@ -240,6 +240,7 @@ bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
     if (budget.wipes && Flip(kMillion / 2)) crash.loss = DiskLoss::kEverything;
   }
   if (!world.IsUp(crash.node) || !world.IsWithinFaultModel(crash)) return false;
+  run.any_world().ChooseLossOfFiles(crash);
   run.Do(CrashNode{crash.node, crash.loss, crash.down});
   Count(crash.node.is_client() ? FaultKind::kClientCrash : FaultKind::kTargetedCrash);
   if (!node.is_client()) --style_.most_restarts;

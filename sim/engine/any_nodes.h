@@ -95,6 +95,7 @@ class AnyNodes {
 
   // --- What the protocol promises: core/progress.h and core/protocol.h.
   virtual bool WithinFaultModel(const ReplicaLosses& losses) const = 0;
+  virtual int Rots() const = 0;  // of its FaultBudget
   virtual Duration Timeout() const = 0;
   virtual ReplicaSet NewestMembers(ReplicaSet up) const = 0;
   virtual ReplicaSet CanProgress(ReplicaSet members, const Connectivity& connectivity) const = 0;

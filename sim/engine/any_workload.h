@@ -65,6 +65,7 @@ class AnyWorkload {
     clients_[client].gone = for_good;
   }
   void Restarted(std::uint16_t client) { clients_[client].gone = false; }
+  void NumberAfter(std::uint16_t client, std::uint64_t last) { clients_[client].numbered = last; }
   // Cancels Claim(): the client was down when its next invocation was due.
   void Forget(std::uint16_t client) { clients_[client].thinking = false; }
 

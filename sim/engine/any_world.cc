@@ -268,8 +268,15 @@ void AnyWorld::StartSync(Node& node, SyncToken token) {
   disk.syncing = true;
   disk.token = token;
   disk.sync_in_step = step_;
+  ++disk.syncs;
+  disk.sync_done = kForever;
+  if (!settings().served || healed_) ScheduleEndOfSync(node);
+}
+
+void AnyWorld::ScheduleEndOfSync(Node& node) {
+  DiskQueue& disk = node.disk;
   disk.sync_done = now_ + settings().disk_latency + faults_.node(node.slot).disk_slow;
-  queue_.Schedule(disk.sync_done, PackedName(NameKind::kSync, node.id, 0, ++disk.syncs),
+  queue_.Schedule(disk.sync_done, PackedName(NameKind::kSync, node.id, 0, disk.syncs),
                   EventKind::kDisk, node.slot);
 }
 
@@ -376,7 +383,7 @@ void AnyWorld::TakeInvocation(Node& client) {
 }
 
 // Makes the writes durable, emits waiting effects up to the next sync, and gives the node Synced.
-bool AnyWorld::FinishSync(const Scheduled& event) {
+bool AnyWorld::EndSync(const Scheduled& event) {
   Node& node = states_[event.index()];
   DiskQueue& disk = node.disk;
   if (!node.up || !disk.syncing || disk.sync_done != now_)
@@ -408,6 +415,8 @@ bool AnyWorld::BootNode(Node& node) {
     if (node.id.is_client()) {
       nodes().Renew(node.slot);
       parts_.workload->Restarted(node.id.index());
+      if (settings().served)
+        parts_.workload->NumberAfter(node.id.index(), std::uint64_t{node.starts} << 32);
     } else {
       up_.Add(node.id);
       nodes().End(node.slot, step_ + 1, now_);
@@ -463,7 +472,7 @@ bool AnyWorld::IsIdle(Time end, std::uint64_t& idle_windows) const {
         BeginWindow(window_ + 1);
         break;
       case EventKind::kDisk:
-        if (FinishSync(event)) return true;
+        if (EndSync(event)) return true;
         break;
     }
   }

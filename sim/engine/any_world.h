@@ -143,6 +143,8 @@ class AnyWorld {
   const NodeClock& clock(NodeId node) const { return clocks_[slots_.SlotOf(node)]; }
   // Whether the protocol promises to survive this crash in addition to the existing losses.
   bool IsWithinFaultModel(const CrashPoint& crash) const;
+  // Lets the adversary choose among the losses of a file system, if the node has one.
+  void ChooseLossOfFiles(CrashPoint& crash);
   bool IsTimerSet(NodeId node, std::uint8_t timer) const {
     return !timers_.AllSet(slots_.SlotOf(node), timer).empty();
   }
@@ -208,7 +210,7 @@ class AnyWorld {
   inline bool ExpireTimer(const Scheduled& event);
   bool InvokeNext(const Scheduled& event);
   void TakeInvocation(Node& client);
-  bool FinishSync(const Scheduled& event);
+  bool EndSync(const Scheduled& event);
   bool BootNode(Node& node);
   bool IsIdle(Time end, std::uint64_t& idle_windows) const;
   inline bool PutOffWhilePaused(const Scheduled& event, std::size_t slot);
@@ -231,6 +233,7 @@ class AnyWorld {
   inline void EmitEffects();
   void FinishUnusualStep(Node& node);
   void StartSync(Node& node, SyncToken token);
+  void ScheduleEndOfSync(Node& node);
   void ScheduleInvoke(std::uint16_t client);
 
   // Crashes, windows of faults and healing: world_faults.cc.
@@ -268,6 +271,8 @@ class AnyWorld {
   Did DoNow(const CrashDuringStep& command);
   Did DoNow(const ChangeFaults& command);
   Did DoNow(const HealAll& command);
+  Did DoNow(const FinishSync& command);
+  Did DoNow(const SetClock& command);
 
   OwnNodes nodes_;
   AnyNodes::Parts parts_;
@@ -298,7 +303,7 @@ class AnyWorld {
   std::vector<Scheduled> paused_events_;
   // InvokeOperation::to, by client and place in its script.
   std::map<std::pair<std::uint16_t, std::uint64_t>, NodeId> receivers_;
-  std::vector<Effect> leaving_;  // empty except inside FinishSync()
+  std::vector<Effect> leaving_;  // empty except inside EndSync()
 
   std::uint64_t window_ = 0;
   FaultState faults_;

@@ -65,6 +65,11 @@ class Clocks {
 
   const NodeClock& operator[](std::size_t slot) const { return clocks_[slot]; }
 
+  void Set(std::size_t slot, Time now, LocalTime reads) {
+    NodeClock& clock = clocks_[slot];
+    clock.Change(now, clock.rate(), reads - clock.At(now));
+  }
+
   // Makes the clocks run and jump as `faults` say, from `now` on. Calls changed(slot, old clock,
   // jump) after each change.
   template <class F>

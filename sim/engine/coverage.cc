@@ -31,7 +31,8 @@ void AnyCoverageCounter::OnMessageFault(NodeId from, NodeId to, const MessageFau
 void AnyCoverageCounter::OnCrash(std::size_t slot, DiskLoss loss, Duration down,
                                  const Replicas& replicas) {
   Count(down == Duration() ? StruckBy::kCrash : StruckBy::kRestart, slot, replicas);
-  if (loss == DiskLoss::kUnsynced || loss == DiskLoss::kNothing) return;
+  if (loss == DiskLoss::kUnsynced || loss == DiskLoss::kNothing || loss == DiskLoss::kKilled)
+    return;
   Count(StruckBy::kDiskLoss, slot, replicas);
 }
 

@@ -24,8 +24,12 @@ constexpr bool WaitsForSync(const Item& item) {
 // How many of the first of `unsynced` writes reach the disk in a crash.
 constexpr std::size_t WritesKept(DiskLoss loss, std::size_t unsynced) {
   switch (loss) {
+    case DiskLoss::kKilled:
     case DiskLoss::kNothing: return unsynced;
+    case DiskLoss::kGarbled:
     case DiskLoss::kTorn: return unsynced == 0 ? 0 : unsynced - 1;
+    case DiskLoss::kRotten:
+    case DiskLoss::kMisdirected:
     case DiskLoss::kUnsynced:
     case DiskLoss::kEverything:
     case DiskLoss::kStale:
@@ -41,6 +45,10 @@ constexpr bool IsPromised(DiskLoss loss, const FaultBudget& budget, bool of_clie
     case DiskLoss::kNothing:
     case DiskLoss::kTorn: return true;
     case DiskLoss::kEverything: return budget.wipes && !of_client;
+    case DiskLoss::kKilled:  // to a disk of records these four add nothing
+    case DiskLoss::kGarbled:
+    case DiskLoss::kRotten:
+    case DiskLoss::kMisdirected:
     case DiskLoss::kStale:
     case DiskLoss::kCorrupted: break;
   }

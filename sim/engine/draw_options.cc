@@ -249,7 +249,9 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
       .files = options.facts().has_files,
       .layout = layout,
       .group_budgets = std::move(group_budgets),
-      .brief = settings.calm_events != 0};
+      .brief = settings.calm_events != 0,
+      .syncs_fail = options.facts().syncs_fail,
+      .sockets = options.facts().has_sockets};
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings) {

@@ -29,6 +29,8 @@ struct ProtocolFacts {
   bool draws_kinds = false;       // and with one
   bool has_timer_values = false;
   bool bounds_leaders = false;  // it has BoundsOfLeaders
+  bool syncs_fail = false;
+  bool has_sockets = false;
 };
 
 namespace internal {
@@ -61,7 +63,9 @@ inline constexpr ProtocolFacts kFactsOf = {
     .draws_operations = kDrawsOperations<P>,
     .draws_kinds = kHasOperationKinds<P>,
     .has_timer_values = kHasTimerValues<P>,
-    .bounds_leaders = kBoundsLeaders<P>};
+    .bounds_leaders = kBoundsLeaders<P>,
+    .syncs_fail = kSyncsFail<P>,
+    .has_sockets = kHasSockets<P>};
 
 }  // namespace stampede
 

@@ -27,7 +27,7 @@ void AnyWorld::DrainDisks(absl::FunctionRef<void()> in_step, absl::FunctionRef<b
   constexpr int kMostSteps = 1'000;
   for (int steps = 0; !ended() && steps < kMostSteps;) {
     const auto syncing = std::ranges::find_if(states_, [](const Node& node) {
-      return node.up && node.disk.syncing && !node.disk.put_off;
+      return node.up && node.disk.syncing && !node.disk.put_off && node.disk.sync_done != kForever;
     });
     if (syncing == states_.end()) return;
     const Time end = syncing->disk.sync_done + Microseconds(1);
@@ -145,6 +145,27 @@ AnyWorld::Did AnyWorld::DoNow(const HealAll& command) {
   if (healed_) return Did::kNothing;
   observer().OnCommand(command, now_);
   Heal();
+  return Did::kIt;
+}
+
+AnyWorld::Did AnyWorld::DoNow(const FinishSync& command) {
+  if (!slots_.Exists(command.node)) return Did::kNothing;
+  Node& node = states_[slots_.SlotOf(command.node)];
+  const NodeFaults& faults = faults_.node(node.slot);
+  if (!node.up || !node.disk.syncing || node.disk.sync_done != kForever || faults.paused ||
+      faults.disk_full) {
+    return Did::kNothing;
+  }
+  observer().OnCommand(command, now_);
+  node.disk.sync_done = now_;
+  EndSync({now_, 0, EventKind::kDisk, node.slot});
+  return Did::kItByAStep;
+}
+
+AnyWorld::Did AnyWorld::DoNow(const SetClock& command) {
+  if (!slots_.Exists(command.node) || !SetClock::CanRead(command.reads)) return Did::kNothing;
+  observer().OnCommand(command, now_);
+  clocks_.Set(slots_.SlotOf(command.node), now_, command.reads);
   return Did::kIt;
 }
 

@@ -90,6 +90,7 @@ void AnyWorld::PlanCrashAt(const ReleasePoint& change) {
   CrashPoint crash;
   Node& node = states_[slots_.SlotOf(change.node)];
   if (!adversary_.CrashAtRoleChange(change, node.steps, crash)) return;
+  ChooseLossOfFiles(crash);
   node.crashes.push_back(crash);
   node.may_crash = true;
   parts_.observer->OnCrashPlanned(crash);
@@ -102,12 +103,24 @@ void AnyWorld::PlanCrashes(const WindowStart& start) {
     // few of them are enough.
     constexpr std::size_t kMostWhileGone = 1024;
     Node& node = states_[slots_.SlotOf(crash.node)];
+    ChooseLossOfFiles(crash);
     if (node.up || node.returns || node.crashes.size() < kMostWhileGone) {
       node.crashes.push_back(crash);
       node.may_crash = true;
     }
     parts_.observer->OnCrashPlanned(crash);
   }
+}
+
+// The replicas that may rot are neighbours, from a place that each run draws.
+void AnyWorld::ChooseLossOfFiles(CrashPoint& crash) {
+  if (!has_files_ || crash.node.is_client() || crash.down == Duration()) return;
+  const std::uint64_t key = SubKey(entropy_salt_, "files");
+  const Node& node = states_[crash.node.index()];
+  const auto place = static_cast<int>((node.slot + Below(key, slots_.replicas)) % slots_.replicas);
+  const std::uint64_t draw = Draw(Draw(key, node.slot), Mix(node.starts, crash.step));
+  crash.loss = adversary_.get().LossOfFiles({settings().faults, key, draw, place < nodes().Rots()},
+                                            crash.loss);
 }
 
 bool AnyWorld::IsWithinFaultModel(const CrashPoint& crash) const {
@@ -225,6 +238,9 @@ void AnyWorld::Heal() {
   ResumePausedEvents();
   if (network().held() > 0) ReleaseHeld({.window = window_, .node = {}});
   if (timers_.manual()) timers_.Enable(now_, queue_);
+  for (Node& node : states_) {
+    if (node.disk.syncing && node.disk.sync_done == kForever) ScheduleEndOfSync(node);
+  }
   parts_.workload->Finish();
   progress_.ExcuseClients(scene(), *parts_.workload);
   for (std::uint16_t c = 0; c < slots_.clients; ++c) ScheduleInvoke(c);

@@ -28,7 +28,9 @@ Counts CountsOf(const FaultChoice& choice, std::uint64_t seeds, std::uint64_t fi
                          .message_types = 2,
                          .window = Milliseconds(10),
                          .faults = choice,
-                         .files = true};
+                         .files = true,
+                         .syncs_fail = true,
+                         .sockets = true};
   const std::array<std::uint64_t, 7> steps{};
   Counts counts{};
   for (std::uint64_t seed = first_seed; seed < first_seed + seeds; ++seed) {
@@ -96,7 +98,9 @@ TEST_P(FaultKindTest, WithARateIsOnInEveryRun) {
 INSTANTIATE_TEST_SUITE_P(Every, FaultKindTest, testing::ValuesIn([] {
                            std::vector<FaultKind> kinds;
                            for (std::size_t i = 0; i < kFaultKindCount; ++i) {
-                             kinds.push_back(static_cast<FaultKind>(i));
+                             const auto kind = static_cast<FaultKind>(i);
+                             if (!IsOfCrashedFiles(kind))
+                               kinds.push_back(kind);  // hosted_hunt_test.cc has those
                            }
                            return kinds;
                          }()),

@@ -45,6 +45,13 @@ enum class FaultKind : std::uint8_t {
   kReadErrors = 26,
   kShortWrites = 27,
   kLastingLoss = 28,
+  kKill = 29,
+  kGarbage = 30,
+  kRot = 31,
+  kSyncErrors = 32,
+  kResets = 33,
+  kFragments = 34,
+  kFullBuffers = 35,
 };
 constexpr auto EnumNames(FaultKind) {
   return std::to_array<std::string_view>({"drop",
@@ -75,7 +82,14 @@ constexpr auto EnumNames(FaultKind) {
                                           "lasting-drift",
                                           "read-errors",
                                           "short-writes",
-                                          "lasting-loss"});
+                                          "lasting-loss",
+                                          "kill",
+                                          "garbage",
+                                          "rot",
+                                          "sync-errors",
+                                          "resets",
+                                          "fragments",
+                                          "full-buffers"});
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
@@ -111,6 +125,13 @@ constexpr std::string_view Describe(FaultKind kind) {
       "reads of a hosted node's file system fail",
       "writes to a hosted node's file system take only half of the bytes",
       "after healing, all links go on to lose a few of their messages",
+      "a crash ends only a hosted node's process: its unsynced bytes stay, and can be lost later",
+      "a crash leaves garbage where a hosted node's file lacks its data",
+      "a crash changes a synced sector of a hosted node's file, if the protocol allows it",
+      "the sync of a hosted node's file fails, and its dirty pages are never written",
+      "connections of a hosted node are reset",
+      "bytes of streams reach a hosted node in pieces",
+      "streams of a hosted node take only a few bytes at a time",
   };
   return kText[static_cast<std::size_t>(kind)];
 }
@@ -130,9 +151,19 @@ constexpr bool IsCut(FaultKind kind) {
   return false;
 }
 
-// Whether the kind strikes only nodes with a file system.
+inline constexpr std::array kSocketFaults = {FaultKind::kResets, FaultKind::kFragments,
+                                             FaultKind::kFullBuffers};
+// Whether the kind changes what a crash does to a file system. Its rate is for each crash.
+constexpr bool IsOfCrashedFiles(FaultKind kind) {
+  return kind == FaultKind::kKill || kind == FaultKind::kGarbage || kind == FaultKind::kRot;
+}
+// Whether the kind strikes only hosted nodes, which have files and sockets.
 constexpr bool IsOfFiles(FaultKind kind) {
-  return kind == FaultKind::kReadErrors || kind == FaultKind::kShortWrites;
+  for (const FaultKind of_sockets : kSocketFaults) {
+    if (kind == of_sockets) return true;
+  }
+  return kind == FaultKind::kReadErrors || kind == FaultKind::kShortWrites ||
+         kind == FaultKind::kSyncErrors || IsOfCrashedFiles(kind);
 }
 
 // The kinds that last after healing. A run has at most one of them, or else kLastingLoss. The swarm
@@ -224,6 +255,26 @@ inline constexpr std::array kSwarmFaults = {
                10'000, 200'000, 0, 0,
                [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
                  faults.node(node).short_writes = true;
+               }},
+    SwarmFault{FaultKind::kSyncErrors, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+               10'000, 200'000, 0, 0,
+               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+                 faults.node(node).sync_errors = true;
+               }},
+    SwarmFault{FaultKind::kResets, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+               10'000, 200'000, 0, 0,
+               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+                 faults.node(node).resets = true;
+               }},
+    SwarmFault{FaultKind::kFragments, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+               100'000, 900'000, 0, 0,
+               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+                 faults.node(node).fragments = true;
+               }},
+    SwarmFault{FaultKind::kFullBuffers, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+               20'000, 400'000, 0, 0,
+               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+                 faults.node(node).full_buffers = true;
                }},
 };
 

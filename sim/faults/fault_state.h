@@ -26,13 +26,18 @@ struct NodeFaults {
   Duration clock_jump;                 // applied once, with this state; not negative
   bool read_errors = false;            // reads of the node's file system fail, if it has one
   bool short_writes = false;
+  bool sync_errors = false;
+  bool resets = false;  // this and the next two strike the node's sockets, if it has any
+  bool fragments = false;
+  bool full_buffers = false;
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
-                  read_errors, short_writes)
+                  read_errors, short_writes, sync_errors, resets, fragments, full_buffers)
 
   bool IsNone() const {  // branch-free: called for every node in every window
-    return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} |
-            int{slow != Duration()} | int{disk_slow != Duration()} |
-            int{clock_rate != std::int64_t{kMillion}} | int{clock_jump != Duration()}) == 0;
+    return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} | int{sync_errors} |
+            int{resets} | int{fragments} | int{full_buffers} | int{slow != Duration()} |
+            int{disk_slow != Duration()} | int{clock_rate != std::int64_t{kMillion}} |
+            int{clock_jump != Duration()}) == 0;
   }
 };
 
@@ -145,6 +150,10 @@ class FaultState {
       node.disk_full |= added.disk_full;
       node.read_errors |= added.read_errors;
       node.short_writes |= added.short_writes;
+      node.sync_errors |= added.sync_errors;
+      node.resets |= added.resets;
+      node.fragments |= added.fragments;
+      node.full_buffers |= added.full_buffers;
       node.slow = std::max(node.slow, added.slow);
       node.disk_slow = std::max(node.disk_slow, added.disk_slow);
       if (added.clock_rate != std::int64_t{kMillion}) node.clock_rate = added.clock_rate;

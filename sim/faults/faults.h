@@ -230,6 +230,61 @@ struct ShortWrites {  // writes to the nodes' file systems accept only half of t
   }
 };
 
+struct SyncErrors {  // syncs of the nodes' files fail, and their dirty pages are never written
+  static constexpr std::string_view kName = "sync-errors";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(SyncErrors, nodes)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.sync_errors = true; });
+  }
+  static std::vector<SyncErrors> In(const FaultState& state) {
+    return OfNodes<SyncErrors>(
+        state, [](const NodeFaults& node, SyncErrors&) { return node.sync_errors; });
+  }
+};
+
+struct Resets {  // whatever arrives on a connection of the nodes resets it
+  static constexpr std::string_view kName = "resets";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(Resets, nodes)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.resets = true; });
+  }
+  static std::vector<Resets> In(const FaultState& state) {
+    return OfNodes<Resets>(state, [](const NodeFaults& node, Resets&) { return node.resets; });
+  }
+};
+
+struct Fragments {  // bytes of streams reach the nodes in pieces
+  static constexpr std::string_view kName = "fragments";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(Fragments, nodes)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.fragments = true; });
+  }
+  static std::vector<Fragments> In(const FaultState& state) {
+    return OfNodes<Fragments>(state,
+                              [](const NodeFaults& node, Fragments&) { return node.fragments; });
+  }
+};
+
+struct FullBuffers {  // the nodes' streams take only a few bytes at a time
+  static constexpr std::string_view kName = "full-buffers";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(FullBuffers, nodes)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.full_buffers = true; });
+  }
+  static std::vector<FullBuffers> In(const FaultState& state) {
+    return OfNodes<FullBuffers>(
+        state, [](const NodeFaults& node, FullBuffers&) { return node.full_buffers; });
+  }
+};
+
 struct ClockDrift {  // the nodes' clocks advance by `rate` microseconds per second
   static constexpr std::string_view kName = "clock-drift";
   std::vector<NodeId> nodes;
@@ -269,7 +324,8 @@ struct ClockJump {  // the nodes' clocks jump ahead once
 using TimedFault =
     std::variant<fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink,
                  fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
-                 fault::ReadErrors, fault::ShortWrites, fault::LossyLink>;
+                 fault::ReadErrors, fault::ShortWrites, fault::LossyLink, fault::SyncErrors,
+                 fault::Resets, fault::Fragments, fault::FullBuffers>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

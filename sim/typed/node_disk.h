@@ -54,7 +54,9 @@ class NodeDisk {
       durable = before_;
       is_behind_ = false;
     }
-    const bool tears = loss == DiskLoss::kTorn && key != 0 && !edits_.empty();
+    const bool tears =
+        (loss == DiskLoss::kTorn || loss == DiskLoss::kGarbled) && key != 0 && !edits_.empty();
+    if (loss == DiskLoss::kKilled) unsynced = written_.size() - std::min(key, written_.size());
     if (const std::size_t kept = tears ? Tear(unsynced, key) : WritesKept(loss, unsynced); kept > 0)
       Persist(kept, durable);
     written_.clear();

@@ -142,7 +142,8 @@ class ProtocolNodes final : public AnyNodes {
                      [[maybe_unused]] const NodeFaults& faults) override {
     if constexpr (kHasFiles<P>) {
       P::SetFileFaults(replicas_[slot],
-                       {faults.disk_full, faults.read_errors, faults.short_writes});
+                       {faults.disk_full, faults.read_errors, faults.short_writes,
+                        faults.sync_errors, faults.resets, faults.fragments, faults.full_buffers});
     }
   }
   void Renew(std::size_t slot) override {
@@ -249,7 +250,8 @@ class ProtocolNodes final : public AnyNodes {
     if constexpr (kHasFiles<P>) {
       const Durable synced = durable_[slot];
       const Durable latest = disks_[slot].writes.latest(synced);
-      Lose(slot, loss, unsynced, 0);
+      // A hosted node has not really got to the writes behind a blocking sync.
+      Lose(slot, loss == DiskLoss::kKilled ? DiskLoss::kNothing : loss, unsynced, 0);
       P::KeepParts(synced, latest, loss, key, durable_[slot]);
     } else {
       Lose(slot, loss, unsynced, key);
@@ -258,6 +260,10 @@ class ProtocolNodes final : public AnyNodes {
 
   bool WithinFaultModel(const ReplicaLosses& losses) const override {
     return stampede::WithinFaultModel<P>(options_.cluster, replicas_, losses);
+  }
+  int Rots() const override {
+    if constexpr (kHasFiles<P>) return BudgetOf<P>(options_.cluster).rots;
+    return 0;
   }
   Duration Timeout() const override { return TimeoutOf<P>(options_.cluster); }
   ReplicaSet NewestMembers(ReplicaSet up) const override {
