@@ -26,6 +26,7 @@
 #include "stampede/hosted/bytes.h"
 #include "stampede/hosted/file.h"
 #include "stampede/hosted/file_system.h"
+#include "stampede/hosted/sockets.h"
 
 namespace stampede::hosted {
 
@@ -102,6 +103,9 @@ class Env {
     }
   }
 
+  // Streams and datagrams, for a node that has OnStream or OnDatagram.
+  Sockets& sockets();
+
   // ------------------------------------------------------------------------------ Callbacks ---
 
   // Runs the callback after the current call returns, before the node's next input.
@@ -158,8 +162,8 @@ class Env {
   }
 
  private:
-  friend class FileSystem;
   friend class internal::Host;
+  friend class internal::Volume;
 
   // A message or an answer that waits for a blocking sync.
   struct Held {
@@ -168,6 +172,7 @@ class Env {
     Bytes bytes;
     Request request;
     std::any result;  // set only for an answer
+    std::optional<internal::Transport::Outgoing> segment = {};
   };
   // Timers of one name.
   struct Timers {
@@ -184,6 +189,9 @@ class Env {
   void Leave(Held held);
   void AfterDisk(Callback done);
   void WaitForDisk();
+  void FlushSockets();
+  void BeforeChangeOfFile();
+  void AfterChangeOfFile();
 
   internal::Host* host_ = nullptr;
   internal::Outlet* outlet_ = nullptr;  // null while the object is destroyed
@@ -204,8 +212,13 @@ class Env {
   std::uint64_t timers_set_ = 0;
   std::deque<Callback> posted_;
 
+  bool has_sockets_ = false;
+  internal::Transport transport_;
+  Sockets sockets_{*this, transport_};
+
   std::map<std::string, File> files_;
-  FileSystem file_system_{*this};
+  internal::Volume volume_{*this};
+  FileSystem file_system_{volume_};
   std::uint64_t synced_ = 0;   // number of the last sync that is done
   std::uint64_t issued_ = 0;   // number of the last sync that was given to the World
   std::uint64_t barrier_ = 0;  // outgoing messages and answers wait for the sync with this number

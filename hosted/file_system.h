@@ -1,5 +1,5 @@
-// The file system of a hosted node: files of bytes, with only the guarantees of POSIX.
-// docs/bring-your-code.md describes which data survives a crash.
+// The file system of a hosted node: files of bytes, with only the promises of its kind.
+// docs/files.md describes which data survives a crash.
 #ifndef STAMPEDE_HOSTED_FILE_SYSTEM_H_
 #define STAMPEDE_HOSTED_FILE_SYSTEM_H_
 
@@ -13,14 +13,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "stampede/core/disk_faults.h"
-#include "stampede/hosted/internal/journal.h"
+#include "stampede/hosted/file_system_kind.h"
+#include "stampede/hosted/internal/volume.h"
 
 namespace stampede::hosted {
-
-class Env;
-namespace internal {
-class Host;
-}  // namespace internal
 
 // Paths are names with slashes: "wal/3" is in the folder "wal", "meta" in the folder "". Folders
 // need not be created. A call on a missing file returns NotFound, except for Write and Append.
@@ -31,7 +27,7 @@ class FileSystem {
   FileSystem(const FileSystem&) = delete;
   FileSystem& operator=(const FileSystem&) = delete;
 
-  bool Exists(std::string_view path) const { return image_.inodes.contains(path); }
+  bool Exists(std::string_view path) const { return volume_.image().inodes.contains(path); }
   absl::StatusOr<std::uint64_t> Size(std::string_view path) const;
   // The paths of the files in the folder, sorted.
   std::vector<std::string> List(std::string_view folder) const;
@@ -51,24 +47,20 @@ class FileSystem {
   absl::Status Remove(std::string_view path);
 
   // Makes the bytes and the size of a file durable, but not its name. With `done` the node keeps
-  // running, as in Env::Sync. Without it the call blocks, as Env::SyncNow does.
+  // running, as in Env::Sync. Without it the call blocks, as Env::SyncNow does. Under the
+  // fault `sync-errors` it returns DataLoss and never calls `done`: what was not synced stays
+  // readable, and no later sync writes it.
   absl::Status SyncFile(std::string_view path, std::function<void()> done = nullptr);
   // Makes the names in a folder durable. `done` works as in SyncFile.
   void SyncFolder(std::string_view folder, std::function<void()> done = nullptr);
 
  private:
   friend class Env;
-  friend class internal::Host;
 
-  explicit FileSystem(Env& env) : env_(env) {}
+  explicit FileSystem(internal::Volume& volume) : volume_(volume) {}
   absl::StatusOr<std::uint64_t> InodeOf(std::string_view path) const;
-  void Do(const internal::Change& change);
-  void Sync(const internal::Change& change, std::function<void()> done);
 
-  Env& env_;
-  internal::Journal journal_;
-  internal::Image image_;  // the result of applying the whole journal
-  FileFaults faults_;
+  internal::Volume& volume_;
 };
 
 }  // namespace stampede::hosted

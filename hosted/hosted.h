@@ -21,6 +21,14 @@
 //   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
 //   Operation, Result, and static Operation DrawOperation(key, client, index): your own operations
 //                                    instead of the default register operations
+//   void OnStream(Stream), void OnDatagram(const Datagram&)
+//                                    hosted/sockets.h. With them kMessages and OnMessage are
+//                                    optional
+//   static constexpr auto kFileSystem = FileSystemKind::kExt4
+//                                    the promises of its files; default: kPosix. A field
+//                                    `file_system` of a derived struct's Config wins over it
+//   static constexpr bool kSyncsFail = true
+//                                    it looks at what SyncFile returns, so hunts make syncs fail
 //   kName, kNetwork                  as in core/protocol.h
 //
 // The default checks are: no term has two leaders; no two nodes execute different commands at one
@@ -43,12 +51,12 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -74,13 +82,17 @@ template <class Node, class Self = void>
 struct Hosted : hosted::internal::ClientsOf<Node>,
                 hosted::internal::KnobOf<Node>,
                 hosted::internal::DefectOf<Node>,
-                hosted::internal::MarkOf<Node> {
+                hosted::internal::MarkOf<Node>,
+                hosted::internal::SummaryOf<Node> {
   using P = std::conditional_t<std::is_void_v<Self>, Hosted, Self>;
   using HostedNode = Node;
 
   static constexpr std::string_view kName = ProtocolName<Node>();
   static constexpr Network kNetwork = NetworkOf<Node>();
-  static constexpr std::size_t kMessageCount = Node::kMessages.size();
+  static constexpr bool kHasSockets = hosted::internal::HasSockets<Node>;
+  static constexpr bool kSyncsFail = stampede::kSyncsFail<Node>;
+  static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();
+  static constexpr std::size_t kMessageCount = kMessageNames.size();
   static constexpr auto kTimerNames = hosted::internal::TimerNames<Node>();
 
   using Message =
@@ -90,12 +102,13 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     STAMPEDE_FIELDS(Durable, disk)
   };
 
-  // The node's timers, followed by the client's retry timer.
+  // The node's timers, followed by the client's retry timer and that of the sockets.
   enum class Timer : std::uint8_t {};
   friend constexpr auto EnumNames(Timer) {
-    std::array<std::string_view, kTimerNames.size() + 1> names;
+    std::array<std::string_view, kTimerNames.size() + (kHasSockets ? 2 : 1)> names;
     for (std::size_t i = 0; i < kTimerNames.size(); ++i) names[i] = kTimerNames[i];
-    names.back() = "ask-again";
+    names.back() = "resend";
+    names[kTimerNames.size()] = "ask-again";
     return names;
   }
 
@@ -131,9 +144,6 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     STAMPEDE_LEFT_OUT(process, file_faults)
   };
 
-  static ReplicaSummary Summarize(const Context<P>&, const Replica& replica) {
-    return replica.summary;
-  }
   static void End(Replica& replica) { replica.process.reset(); }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.file_faults = faults; }
   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
@@ -146,7 +156,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     hosted::internal::RealCallWatch watch;
     try {
       TakeStep(context, self, input, out);
-    } catch (const std::system_error&) {  // std::thread throws this if pthread_create is refused
+    } catch (const std::exception&) {  // such as std::thread throws if its call is refused
       if (watch.failed_claim().empty()) throw;
     }
     out.Assert(watch.failed_claim().empty(), watch.failed_claim());
@@ -199,6 +209,13 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
       SendAs(std::make_index_sequence<kMessageCount>(), NodeId::Replica(to), type, std::move(bytes),
              at_once);
     }
+    void SendSegment([[maybe_unused]] hosted::internal::Transport::Outgoing segment,
+                     [[maybe_unused]] bool at_once) override {
+      if constexpr (kHasSockets) {
+        hosted::internal::WithMessageOf(
+            segment, [&](auto message) { this->Leave(segment.to, std::move(message), at_once); });
+      }
+    }
     void Answer(const hosted::Request& request, const std::any& result, bool at_once) override {
       if constexpr (hosted::internal::TakesRequests<Node>) {
         using Asking = hosted::internal::Asking<Node>;
@@ -223,9 +240,9 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
 
    private:
     template <std::size_t... kTypes>
-    void SendAs(std::index_sequence<kTypes...>, NodeId to, std::size_t type, hosted::Bytes bytes,
-                bool at_once) {
-      const auto send = [&]<std::size_t kType>() {
+    void SendAs(std::index_sequence<kTypes...>, NodeId to, [[maybe_unused]] std::size_t type,
+                hosted::Bytes bytes, bool at_once) {
+      [[maybe_unused]] const auto send = [&]<std::size_t kType>() {
         Leave(to, hosted::internal::Named<Node, kType>{std::move(bytes)}, at_once);
         return true;
       };
@@ -251,15 +268,25 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     hosted::internal::Host& host = self.process->host;
     host.Begin(outlet, input.now, input.entropy, self.file_faults);
     if (boot != nullptr) {
-      self.process->node = std::make_unique<Node>(host.env());
+      if constexpr (hosted::internal::IsKernel<Node>) {
+        self.process->node = std::make_unique<Node>(host, context);
+      } else {
+        self.process->node = std::make_unique<Node>(host.env());
+      }
     } else if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
-      Take(*receive, *self.process->node);
+      Take(*receive, host, *self.process->node);
     } else if (const auto* expire = std::get_if<Expire<P>>(&input.event)) {
       host.Expire(static_cast<std::size_t>(expire->timer));
     } else if (const auto* synced = std::get_if<Synced>(&input.event)) {
       host.Synced(synced->token.value());
     }
-    host.End();
+    host.End([&]([[maybe_unused]] hosted::internal::Transport::Id id) {
+      if constexpr (hosted::internal::IsKernel<Node>) {
+        self.process->node->OnConnection(id);
+      } else if constexpr (hosted::internal::TakesStreams<Node>) {
+        self.process->node->OnStream(host.env().sockets().StreamOf(id));
+      }
+    });
     if (!host.failed_claim().empty()) out.Assert(false, host.failed_claim());
     self.executed.clear();
     if (!host.blocked()) Show(*self.process, self);
@@ -275,19 +302,28 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     if constexpr (requires { context.config.defect; }) {
       start.defect = static_cast<std::uint64_t>(context.config.defect);
     }
-    start.message_names = Node::kMessages;
+    if constexpr (requires { context.config.file_system; }) {
+      start.file_system = context.config.file_system;
+    } else if constexpr (requires { Node::kFileSystem; }) {
+      start.file_system = Node::kFileSystem;
+    }
+    start.has_sockets = kHasSockets;
+    start.socket_clients = hosted::internal::IsKernel<Node> ? context.clients : 0;
+    start.message_names = kMessageNames;
     start.timer_names = kTimerNames;
     start.incarnation = boot.incarnation;
     start.disk = boot.disk.disk;
     return start;
   }
 
-  static void Take(const Receive<P>& receive, Node& node) {
+  static void Take(const Receive<P>& receive, hosted::internal::Host& host, Node& node) {
     ::stampede::internal::Visit(
         [&](const auto& message) {
-          if constexpr (requires { message.bytes; }) {
+          if constexpr (requires { message.segment; }) {
+            TakeSegment(receive.from, message.kKind, message.segment, host, node);
+          } else if constexpr (requires { message.bytes; }) {
             const std::size_t type = receive.message.index();
-            node.OnMessage(hosted::Message{receive.from.index(), type, Node::kMessages[type],
+            node.OnMessage(hosted::Message{receive.from.index(), type, kMessageNames[type],
                                            message.bytes.view()});
           } else if constexpr (requires { message.operation; }) {
             node.OnRequest(hosted::Request{receive.from.index(), message.number},
@@ -295,6 +331,18 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
           }
         },
         receive.message);
+  }
+
+  static void TakeSegment(NodeId from, hosted::internal::SegmentKind kind,
+                          const hosted::internal::Segment& segment, hosted::internal::Host& host,
+                          [[maybe_unused]] Node& node) {
+    if (kind != hosted::internal::SegmentKind::kDatagram) {
+      host.transport().Take(from, kind, segment);
+    } else if constexpr (hosted::internal::IsKernel<Node>) {
+      node.TakeDatagram(from, segment);
+    } else if constexpr (hosted::internal::TakesDatagrams<Node>) {
+      node.OnDatagram(hosted::Datagram{from.index(), segment.port, segment.bytes.view()});
+    }
   }
 
   // Copies the node's observable state into `self`. Not called while the node waits for a blocking

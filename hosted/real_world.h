@@ -1,5 +1,6 @@
-// Detects hosted code that reads the real clock or real random numbers, or starts a thread. Such a
-// step is a violation that names the call. internal/real_calls.h lists the calls.
+// Detects hosted code that reaches the real world: its clocks, random numbers, files, network,
+// threads or processes. Such a step is a violation that names the call, and the call is not made.
+// internal/call_list.h lists the calls of the C library. The kernel reports all others.
 #ifndef STAMPEDE_HOSTED_REAL_WORLD_H_
 #define STAMPEDE_HOSTED_REAL_WORLD_H_
 
@@ -12,20 +13,26 @@ namespace internal {
 // Watches the current thread for such calls during its lifetime.
 class RealCallWatch {
  public:
-  RealCallWatch() : outer_(current_) { current_ = this; }
+  RealCallWatch();
   RealCallWatch(const RealCallWatch&) = delete;
   RealCallWatch& operator=(const RealCallWatch&) = delete;
-  ~RealCallWatch() { current_ = outer_; }
+  ~RealCallWatch();
 
-  // Returns true if the call is forbidden, and then records `claim`, a string literal.
+  // Lets later watches see system calls too, where the kernel can report them. Returns true.
+  static bool TrapSystemCalls();
+  // Whether a watch on this thread sees them.
+  static bool SeesSystemCalls();
+
+  static bool Forbids() { return current_ != nullptr && !current_->allows_; }
+  // Returns true if the call is forbidden, and then records `claim`, which must outlive the run.
   static bool Refuses(const char* claim) {
-    if (current_ == nullptr || current_->allows_) return false;
+    if (!Forbids()) return false;
     if (current_->failed_claim_.empty()) current_->failed_claim_ = claim;
     return true;
   }
   // The claim of the first refused call; empty if there was none.
   std::string_view failed_claim() const { return failed_claim_; }
-  void Allow() { allows_ = true; }
+  void Allow();
 
  private:
   static inline thread_local RealCallWatch* current_ = nullptr;

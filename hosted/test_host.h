@@ -16,14 +16,14 @@ class TestHost final : internal::Outlet {
   static constexpr auto kMessages = Names("Ping", "Pong");
   static constexpr auto kTimers = Names("timer");
 
-  TestHost() { Start(); }
+  explicit TestHost(FileSystemKind kind = FileSystemKind::kPosix) : kind_(kind) { Start(); }
 
   Env& env() { return host_->env(); }
   FileSystem& files() { return env().file_system(); }
 
   // Ends the current step and begins the next.
   void NextStep(FileFaults faults = {}) {
-    host_->End();
+    host_->End([](internal::Transport::Id) {});
     host_->Begin(*this, LocalTime(), 0, faults);
   }
   void FireTimer() {
@@ -38,7 +38,7 @@ class TestHost final : internal::Outlet {
     NextStep();
   }
   void CrashAndRestart(DiskLoss loss, std::uint64_t key = 0) {
-    host_->End();
+    host_->End([](internal::Transport::Id) {});
     host_->DropCallbacks();
     internal::Disk left = synced_;
     left.KeepParts(synced_, latest_, loss, key);
@@ -47,6 +47,7 @@ class TestHost final : internal::Outlet {
   }
 
   std::vector<std::string> sent;
+  std::vector<std::string> story;
 
  private:
   void Start() {
@@ -56,12 +57,14 @@ class TestHost final : internal::Outlet {
     start.message_names = kMessages;
     start.timer_names = kTimers;
     start.disk = synced_;
+    start.file_system = kind_;
     host_ = std::make_unique<internal::Host>(start);
     host_->Begin(*this, LocalTime(), 0, {});
   }
   void Send(std::uint16_t, std::size_t, Bytes bytes, bool) override {
     sent.emplace_back(bytes.view());
   }
+  void SendSegment(internal::Transport::Outgoing, bool) override {}
   void Answer(const Request&, const std::any&, bool) override {}
   void SetTimer(std::size_t, Duration) override {}
   void CancelTimer(std::size_t) override {}
@@ -71,9 +74,10 @@ class TestHost final : internal::Outlet {
     syncing_ = latest_;
   }
   void Note(std::size_t) override {}
-  bool Logs() const override { return false; }
-  void Log(const std::string&) override {}
+  bool Logs() const override { return true; }
+  void Log(const std::string& line) override { story.push_back(line); }
 
+  FileSystemKind kind_;
   std::unique_ptr<internal::Host> host_;
   std::uint32_t starts_ = 0;
   std::uint64_t sync_ = 0;

@@ -98,7 +98,11 @@ class Writer {
       Add(View(part));
     } else if constexpr (std::is_class_v<Part>) {
       internal::WithMembers(part, [this](const auto&... members) { (this->Add(members), ...); });
+    } else if constexpr (std::is_floating_point_v<Part>) {
+      char digits[64];  // the shortest text that reads back as the same value
+      text_.append(digits, std::to_chars(digits, digits + sizeof(digits), part).ptr).push_back(' ');
     } else {
+      static_assert(sizeof(Part) <= sizeof(std::uint64_t), "a packed integer has at most 64 bits");
       AddNumber(static_cast<std::uint64_t>(part), ' ');
     }
   }
@@ -139,12 +143,15 @@ class Reader {
       part = NewBuffer<Part>(bytes);
     } else if constexpr (std::is_class_v<Part>) {
       internal::WithMembers(part, [this](auto&... members) { (this->Take(members), ...); });
+    } else if constexpr (std::is_floating_point_v<Part>) {
+      part = TakeNumber<Part>();
     } else {
       part = static_cast<Part>(TakeNumber());
     }
   }
-  std::uint64_t TakeNumber() {
-    std::uint64_t number = 0;
+  template <class Number = std::uint64_t>
+  Number TakeNumber() {
+    Number number = 0;
     const char* const end = text_.data() + text_.size();
     Skip(static_cast<std::size_t>(std::from_chars(text_.data(), end, number).ptr - text_.data()) +
          1);

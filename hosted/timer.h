@@ -14,7 +14,8 @@
 namespace stampede::hosted {
 
 // As in asio, each handler is called exactly once, and never from inside a call of the timer. It
-// gets no error if the timer expired, else std::errc::operation_canceled.
+// gets no error if the timer expired, else std::errc::operation_canceled. Cancel() comes too late
+// for a timer whose time has passed while it waited: asio has then queued the handler with success.
 class SteadyTimer {
  public:
   using Handler = std::function<void(std::error_code)>;
@@ -34,12 +35,14 @@ class SteadyTimer {
     std::shared_ptr<Handlers> handlers = handlers_.lock();
     if (handlers == nullptr) {
       handlers_ = handlers = std::make_shared<Handlers>();
+      since_ = env_.Now();
       timer_ = env_.SetTimer(expiry_ - env_.Now(), [this, handlers] { Finish({}); });
     }
     handlers->push_back(std::move(handler));
   }
   void Cancel() {
-    Finish(std::make_error_code(std::errc::operation_canceled));
+    const bool is_queued = since_ < env_.Now() && expiry_ <= env_.Now();
+    Finish(is_queued ? std::error_code() : std::make_error_code(std::errc::operation_canceled));
     env_.CancelTimer(timer_);
   }
 
@@ -56,6 +59,7 @@ class SteadyTimer {
 
   Env& env_;
   LocalTime expiry_;
+  LocalTime since_;  // when the wait began
   Env::TimerId timer_;
   std::weak_ptr<Handlers> handlers_;
 };

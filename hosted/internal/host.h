@@ -6,55 +6,27 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "stampede/core/ref.h"
+#include "absl/functional/function_ref.h"
 #include "stampede/core/time.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/heap.h"
+#include "stampede/hosted/internal/disk.h"
 
 namespace stampede::hosted::internal {
-
-// All files of a node, as a value that is copied in constant time.
-class Disk {
- public:
-  using Files = std::vector<std::pair<std::string, File>>;
-
-  Disk() = default;
-  Disk(const std::map<std::string, File>& files, Journal journal);
-
-  const Files& files() const;
-  const Journal& journal() const { return journal_; }
-  // Applies a crash to the journal; see kHasFiles in core/disk_faults.h.
-  void KeepParts(const Disk& synced, const Disk& latest, DiskLoss loss, std::uint64_t key);
-  // Whether the disk holds exactly these files, with the same contents.
-  bool Holds(const std::map<std::string, File>& files) const;
-
-  friend bool operator==(const Disk& a, const Disk& b) { return a.digest() == b.digest(); }
-  void AddTo(Hasher& hasher) const { hasher.Add(digest()); }
-  std::string ToString() const;
-
- private:
-  struct Body {
-    mutable std::uint32_t references = 0;
-    Files files;
-    std::uint64_t digest = 0;
-  };
-  std::uint64_t digest() const { return (body_ ? body_->digest : 0) + journal_.chain(); }
-
-  Ref<const Body> body_;
-  Journal journal_;  // the changes of the FileSystem
-};
 
 // Receives the effects of a step.
 class Outlet {
  public:
   // `at_once`: the message does not wait for a pending sync.
   virtual void Send(std::uint16_t to, std::size_t type, Bytes bytes, bool at_once) = 0;
+  virtual void SendSegment(Transport::Outgoing segment, bool at_once) = 0;
   virtual void Answer(const Request& request, const std::any& result, bool at_once) = 0;
   virtual void SetTimer(std::size_t kind, Duration after) = 0;
   virtual void CancelTimer(std::size_t kind) = 0;
@@ -78,22 +50,34 @@ struct Start {
   std::span<const std::string_view> message_names;
   std::span<const std::string_view> timer_names;
   Disk disk;
+  FileSystemKind file_system = FileSystemKind::kPosix;
+  bool has_sockets = false;
+  std::uint16_t socket_clients = 0;  // how many clients have sockets too
 };
 
 // The Env and the heap of one incarnation of a node. It does not own the node object.
 class Host {
  public:
+  // The most syncs that may be pending at the disk. Further requests are merged into one sync.
+  static constexpr std::uint64_t kMostSyncs = 4;
+
   explicit Host(const Start& start);
 
   Env& env() { return env_; }
+  Volume& volume() { return env_.volume_; }
+  Transport& transport() { return env_.transport_; }
+  // The kind of the transport's timer. It follows the node's timers and the client's.
+  std::size_t resend_timer() const { return env_.timer_names_.size() + 1; }
 
   // Begins a step. Effects go to `outlet` until End().
   void Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy, FileFaults faults);
   // Deliver an expired timer or a finished sync. Other inputs are direct calls of the node object.
   void Expire(std::size_t timer_kind);
   void Synced(std::uint64_t number);
-  // Runs the posted callbacks and ends the step.
-  void End();
+  // Runs the posted callbacks, tells of connections that have changed, and ends the step.
+  void End(absl::FunctionRef<void(Transport::Id)> on_news);
+  // Gives the World what has changed on the disk.
+  void WriteChanges();
   // Starts a sync of all writes so far.
   void IssueSync();
 
@@ -108,13 +92,16 @@ class Host {
   void DropCallbacks();
 
  private:
-  void WriteChanges();
+  void RunPosted();
   void IssueWantedSync();
   void TellTimers();
 
   Heap heap_;
   Env env_;
-  Disk written_;  // the latest disk content that was given to the World
+  FileSystemKind kind_;
+  bool has_begun_ = false;
+  std::optional<LocalTime> resend_at_;  // the deadline that was last given to the World
+  Disk written_;                        // the latest disk content that was given to the World
 };
 
 }  // namespace stampede::hosted::internal

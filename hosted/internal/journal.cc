@@ -1,54 +1,32 @@
 #include "stampede/hosted/internal/journal.h"
 
-#include <set>
+#include <charconv>
 #include <utility>
-#include <vector>
-
-#include "stampede/core/keyed_random.h"
 
 namespace stampede::hosted::internal {
 namespace {
 
 using Kind = Change::Kind;
 
-// For each position in the journal: whether a completed sync covers the change. Syncing a file does
-// not cover its name; see fsync(2).
-std::vector<bool> Covered(const Journal& journal, std::uint64_t done) {
-  std::vector<bool> covered(journal.size() + 1);
-  std::set<std::uint64_t> files;
-  std::set<std::string_view> folders;
-  bool all = false;
-  for (std::uint64_t place = done; place > 0; --place) {
-    const Change& change = journal.At(place);
-    switch (change.kind) {
-      case Kind::kWrite:
-      case Kind::kResize: covered[place] = all || files.contains(change.inode); break;
-      case Kind::kName: {
-        const Bytes& name = change.path.view().empty() ? change.data : change.path;
-        covered[place] = all || folders.contains(FolderOf(name.view()));
-        break;
-      }
-      case Kind::kSyncFile: files.insert(change.inode); break;
-      case Kind::kSyncFolder: folders.insert(change.path.view()); break;
-      case Kind::kSyncAll: all = true; break;
-      case Kind::kBlock: break;
-    }
-  }
-  return covered;
-}
-
-// Returns a short, fully synced journal that produces the image. Files without a name are dropped.
-Journal JournalOf(Image image) {
-  Journal journal;
-  for (const auto& [path, inode] : image.inodes) {
-    journal.Append({.kind = Kind::kName, .inode = inode, .path = Bytes(path)});
-    journal.Append({.kind = Kind::kWrite, .inode = inode, .data = Bytes(image.contents[inode])});
-  }
-  if (!journal.empty()) journal.Append({Kind::kSyncAll});
-  return journal;
+std::string Quoted(std::string path) {
+  return Bytes(std::move(path)).ToString();
 }
 
 }  // namespace
+
+std::string PrefixOf(std::uint64_t folder) {
+  if (folder == kRootFolder) return "";
+  return std::string(1, '#').append(std::to_string(folder - kFolderBit)).append(1, '/');
+}
+
+// No path of FileSystem is mistaken for such a name, as long as no folder has that number.
+std::uint64_t ParentOf(std::string_view name) {
+  if (!name.starts_with('#')) return kRootFolder;
+  std::uint64_t number = 0;
+  const char* const end = name.data() + name.size();
+  const char* const after = std::from_chars(name.data() + 1, end, number).ptr;
+  return after != end && *after == '/' ? kFolderBit | number : kRootFolder;
+}
 
 std::string_view FolderOf(std::string_view path) {
   const std::size_t slash = path.rfind('/');
@@ -73,41 +51,55 @@ void Image::Apply(const Change& change) {
   }
 }
 
+std::string_view Image::NameOf(std::uint64_t inode) const {
+  for (const auto& [name, named] : inodes) {
+    if (named == inode) return name;
+  }
+  return {};
+}
+
+// A crash that keeps only one of two renames can leave two folders inside each other.
+std::string Image::PathOf(std::string_view name) const {
+  const bool has_folders = !contents.empty() && IsFolder(contents.rbegin()->first);
+  std::string path(name);
+  for (std::size_t depth = 0; has_folders && ParentOf(path) != kRootFolder; ++depth) {
+    const std::string_view folder = depth < inodes.size() ? NameOf(ParentOf(path)) : "";
+    path.replace(0, path.find('/'), folder.empty() ? "?" : folder);
+  }
+  return path;
+}
+
+std::string Image::Show(std::uint64_t inode) const {
+  if (inode == kRootFolder) return Quoted("/");
+  const std::string_view name = NameOf(inode);
+  return name.empty() ? "a file without a name" : Quoted(PathOf(name));
+}
+
+std::string Image::Show(const Change& change, std::uint64_t bytes) const {
+  const std::string_view from = change.data.view();
+  const std::string_view to = change.path.view();
+  switch (change.kind) {
+    case Kind::kWrite:
+      return "write of " + std::to_string(bytes) + (bytes == 1 ? " byte at " : " bytes at ") +
+             std::to_string(change.offset) + " to " + Show(change.inode);
+    case Kind::kResize:
+      return "truncate of " + Show(change.inode) + " to " + std::to_string(change.offset) +
+             " bytes";
+    case Kind::kName:
+      if (to.empty()) return "removal of " + Quoted(PathOf(from));
+      if (from.empty()) return "creation of " + Quoted(PathOf(to));
+      return "rename of " + Quoted(PathOf(from)) + " to " + Quoted(PathOf(to));
+    case Kind::kSyncFile:
+    case Kind::kSyncFailed: return "sync of " + Show(change.inode);
+    case Kind::kSyncFolder: return "sync of the folder " + Quoted(PathOf(std::string(to) + "/"));
+    default: return "sync of all files";
+  }
+}
+
 Image ImageOf(const Journal& journal) {
   Image image;
   for (std::uint64_t place = 1; place <= journal.size(); ++place) image.Apply(journal.At(place));
   return image;
-}
-
-Journal AfterCrash(const Journal& journal, std::uint64_t done, DiskLoss loss, std::uint64_t key) {
-  const std::vector<bool> covered = Covered(journal, done);
-  Image image;
-  // A sector holds one of its earlier states: after one lost write, its later writes are lost too.
-  std::set<std::pair<std::uint64_t, std::uint64_t>> stale;
-  std::uint64_t unsynced = 0;
-  for (std::uint64_t place = 1; place <= journal.size(); ++place) {
-    const Change& change = journal.At(place);
-    if (change.kind == Kind::kBlock && place > done) break;  // the node never got past it
-    if (change.kind > Kind::kName) continue;
-    if (covered[place] || loss == DiskLoss::kNothing) {
-      image.Apply(change);
-      continue;
-    }
-    if (loss != DiskLoss::kTorn) continue;
-    const std::uint64_t draw = Draw(key, ++unsynced);
-    const bool writes = change.kind == Kind::kWrite;
-    const std::pair sector(change.inode, change.offset / kSectorSize);
-    if (Chance(draw, kMillion / 2) && !(writes && stale.contains(sector))) {
-      image.Apply(change);
-    } else if (writes) {
-      stale.insert(sector);
-      // The size of a file may reach the disk before its data (Pillai et al., OSDI 2014).
-      std::string& content = image.contents[change.inode];
-      const std::uint64_t end = change.offset + change.data.view().size();
-      if (content.size() < end && Chance(Mix(draw, 1), kMillion / 2)) content.resize(end);
-    }
-  }
-  return JournalOf(std::move(image));
 }
 
 }  // namespace stampede::hosted::internal

@@ -1,4 +1,4 @@
-// A file system as a journal of changes, and the rules for which changes survive a crash.
+// A file system as a journal of changes. crash.h says which of them survive a crash.
 #ifndef STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 #define STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 
@@ -8,7 +8,6 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/disk_faults.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/log/shared_log.h"
 #include "stampede/hosted/bytes.h"
@@ -26,7 +25,9 @@ struct Change {
     kSyncFile,    // syncs the inode
     kSyncFolder,  // syncs the folder `path`
     kSyncAll,
-    kBlock,  // the node waits here until the syncs before it are done
+    kBlock,       // the node waits here until the syncs before it are done
+    kSyncFailed,  // the inode's dirty pages count as clean, and are never written
+    kGiven,       // all that precedes was on the disk before the run
   };
   Kind kind = Kind::kWrite;
   std::uint64_t inode = 0;
@@ -38,21 +39,35 @@ struct Change {
 // Copying takes constant time, so every step can hand the journal to the World.
 using Journal = SharedLog<Change>;
 
-// The files that result from applying changes.
-struct Image {
-  std::map<std::string, std::uint64_t, std::less<>> inodes;  // by path
-  std::map<std::uint64_t, std::string> contents;             // by inode
-
-  void Apply(const Change& change);
-};
-Image ImageOf(const Journal& journal);
-
+// FileSystem has paths such as "wal/3", and needs no folders. The simulated libc has folders that
+// are inodes: "#7/3" is the name "3" in folder number 7. So a folder is renamed or lost as a whole.
+inline constexpr std::uint64_t kFolderBit = std::uint64_t{1} << 62;
+inline constexpr std::uint64_t kRootFolder = kFolderBit;
+constexpr bool IsFolder(std::uint64_t inode) {
+  return (inode & kFolderBit) != 0;
+}
+// What the names in this folder begin with.
+std::string PrefixOf(std::uint64_t folder);
+// The folder that holds this name. It is the root for the paths of FileSystem.
+std::uint64_t ParentOf(std::string_view name);
 // Returns "a/b" for "a/b/c", and "" for "c".
 std::string_view FolderOf(std::string_view path);
 
-// The journal that a restart finds. The syncs among the first `done` changes have completed.
-// Unsynced changes all survive kNothing, survive kTorn as `key` decides, and are otherwise lost.
-Journal AfterCrash(const Journal& journal, std::uint64_t done, DiskLoss loss, std::uint64_t key);
+// The files that result from applying changes.
+struct Image {
+  std::map<std::string, std::uint64_t, std::less<>> inodes;  // by name
+  std::map<std::uint64_t, std::string> contents;             // by inode
+
+  void Apply(const Change& change);
+  // The name of the inode; empty if it has none. Linear in the number of files.
+  std::string_view NameOf(std::uint64_t inode) const;
+  // The whole path of a name. It begins with "?" if no path leads there.
+  std::string PathOf(std::string_view name) const;
+  // For people: a file or folder, and what a change does. REQUIRES: it has not been applied yet.
+  std::string Show(std::uint64_t inode) const;
+  std::string Show(const Change& change, std::uint64_t bytes) const;
+};
+Image ImageOf(const Journal& journal);
 
 }  // namespace stampede::hosted::internal
 

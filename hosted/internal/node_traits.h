@@ -54,6 +54,20 @@ concept TakesRequests = requires(Node& node, const Request& request,
   node.OnRequest(request, operation);
 };
 
+template <class Node>
+concept TakesStreams = requires(Node& node, Stream stream) {
+  node.OnStream(stream);
+};
+template <class Node>
+concept TakesDatagrams = requires(Node& node, const Datagram& datagram) {
+  node.OnDatagram(datagram);
+};
+// The node of the simulated libc, which works on the Host itself.
+template <class Node>
+concept IsKernel = Node::kIsKernel;
+template <class Node>
+concept HasSockets = TakesStreams<Node> || TakesDatagrams<Node> || IsKernel<Node>;
+
 // --- Types that the protocol defines only if the node does ---
 
 template <class Node>
@@ -84,7 +98,26 @@ struct MarkOf<Node> {
   using Mark = typename Node::Mark;
 };
 
+// Nothing is known of the roles of an unchanged program, so strategies guess them.
+template <class Node>
+struct SummaryOf {
+  static ReplicaSummary Summarize(const auto& /*context*/, const auto& replica) {
+    return replica.summary;
+  }
+};
+template <IsKernel Node>
+struct SummaryOf<Node> {};
+
 // --- Names ---
+
+template <class Node>
+constexpr auto MessageNames() {
+  if constexpr (HasSockets<Node> && !requires { Node::kMessages; }) {
+    return Names();
+  } else {
+    return Node::kMessages;
+  }
+}
 
 template <class Node>
 constexpr auto TimerNames() {
@@ -149,17 +182,45 @@ struct ClientsOf<Node> {
   }
 };
 
+template <class... Types>
+struct WithSegments {
+  using Type =
+      std::variant<Types..., SegmentOf<SegmentKind::kConnect>, SegmentOf<SegmentKind::kAccept>,
+                   SegmentOf<SegmentKind::kData>, SegmentOf<SegmentKind::kAck>,
+                   SegmentOf<SegmentKind::kClose>, SegmentOf<SegmentKind::kReset>,
+                   SegmentOf<SegmentKind::kDatagram>, SegmentOf<SegmentKind::kKilled>>;
+};
+template <class... Types>
+struct WithoutSegments {
+  using Type = std::variant<Types...>;
+};
+template <class Node, class... Types>
+using VariantOf = typename std::conditional_t<HasSockets<Node>, WithSegments<Types...>,
+                                              WithoutSegments<Types...>>::Type;
+
 template <class Node, class Types>
 struct MessageOf;
 template <class Node, std::size_t... kTypes>
 struct MessageOf<Node, std::index_sequence<kTypes...>> {
-  using Type = std::variant<Named<Node, kTypes>...>;
+  using Type = VariantOf<Node, Named<Node, kTypes>...>;
 };
 template <TakesRequests Node, std::size_t... kTypes>
 struct MessageOf<Node, std::index_sequence<kTypes...>> {
-  using Type = std::variant<Named<Node, kTypes>..., typename Asking<Node>::Ask,
-                            typename Asking<Node>::Answer>;
+  using Type = VariantOf<Node, Named<Node, kTypes>..., typename Asking<Node>::Ask,
+                         typename Asking<Node>::Answer>;
 };
+
+// Calls send(message) with the segment as a message of its kind.
+template <class Send>
+void WithMessageOf(Transport::Outgoing& outgoing, const Send& send) {
+  [&]<std::size_t... kKinds>(std::index_sequence<kKinds...>) {
+    ((static_cast<std::size_t>(outgoing.kind) == kKinds
+          ? send(SegmentOf<static_cast<SegmentKind>(kKinds)>{std::move(outgoing.segment)})
+          : void()),
+     ...);
+  }
+  (std::make_index_sequence<EnumCount<SegmentKind>()>());
+}
 
 // --- Observable state of a node ---
 

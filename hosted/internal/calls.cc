@@ -1,0 +1,159 @@
+#include "stampede/hosted/internal/calls.h"
+
+#include <atomic>
+#include <bit>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <ctime>
+#include <dlfcn.h>
+#include <netdb.h>
+#include <string_view>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <type_traits>
+#include <utility>
+
+#include "stampede/hosted/internal/system_calls.h"
+#include "stampede/hosted/real_world.h"
+
+namespace stampede::hosted::internal {
+namespace {
+
+// NOLINTBEGIN(readability-identifier-naming,bugprone-macro-parentheses)
+#define STAMPEDE_CLAIM_kClock(name) "hosted code reads no real clock: " #name "()", -1
+#define STAMPEDE_CLAIM_kRandom(name) "hosted code reads no real random numbers: " #name "()", 1
+#define STAMPEDE_CLAIM_kThread(name) "hosted code starts no thread: " #name "()", EAGAIN
+#define STAMPEDE_CLAIM_kSleep(name) "hosted code waits for no real time or signal: " #name "()", 0
+#define STAMPEDE_CLAIM_kProcess(name) "hosted code touches no other process: " #name "()", -1
+#define STAMPEDE_CLAIM_kProcessPointer(name) "hosted code touches no other process: " #name "()", 0
+#define STAMPEDE_CLAIM_kFile(name) "hosted code touches no real file: " #name "()", -1
+#define STAMPEDE_CLAIM_kFilePointer(name) "hosted code touches no real file: " #name "()", 0
+#define STAMPEDE_CLAIM_kNetwork(name) "hosted code uses no real network: " #name "()", -1
+#define STAMPEDE_CLAIM_kNetworkPointer(name) "hosted code uses no real network: " #name "()", 0
+#define STAMPEDE_CLAIM_kDescriptor(name) "hosted code uses no real descriptor: " #name "()", -1
+#define STAMPEDE_CLAIM_kRaw(name) "", -1
+#define STAMPEDE_CLAIM_kHarmless(name) nullptr, 0
+#define STAMPEDE_DESCRIBE(name, kind) {#name, STAMPEDE_CLAIM_##kind(name)},
+// NOLINTEND(readability-identifier-naming,bugprone-macro-parentheses)
+
+// A refused call returns a constant, so that the run with the violation is reproducible.
+constexpr struct {
+  const char* name;
+  const char* claim;
+  std::int64_t refused;
+} kCalls[kCallCount] = {STAMPEDE_WATCHED_CALLS(STAMPEDE_DESCRIBE) STAMPEDE_HARMLESS_CALLS(
+    STAMPEDE_DESCRIBE){"_ZNSt13random_device9_M_getvalEv",
+                       "hosted code reads no real random numbers: std::random_device", 0x55555555}};
+
+// Finds the definition that the override hides: a sanitizer's, or else the C library's. Before
+// glibc 2.36, dlsym gives the oldest version of a function, which for these behaves otherwise.
+void* HiddenDefinition(const char* name) {
+  char of_sanitizer[64];
+  std::snprintf(of_sanitizer, sizeof(of_sanitizer), "__interceptor_%s", name);
+  void* found = dlsym(RTLD_DEFAULT, of_sanitizer);
+  for (const auto& [prefix, version] : {std::pair("pthread_cond", "GLIBC_2.3.2"),
+                                        {"realpath", "GLIBC_2.3"},
+                                        {"posix_spawn", "GLIBC_2.15"}}) {
+    if (found == nullptr && std::string_view(name).starts_with(prefix))
+      found = dlvsym(RTLD_NEXT, name, version);
+  }
+  return found != nullptr ? found : dlsym(RTLD_NEXT, name);
+}
+
+template <class T>
+T* PointerIn(std::int64_t argument) {
+  return reinterpret_cast<T*>(argument);  // NOLINT(performance-no-int-to-ptr)
+}
+
+bool StaysInside(Call call, const Arguments& arguments) {
+  switch (call) {
+    case Call::k_syscall: return IsHarmless(arguments[0], &arguments[1]);
+    case Call::k_mmap:
+    case Call::k_mmap64: return IsHarmless(SYS_mmap, arguments.data());
+    case Call::k_write:
+    case Call::k_writev:
+    case Call::k_ioctl:
+    case Call::k_fstat:
+    case Call::k_fstat64:
+      return IsHarmless(SYS_write, arguments.data());  // standard output or error
+    default: return ClaimOf(call) == nullptr;
+  }
+}
+
+std::int64_t Refuse(Call call, const Arguments& arguments) {
+  RealCallWatch::Refuses(call == Call::k_syscall ? ClaimOfSystemCall(arguments[0]) : ClaimOf(call));
+  const auto fill = [&](std::size_t which, int byte, std::size_t size) {
+    if (arguments[which] != 0) std::memset(PointerIn<char>(arguments[which]), byte, size);
+    return 0;
+  };
+  errno = EPERM;
+  switch (call) {
+    case Call::k_clock_gettime: return fill(1, 0, sizeof(timespec));
+    case Call::k_timespec_get: return fill(0, 0, sizeof(timespec)) + TIME_UTC;
+    case Call::k_gettimeofday: return fill(0, 0, sizeof(timeval));
+    case Call::k_time: return fill(0, 0, sizeof(time_t));
+    case Call::k_getrandom:
+      return fill(0, 1, static_cast<std::size_t>(arguments[1])) + arguments[1];
+    case Call::k_getentropy:
+    case Call::k_arc4random_buf: return fill(0, 1, static_cast<std::size_t>(arguments[1]));
+    case Call::k_drand48: return std::bit_cast<std::int64_t>(0.5);
+    case Call::k_clock:
+    case Call::k_arc4random_uniform: return 0;
+    default: return kCalls[static_cast<std::size_t>(call)].refused;
+  }
+}
+
+std::int64_t Dispatch(Call call, const Arguments& arguments) {
+  if (current_simulator != nullptr) return current_simulator(call, arguments);
+  if (RealCallWatch::Forbids() && !StaysInside(call, arguments)) return Refuse(call, arguments);
+  return CallLibrary(call, arguments);
+}
+
+}  // namespace
+
+thread_local constinit Simulator current_simulator = nullptr;
+
+const char* NameOf(Call call) {
+  return kCalls[static_cast<std::size_t>(call)].name;
+}
+
+const char* ClaimOf(Call call) {
+  return kCalls[static_cast<std::size_t>(call)].claim;
+}
+
+#ifdef __clang__
+[[clang::no_sanitize("function")]]
+#endif
+std::int64_t
+CallLibrary(Call call, const Arguments& arguments) {
+  static std::array<std::atomic<void*>, kCallCount> found;
+  std::atomic<void*>& known = found[static_cast<std::size_t>(call)];
+  void* function = known.load(std::memory_order_relaxed);
+  if (function == nullptr) {
+    const int error = errno;
+    known.store(function = HiddenDefinition(NameOf(call)), std::memory_order_relaxed);
+    errno = function == nullptr ? ENOSYS : error;
+    if (function == nullptr) return -1;
+  }
+  if (call == Call::k_drand48)
+    return std::bit_cast<std::int64_t>(reinterpret_cast<double (*)()>(function)());
+  const auto& [a, b, c, d, e, f, g] = arguments;
+  return reinterpret_cast<std::int64_t (*)(std::int64_t, ...)>(function)(a, b, c, d, e, f, g);
+}
+
+// The seventh argument lies on the caller's stack, where a sanitizer may have put a guard.
+// NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier)
+#define STAMPEDE_DEFINE(name, kind)                                                             \
+  extern "C" [[gnu::no_sanitize_address]] auto StampedeCall_##name(                             \
+      std::int64_t a, std::int64_t b, std::int64_t c, std::int64_t d, std::int64_t e,           \
+      std::int64_t f, std::int64_t g) {                                                         \
+    using Result = std::conditional_t<Call::k_##name == Call::k_drand48, double, std::int64_t>; \
+    return std::bit_cast<Result>(Dispatch(Call::k_##name, {a, b, c, d, e, f, g}));              \
+  }
+STAMPEDE_WATCHED_CALLS(STAMPEDE_DEFINE)
+STAMPEDE_HARMLESS_CALLS(STAMPEDE_DEFINE)
+STAMPEDE_DEFINE(random_device, kRandom)
+// NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier)
+
+}  // namespace stampede::hosted::internal

@@ -1,0 +1,322 @@
+#include "stampede/hosted/internal/crash.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "stampede/core/keyed_random.h"
+
+namespace stampede::hosted::internal {
+namespace {
+
+// Not Kind, which a unity build sees in other sources.
+using Does = Change::Kind;
+
+enum class Fate : std::uint8_t {
+  kDurable,
+  kKept,
+  kCached,  // after a kill: readable, and as durable as before
+  kLost,
+  kZeros,  // the write is lost, but the file is as long as if it were not
+  kGarbage,
+};
+
+// Returns a short, fully synced journal that produces the image. Files without a path are dropped.
+Journal JournalOf(const Image& image) {
+  Journal journal;
+  for (const auto& [name, inode] : image.inodes) {
+    if (ParentOf(name) != kRootFolder && image.PathOf(name).starts_with('?')) continue;
+    journal.Append({.kind = Does::kName, .inode = inode, .path = Bytes(name)});
+    journal.Append({.kind = Does::kWrite, .inode = inode, .data = Bytes(image.contents.at(inode))});
+  }
+  if (!journal.empty()) journal.Append({Does::kSyncAll});
+  return journal;
+}
+
+std::uint64_t EndOf(const Change& write) {
+  return write.offset + write.data.view().size();
+}
+
+class Crasher {
+ public:
+  explicit Crasher(const Crash& crash) : crash_(crash), ext4_(crash.kind == FileSystemKind::kExt4) {
+    // The node never got past a blocking sync that is not done.
+    for (std::uint64_t place = 1; place <= crash.journal.size(); ++place) {
+      const Change& change = crash.journal.At(place);
+      if (change.kind == Does::kBlock && place > crash.done) break;
+      rows_.push_back({&change});
+    }
+    FindAppends();
+    FindSynced();
+    if (crash.loss == DiskLoss::kKilled) {
+      Kill();
+    } else {
+      ext4_ ? FailLikeExt4() : FailLikePosix();
+    }
+  }
+
+  Journal Left(std::vector<std::string>& damage) const {
+    if (crash_.loss == DiskLoss::kKilled) return LeftByKill();
+    Image image;
+    for (const Row& row : rows_) {
+      if (row.fate <= Fate::kKept) image.Apply(*row.change);
+      if (row.fate >= Fate::kZeros) Fill(row, image.contents[row.change->inode]);
+    }
+    if (crash_.loss == DiskLoss::kRotten || crash_.loss == DiskLoss::kMisdirected)
+      Damage(image, damage);
+    return JournalOf(image);
+  }
+
+  // Adjacent writes with the same fate share a line.
+  std::vector<std::string> Lines() const {
+    std::vector<std::string> lines;
+    Image image;
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      const Row& row = rows_[i];
+      const Change& change = *row.change;
+      std::uint64_t end = EndOf(change);
+      const auto continues = [&](const Row& next) {
+        return change.kind == Does::kWrite && next.change->kind == Does::kWrite &&
+               next.change->inode == change.inode && next.change->offset == end &&
+               next.fate == row.fate && next.dropped == row.dropped;
+      };
+      while (i + 1 < rows_.size() && continues(rows_[i + 1])) end = EndOf(*rows_[++i].change);
+      if (row.fate != Fate::kDurable)
+        lines.push_back(Tell(row, image.Show(change, end - change.offset)));
+      if (change.kind == Does::kName) image.Apply(change);
+    }
+    return lines;
+  }
+
+ private:
+  struct Row {
+    const Change* change = nullptr;
+    std::uint64_t size = 0;  // of the file before a write
+    bool replaces = false;   // a rename onto a file that exists
+    bool synced = false;     // a completed sync covers it
+    bool dropped = false;    // a sync of it has failed, whatever later ones say
+    Fate fate = Fate::kDurable;
+
+    bool changes() const { return change->kind <= Does::kName; }
+    bool writes() const { return change->kind == Does::kWrite; }
+    bool appends() const { return writes() && EndOf(*change) > size; }
+  };
+
+  bool tears() const { return crash_.loss == DiskLoss::kTorn || crash_.loss == DiskLoss::kGarbled; }
+
+  void FindAppends() {
+    std::map<std::uint64_t, std::uint64_t> sizes;
+    std::set<std::string_view> names;
+    for (Row& row : rows_) {
+      const Change& change = *row.change;
+      if (change.kind == Does::kResize) sizes[change.inode] = change.offset;
+      if (change.kind == Does::kWrite) {
+        std::uint64_t& size = sizes[change.inode];
+        row.size = std::exchange(size, std::max(size, EndOf(change)));
+      } else if (change.kind == Does::kName) {
+        names.erase(change.data.view());
+        row.replaces = !change.path.view().empty() && !names.insert(change.path.view()).second;
+      }
+    }
+  }
+
+  // The sync of a file does not cover its name; see fsync(2). ext4 logs the name with the inode.
+  void FindSynced() {
+    std::set<std::uint64_t> files;
+    std::set<std::uint64_t> failed;  // the next sync of these has failed
+    std::set<std::string_view> folders;
+    bool all = false;
+    for (std::size_t place = rows_.size(); place > 0; --place) {
+      Row& row = rows_[place - 1];
+      const Change& change = *row.change;
+      if (row.changes()) {
+        const Bytes& name = change.path.view().empty() ? change.data : change.path;
+        const bool names = change.kind == Does::kName;
+        row.synced = all || ((!names || ext4_) && files.contains(change.inode)) ||
+                     (names && folders.contains(FolderOf(name.view())));
+        row.dropped = row.writes() && failed.contains(change.inode);
+      } else if (change.kind == Does::kSyncFailed) {
+        failed.insert(change.inode);
+      } else if (change.kind == Does::kGiven ||
+                 (change.kind == Does::kSyncAll && place <= crash_.done)) {
+        all = true;
+        failed.clear();
+      } else if (change.kind == Does::kSyncFile && place <= crash_.done) {
+        files.insert(change.inode);
+        failed.erase(change.inode);
+      } else if (change.kind == Does::kSyncFolder && place <= crash_.done) {
+        folders.insert(change.path.view());
+      }
+    }
+  }
+
+  // The pages of a failed sync are clean, so the kernel may evict them or not (Rebello et al., "Can
+  // Applications Recover from fsync Failures?", ATC 2020).
+  void Kill() {
+    for (Row& row : rows_) {
+      if (row.changes() && (!row.synced || row.dropped)) row.fate = Fate::kCached;
+      if (row.dropped && (Draw(crash_.key, row.change->inode) & 1) != 0) row.fate = Fate::kZeros;
+    }
+  }
+  Journal LeftByKill() const {
+    Journal left;
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      const Row& row = rows_[i];
+      const Change& change = *row.change;
+      const bool syncs = Does::kSyncFile <= change.kind && change.kind <= Does::kSyncAll;
+      if (row.fate != Fate::kZeros && (!syncs || i < crash_.done)) left.Append(change);
+      if (row.fate == Fate::kZeros && row.appends())
+        left.Append({Does::kResize, change.inode, EndOf(change)});
+    }
+    return left;
+  }
+
+  // A later sync writes the size of the file, but not the pages that a failed one has dropped.
+  Fate FateOfDropped(const Row& row) const {
+    if (!row.synced && crash_.loss != DiskLoss::kNothing) return Fate::kLost;
+    return crash_.loss == DiskLoss::kGarbled ? Fate::kGarbage : Fate::kZeros;
+  }
+  // A sector holds one of its earlier states: after one lost write, its later writes are lost too.
+  bool KeepsSector(const Change& write, std::uint64_t draw) {
+    const std::pair sector(write.inode, write.offset / kSectorSize);
+    if (Chance(draw, kMillion / 2) && !stale_.contains(sector)) return true;
+    stale_.insert(sector);
+    return false;
+  }
+
+  void FailLikePosix() {
+    std::uint64_t unsynced = 0;
+    for (Row& row : rows_) {
+      if (row.dropped) row.fate = FateOfDropped(row);
+      if (!row.changes() || row.synced || row.dropped) continue;
+      row.fate = crash_.loss == DiskLoss::kNothing ? Fate::kKept : Fate::kLost;
+      if (!tears()) continue;
+      const std::uint64_t draw = Draw(crash_.key, ++unsynced);
+      if (row.writes() ? KeepsSector(*row.change, draw) : Chance(draw, kMillion / 2)) {
+        row.fate = Fate::kKept;
+      } else if (row.writes() && Chance(Mix(draw, 1), kMillion / 2)) {
+        // The size of a file may reach the disk before its data (Pillai et al., OSDI 2014).
+        row.fate = crash_.loss == DiskLoss::kGarbled ? Fate::kGarbage : Fate::kZeros;
+      }
+    }
+  }
+
+  // The journal of ext4 keeps the first so many names and truncations. A file grows only by data
+  // that is on the disk. Overwritten sectors keep no order (Pillai et al., table 1).
+  void FailLikeExt4() {
+    std::size_t committed = 0;
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      if (rows_[i].synced && (!rows_[i].writes() || rows_[i].appends())) committed = i + 1;
+    }
+    std::size_t kept = crash_.loss == DiskLoss::kNothing ? rows_.size() : committed;
+    if (tears()) kept += Below(Draw(crash_.key, 0), rows_.size() - committed + 1);
+    // The data of a file that replaces another precede the rename: auto_da_alloc in ext4(5).
+    std::map<std::uint64_t, std::size_t> flushed;
+    for (std::size_t i = 0; i < kept; ++i) {
+      if (rows_[i].replaces) flushed[rows_[i].change->inode] = i;
+    }
+    std::set<std::uint64_t> cut;        // an append is lost, and so are later ones
+    std::set<std::uint64_t> elsewhere;  // a truncation is lost, and later writes went to new blocks
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      Row& row = rows_[i];
+      const std::uint64_t inode = row.change->inode;
+      if (row.dropped) row.fate = FateOfDropped(row);
+      if (!row.changes() || row.synced || row.dropped) continue;
+      const std::uint64_t draw = Draw(crash_.key, i + 1);
+      bool keeps = i < kept;
+      if (row.writes() && i >= flushed[inode] && crash_.loss != DiskLoss::kNothing) {
+        keeps =
+            tears() && !elsewhere.contains(inode) && (keeps || !row.appends()) &&
+            (row.appends() ? !cut.contains(inode) && Chance(draw, kMillion / 4 * 3)
+                           : !IsBeyondEnd(inode, *row.change) && KeepsSector(*row.change, draw));
+      }
+      if (!keeps && row.appends() && cut.insert(inode).second) sizes_[inode] = row.size;
+      if (!keeps && row.change->kind == Does::kResize) elsewhere.insert(inode);
+      row.fate = keeps ? Fate::kKept : Fate::kLost;
+    }
+  }
+  bool IsBeyondEnd(std::uint64_t inode, const Change& write) const {
+    const auto size = sizes_.find(inode);
+    return size != sizes_.end() && EndOf(write) > size->second;
+  }
+
+  // Only what the write added to the file can be garbage: the other bytes have their old values.
+  void Fill(const Row& row, std::string& content) const {
+    const Change& write = *row.change;
+    if (content.size() < EndOf(write)) content.resize(EndOf(write));
+    if (row.fate != Fate::kGarbage) return;
+    for (std::uint64_t at = std::max(row.size, write.offset); at < EndOf(write); ++at)
+      content[at] = static_cast<char>(Draw(crash_.key, ~at));
+  }
+
+  // Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018,
+  // section 2.1.
+  void Damage(Image& image, std::vector<std::string>& lines) const {
+    std::vector<std::pair<std::uint64_t, std::uint64_t>> sectors;  // inode and offset
+    for (const auto& [name, inode] : image.inodes) {
+      for (std::uint64_t at = 0; at < image.contents[inode].size(); at += kSectorSize)
+        sectors.emplace_back(inode, at);
+    }
+    if (sectors.empty()) return;
+    const std::size_t struck = Below(Draw(crash_.key, 1), sectors.size());
+    const auto [inode, at] = sectors[struck];
+    std::string& content = image.contents[inode];
+    const std::uint64_t size = std::min(kSectorSize, content.size() - at);
+    if (crash_.loss == DiskLoss::kRotten || sectors.size() == 1) {
+      const std::uint64_t bit = Below(Draw(crash_.key, 2), 8 * size);
+      content[at + bit / 8] = static_cast<char>(content[at + bit / 8] ^ (1 << bit % 8));
+      lines.push_back("the crash flipped a bit in byte " + std::to_string(at + bit / 8) + " of " +
+                      image.Show(inode));
+      return;
+    }
+    const auto [source, from] =
+        sectors[(struck + 1 + Below(Draw(crash_.key, 2), sectors.size() - 1)) % sectors.size()];
+    std::string sector = image.contents[source].substr(from, size);
+    sector.resize(size);
+    content.replace(at, size, sector);
+    lines.push_back("the crash put the sector at " + std::to_string(from) + " of " +
+                    image.Show(source) + " at " + std::to_string(at) + " of " + image.Show(inode));
+  }
+
+  std::string Tell(const Row& row, std::string what) const {
+    if (row.dropped) what += ", whose sync had failed";
+    if (row.fate == Fate::kCached) return "readable, but not durable: the " + what;
+    if (row.fate == Fate::kKept) return "the crash kept the " + what;
+    const bool shows = row.fate != Fate::kLost && row.appends();
+    return "the crash lost the " + what +
+           (!shows                     ? ""
+            : row.fate == Fate::kZeros ? ": zeros are there"
+                                       : ": garbage is there");
+  }
+
+  const Crash& crash_;
+  const bool ext4_;
+  std::vector<Row> rows_;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> stale_;  // inode and sector
+  std::map<std::uint64_t, std::uint64_t> sizes_;             // of files that have lost an append
+};
+
+}  // namespace
+
+Journal AfterCrash(const Crash& crash) {
+  std::vector<std::string> damage;
+  return Crasher(crash).Left(damage);
+}
+
+std::vector<std::string> TellCrash(const Crash& crash) {
+  const Crasher crasher(crash);
+  std::vector<std::string> lines = crasher.Lines();
+  constexpr std::size_t kMost = 24;
+  if (lines.size() > kMost) {
+    const std::size_t left_out = lines.size() - kMost + 1;
+    lines.erase(lines.begin() + kMost / 2,
+                lines.begin() + static_cast<std::ptrdiff_t>(kMost / 2 + left_out - 1));
+    lines[kMost / 2] = "... " + std::to_string(left_out) + " more changes that were not durable";
+  }
+  crasher.Left(lines);
+  return lines;
+}
+
+}  // namespace stampede::hosted::internal

@@ -1,0 +1,433 @@
+#include "stampede/hosted/internal/transport.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "stampede/core/keyed_random.h"
+
+namespace stampede::hosted::internal {
+namespace {
+
+// Linux waits 200 ms at first and gives up after a quarter of an hour. Runs last seconds, and
+// programs should meet both, so all is sooner here.
+constexpr Duration kAckDelay = Milliseconds(5);
+constexpr Duration kFirstResend = Milliseconds(20);
+constexpr int kMostTries = 5;
+constexpr Duration kKeepAlive = Seconds(1);
+constexpr std::uint16_t kFirstOwnPort = 49'152;
+
+bool AwaitsAnswer(const Transport::Connection& connection) {
+  return !connection.confirmed || !connection.unacked.empty() || connection.blocked ||
+         (connection.shut && !connection.end_acked);
+}
+
+}  // namespace
+
+std::string ShowSegment(SegmentKind kind, const Segment& segment) {
+  if (kind == SegmentKind::kKilled) return "{}";
+  const std::string port = "port " + std::to_string(segment.port);
+  if (kind == SegmentKind::kDatagram) return "{" + port + ": " + segment.bytes.ToString() + "}";
+  std::string text = "{connection " + std::to_string(segment.number) + " to " + port;
+  if (kind == SegmentKind::kAck) text += ", up to " + std::to_string(segment.received);
+  if (!segment.bytes.view().empty())
+    text += ", at " + std::to_string(segment.offset) + ": " + segment.bytes.ToString();
+  return text + "}";
+}
+
+void Transport::BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults& faults) {
+  now_ = now;
+  entropy_ = entropy;
+  faults_ = faults;
+}
+
+// --- The owner -----------------------------------------------------------------------------------
+
+Transport::Id Transport::Connect(NodeId to, std::uint16_t port, std::uint16_t own_port) {
+  Segment head{.port = port, .from_caller = true, .number = ++calls_, .caller_boot = incarnation_};
+  head.caller_port =
+      own_port != 0 ? own_port : static_cast<std::uint16_t>(kFirstOwnPort + calls_ % 16'384);
+  const Id id = ids_.size() + 1;
+  ids_[KeyOf(to, true, head)] = id;
+  Connection& connection = connections_[id];
+  connection.peer = to;
+  connection.head = head;
+  connection.sends_now = true;
+  Settle(connection);
+  return id;
+}
+
+const Transport::Connection* Transport::Find(Id id) const {
+  const auto found = connections_.find(id);
+  return found == connections_.end() || found->second.closed ? nullptr : &found->second;
+}
+
+Transport::Connection* Transport::Owned(Id id) {
+  return const_cast<Connection*>(Find(id));
+}
+
+std::size_t Transport::RoomOf(const Connection& connection) const {
+  if (faults_.full_buffers && !connection.unacked.empty()) return 0;
+  return kBuffer - (connection.written() - connection.read_by_peer);
+}
+
+std::size_t Transport::Write(Id id, std::string_view bytes) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr || connection->failed() || connection->shut) return 0;
+  const std::size_t size =
+      std::min(RoomOf(*connection), faults_.full_buffers ? (bytes.size() + 1) / 2 : bytes.size());
+  connection->unacked.append(bytes.substr(0, size));
+  if (size < bytes.size() && !std::exchange(connection->blocked, true))
+    connection->sends_now = connection->state == StreamState::kOpen;
+  Settle(*connection);
+  return size;
+}
+
+bool Transport::AwaitRoom(Id id) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr || connection->state != StreamState::kOpen) return false;
+  if (RoomOf(*connection) > 0) return true;
+  connection->sends_now |= !std::exchange(connection->blocked, true);
+  Settle(*connection);
+  return RoomOf(*connection) > 0;
+}
+
+void Transport::Consume(Id id, std::size_t size) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr || size == 0) return;
+  connection->inbox.erase(0, size);
+  connection->consumed += size;
+  if (!std::exchange(connection->peer_asks, false)) return;
+  connection->sends_now = true;
+  Settle(*connection);
+}
+
+void Transport::Shutdown(Id id) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr) return;
+  connection->shut = true;
+  connection->blocked = false;
+  Settle(*connection);
+}
+
+void Transport::KeepAlive(Id id, bool on) {
+  if (Connection* const connection = Owned(id)) connection->keeps_alive = on;
+}
+
+void Transport::Close(Id id, bool resets) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr) return;
+  connection->closed = connection->shut = true;
+  connection->blocked = connection->keeps_alive = false;
+  if (connection->state == StreamState::kOpen && (resets || !connection->inbox.empty())) {
+    FlushOne(*connection);
+    Send(SegmentKind::kReset, *connection);
+    connection->state = StreamState::kReset;
+  } else if (connection->state == StreamState::kConnecting && connection->unacked.empty()) {
+    connection->state = StreamState::kReset;
+  }
+  Settle(*connection);
+}
+
+void Transport::SendDatagram(NodeId to, std::uint16_t port, std::uint16_t own_port,
+                             std::string_view bytes) {
+  outgoing_.push_back(
+      {to,
+       SegmentKind::kDatagram,
+       {.port = port, .caller_port = own_port, .bytes = Bytes(std::string(bytes))}});
+}
+
+// --- Sending -------------------------------------------------------------------------------------
+
+void Transport::Send(SegmentKind kind, Connection& connection, std::string_view bytes) {
+  Segment segment = connection.head;
+  segment.offset = connection.sent;
+  if (!bytes.empty()) segment.bytes = Bytes(std::string(bytes));
+  segment.received = connection.received() + (connection.end == connection.received() ? 1 : 0);
+  segment.consumed = connection.consumed;
+  segment.asks = connection.blocked || connection.tries > 0;
+  connection.sent += bytes.size();
+  connection.sends_now = false;
+  connection.ack_at.reset();
+  outgoing_.push_back({connection.peer, kind, std::move(segment)});
+}
+
+void Transport::Answer(NodeId to, SegmentKind kind, Segment segment) {
+  segment.from_caller = !segment.from_caller;
+  segment.bytes = {};
+  outgoing_.push_back({to, kind, std::move(segment)});
+}
+
+// With each timeout a node waits twice as long for that peer, so that a slow link carries streams.
+Duration Transport::PatienceWith(const Connection& connection) const {
+  const auto timeouts = timeouts_.find(connection.peer);
+  constexpr int kMostDoublings = 3;
+  const int doublings =
+      timeouts == timeouts_.end() ? 0 : std::min(timeouts->second, kMostDoublings);
+  return kFirstResend * (std::int64_t{1} << (connection.tries + doublings));
+}
+
+void Transport::FlushOne(Connection& connection) {
+  if (connection.failed()) return;
+  const bool ends = connection.shut && !connection.end_sent;
+  if (connection.state == StreamState::kConnecting) {
+    if (connection.sends_now) Send(SegmentKind::kConnect, connection);
+  } else if (ends || connection.sent < connection.written()) {
+    connection.end_sent = connection.shut;
+    Send(ends ? SegmentKind::kClose : SegmentKind::kData, connection,
+         std::string_view(connection.unacked).substr(connection.sent - connection.acked));
+  } else if (connection.sends_now) {
+    Send(SegmentKind::kAck, connection);
+  }
+  if (AwaitsAnswer(connection)) {
+    const LocalTime at = now_ + PatienceWith(connection);
+    connection.resend_at = std::min(connection.resend_at.value_or(at), at);
+  } else if (connection.keeps_alive && !connection.resend_at.has_value()) {
+    connection.resend_at = now_ + (connection.tries == 0 ? kKeepAlive : PatienceWith(connection));
+  }
+}
+
+void Transport::Flush() {
+  for (auto at = connections_.begin(); at != connections_.end();) {
+    Connection& connection = at->second;
+    const bool is_over =
+        connection.closed && (connection.failed() || (connection.end_acked && connection.ended()));
+    connection.sends_now |= is_over && connection.ack_at.has_value();
+    FlushOne(connection);
+    at = is_over ? connections_.erase(at) : std::next(at);
+  }
+}
+
+// Delivers what the node has sent to itself, until nothing is left.
+void Transport::Settle(const Connection& connection) {
+  if (connection.peer != self_) return;
+  const auto is_own = [this](const Outgoing& one) {
+    return one.to == self_ && one.kind != SegmentKind::kDatagram;
+  };
+  while (true) {
+    for (auto& [id, each] : connections_) {
+      if (each.peer != self_) continue;
+      each.sends_now |= each.ack_at.has_value();
+      FlushOne(each);
+    }
+    const auto next = std::find_if(outgoing_.begin(), outgoing_.end(), is_own);
+    if (next == outgoing_.end()) return;
+    const Outgoing taken = std::move(*next);
+    outgoing_.erase(next);
+    Take(self_, taken.kind, taken.segment);
+  }
+}
+
+void Transport::TellOfKill(NodeId to) {
+  outgoing_.push_back({to, SegmentKind::kKilled, {.caller_boot = incarnation_}});
+}
+
+std::optional<LocalTime> Transport::deadline() const {
+  std::optional<LocalTime> first;
+  for (const auto& [id, connection] : connections_) {
+    for (const std::optional<LocalTime>& at : {connection.ack_at, connection.resend_at}) {
+      if (at.has_value()) first = std::min(first.value_or(*at), *at);
+    }
+  }
+  return first;
+}
+
+// A scenario may fire the timer early. The first deadline is then due.
+void Transport::Expire() {
+  const LocalTime due = std::max(now_, deadline().value_or(now_));
+  for (auto& [id, connection] : connections_) {
+    connection.sends_now |= connection.ack_at.has_value() && *connection.ack_at <= due;
+    if (!connection.resend_at.has_value() || due < *connection.resend_at) continue;
+    connection.resend_at.reset();
+    if (++connection.tries >= kMostTries) {
+      ++timeouts_[connection.peer];
+      Fail(id, connection, StreamState::kTimedOut);
+      continue;
+    }
+    connection.sends_now = true;
+    connection.sent = connection.acked;
+    connection.end_sent = connection.end_acked;
+  }
+}
+
+// --- Receiving -----------------------------------------------------------------------------------
+
+void Transport::Note(Id id) {
+  if (std::find(news_.begin(), news_.end(), id) == news_.end()) news_.push_back(id);
+}
+
+Transport::Id Transport::TakeNews() {
+  while (!news_.empty()) {
+    const Id id = news_.front();
+    news_.erase(news_.begin());
+    if (Find(id) != nullptr) return id;
+  }
+  for (auto& [id, connection] : connections_) {
+    if (connection.hidden == 0 || connection.closed) continue;
+    entropy_ = Mix(entropy_, id);
+    connection.hidden =
+        Chance(entropy_, kMillion / 2) ? 0 : Below(Mix(entropy_, 0), connection.hidden);
+    ++connection.arrivals;
+    return id;
+  }
+  return 0;
+}
+
+void Transport::Fail(Id id, Connection& connection, StreamState how) {
+  connection.state = how;
+  connection.hidden = 0;
+  connection.ack_at.reset();
+  connection.resend_at.reset();
+  ++connection.arrivals;
+  ++connection.departures;
+  Note(id);
+}
+
+// The callee keeps nothing of a Connect. The caller's next segment opens the connection, if it
+// names this incarnation: so no old copy of a segment opens one after a restart.
+Transport::Id Transport::Open(NodeId from, const Segment& segment) {
+  if (!segment.from_caller || segment.callee_boot != incarnation_ ||
+      !listening_.contains(segment.port)) {
+    return 0;
+  }
+  const Id id = ids_.size() + 1;
+  ids_[KeyOf(from, false, segment)] = id;
+  Connection& connection = connections_[id];
+  connection.peer = from;
+  connection.head = {segment.port,   segment.caller_port, false,
+                     segment.number, segment.caller_boot, incarnation_};
+  connection.state = StreamState::kOpen;
+  connection.ack_at = now_ + kAckDelay;
+  Note(id);
+  return id;
+}
+
+void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
+  if (kind == SegmentKind::kKilled) return TakeKill(from, segment.caller_boot);
+  const auto known = ids_.find(KeyOf(from, !segment.from_caller, segment));
+  if (kind == SegmentKind::kConnect) {
+    if (known != ids_.end()) return;
+    Segment answer = segment;
+    answer.callee_boot = incarnation_;
+    return Answer(from,
+                  listening_.contains(segment.port) ? SegmentKind::kAccept : SegmentKind::kReset,
+                  answer);
+  }
+  const bool resets = kind == SegmentKind::kReset;
+  const Id id = known != ids_.end() ? known->second : resets ? 0 : Open(from, segment);
+  const auto found = connections_.find(id);
+  if (found == connections_.end() || found->second.failed()) {
+    if (!resets) Answer(from, SegmentKind::kReset, segment);
+    return;
+  }
+  Connection& connection = found->second;
+  if (connection.state == StreamState::kConnecting) {
+    if (resets) return Fail(id, connection, StreamState::kRefused);
+    connection.state = StreamState::kOpen;
+    connection.head.callee_boot = segment.callee_boot;
+    connection.sends_now = true;
+    connection.resend_at.reset();
+    connection.tries = 0;
+    ++connection.departures;
+    return Note(id);
+  }
+  if (kind == SegmentKind::kAccept || segment.callee_boot != connection.head.callee_boot) return;
+  if (resets && connection.shut && connection.ended()) {  // both directions have ended anyway
+    connection.end_sent = connection.end_acked = connection.confirmed = true;
+    connection.acked = connection.sent = connection.written();
+    connection.unacked.clear();
+    return connection.resend_at.reset();
+  }
+  const bool is_unwanted =
+      connection.closed && segment.offset + segment.bytes.view().size() > connection.received();
+  if (!resets && (is_unwanted || (faults_.resets && from != self_)))
+    Answer(from, SegmentKind::kReset, segment);
+  if (resets || is_unwanted || (faults_.resets && from != self_))
+    return Fail(id, connection, StreamState::kReset);
+  TakeAck(id, connection, segment);
+  if (kind != SegmentKind::kAck) TakeBytes(id, connection, segment, kind == SegmentKind::kClose);
+  // An answer that asks in turn would have two blocked writers ask each other for ever.
+  const bool both_ask = kind == SegmentKind::kAck && connection.blocked;
+  connection.peer_asks |= segment.asks;
+  if (segment.asks && !both_ask) connection.sends_now = true;
+}
+
+void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
+  const std::uint64_t acked = std::min(segment.received, connection.written());
+  const bool ends = segment.received > connection.written();
+  const bool is_idle = connection.unacked.empty() && connection.shut == connection.end_acked;
+  if (acked > connection.acked || (ends && !connection.end_acked) || is_idle) {
+    connection.tries = 0;
+    connection.resend_at.reset();
+  }
+  connection.confirmed = true;
+  connection.end_acked |= ends;
+  if (acked > connection.acked) {
+    connection.unacked.erase(0, acked - connection.acked);
+    connection.acked = acked;
+    connection.sent = std::max(connection.sent, acked);
+  }
+  connection.read_by_peer = std::max(connection.read_by_peer, segment.consumed);
+  if (!connection.blocked || RoomOf(connection) == 0) return;
+  connection.blocked = false;
+  ++connection.departures;
+  Note(id);
+}
+
+void Transport::TakeBytes(Id id, Connection& connection, const Segment& segment, bool ends) {
+  if (!connection.ack_at.has_value()) connection.ack_at = now_ + kAckDelay;
+  const std::size_t size = segment.bytes.view().size();
+  if (connection.end == connection.received()) return;
+  if (ends) connection.end = segment.offset + size;
+  Bytes& kept = connection.early[segment.offset];
+  if (kept.view().size() < size) kept = segment.bytes;
+  const std::size_t before = connection.inbox.size();
+  for (auto first = connection.early.begin();
+       first != connection.early.end() && first->first <= connection.received();
+       first = connection.early.erase(first)) {
+    const std::string_view bytes = first->second.view();
+    connection.inbox += bytes.substr(std::min(connection.received() - first->first, bytes.size()));
+  }
+  const std::size_t added = connection.inbox.size() - before;
+  if (added == 0 && !connection.ended()) return;
+  if (faults_.fragments && added > 1 && connection.peer != self_)
+    connection.hidden = 1 + Below(entropy_, added - 1);
+  ++connection.arrivals;
+  Note(id);
+}
+
+// The kernel of a killed process ends its connections, and resets those with bytes to read.
+void Transport::TakeKill(NodeId from, std::uint32_t boot) {
+  for (auto& [id, connection] : connections_) {
+    const Segment& head = connection.head;
+    if (connection.peer != from || connection.state != StreamState::kOpen) continue;
+    if ((head.from_caller ? head.callee_boot : head.caller_boot) >= boot) continue;
+    if (!connection.unacked.empty() || !connection.early.empty()) {
+      Fail(id, connection, StreamState::kReset);
+    } else if (!connection.end.has_value()) {
+      connection.end = connection.received();
+      ++connection.arrivals;
+      Note(id);
+    }
+  }
+}
+
+void Transport::AddTo(Hasher& hasher) const {
+  for (const auto& [id, connection] : connections_) {
+    for (const std::uint64_t number : {id, connection.written(), connection.received()})
+      hasher.Add(number);
+  }
+}
+
+std::string Transport::ToString() const {
+  std::string text;
+  for (const std::uint16_t port : listening_) text += "; listens on port " + std::to_string(port);
+  for (const auto& [id, connection] : connections_) {
+    if (connection.closed) continue;
+    text += "; connection " + std::to_string(connection.head.number) +
+            (connection.head.from_caller ? " to " : " from ") + connection.peer.ToString() +
+            " is " + std::string(EnumName(connection.state));
+  }
+  return text.empty() ? "no connections" : text.substr(2);
+}
+
+}  // namespace stampede::hosted::internal

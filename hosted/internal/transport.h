@@ -1,0 +1,157 @@
+// Transport: the TCP of one node, on top of the World's messages. It acknowledges, sends again and
+// puts in order, so a lost message delays a stream, and a long cut ends it. It is a plain value.
+#ifndef STAMPEDE_HOSTED_INTERNAL_TRANSPORT_H_
+#define STAMPEDE_HOSTED_INTERNAL_TRANSPORT_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "stampede/core/disk_faults.h"
+#include "stampede/core/hash.h"
+#include "stampede/core/node_id.h"
+#include "stampede/core/time.h"
+#include "stampede/hosted/internal/segment.h"
+#include "stampede/hosted/stream_state.h"
+
+namespace stampede::hosted::internal {
+
+class Transport {
+ public:
+  using Id = std::uint64_t;  // of a connection, from 1
+  // How many bytes may be written and not yet read by the peer.
+  static constexpr std::size_t kBuffer = 256 << 10;
+  static constexpr std::size_t kLargestDatagram = 65'507;
+
+  struct Connection {
+    NodeId peer;
+    Segment head;  // the fields that name the connection
+    StreamState state = StreamState::kConnecting;
+    bool closed = false;  // by its owner. It lasts until both directions have ended
+    bool keeps_alive = false;
+
+    std::string unacked;  // from `acked` on
+    std::uint64_t acked = 0;
+    std::uint64_t sent = 0;
+    std::uint64_t read_by_peer = 0;
+    bool shut = false;  // nothing more will be written
+    bool end_sent = false;
+    bool end_acked = false;
+    bool confirmed = false;  // the callee knows that the connection is open
+    bool blocked = false;    // a write has found no room
+
+    std::string inbox;
+    std::size_t hidden = 0;  // the last bytes of `inbox`, which come as later pieces
+    std::uint64_t consumed = 0;
+    std::map<std::uint64_t, Bytes> early;  // bytes after a gap, by offset
+    std::optional<std::uint64_t> end;      // where the peer's direction ends
+    bool peer_asks = false;
+
+    bool sends_now = false;
+    std::optional<LocalTime> ack_at;
+    std::optional<LocalTime> resend_at;
+    int tries = 0;
+
+    // They grow with each edge that epoll(7) would report.
+    std::uint64_t arrivals = 0;
+    std::uint64_t departures = 0;
+
+    bool failed() const { return state > StreamState::kOpen; }
+    std::uint64_t written() const { return acked + unacked.size(); }
+    std::uint64_t received() const { return consumed + inbox.size(); }
+    std::size_t readable() const { return inbox.size() - hidden; }
+    bool ended() const { return end == received() && hidden == 0; }
+    friend bool operator==(const Connection&, const Connection&) = default;
+  };
+  struct Outgoing {
+    NodeId to;
+    SegmentKind kind{};
+    Segment segment;
+    friend bool operator==(const Outgoing&, const Outgoing&) = default;
+  };
+
+  Transport() = default;
+  Transport(NodeId self, std::uint32_t incarnation) : self_(self), incarnation_(incarnation) {}
+  void BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults& faults);
+
+  // For the owner of the sockets. What a node sends to itself arrives before the call returns.
+
+  bool Listen(std::uint16_t port) { return listening_.insert(port).second; }
+  void StopListening(std::uint16_t port) { listening_.erase(port); }
+  Id Connect(NodeId to, std::uint16_t port, std::uint16_t own_port = 0);
+  // Null once the connection is closed.
+  const Connection* Find(Id id) const;
+  // These do nothing with a connection that is closed.
+  std::size_t Write(Id id, std::string_view bytes);
+  // Whether a write would take a byte. If not, there will be news when it does.
+  bool AwaitRoom(Id id);
+  void Consume(Id id, std::size_t size);
+  void Shutdown(Id id);
+  void KeepAlive(Id id, bool on);
+  // Resets the connection if it has bytes to read, as Linux does, or if `resets`.
+  void Close(Id id, bool resets = false);
+  void SendDatagram(NodeId to, std::uint16_t port, std::uint16_t own_port, std::string_view bytes);
+
+  // For the host.
+
+  void Take(NodeId from, SegmentKind kind, const Segment& segment);
+  void Expire();
+  void TellOfKill(NodeId to);
+  // A connection that has changed; 0 if there is none. It shows hidden pieces last.
+  Id TakeNews();
+  // Puts all that is due into outgoing(), which the caller empties.
+  void Flush();
+  std::vector<Outgoing>& outgoing() { return outgoing_; }
+  // When Expire() is due.
+  std::optional<LocalTime> deadline() const;
+
+  friend bool operator==(const Transport& a, const Transport& b) {
+    return a.connections_ == b.connections_ && a.listening_ == b.listening_;
+  }
+  void AddTo(Hasher& hasher) const;
+  std::string ToString() const;
+
+ private:
+  using Key = std::tuple<NodeId, bool, std::uint32_t, std::uint32_t>;  // peer, who called, its name
+
+  static Key KeyOf(NodeId peer, bool calls, const Segment& segment) {
+    return {peer, calls, segment.caller_boot, segment.number};
+  }
+  Connection* Owned(Id id);
+  std::size_t RoomOf(const Connection& connection) const;
+  Duration PatienceWith(const Connection& connection) const;
+  void Note(Id id);
+  void Fail(Id id, Connection& connection, StreamState how);
+  void Answer(NodeId to, SegmentKind kind, Segment segment);
+  void Send(SegmentKind kind, Connection& connection, std::string_view bytes = {});
+  void FlushOne(Connection& connection);
+  void Settle(const Connection& connection);
+  Id Open(NodeId from, const Segment& segment);
+  void TakeAck(Id id, Connection& connection, const Segment& segment);
+  void TakeBytes(Id id, Connection& connection, const Segment& segment, bool ends);
+  void TakeKill(NodeId from, std::uint32_t boot);
+
+  NodeId self_;
+  std::uint32_t incarnation_ = 0;
+  LocalTime now_;
+  std::uint64_t entropy_ = 0;
+  FileFaults faults_;
+
+  std::set<std::uint16_t> listening_;
+  std::map<Id, Connection> connections_;
+  std::map<Key, Id> ids_;  // also of those that are gone, so that a late segment opens none again
+  std::uint32_t calls_ = 0;
+  std::map<NodeId, int> timeouts_;  // so far, by peer
+  std::vector<Id> news_;
+  std::vector<Outgoing> outgoing_;
+};
+
+}  // namespace stampede::hosted::internal
+
+#endif  // STAMPEDE_HOSTED_INTERNAL_TRANSPORT_H_

@@ -1,0 +1,103 @@
+#include "stampede/hosted/internal/volume.h"
+
+#include <iterator>
+
+#include "stampede/hosted/env.h"
+
+namespace stampede::hosted::internal {
+
+void Volume::Mount(const Journal& journal) {
+  journal_ = journal;
+  image_ = ImageOf(journal);
+}
+
+void Volume::Do(const Change& change) {
+  if (journal_.empty() && env_.barrier_ > env_.synced_) journal_.Append({Change::Kind::kBlock});
+  journal_.Append(change);
+  image_.Apply(change);
+}
+
+void Volume::DoAlone(const Change& change) {
+  if (env_.Logs()) env_.AddLine(image_.Show(change, 0));
+  env_.BeforeChangeOfFile();
+  Do(change);
+  env_.AfterChangeOfFile();
+}
+
+std::uint64_t Volume::Create(std::string_view name, bool is_folder) {
+  const auto end = is_folder ? image_.contents.end() : image_.contents.lower_bound(kFolderBit);
+  const std::uint64_t last = end == image_.contents.begin() ? 0 : std::prev(end)->first;
+  const std::uint64_t inode = (is_folder && !IsFolder(last) ? kRootFolder : last) + 1;
+  DoAlone({.kind = Change::Kind::kName, .inode = inode, .path = Bytes(std::string(name))});
+  return inode;
+}
+
+void Volume::Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes) {
+  if (bytes.empty()) return;
+  if (env_.Logs()) env_.AddLine(image_.Show({Change::Kind::kWrite, inode, offset}, bytes.size()));
+  env_.BeforeChangeOfFile();
+  while (!bytes.empty()) {
+    const std::string_view part = bytes.substr(0, kSectorSize - offset % kSectorSize);
+    Do({Change::Kind::kWrite, inode, offset, Bytes(std::string(part))});
+    offset += part.size();
+    bytes.remove_prefix(part.size());
+  }
+  env_.AfterChangeOfFile();
+}
+
+void Volume::Resize(std::uint64_t inode, std::uint64_t size) {
+  DoAlone({Change::Kind::kResize, inode, size});
+}
+
+void Volume::Rename(std::uint64_t inode, std::string_view from, std::string_view to) {
+  DoAlone({Change::Kind::kName, inode, 0, Bytes(std::string(from)), Bytes(std::string(to))});
+}
+
+void Volume::Give() {
+  Do({Change::Kind::kGiven});
+}
+
+bool Volume::SyncFile(std::uint64_t inode, Done done) {
+  if (faults_.sync_errors) {
+    TellFailure("sync", inode, "the dirty pages will never be written");
+    Do({Change::Kind::kSyncFailed, inode});
+    env_.AfterChangeOfFile();
+    return false;
+  }
+  Sync({Change::Kind::kSyncFile, inode}, std::move(done));
+  return true;
+}
+
+void Volume::SyncFolder(std::string_view folder, Done done) {
+  Sync({.kind = Change::Kind::kSyncFolder, .path = Bytes(std::string(folder))}, std::move(done));
+}
+
+void Volume::SyncAll(Done done) {
+  Sync({Change::Kind::kSyncAll}, std::move(done));
+}
+
+// If the node never uses the volume, its journal stays empty and costs nothing.
+void Volume::Sync(const Change& change, Done done) {
+  env_.BeforeChangeOfFile();
+  if (!journal_.empty()) {
+    if (env_.Logs()) {
+      syncing_.emplace_back(env_.issued_ + 1, image_.Show(change, 0));
+      env_.AddLine(syncing_.back().second + " begins");
+    }
+    Do(change);
+    if (!done) Do({Change::Kind::kBlock});
+  }
+  done ? env_.AfterDisk(std::move(done)) : env_.WaitForDisk();
+}
+
+void Volume::Synced(std::uint64_t number) {
+  for (; !syncing_.empty() && syncing_.front().first <= number; syncing_.pop_front())
+    env_.Log("{} is done", syncing_.front().second);
+}
+
+void Volume::TellFailure(std::string_view call, std::uint64_t inode, std::string_view why) {
+  if (env_.Logs())
+    env_.AddLine(std::string(call) + " of " + image_.Show(inode) + " fails: " + std::string(why));
+}
+
+}  // namespace stampede::hosted::internal

@@ -1,0 +1,72 @@
+// Volume: the files of a running node, by inode. FileSystem and the simulated libc add paths.
+#ifndef STAMPEDE_HOSTED_INTERNAL_VOLUME_H_
+#define STAMPEDE_HOSTED_INTERNAL_VOLUME_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "stampede/core/disk_faults.h"
+#include "stampede/hosted/internal/journal.h"
+
+namespace stampede::hosted {
+
+class Env;
+
+namespace internal {
+
+// Each call adds to the journal, and to the story of the step.
+class Volume {
+ public:
+  using Done = std::function<void()>;
+
+  explicit Volume(Env& env) : env_(env) {}
+  Volume(const Volume&) = delete;
+  Volume& operator=(const Volume&) = delete;
+
+  void Mount(const Journal& journal);
+  const Journal& journal() const { return journal_; }
+  const Image& image() const { return image_; }
+  const FileFaults& faults() const { return faults_; }
+  void SetFaults(const FileFaults& faults) { faults_ = faults; }
+
+  // Returns the new inode. REQUIRES: no inode has this name.
+  std::uint64_t Create(std::string_view name, bool is_folder = false);
+  void Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes);
+  void Resize(std::uint64_t inode, std::uint64_t size);
+  // Removes the name if `to` is empty.
+  void Rename(std::uint64_t inode, std::string_view from, std::string_view to);
+  // Declares all so far as what the disk held before the run.
+  void Give();
+
+  // Without `done` these block, as Env::SyncNow does. SyncFile returns false under the fault
+  // `sync-errors`, and then never calls `done`.
+  bool SyncFile(std::uint64_t inode, Done done);
+  void SyncFolder(std::string_view folder, Done done);
+  void SyncAll(Done done);
+  // The World has finished the syncs up to this number.
+  void Synced(std::uint64_t number);
+
+  // Adds a call that a fault has made fail to the story.
+  void TellFailure(std::string_view call, std::uint64_t inode, std::string_view why);
+
+ private:
+  void Do(const Change& change);
+  void DoAlone(const Change& change);
+  void Sync(const Change& change, Done done);
+
+  Env& env_;
+  Journal journal_;
+  Image image_;  // the result of applying the whole journal
+  FileFaults faults_;
+  std::deque<std::pair<std::uint64_t, std::string>> syncing_;  // for the story, by number
+};
+
+}  // namespace internal
+
+}  // namespace stampede::hosted
+
+#endif  // STAMPEDE_HOSTED_INTERNAL_VOLUME_H_
