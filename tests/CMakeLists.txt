@@ -65,6 +65,12 @@ stampede_test(misbehaving_test LONG SOURCES ../hunt/process/misbehaving_test.cc 
     stampede::shipped_protocols)
 stampede_test(hosted_test SOURCES ../hosted/hosted_hunt_test.cc ../hosted/hosted_test.cc DEPENDS stampede::testing
     stampede::hosted stampede::cli stampede::shipped_protocols)
+if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
+  stampede_add_program(probe SOURCES ../posix/tests/probe_program.cc ../posix/tests/random_calls.cc
+    LIBRARIES stampede_build_flags stampede_test_flags)
+  stampede_test(posix_test SOURCES ../posix/tests/posix_test.cc ../posix/tests/random_calls.cc
+    DEPENDS probe_program stampede::cli)
+endif()
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 target_compile_definitions(hostile_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(hostile_test stampede)

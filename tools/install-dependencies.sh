@@ -8,7 +8,7 @@ set -euo pipefail
 
 build=(g++ cmake ninja-build libabsl-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
        zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
-       pkg-config jq)
+       libboost-context-dev pkg-config jq)
 develop=(clang clang-format clang-tidy)
 package=(debootstrap dpkg-dev)
 slurm=(slurm-wlm munge procps)

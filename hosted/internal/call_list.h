@@ -70,14 +70,15 @@
   X(umask, kHarmless) X(isatty, kHarmless) X(srand, kHarmless) X(srandom, kHarmless) \
   X(srand48, kHarmless) X(clock_getres, kHarmless) X(sched_yield, kHarmless) \
   X(localtime, kHarmless) X(localtime_r, kHarmless) X(mktime, kHarmless) X(tzset, kHarmless) \
-  X(fileno, kHarmless) X(fclose, kHarmless) X(readdir, kHarmless) X(readdir64, kHarmless) \
+  X(readdir, kHarmless) X(readdir64, kHarmless) \
   X(closedir, kHarmless) X(dirfd, kHarmless) X(rewinddir, kHarmless) X(freeaddrinfo, kHarmless) \
   X(munmap, kHarmless) X(mremap, kHarmless) X(strdup, kHarmless) X(strndup, kHarmless) \
-  X(setenv, kHarmless) X(putenv, kHarmless) X(perror, kHarmless) \
+  X(setenv, kHarmless) X(putenv, kHarmless) \
   X(pthread_key_create, kHarmless) X(pthread_key_delete, kHarmless) \
   X(pthread_getspecific, kHarmless) X(pthread_setspecific, kHarmless) \
   X(pthread_cond_wait, kHarmless) X(pthread_cond_timedwait, kHarmless) \
-  X(pthread_cond_clockwait, kHarmless)
+  X(pthread_cond_clockwait, kHarmless) \
+  X(fflush, kHarmless) X(_ZNSt8ios_base15sync_with_stdioEb, kHarmless)
 // clang-format on
 
 // Defines the symbol `name` as a jump to `target`, in assembly: a definition in C++ would need the

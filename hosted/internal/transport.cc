@@ -42,6 +42,28 @@ void Transport::BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults
 
 // --- The owner -----------------------------------------------------------------------------------
 
+void Transport::Listen(std::uint16_t port, bool queues, bool only_self) {
+  listening_.try_emplace(port, Listener{queues, only_self});
+}
+
+void Transport::StopListening(std::uint16_t port) {
+  const auto listener = listening_.extract(port);
+  if (listener.empty()) return;
+  for (const Id id : listener.mapped().waiting) Close(id, /*resets=*/true);
+}
+
+Transport::Id Transport::Accept(std::uint16_t port) {
+  std::vector<Id>& waiting = listening_.at(port).waiting;
+  const Id first = waiting.front();
+  waiting.erase(waiting.begin());
+  return first;
+}
+
+bool Transport::Admits(NodeId from, std::uint16_t port) const {
+  const auto listener = listening_.find(port);
+  return listener != listening_.end() && (from == self_ || !listener->second.only_self);
+}
+
 Transport::Id Transport::Connect(NodeId to, std::uint16_t port, std::uint16_t own_port) {
   Segment head{.port = port, .from_caller = true, .number = ++calls_, .caller_boot = incarnation_};
   head.caller_port =
@@ -101,10 +123,11 @@ void Transport::Consume(Id id, std::size_t size) {
   Settle(*connection);
 }
 
-void Transport::Shutdown(Id id) {
+void Transport::Shutdown(Id id, bool both_directions) {
   Connection* const connection = Owned(id);
   if (connection == nullptr) return;
   connection->shut = true;
+  connection->refuses |= both_directions;
   connection->blocked = false;
   Settle(*connection);
 }
@@ -116,7 +139,7 @@ void Transport::KeepAlive(Id id, bool on) {
 void Transport::Close(Id id, bool resets) {
   Connection* const connection = Owned(id);
   if (connection == nullptr) return;
-  connection->closed = connection->shut = true;
+  connection->closed = connection->refuses = true;
   connection->blocked = connection->keeps_alive = false;
   if (connection->state == StreamState::kOpen && (resets || !connection->inbox.empty())) {
     FlushOne(*connection);
@@ -125,6 +148,7 @@ void Transport::Close(Id id, bool resets) {
   } else if (connection->state == StreamState::kConnecting && connection->unacked.empty()) {
     connection->state = StreamState::kReset;
   }
+  connection->shut = true;
   Settle(*connection);
 }
 
@@ -285,8 +309,7 @@ void Transport::Fail(Id id, Connection& connection, StreamState how) {
 // The callee keeps nothing of a Connect. The caller's next segment opens the connection, if it
 // names this incarnation: so no old copy of a segment opens one after a restart.
 Transport::Id Transport::Open(NodeId from, const Segment& segment) {
-  if (!segment.from_caller || segment.callee_boot != incarnation_ ||
-      !listening_.contains(segment.port)) {
+  if (!segment.from_caller || segment.callee_boot != incarnation_ || !Admits(from, segment.port)) {
     return 0;
   }
   const Id id = ids_.size() + 1;
@@ -297,6 +320,9 @@ Transport::Id Transport::Open(NodeId from, const Segment& segment) {
                      segment.number, segment.caller_boot, incarnation_};
   connection.state = StreamState::kOpen;
   connection.ack_at = now_ + kAckDelay;
+  Listener& listener = listening_.at(segment.port);
+  if (listener.queues) listener.waiting.push_back(id);
+  ++listener.arrivals;
   Note(id);
   return id;
 }
@@ -308,8 +334,7 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
     if (known != ids_.end()) return;
     Segment answer = segment;
     answer.callee_boot = incarnation_;
-    return Answer(from,
-                  listening_.contains(segment.port) ? SegmentKind::kAccept : SegmentKind::kReset,
+    return Answer(from, Admits(from, segment.port) ? SegmentKind::kAccept : SegmentKind::kReset,
                   answer);
   }
   const bool resets = kind == SegmentKind::kReset;
@@ -338,7 +363,7 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
     return connection.resend_at.reset();
   }
   const bool is_unwanted =
-      connection.closed && segment.offset + segment.bytes.view().size() > connection.received();
+      connection.refuses && segment.offset + segment.bytes.view().size() > connection.received();
   if (!resets && (is_unwanted || (faults_.resets && from != self_)))
     Answer(from, SegmentKind::kReset, segment);
   if (resets || is_unwanted || (faults_.resets && from != self_))
@@ -420,7 +445,8 @@ void Transport::AddTo(Hasher& hasher) const {
 
 std::string Transport::ToString() const {
   std::string text;
-  for (const std::uint16_t port : listening_) text += "; listens on port " + std::to_string(port);
+  for (const auto& [port, listener] : listening_)
+    text += "; listens on port " + std::to_string(port);
   for (const auto& [id, connection] : connections_) {
     if (connection.closed) continue;
     text += "; connection " + std::to_string(connection.head.number) +

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -33,7 +32,8 @@ class Transport {
     NodeId peer;
     Segment head;  // the fields that name the connection
     StreamState state = StreamState::kConnecting;
-    bool closed = false;  // by its owner. It lasts until both directions have ended
+    bool closed = false;   // by its owner. It lasts until both directions have ended
+    bool refuses = false;  // more bytes, as Linux does once both directions are shut down
     bool keeps_alive = false;
 
     std::string unacked;  // from `acked` on
@@ -69,6 +69,13 @@ class Transport {
     bool ended() const { return end == received() && hidden == 0; }
     friend bool operator==(const Connection&, const Connection&) = default;
   };
+  struct Listener {
+    bool queues = false;
+    bool only_self = false;
+    std::vector<Id> waiting = {};
+    std::uint64_t arrivals = 0;
+    friend bool operator==(const Listener&, const Listener&) = default;
+  };
   struct Outgoing {
     NodeId to;
     SegmentKind kind{};
@@ -82,8 +89,12 @@ class Transport {
 
   // For the owner of the sockets. What a node sends to itself arrives before the call returns.
 
-  bool Listen(std::uint16_t port) { return listening_.insert(port).second; }
-  void StopListening(std::uint16_t port) { listening_.erase(port); }
+  // With `queues`, new connections wait in the listener until Accept() takes them.
+  void Listen(std::uint16_t port, bool queues = false, bool only_self = false);
+  void StopListening(std::uint16_t port);
+  // REQUIRES for both: the node listens there.
+  const Listener& ListenerOf(std::uint16_t port) const { return listening_.at(port); }
+  Id Accept(std::uint16_t port);  // REQUIRES: a connection waits
   Id Connect(NodeId to, std::uint16_t port, std::uint16_t own_port = 0);
   // Null once the connection is closed.
   const Connection* Find(Id id) const;
@@ -92,7 +103,7 @@ class Transport {
   // Whether a write would take a byte. If not, there will be news when it does.
   bool AwaitRoom(Id id);
   void Consume(Id id, std::size_t size);
-  void Shutdown(Id id);
+  void Shutdown(Id id, bool both_directions = false);
   void KeepAlive(Id id, bool on);
   // Resets the connection if it has bytes to read, as Linux does, or if `resets`.
   void Close(Id id, bool resets = false);
@@ -124,6 +135,7 @@ class Transport {
     return {peer, calls, segment.caller_boot, segment.number};
   }
   Connection* Owned(Id id);
+  bool Admits(NodeId from, std::uint16_t port) const;
   std::size_t RoomOf(const Connection& connection) const;
   Duration PatienceWith(const Connection& connection) const;
   void Note(Id id);
@@ -143,7 +155,7 @@ class Transport {
   std::uint64_t entropy_ = 0;
   FileFaults faults_;
 
-  std::set<std::uint16_t> listening_;
+  std::map<std::uint16_t, Listener> listening_;
   std::map<Id, Connection> connections_;
   std::map<Key, Id> ids_;  // also of those that are gone, so that a late segment opens none again
   std::uint32_t calls_ = 0;

@@ -24,12 +24,17 @@ void Volume::DoAlone(const Change& change) {
   env_.AfterChangeOfFile();
 }
 
-std::uint64_t Volume::Create(std::string_view name, bool is_folder) {
+Change Volume::NewName(std::string_view name, bool is_folder) const {
   const auto end = is_folder ? image_.contents.end() : image_.contents.lower_bound(kFolderBit);
   const std::uint64_t last = end == image_.contents.begin() ? 0 : std::prev(end)->first;
   const std::uint64_t inode = (is_folder && !IsFolder(last) ? kRootFolder : last) + 1;
-  DoAlone({.kind = Change::Kind::kName, .inode = inode, .path = Bytes(std::string(name))});
-  return inode;
+  return {.kind = Change::Kind::kName, .inode = inode, .path = Bytes(std::string(name))};
+}
+
+std::uint64_t Volume::Create(std::string_view name, bool is_folder) {
+  const Change change = NewName(name, is_folder);
+  DoAlone(change);
+  return change.inode;
 }
 
 void Volume::Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes) {
@@ -53,7 +58,15 @@ void Volume::Rename(std::uint64_t inode, std::string_view from, std::string_view
   DoAlone({Change::Kind::kName, inode, 0, Bytes(std::string(from)), Bytes(std::string(to))});
 }
 
-void Volume::Give() {
+std::uint64_t Volume::GiveName(std::string_view name, bool is_folder) {
+  const Change change = NewName(name, is_folder);
+  Do(change);
+  Do({Change::Kind::kGiven});
+  return change.inode;
+}
+
+void Volume::GiveContent(std::uint64_t inode, std::string_view bytes) {
+  Do({Change::Kind::kWrite, inode, 0, Bytes(std::string(bytes))});
   Do({Change::Kind::kGiven});
 }
 

@@ -39,8 +39,9 @@ class Volume {
   void Resize(std::uint64_t inode, std::uint64_t size);
   // Removes the name if `to` is empty.
   void Rename(std::uint64_t inode, std::string_view from, std::string_view to);
-  // Declares all so far as what the disk held before the run.
-  void Give();
+  // Like Create and Write, for what the disk held before the run. REQUIRES: nothing else was done.
+  std::uint64_t GiveName(std::string_view name, bool is_folder);
+  void GiveContent(std::uint64_t inode, std::string_view bytes);
 
   // Without `done` these block, as Env::SyncNow does. SyncFile returns false under the fault
   // `sync-errors`, and then never calls `done`.
@@ -54,6 +55,7 @@ class Volume {
   void TellFailure(std::string_view call, std::uint64_t inode, std::string_view why);
 
  private:
+  Change NewName(std::string_view name, bool is_folder) const;
   void Do(const Change& change);
   void DoAlone(const Change& change);
   void Sync(const Change& change, Done done);

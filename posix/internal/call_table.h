@@ -1,0 +1,102 @@
+// The functions that simulate calls of the C library. Each takes the Process and the call's
+// arguments, and returns a Result, as a system call does.
+#ifndef STAMPEDE_POSIX_INTERNAL_CALL_TABLE_H_
+#define STAMPEDE_POSIX_INTERNAL_CALL_TABLE_H_
+
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <initializer_list>
+#include <type_traits>
+#include <utility>
+
+#include "stampede/hosted/internal/calls.h"
+#include "stampede/posix/internal/description.h"
+
+namespace stampede::posix::internal {
+
+using hosted::internal::Call;
+
+// How the caller learns of an error.
+enum class Fails : std::uint8_t {
+  kWithMinusOne,  // and errno
+  kWithNull,      // and errno
+  kNever,         // the Result is returned as it is
+};
+
+class CallTable {
+ public:
+  using Handler = Result (*)(Process&, const hosted::internal::Arguments&);
+
+  static const CallTable& Get();
+  // Null if the call is not simulated.
+  Handler HandlerOf(Call call) const { return handlers_[static_cast<std::size_t>(call)]; }
+
+  // kFunction may leave out the last arguments of the calls.
+  template <auto kFunction, Fails kFails = Fails::kWithMinusOne, class... Calls>
+  void Add(Calls... calls) {
+    const Handler handler = [](Process& process, const hosted::internal::Arguments& arguments) {
+      const int before = errno;  // other nodes may run before the call returns
+      const Result result = Invoke(+kFunction, process, arguments);
+      constexpr Result kMostError = 4'095;
+      const bool fails = kFails != Fails::kNever && -kMostError <= result && result < 0;
+      errno = fails ? static_cast<int>(-result) : before;
+      return !fails ? result : kFails == Fails::kWithNull ? 0 : -1;
+    };
+    ((handlers_[static_cast<std::size_t>(calls)] = handler), ...);
+  }
+
+ private:
+  template <class T>
+  static T As(std::int64_t argument) {
+    if constexpr (std::is_pointer_v<T>) {
+      return reinterpret_cast<T>(argument);  // NOLINT(performance-no-int-to-ptr)
+    } else {
+      return static_cast<T>(argument);
+    }
+  }
+  template <class... Types>
+  static Result Invoke(Result (*function)(Process&, Types...), Process& process,
+                       const hosted::internal::Arguments& arguments) {
+    return [&]<std::size_t... kPlaces>(std::index_sequence<kPlaces...>) {
+      return function(process, As<Types>(arguments[kPlaces])...);
+    }
+    (std::index_sequence_for<Types...>());
+  }
+
+  std::array<Handler, hosted::internal::kCallCount> handlers_{};
+};
+
+inline Result ResultOf(const void* pointer) {
+  return reinterpret_cast<Result>(pointer);
+}
+// For calls that have nothing to change here.
+inline Result Succeed(Process&) {
+  return 0;
+}
+
+// Each is in the source of its name.
+void AddDescriptorCalls(CallTable& table);
+void AddEventCalls(CallTable& table);
+void AddFileCalls(CallTable& table);
+void AddPollCalls(CallTable& table);
+void AddProcessCalls(CallTable& table);
+void AddSocketCalls(CallTable& table);
+void AddStdioCalls(CallTable& table);
+void AddTimeCalls(CallTable& table);
+
+inline const CallTable& CallTable::Get() {
+  static const CallTable table = [] {
+    CallTable all;
+    for (const auto add : {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddPollCalls,
+                           AddProcessCalls, AddSocketCalls, AddStdioCalls, AddTimeCalls}) {
+      add(all);
+    }
+    return all;
+  }();
+  return table;
+}
+
+}  // namespace stampede::posix::internal
+
+#endif  // STAMPEDE_POSIX_INTERNAL_CALL_TABLE_H_

@@ -1,0 +1,41 @@
+// A socket of UDP. A datagram to a port without a socket is lost, and no error comes back.
+#ifndef STAMPEDE_POSIX_INTERNAL_DATAGRAM_SOCKET_H_
+#define STAMPEDE_POSIX_INTERNAL_DATAGRAM_SOCKET_H_
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "stampede/posix/internal/socket.h"
+
+namespace stampede::posix::internal {
+
+class DatagramSocket final : public Socket {
+ public:
+  DatagramSocket(Process& process, int initial_flags)
+      : Socket(process, initial_flags, SOCK_DGRAM) {}
+
+  // Gives a datagram to the socket of the process that has this port.
+  static void Deliver(Process& process, NodeId from, std::uint16_t from_port, std::uint16_t port,
+                      std::string_view bytes);
+
+  Result Connect(const Endpoint& to) override;
+  // With MSG_TRUNC it returns the whole size of the datagram.
+  Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
+  Result Send(std::string_view bytes, int how, const Endpoint* to) override;
+  Result Shutdown(int) override { return peer_.has_value() ? 0 : -ENOTCONN; }
+  std::optional<Endpoint> peer() const override { return peer_; }
+  std::uint32_t Events(std::uint32_t) override { return POLLOUT | (queue_.empty() ? 0u : POLLIN); }
+  Edges edges() override { return edges_; }
+  Result Readable() override { return queue_.empty() ? 0 : std::ssize(queue_.front().second); }
+
+ private:
+  std::optional<Endpoint> peer_;
+  std::deque<std::pair<Endpoint, std::string>> queue_;
+  Edges edges_;
+};
+
+}  // namespace stampede::posix::internal
+
+#endif  // STAMPEDE_POSIX_INTERNAL_DATAGRAM_SOCKET_H_

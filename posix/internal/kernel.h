@@ -1,0 +1,68 @@
+// Kernel: the hosted node that runs a program. It resumes the process when something has happened,
+// and starts the program again when it has ended for a good reason.
+#ifndef STAMPEDE_POSIX_INTERNAL_KERNEL_H_
+#define STAMPEDE_POSIX_INTERNAL_KERNEL_H_
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "stampede/core/enum_names.h"
+#include "stampede/hosted/internal/host.h"
+#include "stampede/posix/command.h"
+
+namespace stampede::posix::internal {
+
+class Process;
+
+class Kernel {
+ public:
+  static constexpr bool kIsKernel = true;
+  static constexpr auto kTimers = Names("wake");
+
+  struct Service {
+    MainFunction main = nullptr;
+    std::string_view name;
+    Command command;
+    bool may_exit = false;
+  };
+  // What reports and the debugger show of a node.
+  class View {
+   public:
+    View() = default;
+    explicit View(const Kernel* kernel) : kernel_(kernel) {}
+    friend bool operator==(const View&, const View&) { return true; }
+    void AddTo(Hasher&) const {}
+    std::string ToString() const;
+
+   private:
+    const Kernel* kernel_ = nullptr;
+  };
+
+  Kernel(hosted::internal::Host& host, Service program);
+  Kernel(const Kernel&) = delete;
+  Kernel& operator=(const Kernel&) = delete;
+  ~Kernel();
+
+  // Whether stampede_add_program has made the program of this function.
+  static bool CanRun(MainFunction main);
+
+  void OnConnection(hosted::internal::Transport::Id) { Resume(); }
+  void TakeDatagram(NodeId from, const hosted::internal::Segment& datagram);
+  View State() const { return View(this); }
+
+ private:
+  void Start();
+  void Resume();
+  void WakeAt(std::optional<LocalTime> at);
+
+  hosted::internal::Host& host_;
+  const Service program_;
+  std::unique_ptr<Process> process_;  // null until the program is started again
+  hosted::Env::TimerId timer_;
+};
+
+}  // namespace stampede::posix::internal
+
+#endif  // STAMPEDE_POSIX_INTERNAL_KERNEL_H_

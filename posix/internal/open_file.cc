@@ -1,0 +1,153 @@
+#include "stampede/posix/internal/open_file.h"
+
+#include <algorithm>
+#include <unistd.h>
+
+#include "stampede/hosted/file_system.h"
+#include "stampede/posix/internal/devices.h"
+#include "stampede/posix/internal/paths.h"
+#include "stampede/posix/internal/process.h"
+
+namespace stampede::posix::internal {
+namespace {
+
+void CheckSize(Process& process, std::int64_t offset, std::size_t more) {
+  constexpr std::uint64_t kLargest = hosted::FileSystem::kLargestFile;
+  if (static_cast<std::uint64_t>(offset) > kLargest ||
+      more > kLargest - static_cast<std::uint64_t>(offset))
+    process.Fail("a simulated file holds at most 64 MiB");
+}
+
+Result Struck(Process& process, std::string_view call, std::uint64_t inode, int error) {
+  process.volume().TellFailure(call, inode,
+                               error == EIO ? "input/output error" : "the disk is full");
+  process.NoteFault();
+  process.NotePolling();  // a program may try until the fault is over
+  return -error;
+}
+
+std::optional<Device> DeviceOf(std::string_view path) {
+  if (path == "/dev/null") return Device::kNull;
+  if (path == "/dev/zero") return Device::kZero;
+  if (path == "/dev/urandom" || path == "/dev/random") return Device::kRandom;
+  if (path == "/dev/stdout" || path == "/dev/stderr") return Device::kConsole;
+  return std::nullopt;
+}
+
+}  // namespace
+
+Result OpenAt(Process& process, int folder, const char* path, int flags) {
+  if ((flags & O_TMPFILE) == O_TMPFILE) process.Lacks("with O_TMPFILE");
+  const int kept = flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_CLOEXEC | O_NOCTTY);
+  const bool closes_on_exec = (flags & O_CLOEXEC) != 0;
+  const bool creates = (flags & O_CREAT) != 0;
+  if (const auto device = DeviceOf(path == nullptr ? "" : path))
+    return process.Open(NewDevice(process, *device, kept), closes_on_exec);
+  Place place = Resolve(process, folder, path);
+  if (place.error != 0) return place.error;
+  if (creates && place.wants_folder && !place.name.empty()) return -EISDIR;
+  if (creates && (flags & O_EXCL) != 0 && place.inode != 0) return -EEXIST;
+  if (creates && place.inode == 0) {
+    place.inode = process.volume().Create(place.name);
+  } else if (const Result missing = place.Missing(); missing != 0) {
+    return missing;
+  } else if (place.is_folder()) {
+    if (creates || (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY) return -EISDIR;
+  } else if ((flags & O_DIRECTORY) != 0) {
+    return -ENOTDIR;
+  } else if ((flags & O_TRUNC) != 0) {
+    OpenFile::Resize(process, place.inode, 0);
+  }
+  return process.Open(std::make_shared<OpenFile>(process, kept, place.inode), closes_on_exec);
+}
+
+std::int64_t OpenFile::size() const {
+  return is_folder() ? 0 : std::ssize(process_.volume().image().contents.at(inode_));
+}
+
+Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
+  if (is_folder()) return -EISDIR;
+  if (offset >= size() || bytes.empty()) return 0;
+  if (process_.volume().faults().read_errors) return Struck(process_, "read", inode_, EIO);
+  const std::string& content = process_.volume().image().contents.at(inode_);
+  return static_cast<Result>(
+      content.copy(bytes.data(), bytes.size(), static_cast<std::size_t>(offset)));
+}
+
+// With O_APPEND, Linux appends even in pwrite.
+Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes) {
+  if (bytes.empty()) return 0;
+  if ((flags & O_APPEND) != 0) offset = size();
+  CheckSize(process_, offset, bytes.size());
+  hosted::internal::Volume& volume = process_.volume();
+  if (volume.faults().full && offset + std::ssize(bytes) > size())
+    return Struck(process_, "write", inode_, ENOSPC);
+  if (volume.faults().short_writes && bytes.size() > 1) {
+    bytes.remove_suffix(bytes.size() / 2);
+    process_.NoteFault();
+  }
+  volume.Write(inode_, static_cast<std::uint64_t>(offset), bytes);
+  const Result synced = (flags & O_DSYNC) != 0 ? Sync() : 0;
+  return synced != 0 ? synced : std::ssize(bytes);
+}
+
+Result OpenFile::Read(std::span<char> bytes) {
+  const Result read = ReadAt(offset_, bytes);
+  offset_ += std::max<Result>(read, 0);
+  return read;
+}
+
+Result OpenFile::Write(std::string_view bytes) {
+  const Result written = WriteAt(offset_, bytes);
+  if (written > 0) offset_ = (flags & O_APPEND) != 0 ? size() : offset_ + written;
+  return written;
+}
+
+Result OpenFile::Seek(std::int64_t offset, int whence) {
+  if (whence == SEEK_DATA || whence == SEEK_HOLE) {  // as on a file system that knows no holes
+    if (offset < 0 || offset >= size()) return -ENXIO;
+    return offset_ = whence == SEEK_DATA ? offset : size();
+  }
+  if (whence != SEEK_SET && whence != SEEK_CUR && whence != SEEK_END) return -EINVAL;
+  const std::int64_t from = whence == SEEK_SET ? 0 : whence == SEEK_CUR ? offset_ : size();
+  if (__builtin_add_overflow(from, offset, &offset) || offset < 0) return -EINVAL;
+  return offset_ = offset;
+}
+
+Result OpenFile::Sync() {
+  const bool synced = process_.WaitForDisk([this](std::function<void()> done) {
+    if (!is_folder()) return process_.volume().SyncFile(inode_, std::move(done));
+    process_.volume().SyncFolder(hosted::internal::FolderOf(hosted::internal::PrefixOf(inode_)),
+                                 std::move(done));
+    return true;
+  });
+  if (synced) return 0;
+  process_.NoteFault();
+  process_.WaitUntil([] { return false; }, process_.env().Now() + Milliseconds(1));
+  return -EIO;
+}
+
+Result OpenFile::Resize(Process& process, std::uint64_t inode, std::int64_t size, bool allocates) {
+  CheckSize(process, size, 0);
+  hosted::internal::Volume& volume = process.volume();
+  if (size == std::ssize(volume.image().contents.at(inode))) return 0;
+  if (allocates && volume.faults().full) return Struck(process, "fallocate", inode, ENOSPC);
+  volume.Resize(inode, static_cast<std::uint64_t>(size));
+  return 0;
+}
+
+void OpenFile::StatInode(Process& process, std::uint64_t inode, struct stat& status) {
+  const hosted::internal::Image& image = process.volume().image();
+  const bool is_folder = hosted::internal::IsFolder(inode);
+  status.st_dev = 1;
+  status.st_ino = inode;
+  status.st_mode = is_folder ? S_IFDIR | 0755 : S_IFREG | 0644;
+  status.st_nlink = inode != hosted::internal::kRootFolder && image.NameOf(inode).empty() ? 0
+                    : is_folder                                                           ? 2
+                                                                                          : 1;
+  status.st_blksize = 4'096;
+  status.st_size = is_folder ? status.st_blksize : std::ssize(image.contents.at(inode));
+  status.st_blocks = (status.st_size + 511) / 512;
+}
+
+}  // namespace stampede::posix::internal

@@ -1,0 +1,209 @@
+// The definitions that take the place of the C library's in a program with the simulated libc: all
+// calls of hosted/internal/call_list.h, and those that allocate.
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <new>
+#include <utility>
+
+#include "stampede/hosted/internal/call_list.h"
+#include "stampede/posix/internal/arena.h"
+#include "stampede/posix/internal/image.h"
+#include "stampede/posix/internal/process.h"
+
+// They are strong, unlike those of hosted/, so that they win over a sanitizer that is linked in.
+#define STAMPEDE_OVERRIDE_STRONGLY(name, kind) \
+  asm(STAMPEDE_OVERRIDE(".globl", name, StampedeCall_##name));
+STAMPEDE_WATCHED_CALLS(STAMPEDE_OVERRIDE_STRONGLY)
+STAMPEDE_HARMLESS_CALLS(STAMPEDE_OVERRIDE_STRONGLY)
+
+// NOLINTBEGIN: the C library and the sanitizers have chosen these names and types.
+extern "C" {
+void* __libc_malloc(std::size_t);
+void* __libc_calloc(std::size_t, std::size_t);
+void* __libc_realloc(void*, std::size_t);
+void* __libc_memalign(std::size_t, std::size_t);
+void __libc_free(void*);
+[[gnu::weak]] void* __interceptor_malloc(std::size_t);
+[[gnu::weak]] void* __interceptor_calloc(std::size_t, std::size_t);
+[[gnu::weak]] void* __interceptor_realloc(void*, std::size_t);
+[[gnu::weak]] void* __interceptor_memalign(std::size_t, std::size_t);
+[[gnu::weak]] void __interceptor_free(void*);
+void* dlsym(void*, const char*) noexcept;
+}
+
+#define STAMPEDE_REAL(name) \
+  (&__interceptor_##name != nullptr ? __interceptor_##name : __libc_##name)
+// A sanitizer allocates while it sets itself up.
+#define STAMPEDE_EARLY [[gnu::no_sanitize("address", "thread", "undefined")]]
+// NOLINTEND
+
+namespace stampede::posix::internal {
+namespace {
+
+// The arena allocates for its own lists.
+class WithoutArena {
+ public:
+  WithoutArena() = default;
+  WithoutArena(const WithoutArena&) = delete;
+  WithoutArena& operator=(const WithoutArena&) = delete;
+  ~WithoutArena() { current_arena = arena_; }
+  Arena* operator->() const { return arena_; }
+
+ private:
+  Arena* const arena_ = std::exchange(current_arena, nullptr);
+};
+
+// What the C library allocates may end up in its own variables, which outlive the process.
+void* AllocateInside(std::size_t size, std::size_t alignment, const void* caller) {
+  const WithoutArena arena;
+  if (!IsInTheCLibrary(caller)) {
+    void* const block = arena->Allocate(size, alignment);
+    if (block == nullptr) errno = ENOMEM;
+    return block;
+  }
+  void* const block = STAMPEDE_REAL(memalign)(alignment, size);
+  if (block == nullptr) return nullptr;
+  arena->Borrow(block);
+  return std::memset(block, 0, size);
+}
+
+// Any other block was allocated before the process, by a constructor of a shared library. Each
+// process of the program starts with a pointer to it, so it stays.
+void FreeInside(void* block, const void* caller) {
+  const WithoutArena arena;
+  if (arena->Holds(block)) {
+    if (!arena->Free(block))
+      Process::Running().Fail("the program frees only memory that is in use");
+  } else if (!Arena::IsOfSome(block) && (arena->GiveBack(block) || IsInTheCLibrary(caller))) {
+    STAMPEDE_REAL(free)(block);
+  }
+}
+
+STAMPEDE_EARLY void Free(void* block, const void* caller) {
+  if (block == nullptr) return;
+  if (current_arena != nullptr) return FreeInside(block, caller);
+  if (!Arena::IsOfSome(block)) STAMPEDE_REAL(free)(block);
+}
+
+STAMPEDE_EARLY void* AllocateAligned(std::size_t alignment, std::size_t size, const void* caller) {
+  if (current_arena == nullptr) return STAMPEDE_REAL(memalign)(alignment, size);
+  return AllocateInside(size, alignment, caller);
+}
+
+std::size_t SizeOfAny(void* block) {
+  if (Arena::IsOfSome(block)) return Arena::SizeOf(block);
+  const WithoutArena to_look_it_up;
+  static const auto real = reinterpret_cast<std::size_t (*)(void*)>(
+      dlsym(reinterpret_cast<void*>(-1), "malloc_usable_size"));  // NOLINT: RTLD_NEXT
+  return real(block);
+}
+
+void* New(std::size_t size, std::size_t alignment) {
+  while (true) {
+    void* const block = current_arena != nullptr ? AllocateInside(size, alignment, nullptr)
+                        : alignment <= 16        ? STAMPEDE_REAL(malloc)(size)
+                                                 : STAMPEDE_REAL(memalign)(alignment, size);
+    if (block != nullptr) return block;
+    if (current_arena != nullptr || std::get_new_handler() == nullptr) throw std::bad_alloc();
+    std::get_new_handler()();
+  }
+}
+
+void* NewOrNull(std::size_t size, std::size_t alignment) noexcept {
+  try {
+    return New(size, alignment);
+  } catch (const std::bad_alloc&) {
+    return nullptr;
+  }
+}
+
+}  // namespace
+
+// Process refers to it, so that the linker takes this file wherever it takes that one.
+void LinkOverrides() {}
+
+}  // namespace stampede::posix::internal
+
+// NOLINTBEGIN
+namespace overrides = stampede::posix::internal;
+#define STAMPEDE_CALLER __builtin_return_address(0)
+
+extern "C" {
+
+STAMPEDE_EARLY void* malloc(std::size_t size) noexcept {
+  if (overrides::current_arena == nullptr) return STAMPEDE_REAL(malloc)(size);
+  return overrides::AllocateInside(size, 16, STAMPEDE_CALLER);
+}
+STAMPEDE_EARLY void* calloc(std::size_t count, std::size_t size) noexcept {
+  if (overrides::current_arena == nullptr) return STAMPEDE_REAL(calloc)(count, size);
+  std::size_t all = 0;
+  return __builtin_mul_overflow(count, size, &all)
+             ? nullptr
+             : overrides::AllocateInside(all, 16, STAMPEDE_CALLER);
+}
+STAMPEDE_EARLY void* realloc(void* block, std::size_t size) noexcept {
+  const bool is_inside = overrides::current_arena != nullptr;
+  if (!is_inside && !overrides::Arena::IsOfSome(block)) return STAMPEDE_REAL(realloc)(block, size);
+  void* moved = nullptr;
+  if (size != 0 || block == nullptr) {
+    moved = is_inside ? overrides::AllocateInside(size, 16, STAMPEDE_CALLER)
+                      : STAMPEDE_REAL(malloc)(size);
+    if (moved == nullptr || block == nullptr) return moved;
+    std::memcpy(moved, block, std::min(size, overrides::SizeOfAny(block)));
+  }
+  overrides::Free(block, STAMPEDE_CALLER);
+  return moved;
+}
+STAMPEDE_EARLY void free(void* block) noexcept {
+  overrides::Free(block, STAMPEDE_CALLER);
+}
+STAMPEDE_EARLY void* memalign(std::size_t alignment, std::size_t size) noexcept {
+  return overrides::AllocateAligned(alignment, size, STAMPEDE_CALLER);
+}
+STAMPEDE_EARLY void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
+  return overrides::AllocateAligned(alignment, size, STAMPEDE_CALLER);
+}
+STAMPEDE_EARLY int posix_memalign(void** block, std::size_t alignment, std::size_t size) noexcept {
+  if (alignment < sizeof(void*) || (alignment & (alignment - 1)) != 0) return EINVAL;
+  void* const found = overrides::AllocateAligned(alignment, size, STAMPEDE_CALLER);
+  if (found == nullptr) return ENOMEM;
+  *block = found;
+  return 0;
+}
+std::size_t malloc_usable_size(void* block) noexcept {
+  return block == nullptr ? 0 : overrides::SizeOfAny(block);
+}
+
+}  // extern "C"
+
+// Those of a sanitizer would not call malloc.
+#define STAMPEDE_DEFINE_OPERATORS(new_, delete_)                                               \
+  void* operator new_(std::size_t size) {                                                      \
+    return overrides::New(size, 16);                                                           \
+  }                                                                                            \
+  void* operator new_(std::size_t size, std::align_val_t to) {                                 \
+    return overrides::New(size, static_cast<std::size_t>(to));                                 \
+  }                                                                                            \
+  void* operator new_(std::size_t size, const std::nothrow_t&) noexcept {                      \
+    return overrides::NewOrNull(size, 16);                                                     \
+  }                                                                                            \
+  void* operator new_(std::size_t size, std::align_val_t to, const std::nothrow_t&) noexcept { \
+    return overrides::NewOrNull(size, static_cast<std::size_t>(to));                           \
+  }                                                                                            \
+  void operator delete_(void* block) noexcept {                                                \
+    overrides::Free(block, nullptr);                                                           \
+  }                                                                                            \
+  void operator delete_(void* block, std::size_t) noexcept {                                   \
+    overrides::Free(block, nullptr);                                                           \
+  }                                                                                            \
+  void operator delete_(void* block, std::align_val_t) noexcept {                              \
+    overrides::Free(block, nullptr);                                                           \
+  }                                                                                            \
+  void operator delete_(void* block, std::size_t, std::align_val_t) noexcept {                 \
+    overrides::Free(block, nullptr);                                                           \
+  }
+STAMPEDE_DEFINE_OPERATORS(new, delete)
+STAMPEDE_DEFINE_OPERATORS(new[], delete[])
+// NOLINTEND

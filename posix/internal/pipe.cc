@@ -1,0 +1,83 @@
+#include "stampede/posix/internal/pipe.h"
+
+#include <algorithm>
+#include <climits>
+
+#include "stampede/posix/internal/process.h"
+
+namespace stampede::posix::internal {
+
+PipeEnd::~PipeEnd() {
+  if (is_socket()) out_->was_reset = !in_->bytes.empty();
+  if (is_socket()) in_->bytes.clear();
+  PipeEnd::Shutdown(SHUT_RDWR);
+}
+
+int PipeEnd::TakeError() {
+  return in_ != nullptr && std::exchange(in_->was_reset, false) ? ECONNRESET : 0;
+}
+
+Result PipeEnd::Receive(std::span<char> bytes, int how, Endpoint*) {
+  if (!Await([this] { return !in_->bytes.empty() || !in_->is_written || !in_->is_read; }, how,
+             SO_RCVTIMEO))
+    return -EAGAIN;
+  if (in_->bytes.empty()) return -TakeError();
+  const std::size_t size = in_->bytes.copy(bytes.data(), bytes.size());
+  if ((how & MSG_PEEK) == 0) {
+    if (Pipe::kCapacity - in_->bytes.size() < PIPE_BUF) ++in_->edges.out;
+    in_->bytes.erase(0, size);
+  }
+  return static_cast<Result>(size);
+}
+
+// A write of up to PIPE_BUF bytes is whole or nothing: pipe(7).
+Result PipeEnd::Send(std::string_view bytes, int how, const Endpoint*) {
+  const std::size_t least = bytes.size() <= PIPE_BUF ? bytes.size() : 1;
+  std::size_t done = 0;
+  if (is_socket() && (!out_->is_read || !out_->is_written)) return Broken(how);
+  while (done < bytes.size()) {
+    if (!out_->is_read || !out_->is_written) return Broken(how);
+    if (!Await([&] { return Pipe::kCapacity - out_->bytes.size() >= least; }, how, SO_SNDTIMEO))
+      break;
+    const std::string_view part = bytes.substr(done, Pipe::kCapacity - out_->bytes.size());
+    out_->bytes += part;
+    ++out_->edges.in;
+    done += part.size();
+  }
+  return done == 0 && !bytes.empty() ? -EAGAIN : static_cast<Result>(done);
+}
+
+Result PipeEnd::Shutdown(int how) {
+  if (in_ != nullptr && how != SHUT_WR) {
+    in_->is_read = false;
+    ++in_->edges.out;
+  }
+  if (out_ != nullptr && how != SHUT_RD) {
+    out_->is_written = false;
+    ++out_->edges.in;
+  }
+  return 0;
+}
+
+std::uint32_t PipeEnd::Events(std::uint32_t) {
+  const bool in_ended = in_ != nullptr && !(in_->is_written && in_->is_read);
+  const bool out_ended = out_ != nullptr && !(out_->is_written && out_->is_read);
+  std::uint32_t events = in_ != nullptr && !in_->bytes.empty() ? POLLIN : 0;
+  if (out_ != nullptr && Pipe::kCapacity - out_->bytes.size() >= PIPE_BUF) events |= POLLOUT;
+  if (!is_socket()) return events | (in_ended ? POLLHUP : 0u) | (out_ended ? POLLERR : 0u);
+  if (in_->was_reset) events |= POLLERR;
+  return events | (in_ended ? POLLIN | POLLRDHUP : 0u) | (in_ended && out_ended ? POLLHUP : 0u);
+}
+
+Result OpenBoth(Process& process, std::shared_ptr<Description> first,
+                std::shared_ptr<Description> second, bool closes_on_exec, int* numbers) {
+  const Result one = process.Open(std::move(first), closes_on_exec);
+  const Result other = process.Open(std::move(second), closes_on_exec);
+  if (one >= 0 && other < 0) process.descriptor(static_cast<int>(one)) = {};
+  if (other < 0) return other;
+  numbers[0] = static_cast<int>(one);
+  numbers[1] = static_cast<int>(other);
+  return 0;
+}
+
+}  // namespace stampede::posix::internal

@@ -1,0 +1,199 @@
+// The calls about a process itself: its end, its signals, its environment and its memory.
+#include <algorithm>
+#include <climits>
+#include <csignal>
+#include <cstring>
+#include <linux/futex.h>
+#include <string>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "stampede/hosted/internal/system_calls.h"
+#include "stampede/posix/internal/call_table.h"
+#include "stampede/posix/internal/process.h"
+
+namespace stampede::posix::internal {
+namespace {
+
+// --- Ending --------------------------------------------------------------------------------------
+
+Result Exit(Process& process, int status) {
+  process.Exit(status, /*runs_handlers=*/true);
+}
+Result ExitAtOnce(Process& process, int status) {
+  process.Exit(status, /*runs_handlers=*/false);
+}
+Result Abort(Process& process) {
+  process.Die("it aborts");
+}
+Result FailAssertion(Process& process, const char* assertion, const char* file, unsigned line) {
+  process.env().Log("the assertion in {}:{} fails", std::string(file), line);
+  process.Die("its assertion fails: " + std::string(assertion));
+}
+Result AtExit(Process& process, void (*handler)(void*), void* argument) {
+  process.at_exit.emplace_back(handler, argument);
+  return 0;
+}
+
+// --- Signals. Only SIGPIPE is ever raised. -------------------------------------------------------
+
+Result Raise(Process& process, int signal) {
+  if (signal == SIGABRT) return Abort(process);
+  process.Lacks("with the signal " + std::to_string(signal));
+}
+Result SetAction(Process& process, int signal, const struct sigaction* action,
+                 struct sigaction* old) {
+  if (signal < 1 || signal >= NSIG ||
+      (action != nullptr && (signal == SIGKILL || signal == SIGSTOP)))
+    return -EINVAL;
+  struct sigaction& stored = process.signal_actions[signal];
+  const struct sigaction before = std::exchange(stored, action != nullptr ? *action : stored);
+  if (old != nullptr) *old = before;
+  return 0;
+}
+Result SetHandler(Process& process, int signal, void (*handler)(int)) {
+  struct sigaction action {};
+  action.sa_handler = handler;
+  const Result error = SetAction(process, signal, &action, &action);
+  return error != 0 ? error : reinterpret_cast<Result>(action.sa_handler);
+}
+Result SetSignalMask(Process& process, int how, const sigset_t* given, sigset_t* old) {
+  const sigset_t before = process.blocked_signals;
+  for (int signal = 1; given != nullptr && signal < NSIG; ++signal) {
+    const bool is_named = sigismember(given, signal) == 1;
+    if (is_named && how != SIG_UNBLOCK) sigaddset(&process.blocked_signals, signal);
+    if (is_named ? how == SIG_UNBLOCK : how == SIG_SETMASK)
+      sigdelset(&process.blocked_signals, signal);
+  }
+  if (old != nullptr) *old = before;
+  return 0;
+}
+
+// --- What a process knows of itself --------------------------------------------------------------
+
+Result ProcessId(Process& process) {
+  return process.id;
+}
+Result HostName(Process& process, char* name, std::size_t size) {
+  const std::string own = NodeId::Replica(process.env().self()).ToString();
+  if (own.size() >= size) return -ENAMETOOLONG;
+  std::memcpy(name, own.c_str(), own.size() + 1);
+  return 0;
+}
+Result SetVariable(Process& process, const char* name, const char* value, int overwrites) {
+  if (*name == 0 || std::strchr(name, '=') != nullptr) return -EINVAL;
+  process.SetVariable(std::string(name) + "=" + value, overwrites != 0);
+  return 0;
+}
+Result PutVariable(Process& process, const char* entry) {
+  if (std::strchr(entry, '=') == nullptr) return unsetenv(entry);
+  process.SetVariable(entry, /*overwrites=*/true);
+  return 0;
+}
+
+// A constructor of a shared library may have made a real key before the process began.
+Result CreateKey(Process& process, pthread_key_t* key) {
+  *key = static_cast<pthread_key_t>(PTHREAD_KEYS_MAX + process.keys.size());
+  process.keys[*key] = nullptr;
+  return 0;
+}
+Result GetOfKey(Process& process, pthread_key_t key) {
+  return ResultOf(process.keys[key]);
+}
+Result SetOfKey(Process& process, pthread_key_t key, void* value) {
+  process.keys[key] = value;
+  return 0;
+}
+
+// --- Memory --------------------------------------------------------------------------------------
+
+Result CopyAtMost(Process& process, const char* text, std::size_t most) {
+  const std::size_t size = strnlen(text, most);
+  void* const copy = process.arena().Allocate(size + 1);
+  return copy == nullptr ? -ENOMEM : ResultOf(std::memcpy(copy, text, size));
+}
+Result CopyText(Process& process, const char* text) {
+  return CopyAtMost(process, text, std::strlen(text));
+}
+
+char* EndOfPages(char* begin, std::size_t size) {
+  const auto page = static_cast<std::size_t>(getpagesize());
+  return begin + (size + page - 1) / page * page;
+}
+void ForgetPages(Process& process, char* begin, std::size_t size) {
+  char* const end = EndOfPages(begin, size);
+  for (const auto& [first, last] : std::exchange(process.mappings, {})) {
+    if (first < begin) process.mappings[first] = std::min(last, begin);
+    if (last > end) process.mappings[std::max(first, end)] = last;
+  }
+}
+Result NotePages(Process& process, void* mapped, std::size_t size) {
+  if (mapped == MAP_FAILED) return -errno;
+  char* const begin = static_cast<char*>(mapped);
+  ForgetPages(process, begin, size);
+  process.mappings[begin] = EndOfPages(begin, size);
+  return ResultOf(mapped);
+}
+Result MapPages(Process& process, void* at, std::size_t size, int protection, int flags) {
+  if ((flags & MAP_ANONYMOUS) == 0) process.Lacks("of a file");
+  return NotePages(process, mmap(at, size, protection, flags, -1, 0), size);
+}
+Result UnmapPages(Process& process, char* begin, std::size_t size) {
+  if (munmap(begin, size) != 0) return -errno;
+  ForgetPages(process, begin, size);
+  return 0;
+}
+Result RemapPages(Process& process, char* begin, std::size_t size, std::size_t new_size, int flags,
+                  void* to) {
+  void* const moved = mremap(begin, size, new_size, flags, to);
+  if (moved != MAP_FAILED) ForgetPages(process, begin, size);
+  return NotePages(process, moved, new_size);
+}
+
+// --- syscall() -----------------------------------------------------------------------------------
+
+Result SystemCall(Process& process, std::int64_t number, std::int64_t a, std::int64_t b,
+                  std::int64_t c) {
+  const auto as = [&](Call call) {
+    const Result result = CallTable::Get().HandlerOf(call)(process, {a, b, c});
+    return result == -1 ? -errno : result;
+  };
+  if (number == SYS_gettid || number == SYS_getpid) return process.id;
+  if (number == SYS_getrandom) return as(Call::k_getrandom);
+  if (number == SYS_clock_gettime) return as(Call::k_clock_gettime);
+  if (number == SYS_futex && (b & FUTEX_CMD_MASK) == FUTEX_WAKE) return 0;
+  const std::string_view claim = hosted::internal::ClaimOfSystemCall(number);
+  process.Lacks("for " + std::string(claim.substr(claim.rfind(": ") + 2)));
+}
+
+}  // namespace
+
+void AddProcessCalls(CallTable& table) {
+  using enum Call;
+  table.Add<Exit>(k_exit);
+  table.Add<ExitAtOnce>(k__exit, k__Exit);
+  table.Add<Abort>(k_abort);
+  table.Add<FailAssertion>(k___assert_fail);
+  table.Add<AtExit>(k___cxa_atexit, k___cxa_thread_atexit_impl);
+  table.Add<Raise>(k_raise);
+  table.Add<SetAction>(k_sigaction);
+  table.Add<SetHandler>(k_signal);
+  table.Add<SetSignalMask>(k_sigprocmask, k_pthread_sigmask);
+  table.Add<ProcessId>(k_getpid, k_gettid);
+  table.Add<HostName>(k_gethostname);
+  table.Add<SetVariable>(k_setenv);
+  table.Add<PutVariable>(k_putenv);
+  table.Add<CreateKey>(k_pthread_key_create);
+  table.Add<Succeed>(k_pthread_key_delete);
+  table.Add<GetOfKey, Fails::kNever>(k_pthread_getspecific);
+  table.Add<SetOfKey, Fails::kNever>(k_pthread_setspecific);
+  table.Add<CopyAtMost, Fails::kWithNull>(k_strndup);
+  table.Add<CopyText, Fails::kWithNull>(k_strdup);
+  table.Add<MapPages>(k_mmap, k_mmap64);
+  table.Add<UnmapPages>(k_munmap);
+  table.Add<RemapPages>(k_mremap);
+  table.Add<SystemCall>(k_syscall);
+}
+
+}  // namespace stampede::posix::internal

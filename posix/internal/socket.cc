@@ -1,0 +1,78 @@
+#include "stampede/posix/internal/socket.h"
+
+#include <sys/time.h>
+
+#include "stampede/posix/internal/process.h"
+
+namespace stampede::posix::internal {
+namespace {
+
+constexpr std::uint32_t kFirstReplica = 0x0A000001;  // 10.0.0.1
+constexpr std::uint32_t kFirstClient = 0x0A010001;   // 10.1.0.1
+
+}  // namespace
+
+std::string Endpoint::ToString() const {
+  std::string text;
+  for (int shift = 24; shift >= 0; shift -= 8)
+    text += std::to_string(host >> shift & 255) + (shift == 0 ? ":" : ".");
+  return text + std::to_string(port);
+}
+
+std::uint32_t HostOf(NodeId node) {
+  return (node.is_client() ? kFirstClient : kFirstReplica) + node.index();
+}
+
+std::optional<NodeId> NodeAt(const Process& process, const Endpoint& endpoint) {
+  if (endpoint.is_loopback() || endpoint.host == INADDR_ANY)
+    return NodeId::Replica(process.env().self());
+  const std::uint32_t index = endpoint.host - kFirstReplica;
+  if (index < process.env().nodes()) return NodeId::Replica(static_cast<std::uint16_t>(index));
+  process.env().Log("no node has the address {}", endpoint.ToString());
+  return std::nullopt;
+}
+
+// With SO_REUSEADDR only a socket that listens stands in the way of a stream.
+Result Socket::Bind(Endpoint endpoint) {
+  if (endpoint.host != INADDR_ANY && !endpoint.is_loopback() &&
+      endpoint.host != HostOf(NodeId::Replica(process_.env().self())))
+    return -EADDRNOTAVAIL;
+  if (own.port != 0) return -EINVAL;
+  const auto is_taken = [&] {
+    for (int number = 0; number < process_.descriptors(); ++number) {
+      const auto* const other = process_.Find<Socket>(number);
+      if (other == nullptr || other->type != type || other->own.port != endpoint.port) continue;
+      if (type != SOCK_STREAM || other->is_listening() ||
+          Option<int>(SOL_SOCKET, SO_REUSEADDR) == 0)
+        return true;
+    }
+    return false;
+  };
+  if (endpoint.port != 0 && is_taken()) return -EADDRINUSE;
+  while (endpoint.port == 0 || is_taken())
+    endpoint.port = static_cast<std::uint16_t>(32'768 + (process_.id + ++process_.ports) % 28'000);
+  own = endpoint;
+  return 0;
+}
+
+void Socket::BindTowards(const Endpoint& to) {
+  if (own.port == 0) Bind({});
+  if (own.host != INADDR_ANY) return;
+  own.host = to.is_loopback() || to.host == INADDR_ANY
+                 ? INADDR_LOOPBACK
+                 : HostOf(NodeId::Replica(process_.env().self()));
+}
+
+bool Socket::Await(absl::FunctionRef<bool()> holds, int how, int timeout_option) {
+  const auto timeout = Option<timeval>(SOL_SOCKET, timeout_option);
+  const Duration span = Seconds(timeout.tv_sec) + Microseconds(timeout.tv_usec);
+  return process_.Await(
+      holds, blocks() && (how & MSG_DONTWAIT) == 0,
+      span <= Duration() ? std::nullopt : std::optional(process_.env().Now() + span));
+}
+
+Result Socket::Broken(int how) {
+  return (how & MSG_NOSIGNAL) != 0 ? -EPIPE : process_.BrokenPipe();
+}
+
+}  // namespace stampede::posix::internal

@@ -1,0 +1,196 @@
+// FILE and DIR on simulated descriptors. The C library's own would make its system calls directly.
+#include <algorithm>
+#include <cstdio>
+#include <cstring>
+#include <dirent.h>
+#include <stdio_ext.h>
+#include <string_view>
+#include <unistd.h>
+
+#include "stampede/core/keyed_random.h"
+#include "stampede/posix/internal/call_table.h"
+#include "stampede/posix/internal/open_file.h"
+#include "stampede/posix/internal/paths.h"
+#include "stampede/posix/internal/process.h"
+
+// Takes a FILE from the list that fflush(NULL) and exit() go through.
+extern "C" void _IO_un_link(std::FILE* file);  // NOLINT
+
+namespace stampede::posix::internal {
+namespace {
+
+// Its functions make the same calls as the program would.
+class StdioFile final : public Resource {
+ public:
+  StdioFile(Process& process, int number, const char* mode)
+      : process_(process),
+        number_(number),
+        file_(fopencookie(this, mode, {Read, Write, Seek, Close})) {
+    if (file_ == nullptr) return;
+    file_->_fileno = number;
+    _IO_un_link(file_);
+  }
+  StdioFile(const StdioFile&) = delete;
+  StdioFile& operator=(const StdioFile&) = delete;
+  // What a process that ends has not flushed is lost.
+  ~StdioFile() override {
+    if (file_ == nullptr) return;
+    number_ = -1;
+    __fpurge(file_);
+    std::fclose(file_);
+  }
+  void Flush() override { std::fflush(file_); }
+  std::FILE* file() const { return file_; }
+
+ private:
+  template <class Function>
+  static auto AsProgram(void* cookie, const Function& call) {
+    auto& self = *static_cast<StdioFile*>(cookie);
+    decltype(call(0)) result = -1;
+    if (self.number_ >= 0) self.process_.CallBack([&] { result = call(self.number_); });
+    return result;
+  }
+  static ssize_t Read(void* cookie, char* bytes, std::size_t size) {
+    return AsProgram(cookie, [&](int number) { return read(number, bytes, size); });
+  }
+  static ssize_t Write(void* cookie, const char* bytes, std::size_t size) {
+    std::size_t done = 0;
+    for (ssize_t more = 1; done < size && more > 0;
+         done += static_cast<std::size_t>(std::max<ssize_t>(more, 0)))
+      more =
+          AsProgram(cookie, [&](int number) { return write(number, bytes + done, size - done); });
+    return static_cast<ssize_t>(done);
+  }
+  static int Seek(void* cookie, off64_t* offset, int whence) {
+    *offset = AsProgram(cookie, [&](int number) { return lseek(number, *offset, whence); });
+    return *offset < 0 ? -1 : 0;
+  }
+  static int Close(void* cookie) {
+    auto& self = *static_cast<StdioFile*>(cookie);
+    if (self.number_ < 0) return 0;
+    const int result = AsProgram(cookie, [](int number) { return close(number); });
+    const Outside outside;
+    self.process_.resources.erase(std::exchange(self.file_, nullptr));
+    return result;
+  }
+
+  Process& process_;
+  int number_;
+  std::FILE* file_;
+};
+
+Result OpenStdioOn(Process& process, int number, const char* mode) {
+  if (!process.IsOpen(number)) return -EBADF;
+  // fopencookie looks for the + only in the second and third place.
+  const char plain[] = {mode[0], std::strchr(mode, '+') != nullptr ? '+' : '\0', '\0'};
+  auto made = std::make_unique<StdioFile>(process, number, plain);
+  std::FILE* const file = made->file();
+  if (file == nullptr) return -EINVAL;
+  if (auto* const open = process.Find<OpenFile>(number); open != nullptr && mode[0] == 'a') {
+    open->flags |= O_APPEND;
+    if (plain[1] != '+') open->Seek(0, SEEK_END);
+  }
+  process.resources[file] = std::move(made);
+  return ResultOf(file);
+}
+
+Result OpenStdio(Process& process, const char* path, const char* mode) {
+  if (mode[0] != 'r' && mode[0] != 'w' && mode[0] != 'a') return -EINVAL;
+  const auto has = [mode](char letter) { return std::strchr(mode, letter) != nullptr; };
+  int flags = has('+') ? O_RDWR : mode[0] == 'r' ? O_RDONLY : O_WRONLY;
+  if (mode[0] != 'r') flags |= O_CREAT | (mode[0] == 'w' ? O_TRUNC : O_APPEND);
+  flags |= (has('x') ? O_EXCL : 0) | (has('e') ? O_CLOEXEC : 0);
+  const Result number = OpenAt(process, AT_FDCWD, path, flags);
+  return number < 0 ? number : OpenStdioOn(process, static_cast<int>(number), mode);
+}
+
+Result FlushStdio(Process& process, std::FILE* file) {
+  if (file != nullptr) return std::fflush(file) == 0 ? 0 : -errno;
+  for (const auto& [held, resource] : process.resources) resource->Flush();
+  return 0;
+}
+
+// POSIX promises no order of the names, so they come in none that a program could rely on.
+class Listing final : public Resource {
+ public:
+  Listing(Process& process, int descriptor) : number(descriptor), process_(process) { Rewind(); }
+
+  void Rewind() {
+    const std::uint64_t folder = process_.Find<OpenFile>(number)->inode();
+    names_ = List(process_.volume().image(), folder);
+    names_.emplace_back(".", folder);
+    names_.emplace_back("..", hosted::internal::ParentOf(process_.volume().image().NameOf(folder)));
+    std::ranges::sort(names_, {}, [this](const auto& named) {
+      return SubKey(static_cast<std::uint64_t>(process_.id), named.first);
+    });
+  }
+  const dirent* Next() {
+    if (names_.empty()) return nullptr;
+    entry_ = {};
+    entry_.d_ino = names_.back().second;
+    entry_.d_reclen = sizeof(entry_);
+    entry_.d_type = hosted::internal::IsFolder(entry_.d_ino) ? DT_DIR : DT_REG;
+    names_.back().first.copy(entry_.d_name, sizeof(entry_.d_name) - 1);
+    names_.pop_back();
+    return &entry_;
+  }
+
+  const int number;
+
+ private:
+  Process& process_;
+  std::vector<std::pair<std::string, std::uint64_t>> names_;
+  dirent entry_{};
+};
+
+Result OpenListingOn(Process& process, int number) {
+  const auto* const folder = process.Find<OpenFile>(number);
+  if (folder == nullptr || !folder->is_folder()) return process.IsOpen(number) ? -ENOTDIR : -EBADF;
+  auto listing = std::make_unique<Listing>(process, number);
+  const Listing* const held = listing.get();
+  process.resources[held] = std::move(listing);
+  return ResultOf(held);
+}
+Result OpenListing(Process& process, const char* path) {
+  const Result number = OpenAt(process, AT_FDCWD, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  return number < 0 ? number : OpenListingOn(process, static_cast<int>(number));
+}
+Result ReadListing(Process&, Listing* listing) {
+  return ResultOf(listing->Next());
+}
+Result RewindListing(Process&, Listing* listing) {
+  listing->Rewind();
+  return 0;
+}
+Result DescriptorOfListing(Process&, Listing* listing) {
+  return listing->number;
+}
+Result CloseListing(Process& process, Listing* listing) {
+  if (!process.resources.contains(listing)) return -EINVAL;
+  process.descriptor(listing->number) = {};
+  process.resources.erase(listing);
+  return 0;
+}
+
+Result KeepInStep(Process&) {
+  return 1;
+}
+
+}  // namespace
+
+void AddStdioCalls(CallTable& table) {
+  using enum Call;
+  table.Add<OpenStdio, Fails::kWithNull>(k_fopen, k_fopen64);
+  table.Add<OpenStdioOn, Fails::kWithNull>(k_fdopen);
+  table.Add<FlushStdio>(k_fflush);
+  table.Add<OpenListing, Fails::kWithNull>(k_opendir);
+  table.Add<OpenListingOn, Fails::kWithNull>(k_fdopendir);
+  table.Add<ReadListing>(k_readdir, k_readdir64);
+  table.Add<RewindListing>(k_rewinddir);
+  table.Add<DescriptorOfListing>(k_dirfd);
+  table.Add<CloseListing>(k_closedir);
+  // std::ios::sync_with_stdio(false) would give the streams of all processes buffers of this one.
+  table.Add<KeepInStep>(k__ZNSt8ios_base15sync_with_stdioEb);
+}
+
+}  // namespace stampede::posix::internal
