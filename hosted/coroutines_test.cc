@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "stampede/hosted/test_host.h"
+#include "stampede/hosted/text.h"
 #include "stampede/hosted/timer.h"
 
 namespace stampede::hosted {
@@ -115,6 +116,28 @@ TEST(SteadyTimer, CallsEachHandlerOnceAndLater) {
   host.FireTimer();
   EXPECT_EQ(calls, "cancelled due ");
   EXPECT_EQ(host.env().Now().microseconds(), 5'000);
+}
+
+TEST(SteadyTimer, ACancelComesTooLateForAHandlerThatIsDue) {
+  TestHost host;
+  std::string calls;
+  SteadyTimer first(host.env());
+  SteadyTimer second(host.env());
+  first.ExpiresAfter(Milliseconds(5));
+  second.ExpiresAfter(Milliseconds(5));
+  first.AsyncWait([&](std::error_code) { second.Cancel(); });
+  second.AsyncWait([&](std::error_code error) { calls += error ? "cancelled " : "due "; });
+  host.FireTimer();
+  host.FireTimer();
+  EXPECT_EQ(calls, "due ");
+}
+
+TEST(Pack, KeepsFractions) {
+  double wide = 0;
+  float narrow = 0;
+  ASSERT_TRUE(Unpack(Pack(0.75, -1e-30F), wide, narrow));
+  EXPECT_EQ(wide, 0.75);
+  EXPECT_EQ(narrow, -1e-30F);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "stampede/hosted/file_system.h"
 
+#include <bit>
 #include <gmock/gmock.h>
 #include <set>
 
@@ -8,7 +9,11 @@
 namespace stampede::hosted {
 namespace {
 
+using testing::Contains;
+using testing::Each;
 using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::StartsWith;
 using testing::UnorderedElementsAre;
 
 void Put(TestHost& host, std::string_view path, std::string_view bytes, std::uint64_t at = 0) {
@@ -17,10 +22,11 @@ void Put(TestHost& host, std::string_view path, std::string_view bytes, std::uin
 
 // All that "d/f" can hold when a crash follows `work`. Before, it durably holds `old`.
 std::set<std::string> Outcomes(const std::string& old, const std::function<void(TestHost&)>& work,
-                               DiskLoss loss = DiskLoss::kTorn) {
+                               DiskLoss loss = DiskLoss::kTorn,
+                               FileSystemKind kind = FileSystemKind::kPosix) {
   std::set<std::string> outcomes;
   for (std::uint64_t key = 0; key < 200; ++key) {
-    TestHost host;
+    TestHost host(kind);
     Put(host, "d/f", old);
     host.env().SyncNow();
     host.FinishSyncs();
@@ -106,6 +112,84 @@ TEST(FileSystem, ARenameIsDurableOnlyAfterASyncOfItsFolder) {
   };
   EXPECT_THAT(Outcomes("o", replace("other")), UnorderedElementsAre("o", "n"));
   EXPECT_THAT(Outcomes("o", replace("d")), ElementsAre("n"));
+}
+
+TEST(FileSystem, AfterAKillUnsyncedBytesAreReadableUntilThePowerFails) {
+  const auto killed = [](bool syncs) {
+    return [syncs](TestHost& host) {
+      Put(host, "d/f", "n", 1);
+      host.CrashAndRestart(DiskLoss::kKilled);
+      EXPECT_EQ(*host.files().Read("d/f"), "on");
+      EXPECT_THAT(host.story, Contains(HasSubstr("readable, but not durable")));
+      EXPECT_TRUE(!syncs || host.files().SyncFile("d/f").ok());
+      host.FinishSyncs();
+    };
+  };
+  EXPECT_THAT(Outcomes("o", killed(false), DiskLoss::kUnsynced), ElementsAre("o"));
+  EXPECT_THAT(Outcomes("o", killed(true)), ElementsAre("on"));
+}
+
+TEST(FileSystem, OnlyANewWriteMendsAFailedSync) {
+  const auto fails = [](bool writes_again) {
+    return [writes_again](TestHost& host) {
+      Put(host, "d/f", "n");
+      host.NextStep({.sync_errors = true});
+      EXPECT_TRUE(absl::IsDataLoss(host.files().SyncFile("d/f")));
+      host.NextStep();
+      EXPECT_EQ(*host.files().Read("d/f"), "n");
+      if (writes_again) Put(host, "d/f", "n");
+      EXPECT_TRUE(host.files().SyncFile("d/f").ok());
+      host.FinishSyncs();
+    };
+  };
+  EXPECT_THAT(Outcomes("o", fails(false)), ElementsAre("o"));
+  EXPECT_THAT(Outcomes("o", fails(true)), ElementsAre("n"));
+}
+
+TEST(FileSystem, GarbageStaysBehindTheSyncedBytes) {
+  const auto outcomes = Outcomes(
+      "old", [](TestHost& host) { Put(host, "d/f", "new", 3); }, DiskLoss::kGarbled);
+  EXPECT_THAT(outcomes, Each(StartsWith("old")));
+  EXPECT_GT(outcomes.size(), 20u);
+}
+
+TEST(FileSystem, SyncedBytesRotOrGoAstray) {
+  const auto nothing = [](TestHost&) {};
+  for (const std::string& left : Outcomes("ab", nothing, DiskLoss::kRotten))
+    EXPECT_EQ(std::popcount(static_cast<std::uint8_t>(left[0] ^ 'a' ^ left[1] ^ 'b')), 1);
+  const std::string a(512, 'a');
+  const std::string b(512, 'b');
+  EXPECT_THAT(Outcomes(a + b, nothing, DiskLoss::kMisdirected), ElementsAre(a + a, b + b));
+}
+
+// Table 1 of Pillai et al., column ext4-ordered.
+TEST(FileSystem, Ext4KeepsAppendsAndReplacementsWholeAndInOrder) {
+  const auto on_ext4 = [](const std::string& old, const std::function<void(TestHost&)>& work) {
+    return Outcomes(old, work, DiskLoss::kGarbled, FileSystemKind::kExt4);
+  };
+  const std::string o(512, 'o');
+  const std::string n(512, 'n');
+  EXPECT_THAT(on_ext4(o, [&](TestHost& host) { Put(host, "d/f", n + n, 512); }),
+              UnorderedElementsAre(o, o + n, o + n + n));
+  EXPECT_THAT(on_ext4(o + o, [&](TestHost& host) { Put(host, "d/f", n + n); }),
+              UnorderedElementsAre(o + o, o + n, n + o, n + n));
+  const auto replaces = [](TestHost& host) {
+    Put(host, "d/new", "n");
+    ASSERT_TRUE(host.files().Rename("d/new", "d/f").ok());
+  };
+  EXPECT_THAT(on_ext4("o", replaces), UnorderedElementsAre("o", "n"));
+}
+
+TEST(FileSystem, TheStoryNamesTheFileAndWhatACrashLost) {
+  TestHost host;
+  Put(host, "d/f", "old");
+  host.env().SyncNow();
+  host.FinishSyncs();
+  Put(host, "d/f", "new", 3);
+  host.CrashAndRestart(DiskLoss::kUnsynced);
+  EXPECT_THAT(host.story,
+              testing::IsSupersetOf({R"(write of 3 bytes at 3 to "d/f")",
+                                     R"(the crash lost the write of 3 bytes at 3 to "d/f")"}));
 }
 
 }  // namespace

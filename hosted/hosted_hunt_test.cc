@@ -1,9 +1,15 @@
 // Hunts on a hosted node that has coroutines and files: each planted defect is found by what it
 // should break, and the node as it is survives.
 #include <chrono>
+#include <fcntl.h>
+#include <filesystem>
+#include <fstream>
 #include <gmock/gmock.h>
 #include <random>
+#include <sys/socket.h>
+#include <sys/stat.h>
 #include <thread>
+#include <unistd.h>
 
 #include "stampede/hosted/coroutines.h"
 #include "stampede/hosted/hosted.h"
@@ -12,6 +18,11 @@
 #include "stampede/testing/hunt.h"
 
 namespace stampede {
+
+const std::string& RealFile() {
+  static const auto& path = *new std::string(testing::TempDir() + "/stampede_real_file");
+  return path;
+}
 
 // r0 keeps a register in one file, which it replaces for each request. It tells r1 before it
 // answers.
@@ -28,11 +39,19 @@ class Vault final : public hosted::Coroutines {
     kClock,
     kRand,
     kDevice,
-    kThread
+    kThread,
+    kFile,
+    kStream,
+    kSocket,
+    kSleep,
+    kArc4random,
+    kTimespec,
+    kSystemCall
   };
   friend constexpr auto EnumNames(Defect) {
     return Names("none", "no-file-sync", "no-folder-sync", "in-place", "writes-once", "reads-once",
-                 "clock", "rand", "device", "thread");
+                 "clock", "rand", "device", "thread", "file", "stream", "socket", "sleep",
+                 "arc4random", "timespec", "system-call");
   }
 
   explicit Vault(hosted::Env& of_node) : Coroutines(of_node) {
@@ -41,6 +60,13 @@ class Vault final : public hosted::Coroutines {
     if (Has(Defect::kRand)) env().Log("{}", std::rand());  // NOLINT
     if (Has(Defect::kDevice)) std::random_device()();
     if (Has(Defect::kThread)) std::thread([] {}).join();
+    if (Has(Defect::kFile)) close(creat(RealFile().c_str(), 0600));
+    if (Has(Defect::kStream)) std::ofstream(RealFile()) << "real";
+    if (Has(Defect::kSocket)) close(socket(AF_INET, SOCK_STREAM, 0));
+    if (Has(Defect::kSleep)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    if (Has(Defect::kArc4random)) env().Log("{}", arc4random());
+    if (std::timespec now = {}; Has(Defect::kTimespec)) std::timespec_get(&now, TIME_UTC);
+    if (Has(Defect::kSystemCall)) mknod(RealFile().c_str(), S_IFREG | 0600, 0);
     const hosted::AllowRealWorld for_a_logger;
     if (std::time(nullptr) == 0) env().Fail("an allowed call is made");
   }
@@ -145,6 +171,28 @@ TEST(HostedHunt, NamesCallsIntoTheRealWorld) {
   EXPECT_EQ(FoundInVaults("device", 1),
             "hosted code reads no real random numbers: std::random_device");
   EXPECT_EQ(FoundInVaults("thread", 1), "hosted code starts no thread: pthread_create()");
+}
+
+TEST(HostedHunt, RefusesFilesSocketsAndSleeps) {
+  std::filesystem::remove(RealFile());
+  for (const auto& [defect, call] : {std::pair("file", "creat"),
+                                     {"stream", "fopen"},
+                                     {"socket", "socket"},
+                                     {"sleep", "nanosleep"},
+                                     {"arc4random", "arc4random"},
+                                     {"timespec", "timespec_get"}})
+    EXPECT_THAT(FoundInVaults(defect, 1), testing::HasSubstr(call));
+  EXPECT_FALSE(std::filesystem::exists(RealFile()));
+}
+
+// No list names mknod.
+TEST(HostedHunt, RefusesAnyOtherSystemCall) {
+  hosted::internal::RealCallWatch::TrapSystemCalls();
+  const auto sees = [] { return hosted::internal::RealCallWatch().SeesSystemCalls(); };
+  if (!sees()) GTEST_SKIP() << "this kernel or this build does not report system calls";
+  std::filesystem::remove(RealFile());
+  EXPECT_THAT(FoundInVaults("system-call", 1), testing::HasSubstr("mknod"));
+  EXPECT_FALSE(std::filesystem::exists(RealFile()));
 }
 
 }  // namespace

@@ -63,8 +63,8 @@ if(NOT STAMPEDE_SANITIZE)
 endif()
 stampede_test(misbehaving_test LONG SOURCES ../hunt/process/misbehaving_test.cc DEPENDS stampede::cli
     stampede::shipped_protocols)
-stampede_test(hosted_test SOURCES ../hosted/hosted_hunt_test.cc ../hosted/hosted_test.cc DEPENDS stampede::testing
-    stampede::hosted stampede::cli stampede::shipped_protocols)
+stampede_test(hosted_test SOURCES ../hosted/faults_hunt_test.cc ../hosted/hosted_hunt_test.cc ../hosted/hosted_test.cc
+  DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
   stampede_add_program(probe SOURCES ../posix/tests/probe_program.cc ../posix/tests/random_calls.cc
     LIBRARIES stampede_build_flags stampede_test_flags)

@@ -100,7 +100,7 @@ INSTANTIATE_TEST_SUITE_P(Every, FaultKindTest, testing::ValuesIn([] {
                            for (std::size_t i = 0; i < kFaultKindCount; ++i) {
                              const auto kind = static_cast<FaultKind>(i);
                              if (!IsOfCrashedFiles(kind))
-                               kinds.push_back(kind);  // hosted_hunt_test.cc has those
+                               kinds.push_back(kind);  // faults_hunt_test.cc has those
                            }
                            return kinds;
                          }()),
