@@ -11,9 +11,11 @@ stampede_library(core
     internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h
     internal/same_bits.h internal/shared_rows.h internal/slips.h internal/suggest.h internal/time_text.h
     internal/type_name.h internal/unnamed.h internal/value_reader.h internal/value_writer.h internal/visit.h
-    log/shared_log.h
+    kv/service.h log/shared_log.h
     parts/composed.h parts/composed_promises.h parts/composed_step.h parts/composed_types.h parts/defects_with_parts.h
     parts/forward.h parts/part.h parts/part_names.h
+    settings/setting_info.h
+    wire/bytes.h wire/frame.h wire/record.h wire/schema.h wire/wire.h
   SOURCES
     check.cc connectivity.cc liveness_bound.cc node_id.cc progress.cc run_position.cc show.cc
     groups/layout.cc groups/layout_text.cc
@@ -28,8 +30,8 @@ target_compile_options(stampede_core INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU,C
 
 # Apart from core, so that a library user who reads and writes no files does not get nlohmann/json.
 stampede_library(json
-  HEADERS json.h internal/json_value.h
-  SOURCES json.cc internal/json_reader.cc internal/json_writer.cc
+  HEADERS json.h internal/json_value.h settings/setting_text.h
+  SOURCES json.cc internal/json_reader.cc internal/json_writer.cc settings/setting_text.cc
   DEPENDS stampede::core nlohmann_json::nlohmann_json)
 # A project that asks for the component `invariants` links this library, through `histories`, but includes
 # none of its headers and has not looked for nlohmann/json.

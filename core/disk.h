@@ -104,6 +104,7 @@ class FieldEdit final : public AnyEdit<Durable> {
                arguments_);
     out.End();
   }
+  EditParts Parts() const override { return {Verb::kVerb, PlaceOfField(field_), &arguments_}; }
 
  private:
   Field Durable::*field_;
@@ -117,6 +118,7 @@ DiskEdit<Durable> NewEdit(Field Durable::*field, Arguments... arguments) {
 }
 
 struct PutVerb {
+  static constexpr auto kVerb = EditParts::Verb::kPut;
   static constexpr auto kKeys = Names("put", "key", "value");
   static constexpr bool kIsOrdered = false;
   static void Apply(auto& table, const auto& key, const auto& value) {
@@ -128,6 +130,7 @@ struct PutVerb {
   }
 };
 struct EraseVerb {
+  static constexpr auto kVerb = EditParts::Verb::kErase;
   static constexpr auto kKeys = Names("erase", "key");
   static constexpr bool kIsOrdered = false;
   static void Apply(auto& table, const auto& key) {
@@ -139,22 +142,26 @@ struct EraseVerb {
   }
 };
 struct SetVerb {
+  static constexpr auto kVerb = EditParts::Verb::kSet;
   static constexpr auto kKeys = Names("set", "value");
   static constexpr bool kIsOrdered = false;
   static void Apply(auto& field, const auto& value) { field = value; }
 };
 struct AppendVerb {
+  static constexpr auto kVerb = EditParts::Verb::kAppend;
   static constexpr auto kKeys = Names("append", "entry");
   static constexpr bool kIsOrdered = true;
   static void Apply(auto& log, const auto& entry) { log.Append(entry); }
 };
 // A disk may hold less than its node believes, so these two take any number.
 struct TruncateVerb {
+  static constexpr auto kVerb = EditParts::Verb::kTruncate;
   static constexpr auto kKeys = Names("truncate", "size");
   static constexpr bool kIsOrdered = true;
   static void Apply(auto& log, std::uint64_t size) { log.Truncate(std::max(size, log.dropped())); }
 };
 struct DropVerb {
+  static constexpr auto kVerb = EditParts::Verb::kDropFirst;
   static constexpr auto kKeys = Names("drop-first", "count");
   static constexpr bool kIsOrdered = true;
   static void Apply(auto& log, std::uint64_t count) { log.DropFirst(std::min(count, log.size())); }

@@ -14,7 +14,7 @@ stampede_library(replay
     state_text.cc story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
     debug/debugger.cc debug/run_timeline.cc debug/stop_condition.cc
     driver/client_history_text.cc driver/described_protocol.cc driver/driver_history.cc driver/protocol_driver.cc
-    driver/protocol_registry.cc driver/protocol_run.cc driver/setting_text.cc driver/step_text.cc
+    driver/protocol_registry.cc driver/protocol_run.cc driver/step_text.cc
     internal/json_difference.cc internal/replayer.cc internal/verdict.cc
     shrink/drops_as_cuts.cc shrink/schedule_reducer.cc shrink/shrink.cc shrink/subsets.cc shrink/walk_search.cc
   DEPENDS

@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_CORE_INTERNAL_DISK_EDIT_H_
 #define STAMPEDE_CORE_INTERNAL_DISK_EDIT_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -15,6 +16,16 @@ namespace internal {
 
 class ValueWriter;
 
+// An edit taken apart, for the log of a server.
+struct EditParts {
+  enum class Verb : std::uint8_t { kPut, kErase, kSet, kAppend, kTruncate, kDropFirst, kShare };
+  Verb verb{};
+  std::size_t field = 0;  // its place in the field list
+  // A std::tuple of the verb's arguments. For kShare: of a part's record, and of a DiskEdit that
+  // counts in its place.
+  const void* arguments = nullptr;
+};
+
 template <class Durable>
 class AnyEdit {
  public:
@@ -25,6 +36,7 @@ class AnyEdit {
 
   virtual void ApplyTo(Durable& disk) const = 0;
   virtual void WriteData(ValueWriter& out) const = 0;
+  virtual EditParts Parts() const = 0;
 
   std::uint64_t digest = 0;
   std::uint64_t order = 0;  // see DiskEdit::order()
@@ -44,8 +56,9 @@ class DiskEdit {
   explicit DiskEdit(Ref<const internal::AnyEdit<Durable>> edit) : edit_(std::move(edit)) {}
 
   explicit operator bool() const { return static_cast<bool>(edit_); }
-  // ApplyTo() and order() require an edit.
+  // ApplyTo(), Parts() and order() require an edit.
   void ApplyTo(Durable& disk) const { edit_->ApplyTo(disk); }
+  internal::EditParts Parts() const { return edit_->Parts(); }
   void WriteData(internal::ValueWriter& out) const {
     if (edit_) edit_->WriteData(out);
   }

@@ -1,5 +1,5 @@
 stampede_library(kv
-  HEADERS accumulator.h operation.h service.h store.h
+  HEADERS accumulator.h operation.h store.h
   SOURCES accumulator.cc operation.cc store.cc
   DEPENDS stampede::core)
 

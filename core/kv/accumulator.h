@@ -22,6 +22,9 @@ class Accumulator final : public Service {
   static bool Knows(std::string_view operation);
   std::uint64_t Digest() const override { return Mix(static_cast<std::uint64_t>(sum_), 0); }
   std::unique_ptr<Service> Clone() const override { return std::make_unique<Accumulator>(*this); }
+  std::string Form() const override { return "accumulator"; }
+  void Save(WireWriter& out) const override { out.Signed(sum_); }
+  void Load(WireReader& in) override { sum_ = in.Signed(); }
 
   std::int64_t sum() const { return sum_; }
 

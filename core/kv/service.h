@@ -5,11 +5,14 @@
 #include <concepts>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "stampede/core/hash.h"
 #include "stampede/core/ref.h"
+#include "stampede/core/wire/bytes.h"
 
 namespace stampede {
 
@@ -30,6 +33,10 @@ class Service {
   // and change nothing, because a log may hold anything that a client sent.
   virtual std::string Apply(std::string_view operation) = 0;
 
+  // What Apply would answer to an operation that changes nothing. Without an answer, the caller
+  // applies the operation to a clone.
+  virtual std::optional<std::string> Query(std::string_view /*operation*/) const { return {}; }
+
   // A digest of the whole state; equal states have equal digests. O(1): Apply keeps it up to date.
   virtual std::uint64_t Digest() const = 0;
 
@@ -38,6 +45,13 @@ class Service {
   // The state for people, and its fields for traces and conditions. By default they see the digest.
   virtual std::string ShowState() const { return "state " + std::to_string(Digest()); }
   virtual bool WriteState(internal::ValueWriter&) const { return false; }
+
+  // For a server, which sends and stores the state. Form() names this kind of service and the
+  // layout of its bytes; it is empty if there is none. Load() is called on a clone of the initial
+  // state, and calls Fail() on bytes that Save() does not write.
+  virtual std::string Form() const { return ""; }
+  virtual void Save(WireWriter&) const {}
+  virtual void Load(WireReader& in) { in.Fail(); }
 
   mutable std::uint32_t references = 0;  // the number of handles that hold this service
 };
@@ -53,7 +67,29 @@ class ServiceHandle {
     if (!service_.unique()) service_ = Ref<Service>(service_->Clone().release());
     return service_->Apply(operation);
   }
+  // The answer of Apply, without its change. REQUIRES: holds a service.
+  std::string Query(std::string_view operation) const {
+    if (auto answer = service_->Query(operation)) return *std::move(answer);
+    return service_->Clone()->Apply(operation);
+  }
   const Service& operator*() const { return *service_; }
+  const Service* get() const { return service_.get(); }
+
+  // The kind of service, then its state. Load() knows the kinds of its reader's scene.
+  void Save(WireWriter& out) const {
+    out.Fixed(service_ ? KindOf(*service_) : 0);
+    if (service_) service_->Save(out);
+  }
+  void Load(WireReader& in) {
+    service_ = {};
+    const std::uint64_t kind = in.Fixed();
+    for (const Service* initial : in.scene().services) {
+      if (KindOf(*initial) != kind) continue;
+      service_ = Ref<Service>(initial->Clone().release());
+      return service_->Load(in);
+    }
+    if (kind != 0) in.Fail();
+  }
 
   // 0 without a service, as in a replica that is down. Such states are also compared and shown.
   std::uint64_t Digest() const { return service_ ? service_->Digest() : 0; }
@@ -68,6 +104,12 @@ class ServiceHandle {
   }
 
  private:
+  static std::uint64_t KindOf(const Service& service) {
+    Hasher hasher;
+    hasher.Add(std::string_view(service.Form()));
+    return hasher.value() | 1;
+  }
+
   Ref<Service> service_;
 };
 

@@ -66,4 +66,28 @@ std::string Store::Apply(std::string_view operation) {
   return "ok";
 }
 
+std::optional<std::string> Store::Query(std::string_view operation) const {
+  const auto words = Words::Split(operation);
+  if (!words || words->size() != 2 || (*words)[0] != "get") return std::nullopt;
+  return std::string(Get((*words)[1]));
+}
+
+void Store::Save(WireWriter& out) const {
+  out.Unsigned(items_.size());
+  for (const Item& item : items_) {
+    out.String(item.key);
+    out.String(item.value);
+  }
+}
+
+void Store::Load(WireReader& in) {
+  *this = Store();
+  for (std::size_t left = in.Count(); left > 0 && in.ok(); --left) {
+    const std::string_view key = in.String();
+    if (!items_.empty() && key <= items_.back().key) in.Fail();
+    items_.push_back({std::string(key), std::string(in.String()), 0});
+    Changed(items_.back());
+  }
+}
+
 }  // namespace stampede::kv

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,12 +22,16 @@ namespace stampede::kv {
 class Store final : public Service {
  public:
   std::string Apply(std::string_view operation) override;
+  std::optional<std::string> Query(std::string_view operation) const override;
   static constexpr std::string_view kOperations =
       "get KEY, put KEY VALUE, append KEY VALUE, cas KEY OLD NEW";
   // Whether the text is one of kOperations.
   static bool Knows(std::string_view operation);
   std::uint64_t Digest() const override { return digest_; }
   std::unique_ptr<Service> Clone() const override { return std::make_unique<Store>(*this); }
+  std::string Form() const override { return "key-value store"; }
+  void Save(WireWriter& out) const override;
+  void Load(WireReader& in) override;
 
   // The value of `key`; "" if it was never written. O(log keys).
   std::string_view Get(std::string_view key) const;

@@ -83,6 +83,13 @@ class SharedLog {
     *this = std::move(rest);
   }
 
+  // Makes this a log that has dropped all its `count` entries, whose chain hash was `chain`.
+  void StartAfter(std::uint64_t count, std::uint64_t chain) {
+    tail_ = {};
+    size_ = dropped_ = count;
+    dropped_chain_ = chain;
+  }
+
   // The first `size` entries. REQUIRES: size <= this->size().
   SharedLog Prefix(std::uint64_t size) const {
     SharedLog prefix = *this;

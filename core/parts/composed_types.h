@@ -228,6 +228,7 @@ struct ComposedTypes {
     DurableOf<Own> own{};
     std::tuple<DurableOf<typename Parts::Protocol>...> parts;
 
+    static constexpr bool kHasShares = true;  // it is written by ShareEdit
     static constexpr std::string_view kTypeName = "Durable";
     static constexpr auto FieldNames() { return Names("own", Parts::kName...); }
     auto Fields() const { return std::tie(own, std::get<kPlace<Parts> - 1>(parts)...); }
@@ -266,25 +267,28 @@ struct ComposedTypes {
 template <class Durable, std::size_t kPlace, class Share>
 class ShareEdit final : public AnyEdit<Durable> {
  public:
-  ShareEdit(const Share& record, const DiskEdit<Share>* edit) : record_(record) {
-    if (edit != nullptr) edit_ = *edit;
-    this->digest = Mix(kPlace, edit_ ? edit_.digest() : Fingerprint(record_));
-    if (!edit_ || edit_.order() != 0) this->order = (edit_ ? edit_.order() : 0) << 8 | (kPlace + 1);
+  ShareEdit(const Share& record, const DiskEdit<Share>* given)
+      : write_(record, given != nullptr ? *given : DiskEdit<Share>()) {
+    this->digest = Mix(kPlace, edit() ? edit().digest() : Fingerprint(record));
+    if (!edit() || edit().order() != 0)
+      this->order = (edit() ? edit().order() : 0) << 8 | (kPlace + 1);
   }
   void ApplyTo(Durable& disk) const override {
     Share& share = std::get<kPlace>(disk.Fields());
-    edit_ ? edit_.ApplyTo(share) : void(share = record_);
+    edit() ? edit().ApplyTo(share) : void(share = std::get<0>(write_));
   }
   void WriteData(ValueWriter& out) const override {
     out.BeginObject();
     out.Key(kFieldNames<Durable>[kPlace]);
-    edit_ ? edit_.WriteData(out) : WriteValue(out, record_);
+    edit() ? edit().WriteData(out) : WriteValue(out, std::get<0>(write_));
     out.End();
   }
+  EditParts Parts() const override { return {EditParts::Verb::kShare, kPlace, &write_}; }
 
  private:
-  Share record_;
-  DiskEdit<Share> edit_;
+  const DiskEdit<Share>& edit() const { return std::get<1>(write_); }
+
+  std::tuple<Share, DiskEdit<Share>> write_;
 };
 
 }  // namespace stampede::internal

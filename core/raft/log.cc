@@ -49,6 +49,17 @@ const ClientSession& Sessions::at(key_type client) const {
   return row->second;
 }
 
+bool Sessions::FromWire(std::vector<value_type> rows) {
+  *this = {};
+  for (value_type& row : rows) Set(row.first, std::move(row.second));
+  return size() == rows.size();
+}
+
+bool Snapshot::FromWire(std::optional<State> state) {
+  *this = state.has_value() ? Snapshot(*std::move(state)) : Snapshot();
+  return !body_ || (body_->state.machine.get() != nullptr && body_->state.log.last() == index());
+}
+
 Snapshot::Body::Body(State all) : state(std::move(all)), digest(Fingerprint(state)) {}
 
 std::string Snapshot::ToString() const {

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -112,6 +113,8 @@ class Sessions {
   bool empty() const { return rows_.empty(); }
   void AddTo(Hasher& hasher) const { hasher.Add(digest_); }
   friend bool operator==(const Sessions&, const Sessions&) = default;
+  std::vector<value_type> ToWire() const { return {begin(), end()}; }
+  bool FromWire(std::vector<value_type> rows);
 
  private:
   struct ByClient {
@@ -149,6 +152,8 @@ class Snapshot {
   bool IsPlain() const { return !body_; }  // then messages are printed without it
   Place AsData() const { return last(); }
   std::string ToString() const;  // up to entry 12
+  std::optional<State> ToWire() const { return body_ ? std::optional(body_->state) : std::nullopt; }
+  bool FromWire(std::optional<State> state);
 
  private:
   struct Body {

@@ -8,6 +8,8 @@
 //     // Executes any text and returns the answer. "get ..." must change nothing. Raft itself
 //     // handles "members ..." and "lead ...".
 //     std::string Apply(std::string_view operation);
+//     // Optional: answers "get ..." as Apply does. Without it, each read copies the machine.
+//     std::string Query(std::string_view operation) const;
 //     // An operation for hunts, drawn by these 64 random bits. A part needs none.
 //     static std::string Draw(std::uint64_t bits);
 //   };
@@ -38,6 +40,7 @@
 #include "stampede/core/parts/forward.h"
 #include "stampede/core/raft/raft.h"
 #include "stampede/core/show.h"
+#include "stampede/core/wire/schema.h"
 
 namespace stampede {
 namespace raft {
@@ -89,6 +92,13 @@ class MachineService final : public Service {
     digest_ = Fingerprint(machine_);
     return answer;
   }
+  std::optional<std::string> Query([[maybe_unused]] std::string_view operation) const override {
+    if constexpr (requires { std::string(machine_.Query(operation)); }) {
+      return std::string(machine_.Query(operation));
+    } else {
+      return std::nullopt;
+    }
+  }
   std::uint64_t Digest() const override { return digest_; }
   std::unique_ptr<Service> Clone() const override {
     return std::make_unique<MachineService>(*this);
@@ -98,9 +108,23 @@ class MachineService final : public Service {
     internal::WriteValue(out, machine_);
     return true;
   }
+  std::string Form() const override {
+    if constexpr (kCanBeSent) return WireFormOf<Machine>(ProtocolName<Machine>());
+    return "";
+  }
+  void Save([[maybe_unused]] WireWriter& out) const override {
+    if constexpr (kCanBeSent) Encode(out, machine_);
+  }
+  void Load([[maybe_unused]] WireReader& in) override {
+    if constexpr (kCanBeSent) Decode(in, machine_);
+    digest_ = Fingerprint(machine_);
+  }
   const Machine& machine() const { return machine_; }
 
  private:
+  // A machine that is only hunted needs no wire form.
+  static constexpr bool kCanBeSent = internal::HasWireForm<Machine>();
+
   Machine machine_;
   std::uint64_t digest_ = Fingerprint(machine_);
 };

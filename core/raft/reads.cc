@@ -31,9 +31,8 @@ void ReplicaStep::AnswerReads() {
   std::erase_if(self_.lead.reads, [this](const Read& read) {
     if (self_.applied < read.index || !IsConfirmed(read.round)) return false;
     if (read.round > Round(0)) out_.Note(Mark::kReadByQuorum);
-    ServiceHandle copy = self_.machine;
     out_.SendNow(read.client, Reply{read.request.client, read.request.request,
-                                    copy.Apply(read.request.operation.bytes())});
+                                    self_.machine.Query(read.request.operation.bytes())});
     return true;
   });
 }

@@ -4,6 +4,7 @@
 #define STAMPEDE_CORE_VSR_CHECKPOINT_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -55,6 +56,11 @@ class Checkpoint {
   bool IsPlain() const { return !body_; }  // then messages are printed without it
   CheckpointData AsData() const { return {op(), Digest()}; }
   std::string ToString() const;  // after op 12
+  std::optional<Snapshot> ToWire() const { return body_ ? std::optional(**this) : std::nullopt; }
+  bool FromWire(std::optional<Snapshot> snapshot) {
+    *this = snapshot.has_value() ? Checkpoint(*std::move(snapshot)) : Checkpoint();
+    return !body_ || body_->snapshot.service.get() != nullptr;
+  }
 
  private:
   struct Body {

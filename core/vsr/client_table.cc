@@ -49,6 +49,23 @@ bool ClientTable::EvictOver(std::size_t most) {
   return true;
 }
 
+std::vector<ClientTable::WireRow> ClientTable::ToWire() const {
+  std::vector<WireRow> rows;
+  for (const Row& row : rows_)
+    rows.emplace_back(row.client, row.session, row.request, row.op, row.result);
+  return rows;
+}
+
+bool ClientTable::FromWire(std::vector<WireRow> rows) {
+  Clear();
+  for (WireRow& given : rows) {
+    Row& row = RowOf(std::get<0>(given));
+    std::tie(row.client, row.session, row.request, row.op, row.result) = std::move(given);
+    Changed(row);
+  }
+  return size() == rows.size();
+}
+
 void ClientTable::Clear() {
   rows_ = {};
   digest_ = 0;

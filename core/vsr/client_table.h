@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <tuple>
+#include <vector>
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
@@ -51,6 +53,10 @@ class ClientTable {
 
   // Equal for equal tables. Constant time.
   std::uint64_t Digest() const { return digest_; }
+
+  using WireRow = std::tuple<ClientId, OpNumber, RequestNumber, OpNumber, std::string>;
+  std::vector<WireRow> ToWire() const;
+  bool FromWire(std::vector<WireRow> rows);
 
   STAMPEDE_FIELDS(ClientTable, rows_)
   STAMPEDE_LEFT_OUT(digest_)

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/hash.h"
 #include "stampede/core/node_id.h"
@@ -65,6 +66,19 @@ class CrashVector {
       text += replica.ToString() + ":" + std::to_string(of(replica));
     }
     return text.empty() ? "none" : text;
+  }
+  // The incarnations of r0, r1, ..., up to the last replica that has crashed.
+  std::vector<std::uint16_t> ToWire() const {
+    if (!body_) return {};
+    std::vector<std::uint16_t> all(body_->of.begin(), body_->of.end());
+    while (!all.empty() && all.back() == 0) all.pop_back();
+    return all;
+  }
+  bool FromWire(const std::vector<std::uint16_t>& all) {
+    if (all.size() > kMost) return false;
+    body_ = {};
+    for (const NodeId replica : ReplicaSet::First(all.size())) Set(replica, all[replica.index()]);
+    return true;
   }
 
  private:

@@ -58,6 +58,11 @@ class Members {
   bool IsPlain() const { return set_.empty(); }  // then messages are printed without it
   ReplicaSet AsData() const { return set_; }
   std::string ToString() const;  // {r0 r1 r3}
+  ReplicaSet ToWire() const { return set_; }
+  bool FromWire(ReplicaSet set) {
+    set_ = set;
+    return true;
+  }
 
  private:
   ReplicaSet set_;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "stampede/core/fields.h"
@@ -57,7 +58,8 @@ class Entries {
  public:
   Entries() = default;
   // REQUIRES: log.first() <= first <= log.last() + 1.
-  Entries(Log log, OpNumber first) : log_(std::move(log)), first_(first) {}
+  Entries(Log log, OpNumber first)
+      : log_(std::move(log)), first_(first), dropped_(log_.dropped()) {}
 
   OpNumber first() const { return first_; }
   OpNumber last() const { return log_.last(); }
@@ -70,17 +72,35 @@ class Entries {
     if (log.last() < last()) log.ExtendFrom(log_, last().value());
   }
 
-  friend bool operator==(const Entries&, const Entries&) = default;
+  friend bool operator==(const Entries& a, const Entries& b) {
+    return a.first_ == b.first_ && a.last() == b.last() && a.dropped_ == b.dropped_ &&
+           a.log_.chain() == b.log_.chain();
+  }
   void AddTo(Hasher& hasher) const {
     hasher.Add(first_.value());
-    log_.AddTo(hasher);
+    hasher.Add(log_.size());
+    hasher.Add(dropped_);
+    hasher.Add(log_.chain());
   }
   LogData AsData() const { return log_.Part(first_); }
   std::string ToString() const;  // 3..4: c0#2 "put x 1" (view 3), c1#1 "get x" (view 3)
+  // The entries before first() stay behind.
+  std::pair<Log, std::uint64_t> ToWire() const {
+    Log part = log_;
+    part.DropFirst(first_.value() - 1);
+    return {std::move(part), dropped_};
+  }
+  bool FromWire(std::pair<Log, std::uint64_t> data) {
+    log_ = std::move(data.first);
+    first_ = log_.first();
+    dropped_ = data.second;
+    return dropped_ <= log_.dropped();
+  }
 
  private:
   Log log_;
   OpNumber first_{1};
+  std::uint64_t dropped_ = 0;  // by the sender's log
 };
 
 }  // namespace stampede::vsr

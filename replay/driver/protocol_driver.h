@@ -18,6 +18,7 @@
 #include "stampede/compat/aliases.h"
 #include "stampede/core/defect.h"
 #include "stampede/core/network.h"
+#include "stampede/core/settings/setting_info.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/run_difference.h"
@@ -91,13 +92,6 @@ struct RunOutputs {
   WholeRunObserver* observer = nullptr;
   // Like `story`, but without the lines of steps, which take most of the time. Not with `story`.
   std::function<void(const std::string& line)> between_steps = nullptr;
-};
-
-// One field of a protocol's configuration.
-struct SettingInfo {
-  std::string name;
-  std::string usual;   // the default, in the syntax of --set
-  std::string values;  // valid values: "true or false", "kv, accumulator", "a duration"
 };
 
 // How a trace is replayed.

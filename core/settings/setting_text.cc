@@ -1,4 +1,4 @@
-#include "stampede/replay/driver/setting_text.h"
+#include "stampede/core/settings/setting_text.h"
 
 #include <algorithm>
 #include <cstddef>
