@@ -47,6 +47,7 @@ add_subdirectory(replay)
 add_subdirectory(explore)
 add_subdirectory(hunt)
 add_subdirectory(external)
+add_subdirectory(node)
 # Ninja compiles in this order. If the long cli came last, the other cores would wait for it.
 add_subdirectory(cli)
 add_subdirectory(protocols)

@@ -125,6 +125,7 @@ const std::map<std::string, std::set<std::string>>& MayInclude() {
       {"explore", {"core", "sim", "scenarios", "invariants", "replay", "explore"}},
       {"hunt", {"core", "sim", "scenarios", "invariants", "histories", "replay", "hunt"}},
       {"external", {"core", "sim", "scenarios", "invariants", "replay", "hunt", "external"}},
+      {"node", {"core", "node"}},
       {"protocols", {"core", "sim", "scenarios", "invariants", "replay", "explore", "protocols"}},
       {"cli",
        {"core", "sim", "scenarios", "invariants", "histories", "replay", "explore", "hunt", "cli"}},

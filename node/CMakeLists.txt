@@ -1,0 +1,18 @@
+find_path(STAMPEDE_ASIO_INCLUDE_DIR asio/io_context.hpp)
+if(NOT STAMPEDE_ASIO_INCLUDE_DIR)
+  message(STATUS "stampede::node is left out: asio (Debian's libasio-dev) was not found")
+  return()
+endif()
+
+stampede_library(node APART PIC
+  HEADERS
+    any_server.h listen.h options.h serve.h server.h
+    internal/any_host.h internal/disk_change.h internal/disks.h internal/files.h internal/hello.h
+    internal/links.h internal/log_file.h internal/protocol_host.h internal/recorder.h internal/steps.h
+  SOURCES
+    any_server.cc listen.cc options.cc serve.cc
+    internal/disks.cc internal/files.cc internal/hello.cc internal/links.cc internal/log_file.cc
+    internal/recorder.cc internal/steps.cc
+  DEPENDS
+    stampede::json)
+target_include_directories(stampede_node SYSTEM PUBLIC $<BUILD_INTERFACE:${STAMPEDE_ASIO_INCLUDE_DIR}>)

@@ -1,0 +1,55 @@
+// The disks of a process's nodes, which share one log.
+#ifndef STAMPEDE_NODE_INTERNAL_DISKS_H_
+#define STAMPEDE_NODE_INTERNAL_DISKS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "stampede/node/internal/any_host.h"
+#include "stampede/node/internal/log_file.h"
+
+namespace stampede::internal {
+
+// The log holds a prefix of each node's writes. A write that waits behind a sync does not wait
+// here: one sync of the file then serves all syncs of a batch.
+class Disks {
+ public:
+  // REQUIRES: the arguments outlive this.
+  Disks(const ServerOptions& options, const HostFacts& facts, AnyHost& host)
+      : options_(options), facts_(facts), host_(host), file_(options),
+        writes_(options.nodes.size()) {}
+
+  // Gives the host what the log holds. `seed` is random.
+  absl::Status Open(std::uint64_t seed);
+  // The same for the bytes of a log.
+  absl::Status Load(std::string_view bytes);
+  const Incarnation& incarnation() const { return incarnation_; }
+  // How many writes the node has made, in all its incarnations.
+  std::uint64_t writes(std::size_t slot) const { return writes_[slot]; }
+
+  // Takes this effect of the host's latest step.
+  void Write(std::size_t slot, std::size_t effect);
+  // Whether so much waits for a sync that it should not wait longer.
+  bool is_full() const { return changes_.size() > options_.queue_limit; }
+  // Makes all writes durable. The first call makes the incarnation durable, too.
+  absl::Status Sync();
+
+ private:
+  const ServerOptions& options_;
+  const HostFacts& facts_;
+  AnyHost& host_;
+  LogFile file_;
+  Incarnation incarnation_;
+  std::vector<std::uint64_t> writes_;
+  std::string changes_;
+  std::uint64_t seed_ = 0;
+  std::uint64_t rewrites_ = 0;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_NODE_INTERNAL_DISKS_H_

@@ -1,0 +1,53 @@
+// Plain POSIX files, with errors that name the file.
+#ifndef STAMPEDE_NODE_INTERNAL_FILES_H_
+#define STAMPEDE_NODE_INTERNAL_FILES_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+namespace stampede::internal {
+
+class PosixFile {
+ public:
+  PosixFile() = default;
+  PosixFile(PosixFile&& other) noexcept { *this = std::move(other); }
+  PosixFile& operator=(PosixFile&& other) noexcept {
+    std::swap(descriptor_, other.descriptor_);
+    std::swap(path_, other.path_);
+    return *this;
+  }
+  ~PosixFile();
+
+  // `flags` are those of open(). A missing file is a NotFoundError.
+  static absl::StatusOr<PosixFile> Open(const std::string& path, int flags);
+
+  absl::StatusOr<std::string> ReadAll();
+  absl::Status WriteAt(std::uint64_t place, std::string_view bytes);
+  absl::Status SyncData();
+  absl::Status SyncAll();
+  absl::Status RenameTo(const std::string& path);
+  // Until the file is closed. False if somebody else has the lock.
+  absl::StatusOr<bool> Lock();
+
+ private:
+  int descriptor_ = -1;
+  std::string path_;
+};
+
+// As mkdir -p.
+absl::Status MakeFolders(const std::string& path);
+// Makes the entries durable that lead to `path`.
+absl::Status SyncFoldersAbove(const std::string& path);
+// 0 if there is no such file.
+std::uint64_t SizeOfFile(const std::string& path);
+
+absl::StatusOr<std::uint64_t> RandomBits();
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_NODE_INTERNAL_FILES_H_

@@ -1,0 +1,102 @@
+// The connections of a process. Two processes share one, if either runs a replica. A process dials
+// the replicas before its own, or all if it has none, and dials again when a connection is lost.
+//
+// Messages may be lost, as in the World. On an ordered network a loss breaks the connection.
+#ifndef STAMPEDE_NODE_INTERNAL_LINKS_H_
+#define STAMPEDE_NODE_INTERNAL_LINKS_H_
+
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
+#include <asio/steady_timer.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "stampede/node/internal/hello.h"
+#include "stampede/node/internal/steps.h"
+#include "stampede/node/options.h"
+
+namespace stampede::internal {
+
+class Links final : public Outbox {
+ public:
+  class Owner {
+   public:
+    virtual void OnPeer(const Incarnation& peer) = 0;
+    // False if the message is garbage.
+    virtual bool OnMessage(const MessageHead& head, std::uint32_t incarnation,
+                           std::string_view bytes) = 0;
+    // Flush() should be called soon.
+    virtual void Wake() = 0;
+    virtual void Warn(const std::string& text) = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  // REQUIRES: the arguments outlive this, and `loop` does not run after its end.
+  Links(asio::io_context& loop, const ServerOptions& options, const HostFacts& facts, Owner& owner);
+  ~Links();
+
+  // Takes the port, so that a process which cannot have it ends before it touches its disk.
+  absl::Status Listen();
+  // Begins to accept and to dial.
+  void Start(const Incarnation& self);
+
+  bool Takes(NodeId to) const override;
+  void Send(const MessageHead& head, std::string_view bytes) override;
+  // Nothing reaches a socket but in this call.
+  void Flush();
+
+ private:
+  struct Connection;
+  using Shared = std::shared_ptr<Connection>;
+  struct Route {
+    Connection* connection = nullptr;
+    // The latest incarnation of the node that was met, and its disk.
+    std::optional<std::uint32_t> incarnation;
+    std::uint64_t disk = 0;
+  };
+  struct Target {
+    asio::steady_timer pause;
+    std::optional<asio::ip::tcp::endpoint> endpoint;
+  };
+
+  std::size_t PlaceOf(NodeId node) const;
+  Shared Add(asio::ip::tcp::socket socket);
+  void Accept();
+  void Dial(std::uint16_t replica);
+  void DialLater(std::uint16_t replica);
+  void Begin(const Shared& connection);
+  void Read(const Shared& connection);
+  void TakeFrames(Connection& connection);
+  void TakeHello(Connection& connection, std::string_view content);
+  void TakeMessage(Connection& connection, std::string_view content);
+  void Queued(Connection& connection);
+  void Write(const Shared& connection);
+  void Close(Connection& connection, const std::string& why);
+  void Watch();
+
+  asio::io_context& loop_;
+  const ServerOptions& options_;
+  const HostFacts& facts_;
+  Owner& owner_;
+  Hello hello_;
+  std::string hello_frame_;
+  asio::ip::tcp::acceptor acceptor_;
+  asio::steady_timer accept_pause_;
+  asio::steady_timer watch_;
+  std::vector<Target> targets_;  // by replica
+  std::vector<Shared> connections_;
+  std::vector<Shared> unflushed_;
+  std::vector<Route> routes_;  // replicas, then clients
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_NODE_INTERNAL_LINKS_H_

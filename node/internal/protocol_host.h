@@ -1,0 +1,258 @@
+// AnyHost for a protocol: the only part of a server that is compiled for each protocol.
+#ifndef STAMPEDE_NODE_INTERNAL_PROTOCOL_HOST_H_
+#define STAMPEDE_NODE_INTERNAL_PROTOCOL_HOST_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/suggest.h"
+#include "stampede/core/protocol.h"
+#include "stampede/core/settings/setting_text.h"
+#include "stampede/core/show.h"
+#include "stampede/node/internal/any_host.h"
+#include "stampede/node/internal/disk_change.h"
+
+namespace stampede::internal {
+
+// Adds the services in `value` to those that are known, by their Form().
+template <class T>
+void FindServices(const T& value, std::map<std::string, ServiceHandle>& known) {
+  const auto find_in = [&known](const auto&... part) { (FindServices(part, known), ...); };
+  if constexpr (std::same_as<T, ServiceHandle>) {
+    if (value.get() != nullptr) known.try_emplace((*value).Form(), value);
+  } else if constexpr (HasFields<T>) {
+    WithFields(value, find_in);
+  } else if constexpr (kIsOptional<T>) {
+    if (value.has_value()) find_in(*value);
+  } else if constexpr (kIsVariant<T>) {
+    Visit(find_in, value);
+  } else if constexpr (kIsTuple<T>) {
+    std::apply(find_in, value);
+  } else if constexpr (Sequence<T>) {
+    for (const auto& element : value) find_in(element);
+  }
+}
+
+template <class P>
+class ProtocolHost final : public AnyHost {
+  static_assert(Forkable<P> && !requires(typename P::Replica & replica) { P::End(replica); },
+                "only a protocol of pure steps can be served, not one of live objects");
+
+ public:
+  std::vector<SettingInfo> ListSettings() const override { return SettingsOf(ConfigOf<P>()); }
+
+  absl::StatusOr<HostFacts> Configure(const ServerOptions& options) override {
+    if (auto status = MakeCluster(options); !status.ok()) return status;
+    nodes_ = options.nodes;
+    if (!kHasClients<P> && nodes_.back().is_client())
+      return absl::InvalidArgumentError("--id: this protocol has no clients");
+    disks_.resize(nodes_.size());
+    clients_.resize(nodes_.size());
+    for (const NodeId id : ReplicaSet::First(cluster_.replicas)) {
+      typename P::Replica replica = NewReplica<P>(Context<P>(cluster_, id));
+      FindServices(replica, services_);
+      if (id == nodes_.front()) replica_ = std::move(replica);
+    }
+    for (const auto& service : services_) initial_.push_back(service.second.get());
+    auto messages = SchemaOf<typename P::Message>("Message");
+    auto disks = SchemaOf<Durable>("Durable");
+    if (!messages.ok()) return messages.status();
+    if (!disks.ok()) return disks.status();
+    return HostFacts{Settings(), *std::move(messages), *std::move(disks),
+                     NetworkOf<P>() == Network::kOrdered, MostOutstanding<P>()};
+  }
+  const Cluster<P>& cluster() const { return cluster_; }
+  const typename P::Replica& replica() const { return replica_; }
+
+  void GiveBoot(std::size_t slot, std::uint32_t incarnation) override {
+    input_.event.template emplace<Boot<P>>(Boot<P>{disks_[slot].value, incarnation});
+  }
+  bool GiveMessage(NodeId from, std::string_view bytes) override {
+    auto& receive = input_.event.template emplace<Receive<P>>();
+    receive.from = from;
+    // Inside a part, each replica may also be a client (core/parts/part.h).
+    const int clients = cluster_.clients + (kHasParts<P> ? cluster_.replicas : 0);
+    return DecodeAll(bytes, receive.message,
+                     {cluster_.replicas, static_cast<std::uint16_t>(clients), initial_});
+  }
+  void GiveTimer(std::string_view bytes) override {
+    DecodeOwn(bytes, input_.event.template emplace<Expire<P>>().timer);
+  }
+  void GiveSynced(SyncToken token) override { input_.event = Synced{token}; }
+  void GiveOperation(std::string_view bytes, OperationNumber number) override {
+    auto& invoke = input_.event.template emplace<Invoke<P>>();
+    DecodeOwn(bytes, invoke.operation);
+    invoke.number = number;
+  }
+  std::span<const HostedEffect> Step(std::size_t slot, LocalTime now,
+                                     std::uint64_t entropy) override {
+    input_.now = now;
+    input_.entropy = entropy;
+    effects_.Clear();
+    const Context<P> context(cluster_, nodes_[slot]);
+    if (!context.self.is_client()) {
+      StepNode<P>(context, replica_, input_, effects_);
+    } else if constexpr (kHasClients<P>) {
+      StepNode<P>(context, clients_[slot], input_, effects_);
+    }
+    listed_.clear();
+    for (const auto& item : effects_.items()) {
+      const bool answers = item.kind == EffectKind::kReturn || item.kind == EffectKind::kGiveUp;
+      listed_.push_back({item.kind, item.at_once, item.to, item.delay, item.token,
+                         answers ? effects_.operation(item) : OperationNumber()});
+    }
+    return listed_;
+  }
+
+  std::string_view failed_claim() const override { return effects_.failed_claim(); }
+  void NameOperation(std::size_t effect, OperationNumber number) override {
+    effects_.NameOperation(effects_.items()[effect], number);
+    listed_[effect].operation = number;
+  }
+  std::uint64_t Digest() const override { return Mix(Fingerprint(input_), Fingerprint(effects_)); }
+  RecordedTimer ShowTimer() const override {
+    const TimerOf<P>& timer = std::get<Expire<P>>(input_.event).timer;
+    RecordedTimer shown{static_cast<std::uint8_t>(KindOfTimer(timer)), ""};
+    if constexpr (kHasTimerValues<P>) shown.text = Show(timer);
+    return shown;
+  }
+  std::string ShowOperation() const override {
+    return JsonOf(std::get<Invoke<P>>(input_.event).operation);
+  }
+  void TakeValue(std::size_t slot, std::size_t effect, std::string& bytes) override {
+    WireWriter out(bytes);
+    const auto& item = effects_.items()[effect];
+    switch (item.kind) {
+      case EffectKind::kSend: return Encode(out, effects_.message(item));
+      case EffectKind::kSetTimer:
+      case EffectKind::kCancelTimer: return Encode(out, item.timer);
+      case EffectKind::kReturn: return Encode(out, effects_.result(item));
+      case EffectKind::kWrite: {
+        const DiskEdit<Durable>* edit = effects_.edit(item);
+        return EncodeWrite(out, effects_.record(item), edit ? *edit : DiskEdit<Durable>(),
+                           disks_[slot].value);
+      }
+      case EffectKind::kSync:
+      case EffectKind::kGiveUp: return;
+    }
+  }
+
+  void SaveDisk(std::size_t slot, WireWriter& out) const override {
+    Encode(out, disks_[slot].value);
+  }
+  void LoadDisk(std::size_t slot, WireReader& in) override { Decode(in, disks_[slot].value); }
+  void LoadWrite(std::size_t slot, WireReader& in) override { ApplyWrite(in, disks_[slot].value); }
+  WireScene scene_of_disks() const override { return {.services = initial_}; }
+
+  absl::StatusOr<std::string> ParseOperation(std::string_view json) const override {
+    OperationOf<P> operation{};
+    absl::Status status =
+        ReadFromText(json, "", [&](ValueReader& in) { ReadValue(in, operation); });
+    if (status.ok()) status = ValidateOperation<P>(cluster_, operation);
+    if (!status.ok()) return status;
+    return Encoded(operation);
+  }
+  std::string ShowResult(std::string_view bytes) const override { return JsonOf(ResultIn(bytes)); }
+  ResultOf<P> ResultIn(std::string_view bytes) const {
+    ResultOf<P> result{};
+    DecodeOwn(bytes, result);
+    return result;
+  }
+
+ private:
+  using Durable = DurableOf<P>;
+  struct Disk {  // Durable may be bool, of which a vector has no references
+    Durable value{};
+  };
+  static constexpr auto kKnobs = EnumNames(KnobOf<P>{});
+
+  template <class T>
+  static std::string JsonOf(const T& value) {
+    return WrittenAsText([&](ValueWriter& out) { WriteValue(out, value); });
+  }
+  template <class T>
+  void DecodeOwn(std::string_view bytes, T& value) const {
+    const bool decoded = DecodeAll(bytes, value, scene_of_disks());
+    STAMPEDE_CHECK(decoded, "a value that this process has encoded can be decoded");
+  }
+
+  absl::Status MakeCluster(const ServerOptions& options) {
+    const auto of_flag = [](std::string flag, const absl::Status& status) {
+      return absl::InvalidArgumentError(flag.append(": ").append(std::string(status.message())));
+    };
+    cluster_.replicas = static_cast<std::uint16_t>(options.peers.size());
+    cluster_.clients = static_cast<std::uint16_t>(kHasClients<P> ? options.clients : 0);
+    for (const auto& setting : options.settings) {
+      if (auto status = SetField(setting.first, setting.second, cluster_.config); !status.ok())
+        return of_flag("--set", status);
+    }
+    for (const std::string& name : options.knobs) {
+      const auto knob = ParseEnum<KnobOf<P>>(name);
+      if (!knob.has_value())
+        return absl::InvalidArgumentError("--knob: there is no " + name + Suggestion(name, kKnobs));
+      cluster_.knobs.Set(*knob, true);
+    }
+    for (const auto& group : options.groups) {
+      if (auto status = SetGroupSize(RolesOf<P>(), group.first, group.second, cluster_.groups);
+          !status.ok())
+        return of_flag("--group", status);
+    }
+    if (!options.groups.empty())
+      cluster_.groups = DrawGroupSizes(0, RolesOf<P>(), cluster_.groups, cluster_.replicas);
+    return ValidateCluster<P>(cluster_);
+  }
+
+  ClusterSettings Settings() const {
+    ClusterSettings settings;
+    settings.protocol = ProtocolName<P>();
+    if constexpr (requires { P::kBehaviour; }) settings.behaviour = P::kBehaviour;
+    settings.replicas = cluster_.replicas;
+    settings.clients = cluster_.clients;
+    settings.config = JsonOf(cluster_.config);
+    for (const std::string_view name : kKnobs) {
+      if (cluster_.knobs.IsOn(*ParseEnum<KnobOf<P>>(name))) settings.knobs.emplace_back(name);
+    }
+    settings.groups = cluster_.groups;
+    return settings;
+  }
+
+  template <class T>
+  absl::StatusOr<std::vector<WireType>> SchemaOf(std::string_view name) const {
+    WireSchema schema;
+    schema.Add<T>(name);
+    if (!schema.has_services()) return schema.types();
+    if (services_.contains("")) {
+      return absl::FailedPreconditionError(
+          "the replicated service cannot be sent or stored: a Service needs Form(), Save() and "
+          "Load() (core/kv/service.h), and the fields of a machine need a wire form "
+          "(core/wire/wire.h)");
+    }
+    for (const auto& service : services_) schema.Add({"Service", service.first});
+    return schema.types();
+  }
+
+  Cluster<P> cluster_;
+  std::vector<NodeId> nodes_;
+  typename P::Replica replica_{};
+  std::vector<ClientOf<P>> clients_;  // by slot
+  std::vector<Disk> disks_;
+  std::map<std::string, ServiceHandle> services_;
+  std::vector<const Service*> initial_;  // the same
+  Input<P> input_;
+  Effects<P> effects_;
+  std::vector<HostedEffect> listed_;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_NODE_INTERNAL_PROTOCOL_HOST_H_

@@ -1,0 +1,86 @@
+#include "stampede/node/internal/recorder.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "stampede/core/wire/frame.h"
+#include "stampede/core/wire/wire.h"
+
+namespace stampede::internal {
+namespace {
+
+// r0-1f3a9c00-7.record. The id of the disk keeps another cluster from overwriting it.
+std::string PathOfRecord(const std::string& folder, const Incarnation& process,
+                         std::uint32_t number) {
+  return absl::StrCat(folder, "/", process.nodes.front().ToString(), "-",
+                      absl::Hex(process.disk >> 32, absl::kZeroPad8), "-", number,
+                      std::string(kRecordEnding));
+}
+
+}  // namespace
+
+absl::Status Recorder::Open(const ServerOptions& options, const RecordHead& head) {
+  if (auto status = MakeFolders(options.record); !status.ok()) return status;
+  room_ = options.record_limit;
+  for (std::uint32_t number = head.process.number; number-- > 0;) {
+    const std::uint64_t size = SizeOfFile(PathOfRecord(options.record, head.process, number));
+    if (size == 0) break;
+    room_ -= std::min(room_, size);
+  }
+  auto file = PosixFile::Open(PathOfRecord(options.record, head.process, head.process.number),
+                              O_WRONLY | O_CREAT | O_TRUNC);
+  if (!file.ok()) return file.status();
+  file_ = *std::move(file);
+  std::string bytes(kRecordMagic);
+  const std::size_t place = BeginFrame(bytes);
+  bytes += Encoded(head);
+  EndFrame(bytes, place, kRecordSalt);
+  size_ = bytes.size();
+  latest_ = head.start;
+  is_on_ = true;
+  return file_.WriteAt(0, bytes);
+}
+
+void Recorder::Add(const RecordEntry& entry) {
+  if (!is_on_) return;
+  if (frame_.empty()) BeginFrame(frame_);
+  const std::size_t before = frame_.size();
+  WireWriter out(frame_);
+  Encode(out, entry);
+  if (std::holds_alternative<RecordedEnd>(entry)) return;
+  const bool is_long = frame_.size() > kLongestRecordFrame - 1000;
+  if (is_long || size_ + frame_.size() > room_) {
+    frame_.resize(before);
+    return End(is_long ? "an operation is too long" : "it has reached --record-limit");
+  }
+  if (frame_.size() > (1 << 20)) Flush();
+}
+
+void Recorder::AddStep(NodeId node, LocalTime now, std::uint64_t digest,
+                       RecordedStep::Input input) {
+  const auto after = static_cast<std::uint64_t>((now - std::exchange(latest_, now)).microseconds());
+  Add(RecordedStep{node, static_cast<std::uint32_t>(digest), after, std::move(input)});
+}
+
+void Recorder::Flush() {
+  if (frame_.empty()) return;
+  EndFrame(frame_, 0, kRecordSalt);
+  if (const absl::Status status = file_.WriteAt(size_, frame_); !status.ok()) {
+    is_on_ = false;
+    warn_("the record ends here: " + std::string(status.message()));
+  }
+  size_ += frame_.size();
+  frame_.clear();
+}
+
+void Recorder::End(const std::string& why) {
+  if (!is_on_) return;
+  Add(RecordedEnd{why});
+  Flush();
+  is_on_ = false;
+  if (!why.empty()) warn_("the record ends here: " + why);
+}
+
+}  // namespace stampede::internal
