@@ -8,8 +8,10 @@
 #   <name>           the command, from MAIN, which calls stampede::Main
 #   <name>_test      from TESTS, which are of GoogleTest; ctest knows them by their names
 #   <name>_explore   the command with `explore`. It is built only when it is asked for, and an edit deletes it
+#   <name>_server    a server of the protocol (docs/serving.md), from SOURCES and without the simulator. It is built
+#                    only when it is asked for. A target of that name in the caller's folder takes its place
 #
-# Without TYPE and HEADER, one of the SOURCES has STAMPEDE_DEFINE_DRIVER, and there is no <name>_explore.
+# Without TYPE and HEADER, one of the SOURCES has STAMPEDE_DEFINE_DRIVER, and there is no <name>_explore or <name>_server.
 #
 # stampede_find_scenarios_again(<test>)
 #
@@ -80,6 +82,14 @@ int main(int argc, char** argv) {
   return stampede::RunCommandLine(argc, argv, protocols, explorers);
 }
 ]])
+  file(CONFIGURE OUTPUT ${folder}/server.cc @ONLY CONTENT [[@top@
+#include "stampede/node/serve.h"
+
+int main(int argc, char** argv) {
+  return stampede::Serve<@type@>(argc, argv);
+}
+]])
+  cmake_language(EVAL CODE "cmake_language(DEFER CALL stampede_add_protocol_server ${name})")
   target_sources(${name}_protocol PRIVATE ${folder}/driver.cc ${folder}/checks.cc)
   foreach(precompiled replay/driver/define_checks.h replay/driver/define_driver.h replay/driver/define_nodes.h
                       invariants/linearizability/linearizability.h)
@@ -108,6 +118,23 @@ int main(int argc, char** argv) {
     target_compile_options(${target} PRIVATE ${optimization} $<$<CONFIG:Release>:-O2>
       $<$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},x86_64>:-mpopcnt>)
   endforeach()
+endfunction()
+
+# Called at the end of the caller's folder, so it sees what the caller has added to <name>_protocol.
+function(stampede_add_protocol_server name)
+  if(TARGET ${name}_server OR NOT TARGET stampede::node)
+    return()
+  endif()
+  set(folder ${CMAKE_CURRENT_BINARY_DIR}/${name}_sources)
+  get_target_property(sources ${name}_protocol SOURCES)
+  list(REMOVE_ITEM sources ${folder}/driver.cc ${folder}/checks.cc)
+  get_target_property(libraries ${name}_protocol LINK_LIBRARIES)
+  list(REMOVE_ITEM libraries stampede::replay)
+  add_executable(${name}_server EXCLUDE_FROM_ALL ${folder}/server.cc ${sources})
+  target_link_libraries(${name}_server PRIVATE ${libraries} stampede::invariants stampede::node)
+  target_include_directories(${name}_server PRIVATE $<TARGET_PROPERTY:${name}_protocol,INCLUDE_DIRECTORIES>)
+  target_compile_definitions(${name}_server PRIVATE $<TARGET_PROPERTY:${name}_protocol,COMPILE_DEFINITIONS>)
+  target_compile_options(${name}_server PRIVATE $<TARGET_PROPERTY:${name}_protocol,COMPILE_OPTIONS>)
 endfunction()
 
 function(stampede_add_protocol_targets name)

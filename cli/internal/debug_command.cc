@@ -26,7 +26,10 @@ struct DebugOptions : RunsOptions {
 };
 
 absl::Status CheckDebugOptions(DebugOptions& options) {
+  options.GatherRecords();
   OptionErrors errors;
+  errors.RefuseIf(options.runs.size() > 1,
+                  "the debugger takes one run, not " + std::to_string(options.runs.size()));
   errors.Note(options.children.Parse());
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
   errors.RefuseIf(options.runs.front() == "-" && (options.from_pipe() || options.script == "-"),
@@ -211,7 +214,7 @@ int ServeInChildren(const DebugInput& input, const DebugOptions& options) {
 }
 
 int Debug(const DebugOptions& options) {
-  auto run = ReadRun(options.runs.front());
+  auto run = options.Read(options.runs.front());
   if (!run.ok()) return RefuseInput(run.status());
   DebugInput input{*std::move(run), std::nullopt};
   if (options.from_pipe() || !options.script.empty()) {
@@ -227,10 +230,10 @@ int Debug(const DebugOptions& options) {
 
 CommandWork DebugCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<DebugOptions>(context);
-  options->runs.emplace_back();  // `debug` takes exactly one run
   command
-      .Add("run", options->runs.front(),
-           "A run seed, or a file: a scenario, or a trace *.trace.jsonl, compressed or not")
+      .Add("run", options->runs,
+           "A run seed, or a file: a scenario, or a trace *.trace.jsonl, compressed or not; or the "
+           "folders with the records of a cluster")
       .Required();
   options->choices.AddTo(command, context.program, "--protocol",
                          "The protocol of the run seed; a file names its own");

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <sstream>
 #include <utility>
 
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
+#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/scenario.h"
 
@@ -53,6 +55,40 @@ void RunsOptions::AddRuns(Subcommand& command, std::string_view help,
       "on a file, which holds its own choices");
   command.Usual({"--protocol", "--defect"});
   command.Group("Options");
+}
+
+void RunsOptions::GatherRecords() {
+  if (std::none_of(runs.begin(), runs.end(), internal::HoldsRecords)) return;
+  records = runs;
+  runs.resize(1);
+}
+
+std::string RunsOptions::WordsOf(const std::string& name) const {
+  std::string words = ShellWord(name);
+  for (std::size_t i = 1; i < records.size(); ++i) words += " " + ShellWord(records[i]);
+  return words;
+}
+
+absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
+  // A trace takes about 500 bytes for a step.
+  constexpr std::uint64_t kMostTraced = 1'000'000;
+  if (records.empty()) return ReadRun(name);
+  const auto surveyed = internal::SurveyRecords(records);
+  if (!surveyed.ok()) return surveyed.status();
+  const auto protocol = context.protocols.Find(surveyed->cluster.protocol);
+  if (!protocol.ok()) return protocol.status();
+  std::ostringstream trace;
+  RunOutputs outputs;
+  outputs.trace = &trace;
+  outputs.until_step = kMostTraced;
+  const auto replayed = internal::ReplayRecords(**protocol, *surveyed, outputs);
+  if (!replayed.ok()) return replayed.status();
+  if (!replayed->difference.empty())
+    return absl::InvalidArgumentError("the run differs from its records. " + replayed->difference);
+  if (replayed->outcome.steps >= kMostTraced)
+    LogInfo("only the first " + std::to_string(kMostTraced) + " steps of the records are used");
+  for (const internal::Gap& gap : replayed->gaps) LogInfo(gap.text);
+  return NamedRun{name, std::nullopt, std::move(trace).str()};
 }
 
 absl::StatusOr<NamedRun> ReadRun(const std::string& name) {

@@ -29,7 +29,15 @@ std::string FileNameOf(const std::string& input);
 // FileNameOf() without .gz or .zst, and without .trace.jsonl, .jsonl or .json.
 std::string StemOf(const std::string& input);
 
-// The options shared by commands that take runs. Each run is a run seed or a file.
+// A run given as a run seed, or as a trace or scenario file.
+struct NamedRun {
+  std::string name;
+  std::optional<std::uint64_t> seed;
+  std::string text = {};  // of the file
+};
+
+// The options shared by commands that take runs. Each run is a run seed or a file. Or all are
+// folders with the records of a real cluster, which are one run.
 struct RunsOptions {
   explicit RunsOptions(const CommandContext& of) : context(of), choices(of.protocols) {}
 
@@ -38,20 +46,22 @@ struct RunsOptions {
   void AddRuns(
       Subcommand& command, std::string_view help,
       std::string_view protocol_help = "The protocol of the run seed; a file names its own");
+  // If a run is a folder of records, moves all runs to `records`, and leaves the first as their
+  // name. The command's `check` calls this first.
+  void GatherRecords();
+  // Like ReadRun(). Records are replayed, and become a trace.
+  absl::StatusOr<NamedRun> Read(const std::string& name) const;
+  // How a command line names that run.
+  std::string WordsOf(const std::string& name) const;
 
   const CommandContext& context;
   std::vector<std::string> runs;
+  std::vector<std::string> records;
   ChoiceOptions choices;
   ChildOptions children;
   std::optional<ChosenRuns> chosen;  // set by the command's `check` if some run is a run seed
 };
 
-// A run given as a run seed, or as a trace or scenario file.
-struct NamedRun {
-  std::string name;
-  std::optional<std::uint64_t> seed;
-  std::string text = {};  // of the file
-};
 // Parses a run seed or reads a file. Call this before starting a child process: a pipe can be read
 // only once, and there may be several children.
 absl::StatusOr<NamedRun> ReadRun(const std::string& name);

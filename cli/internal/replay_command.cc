@@ -1,4 +1,4 @@
-// `stampede replay`: repeats runs from their run seeds or traces.
+// `stampede replay`: repeats runs from their run seeds or traces, or from the records of a cluster.
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
@@ -12,6 +12,7 @@
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/replay/compression.h"
+#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/state_text.h"
 #include "stampede/replay/trace.h"
@@ -75,7 +76,10 @@ bool CanBeNode(const std::string& word, const ProtocolRegistry& protocols) {
 }
 
 absl::Status CheckReplayOptions(ReplayOptions& options) {
+  options.GatherRecords();
   OptionErrors errors;
+  errors.RefuseIf(!options.records.empty() && (options.of_traces.tolerant || !options.then.empty()),
+                  "--tolerant and --then are for traces: make one of the records with --trace");
   errors.Note(options.children.Parse());
   if (options.runs.size() > 1) CheckRunsTogether(options, errors);
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
@@ -186,10 +190,13 @@ class ReplayOutput {
     if (options.at.has_value()) outputs_.until_step = std::min(outputs_.until_step, *options.at);
     if (!options.scenario.empty()) outputs_.scenario = &scenario_;
     if (!options.history.empty()) outputs_.history = &history_;
-    outputs_.story = [this](const std::string& line) {
-      report_.last_events.Add(line);
-      LogDebug(line);
-    };
+    // Records have millions of steps, and their lines would take most of the time.
+    if (options.records.empty()) {
+      outputs_.story = [this](const std::string& line) {
+        report_.last_events.Add(line);
+        LogDebug(line);
+      };
+    }
     if (options.shown.empty() && !options.stop_before.has_value()) return;
     outputs_.on_step = [this](const StepView& step, const RunControl& run) {
       states_.Note(step, run);
@@ -260,7 +267,8 @@ class ReplayOutput {
 
   void ShowEnd() const {
     const RunOutcome& outcome = report_.outcome;
-    std::cout << "The last events (step, virtual time, node, input => what the node did):\n";
+    if (outputs_.story)
+      std::cout << "The last events (step, virtual time, node, input => what the node did):\n";
     for (const std::string& line : report_.last_events.lines()) std::cout << line << "\n";
     std::cout << "\nNo violation in " << outcome.steps << " steps, "
               << ShowMilliseconds(outcome.end) << " of virtual time.\n";
@@ -354,7 +362,42 @@ int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
   return FirstOf(written, ExitCodeOfRun(replayed->outcome));
 }
 
+int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions& options) {
+  const std::string& name = options.runs.front();
+  const auto protocol = options.context.protocols.Find(records.cluster.protocol);
+  if (!protocol.ok()) return RefuseInput(protocol.status(), name);
+  ReplayOutput recording(options, "replay " + options.WordsOf(name));
+  absl::Status status = recording.OpenTrace("records.trace.jsonl");
+  if (!status.ok()) return RefuseInput(status);
+  const auto replayed = internal::ReplayRecords(**protocol, records, recording.outputs());
+  if (!replayed.ok()) return RefuseInput(replayed.status(), name);
+  status = recording.WriteFiles(**protocol);
+  if (status.ok()) status = recording.CheckShown(replayed->outcome);
+
+  std::cout << internal::ShowGaps(replayed->gaps);
+  if (replayed->difference.empty()) {
+    recording.Show(replayed->outcome, **protocol, [&](const RunOutputs& outputs) {
+      internal::ReplayRecords(**protocol, records, outputs).status().IgnoreError();
+    });
+  } else {
+    std::cout << "The run differs from its records. " << replayed->difference
+              << "\nThe server was built from other code, or the protocol is not deterministic.\n";
+  }
+  std::cout << replayed->same_steps << " of " << records.steps
+            << " recorded steps had the same input and effects as in the real run.\n";
+  return FirstOf(status.ok() ? kNothingFound : RefuseInput(status),
+                 internal::Decide(internal::EvidenceOf(*replayed)).code);
+}
+
+int ReplayFolders(const ReplayOptions& options) {
+  const auto records = internal::SurveyRecords(options.records);
+  if (!records.ok()) return RefuseInput(records.status());
+  const auto replay = [&] { return ReplaySurveyed(*records, options); };
+  return options.stop_before.has_value() ? replay() : options.children.Call(replay);
+}
+
 int ReplayOne(const std::string& name, const ReplayOptions& options) {
+  if (!options.records.empty()) return ReplayFolders(options);
   if (WithoutCompression(name).ends_with(".json")) {
     const std::string instead = options.context.program.Typed("run " + ShellWord(name));
     return RefuseInput(
@@ -386,7 +429,8 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ReplayOptions>(context);
   options->AddRuns(
       command,
-      "Run seeds, or files *.trace.jsonl, compressed (.gz, .zst) or not; - is standard input",
+      "Run seeds, or files *.trace.jsonl, compressed (.gz, .zst) or not; or the folders with the "
+      "records of a cluster. - is standard input",
       "The protocol of the run seed; a trace names its own");
   command.Add("--until", options->until, "End the run after this step");
   command.Add("--trace", options->trace, "Write the trace of the run to this file")
@@ -417,6 +461,7 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
       "12345 --trace run.trace.jsonl",
       "Make the run of a run seed again, with the options of its hunt, and keep its trace");
   command.AddExample("run.trace.jsonl --state r1", "Show what each step changes in r1");
+  command.AddExample("records", "Make the run of a real cluster again, with all invariants");
   const ReplayOptions& given = *options;
   command.OnlyIf(
       {"--seed"}, [&given] { return !given.then.empty(); }, "without --then");

@@ -53,7 +53,7 @@ absl::Status TooManySteps(const std::string& format, bool why) {
 struct ReportOptions : RunsOptions {
   using RunsOptions::RunsOptions;
 
-  bool is_hunt() const { return runs.size() == 1 && IsFolder(runs.front()); }
+  bool is_hunt() const { return records.empty() && runs.size() == 1 && IsFolder(runs.front()); }
   bool is_picture() const { return format == "svg" || format == "mermaid"; }
 
   std::string out;  // "-": standard output
@@ -71,6 +71,7 @@ std::string FormatOfEnding(const std::string& file) {
 }
 
 absl::Status CheckReportOptions(ReportOptions& options) {
+  options.GatherRecords();
   const std::vector<std::string>& runs = options.runs;
   for (const char* ending : {".png", ".jpg", ".jpeg", ".gif", ".pdf"}) {
     if (options.format.empty() && options.out.ends_with(ending)) {
@@ -126,7 +127,7 @@ absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_def
   const bool traced = TraceProtocol(run.text).ok();
   auto made = traced ? report::ReportOfTrace(**protocol, run.text, most)
                      : report::ReportOfScenario(**protocol, run.text, without_defect, most);
-  if (made.ok()) commands(made->run, traced ? "replay" : "run", ShellWord(run.name));
+  if (made.ok()) commands(made->run, traced ? "replay" : "run", options.WordsOf(run.name));
   return made;
 }
 
@@ -166,7 +167,7 @@ int WriteReport(const std::string& text, const ReportOptions& options) {
 int ReportRuns(const ReportOptions& options) {
   std::vector<NamedRun> runs;
   for (const std::string& name : options.runs) {
-    auto run = ReadRun(name);
+    auto run = options.Read(name);
     if (!run.ok()) return RefuseInput(run.status(), name);
     runs.push_back(*std::move(run));
   }
@@ -218,7 +219,7 @@ CommandWork ReportCommand(Subcommand& command, const CommandContext& context) {
   options->AddRuns(
       command,
       "A run seed, a trace or a scenario, compressed (.gz, .zst) or not; or two, to be shown side "
-      "by side; or the folder of a hunt or of its shards. - is standard input");
+      "by side; or the folder of a hunt or of its shards; or those with the records of a cluster. - is standard input");
   command.Add("-o,--out", options->out,
               "The file to write; - is standard output. Its ending .html, .svg, .mmd or .json "
               "chooses the format. Default: report.html; other formats are printed");

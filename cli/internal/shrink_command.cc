@@ -51,6 +51,7 @@ absl::StatusOr<std::vector<std::string>> OutputsOf(const ShrinkCommandOptions& o
 }
 
 absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
+  options.GatherRecords();
   OptionErrors errors;
   options.most_time = errors.Take(ParseSpan(options.time), "--for");
   errors.Note(options.children.Parse());
@@ -153,7 +154,7 @@ int ShrinkRuns(const ShrinkCommandOptions& options) {
   for (std::size_t i = 0; i < options.runs.size(); ++i) {
     if (i > 0 && interrupted) return FirstOf(exit_code, kWasInterrupted);
     const std::string& output = options.outputs[i];
-    const auto run = ReadRun(options.runs[i]);
+    const auto run = options.Read(options.runs[i]);
     const int code =
         run.ok() ? ShrinkRun(*run, output, options) : RefuseInput(run.status(), options.runs[i]);
     exit_code = FirstOf(exit_code, code);
@@ -167,7 +168,8 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ShrinkCommandOptions>(context);
   options->AddRuns(
       command,
-      "Run seeds, traces or scenarios, compressed (.gz, .zst) or not; - is standard input");
+      "Run seeds, traces or scenarios, compressed (.gz, .zst) or not; or the folders with the "
+      "records of a cluster. - is standard input");
   command.Add("-o,--out", options->out,
               "The scenario file to write, or a folder for NAME.shrunk.json. Default: print the "
               "scenario; of several runs, write each beside its file");

@@ -1,0 +1,218 @@
+#include "stampede/replay/records/cluster_records.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "stampede/core/json.h"
+#include "stampede/replay/records/record_reader.h"
+
+namespace stampede::internal {
+namespace {
+
+std::vector<std::string> RecordsIn(const std::string& folder) {
+  namespace fs = std::filesystem;
+  std::vector<std::string> paths;
+  std::error_code error;
+  for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    std::error_code ignored;
+    if (entry->path().extension() == kRecordEnding && entry->is_regular_file(ignored))
+      paths.push_back(entry->path().string());
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+struct SurveyedFile : RecordFile {
+  bool has_started = false;
+  bool has_ended = false;
+  std::string why_short;  // it ends before its process did
+  std::map<RecordedLink, NumberRanges> arrived;
+  std::map<std::uint16_t, std::uint64_t> operations;
+  std::set<std::tuple<NodeId, std::uint32_t, std::uint64_t>> met;  // node, incarnation, disk
+};
+
+// False unless the numbers follow those that are there.
+bool AddRange(std::uint64_t first, std::uint64_t last, NumberRanges& ranges) {
+  if (first <= (ranges.empty() ? 0 : ranges.back().second)) return false;
+  if (!ranges.empty() && ranges.back().second + 1 == first) {
+    ranges.back().second = last;
+  } else {
+    ranges.emplace_back(first, last);
+  }
+  return true;
+}
+
+absl::StatusOr<SurveyedFile> SurveyFile(const std::string& path) {
+  auto reader = RecordReader::Open(path);
+  if (!reader.ok()) return reader.status();
+  SurveyedFile file;
+  file.path = path;
+  file.head = reader->head();
+  bool is_in_order = true;
+  for (auto entry = reader->Next(); entry.has_value() && !file.has_ended; entry = reader->Next()) {
+    if (const auto* step = std::get_if<RecordedStep>(&*entry)) {
+      if (const auto* message = std::get_if<RecordedMessage>(&step->input)) {
+        is_in_order = AddRange(message->number, message->number,
+                               file.arrived[{message->from, message->incarnation, step->node}]);
+        if (!is_in_order) break;
+      }
+      if (std::holds_alternative<RecordedOperation>(step->input))
+        ++file.operations[step->node.index()];
+      ++file.steps;
+    } else if (const auto* met = std::get_if<RecordedPeer>(&*entry)) {
+      if (!met->peer.nodes.empty())
+        file.met.emplace(met->peer.nodes.front(), met->peer.number, met->peer.disk);
+    } else if (const auto* end = std::get_if<RecordedEnd>(&*entry)) {
+      file.has_ended = true;
+      if (!end->why.empty()) file.why_short = "ends with " + JsonLine(end->why.substr(0, 200));
+    } else {
+      file.has_started = true;
+    }
+  }
+  if (reader->is_damaged() || !is_in_order) file.why_short = "is damaged";
+  return file;
+}
+
+absl::Status NotOneCluster(const SurveyedFile& a, const SurveyedFile& b, const std::string& why) {
+  return absl::InvalidArgumentError(a.path + " and " + b.path + " are not of one cluster: " + why);
+}
+
+// By their first node and incarnation.
+using SurveyedFiles = std::map<std::pair<NodeId, std::uint32_t>, SurveyedFile>;
+
+// A process that is killed before its disk knows of it has had no effect, and the next one gets its
+// number.
+absl::Status AddFile(SurveyedFile file, SurveyedFiles& files) {
+  const Incarnation& process = file.head.process;
+  const std::pair key(process.nodes.front(), process.number);
+  if (const auto twin = files.find(key); twin != files.end()) {
+    const SurveyedFile& other = twin->second;
+    if (other.head == file.head) {  // a copy, perhaps an earlier one
+      if (other.steps >= file.steps) return absl::OkStatus();
+    } else if (other.has_started && file.has_started) {
+      return NotOneCluster(other, file,
+                           absl::StrCat("both are incarnation ", key.second, " of ",
+                                        key.first.ToString()));
+    } else if (std::pair(other.has_started, other.head.start) >
+               std::pair(file.has_started, file.head.start)) {
+      return absl::OkStatus();
+    }
+  }
+  files.insert_or_assign(key, std::move(file));
+  return absl::OkStatus();
+}
+
+absl::Status CheckOneCluster(const SurveyedFiles& files) {
+  std::map<NodeId, const SurveyedFile*> hosts;
+  const ClusterSettings& cluster = files.begin()->second.head.cluster;
+  for (const auto& keyed : files) {
+    const SurveyedFile& file = keyed.second;
+    const ClusterSettings& own = file.head.cluster;
+    if (own.name != cluster.name || own.protocol != cluster.protocol ||
+        own.replicas != cluster.replicas)
+      return NotOneCluster(files.begin()->second, file, "its name, protocol or size differs");
+    for (const NodeId node : file.head.process.nodes) {
+      const SurveyedFile& host = *hosts.emplace(node, &file).first->second;
+      if (host.head.process.nodes != file.head.process.nodes)
+        return NotOneCluster(host, file, "two processes run " + node.ToString());
+    }
+    for (const auto& met : file.met) {
+      const auto peer = files.find({std::get<0>(met), std::get<1>(met)});
+      if (peer != files.end() && peer->second.head.process.disk != std::get<2>(met))
+        return NotOneCluster(file, peer->second, "it has met another " + std::get<0>(met).ToString());
+    }
+  }
+  return absl::OkStatus();
+}
+
+// Appends the file to the records of its process. Returns why it does not follow them.
+std::string Follow(const SurveyedFile& file, const SurveyedFile* before, ClusterRecords& records) {
+  const std::uint32_t expected = before == nullptr ? 0 : before->head.process.number + 1;
+  if (file.head.process.number != expected)
+    return absl::StrCat("there is no record of its incarnation ", expected);
+  if (file.head.cluster != records.cluster) return file.path + " has other settings";
+  for (const auto& link : file.arrived) {
+    for (const auto& range : link.second) {
+      if (!AddRange(range.first, range.second, records.arrived[link.first]))
+        return file.path + " receives a message again";
+    }
+  }
+  for (const auto& count : file.operations) records.operations[count.first] += count.second;
+  if (before == nullptr) records.processes.emplace_back();
+  records.processes.back().push_back(static_cast<const RecordFile&>(file));
+  return file.why_short.empty() ? "" : file.path + " " + file.why_short;
+}
+
+void Arrange(const SurveyedFiles& files, ClusterRecords& records) {
+  const auto earliest = std::min_element(files.begin(), files.end(), [](auto& a, auto& b) {
+    return a.second.head.start < b.second.head.start;
+  });
+  records.cluster = earliest->second.head.cluster;
+  records.operations.resize(records.cluster.clients);
+  ReplicaSet missing = ReplicaSet::First(records.cluster.replicas);
+  std::uint64_t cut = 0;
+  const SurveyedFile* before = nullptr;
+  std::string why_not;
+  for (const auto& keyed : files) {
+    const NodeId node = keyed.first.first;
+    const SurveyedFile& file = keyed.second;
+    ++records.files;
+    records.steps += file.steps;
+    cut += file.has_ended || !file.why_short.empty() ? 0 : 1;
+    if (!node.is_client()) missing.Remove(node);
+    if (before != nullptr && before->head.process.nodes.front() != node) before = nullptr;
+    if (before == nullptr || why_not.empty()) {
+      why_not = Follow(file, before, records);
+      if (!why_not.empty()) {
+        records.gaps.push_back({kUndecided, "short records",
+                                "Not checked: the rest of " + node.ToString() + ", because " +
+                                    why_not + "."});
+      }
+    }
+    before = &file;
+  }
+  for (const NodeId replica : missing) {
+    records.gaps.push_back({kUndecided, "missing records",
+                            "Not checked: " + replica.ToString() + ", which has no record."});
+  }
+  if (cut == 0) return;
+  records.gaps.push_back({kNothingFound, "cut records",
+                          absl::StrCat("Records that are cut off, because their process was killed "
+                                       "or still runs: ", cut, " of ", records.files,
+                                       ". They are replayed as far as they reach.")});
+}
+
+}  // namespace
+
+bool HoldsRecords(const std::string& folder) {
+  return !RecordsIn(folder).empty();
+}
+
+absl::StatusOr<ClusterRecords> SurveyRecords(const std::vector<std::string>& folders) {
+  SurveyedFiles files;
+  ClusterRecords records;
+  for (const std::string& folder : folders) {
+    const std::vector<std::string> paths = RecordsIn(folder);
+    if (paths.empty())
+      return absl::InvalidArgumentError(folder + " is no folder with files *.record of a server");
+    for (const std::string& path : paths) {
+      auto file = SurveyFile(path);
+      if (absl::IsOutOfRange(file.status())) {
+        records.gaps.push_back({kNothingFound, "empty records", path + " holds no step."});
+      } else if (!file.ok()) {
+        return absl::InvalidArgumentError(path + ": " + std::string(file.status().message()));
+      } else if (auto status = AddFile(*std::move(file), files); !status.ok()) {
+        return status;
+      }
+    }
+  }
+  if (files.empty()) return absl::InvalidArgumentError("the records hold no step");
+  if (auto status = CheckOneCluster(files); !status.ok()) return status;
+  Arrange(files, records);
+  return records;
+}
+
+}  // namespace stampede::internal

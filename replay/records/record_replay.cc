@@ -1,0 +1,369 @@
+// The World decides nothing here. Each recorded step becomes a command, and a message waits until
+// its command comes, or is dropped if no record has it arrive.
+//
+// Of the processes whose next step can be taken, the one with the earliest time goes first. Where
+// clocks agree, that is the order of the real run. A clock that is behind would have a message
+// arrive before it was sent: the process's times are then shifted, and its nodes' clocks are set.
+#include "stampede/replay/records/record_replay.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "stampede/replay/records/record_reader.h"
+#include "stampede/replay/run_recorder.h"
+
+namespace stampede::internal {
+namespace {
+
+class RecordJoiner {
+ public:
+  RecordJoiner(const ProtocolDriver& protocol, const ClusterRecords& records, const RunSpec& spec,
+               ReplayedRecords& result)
+      : protocol_(protocol), spec_(spec), result_(result) {
+    for (const auto& link : records.arrived) links_[link.first].arrived = &link.second;
+    LocalTime origin(std::int64_t{1} << 62);
+    for (const auto& files : records.processes) origin = std::min(origin, files[0].head.start);
+    processes_.reserve(records.processes.size());
+    for (const auto& files : records.processes) {
+      Process& process = processes_.emplace_back();
+      process.files = &files;
+      process.offset = origin - LocalTime();
+      ReadStep(process);
+    }
+  }
+
+  DriverAct Next(RunControl& run) {
+    if (!std::exchange(has_begun_, true)) ExpectFirstBoots(run);
+    if (run.steps() < run.slots().nodes())
+      return run.AdvanceBefore(Time(1)) ? DriverAct::kActed : DriverAct::kStuck;
+    Process* first = nullptr;
+    for (Process& process : processes_) {
+      if (IsReady(process) && (first == nullptr || process.due() < first->due())) first = &process;
+    }
+    if (first == nullptr) return DriverAct::kDone;
+    GoToTimeOf(*first, run);
+    if (!run.ended()) TakeStep(*first, run);
+    return DriverAct::kActed;
+  }
+
+  MessageFault OnSend(const MessageName& name) {
+    MessageFault fault;
+    const Node& sender = nodes_[name.from];
+    const auto link = links_.find({name.from, sender.incarnation, name.to});
+    fault.hold = sender.is_recorded && link != links_.end() && link->second.NextArrives();
+    fault.drop = !fault.hold;
+    if (fault.hold) link->second.held.push_back(name);
+    return fault;
+  }
+  std::uint64_t Entropy(std::uint64_t input, std::uint64_t drawn) {
+    const Node& node = nodes_[TakerOf(input)];
+    return node.digest.has_value() ? node.entropy : drawn;
+  }
+
+  // Returns whether the step is as recorded.
+  bool Compare(const StepView& step) {
+    Node& node = nodes_[step.node];
+    for (const EffectView& effect : step.effects) node.writes += effect.kind == EffectKind::kWrite;
+    // The World also boots the nodes that have no record. Nobody hears of them.
+    if (!node.is_recorded) return true;
+    if (std::exchange(node.digest, std::nullopt) == static_cast<std::uint32_t>(step.text->Digest())) {
+      ++result_.same_steps;
+      return true;
+    }
+    result_.difference = "This step had another input or other effects in the real run:\n" + step.Show();
+    if (step.input == InputKind::kBoot && node.incarnation > 0)
+      result_.difference += "\nThe real disk may have lost or changed what it had synced.";
+    return false;
+  }
+
+  // Says why processes have steps left.
+  void NameBlocked() {
+    for (const Process& process : processes_) {
+      if (!process.step.has_value()) continue;
+      const auto* message = std::get_if<RecordedMessage>(&process.step->input);
+      if (message == nullptr) continue;
+      SayWhyNot(process, absl::StrCat("it receives a message that no replayed step of ",
+                                      message->from.ToString(), ", incarnation ",
+                                      message->incarnation, ", sends"));
+    }
+  }
+
+ private:
+  struct Process {
+    const std::vector<RecordFile>* files = nullptr;
+    std::size_t file = 0;
+    std::optional<RecordReader> reader;
+    std::optional<RecordedStep> step;  // the next
+    Duration offset;                   // of its clock against virtual time
+
+    const RecordFile& record() const { return (*files)[file]; }
+    Time due() const { return Time(reader->now().microseconds() - offset.microseconds()); }
+  };
+  struct Node {
+    bool is_recorded = false;
+    std::uint32_t incarnation = 0;
+    std::uint64_t disk = 0;
+    std::uint64_t writes = 0;
+    Duration clock;                       // against virtual time
+    std::optional<std::uint32_t> digest;  // of the step that it is about to take
+    std::uint64_t entropy = 0;
+  };
+  struct Link {
+    const NumberRanges* arrived = nullptr;
+    std::size_t range = 0;  // the first that is not over
+    std::uint64_t sent = 0;
+    std::deque<MessageName> held;
+
+    bool NextArrives() {
+      ++sent;
+      if (range < arrived->size() && (*arrived)[range].second < sent) ++range;
+      return range < arrived->size() && (*arrived)[range].first <= sent;
+    }
+  };
+
+  void SayWhyNot(const Process& process, const std::string& why) {
+    const RecordFile& record = process.record();
+    result_.gaps.push_back(
+        {kUndecided, "steps left",
+         absl::StrCat("Not checked: the rest of ", record.head.process.nodes.front().ToString(),
+                      " from step ", process.reader ? process.reader->steps() : 1, " of ",
+                      record.path, ", because ", why, ".")});
+  }
+  void GiveUp(Process& process, const std::string& why) {
+    SayWhyNot(process, why);
+    process.step.reset();
+  }
+
+  void ReadStep(Process& process) {
+    process.step.reset();
+    while (process.record().steps == (process.reader ? process.reader->steps() : 0)) {
+      if (process.file + 1 == process.files->size()) return;
+      ++process.file;
+      process.reader.reset();
+    }
+    if (!process.reader.has_value()) {
+      auto reader = RecordReader::Open(process.record().path);
+      if (!reader.ok() || reader->head() != process.record().head)
+        return GiveUp(process, "the file has changed");
+      process.reader = *std::move(reader);
+    }
+    while (auto entry = process.reader->Next()) {
+      if (auto* step = std::get_if<RecordedStep>(&*entry)) {
+        process.step = std::move(*step);
+        return;
+      }
+    }
+    GiveUp(process, "the file has changed");
+  }
+
+  // Gives the node the time and the random bits of the process's next step.
+  Node& Expect(const Process& process, RunControl& run) {
+    const RecordReader& reader = *process.reader;
+    Node& node = nodes_[process.step->node];
+    const Duration clock(reader.now().microseconds() - run.now().microseconds());
+    if (std::exchange(node.clock, clock) != clock) run.Do(SetClock{process.step->node, reader.now()});
+    node.digest = process.step->digest;
+    node.entropy = EntropyOfStep(reader.head().seed, reader.steps());
+    return node;
+  }
+
+  // The World boots all nodes at time 0, in an order of its own.
+  void ExpectFirstBoots(RunControl& run) {
+    for (Process& process : processes_) {
+      for (; process.step && process.file == 0 &&
+             std::holds_alternative<RecordedBoot>(process.step->input);
+           ReadStep(process)) {
+        Node& node = Expect(process, run);
+        node.is_recorded = true;
+        node.disk = process.record().head.process.disk;
+      }
+    }
+  }
+
+  bool IsReady(const Process& process) const {
+    if (!process.step.has_value()) return false;
+    const auto* message = std::get_if<RecordedMessage>(&process.step->input);
+    if (message == nullptr) return true;
+    const auto link = links_.find({message->from, message->incarnation, process.step->node});
+    return link != links_.end() && !link->second.held.empty();
+  }
+
+  void GoToTimeOf(Process& process, RunControl& run) {
+    // Virtual time costs by the window, and a cluster may have been down for years.
+    constexpr Duration kLongestPause = Seconds(10);
+    const Duration pause = process.due() - run.now();
+    if (pause < Duration()) {
+      process.offset = process.offset + pause;
+    } else if (pause > kLongestPause) {
+      for (Process& each : processes_) {
+        if (each.step.has_value() && each.due() > run.now())
+          each.offset = each.offset + (std::min(pause, each.due() - run.now()) - kLongestPause);
+      }
+    }
+    if (process.due() > run.now()) run.AdvanceBefore(process.due());
+  }
+
+  void TakeStep(Process& process, RunControl& run) {
+    const RecordedStep& step = *process.step;
+    if (const std::string why = Prepare(process, run); !why.empty()) return GiveUp(process, why);
+    Expect(process, run);
+    const std::uint64_t before = run.steps();
+    Give(step, run);
+    if (run.steps() > before) return ReadStep(process);
+    result_.difference = absl::StrCat(step.node.ToString(), " cannot take step ",
+                                      process.reader->steps(), " of ", process.record().path,
+                                      ": it has no such timer, sync or room for an operation.");
+    for (Process& each : processes_) each.step.reset();
+  }
+
+  // Crashes a node that is to boot. Returns why the step cannot be taken.
+  std::string Prepare(const Process& process, RunControl& run) {
+    const RecordedStep& step = *process.step;
+    if (const auto* timer = std::get_if<RecordedTimer>(&step.input))
+      return timer->kind < protocol_.vocabulary().timers.size() ? "" : "there is no such timer";
+    if (const auto* operation = std::get_if<RecordedOperation>(&step.input))
+      return std::string(protocol_.CheckOperation(spec_, operation->json, "its operation").message());
+    const auto* boot = std::get_if<RecordedBoot>(&step.input);
+    if (boot == nullptr) return "";
+    Node& node = nodes_[step.node];
+    const Incarnation& next = process.record().head.process;
+    if (!node.is_recorded || next.number != node.incarnation + 1) return "an earlier boot is missing";
+    if (next.disk != node.disk) {
+      run.Do(CrashNode{step.node, DiskLoss::kEverything, Duration(), 0});
+    } else if (boot->writes <= node.writes) {
+      run.Do(CrashNode{step.node, DiskLoss::kKilled, Duration(), node.writes - boot->writes});
+    } else {
+      return "its disk holds writes of steps that the record before has lost";
+    }
+    node.incarnation = next.number;
+    node.disk = next.disk;
+    node.writes = boot->writes;
+    return "";
+  }
+
+  void Give(const RecordedStep& step, RunControl& run) {
+    if (const auto* message = std::get_if<RecordedMessage>(&step.input)) {
+      std::deque<MessageName>& held = links_[{message->from, message->incarnation, step.node}].held;
+      const MessageName name = held.front();
+      held.pop_front();
+      run.Do(DeliverMessage{name});
+    } else if (const auto* timer = std::get_if<RecordedTimer>(&step.input)) {
+      const std::string_view kind = protocol_.vocabulary().timers[timer->kind];
+      run.Do(FireTimer{step.node, timer->kind, TimerValueText(kind, timer->text)});
+    } else if (const auto* operation = std::get_if<RecordedOperation>(&step.input)) {
+      if (run.HasRoom(step.node.index()) && run.Do(InvokeOperation{step.node, operation->json}))
+        run.AdvanceBefore(run.now() + Microseconds(1));
+    } else if (std::holds_alternative<RecordedSync>(step.input)) {
+      run.Do(FinishSync{step.node});
+    } else {
+      run.Do(RestartNode{step.node});
+    }
+  }
+
+  const ProtocolDriver& protocol_;
+  const RunSpec& spec_;
+  ReplayedRecords& result_;
+  std::vector<Process> processes_;
+  std::map<NodeId, Node> nodes_;
+  std::map<RecordedLink, Link> links_;
+  bool has_begun_ = false;
+};
+
+// The two faces of the joiner. It reads files, so its run cannot be forked.
+class JoinedDriver final : public RunDriver {
+ public:
+  explicit JoinedDriver(RecordJoiner& joiner) : joiner_(joiner) {}
+  std::unique_ptr<RunDriver> Clone() const override { return nullptr; }
+  DriverAct Next(RunControl& run) override { return joiner_.Next(run); }
+  bool in_charge() const override { return true; }
+
+ private:
+  RecordJoiner& joiner_;
+};
+class JoinedAdversary final : public Adversary {
+ public:
+  explicit JoinedAdversary(RecordJoiner& joiner) : joiner_(joiner) {}
+  std::unique_ptr<Adversary> Clone() const override { return nullptr; }
+  MessageFault OnSend(const MessageName& message) override { return joiner_.OnSend(message); }
+  void OnWindow(const WindowStart&, FaultState&) override {}
+  bool NextCrash(const WindowStart&, CrashPoint&) override { return false; }
+  bool Releases(const MessageName&, const ReleasePoint&) override { return false; }
+  std::uint64_t Entropy(std::uint64_t input, std::uint64_t drawn) override {
+    return joiner_.Entropy(input, drawn);
+  }
+
+ private:
+  RecordJoiner& joiner_;
+};
+
+// The network is unordered even for a protocol that needs order: the records have the order.
+RunSpec SpecOfRecords(const ClusterRecords& records) {
+  RunSpec spec;
+  spec.replicas = records.cluster.replicas;
+  spec.clients = records.cluster.clients;
+  spec.config = records.cluster.config;
+  spec.knobs = records.cluster.knobs;
+  spec.groups = records.cluster.groups;
+  spec.settings.served = spec.settings.manual_timers = true;
+  spec.settings.workload.scripted = records.operations;
+  spec.settings.fault_events = records.steps + spec.replicas + spec.clients + 1;
+  return spec;
+}
+
+}  // namespace
+
+absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
+                                              const ClusterRecords& records,
+                                              const RunOutputs& outputs) {
+  const RunSpec spec = SpecOfRecords(records);
+  // Outputs begin with the spec, which must be valid by then.
+  if (const auto probe = protocol.Begin(
+          spec, {0, std::make_unique<QuietAdversary>(), nullptr, nullptr}, "the settings");
+      !probe.ok())
+    return probe.status();
+  ReplayedRecords result;
+  result.gaps = records.gaps;
+  RecordJoiner joiner(protocol, records, spec, result);
+  RunRecorder recorder(protocol, spec, outputs,
+                       {std::string(protocol.name()), 0, "recorded", outputs.command},
+                       [&joiner](const StepView& step) { return joiner.Compare(step); });
+  const auto run = protocol.Begin(spec,
+                                  {0, std::make_unique<JoinedAdversary>(joiner),
+                                   std::make_unique<JoinedDriver>(joiner), &recorder},
+                                  "");
+  if (!run.ok()) return run.status();
+  recorder.Attach(run->get());
+  result.outcome = (*run)->Finish();
+  recorder.End(result.outcome);
+  if (outputs.history != nullptr) *outputs.history = (*run)->History();
+
+  if (!result.difference.empty() && records.cluster.behaviour != protocol.behaviour())
+    result.difference += "\nThe records are of another version of the protocol.";
+  if (result.outcome.violation.has_value() || !result.difference.empty()) return result;
+  if (result.same_steps < records.steps) {
+    const bool was_asked = result.outcome.steps >= outputs.until_step;
+    if (!was_asked) joiner.NameBlocked();
+    result.gaps.push_back({was_asked ? kNothingFound : kUndecided, "steps left",
+                           absl::StrCat("Not checked: ", records.steps - result.same_steps, " of ",
+                                        records.steps, " recorded steps.")});
+  }
+  for (Gap& gap : BlindSpots(protocol)) result.gaps.push_back(std::move(gap));
+  result.gaps.push_back({kNothingFound, "liveness",
+                         "Liveness is not judged: records do not say when the faults ended."});
+  return result;
+}
+
+Evidence EvidenceOf(const ReplayedRecords& replayed) {
+  Evidence evidence = EvidenceOf(replayed.outcome);
+  if (replayed.same_steps == 0) evidence.checked = 0;
+  if (!replayed.difference.empty()) ++evidence.contradictions;
+  evidence.gaps.insert(evidence.gaps.begin(), replayed.gaps.begin(), replayed.gaps.end());
+  return evidence;
+}
+
+}  // namespace stampede::internal
