@@ -93,3 +93,8 @@ add_dependencies(stampede_short_tests stampede)
 add_subdirectory(contract)
 add_subdirectory(package)
 add_subdirectory(read_index)
+
+if(TARGET stampede::node)
+  stampede_test(served_protocols_test LONG SOURCES served_protocols_test.cc
+                DEPENDS stampede::node stampede::abd_nodes stampede::raft_nodes stampede::vsr_nodes)
+endif()

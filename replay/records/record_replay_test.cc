@@ -1,0 +1,213 @@
+// The server is held against the World: each step of a real run must be the same in its replay.
+#include "stampede/replay/records/record_replay.h"
+
+#include <sstream>
+
+#include "gmock/gmock.h"
+#include "stampede/core/wire/frame.h"
+#include "stampede/node/test_cluster.h"
+#include "stampede/node/test_scribbler.h"
+#include "stampede/replay/driver/typed_protocol_driver.h"
+#include "stampede/replay/records/record_reader.h"
+
+namespace stampede::internal {
+namespace {
+
+namespace fs = std::filesystem;
+using ::testing::HasSubstr;
+
+struct Judged {
+  int code = kBadInput;
+  std::string text;  // the gaps, or the error
+  std::uint64_t steps = 0;
+  ReplayedRecords replayed = {};
+};
+
+const ProtocolDriver& ScribblerDriver() {
+  static const ProtocolDriver* const driver = NewProtocolDriver<Scribbler>().release();
+  return *driver;
+}
+
+Judged ReplayScribbles(const std::vector<std::string>& folders, const RunOutputs& outputs = {}) {
+  const auto records = SurveyRecords(folders);
+  if (!records.ok()) return {kBadInput, records.status().ToString()};
+  const auto replayed = ReplayRecords(ScribblerDriver(), *records, outputs);
+  if (!replayed.ok()) return {kBadInput, replayed.status().ToString()};
+  return {Decide(EvidenceOf(*replayed)).code, ShowGaps(replayed->gaps) + replayed->difference,
+          records->steps, *replayed};
+}
+
+void ScribbleAmongKills(TestCluster<Scribbler>& cluster, std::uint64_t kills) {
+  cluster.options.compact_after = 500;
+  for (std::uint64_t i = 0; i < kills; ++i) {
+    cluster.StartAll();
+    for (int operation = 0; operation < 4; ++operation) {
+      EXPECT_TRUE(cluster.client().Invoke("a", [](auto) {}).ok());
+      EXPECT_TRUE(cluster[0].Invoke("b", [](auto) {}).ok());
+    }
+    cluster.RunRounds(Below(Draw(1, i), 100));
+    cluster.Kill(i % 4);
+  }
+  cluster.KillAll();
+}
+
+TEST(RecordReplay, RandomEffectsAmongKillsAreThoseOfTheWorld) {
+  TestCluster<Scribbler> cluster(3);
+  ScribbleAmongKills(cluster, 60);
+  std::ostringstream trace;
+  RunOutputs outputs;
+  outputs.trace = &trace;
+  std::map<InputKind, int> inputs;
+  outputs.on_step = [&](const StepView& step, const RunControl&) { ++inputs[step.input]; };
+  const Judged judged = ReplayScribbles({cluster.options.record}, outputs);
+  EXPECT_EQ(judged.code, kNothingFound) << judged.text;
+  EXPECT_EQ(judged.replayed.same_steps, judged.steps);
+  EXPECT_EQ(inputs.size(), 5);
+  for (const auto& count : inputs) EXPECT_GT(count.second, 50);
+
+  const auto again = ScribblerDriver().Replay(trace.str(), {}, {});
+  ASSERT_EQ(again.status(), absl::OkStatus());
+  EXPECT_EQ(again->difference, "");
+  EXPECT_EQ(again->outcome.fingerprint, judged.replayed.outcome.fingerprint);
+}
+
+TEST(RecordReplay, AFailedAssertionOfTheServerIsAViolation) {
+  TestCluster<Scribbler> cluster(3);
+  cluster.StartAll();
+  EXPECT_FALSE(cluster.client().Call("fail", Seconds(20)).ok());
+  const Judged judged = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(judged.code, kViolationFound) << judged.text;
+}
+
+TEST(RecordReplay, SaysWhereARecordHasEndedBeforeItsProcess) {
+  TestCluster<Scribbler> cluster(3);
+  cluster.StartAll();
+  ASSERT_TRUE(cluster.client().Invoke("\xFF", [](auto) {}).ok());
+  cluster.RunRounds(20);
+  cluster.KillAll();
+  const Judged binary = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(binary.code, kUndecided);
+  EXPECT_THAT(binary.text, HasSubstr("not UTF-8"));
+
+  TestCluster<Scribbler> limited(3);
+  limited.options.record_limit = 1000;
+  ScribbleAmongKills(limited, 8);
+  const Judged judged = ReplayScribbles({limited.options.record});
+  EXPECT_EQ(judged.code, kUndecided);
+  EXPECT_THAT(judged.text, HasSubstr("--record-limit"));
+  for (const auto& file : fs::directory_iterator(limited.options.record))
+    EXPECT_LT(file.file_size(), 1100);
+}
+
+TEST(RecordReplay, ADiskThatHasLostSyncedWritesIsADifference) {
+  TestCluster<Scribbler> cluster(3);
+  cluster.StartAll();
+  const std::string log = cluster.folder / "r1/log";
+  const std::string early = BytesOfFile(log);
+  cluster.RunUntil([&] { return fs::file_size(log) > early.size() + 2000; });
+  cluster.Kill(1);
+  OverwriteFile(log, early);
+  cluster.StartAll();
+  const Judged judged = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(judged.code, kNondeterminism);
+  EXPECT_THAT(judged.text, HasSubstr("The real disk may have lost"));
+}
+
+// A copy of the stored records, which tests spoil.
+class StoredRecords : public testing::Test {
+ protected:
+  StoredRecords() { fs::copy(StoredSample("records"), records_); }
+
+  std::string PathOf(const std::string& node, int incarnation) const {
+    for (const auto& file : fs::directory_iterator(records_)) {
+      const std::string name = file.path().stem();
+      if (name.starts_with(node) && name.ends_with("-" + std::to_string(incarnation)))
+        return file.path();
+    }
+    return "";
+  }
+  // Writes a record again with valid checksums, after `change` has seen its head and its entries.
+  void Change(const std::string& path,
+              const std::function<void(RecordHead&, std::vector<RecordEntry>&)>& change) {
+    RecordReader reader = RecordReader::Open(path).value();
+    RecordHead head = reader.head();
+    std::vector<RecordEntry> entries;
+    while (auto entry = reader.Next()) entries.push_back(*entry);
+    change(head, entries);
+    std::string bytes(kRecordMagic);
+    const auto add = [&bytes](const std::string& content) {
+      const std::size_t place = BeginFrame(bytes);
+      EndFrame(bytes += content, place, kRecordSalt);
+    };
+    add(Encoded(head));
+    for (const RecordEntry& entry : entries) add(Encoded(entry));
+    OverwriteFile(path, bytes);
+  }
+
+  ScratchFolder folder_;
+  std::string records_ = folder_ / "records";
+};
+
+TEST_F(StoredRecords, OfVersion1Replay) {
+  const Judged judged = ReplayScribbles({records_, records_});
+  EXPECT_EQ(judged.code, kNothingFound) << judged.text;
+  EXPECT_EQ(judged.replayed.same_steps, 3333);
+  EXPECT_THAT(judged.text, HasSubstr("Liveness is not judged"));
+}
+
+TEST_F(StoredRecords, EveryChangedDigestIsADifference) {
+  const std::string path = PathOf("r0", 0);
+  const std::string original = BytesOfFile(path);
+  int changed = 0;
+  for (std::size_t place = 0; place < 40; ++place) {
+    bool is_step = false;
+    Change(path, [&](RecordHead&, std::vector<RecordEntry>& entries) {
+      auto* step = std::get_if<RecordedStep>(&entries.at(place));
+      is_step = step != nullptr;
+      if (is_step) ++step->digest;
+    });
+    changed += is_step ? 1 : 0;
+    EXPECT_EQ(ReplayScribbles({records_}).code, is_step ? kNondeterminism : kNothingFound) << place;
+    OverwriteFile(path, original);
+  }
+  EXPECT_GT(changed, 30);
+}
+
+TEST_F(StoredRecords, AMissingRecordIsNeverAPlainSuccess) {
+  for (const char* node : {"r0", "r2", "c0"}) {
+    for (const int incarnation : {0, 1}) {
+      const std::string path = PathOf(node, incarnation);
+      fs::rename(path, folder_ / "aside");
+      const Judged judged = ReplayScribbles({records_});
+      EXPECT_EQ(judged.code, kUndecided) << path << judged.text;
+      EXPECT_THAT(judged.text, HasSubstr("Not checked: "));
+      fs::rename(folder_ / "aside", path);
+    }
+  }
+}
+
+TEST_F(StoredRecords, ACutOrDamagedRecordReplaysAsFarAsItReaches) {
+  const std::string path = PathOf("r1", 0);
+  const std::string bytes = BytesOfFile(path);
+  for (std::size_t place = 0; place < bytes.size(); place += 7) {
+    OverwriteFile(path, bytes.substr(0, place));
+    const Judged cut = ReplayScribbles({records_});
+    EXPECT_EQ(cut.code, cut.replayed.same_steps == cut.steps ? kNothingFound : kUndecided)
+        << place << cut.text;
+    EXPECT_THAT(cut.text, testing::ContainsRegex("cut off|holds no step"));
+    std::string garbled = bytes;
+    garbled[place] = static_cast<char>(~garbled[place]);
+    OverwriteFile(path, garbled);
+    EXPECT_THAT(ReplayScribbles({records_}).code, testing::AnyOf(kUndecided, kBadInput)) << place;
+  }
+}
+
+TEST_F(StoredRecords, OfTwoClustersAreRefused) {
+  Change(PathOf("r1", 0), [](RecordHead& head, auto&) { ++head.process.disk; });
+  EXPECT_THAT(ReplayScribbles({records_}).text, HasSubstr("it has met another r1"));
+  EXPECT_THAT(ReplayScribbles({records_, StoredSample("records")}).text,
+              HasSubstr("both are incarnation 0 of r1"));
+}
+
+}  // namespace
+}  // namespace stampede::internal
