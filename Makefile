@@ -1,5 +1,6 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
 .PHONY: train-pgo train-package test-old-programs self-test bench-compile
+.PHONY: configure-cluster cluster test-cluster test-cluster-all bench-cluster
 .PHONY: check-nodes test-nodes test-nodes-all
 .PHONY: help chaos large hunt test test-all configure build install bench bench-check pgo scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
         format-check lint tidy develop-tools clean report-page check-report-page test-browser
@@ -20,6 +21,8 @@ LINT_SECONDS ?= 36000
 # Seconds for each fuzzer.
 FUZZ_SECONDS ?= 3600
 CHAOS_SECONDS ?= 600
+# How long `make cluster` runs; 0: until Ctrl-C.
+CLUSTER_SECONDS ?= 0
 # Where `make scoreboard` writes its tables.
 SCOREBOARD_DOC ?= bench/scoreboard.md
 # What those of bench/scoreboard.md were made with.
@@ -31,6 +34,9 @@ help:
 	@echo 'make test-all [PRESET=release] all tests'
 	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
 	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes 15 minutes'
+	@echo 'make cluster                   three processes on loopback that speak the protocol of Redis'
+	@echo 'make test-cluster | test-cluster-all   kills them under load for one minute; all: for ten'
+	@echo 'make bench-cluster             their writes a second, beside those of etcd'
 	@echo 'make build [PRESET=release]    build all; JOBS=N limits the jobs'
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
 	@echo 'make pgo                       build/pgo/cli/stampede: a faster command, trained on hunts; needs gcc'
@@ -126,6 +132,34 @@ train-pgo train-package: train-%:
 pgo: train-pgo
 	@cmake --build build/pgo -j $(JOBS) --target stampede
 
+CLUSTER = build/release/examples/cluster
+configure-cluster:
+	@tools/install-dependencies.sh cluster
+	@cmake --preset release -DSTAMPEDE_BUILD_CLUSTER=ON --log-level=WARNING >/dev/null
+
+cluster: configure-cluster
+	@cmake --build --preset release -j $(JOBS) --target cluster_redis
+	@timeout --foreground --preserve-status $(CLUSTER_SECONDS) \
+	  /usr/bin/python3 -B examples/cluster/processes.py $(CLUSTER) build/cluster $(ARGS)
+
+test-cluster: configure-cluster
+	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis
+	/usr/bin/python3 -B examples/cluster/cluster_test.py $(CLUSTER) --seconds 60
+
+# On the installed package, as a user builds the example.
+test-cluster-all: configure-cluster
+	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
+	cmake -S examples/cluster -B build/cluster-project -G Ninja -DCMAKE_PREFIX_PATH=$(CURDIR)/build/installed
+	cmake --build build/cluster-project -j $(JOBS) --target all cluster_server
+	ctest --test-dir build/cluster-project --output-on-failure
+	/usr/bin/python3 -B examples/cluster/cluster_test.py build/cluster-project --seconds 600
+	@$(MAKE) --no-print-directory cluster CLUSTER_SECONDS=5
+
+bench-cluster: configure-cluster
+	@tools/install-dependencies.sh etcd
+	@cmake --build --preset release -j $(JOBS) --target cluster_redis cluster_load
+	@/usr/bin/python3 -B examples/cluster/bench.py $(CLUSTER) build/cluster-bench
+
 test-old-programs:
 	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
 	tests/package/old_programs.sh build/installed 3059ddc
@@ -139,6 +173,7 @@ bench: build
 	@tools/install-dependencies.sh bench
 	tools/bench_nodes.sh build/release/cli/stampede
 	tools/bench_speed.sh build/release/cli/stampede
+	@$(MAKE) --no-print-directory bench-cluster
 
 bench-compile:
 	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
@@ -179,6 +214,7 @@ nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt self-test campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check bench-compile scoreboard \
          pgo install deb test-old-programs test-nodes-all test-browser test-deb test-slurm
+nightly: test-cluster-all
 
 deb: train-package
 	@tools/install-dependencies.sh package

@@ -43,7 +43,8 @@ class AnyServer::Process final : internal::Links::Owner {
     absl::Status status = links_.Listen();
     if (status.ok()) status = disks_.Open(seed_);
     if (status.ok() && !options_.record.empty())
-      status = recorder_.Open(options_, {facts_.cluster, disks_.incarnation(), seed_, clock_.start()});
+      status =
+          recorder_.Open(options_, {facts_.cluster, disks_.incarnation(), seed_, clock_.start()});
     if (!status.ok()) return status;
     links_.Start(disks_.incarnation());
     steps_.Boot();
@@ -68,6 +69,7 @@ class AnyServer::Process final : internal::Links::Owner {
     return status_;
   }
   void StopOnSignals() {
+    recorder_.WatchForCrashes();
     signals_.emplace(loop_, SIGINT, SIGTERM);
     signals_->async_wait([this](const asio::error_code& error, int) {
       if (!error) loop_.stop();

@@ -33,7 +33,7 @@ class AnyServer {
   // Also returns when `done` is true, or with a DeadlineExceededError after `timeout`.
   absl::Status RunUntil(absl::FunctionRef<bool()> done, Duration timeout);
   void Stop();
-  // SIGINT and SIGTERM call Stop().
+  // SIGINT and SIGTERM call Stop(). A record also gets a step that ends the process by a signal.
   void StopOnSignals();
 
   // For sockets and timers of your own, which must not outlive the server.

@@ -81,7 +81,8 @@ absl::Status OfFlag(std::string_view flag, const absl::Status& status) {
 absl::Status ValidateNodes(const ServerOptions& options) {
   std::vector<NodeId> nodes = options.nodes;
   std::sort(nodes.begin(), nodes.end());
-  if (nodes.empty()) return absl::InvalidArgumentError("which nodes does this process run? r0, say");
+  if (nodes.empty())
+    return absl::InvalidArgumentError("which nodes does this process run? r0, say");
   if (const auto twice = std::adjacent_find(nodes.begin(), nodes.end()); twice != nodes.end())
     return absl::InvalidArgumentError(twice->ToString() + " is named twice");
   if (nodes.size() > 1 && !nodes[1].is_client())
@@ -109,7 +110,8 @@ Flag TextFlag(std::string_view name, std::string_view value, std::string_view he
 Flag NumberFlag(std::string_view name, std::string_view value, std::string_view help,
                 std::uint64_t& number) {
   return {name, value, help, [&number](std::string_view text) {
-            const std::size_t unit = text.empty() ? text.npos : std::string_view("kmg").find(text.back());
+            const std::size_t unit =
+                text.empty() ? text.npos : std::string_view("kmg").find(text.back());
             const std::size_t shift = unit == text.npos ? 0 : 10 * (unit + 1);
             const auto parsed = WholeNumber(text.substr(0, text.size() - (shift == 0 ? 0 : 1)));
             if (!parsed || *parsed << shift >> shift != *parsed)
@@ -164,7 +166,8 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
       TextFlag("--cluster", "NAME", "Peers of another name are refused (default)", options.cluster),
       TextFlag("--listen", "ADDRESS", "Where the replica listens (its address in --peers)",
                options.listen),
-      NumberFlag("--first-incarnation", "N", "For a lost --data: more than its last incarnation (0)",
+      NumberFlag("--first-incarnation", "N",
+                 "For a lost --data: more than its last incarnation (0)",
                  options.first_incarnation),
       SwitchFlag("--no-sync", "Unsafe: a power failure loses acknowledged writes", options.sync,
                  false),

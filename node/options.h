@@ -32,10 +32,10 @@ struct ServerOptions {
   std::vector<std::string> knobs;
   std::vector<std::pair<std::string, std::uint64_t>> groups;  // sizes, by group or role
 
-  std::string record;  // the folder for records; empty: none is kept
+  std::string record;                    // the folder for records; empty: none is kept
   std::uint64_t record_limit = 1 << 30;  // bytes, of all incarnations
 
-  bool sync = true;  // false loses acknowledged writes when the power fails
+  bool sync = true;                       // false loses acknowledged writes when the power fails
   std::uint64_t preallocate = 1 << 20;    // bytes by which the log grows
   std::uint64_t compact_after = 8 << 20;  // bytes of changes; at least as many as the state has
   std::uint64_t frame_limit = 64 << 20;   // bytes of one message

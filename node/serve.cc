@@ -58,7 +58,8 @@ int ServeHost(int argc, const char* const* argv, std::unique_ptr<AnyHost> host) 
                      operations.emplace_back(text);
                      return absl::OkStatus();
                    }});
-  flags.push_back(DurationFlag("--timeout", "How long --invoke waits for an answer (10s)", timeout));
+  flags.push_back(
+      DurationFlag("--timeout", "How long --invoke waits for an answer (10s)", timeout));
 
   const std::string program = argc > 0 ? argv[0] : "server";
   ShellServer server(std::move(host));

@@ -1,9 +1,8 @@
 #include "stampede/node/server.h"
 
-#include <sys/resource.h>
-
 #include <asio/write.hpp>
 #include <csignal>
+#include <sys/resource.h>
 
 #include "gmock/gmock.h"
 #include "stampede/core/wire/frame.h"
@@ -243,6 +242,56 @@ TEST_F(ServerTest, ANodeThatHasLostItsFolderNeedsALaterIncarnation) {
   cluster_.StartAll();
   EXPECT_TRUE(cluster_.Call("x").ok());
   EXPECT_EQ(cluster_[0].replica().read, "#1");
+}
+
+// r0 answers r1 with a hundred long messages.
+template <Network kKind>
+struct Flood {
+  static constexpr Network kNetwork = kKind;
+  struct Wave {
+    std::string water;
+    STAMPEDE_FIELDS(Wave, water)
+  };
+  using Message = std::variant<Wave>;
+  struct Replica {
+    int waves = 0;
+    STAMPEDE_FIELDS(Replica, waves)
+  };
+
+  static void OnStart(const StepContext<Flood>& context, Replica&, const Boot<Flood>&,
+                      Effects<Flood>& out) {
+    if (context.self.index() == 1) out.Send(NodeId::Replica(0), Wave());
+  }
+  static void OnMessage(const StepContext<Flood>& context, Replica& self, NodeId from, const Wave&,
+                        Effects<Flood>& out) {
+    ++self.waves;
+    for (int i = 0; i < 100 && context.self.index() == 0; ++i)
+      out.Send(from, Wave{std::string(1000, '~')});
+  }
+};
+
+template <Network kKind>
+int WavesThatArrive(std::uint64_t queue_limit) {
+  TestCluster<Flood<kKind>> cluster(2);
+  cluster.options.queue_limit = queue_limit;
+  std::vector<std::unique_ptr<Server<Flood<kKind>>>> servers;
+  for (const std::size_t process : {0, 1}) {
+    ServerOptions options = cluster.OptionsOf(process);
+    options.nodes.resize(1);
+    servers.push_back(Server<Flood<kKind>>::Start(options).value());
+  }
+  int rounds = 0;
+  EXPECT_TRUE(cluster.RunUntil([&] {
+    for (const auto& server : servers) server->loop().poll();
+    return servers[0]->replica().waves == 1 && ++rounds > 50;
+  }));
+  return servers[1]->replica().waves;
+}
+
+TEST(Links, AFullQueueLosesMessagesOrBreaksAnOrderedConnection) {
+  EXPECT_EQ(WavesThatArrive<Network::kOrdered>(200'000), 100);
+  EXPECT_EQ(WavesThatArrive<Network::kUnordered>(9'500), 10);
+  EXPECT_EQ(WavesThatArrive<Network::kOrdered>(9'500), 0);
 }
 
 TEST(Wire, TheConnectionOfVersion1IsUnderstood) {

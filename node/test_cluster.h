@@ -2,8 +2,6 @@
 #ifndef STAMPEDE_NODE_TEST_CLUSTER_H_
 #define STAMPEDE_NODE_TEST_CLUSTER_H_
 
-#include <unistd.h>
-
 #include <asio/io_context.hpp>
 #include <chrono>
 #include <cstdlib>
@@ -14,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <unistd.h>
 #include <vector>
 
 #include "gtest/gtest.h"

@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 #include <cstdint>
+#include <cstdlib>
 #include <map>
 #include <optional>
 #include <set>
@@ -61,6 +62,7 @@ struct Scribbler {
   using Operation = std::string;
   using Result = std::uint64_t;
   static constexpr std::uint16_t kMostOutstanding = 3;
+  static inline bool is_fragile = false;
 
   static Operation DrawOperation(const Cluster<Scribbler>&, std::uint64_t, std::uint16_t,
                                  std::uint64_t) {
@@ -72,6 +74,7 @@ struct Scribbler {
     self.seen = Mix(self.seen, Fingerprint(input));
     if (const auto* boot = std::get_if<Boot<Scribbler>>(&input.event)) self.draft = boot->disk;
     if (const auto* invoke = std::get_if<Invoke<Scribbler>>(&input.event)) {
+      if (invoke->operation == "abort" && is_fragile) std::abort();
       out.Assert(invoke->operation != "fail", "no operation says fail");
       self.open.insert(invoke->number);
       out.Send(NodeId::Replica(0), Ask{invoke->number, invoke->operation});

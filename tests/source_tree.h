@@ -38,7 +38,7 @@ inline const std::set<std::string>& Folders() {
   static const auto& folders = *new std::set<std::string>{
       "bench",     "cli",    "core",    "examples",   "explore",   "external",
       "histories", "hosted", "hunt",    "invariants", "protocols", "replay",
-      "scenarios", "sim",    "testing", "tests", "node"};
+      "scenarios", "sim",    "testing", "tests",      "node"};
   return folders;
 }
 

@@ -3,10 +3,11 @@
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
 # `nodes` installs what the packages for Python and Go and their examples are tested with.
+# `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
 # `bench` installs what counts instructions. The one place that names what a build needs.
 set -euo pipefail
 
-build=(g++ cmake ninja-build libabsl-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
+build=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
        zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
        pkg-config jq)
 develop=(clang clang-format clang-tidy)
@@ -27,10 +28,12 @@ case "${1:-build}" in
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
   bench) wanted=(valgrind golang-go python3) ;;
   nodes) wanted=("${nodes[@]}") ;;
+  cluster) wanted=("${build[@]}" python3 redis-tools) ;;
+  etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|nodes|bench]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|nodes|bench|cluster|etcd]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

@@ -219,7 +219,8 @@ CommandWork ReportCommand(Subcommand& command, const CommandContext& context) {
   options->AddRuns(
       command,
       "A run seed, a trace or a scenario, compressed (.gz, .zst) or not; or two, to be shown side "
-      "by side; or the folder of a hunt or of its shards; or those with the records of a cluster. - is standard input");
+      "by side; or the folder of a hunt or of its shards; or those with the records of a cluster. "
+      "- is standard input");
   command.Add("-o,--out", options->out,
               "The file to write; - is standard output. Its ending .html, .svg, .mmd or .json "
               "chooses the format. Default: report.html; other formats are printed");

@@ -32,7 +32,9 @@ class WireWriter {
   void Fixed(std::uint64_t value, int width = 8) {
     for (int i = 0; i < width; ++i) bytes_ += static_cast<char>(value >> 8 * i);
   }
-  void Node(NodeId node) { Unsigned(std::uint64_t{node.index()} << 1 | (node.is_client() ? 1 : 0)); }
+  void Node(NodeId node) {
+    Unsigned(std::uint64_t{node.index()} << 1 | (node.is_client() ? 1 : 0));
+  }
   void String(std::string_view value) {
     Unsigned(value.size());
     bytes_ += value;

@@ -108,7 +108,20 @@ struct RecordedEnd {
   STAMPEDE_FIELDS(RecordedEnd, why)
 };
 
-using RecordEntry = std::variant<RecordedStep, RecordedStart, RecordedPeer, RecordedEnd>;
+// The process has crashed in this step, which therefore has no digest.
+struct RecordedCrash {
+  RecordedStep step;
+  STAMPEDE_FIELDS(RecordedCrash, step)
+};
+
+using RecordEntry =
+    std::variant<RecordedStep, RecordedStart, RecordedPeer, RecordedEnd, RecordedCrash>;
+
+// The step of the entry, if it has one.
+inline const RecordedStep* StepIn(const RecordEntry& entry) {
+  const auto* crash = std::get_if<RecordedCrash>(&entry);
+  return crash != nullptr ? &crash->step : std::get_if<RecordedStep>(&entry);
+}
 
 }  // namespace stampede::internal
 

@@ -57,10 +57,10 @@ template <class T>
 using FieldTypesOf = decltype(WithFields(std::declval<const T&>(), ListTypes()));
 
 template <class T>
-concept WireScalar = std::is_integral_v<T> || NamedEnum<T> || Real<T> || kIsNumber<T> ||
-    TimeLike<T> || std::same_as<T, NodeId> || std::same_as<T, ReplicaSet> ||
-    std::same_as<T, std::string> || std::same_as<T, Payload> || std::same_as<T, std::monostate> ||
-    std::same_as<T, ServiceHandle>;
+concept WireScalar =
+    std::is_integral_v<T> || NamedEnum<T> || Real<T> || kIsNumber<T> || TimeLike<T> ||
+    std::same_as<T, NodeId> || std::same_as<T, ReplicaSet> || std::same_as<T, std::string> ||
+    std::same_as<T, Payload> || std::same_as<T, std::monostate> || std::same_as<T, ServiceHandle>;
 
 // The elements of a map have a constant key, which cannot be read into.
 template <class T>
@@ -72,7 +72,8 @@ struct WireElement<T> {
   using Type = std::pair<typename T::key_type, typename T::mapped_type>;
 };
 template <class T>
-concept WireContainer = Sequence<T> && !HasFields<T> &&
+concept WireContainer =
+    Sequence<T> && !HasFields<T> &&
     (
         requires(T list, typename WireElement<T>::Type element) { list.push_back(element); } ||
         requires(T set, typename WireElement<T>::Type element) { set.insert(element); });

@@ -157,7 +157,7 @@ class Faults(ClusterTest):
             self.assertEqual(self.connect(cluster, followers[0]).call("GET", "x"), b"old")
         print(self.command(1, "replay", "records"))
         self.command(0, "report", "records", "-o", "incident.html")
-        (self.folder / "commands").write_text("continue\n")
+        (self.folder / "commands").write_text("goto 1\nrun\n")
         self.assertIn("answers", self.command(0, "debug", "records", "--script", "commands"))
         print(self.command(1, "shrink", "records", "-o", "incident.json", "--for", "20s"))
 

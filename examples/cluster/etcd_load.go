@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/clientv3"
+	"go.uber.org/zap"
 )
 
 const keys, valueSize = 1000, 64
@@ -39,7 +40,9 @@ func leaderOf(endpoints []string) string {
 }
 
 func connect(endpoints []string) *clientv3.Client {
-	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints})
+	quiet := zap.NewProductionConfig() // it warns of each member that has not started yet
+	quiet.Level.SetLevel(zap.ErrorLevel)
+	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints, LogConfig: &quiet})
 	if err != nil {
 		log.Fatal(err)
 	}

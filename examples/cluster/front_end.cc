@@ -79,7 +79,8 @@ std::string ReplyOfStore(const absl::StatusOr<std::string>& answer) {
 // take effect in order, and a client that reads no replies is not read either.
 class FrontEnd::Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(tcp::socket socket, stampede::Server<ReplicatedStore>& server, std::shared_ptr<int> ticket)
+  Session(tcp::socket socket, stampede::Server<ReplicatedStore>& server,
+          std::shared_ptr<int> ticket)
       : socket_(std::move(socket)), server_(server), ticket_(std::move(ticket)) {}
 
   void GoOn() {

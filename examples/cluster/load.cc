@@ -39,13 +39,12 @@ class Load {
     std::string value = std::to_string(--left_);
     value.resize(kValueSize, 'v');
     const stampede::Payload operation("set key" + std::to_string(left_ % kKeys) + " " + value);
-    status_.Update(client_.Invoke(
-        operation, [this, start = Clock::now()](const absl::StatusOr<std::string>& answer) {
-          if (answer.value_or("") != "ok") status_.Update(absl::InternalError("a write has failed"));
-          latencies_.push_back(
-              std::chrono::duration<double, std::milli>(Clock::now() - start).count());
-          Write();
-        }));
+    status_.Update(client_.Invoke(operation, [this, start = Clock::now()](
+                                                 const absl::StatusOr<std::string>& answer) {
+      if (answer.value_or("") != "ok") status_.Update(absl::InternalError("a write has failed"));
+      latencies_.push_back(std::chrono::duration<double, std::milli>(Clock::now() - start).count());
+      Write();
+    }));
   }
 
   stampede::Server<ReplicatedStore>& client_;
@@ -86,6 +85,7 @@ int main(int argc, char** argv) {
     return 0;
   }
   if (status.ok()) status = Measure(options, writes);
-  if (!status.ok()) std::fprintf(stderr, "cluster_load: %s\n", std::string(status.message()).c_str());
+  if (!status.ok())
+    std::fprintf(stderr, "cluster_load: %s\n", std::string(status.message()).c_str());
   return status.ok() ? 0 : 1;
 }

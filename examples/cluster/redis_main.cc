@@ -25,9 +25,11 @@ absl::Status Serve(Options options) {
   const std::uint64_t replica = nodes[0].index();
   const std::uint64_t share = options.server.clients / options.server.peers.size();
   if (options.pool == 0 || options.pool > std::min<std::uint64_t>(share, 1000))
-    return absl::InvalidArgumentError("--pool: 1 at least, and --clients must suffice for all pools");
+    return absl::InvalidArgumentError(
+        "--pool: 1 at least, and --clients must suffice for all pools");
   for (std::uint64_t i = 0; i < options.pool; ++i)
-    nodes.push_back(stampede::NodeId::Client(static_cast<std::uint16_t>(replica * options.pool + i)));
+    nodes.push_back(
+        stampede::NodeId::Client(static_cast<std::uint16_t>(replica * options.pool + i)));
   if (options.redis.empty()) options.redis = std::to_string(7000 + replica);
 
   const auto server = stampede::Server<ReplicatedStore>::Start(options.server);

@@ -65,7 +65,8 @@ Request ParseRequest(std::string_view bytes) {
 }
 
 std::string Bulk(std::string_view bytes) {
-  return std::string("$").append(std::to_string(bytes.size())).append("\r\n").append(bytes) + "\r\n";
+  return std::string("$").append(std::to_string(bytes.size())).append("\r\n").append(bytes) +
+         "\r\n";
 }
 
 std::string Error(std::string_view text) {

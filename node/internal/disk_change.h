@@ -150,8 +150,9 @@ bool VisitVerb(EditParts::Verb verb, [[maybe_unused]] const Visit& visit) {
     if (is.template operator()<std::uint64_t>(TruncateVerb())) return true;
     if (is.template operator()<std::uint64_t>(DropVerb())) return true;
   }
-  if constexpr (requires(Field table, typename Field::key_type key) { table.erase(key); } ||
-                requires(Field table, typename Field::key_type key) { table.Erase(key); }) {
+  if constexpr (
+      requires(Field table, typename Field::key_type key) { table.erase(key); } ||
+      requires(Field table, typename Field::key_type key) { table.Erase(key); }) {
     using Key = typename Field::key_type;
     if (is.template operator()<Key>(EraseVerb())) return true;
     if constexpr (requires { typename Field::mapped_type; })

@@ -50,8 +50,9 @@ absl::Status Disks::Load(std::string_view bytes) {
   if (head.cluster != own.name || head.protocol != own.protocol || head.replicas != own.replicas ||
       head.process.nodes != options_.nodes) {
     return absl::FailedPreconditionError(
-        "it belongs to " + OwnerOfLog(head.cluster, head.protocol, head.replicas, head.process.nodes) +
-        ", not to " + OwnerOfLog(own.name, own.protocol, own.replicas, options_.nodes));
+        "it belongs to " +
+        OwnerOfLog(head.cluster, head.protocol, head.replicas, head.process.nodes) + ", not to " +
+        OwnerOfLog(own.name, own.protocol, own.replicas, options_.nodes));
   }
   if (const std::string other = DifferenceOfSchemas(facts_.disks, head.schema); !other.empty())
     return absl::FailedPreconditionError("another program has written it: " + other);

@@ -20,7 +20,10 @@ class Disks {
  public:
   // REQUIRES: the arguments outlive this.
   Disks(const ServerOptions& options, const HostFacts& facts, AnyHost& host)
-      : options_(options), facts_(facts), host_(host), file_(options),
+      : options_(options),
+        facts_(facts),
+        host_(host),
+        file_(options),
         writes_(options.nodes.size()) {}
 
   // Gives the host what the log holds. `seed` is random.

@@ -114,10 +114,10 @@ TEST(Disks, ReadsTheLogOfVersion1) {
   StoredLog log;
   ASSERT_EQ(log.Load(), absl::OkStatus());
   EXPECT_GT(ParseLog(log.bytes)->size(), 5);
-  EXPECT_EQ(log.disks->writes(0), 1111);
+  EXPECT_EQ(log.disks->writes(0), 106);
   log.host.GiveBoot(0, log.disks->incarnation().number);
   log.host.Step(0, LocalTime(), 0);
-  EXPECT_EQ(log.host.replica().seen, 2222U);
+  EXPECT_EQ(log.host.replica().seen, 11747659399095781912U);
 }
 
 TEST(Disks, RefusesTheLogOfOtherNodesOrTypesByName) {

@@ -126,11 +126,11 @@ void Links::Dial(std::uint16_t replica) {
   const Shared connection = Add(asio::ip::tcp::socket(loop_));
   connection->dialed = replica;
   routes_[replica].connection = connection.get();
-  connection->socket.async_connect(*target.endpoint,
-                                   [this, connection](const asio::error_code& error) {
-                                     if (connection->is_closed) return;
-                                     error ? Close(*connection, error.message()) : Begin(connection);
-                                   });
+  connection->socket.async_connect(
+      *target.endpoint, [this, connection](const asio::error_code& error) {
+        if (connection->is_closed) return;
+        error ? Close(*connection, error.message()) : Begin(connection);
+      });
 }
 
 void Links::DialLater(std::uint16_t replica) {

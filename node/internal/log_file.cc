@@ -1,8 +1,7 @@
 #include "stampede/node/internal/log_file.h"
 
-#include <fcntl.h>
-
 #include <algorithm>
+#include <fcntl.h>
 #include <utility>
 
 #include "stampede/core/wire/frame.h"

@@ -45,8 +45,9 @@ void FindServices(const T& value, std::map<std::string, ServiceHandle>& known) {
 
 template <class P>
 class ProtocolHost final : public AnyHost {
-  static_assert(Forkable<P> && !requires(typename P::Replica & replica) { P::End(replica); },
-                "only a protocol of pure steps can be served, not one of live objects");
+  static_assert(
+      Forkable<P> && !requires(typename P::Replica & replica) { P::End(replica); },
+      "only a protocol of pure steps can be served, not one of live objects");
 
  public:
   std::vector<SettingInfo> ListSettings() const override { return SettingsOf(ConfigOf<P>()); }

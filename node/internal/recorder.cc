@@ -1,8 +1,9 @@
 #include "stampede/node/internal/recorder.h"
 
-#include <fcntl.h>
-
 #include <algorithm>
+#include <array>
+#include <csignal>
+#include <fcntl.h>
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/wire/frame.h"
@@ -10,6 +11,19 @@
 
 namespace stampede::internal {
 namespace {
+
+constexpr std::array kCrashSignals = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL};
+
+struct {
+  Recorder* recorder = nullptr;
+  std::array<struct sigaction, kCrashSignals.size()> before = {};
+} crash_watch;
+
+void EndCrashWatch() {
+  for (std::size_t i = 0; i < kCrashSignals.size(); ++i)
+    ::sigaction(kCrashSignals[i], &crash_watch.before[i], nullptr);
+  crash_watch.recorder = nullptr;
+}
 
 // r0-1f3a9c00-7.record. The id of the disk keeps another cluster from overwriting it.
 std::string PathOfRecord(const std::string& folder, const Incarnation& process,
@@ -58,10 +72,48 @@ void Recorder::Add(const RecordEntry& entry) {
   if (frame_.size() > (1 << 20)) Flush();
 }
 
-void Recorder::AddStep(NodeId node, LocalTime now, std::uint64_t digest,
-                       RecordedStep::Input input) {
+void Recorder::BeginStep(NodeId node, LocalTime now, RecordedStep::Input input) {
   const auto after = static_cast<std::uint64_t>((now - std::exchange(latest_, now)).microseconds());
-  Add(RecordedStep{node, static_cast<std::uint32_t>(digest), after, std::move(input)});
+  step_ = RecordedCrash{{node, 0, after, std::move(input)}};
+  if (!watches_) return;
+  BeginFrame(crash_);
+  WireWriter out(crash_);
+  Encode(out, step_);
+}
+
+void Recorder::EndStep(std::uint64_t digest) {
+  crash_.clear();
+  RecordedStep& step = std::get<RecordedCrash>(step_).step;
+  step.digest = static_cast<std::uint32_t>(digest);
+  Add(std::move(step));
+}
+
+void Recorder::WatchForCrashes() {
+  if (!is_on_ || crash_watch.recorder != nullptr) return;
+  crash_watch.recorder = this;
+  watches_ = true;
+  struct sigaction action = {};
+  action.sa_handler = &OnCrash;
+  action.sa_flags = SA_ONSTACK;
+  for (std::size_t i = 0; i < kCrashSignals.size(); ++i)
+    ::sigaction(kCrashSignals[i], &action, &crash_watch.before[i]);
+}
+
+Recorder::~Recorder() {
+  if (watches_) EndCrashWatch();
+}
+
+// The heap may be broken, so this allocates nothing. Outside a step the frames may be half made.
+void Recorder::OnCrash(int signal) {
+  Recorder& self = *crash_watch.recorder;
+  EndCrashWatch();
+  for (std::string* frame : {&self.frame_, &self.crash_}) {
+    if (frame->empty() || self.crash_.empty()) continue;
+    EndFrame(*frame, 0, kRecordSalt);
+    self.file_.WriteAt(self.size_, *frame).IgnoreError();
+    self.size_ += frame->size();
+  }
+  std::raise(signal);
 }
 
 void Recorder::Flush() {

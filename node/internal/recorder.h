@@ -18,13 +18,20 @@ namespace stampede::internal {
 class Recorder {
  public:
   explicit Recorder(std::function<void(const std::string&)> warn) : warn_(std::move(warn)) {}
+  Recorder(const Recorder&) = delete;
+  Recorder& operator=(const Recorder&) = delete;
+  ~Recorder();
 
   absl::Status Open(const ServerOptions& options, const RecordHead& head);
   // Otherwise the functions below do nothing.
   bool is_on() const { return is_on_; }
 
   void Add(const RecordEntry& entry);
-  void AddStep(NodeId node, LocalTime now, std::uint64_t digest, RecordedStep::Input input);
+  // Around the protocol's code.
+  void BeginStep(NodeId node, LocalTime now, RecordedStep::Input input);
+  void EndStep(std::uint64_t digest);
+  // From now on a step that aborts or faults is recorded, too. For one recorder of a process.
+  void WatchForCrashes();
   // Hands the entries to the kernel, where a kill does not lose them. The caller does this before
   // anything of their steps reaches a socket or the log.
   void Flush();
@@ -32,6 +39,8 @@ class Recorder {
   void End(const std::string& why);
 
  private:
+  static void OnCrash(int signal);
+
   std::function<void(const std::string&)> warn_;
   bool is_on_ = false;
   PosixFile file_;
@@ -39,6 +48,9 @@ class Recorder {
   std::uint64_t room_ = 0;  // for this file
   LocalTime latest_;
   std::string frame_;
+  RecordEntry step_;   // that is under way
+  std::string crash_;  // during a step: the frame that says it has crashed, without its checksums
+  bool watches_ = false;
 };
 
 }  // namespace stampede::internal

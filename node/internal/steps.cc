@@ -33,6 +33,7 @@ void Steps::TakeStep(std::size_t slot, const Name& name) {
   Node& node = nodes_[slot];
   AnyHost& host = parts_.host;
   const LocalTime now = parts_.clock.Now();
+  if (parts_.recorder.is_on()) parts_.recorder.BeginStep(node.id, now, name());
   const std::span<const HostedEffect> effects =
       host.Step(slot, now, EntropyOfStep(seed_, ++steps_));
 
@@ -49,7 +50,7 @@ void Steps::TakeStep(std::size_t slot, const Name& name) {
     }
     if (failed.empty()) failed = claim;
   }
-  if (parts_.recorder.is_on()) parts_.recorder.AddStep(node.id, now, host.Digest(), name());
+  if (parts_.recorder.is_on()) parts_.recorder.EndStep(host.Digest());
   if (!failed.empty()) {
     status_ = absl::InternalError(
         node.id.ToString().append(" has failed the assertion that ").append(failed));

@@ -53,7 +53,7 @@ absl::StatusOr<SurveyedFile> SurveyFile(const std::string& path) {
   file.head = reader->head();
   bool is_in_order = true;
   for (auto entry = reader->Next(); entry.has_value() && !file.has_ended; entry = reader->Next()) {
-    if (const auto* step = std::get_if<RecordedStep>(&*entry)) {
+    if (const RecordedStep* step = StepIn(*entry)) {
       if (const auto* message = std::get_if<RecordedMessage>(&step->input)) {
         is_in_order = AddRange(message->number, message->number,
                                file.arrived[{message->from, message->incarnation, step->node}]);
@@ -62,6 +62,7 @@ absl::StatusOr<SurveyedFile> SurveyFile(const std::string& path) {
       if (std::holds_alternative<RecordedOperation>(step->input))
         ++file.operations[step->node.index()];
       ++file.steps;
+      file.has_ended = std::holds_alternative<RecordedCrash>(*entry);
     } else if (const auto* met = std::get_if<RecordedPeer>(&*entry)) {
       if (!met->peer.nodes.empty())
         file.met.emplace(met->peer.nodes.front(), met->peer.number, met->peer.disk);
@@ -93,9 +94,9 @@ absl::Status AddFile(SurveyedFile file, SurveyedFiles& files) {
     if (other.head == file.head) {  // a copy, perhaps an earlier one
       if (other.steps >= file.steps) return absl::OkStatus();
     } else if (other.has_started && file.has_started) {
-      return NotOneCluster(other, file,
-                           absl::StrCat("both are incarnation ", key.second, " of ",
-                                        key.first.ToString()));
+      return NotOneCluster(
+          other, file,
+          absl::StrCat("both are incarnation ", key.second, " of ", key.first.ToString()));
     } else if (std::pair(other.has_started, other.head.start) >
                std::pair(file.has_started, file.head.start)) {
       return absl::OkStatus();
@@ -122,7 +123,8 @@ absl::Status CheckOneCluster(const SurveyedFiles& files) {
     for (const auto& met : file.met) {
       const auto peer = files.find({std::get<0>(met), std::get<1>(met)});
       if (peer != files.end() && peer->second.head.process.disk != std::get<2>(met))
-        return NotOneCluster(file, peer->second, "it has met another " + std::get<0>(met).ToString());
+        return NotOneCluster(file, peer->second,
+                             "it has met another " + std::get<0>(met).ToString());
     }
   }
   return absl::OkStatus();
@@ -146,13 +148,33 @@ std::string Follow(const SurveyedFile& file, const SurveyedFile* before, Cluster
   return file.why_short.empty() ? "" : file.path + " " + file.why_short;
 }
 
+// What a process does shows in the records of others only if they receive its messages.
+void NameMissing(const SurveyedFiles& files, ClusterRecords& records) {
+  std::map<NodeId, std::uint32_t> missing;  // the first such incarnation
+  for (const NodeId replica : ReplicaSet::First(records.cluster.replicas)) {
+    const auto first = files.lower_bound({replica, 0});
+    if (first == files.end() || first->first.first != replica) missing[replica] = 0;
+  }
+  for (const auto& keyed : files) {
+    for (const auto& met : keyed.second.met) {
+      if (files.contains({std::get<0>(met), std::get<1>(met)})) continue;
+      std::uint32_t& first = missing.emplace(std::get<0>(met), std::get<1>(met)).first->second;
+      first = std::min(first, std::get<1>(met));
+    }
+  }
+  for (const auto& node : missing) {
+    records.gaps.push_back({kUndecided, "missing records",
+                            absl::StrCat("Not checked: incarnation ", node.second, " of ",
+                                         node.first.ToString(), ", which has no record.")});
+  }
+}
+
 void Arrange(const SurveyedFiles& files, ClusterRecords& records) {
   const auto earliest = std::min_element(files.begin(), files.end(), [](auto& a, auto& b) {
     return a.second.head.start < b.second.head.start;
   });
   records.cluster = earliest->second.head.cluster;
   records.operations.resize(records.cluster.clients);
-  ReplicaSet missing = ReplicaSet::First(records.cluster.replicas);
   std::uint64_t cut = 0;
   const SurveyedFile* before = nullptr;
   std::string why_not;
@@ -162,27 +184,24 @@ void Arrange(const SurveyedFiles& files, ClusterRecords& records) {
     ++records.files;
     records.steps += file.steps;
     cut += file.has_ended || !file.why_short.empty() ? 0 : 1;
-    if (!node.is_client()) missing.Remove(node);
     if (before != nullptr && before->head.process.nodes.front() != node) before = nullptr;
     if (before == nullptr || why_not.empty()) {
       why_not = Follow(file, before, records);
       if (!why_not.empty()) {
-        records.gaps.push_back({kUndecided, "short records",
-                                "Not checked: the rest of " + node.ToString() + ", because " +
-                                    why_not + "."});
+        records.gaps.push_back(
+            {kUndecided, "short records",
+             "Not checked: the rest of " + node.ToString() + ", because " + why_not + "."});
       }
     }
     before = &file;
   }
-  for (const NodeId replica : missing) {
-    records.gaps.push_back({kUndecided, "missing records",
-                            "Not checked: " + replica.ToString() + ", which has no record."});
-  }
+  NameMissing(files, records);
   if (cut == 0) return;
-  records.gaps.push_back({kNothingFound, "cut records",
-                          absl::StrCat("Records that are cut off, because their process was killed "
-                                       "or still runs: ", cut, " of ", records.files,
-                                       ". They are replayed as far as they reach.")});
+  records.gaps.push_back(
+      {kNothingFound, "cut records",
+       absl::StrCat("Records that are cut off, because their process was killed "
+                    "or still runs: ",
+                    cut, " of ", records.files, ". They are replayed as far as they reach.")});
 }
 
 }  // namespace

@@ -94,7 +94,7 @@ std::optional<RecordEntry> RecordReader::Next() {
                 {head_.cluster.replicas, head_.cluster.clients});
   RecordEntry entry;
   Decode(in, entry);
-  const auto* step = std::get_if<RecordedStep>(&entry);
+  const auto* step = StepIn(entry);
   if (step != nullptr && !Fits(*step)) in.Fail();
   place_ = frame_.size() - in.rest().size();
   is_damaged_ = !in.ok();

@@ -71,15 +71,24 @@ class RecordJoiner {
     for (const EffectView& effect : step.effects) node.writes += effect.kind == EffectKind::kWrite;
     // The World also boots the nodes that have no record. Nobody hears of them.
     if (!node.is_recorded) return true;
-    if (std::exchange(node.digest, std::nullopt) == static_cast<std::uint32_t>(step.text->Digest())) {
+    if (node.crashes) {
+      crashed_ = "The real process crashed in this step:\n" + step.Show();
+      return false;
+    }
+    if (std::exchange(node.digest, std::nullopt) ==
+        static_cast<std::uint32_t>(step.text->Digest())) {
       ++result_.same_steps;
       return true;
     }
-    result_.difference = "This step had another input or other effects in the real run:\n" + step.Show();
+    result_.difference =
+        "This step had another input or other effects in the real run:\n" + step.Show();
     if (step.input == InputKind::kBoot && node.incarnation > 0)
       result_.difference += "\nThe real disk may have lost or changed what it had synced.";
     return false;
   }
+
+  // Not empty if the run has ended with the step that crashed a process.
+  const std::string& crashed() const { return crashed_; }
 
   // Says why processes have steps left.
   void NameBlocked() {
@@ -99,6 +108,7 @@ class RecordJoiner {
     std::size_t file = 0;
     std::optional<RecordReader> reader;
     std::optional<RecordedStep> step;  // the next
+    bool crashes = false;              // in that step
     Duration offset;                   // of its clock against virtual time
 
     const RecordFile& record() const { return (*files)[file]; }
@@ -112,6 +122,7 @@ class RecordJoiner {
     Duration clock;                       // against virtual time
     std::optional<std::uint32_t> digest;  // of the step that it is about to take
     std::uint64_t entropy = 0;
+    bool crashes = false;
   };
   struct Link {
     const NumberRanges* arrived = nullptr;
@@ -153,8 +164,9 @@ class RecordJoiner {
       process.reader = *std::move(reader);
     }
     while (auto entry = process.reader->Next()) {
-      if (auto* step = std::get_if<RecordedStep>(&*entry)) {
-        process.step = std::move(*step);
+      if (const RecordedStep* step = StepIn(*entry)) {
+        process.step = *step;
+        process.crashes = std::holds_alternative<RecordedCrash>(*entry);
         return;
       }
     }
@@ -166,8 +178,10 @@ class RecordJoiner {
     const RecordReader& reader = *process.reader;
     Node& node = nodes_[process.step->node];
     const Duration clock(reader.now().microseconds() - run.now().microseconds());
-    if (std::exchange(node.clock, clock) != clock) run.Do(SetClock{process.step->node, reader.now()});
+    if (std::exchange(node.clock, clock) != clock)
+      run.Do(SetClock{process.step->node, reader.now()});
     node.digest = process.step->digest;
+    node.crashes = process.crashes;
     node.entropy = EntropyOfStep(reader.head().seed, reader.steps());
     return node;
   }
@@ -227,12 +241,14 @@ class RecordJoiner {
     if (const auto* timer = std::get_if<RecordedTimer>(&step.input))
       return timer->kind < protocol_.vocabulary().timers.size() ? "" : "there is no such timer";
     if (const auto* operation = std::get_if<RecordedOperation>(&step.input))
-      return std::string(protocol_.CheckOperation(spec_, operation->json, "its operation").message());
+      return std::string(
+          protocol_.CheckOperation(spec_, operation->json, "its operation").message());
     const auto* boot = std::get_if<RecordedBoot>(&step.input);
     if (boot == nullptr) return "";
     Node& node = nodes_[step.node];
     const Incarnation& next = process.record().head.process;
-    if (!node.is_recorded || next.number != node.incarnation + 1) return "an earlier boot is missing";
+    if (!node.is_recorded || next.number != node.incarnation + 1)
+      return "an earlier boot is missing";
     if (next.disk != node.disk) {
       run.Do(CrashNode{step.node, DiskLoss::kEverything, Duration(), 0});
     } else if (boot->writes <= node.writes) {
@@ -272,6 +288,7 @@ class RecordJoiner {
   std::map<NodeId, Node> nodes_;
   std::map<RecordedLink, Link> links_;
   bool has_begun_ = false;
+  std::string crashed_;
 };
 
 // The two faces of the joiner. It reads files, so its run cannot be forked.
@@ -342,6 +359,13 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
   recorder.End(result.outcome);
   if (outputs.history != nullptr) *outputs.history = (*run)->History();
 
+  if (!joiner.crashed().empty()) {
+    if (result.outcome.violation.has_value()) {
+      ++result.same_steps;
+    } else {
+      result.difference = joiner.crashed();
+    }
+  }
   if (!result.difference.empty() && records.cluster.behaviour != protocol.behaviour())
     result.difference += "\nThe records are of another version of the protocol.";
   if (result.outcome.violation.has_value() || !result.difference.empty()) return result;

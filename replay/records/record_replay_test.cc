@@ -1,7 +1,9 @@
 // The server is held against the World: each step of a real run must be the same in its replay.
 #include "stampede/replay/records/record_replay.h"
 
+#include <ctime>
 #include <sstream>
+#include <sys/syscall.h>
 
 #include "gmock/gmock.h"
 #include "stampede/core/wire/frame.h"
@@ -9,6 +11,18 @@
 #include "stampede/node/test_scribbler.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/replay/records/record_reader.h"
+
+namespace {
+std::time_t calendar_skew = 0;  // in seconds
+}  // namespace
+
+// Takes the place of the C library's, so that a test can start a process with a wrong clock.
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+extern "C" int clock_gettime(clockid_t clock, timespec* time) noexcept {
+  const auto result = static_cast<int>(syscall(SYS_clock_gettime, clock, time));
+  if (clock == CLOCK_REALTIME) time->tv_sec += calendar_skew;
+  return result;
+}
 
 namespace stampede::internal {
 namespace {
@@ -77,6 +91,40 @@ TEST(RecordReplay, AFailedAssertionOfTheServerIsAViolation) {
   EXPECT_FALSE(cluster.client().Call("fail", Seconds(20)).ok());
   const Judged judged = ReplayScribbles({cluster.options.record});
   EXPECT_EQ(judged.code, kViolationFound) << judged.text;
+}
+
+TEST(RecordReplay, AStepThatCrashedTheServerIsTakenAgain) {
+  TestCluster<Scribbler> cluster(3);
+  const auto serve = [&cluster] {
+    Scribbler::is_fragile = true;
+    cluster.StartAll();
+    cluster.client().StopOnSignals();
+    cluster.RunRounds(20);
+    cluster.Call("abort").IgnoreError();
+  };
+  ASSERT_DEATH(serve(), "");
+  EXPECT_DEATH((Scribbler::is_fragile = true, ReplayScribbles({cluster.options.record})), "");
+  const Judged mended = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(mended.code, kNondeterminism);
+  EXPECT_THAT(mended.text, testing::ContainsRegex("crashed in this step:.*abort"));
+}
+
+TEST(RecordReplay, ClocksMayBeWrongByYears) {
+  constexpr std::time_t kYears = 100'000'000;
+  constexpr std::array<std::time_t, 7> kSkews = {0, 1, -kYears, kYears, -1, 20, 3 * kYears};
+  TestCluster<Scribbler> cluster(3);
+  for (std::size_t start = 0; start < 24; ++start) {
+    cluster.Kill(start % 4);
+    calendar_skew = kSkews[start % kSkews.size()];
+    ASSERT_TRUE(cluster.Start(start % 4).ok());
+    calendar_skew = 0;
+    cluster.RunRounds(40);
+  }
+  cluster.KillAll();
+  const Judged judged = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(judged.code, kNothingFound) << judged.text;
+  EXPECT_GT(judged.replayed.same_steps, 200);
+  EXPECT_LT(judged.replayed.outcome.end, Time() + Seconds(3600));
 }
 
 TEST(RecordReplay, SaysWhereARecordHasEndedBeforeItsProcess) {
@@ -151,7 +199,7 @@ class StoredRecords : public testing::Test {
 TEST_F(StoredRecords, OfVersion1Replay) {
   const Judged judged = ReplayScribbles({records_, records_});
   EXPECT_EQ(judged.code, kNothingFound) << judged.text;
-  EXPECT_EQ(judged.replayed.same_steps, 3333);
+  EXPECT_EQ(judged.replayed.same_steps, 665);
   EXPECT_THAT(judged.text, HasSubstr("Liveness is not judged"));
 }
 

@@ -41,3 +41,7 @@ stampede_fuzzer(hunt_folder_fuzz SEEDS tests/data/hunt_folders
                 DEPENDS stampede::hunt)
 stampede_fuzzer(command_line_fuzz SEEDS tests/data/command_lines
                 DEPENDS stampede::cli stampede::abd_driver)
+if(TARGET stampede::node)
+  stampede_fuzzer(server_decoders_fuzz SEEDS tests/data/serving tests/data/serving/records
+                  DEPENDS stampede::node stampede::replay stampede::raft stampede::vsr)
+endif()
