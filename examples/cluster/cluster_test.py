@@ -104,7 +104,17 @@ class FrontEnd(ClusterTest):
         port = ["-p", str(self.cluster.redis_ports[1])]
         said = subprocess.check_output(["redis-cli", *port], input=b"set a 1\nappend a 2\nget a\n")
         self.assertEqual(said.split(), [b"OK", b"2", b"12"])
-        benchmark = ["redis-benchmark", *port, "-t", "ping,set,get", "-n", "500", "-P", "4", "--csv"]
+        benchmark = [
+            "redis-benchmark",
+            *port,
+            "-t",
+            "ping,set,get",
+            "-n",
+            "500",
+            "-P",
+            "4",
+            "--csv",
+        ]
         table = subprocess.check_output(benchmark, stderr=subprocess.STDOUT, text=True)
         self.assertEqual(re.findall(r'^"([A-Z_]+)",', table, re.M)[-2:], ["SET", "GET"])
         self.assertNotRegex(table, "(?i)warning|error")

@@ -59,12 +59,7 @@ class ProtocolHost final : public AnyHost {
       return absl::InvalidArgumentError("--id: this protocol has no clients");
     disks_.resize(nodes_.size());
     clients_.resize(nodes_.size());
-    for (const NodeId id : ReplicaSet::First(cluster_.replicas)) {
-      typename P::Replica replica = NewReplica<P>(Context<P>(cluster_, id));
-      FindServices(replica, services_);
-      if (id == nodes_.front()) replica_ = std::move(replica);
-    }
-    for (const auto& service : services_) initial_.push_back(service.second.get());
+    if (!nodes_.front().is_client()) replica_ = NewReplica<P>(Context<P>(cluster_, nodes_.front()));
     auto messages = SchemaOf<typename P::Message>("Message");
     auto disks = SchemaOf<Durable>("Durable");
     if (!messages.ok()) return messages.status();
@@ -227,11 +222,30 @@ class ProtocolHost final : public AnyHost {
     return settings;
   }
 
+  // A replica makes its service in NewReplica() or at its first boot. Steps are pure, so a boot on
+  // trial does no harm.
+  void FindAllServices() {
+    for (const NodeId id : ReplicaSet::First(cluster_.replicas)) {
+      const Context<P> context(cluster_, id);
+      typename P::Replica replica = NewReplica<P>(context);
+      FindServices(replica, services_);
+      Effects<P> ignored;
+      StepNode<P>(context, replica, Input<P>{LocalTime(), 0, Boot<P>()}, ignored);
+      FindServices(replica, services_);
+    }
+    for (const auto& service : services_) initial_.push_back(service.second.get());
+  }
+
   template <class T>
-  absl::StatusOr<std::vector<WireType>> SchemaOf(std::string_view name) const {
+  absl::StatusOr<std::vector<WireType>> SchemaOf(std::string_view name) {
     WireSchema schema;
     schema.Add<T>(name);
     if (!schema.has_services()) return schema.types();
+    if (services_.empty()) FindAllServices();
+    if (services_.empty()) {
+      return absl::FailedPreconditionError(
+          "a service is sent or stored, but no replica has one after its first boot");
+    }
     if (services_.contains("")) {
       return absl::FailedPreconditionError(
           "the replicated service cannot be sent or stored: a Service needs Form(), Save() and "

@@ -8,7 +8,7 @@ endif()
 
 find_package(stampede REQUIRED)
 
-# Makes the command protocol_name, its tests, and on request protocol_name_explore.
+# Makes the command protocol_name, its tests, and on request protocol_name_explore and protocol_name_server.
 stampede_add_protocol(protocol_name
   TYPE ProtocolName HEADER protocol_name.h INVARIANTS protocol_name_invariants.h
   SOURCES protocol_name.cc
