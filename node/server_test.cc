@@ -217,6 +217,15 @@ TEST_F(ServerTest, GarbageClosesTheConnection) {
   EXPECT_EQ(StatusOfServer(cluster_[0]), absl::OkStatus());
 }
 
+TEST_F(ServerTest, AnEarlierConnectionDoesNotReplaceALaterOne) {
+  ASSERT_TRUE(cluster_.Start(0).ok());
+  internal::Hello hello = HelloOfClient();
+  for (const std::uint64_t number : {2, 1, 3}) {
+    hello.connection = number;
+    EXPECT_EQ(IsTurnedAway(FrameOfHello(hello)), number == 1);
+  }
+}
+
 TEST_F(ServerTest, ASilentConnectionIsClosedAndAnIdleOneIsNot) {
   cluster_.options.patience = Milliseconds(200);
   cluster_.StartAll();

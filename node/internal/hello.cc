@@ -46,7 +46,7 @@ std::string FrameOfHello(const Hello& hello) {
   return bytes;
 }
 
-absl::StatusOr<Incarnation> ReadHello(std::string_view content, const Hello& own) {
+absl::StatusOr<Hello> ReadHello(std::string_view content, const Hello& own) {
   if (!content.starts_with(kWireMagic))
     return absl::InvalidArgumentError("it does not speak version 1 of Stampede's wire format");
   Hello hello;
@@ -64,7 +64,7 @@ absl::StatusOr<Incarnation> ReadHello(std::string_view content, const Hello& own
       why = "both processes run " + nodes[i].ToString();
     }
   }
-  if (why.empty()) return hello.process;
+  if (why.empty()) return hello;
   return absl::FailedPreconditionError(Printable(ShowNodes(nodes)) + " does not fit: " + why);
 }
 

@@ -23,7 +23,9 @@ struct Hello {
   ClusterSettings cluster;
   std::vector<WireType> schema;
   Incarnation process;
-  STAMPEDE_FIELDS(Hello, cluster, schema, process)
+  // Counts the connections of the process. One that it has given up may be read after a later one.
+  std::uint64_t connection = 0;
+  STAMPEDE_FIELDS(Hello, cluster, schema, process, connection)
 };
 
 // Stands before the bytes of a message.
@@ -35,8 +37,8 @@ struct MessageHead {
 };
 
 std::string FrameOfHello(const Hello& hello);
-// Who has sent this content of a first frame. An error says why `own` cannot work with it.
-absl::StatusOr<Incarnation> ReadHello(std::string_view content, const Hello& own);
+// Reads the content of a first frame. An error says why `own` cannot work with its sender.
+absl::StatusOr<Hello> ReadHello(std::string_view content, const Hello& own);
 
 // Names the first type that differs; "" if none does.
 std::string DifferenceOfSchemas(const std::vector<WireType>& here,

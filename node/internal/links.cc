@@ -76,7 +76,6 @@ absl::Status Links::Listen() {
 
 void Links::Start(const Incarnation& self) {
   hello_ = {facts_.cluster, facts_.messages, self};
-  hello_frame_ = FrameOfHello(hello_);
   const NodeId first = options_.nodes.front();
   const std::uint16_t dialed = first.is_client() ? facts_.cluster.replicas : first.index();
   targets_.reserve(dialed);
@@ -90,7 +89,9 @@ void Links::Start(const Incarnation& self) {
 
 Links::Shared Links::Add(asio::ip::tcp::socket socket) {
   Shared connection = connections_.emplace_back(std::make_shared<Connection>(std::move(socket)));
-  connection->out = hello_frame_;
+  ++hello_.connection;
+  connection->out = FrameOfHello(hello_);
+  hello_size_ = connection->out.size();
   return connection;
 }
 
@@ -225,27 +226,31 @@ void Links::TakeFrames(Connection& connection) {
 }
 
 void Links::TakeHello(Connection& connection, std::string_view content) {
-  const auto peer = ReadHello(content, hello_);
-  if (!peer.ok()) return Close(connection, std::string(peer.status().message()));
-  if (connection.dialed.has_value() && peer->nodes.front() != NodeId::Replica(*connection.dialed))
-    return Close(connection, ShowNodes(peer->nodes) + " answers there; check --peers");
+  const auto hello = ReadHello(content, hello_);
+  if (!hello.ok()) return Close(connection, std::string(hello.status().message()));
+  const Incarnation& peer = hello->process;
+  if (connection.dialed.has_value() && peer.nodes.front() != NodeId::Replica(*connection.dialed))
+    return Close(connection, ShowNodes(peer.nodes) + " answers there; check --peers");
   // Protocols rely on it that no incarnation of a node is there twice.
-  for (const NodeId node : peer->nodes) {
+  for (const NodeId node : peer.nodes) {
     const Route& route = routes_[PlaceOf(node)];
-    if (!route.incarnation.has_value() || peer->number > *route.incarnation) continue;
-    if (peer->number == *route.incarnation && peer->disk == route.disk) continue;
+    if (!route.incarnation.has_value() || peer.number > *route.incarnation) continue;
+    if (peer.number == *route.incarnation && peer.disk == route.disk) {
+      if (hello->connection >= route.number) continue;
+      return Close(connection, "it has given this connection up, and made a later one");
+    }
     return Close(connection, node.ToString() + " has had incarnation " +
                                  std::to_string(*route.incarnation) +
                                  " before; see \"A lost disk\" in docs/serving.md");
   }
-  for (const NodeId node : peer->nodes) {
+  for (const NodeId node : peer.nodes) {
     Route& route = routes_[PlaceOf(node)];
     if (route.connection != nullptr && route.connection != &connection)
       Close(*route.connection, "it has connected again");
-    route = {&connection, peer->number, peer->disk};
+    route = {&connection, peer.number, peer.disk, hello->connection};
   }
-  connection.peer = *peer;
-  owner_.OnPeer(*peer);
+  connection.peer = peer;
+  owner_.OnPeer(peer);
 }
 
 void Links::TakeMessage(Connection& connection, std::string_view content) {
@@ -263,7 +268,7 @@ void Links::TakeMessage(Connection& connection, std::string_view content) {
 
 bool Links::Takes(NodeId to) const {
   const Connection* connection = routes_[PlaceOf(to)].connection;
-  return connection != nullptr && connection->queued() < options_.queue_limit + hello_frame_.size();
+  return connection != nullptr && connection->queued() < options_.queue_limit + hello_size_;
 }
 
 void Links::Send(const MessageHead& head, std::string_view bytes) {

@@ -58,9 +58,10 @@ class Links final : public Outbox {
   using Shared = std::shared_ptr<Connection>;
   struct Route {
     Connection* connection = nullptr;
-    // The latest incarnation of the node that was met, and its disk.
+    // Of the latest hello that named the node.
     std::optional<std::uint32_t> incarnation;
     std::uint64_t disk = 0;
+    std::uint64_t number = 0;  // Hello::connection
   };
   struct Target {
     asio::steady_timer pause;
@@ -87,7 +88,7 @@ class Links final : public Outbox {
   const HostFacts& facts_;
   Owner& owner_;
   Hello hello_;
-  std::string hello_frame_;
+  std::size_t hello_size_ = 0;
   asio::ip::tcp::acceptor acceptor_;
   asio::steady_timer accept_pause_;
   asio::steady_timer watch_;
