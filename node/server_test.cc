@@ -220,7 +220,7 @@ TEST_F(ServerTest, GarbageClosesTheConnection) {
 TEST_F(ServerTest, AnEarlierConnectionDoesNotReplaceALaterOne) {
   ASSERT_TRUE(cluster_.Start(0).ok());
   internal::Hello hello = HelloOfClient();
-  for (const std::uint64_t number : {2, 1, 3}) {
+  for (const std::uint64_t number : {2U, 1U, 3U}) {
     hello.connection = number;
     EXPECT_EQ(IsTurnedAway(FrameOfHello(hello)), number == 1);
   }
@@ -237,7 +237,7 @@ TEST_F(ServerTest, ASilentConnectionIsClosedAndAnIdleOneIsNot) {
 TEST_F(ServerTest, ANodeThatHasLostItsFolderNeedsALaterIncarnation) {
   cluster_.StartAll();
   ASSERT_TRUE(cluster_.Call("x").ok());
-  for (const std::uint64_t first : {0, 1}) {
+  for (const std::uint64_t first : {0U, 1U}) {
     cluster_.Kill(0);
     std::filesystem::remove_all(cluster_.folder / "r0");
     cluster_.options.first_incarnation = first;
@@ -284,7 +284,7 @@ int WavesThatArrive(std::uint64_t queue_limit) {
   TestCluster<Flood<kKind>> cluster(2);
   cluster.options.queue_limit = queue_limit;
   std::vector<std::unique_ptr<Server<Flood<kKind>>>> servers;
-  for (const std::size_t process : {0, 1}) {
+  for (const std::size_t process : {0U, 1U}) {
     ServerOptions options = cluster.OptionsOf(process);
     options.nodes.resize(1);
     servers.push_back(Server<Flood<kKind>>::Start(options).value());

@@ -27,7 +27,7 @@ std::set<std::string_view> ServeAndReplay(const Settings& settings, const std::s
     for (int i = 0; i < 12; ++i)
       ASSERT_TRUE(cluster.Call(Payload(write + std::to_string(++value))).ok());
   };
-  for (const std::size_t replica : {2, 0, 1}) {
+  for (const std::size_t replica : {2U, 0U, 1U}) {
     write_some();
     cluster.Kill(replica);
     write_some();

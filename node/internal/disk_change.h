@@ -136,6 +136,19 @@ void ApplyDifference(WireReader& in, T& value) {
 
 // --- Writes --------------------------------------------------------------------------------------
 
+template <class Log>
+concept TakesAppend = requires(Log log, typename Log::value_type entry) {
+  log.Append(entry);
+};
+template <class Table>
+concept TakesErase = requires(Table table, typename Table::key_type key) {
+  requires requires {
+    table.erase(key);
+  } || requires {
+    table.Erase(key);
+  };
+};
+
 // Calls visit(verb, std::type_identity<arguments>) if this verb with plain arguments fits Field.
 template <class Field, class Visit>
 bool VisitVerb(EditParts::Verb verb, [[maybe_unused]] const Visit& visit) {
@@ -143,16 +156,14 @@ bool VisitVerb(EditParts::Verb verb, [[maybe_unused]] const Visit& visit) {
     if (verb == Verb::kVerb) visit(Verb(), std::type_identity<std::tuple<Arguments...>>());
     return verb == Verb::kVerb;
   };
-  if constexpr (requires(Field log, typename Field::value_type entry) { log.Append(entry); }) {
+  if constexpr (TakesAppend<Field>) {
     if (is.template operator()<typename Field::value_type>(AppendVerb())) return true;
   }
   if constexpr (requires(Field log) { log.DropFirst(log.dropped()); }) {
     if (is.template operator()<std::uint64_t>(TruncateVerb())) return true;
     if (is.template operator()<std::uint64_t>(DropVerb())) return true;
   }
-  if constexpr (
-      requires(Field table, typename Field::key_type key) { table.erase(key); } ||
-      requires(Field table, typename Field::key_type key) { table.Erase(key); }) {
+  if constexpr (TakesErase<Field>) {
     using Key = typename Field::key_type;
     if (is.template operator()<Key>(EraseVerb())) return true;
     if constexpr (requires { typename Field::mapped_type; })
