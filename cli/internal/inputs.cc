@@ -3,14 +3,38 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <sstream>
 #include <utility>
 
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
+#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {
+namespace {
+
+// What was not checked, a zero byte, and the trace. Or only why there is no trace.
+std::string TraceOfRecords(const ProtocolDriver& protocol,
+                           const internal::ClusterRecords& records) {
+  // A trace takes about 500 bytes for a step, and is held in memory.
+  constexpr std::uint64_t kMostTraced = 500'000;
+  std::ostringstream trace;
+  RunOutputs outputs;
+  outputs.trace = &trace;
+  outputs.until_step = kMostTraced;
+  const auto replayed = internal::ReplayRecords(protocol, records, outputs);
+  if (!replayed.ok()) return std::string(replayed.status().message());
+  if (!replayed->difference.empty())
+    return "the run differs from its records. " + replayed->difference;
+  std::string said = internal::ShowGaps(replayed->gaps);
+  if (replayed->outcome.steps >= kMostTraced)
+    said += "Only the first " + WithCommas(kMostTraced) + " steps are used; `replay` takes all.\n";
+  return said + '\0' + std::move(trace).str();
+}
+
+}  // namespace
 
 absl::Status CheckInputs(const std::vector<std::string>& inputs) {
   if (std::count(inputs.begin(), inputs.end(), "-") < 2) return absl::OkStatus();
@@ -53,6 +77,38 @@ void RunsOptions::AddRuns(Subcommand& command, std::string_view help,
       "on a file, which holds its own choices");
   command.Usual({"--protocol", "--defect"});
   command.Group("Options");
+}
+
+void RunsOptions::GatherRecords() {
+  if (std::none_of(runs.begin(), runs.end(), internal::HoldsRecords)) return;
+  records = runs;
+  runs.resize(1);
+}
+
+std::string RunsOptions::WordsOf(const std::string& name) const {
+  std::string words = ShellWord(name);
+  for (std::size_t i = 1; i < records.size(); ++i) words += " " + ShellWord(records[i]);
+  return words;
+}
+
+absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
+  if (records.empty()) return ReadRun(name);
+  const auto surveyed = internal::SurveyRecords(records);
+  if (!surveyed.ok()) return surveyed.status();
+  const auto protocol = context.protocols.Find(surveyed->cluster.protocol);
+  if (!protocol.ok()) return protocol.status();
+  // A step may end its process.
+  const auto called =
+      children.executor().Call([&] { return TraceOfRecords(**protocol, *surveyed); });
+  if (!called.ok()) return called.status();
+  if (called->death.has_value())
+    return absl::InvalidArgumentError(called->death->AsFatalStep(1).summary);
+  const std::size_t end = called->value.find('\0');
+  const std::string said = called->value.substr(0, end);
+  if (end == std::string::npos) return absl::InvalidArgumentError(said);
+  std::istringstream lines(said);
+  for (std::string line; std::getline(lines, line);) LogInfo(line);
+  return NamedRun{name, std::nullopt, called->value.substr(end + 1)};
 }
 
 absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
