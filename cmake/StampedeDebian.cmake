@@ -40,6 +40,7 @@ stampede_deb_depends(libspdlog-dev "${spdlog_VERSION}" "1:")
 stampede_deb_depends(zlib1g-dev "" "")
 stampede_deb_depends(libzstd-dev "" "")
 stampede_deb_depends(libedit-dev "" "")
+stampede_deb_depends(libboost-context-dev "" "")
 list(JOIN depends ", " CPACK_DEBIAN_STAMPEDE_DEV_PACKAGE_DEPENDS)
 
 include(CPack)

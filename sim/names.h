@@ -72,6 +72,7 @@ struct Vocabulary {
   std::span<const std::string_view> statuses = {};
   bool summarizes = true;  // the protocol has Summarize, so terms and leaders are known
   std::span<const LayoutRole> roles = {};  // its layout, if it has one
+  std::uint16_t only_replicas = 0;         // of an unchanged program that has one size
 };
 
 template <class P>
@@ -79,7 +80,10 @@ Vocabulary VocabularyOf() {
   static constexpr auto kMessages = MessageTypeNames<P>();
   static constexpr auto kMarks = EnumNames(MarkOf<P>{});
   static constexpr auto kStatuses = EnumNames(StatusOf<P>{});
-  return {kMessages, kTimerNames<P>, kMarks, kStatuses, kHasSummary<P>, RolesOf<P>()};
+  Vocabulary words{kMessages, kTimerNames<P>, kMarks, kStatuses, kHasSummary<P>, RolesOf<P>()};
+  if constexpr (requires { P::PosixProgram::kReplicas; })
+    words.only_replicas = P::PosixProgram::kReplicas;
+  return words;
 }
 
 namespace internal {

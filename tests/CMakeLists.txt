@@ -68,6 +68,7 @@ stampede_test(hosted_test SOURCES ../hosted/faults_hunt_test.cc ../hosted/hosted
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
   stampede_add_program(probe SOURCES ../posix/tests/probe_program.cc ../posix/tests/random_calls.cc
     LIBRARIES stampede_build_flags stampede_test_flags)
+  target_include_directories(probe_program PRIVATE ${PROJECT_SOURCE_DIR}/include)
   stampede_test(posix_test SOURCES ../posix/tests/posix_test.cc ../posix/tests/random_calls.cc
     DEPENDS probe_program stampede::cli)
 endif()

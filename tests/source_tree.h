@@ -36,9 +36,9 @@ inline void ExpectNone(const Complaints& complaints) {
 
 inline const std::set<std::string>& Folders() {
   static const auto& folders = *new std::set<std::string>{
-      "bench",     "cli",    "core",    "examples",   "explore",   "external",
-      "histories", "hosted", "hunt",    "invariants", "protocols", "replay",
-      "scenarios", "sim",    "testing", "tests",      "node"};
+      "bench",     "cli",       "core", "examples",   "explore", "external",
+      "histories", "hosted",    "hunt", "invariants", "posix",   "protocols",
+      "replay",    "scenarios", "sim",  "testing",    "tests",   "node"};
   return folders;
 }
 

@@ -119,6 +119,7 @@ const std::map<std::string, std::set<std::string>>& MayInclude() {
       {"sim", {"core", "sim"}},
       {"invariants", {"core", "invariants"}},
       {"hosted", {"core", "invariants", "hosted"}},
+      {"posix", {"core", "invariants", "hosted", "posix"}},
       {"histories", {"core", "invariants", "histories"}},
       {"scenarios", {"core", "sim", "scenarios"}},
       {"replay", {"core", "sim", "scenarios", "invariants", "replay"}},

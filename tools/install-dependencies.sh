@@ -4,6 +4,7 @@
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
 # `nodes` installs what the packages for Python and Go and their examples are tested with.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
+# `examples` installs what examples/sqlite needs.
 # `bench` installs what counts instructions. The one place that names what a build needs.
 set -euo pipefail
 
@@ -30,10 +31,11 @@ case "${1:-build}" in
   nodes) wanted=("${nodes[@]}") ;;
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
   etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
+  examples) wanted=(libsqlite3-dev) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|nodes|bench|cluster|etcd]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|bench|cluster|etcd]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

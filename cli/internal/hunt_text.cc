@@ -64,8 +64,11 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
   std::string sizes = roles.empty() ? "" : ", " + ShowRoles(roles);
   if (!choices.groups.empty())
     sizes += ", with " + absl::StrJoin(choices.groups, ",", absl::PairFormatter("="));
-  if (roles.empty() || choices.exact_replicas)
+  if (const std::uint16_t only = protocol.vocabulary().only_replicas; only != 0) {
+    sizes += ", replicas " + std::to_string(only);
+  } else if (roles.empty() || choices.exact_replicas) {
     sizes += ", replicas " + absl::StrJoin(choices.replicas, ",");
+  }
   std::string text = "Hunting " + std::string(protocol.title()) + ": hunt seed " +
                      std::to_string(plan.seed) + ", " + Counted(plan.jobs, "job", "jobs") + sizes +
                      ", clients " + absl::StrJoin(choices.clients, ",");

@@ -13,9 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "notes.h"
-#include "random_calls.h"
 #include "stampede/cli/command_line.h"
+#include "stampede/posix/tests/notes.h"
+#include "stampede/posix/tests/random_calls.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 

@@ -24,8 +24,8 @@
 #include <thread>
 #include <unistd.h>
 
-#include "notes.h"
-#include "random_calls.h"
+#include "stampede/posix/tests/notes.h"
+#include "stampede/posix/tests/random_calls.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "random_calls.h"
+#include "stampede/posix/tests/random_calls.h"
 
 #include <algorithm>
 #include <arpa/inet.h>

@@ -19,7 +19,19 @@ foreach(by FindPackage AddSubdirectory FetchContent)
   add_test(NAME package.${by} COMMAND ${CMAKE_COMMAND} -DBY=${script} ${about}
                                       -P ${CMAKE_CURRENT_SOURCE_DIR}/user_project.cmake)
 endforeach()
-foreach(example chain paxos shards two-phase-commit own-model hosted libraft)
+set(examples chain paxos shards two-phase-commit own-model hosted libraft)
+find_path(STAMPEDE_SQLITE_INCLUDE_DIR sqlite3.h)
+if(TARGET stampede::posix AND STAMPEDE_SQLITE_INCLUDE_DIR)
+  list(APPEND examples sqlite)
+endif()
+if(TARGET stampede::posix AND TARGET stampede::node)
+  list(APPEND examples asio)
+  add_test(NAME package.Example.servers
+    COMMAND ${CMAKE_COMMAND} -DEXAMPLE=${PROJECT_SOURCE_DIR}/examples/cluster -DBELOW=hunt ${about}
+            -P ${CMAKE_CURRENT_SOURCE_DIR}/example.cmake)
+  list(APPEND projects package.Example.servers)
+endif()
+foreach(example IN LISTS examples)
   add_test(NAME package.Example.${example}
     COMMAND ${CMAKE_COMMAND} -DEXAMPLE=${PROJECT_SOURCE_DIR}/examples/${example} ${about}
             -P ${CMAKE_CURRENT_SOURCE_DIR}/example.cmake)

@@ -1,0 +1,4 @@
+#include "sqlite.h"
+#include "stampede/replay/driver/typed_protocol_driver.h"
+
+STAMPEDE_DEFINE_DRIVER(Sqlite);

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Builds this example and hunts; arguments are those of `hunt`. STAMPEDE_PREFIX is where Stampede is installed; without
+# it, this tree is built and installed into its build folder.
+set -euo pipefail
+cd "$(dirname "$0")"
+if [[ -z ${STAMPEDE_PREFIX:-} ]]; then
+  STAMPEDE_PREFIX=$(cd ../.. && pwd)/build/installed
+  ../../tools/install-dependencies.sh examples
+  make -C ../.. install PREFIX="$STAMPEDE_PREFIX"
+fi
+cmake -S . -B build -G Ninja -DCMAKE_PREFIX_PATH="$STAMPEDE_PREFIX" >/dev/null
+cmake --build build --target sqlite
+exec build/sqlite hunt "$@"
