@@ -5,15 +5,18 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/replay/internal/replayer.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/records/record_replay.h"
 
 namespace stampede {
 namespace {
 
 // Records the decisions and commands that a trace holds. See TraceWriter and docs/trace-format.md.
-class DecisionRecorder final : public RunObserver {
+class DecisionRecorder final : public WholeRunObserver {
  public:
   explicit DecisionRecorder(std::uint64_t entropy_salt) : entropy_salt_(entropy_salt) {}
 
+  void OnBegin(const ProtocolDriver&, const RunSpec&) override {}
+  void OnEnd(const RunOutcome&) override {}
   void OnStep(const StepView& step) override {
     step_ = step.step;
     at_ = step.at;
@@ -116,6 +119,19 @@ absl::StatusOr<Recording> RecordTrace(const ProtocolDriver& protocol, std::strin
                       ": this is the run as it is now; " +
                       ShowApplied(CountSkipped(**recording, *run), (*recording)->count());
   }
+  return recorded;
+}
+
+absl::StatusOr<Recording> internal::RecordCluster(const ProtocolDriver& protocol,
+                                                  const ClusterRecords& records) {
+  const RunSpec spec = SpecOfRecords(records);
+  DecisionRecorder recorder(spec.settings.entropy_salt);
+  RunOutputs outputs;
+  outputs.observer = &recorder;
+  const auto replayed = ReplayAsRecorded(protocol, records, outputs);
+  if (!replayed.ok()) return replayed.status();
+  Recording recorded = recorder.Finish(spec, 0, replayed->outcome);
+  recorded.remark = RemarkOn(*replayed);
   return recorded;
 }
 

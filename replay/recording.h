@@ -43,6 +43,12 @@ absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
                                          const scenario::Scenario& scenario);
 absl::StatusOr<Recording> RecordTrace(const ProtocolDriver& protocol, std::string_view text);
 
+namespace internal {
+struct ClusterRecords;
+absl::StatusOr<Recording> RecordCluster(const ProtocolDriver& protocol,
+                                        const ClusterRecords& records);
+}  // namespace internal
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_REPLAY_RECORDING_H_

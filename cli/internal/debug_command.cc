@@ -104,6 +104,7 @@ struct DebugInput {
 absl::StatusOr<Recording> RecordInput(const NamedRun& run, const ProtocolDriver& protocol,
                                       const DebugOptions& options) {
   if (run.seed.has_value()) return RecordSeed(*options.chosen->runs, *run.seed);
+  if (run.records.has_value()) return internal::RecordCluster(protocol, *run.records);
   if (TraceProtocol(run.text).ok()) return RecordTrace(protocol, run.text);
   const auto scenario = ParseScenario(run.text, protocol.vocabulary());
   if (!scenario.ok()) return scenario.status();

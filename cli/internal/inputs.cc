@@ -3,38 +3,14 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <sstream>
 #include <utility>
 
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
-#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {
-namespace {
-
-// What was not checked, a zero byte, and the trace. Or only why there is no trace.
-std::string TraceOfRecords(const ProtocolDriver& protocol,
-                           const internal::ClusterRecords& records) {
-  // A trace takes about 500 bytes for a step, and is held in memory.
-  constexpr std::uint64_t kMostTraced = 500'000;
-  std::ostringstream trace;
-  RunOutputs outputs;
-  outputs.trace = &trace;
-  outputs.until_step = kMostTraced;
-  const auto replayed = internal::ReplayRecords(protocol, records, outputs);
-  if (!replayed.ok()) return std::string(replayed.status().message());
-  if (!replayed->difference.empty())
-    return "the run differs from its records. " + replayed->difference;
-  std::string said = internal::ShowGaps(replayed->gaps);
-  if (replayed->outcome.steps >= kMostTraced)
-    said += "Only the first " + WithCommas(kMostTraced) + " steps are used; `replay` takes all.\n";
-  return said + '\0' + std::move(trace).str();
-}
-
-}  // namespace
 
 absl::Status CheckInputs(const std::vector<std::string>& inputs) {
   if (std::count(inputs.begin(), inputs.end(), "-") < 2) return absl::OkStatus();
@@ -93,22 +69,9 @@ std::string RunsOptions::WordsOf(const std::string& name) const {
 
 absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
   if (records.empty()) return ReadRun(name);
-  const auto surveyed = internal::SurveyRecords(records);
+  auto surveyed = internal::SurveyRecords(records);
   if (!surveyed.ok()) return surveyed.status();
-  const auto protocol = context.protocols.Find(surveyed->cluster.protocol);
-  if (!protocol.ok()) return protocol.status();
-  // A step may end its process.
-  const auto called =
-      children.executor().Call([&] { return TraceOfRecords(**protocol, *surveyed); });
-  if (!called.ok()) return called.status();
-  if (called->death.has_value())
-    return absl::InvalidArgumentError(called->death->AsFatalStep(1).summary);
-  const std::size_t end = called->value.find('\0');
-  const std::string said = called->value.substr(0, end);
-  if (end == std::string::npos) return absl::InvalidArgumentError(said);
-  std::istringstream lines(said);
-  for (std::string line; std::getline(lines, line);) LogInfo(line);
-  return NamedRun{name, std::nullopt, called->value.substr(end + 1)};
+  return NamedRun{name, std::nullopt, "", *std::move(surveyed)};
 }
 
 absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
@@ -123,6 +86,7 @@ absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
 
 absl::StatusOr<const ProtocolDriver*> ProtocolOf(const NamedRun& run,
                                                  const ProtocolRegistry& protocols) {
+  if (run.records.has_value()) return protocols.Find(run.records->cluster.protocol);
   const auto traced = TraceProtocol(run.text);
   const auto protocol = traced.ok() ? traced : ScenarioProtocol(run.text);
   if (protocol.ok()) return protocols.Find(*protocol);

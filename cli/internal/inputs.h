@@ -13,6 +13,7 @@
 #include "stampede/cli/internal/in_child.h"  // IWYU pragma: export
 #include "stampede/hunt/folder/merge.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/records/cluster_records.h"
 
 namespace stampede {
 
@@ -29,11 +30,12 @@ std::string FileNameOf(const std::string& input);
 // FileNameOf() without .gz or .zst, and without .trace.jsonl, .jsonl or .json.
 std::string StemOf(const std::string& input);
 
-// A run given as a run seed, or as a trace or scenario file.
+// A run given as a run seed, as a trace or scenario file, or as the records of a cluster.
 struct NamedRun {
   std::string name;
   std::optional<std::uint64_t> seed;
   std::string text = {};  // of the file
+  std::optional<internal::ClusterRecords> records = {};
 };
 
 // The options shared by commands that take runs. Each run is a run seed or a file. Or all are
@@ -49,7 +51,7 @@ struct RunsOptions {
   // If a run is a folder of records, moves all runs to `records`, and leaves the first as their
   // name. The command's `check` calls this first.
   void GatherRecords();
-  // Like ReadRun(). Records are replayed, and become a trace.
+  // Like ReadRun(), but also for the records.
   absl::StatusOr<NamedRun> Read(const std::string& name) const;
   // How a command line names that run.
   std::string WordsOf(const std::string& name) const;
@@ -65,7 +67,7 @@ struct RunsOptions {
 // Parses a run seed or reads a file. Call this before starting a child process: a pipe can be read
 // only once, and there may be several children.
 absl::StatusOr<NamedRun> ReadRun(const std::string& name);
-// The protocol that the file names. REQUIRES: `run` is a file.
+// The protocol that the file or the records name. REQUIRES: `run` is no run seed.
 absl::StatusOr<const ProtocolDriver*> ProtocolOf(const NamedRun& run,
                                                  const ProtocolRegistry& protocols);
 

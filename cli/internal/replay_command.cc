@@ -389,23 +389,16 @@ int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions&
                  internal::Decide(internal::EvidenceOf(*replayed)).code);
 }
 
-int ReplayFolders(const ReplayOptions& options) {
-  const auto records = internal::SurveyRecords(options.records);
-  if (!records.ok()) return RefuseInput(records.status());
-  const auto replay = [&] { return ReplaySurveyed(*records, options); };
-  return options.stop_before.has_value() ? replay() : options.children.Call(replay);
-}
-
 int ReplayOne(const std::string& name, const ReplayOptions& options) {
-  if (!options.records.empty()) return ReplayFolders(options);
   if (WithoutCompression(name).ends_with(".json")) {
     const std::string instead = options.context.program.Typed("run " + ShellWord(name));
     return RefuseInput(
         absl::InvalidArgumentError("a scenario is run with `" + instead + "`, not replayed"), name);
   }
-  const auto run = ReadRun(name);
+  const auto run = options.Read(name);
   if (!run.ok()) return RefuseInput(run.status(), name);
   const auto replay = [&] {
+    if (run->records.has_value()) return ReplaySurveyed(*run->records, options);
     return run->seed.has_value() ? ReplaySeed(*run->seed, options) : ReplayTrace(*run, options);
   };
   // With --break, replay in this process: the debugger is attached to it, not to a child.

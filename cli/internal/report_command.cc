@@ -124,10 +124,15 @@ absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_def
   }
   const auto protocol = ProtocolOf(run, options.context.protocols);
   if (!protocol.ok()) return protocol.status();
+  if (run.records.has_value()) {
+    auto made = report::ReportOfRecords(**protocol, *run.records, most);
+    if (made.ok()) commands(made->run, "replay", options.WordsOf(run.name));
+    return made;
+  }
   const bool traced = TraceProtocol(run.text).ok();
   auto made = traced ? report::ReportOfTrace(**protocol, run.text, most)
                      : report::ReportOfScenario(**protocol, run.text, without_defect, most);
-  if (made.ok()) commands(made->run, traced ? "replay" : "run", options.WordsOf(run.name));
+  if (made.ok()) commands(made->run, traced ? "replay" : "run", ShellWord(run.name));
   return made;
 }
 

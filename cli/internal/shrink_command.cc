@@ -11,6 +11,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/replay/readable.h"
+#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/trace.h"
 
 namespace stampede {
@@ -80,6 +81,12 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
   const auto protocol = ProtocolOf(run, options.context.protocols);
   if (!protocol.ok()) return unfit(protocol.status());
   failing.protocol = *protocol;
+  if (run.records.has_value()) {
+    const auto joined = internal::ReplayAsRecorded(**protocol, *run.records, outputs);
+    if (!joined.ok()) return unfit(joined.status());
+    if (!joined->gaps.empty()) LogInfo(run.name + ": " + internal::RemarkOn(*joined));
+    return failing;
+  }
   if (!TraceProtocol(run.text).ok()) {
     auto scenario = ParseScenario(run.text, failing.protocol->vocabulary());
     if (!scenario.ok()) return unfit(scenario.status());

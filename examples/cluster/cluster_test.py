@@ -176,7 +176,11 @@ class Faults(ClusterTest):
         self.assertLessEqual(len(scenario["steps"]), 20)
         self.assertIn("violation", scenario["expect"])
         self.command(0, "run", "incident.json")
-        self.command(1, "shrink", "incident.json", "-o", "again.json", "--for", "1s")
+        (self.folder / "regression.json").write_text(json.dumps(scenario | {"expect": "pass"}))
+        self.command(1, "run", "regression.json")
+        del scenario["defect"]
+        (self.folder / "regression.json").write_text(json.dumps(scenario | {"expect": "pass"}))
+        self.command(0, "run", "regression.json")
 
 
 if __name__ == "__main__":

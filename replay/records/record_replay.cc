@@ -318,6 +318,8 @@ class JoinedAdversary final : public Adversary {
   RecordJoiner& joiner_;
 };
 
+}  // namespace
+
 // The network is unordered even for a protocol that needs order: the records have the order.
 RunSpec SpecOfRecords(const ClusterRecords& records) {
   RunSpec spec;
@@ -331,8 +333,6 @@ RunSpec SpecOfRecords(const ClusterRecords& records) {
   spec.settings.fault_events = records.steps + spec.replicas + spec.clients + 1;
   return spec;
 }
-
-}  // namespace
 
 absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
                                               const ClusterRecords& records,
@@ -380,6 +380,20 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
   result.gaps.push_back({kNothingFound, "liveness",
                          "Liveness is not judged: records do not say when the faults ended."});
   return result;
+}
+
+absl::StatusOr<ReplayedRecords> ReplayAsRecorded(const ProtocolDriver& protocol,
+                                                 const ClusterRecords& records,
+                                                 const RunOutputs& outputs) {
+  auto replayed = ReplayRecords(protocol, records, outputs);
+  if (!replayed.ok() || replayed->difference.empty()) return replayed;
+  return absl::FailedPreconditionError("the run differs from its records. " + replayed->difference);
+}
+
+std::string RemarkOn(const ReplayedRecords& replayed) {
+  std::string remark;
+  for (const Gap& gap : replayed.gaps) remark.append(remark.empty() ? "" : " ").append(gap.text);
+  return remark;
 }
 
 Evidence EvidenceOf(const ReplayedRecords& replayed) {

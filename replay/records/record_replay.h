@@ -19,10 +19,19 @@ struct ReplayedRecords {
   std::vector<Gap> gaps;         // with those of the records
 };
 
+RunSpec SpecOfRecords(const ClusterRecords& records);
+
 // The records are read as the run goes. Returns an error if their settings do not fit `protocol`.
 absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
                                               const ClusterRecords& records,
                                               const RunOutputs& outputs);
+
+// The same for a tool that needs the real run: a difference is an error.
+absl::StatusOr<ReplayedRecords> ReplayAsRecorded(const ProtocolDriver& protocol,
+                                                 const ClusterRecords& records,
+                                                 const RunOutputs& outputs);
+// The gaps in one line.
+std::string RemarkOn(const ReplayedRecords& replayed);
 
 Evidence EvidenceOf(const ReplayedRecords& replayed);
 

@@ -67,6 +67,7 @@ void ScribbleAmongKills(TestCluster<Scribbler>& cluster, std::uint64_t kills) {
 
 TEST(RecordReplay, RandomEffectsAmongKillsAreThoseOfTheWorld) {
   TestCluster<Scribbler> cluster(3);
+  cluster.options.settings = {{"pace", "10ms"}};  // a slow build must keep up with the timers
   ScribbleAmongKills(cluster, 60);
   std::ostringstream trace;
   RunOutputs outputs;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/report/report_recorder.h"
 
 namespace stampede::report {
@@ -87,6 +88,25 @@ absl::StatusOr<ReportedRun> ReportOfTrace(const ProtocolDriver& protocol, std::s
       },
       protocol.vocabulary(), most_steps);
   if (kept.ok()) kept->remark = remark;
+  return kept;
+}
+
+absl::StatusOr<ReportedRun> ReportOfRecords(const ProtocolDriver& protocol,
+                                            const stampede::internal::ClusterRecords& records,
+                                            std::uint64_t most_steps) {
+  std::string remark;
+  auto kept = Keep(
+      [&](const RunOutputs& outputs) -> absl::StatusOr<RunOutcome> {
+        const auto replayed = ReplayAsRecorded(protocol, records, outputs);
+        if (!replayed.ok()) return replayed.status();
+        remark = RemarkOn(*replayed);
+        return replayed->outcome;
+      },
+      protocol.vocabulary(), most_steps);
+  if (!kept.ok()) return kept;
+  kept->remark = remark;
+  // Every message waits for its recorded step, and that is not a fault.
+  for (Message& message : kept->run.messages) message.held = false;
   return kept;
 }
 

@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/records/cluster_records.h"
 #include "stampede/replay/report/recorded_run.h"
 
 namespace stampede::report {
@@ -31,6 +32,11 @@ absl::StatusOr<ReportedRun> ReportOfSeed(const SeededRuns& runs, std::uint64_t s
 // Fails if the text is not a valid trace of this protocol, or if strict replay differs from it.
 absl::StatusOr<ReportedRun> ReportOfTrace(const ProtocolDriver& protocol, std::string_view trace,
                                           std::uint64_t most_steps = kAnySteps);
+
+// Fails if the run differs from the records.
+absl::StatusOr<ReportedRun> ReportOfRecords(const ProtocolDriver& protocol,
+                                            const stampede::internal::ClusterRecords& records,
+                                            std::uint64_t most_steps = kAnySteps);
 
 // `text` is the content of a scenario file. Fails if the scenario is invalid for the protocol.
 absl::StatusOr<ReportedRun> ReportOfScenario(const ProtocolDriver& protocol, std::string_view text,
