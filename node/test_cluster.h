@@ -81,8 +81,9 @@ class TestCluster {
   }
   absl::Status Start(std::size_t process) {
     auto server = Server<P>::Start(OptionsOf(process));
-    if (server.ok()) servers_[process] = *std::move(server);
-    return server.status();
+    if (!server.ok()) return server.status();
+    servers_[process] = *std::move(server);
+    return absl::OkStatus();
   }
   void StartAll() {
     for (std::size_t i = 0; i < servers_.size(); ++i) {
