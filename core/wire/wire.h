@@ -72,8 +72,12 @@ struct WireElement<T> {
   using Type = std::pair<typename T::key_type, typename T::mapped_type>;
 };
 template <class T>
+concept HasElementType = requires {
+  typename T::value_type;
+};
+template <class T>
 concept WireContainer =
-    Sequence<T> && !HasFields<T> &&
+    Sequence<T> && HasElementType<T> && !HasFields<T> &&
     (
         requires(T list, typename WireElement<T>::Type element) { list.push_back(element); } ||
         requires(T set, typename WireElement<T>::Type element) { set.insert(element); });

@@ -47,6 +47,25 @@ TEST(DiskChange, AWholeRecordCostsWhatChanged) {
   EXPECT_LT(bytes.size(), 30);
 }
 
+template <class T>
+bool DifferenceLeads(T from, const T& to) {
+  std::string bytes;
+  WireWriter out(bytes);
+  EncodeDifference(out, from, to);
+  WireReader in(bytes);
+  ApplyDifference(in, from);
+  return in.done() && Fingerprint(from) == Fingerprint(to);
+}
+
+TEST(DiskChange, EveryKindOfFieldHasADifference) {
+  EXPECT_TRUE(DifferenceLeads(ReplicaSet(), ReplicaSet::First(3)));
+  EXPECT_TRUE(DifferenceLeads(0.0, -0.0));
+  EXPECT_TRUE(DifferenceLeads(std::array{1, 2}, std::array{1, 3}));
+  EXPECT_TRUE(DifferenceLeads(std::deque{1, 2, 3}, std::deque{1, 4}));
+  EXPECT_TRUE(DifferenceLeads(std::optional<Payload>(), std::optional(Payload("a"))));
+  EXPECT_TRUE(DifferenceLeads(std::variant<int, bool>(1), std::variant<int, bool>(true)));
+}
+
 class LogFileTest : public testing::Test {
  protected:
   LogFileTest() {
