@@ -214,7 +214,7 @@ nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt self-test campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check bench-compile scoreboard \
          pgo install deb test-old-programs test-nodes-all test-browser test-deb test-slurm
-nightly: test-cluster-all
+nightly: test-all test-cluster-all
 
 deb: train-package
 	@tools/install-dependencies.sh package

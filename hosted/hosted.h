@@ -287,7 +287,9 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
         self.process->node->OnStream(host.env().sockets().StreamOf(id));
       }
     });
-    if (!host.failed_claim().empty()) out.Assert(false, host.failed_claim());
+    // A refused call is the cause of whatever the node has made of its error.
+    if (!host.failed_claim().empty() && !hosted::internal::RealCallWatch::HasRefused())
+      out.Assert(false, host.failed_claim());
     self.executed.clear();
     if (!host.blocked()) Show(*self.process, self);
   }

@@ -30,6 +30,7 @@ class RealCallWatch {
     if (current_->failed_claim_.empty()) current_->failed_claim_ = claim;
     return true;
   }
+  static bool HasRefused() { return current_ != nullptr && !current_->failed_claim_.empty(); }
   // The claim of the first refused call; empty if there was none.
   std::string_view failed_claim() const { return failed_claim_; }
   void Allow();

@@ -11,7 +11,8 @@ stampede_library(posix APART
     internal/kernel.h
   SOURCES
     client.cc
-    internal/arena.cc internal/console.cc internal/datagram_socket.cc internal/descriptor_calls.cc internal/devices.cc
+    internal/arena.cc internal/composed_calls.cc
+    internal/console.cc internal/datagram_socket.cc internal/descriptor_calls.cc internal/devices.cc
     internal/event_calls.cc internal/fiber.cc internal/file_calls.cc internal/image.cc internal/kernel.cc
     internal/open_file.cc internal/overrides.cc internal/paths.cc internal/pipe.cc internal/poll_calls.cc
     internal/process.cc internal/process_calls.cc internal/socket.cc internal/socket_calls.cc internal/stdio_calls.cc
@@ -20,5 +21,6 @@ stampede_library(posix APART
     stampede::hosted stampede::kv
   PRIVATE_DEPENDS
     $<BUILD_INTERFACE:Boost::context> $<INSTALL_INTERFACE:boost_context>)
-# It defines functions that the other sources call as the headers of the C library declare them.
-set_source_files_properties(internal/overrides.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -fno-builtin)
+# They define functions that the other sources call as the headers of the C library declare them.
+set_source_files_properties(internal/composed_calls.cc internal/overrides.cc
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -fno-builtin)

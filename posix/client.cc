@@ -1,5 +1,7 @@
 #include "stampede/posix/client.h"
 
+#include <algorithm>
+
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/kv/operation.h"
 
@@ -37,6 +39,12 @@ Client::Done Client::Invoke(const Dialect& dialect, Payload operation) {
   ++number_;
   operation_ = std::move(operation);
   was_sent_ = false;
+  // An answered read would pass for progress where no write is ever answered.
+  constexpr int kMostLostWrites = 3;
+  if (lost_writes_ >= kMostLostWrites && reads()) {
+    operation_.reset();
+    return {.result = {}, .gives_up = true, .ask_again = {}};
+  }
   return Ask(dialect);
 }
 
@@ -44,7 +52,11 @@ Client::Done Client::Ask(const Dialect& dialect) {
   if (stream_ == 0) stream_ = transport_.Connect(NodeId::Replica(replica_), dialect.port);
   unsent_ = dialect.encode(RequestOf(dialect));
   Write();
-  return {.result = {}, .ask_again = dialect.patience};
+  // A cluster that is slow for good still makes progress, if its clients wait long enough.
+  constexpr int kMostDoublings = 4;
+  return {
+      .result = {},
+      .ask_again = dialect.patience * (std::int64_t{1} << std::min(silences_ / 2, kMostDoublings))};
 }
 
 void Client::Write() {
@@ -66,7 +78,8 @@ Client::Done Client::MoveOn(const Dialect& dialect, std::optional<std::uint16_t>
   Disconnect();
   const std::uint16_t before = replica_;
   replica_ = static_cast<std::uint16_t>(replica.value_or(replica_ + 1) % dialect.replicas);
-  if (is_in_doubt && !dialect.repeats) {
+  if (is_in_doubt && !dialect.repeats && !reads()) {
+    ++lost_writes_;
     operation_.reset();
     return {.result = {}, .gives_up = true, .ask_again = {}};
   }
@@ -78,6 +91,7 @@ Client::Done Client::MoveOn(const Dialect& dialect, std::optional<std::uint16_t>
 Client::Done Client::AskAgain(const Dialect& dialect) {
   if (!operation_.has_value()) return {};
   if (stream_ == 0) return Ask(dialect);
+  ++silences_;
   const Done done = MoveOn(dialect, std::nullopt, was_sent_);
   return done.gives_up || stream_ != 0 ? done : Ask(dialect);
 }
@@ -94,7 +108,11 @@ Client::Done Client::Look(const Dialect& dialect) {
   Write();
   const bool awaits = operation_.has_value() && was_sent_ && !received_.empty();
   Reply reply = awaits ? dialect.decode(RequestOf(dialect), received_) : Reply::Incomplete();
-  if (reply.kind == Reply::Kind::kResult) operation_.reset();
+  if (reply.kind == Reply::Kind::kResult) {
+    silences_ = 0;
+    if (!reads()) lost_writes_ = 0;
+    operation_.reset();
+  }
   if (!operation_.has_value()) {
     if (is_over || !unsent_.empty()) Disconnect();
     if (reply.kind != Reply::Kind::kResult) return {};

@@ -82,11 +82,12 @@ class Client {
   // Call it after the transport has taken a segment or its timer.
   Done Look(const Dialect& dialect);
 
-  STAMPEDE_FIELDS(Client, number_, operation_, replica_, was_sent_, unsent_, received_, stream_,
-                  transport_)
+  STAMPEDE_FIELDS(Client, number_, operation_, replica_, was_sent_, silences_, lost_writes_,
+                  unsent_, received_, stream_, transport_)
 
  private:
   Request RequestOf(const Dialect& dialect) const;
+  bool reads() const { return operation_->bytes().starts_with("get "); }
   Done Ask(const Dialect& dialect);
   Done MoveOn(const Dialect& dialect, std::optional<std::uint16_t> replica, bool is_in_doubt);
   void Disconnect();
@@ -96,6 +97,8 @@ class Client {
   std::optional<Payload> operation_;  // that it waits for
   std::uint16_t replica_ = 0;
   bool was_sent_ = false;  // some replica may execute it
+  int silences_ = 0;       // timeouts since its last answer
+  int lost_writes_ = 0;    // given up since its last write that was answered
   std::string unsent_;
   std::string received_;
   hosted::internal::Transport::Id stream_ = 0;

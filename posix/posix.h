@@ -16,8 +16,9 @@
 //
 //   kVerbs = Names(...)     of "get", "put", "append" and "cas"; default: the first two
 //   kRepeats = true         the program executes a repeated request once, so clients ask again.
-//                           Default: a client gives up a request that may have been executed
-//   kPatience               how long a client waits for an answer; default: 200 ms
+//                           Default: a client gives up a write that may have been executed.
+//                           After three in a row it skips reads until a write is answered
+//   kPatience               how long a client waits at first for an answer; default: 200 ms
 //   kReplicas               the only number of replicas that runs have
 //   kSyncsFail = false      hunts make no fsync fail
 //   kMayExit = true         the program is started again after any exit. Default: only after a

@@ -78,6 +78,10 @@
   X(pthread_getspecific, kHarmless) X(pthread_setspecific, kHarmless) \
   X(pthread_cond_wait, kHarmless) X(pthread_cond_timedwait, kHarmless) \
   X(pthread_cond_clockwait, kHarmless) \
+  X(quick_exit, kHarmless) X(openlog, kHarmless) X(closelog, kHarmless) X(seed48, kHarmless) \
+  X(lcong48, kHarmless) X(initstate, kHarmless) X(setstate, kHarmless) X(fclose, kHarmless) \
+  X(fcloseall, kHarmless) X(fflush_unlocked, kHarmless) X(setvbuf, kHarmless) \
+  X(setbuf, kHarmless) X(setbuffer, kHarmless) X(setlinebuf, kHarmless) \
   X(fflush, kHarmless) X(_ZNSt8ios_base15sync_with_stdioEb, kHarmless)
 // clang-format on
 

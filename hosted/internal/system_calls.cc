@@ -13,6 +13,7 @@
 #include <string_view>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <ucontext.h>
 #include <unistd.h>
@@ -44,7 +45,10 @@ std::string NameOfSystemCall(std::int64_t number) {
   X(unlinkat) X(renameat) X(linkat) X(symlinkat) X(readlinkat) X(fchmodat) X(faccessat) \
   X(pselect6) X(ppoll) X(utimensat) X(timerfd_create) X(fallocate) X(accept4) X(eventfd2) \
   X(epoll_create1) X(pipe2) X(getrandom) X(memfd_create) X(statx) X(io_uring_setup) X(io_setup) \
-  X(clone3) X(copy_file_range) X(renameat2)
+  X(clone3) X(copy_file_range) X(renameat2) X(prctl) X(preadv2) X(pwritev2) X(close_range) \
+  X(setgid) X(setgroups) X(setpgid) X(setpriority) X(sched_setaffinity) X(mlock) X(mlockall) \
+  X(msync) X(fchmod) X(fchown) X(fsetxattr) X(fgetxattr) X(inotify_add_watch) X(signalfd4) \
+  X(sendmmsg) X(recvmmsg) X(getcpu) X(getpgrp) X(getsid) X(getgroups) X(umask) X(faccessat2)
   // clang-format on
 #define STAMPEDE_NAME_IT(name) \
   if (number == SYS_##name) return #name;
@@ -194,6 +198,21 @@ std::int64_t ChangeMask(const std::int64_t* arguments, ucontext_t& context) {
   return 0;
 }
 
+// What servers ask as they start. It gets the same answer on every machine, and changes nothing.
+bool AnswersInstead(std::int64_t number, const std::int64_t* arguments) {
+  // NOLINTBEGIN(performance-no-int-to-ptr)
+  if (number == SYS_getrusage) *reinterpret_cast<rusage*>(arguments[1]) = {};
+  if (number == SYS_prlimit64 && arguments[3] != 0) {
+    const rlim_t limit = arguments[1] == RLIMIT_NOFILE  ? 1'024
+                         : arguments[1] == RLIMIT_STACK ? 8 << 20
+                                                        : RLIM_INFINITY;
+    *reinterpret_cast<rlimit*>(arguments[3]) = {limit, limit};
+  }
+  // NOLINTEND(performance-no-int-to-ptr)
+  return number == SYS_getrusage || number == SYS_prlimit64 || number == SYS_getppid ||
+         (number == SYS_prctl && (arguments[0] == PR_SET_NAME || arguments[0] == PR_SET_PDEATHSIG));
+}
+
 void OnSystemCall(int, siginfo_t* info, void* untyped) {
   auto& context = *static_cast<ucontext_t*>(untyped);
   greg_t* const registers = context.uc_mcontext.gregs;
@@ -204,6 +223,8 @@ void OnSystemCall(int, siginfo_t* info, void* untyped) {
     registers[REG_RIP] = reinterpret_cast<greg_t>(&StampedeReturnFromSignal);
   } else if (number == SYS_rt_sigprocmask) {
     registers[REG_RAX] = ChangeMask(arguments, context);
+  } else if (AnswersInstead(number, arguments)) {
+    registers[REG_RAX] = number == SYS_getppid ? 1 : 0;
   } else if (IsHarmless(number, arguments) || ReadsForTheLibrary(number, arguments)) {
     registers[REG_RAX] = StampedeSystemCall(number, arguments);
     if (number == SYS_openat) library_file = std::max<std::int64_t>(registers[REG_RAX], -1);

@@ -1,7 +1,9 @@
 #include "stampede/posix/internal/console.h"
 
+#include <algorithm>
 #include <cwchar>
 #include <iostream>
+#include <stdio_ext.h>
 #include <streambuf>
 #include <unistd.h>
 #include <utility>
@@ -11,30 +13,46 @@
 namespace stampede::posix::internal {
 namespace {
 
-thread_local Console* current_console = nullptr;
-
-// Another thread of the hunt may print while a program runs.
-ssize_t PrintTo(int number, const char* bytes, std::size_t size) {
-  const Outside outside;
-  if (current_console == nullptr) return write(number, bytes, size);
-  current_console->Print({bytes, size});
-  return static_cast<ssize_t>(size);
+// Makes the call as the program. Another thread of the hunt may print while a program runs.
+template <class Function>
+ssize_t AsItsOwner(const Function& call) {
+  if (!Process::AnyRuns()) return call();
+  ssize_t result = -1;
+  Process::Running().CallBack([&] { result = call(); });
+  return result;
 }
 
+ssize_t PrintTo(int number, const char* bytes, std::size_t size) {
+  std::size_t done = 0;
+  for (ssize_t more = 1; done < size && more > 0;
+       done += static_cast<std::size_t>(std::max<ssize_t>(more, 0)))
+    more = AsItsOwner([&] { return write(number, bytes + done, size - done); });
+  return static_cast<ssize_t>(done);
+}
+
+// All processes share these, so programs can neither close them nor give them a buffer.
 template <int kNumber>
 std::FILE* ConsoleFile() {
   static std::FILE* const file = [] {
     cookie_io_functions_t functions{};
+    functions.read = [](void*, char* bytes, std::size_t size) {
+      return AsItsOwner([&] { return read(kNumber, bytes, size); });
+    };
     functions.write = [](void*, const char* bytes, std::size_t size) {
       return PrintTo(kNumber, bytes, size);
     };
-    std::FILE* const made = fopencookie(nullptr, "w", functions);
+    std::FILE* const made = fopencookie(nullptr, kNumber == STDIN_FILENO ? "r" : "w", functions);
     std::setvbuf(made, nullptr, _IONBF, 0);
-    std::fwide(made, -1);  // or perror would open its descriptor a second time
+    __fsetlocking(made, FSETLOCKING_BYCALLER);  // a crash may abandon a call
+    std::fwide(made, -1);                       // or perror would open its descriptor a second time
     made->_fileno = kNumber;
     return made;
   }();
   return file;
+}
+
+std::array<std::FILE*, 3> ConsoleFiles() {
+  return {ConsoleFile<STDIN_FILENO>(), ConsoleFile<STDOUT_FILENO>(), ConsoleFile<STDERR_FILENO>()};
 }
 
 class ConsoleBuffer final : public std::streambuf {
@@ -59,21 +77,21 @@ void Console::Enter() {
   if (files_[0] == nullptr) {
     static auto& output = *new ConsoleBuffer(STDOUT_FILENO);
     static auto& error = *new ConsoleBuffer(STDERR_FILENO);
-    files_ = {ConsoleFile<STDOUT_FILENO>(), ConsoleFile<STDERR_FILENO>()};
+    files_ = ConsoleFiles();
     streams_ = {Stream{&output}, Stream{&error}, Stream{&error}};
   }
-  current_console = this;
+  for (std::FILE* const file : ConsoleFiles()) clearerr_unlocked(file);
   Exchange();
 }
 
 void Console::Leave() {
   Exchange();
-  current_console = nullptr;
 }
 
 void Console::Exchange() {
-  std::swap(stdout, files_[0]);
-  std::swap(stderr, files_[1]);
+  std::swap(stdin, files_[STDIN_FILENO]);
+  std::swap(stdout, files_[STDOUT_FILENO]);
+  std::swap(stderr, files_[STDERR_FILENO]);
   Stream* stored = streams_.data();
   for (std::ostream* const live : {&std::cout, &std::cerr, &std::clog}) {
     const std::ios::iostate state = live->rdstate();
@@ -84,6 +102,11 @@ void Console::Exchange() {
     stored->fill = live->fill(stored->fill);
     ++stored;
   }
+}
+
+int Console::DescriptorOf(const std::FILE* file) {
+  const auto files = ConsoleFiles();
+  return std::ranges::find(files, file) == files.end() ? -1 : file->_fileno;
 }
 
 void Console::Print(std::string_view text) {

@@ -1,4 +1,5 @@
-// The standard output and error of a process. Their lines go into the story of the run.
+// The standard streams of a process. They lead to its descriptors 0, 1 and 2, without a buffer. The
+// lines that reach its console go into the story of the run.
 #ifndef STAMPEDE_POSIX_INTERNAL_CONSOLE_H_
 #define STAMPEDE_POSIX_INTERNAL_CONSOLE_H_
 
@@ -16,9 +17,12 @@ class Console {
  public:
   explicit Console(hosted::Env& env) : env_(env) {}
 
-  // Between these, stdout, stderr and the streams of C++ lead here.
+  // Between these, stdin, stdout, stderr and the output streams of C++ are those of the process.
   void Enter();
   void Leave();
+
+  // The descriptor of a standard stream; -1 for any other file.
+  static int DescriptorOf(const std::FILE* file);
 
   void Print(std::string_view text);
   void EndLine();
@@ -36,7 +40,7 @@ class Console {
 
   hosted::Env& env_;
   std::string line_;
-  std::array<std::FILE*, 2> files_{};
+  std::array<std::FILE*, 3> files_{};
   std::array<Stream, 3> streams_;
 };
 

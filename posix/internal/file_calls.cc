@@ -220,7 +220,8 @@ Result AllocateAsPosix(Process& process, int number, std::int64_t offset, std::i
 }
 
 Result SyncOpen(Process& process, int number) {
-  if (auto* const file = process.Find<OpenFile>(number)) return file->Sync();
+  if (auto* const file = process.Find<OpenFile>(number))
+    return (file->flags & O_PATH) != 0 ? -EBADF : file->Sync();
   return process.IsOpen(number) ? -EINVAL : -EBADF;
 }
 Result SyncAll(Process& process) {

@@ -26,6 +26,11 @@ Result Struck(Process& process, std::string_view call, std::uint64_t inode, int 
   return -error;
 }
 
+bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
+  return (flags & O_DIRECT) == 0 ||
+         (static_cast<std::uint64_t>(offset) | size) % hosted::internal::kSectorSize == 0;
+}
+
 std::optional<Device> DeviceOf(std::string_view path) {
   if (path == "/dev/null") return Device::kNull;
   if (path == "/dev/zero") return Device::kZero;
@@ -67,6 +72,7 @@ std::int64_t OpenFile::size() const {
 
 Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
   if (is_folder()) return -EISDIR;
+  if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   if (offset >= size() || bytes.empty()) return 0;
   if (process_.volume().faults().read_errors) return Struck(process_, "read", inode_, EIO);
   const std::string& content = process_.volume().image().contents.at(inode_);
@@ -78,6 +84,7 @@ Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
 Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes) {
   if (bytes.empty()) return 0;
   if ((flags & O_APPEND) != 0) offset = size();
+  if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   CheckSize(process_, offset, bytes.size());
   hosted::internal::Volume& volume = process_.volume();
   if (volume.faults().full && offset + std::ssize(bytes) > size())

@@ -74,8 +74,9 @@ void* AllocateInside(std::size_t size, std::size_t alignment, const void* caller
 void FreeInside(void* block, const void* caller) {
   const WithoutArena arena;
   if (arena->Holds(block)) {
-    if (!arena->Free(block))
-      Process::Running().Fail("the program frees only memory that is in use");
+    if (arena->Free(block)) return;
+    const Outside outside;
+    Process::Running().Fail("the program frees only memory that is in use");
   } else if (!Arena::IsOfSome(block) && (arena->GiveBack(block) || IsInTheCLibrary(caller))) {
     STAMPEDE_REAL(free)(block);
   }

@@ -37,6 +37,7 @@ Process::Process(hosted::internal::Host& host, MainFunction main, std::string_vi
       globals_(image_),
       console_(host.env()),
       fiber_(arena_.stack(), Run, this) {
+  LinkComposedCalls();
   LinkOverrides();
   id = static_cast<int>(env().Random(2, 32'767));
   initstate_r(1, reinterpret_cast<char*>(random_state.data()), sizeof(random_state), &random);
@@ -78,10 +79,33 @@ void Process::SetVariable(std::string_view entry, bool overwrites) {
   environ = environment_.data();
 }
 
+void Process::Keep(const void* held, std::unique_ptr<Resource> resource) {
+  resource->age = resources_kept_++;
+  resources[held] = std::move(resource);
+}
+
+// A flush may wait, so the loop owns no memory.
+void Process::FlushResources() {
+  for (std::uint64_t below = resources_kept_;;) {
+    Resource* newest = nullptr;
+    for (const auto& [held, resource] : resources) {
+      if (resource->age < below && (newest == nullptr || resource->age > newest->age))
+        newest = resource.get();
+    }
+    if (newest == nullptr) return;
+    below = newest->age;
+    newest->Flush();
+  }
+}
+
 // --- Running -------------------------------------------------------------------------------------
 
 Process& Process::Running() {
   return *running_process;
+}
+
+bool Process::AnyRuns() {
+  return running_process != nullptr;
 }
 
 bool Process::is_running() const {
@@ -112,6 +136,7 @@ void Process::Run(void* process) {
   Process& self = *static_cast<Process*>(process);
   const int count = static_cast<int>(self.arguments_.size()) - 1;
   optind = 0;  // getopt starts anew
+  opterr = 1;
   int status = 0;
   self.CallBack([&] {
     try {
@@ -205,9 +230,7 @@ void Process::Exit(int status, bool runs_handlers) {
     at_exit.pop_back();
     CallBack([&handler] { handler.first(handler.second); });
   }
-  for (const auto& [held, resource] : resources) {
-    if (runs_handlers) resource->Flush();
-  }
+  if (runs_handlers) FlushResources();
   Die("it exits with status " + std::to_string(status & 255));
 }
 

@@ -34,6 +34,8 @@ class Resource {
  public:
   virtual ~Resource() = default;
   virtual void Flush() {}
+
+  std::uint64_t age = 0;  // how many the process had opened before
 };
 
 class Process {
@@ -71,6 +73,7 @@ class Process {
 
   // REQUIRES: a program runs on this thread.
   static Process& Running();
+  static bool AnyRuns();
   bool is_running() const;
   hosted::Env& env() const { return host_.env(); }
   hosted::internal::Volume& volume() const { return host_.volume(); }
@@ -112,6 +115,9 @@ class Process {
   int descriptors() const { return static_cast<int>(descriptors_.size()); }
   // REQUIRES: 0 <= number < kMostDescriptors.
   Descriptor& descriptor(int number);
+  void Keep(const void* held, std::unique_ptr<Resource> resource);
+  // Flushes all of them, the newest first, as glibc does.
+  void FlushResources();
   void SetVariable(std::string_view entry, bool overwrites);
 
   // The rest of its state, which only calls use.
@@ -152,6 +158,7 @@ class Process {
   std::optional<LocalTime> wake_at_;
   bool syncs_ = false;
   int polls_ = 0;
+  std::uint64_t resources_kept_ = 0;
   bool has_met_fault_ = false;
   std::optional<End> end_;
 };
@@ -174,6 +181,7 @@ class Outside {
   Arena* const arena_ = std::exchange(current_arena, nullptr);
 };
 
+void LinkComposedCalls();
 void LinkOverrides();
 
 }  // namespace stampede::posix::internal

@@ -172,7 +172,8 @@ Result SystemCall(Process& process, std::int64_t number, std::int64_t a, std::in
 void AddProcessCalls(CallTable& table) {
   using enum Call;
   table.Add<Exit>(k_exit);
-  table.Add<ExitAtOnce>(k__exit, k__Exit);
+  table.Add<ExitAtOnce>(k__exit, k__Exit, k_quick_exit);
+  table.Add<Succeed>(k_openlog, k_closelog);
   table.Add<Abort>(k_abort);
   table.Add<FailAssertion>(k___assert_fail);
   table.Add<AtExit>(k___cxa_atexit, k___cxa_thread_atexit_impl);

@@ -1,5 +1,6 @@
 // FILE and DIR on simulated descriptors. The C library's own would make its system calls directly.
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <cstring>
 #include <dirent.h>
@@ -29,6 +30,7 @@ class StdioFile final : public Resource {
     if (file_ == nullptr) return;
     file_->_fileno = number;
     _IO_un_link(file_);
+    std::setvbuf(file_, buffer_.data(), _IOFBF, buffer_.size());
   }
   StdioFile(const StdioFile&) = delete;
   StdioFile& operator=(const StdioFile&) = delete;
@@ -68,15 +70,14 @@ class StdioFile final : public Resource {
   static int Close(void* cookie) {
     auto& self = *static_cast<StdioFile*>(cookie);
     if (self.number_ < 0) return 0;
-    const int result = AsProgram(cookie, [](int number) { return close(number); });
-    const Outside outside;
-    self.process_.resources.erase(std::exchange(self.file_, nullptr));
-    return result;
+    self.file_ = nullptr;
+    return AsProgram(cookie, [](int number) { return close(number); });
   }
 
   Process& process_;
   int number_;
   std::FILE* file_;
+  std::array<char, 4'096> buffer_{};  // as glibc chooses for a file of ext4
 };
 
 Result OpenStdioOn(Process& process, int number, const char* mode) {
@@ -90,24 +91,62 @@ Result OpenStdioOn(Process& process, int number, const char* mode) {
     open->flags |= O_APPEND;
     if (plain[1] != '+') open->Seek(0, SEEK_END);
   }
-  process.resources[file] = std::move(made);
+  process.Keep(file, std::move(made));
   return ResultOf(file);
 }
 
-Result OpenStdio(Process& process, const char* path, const char* mode) {
+Result OpenInMode(Process& process, const char* path, const char* mode) {
   if (mode[0] != 'r' && mode[0] != 'w' && mode[0] != 'a') return -EINVAL;
   const auto has = [mode](char letter) { return std::strchr(mode, letter) != nullptr; };
   int flags = has('+') ? O_RDWR : mode[0] == 'r' ? O_RDONLY : O_WRONLY;
   if (mode[0] != 'r') flags |= O_CREAT | (mode[0] == 'w' ? O_TRUNC : O_APPEND);
   flags |= (has('x') ? O_EXCL : 0) | (has('e') ? O_CLOEXEC : 0);
-  const Result number = OpenAt(process, AT_FDCWD, path, flags);
+  return OpenAt(process, AT_FDCWD, path, flags);
+}
+Result OpenStdio(Process& process, const char* path, const char* mode) {
+  const Result number = OpenInMode(process, path, mode);
   return number < 0 ? number : OpenStdioOn(process, static_cast<int>(number), mode);
+}
+
+Result Reopen(Process& process, const char* path, const char* mode, std::FILE* file) {
+  const int own = Console::DescriptorOf(file);
+  if (own < 0 || path == nullptr) process.Lacks("of another file than stdin, stdout and stderr");
+  const Result number = OpenInMode(process, path, mode);
+  if (number < 0) return number;
+  Process::Descriptor opened = std::exchange(process.descriptor(static_cast<int>(number)), {});
+  process.descriptor(own) = std::move(opened);
+  return ResultOf(file);
+}
+
+Result CloseStdio(Process& process, std::FILE* file) {
+  if (const int own = Console::DescriptorOf(file); own >= 0) {
+    process.descriptor(own) = {};
+    return 0;
+  }
+  int result = 0;
+  // As the program, because the C library frees what it has allocated for that.
+  process.CallBack([&] {
+    result = static_cast<int>(hosted::internal::CallLibrary(Call::k_fclose, {ResultOf(file)}));
+  });
+  const int error = errno;
+  process.resources.erase(file);
+  return result == 0 ? 0 : -error;
+}
+
+template <Call kCall>
+Result SetBuffer(Process&, std::FILE* file, std::int64_t a, std::int64_t b, std::int64_t c) {
+  return Console::DescriptorOf(file) >= 0
+             ? 0
+             : hosted::internal::CallLibrary(kCall, {ResultOf(file), a, b, c});
 }
 
 Result FlushStdio(Process& process, std::FILE* file) {
   if (file != nullptr) return std::fflush(file) == 0 ? 0 : -errno;
-  for (const auto& [held, resource] : process.resources) resource->Flush();
+  process.FlushResources();
   return 0;
+}
+Result FlushAll(Process& process) {
+  return FlushStdio(process, nullptr);
 }
 
 // POSIX promises no order of the names, so they come in none that a program could rely on.
@@ -148,7 +187,7 @@ Result OpenListingOn(Process& process, int number) {
   if (folder == nullptr || !folder->is_folder()) return process.IsOpen(number) ? -ENOTDIR : -EBADF;
   auto listing = std::make_unique<Listing>(process, number);
   const Listing* const held = listing.get();
-  process.resources[held] = std::move(listing);
+  process.Keep(held, std::move(listing));
   return ResultOf(held);
 }
 Result OpenListing(Process& process, const char* path) {
@@ -182,7 +221,14 @@ void AddStdioCalls(CallTable& table) {
   using enum Call;
   table.Add<OpenStdio, Fails::kWithNull>(k_fopen, k_fopen64);
   table.Add<OpenStdioOn, Fails::kWithNull>(k_fdopen);
-  table.Add<FlushStdio>(k_fflush);
+  table.Add<Reopen, Fails::kWithNull>(k_freopen, k_freopen64);
+  table.Add<CloseStdio>(k_fclose);
+  table.Add<FlushStdio>(k_fflush, k_fflush_unlocked);
+  table.Add<FlushAll>(k_fcloseall);
+  table.Add<SetBuffer<k_setvbuf>, Fails::kNever>(k_setvbuf);
+  table.Add<SetBuffer<k_setbuf>, Fails::kNever>(k_setbuf);
+  table.Add<SetBuffer<k_setbuffer>, Fails::kNever>(k_setbuffer);
+  table.Add<SetBuffer<k_setlinebuf>, Fails::kNever>(k_setlinebuf);
   table.Add<OpenListing, Fails::kWithNull>(k_opendir);
   table.Add<OpenListingOn, Fails::kWithNull>(k_fdopendir);
   table.Add<ReadListing>(k_readdir, k_readdir64);

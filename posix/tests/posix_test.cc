@@ -47,8 +47,11 @@ struct Probe {
             .folders = {"/data"},
             .files = {{"/etc/probe.conf", "given"}}};
   }
-  static std::string Encode(const Request&) { return ""; }
-  static Reply Decode(const Request&, std::string&) { return Reply::Incomplete(); }
+  static std::string Encode(const Request& request) { return std::string(request.operation); }
+  static Reply Decode(const Request&, std::string& received) {
+    const auto line = TakeLine(received);
+    return line.has_value() ? Reply::Result(*line) : Reply::Incomplete();
+  }
 };
 
 namespace {
@@ -67,23 +70,26 @@ std::string Folder() {
                       testing::UnitTest::GetInstance()->current_test_info()->name());
 }
 
-Played Play(const std::string& does, const std::string& steps = R"({"run": "1s"})",
-            int replicas = 1, std::uint64_t seed = 0) {
+Played RunProbe(const std::vector<const char*>& words) {
   static const auto& protocols = *[] {
     auto* registry = new ProtocolRegistry();
     registry->Add(std::make_unique<TypedProtocolDriver<Posix<Probe>>>());
     return registry;
   }();
+  TheNotes().size = 0;
+  testing::internal::CaptureStdout();
+  const int code = RunCommandLine(static_cast<int>(words.size()), words.data(), protocols);
+  return {code, testing::internal::GetCapturedStdout(), std::string(TheNotes().text())};
+}
+
+Played Play(const std::string& does, const std::string& steps = R"({"run": "1s"})",
+            int replicas = 1, std::uint64_t seed = 0) {
   const std::string file = Folder() + ".json";
   std::ofstream(file) << absl::StrCat(R"({"protocol": "probe", "entropy": )", seed,
                                       R"(, "cluster": {"clients": 0, "replicas": )", replicas,
                                       R"(}, "options": {"does": ")", does, R"(", "seed": )", seed,
                                       R"(}, "expect": "pass", "steps": [)", steps, "]}");
-  TheNotes().size = 0;
-  const std::array<const char*, 3> words = {"probe", "run", file.c_str()};
-  testing::internal::CaptureStdout();
-  const int code = RunCommandLine(words.size(), words.data(), protocols);
-  return {code, testing::internal::GetCapturedStdout(), std::string(TheNotes().text())};
+  return RunProbe({"probe", "run", file.c_str()});
 }
 
 std::string RealCalls(std::uint64_t seed, unsigned pause) {
@@ -99,7 +105,7 @@ TEST(SimulatedLibc, AgreesWithTheKernelOnRandomCalls) {
   const std::uint64_t seeds = wanted == nullptr ? 400 : std::stoull(wanted);
   std::set<std::string> outcomes;
   int differences = 0;
-  for (std::uint64_t seed = 0; seed < seeds && differences < 12; ++seed) {
+  for (std::uint64_t seed = 0; seed < seeds && differences < 3; ++seed) {
     const Played simulated = Play("random-calls", R"({"run": "5s"})", 1, seed);
     ASSERT_EQ(simulated.code, 0) << simulated.out;
     std::string real = RealCalls(seed, 0);
@@ -138,6 +144,19 @@ TEST(Program, ReachesFilesAndClocksThroughTheStandardLibraries) {
       << run.out;
 }
 
+TEST(Program, PrintsThroughItsDescriptors) {
+  const Played run = Play("daemon", R"({"run": "1ms"})");
+  EXPECT_EQ(run.notes, "r0: newer older \nr0: fputs\nr0: printf cout dprintf -1\n") << run.out;
+  EXPECT_EQ(Play("daemon").notes, run.notes);
+}
+
+TEST(Program, ThatAnswersOnlyReadsMakesNoProgress) {
+  const Played hunt = RunProbe({"probe", "hunt", "--runs=300", "--seed=1", "--replicas=1",
+                                "--clients=1", "--no-shrink", "--set=does=ignores-writes",
+                                "--no-faults=full-buffers,fragments,client-crash"});
+  EXPECT_THAT(hunt.out, HasSubstr("VIOLATION progress"));
+}
+
 TEST(Program, DrawsWhatTheSeedSays) {
   const auto drawn = [](std::uint64_t seed) {
     return Play("numbers", R"({"run": "1ms"})", 1, seed).notes;
@@ -156,6 +175,8 @@ TEST(Program, ThatWatchesTheClockSeesItMove) {
 
 TEST(Program, ThatEndsOrLeavesTheSimulationIsAFinding) {
   for (const auto& [does, says] : std::map<std::string, std::string>{{"prints", "status 3"},
+                                                                     {"errx", "status 4"},
+                                                                     {"frees-twice", "frees only"},
                                                                      {"aborts", "abort"},
                                                                      {"throws", "no more"},
                                                                      {"sigpipe", "SIGPIPE"},

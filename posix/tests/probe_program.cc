@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <dirent.h>
+#include <err.h>
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
@@ -103,6 +105,41 @@ void WaitsForEdges() {
     seen += Said(epoll_wait(poller, &event, 1, 1));
   }
   Note(seen);
+}
+
+// As a daemon starts.
+void MovesItsStandardStreams() {
+  std::array<char, 64> buffer = {};
+  std::setvbuf(stdout, buffer.data(), _IOFBF, buffer.size());
+  std::fclose(stdin);
+  if (std::freopen("/data/out", "a", stdout) == nullptr) std::abort();
+  std::printf("printf ");
+  std::cout << "cout " << std::flush;
+  dprintf(STDOUT_FILENO, "dprintf %d", std::getchar());
+  dup2(open("/data/err", O_WRONLY | O_CREAT, 0600), STDERR_FILENO);
+  std::fputs("fputs", stderr);
+  std::fclose(stdout);
+  for (const char* const text : {"older ", "newer "})
+    std::fputs(text, std::fopen("/data/both", "a"));
+  std::fflush(nullptr);
+  dirent** names = nullptr;
+  const int count = scandir("/data", &names, nullptr, alphasort);
+  for (int i = 2; i < count; ++i) Note(Content((std::string("/data/") + names[i]->d_name).c_str()));
+}
+
+// Answers reads, and no write.
+void IgnoresWrites() {
+  const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  const sockaddr_in address = {AF_INET, htons(7000), {}, {}};
+  if (bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) return;
+  listen(listener, 1);
+  while (true) {
+    const int client = accept(listener, nullptr, nullptr);
+    std::array<char, 64> request = {};
+    while (read(client, request.data(), request.size()) > 0 && request[0] == 'g')
+      send(client, "\n", 1, MSG_NOSIGNAL);
+    close(client);
+  }
 }
 
 void BreaksAPipe() {
@@ -211,6 +248,15 @@ int main(int, char** argv) {
          std::printf("by printf %d\n", 1);
          std::cerr << "by cerr\n";
          std::exit(3);  // NOLINT(concurrency-mt-unsafe)
+       }},
+      {"daemon", MovesItsStandardStreams},
+      {"ignores-writes", IgnoresWrites},
+      {"errx", [] { errx(4, "by errx"); }},
+      {"frees-twice",
+       [] {
+         void* volatile block = std::malloc(1);
+         std::free(block);
+         std::free(block);  // NOLINT
        }},
       {"aborts", [] { std::abort(); }},
       {"throws", [] { throw std::runtime_error("no more"); }},
