@@ -97,7 +97,7 @@ TEST(BenchCommand, TheOptionsOfHuntChooseTheRuns) {
       Stampede(Two("--format json --replicas 3 --no-faults drop --profile wan --cap 4000")).out);
   ASSERT_TRUE(board.ok());
   EXPECT_THAT((*board)["options"].get<std::string>(),
-              AllOf(testing::StartsWith("--replicas 3 "), HasSubstr("--no-faults drop,"),
+              AllOf(testing::StartsWith("--replicas 3 "), HasSubstr("--faults delay,"),
                     HasSubstr("--latency "), Not(HasSubstr("defect")), Not(HasSubstr("abd"))));
   EXPECT_EQ((*board)["cap"], 4000);
 }

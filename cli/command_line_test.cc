@@ -87,7 +87,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"hunt --disable promis", "did you mean 'promise'?"},
         BadCase{"hunt abd --beyond-fault-model", "abd promises nothing where disks lose"},
         BadCase{"hunt --faults drop,krash", "--faults: there is no fault 'krash', did you mean "},
-        BadCase{"hunt --faults krash", "; one of drop, duplicate, delay, reorder, hold, "},
+        BadCase{"hunt --faults unheard-of", "; one of drop, duplicate, delay, reorder, hold, "},
         BadCase{"hunt --no-faults partitoin", "--no-faults: there is no fault 'partitoin'"},
         BadCase{"hunt --fault-rate drop", "--fault-rate: 'drop' is not of the form FAULT=RATE"},
         BadCase{"hunt --fault-rate drop=2", "--fault-rate: '2' is not a rate between 0 and 1"},

@@ -200,7 +200,7 @@ TEST(HuntCommand, WhatWasChosenIsInTheReplayLineAndInTheTrace) {
   ASSERT_NE(at, std::string::npos);
   const std::string command =
       hunt.out.substr(at + marker.size(), hunt.out.find('\n', at) - at - marker.size());
-  EXPECT_THAT(command, HasSubstr(" --no-faults duplicate,cut-link,pause,"));
+  EXPECT_THAT(command, HasSubstr(" --faults drop,delay,reorder,hold,partition,"));
   EXPECT_THAT(command,
               HasSubstr(" --fault-rate drop=0.02,partition=0.3,restart=0.1,slow-link=0.1"));
   EXPECT_THAT(command, HasSubstr(" --latency 1ms..2ms"));

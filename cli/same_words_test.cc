@@ -18,7 +18,8 @@ TEST(SameWords, AreAcceptedEverywhere) {
   const std::string history = folder + "/history.jsonl";
   for (const std::string& line : std::vector<std::string>{
            "hunt --seed 1 --runs 2 --format text --history " + history,
-           "hunt --seed 1 --runs 2 -o " + folder + "/hunt", "status " + folder + "/hunt --format text",
+           "hunt --seed 1 --runs 2 -o " + folder + "/hunt",
+           "status " + folder + "/hunt --format text",
            "hunt --protocol abd --seed 1 --runs 2 --for 1.5s --memory 1.5GB",
            "hunt --seed 1 --runs 2 --without promise", "replay 1 -o " + folder + "/traces",
            "run " + std::string(kAScenario) + " --format text --timeout 1m30s",
@@ -42,7 +43,7 @@ TEST(SameWords, ADashIsStandardOutputOrIsRefused) {
   const std::string file = NewFolder() + "/file";
   for (const std::string& line : std::vector<std::string>{
            "replay 1 --events 50 --trace ", "replay 1 --events 50 --scenario ",
-           "replay 1 --events 50 --history ", "hunt --seed 1 --runs 2 --seed 1 --history ",
+           "replay 1 --events 50 --history ", "hunt --runs 2 --seed 1 --history ",
            "run " + std::string(kAScenario) + " --trace ",
            "shrink " + std::string(kAScenario) + " -o ",
            "explore vsr --defect reply-before-commit -o "}) {

@@ -8,6 +8,11 @@ set(CMAKE_CXX_STANDARD 20)
 add_library(store_objects OBJECT store/log.cc store/main.cc store/server.cc)
 set_target_properties(store_objects PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_compile_options(store_objects PRIVATE -O2)
+option(ASAN "Check the program's use of memory" OFF)
+if(ASAN)
+  target_compile_options(store_objects PRIVATE -fsanitize=address -g1)
+  add_link_options(-fsanitize=address)
+endif()
 add_executable(store $<TARGET_OBJECTS:store_objects>)
 
 # The same objects, under the simulator.

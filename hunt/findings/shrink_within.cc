@@ -173,12 +173,21 @@ class LimitedShrinker {
     if (is_short() || waits_ || IsOfTime(invariant_) || !executor_.in_process()) return;
     constexpr std::uint64_t kMostWalks = 2'000;
     std::uint64_t walks = 0;
-    const std::vector<Scenario> found = FindByWalks(protocol_, whole, signature_, kMostFound, [&] {
+    const auto stop = [&] {
       ++runs_;
       return ++walks > std::min(kMostWalks, limits_.runs / 4) || IsStopped();
-    });
-    for (const Scenario& walk : found) {
+    };
+    for (const Scenario& walk : FindByWalks(protocol_, whole, signature_, kMostFound, stop)) {
       if (!is_short()) KeepIfBetter(ScheduleOf(walk));
+    }
+    if (is_short()) return;
+    walks = 0;
+    for (const Scenario& sprint :
+         FindBySprints(protocol_, whole, signature_, 2 * kMostFound, stop)) {
+      if (is_short() || !FailsAlike(sprint)) continue;
+      Shrunk other = ShrinkFurther(sprint);
+      if (other.scenario.steps.size() < report_.shrunk.scenario.steps.size())
+        report_.shrunk = std::move(other);
     }
   }
 

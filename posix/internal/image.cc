@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "stampede/hosted/real_world.h"
+#include "stampede/posix/internal/sanitizer.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -26,6 +27,14 @@ bool IsNamed(std::string_view path, std::initializer_list<std::string_view> begi
   path.remove_prefix(path.rfind('/') + 1);
   return std::ranges::any_of(beginnings,
                              [path](std::string_view one) { return path.starts_with(one); });
+}
+
+// LeakSanitizer spares what the loader allocates, but not if that goes through our malloc.
+void* HandleOf(const char* loaded) {
+  if (&__lsan_disable != nullptr) __lsan_disable();
+  void* const handle = dlopen(loaded, RTLD_LAZY | RTLD_NOLOAD);
+  if (&__lsan_enable != nullptr) __lsan_enable();
+  return handle;
 }
 
 struct Range {
@@ -84,15 +93,14 @@ int NoteObject(dl_phdr_info* object, std::size_t, void* all) {
 // The hunt may use the same libraries. What it makes of them must not be where a process starts.
 AllLoaded* before_main = nullptr;
 [[gnu::constructor(101)]] void NoteAllLoaded() {
-  copy_bytes = reinterpret_cast<decltype(copy_bytes)>(
-      dlsym(dlopen("libc.so.6", RTLD_LAZY | RTLD_NOLOAD), "memcpy"));
+  copy_bytes = reinterpret_cast<decltype(copy_bytes)>(dlsym(HandleOf("libc.so.6"), "memcpy"));
   before_main = new AllLoaded();
   dl_iterate_phdr(NoteObject, before_main);
 }
 
 // Adds the object of this name, and all that it needs.
 void AddObject(const char* name, std::vector<std::string>& seen, Image& image) {
-  void* const handle = dlopen(name, RTLD_LAZY | RTLD_NOLOAD);
+  void* const handle = HandleOf(name);
   const link_map* map = nullptr;
   if (handle == nullptr || dlinfo(handle, RTLD_DI_LINKMAP, &map) != 0) return;
   const auto loaded = before_main->find(map->l_name);
@@ -122,7 +130,7 @@ std::unique_ptr<Image> NewImage(MainFunction main) {
   Dl_info info{};
   if (dladdr(reinterpret_cast<void*>(main), &info) == 0 || !before_main->contains(info.dli_fname))
     return nullptr;
-  void* const handle = dlopen(info.dli_fname, RTLD_LAZY | RTLD_NOLOAD);
+  void* const handle = HandleOf(info.dli_fname);
   const auto* const begin =
       static_cast<Image::Constructor*>(dlsym(handle, "stampede_constructors_begin"));
   const auto* const end =

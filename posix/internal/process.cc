@@ -10,6 +10,7 @@
 
 #include "stampede/posix/internal/call_table.h"
 #include "stampede/posix/internal/devices.h"
+#include "stampede/posix/internal/sanitizer.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -23,6 +24,12 @@ std::string NameOfType(const std::type_info* type) {
   std::string name = plain == nullptr ? "something" : plain;
   std::free(plain);
   return name;
+}
+
+// Destructors that run for an exception leave AddressSanitizer's marks in their frames.
+void ForgetFrames(std::span<char> stack) {
+  Unpoison(stack.data(),
+           static_cast<std::size_t>(static_cast<char*>(__builtin_frame_address(0)) - stack.data()));
 }
 
 }  // namespace
@@ -146,11 +153,13 @@ void Process::Run(void* process) {
       }
       status = self.main_(count, self.arguments_.data(), environ);
     } catch (const std::exception& exception) {
+      ForgetFrames(self.arena_.stack());
       const char* const what = exception.what();
       const Outside outside;
       self.env().Log("uncaught: {}", std::string(what));
       self.Die("it throws " + NameOfType(&typeid(exception)));
     } catch (...) {
+      ForgetFrames(self.arena_.stack());
       const Outside outside;
       self.Die("it throws " + NameOfType(abi::__cxa_current_exception_type()));
     }

@@ -55,23 +55,55 @@ RunSpec SpecOfWalk(RunSpec spec, std::uint64_t number) {
   return spec;
 }
 
-RunOutcome MakeWalk(const ProtocolDriver& protocol, const RunSpec& spec, SwarmShape shape,
-                    std::uint64_t number, RunObserver* observer) {
+std::vector<FaultKind> StorageFaultsOf(const scenario::Scenario& like) {
+  using enum FaultKind;
+  std::vector<FaultKind> kinds = {kRestart, kTargetedCrash};
+  for (const scenario::Step& step : like.steps) {
+    if (const auto* crash = std::get_if<scenario::Crash>(&step.action)) {
+      if (crash->loss == DiskLoss::kKilled) kinds.push_back(kKill);
+      if (crash->loss == DiskLoss::kGarbled) kinds.push_back(kGarbage);
+      if (crash->loss == DiskLoss::kRotten || crash->loss == DiskLoss::kMisdirected)
+        kinds.push_back(kRot);
+    } else if (const auto* inject = std::get_if<scenario::Inject>(&step.action)) {
+      if (std::holds_alternative<fault::SyncErrors>(inject->fault)) kinds.push_back(kSyncErrors);
+      if (std::holds_alternative<fault::ReadErrors>(inject->fault)) kinds.push_back(kReadErrors);
+      if (std::holds_alternative<fault::ShortWrites>(inject->fault)) kinds.push_back(kShortWrites);
+      if (std::holds_alternative<fault::FullDisk>(inject->fault)) kinds.push_back(kFullDisk);
+    }
+  }
+  return kinds;
+}
+
+// Without jitter, a step that the shrinker removes renames few later messages.
+RunSpec SpecOfSprint(RunSpec spec, const std::vector<FaultKind>& kinds, std::uint64_t number) {
+  spec = SpecOfWalk(std::move(spec), number);
+  RunSettings& settings = spec.settings;
+  settings.network.latency_max = settings.network.latency_min;
+  settings.workload.think_min = Duration();
+  settings.workload.think_max = Milliseconds(20);
+  settings.disk_latency = RunSettings().disk_latency;
+  settings.fault_events = 300;
+  settings.calm_events = 64;
+  settings.faults = {};
+  settings.faults.DrawOnly(kinds);
+  spec.clients = std::min<std::uint16_t>(spec.clients, 1 + number / 2 % 2);
+  return spec;
+}
+
+RunOutcome MakeRun(const ProtocolDriver& protocol, const RunSpec& spec, SwarmShape shape,
+                   Strategy strategy, std::uint64_t number, RunObserver* observer) {
   shape.clients = spec.clients;
   shape.faults = spec.settings.faults;
   shape.brief = true;
-  auto adversary = NewAdversary(Strategy::kWalks);
+  auto adversary = NewAdversary(strategy);
   adversary->Start(number, shape);
   const auto run = protocol.Begin(spec, {0, std::move(adversary), nullptr, observer}, "");
   return run.ok() ? (*run)->Finish() : RunOutcome();
 }
 
-}  // namespace
-
-std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
-                                            const scenario::Scenario& like,
-                                            const std::string& signature, std::size_t most,
-                                            const std::function<bool()>& stop) {
+std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& protocol,
+                                       const scenario::Scenario& like, const std::string& signature,
+                                       std::size_t most, const std::function<bool()>& stop) {
   std::vector<RunSpec> specs = SmallSpecs(protocol, like);
   if (specs.empty() || !like.disks.empty()) return {};
   std::vector<SwarmShape> shapes;
@@ -79,11 +111,16 @@ std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
     spec.settings.guess_roles = !protocol.vocabulary().summarizes;
     shapes.push_back(protocol.ShapeOf(spec));
   }
-  // Three of four walks have the fewest replicas.
+  if (strategy == Strategy::kSprints && !shapes[0].files) return {};
+  const std::vector<FaultKind> kinds = StorageFaultsOf(like);
+  // Three of four runs have the fewest replicas.
   const auto which = [&](std::uint64_t number) { return number % 4 == 3 ? specs.size() - 1 : 0; };
+  const auto spec_of = [&](std::uint64_t number) {
+    return strategy == Strategy::kWalks ? SpecOfWalk(specs[which(number)], number)
+                                        : SpecOfSprint(specs[which(number)], kinds, number);
+  };
   const auto walk = [&](std::uint64_t number, RunObserver* observer) {
-    return MakeWalk(protocol, SpecOfWalk(specs[which(number)], number), shapes[which(number)],
-                    number, observer);
+    return MakeRun(protocol, spec_of(number), shapes[which(number)], strategy, number, observer);
   };
   std::vector<std::pair<std::uint64_t, std::uint64_t>> hits;  // steps and number
   for (std::uint64_t number = 0; hits.size() < 8 * most && !stop(); ++number) {
@@ -95,13 +132,29 @@ std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
   hits.resize(std::min(hits.size(), most));
   std::vector<scenario::Scenario> found;
   for (const auto& [steps, number] : hits) {
-    ScenarioRecorder recorder(SpecOfWalk(specs[which(number)], number), protocol.name(),
-                              protocol.usual_config(), protocol.network());
+    ScenarioRecorder recorder(spec_of(number), protocol.name(), protocol.usual_config(),
+                              protocol.network());
     found.push_back(recorder.Finish(walk(number, &recorder)));
     found.back().title = like.title;
     found.back().why = like.why;
   }
   return found;
+}
+
+}  // namespace
+
+std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
+                                            const scenario::Scenario& like,
+                                            const std::string& signature, std::size_t most,
+                                            const std::function<bool()>& stop) {
+  return FindBy(Strategy::kWalks, protocol, like, signature, most, stop);
+}
+
+std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
+                                              const scenario::Scenario& like,
+                                              const std::string& signature, std::size_t most,
+                                              const std::function<bool()>& stop) {
+  return FindBy(Strategy::kSprints, protocol, like, signature, most, stop);
 }
 
 }  // namespace stampede

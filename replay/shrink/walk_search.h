@@ -1,5 +1,5 @@
-// Looks for the same failure in small timeless worlds (sim/adversaries/walk.h). Taking steps away
-// cannot turn a long way to a failure into another, short one. A search can.
+// Looks for the same failure in small worlds, mostly by walks (sim/adversaries/walk.h). Taking
+// steps away cannot turn a long way to a failure into another, short one. A search can.
 #ifndef STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
 #define STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
 
@@ -19,6 +19,13 @@ std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
                                             const std::string& signature, std::size_t most,
                                             const std::function<bool()>& stop);
+
+// The same for nodes with files, which walks do not damage. Its runs are sprints with crashes and
+// with those faults of files that `like` has, and with next to nothing else.
+std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
+                                              const scenario::Scenario& like,
+                                              const std::string& signature, std::size_t most,
+                                              const std::function<bool()>& stop);
 
 }  // namespace stampede
 

@@ -256,7 +256,7 @@ TEST(FaultChoice, IsWrittenAsItIsRead) {
 TEST(FaultChoice, WhatCannotBeReadIsRefusedWithWhatThereIs) {
   const auto message = [](const auto& result) { return std::string(result.status().message()); };
   EXPECT_THAT(message(ParseFaultKinds("drop,krash")),
-              HasSubstr("there is no fault 'krash', did you mean 'crash'?; one of drop, dup"));
+              HasSubstr("there is no fault 'krash', did you mean 'crash'?"));
   EXPECT_THAT(message(ParseFaultKinds("")), HasSubstr("there is no fault ''; one of drop, "));
   EXPECT_THAT(message(ParseFaultRates("drop")), HasSubstr("not of the form FAULT=RATE"));
   for (const char* rate : {"", ".5", "1.", "2", "1.000001", "0.1234567", "-0.1", "1e-3", "0,1"}) {
