@@ -46,6 +46,12 @@ class AnyServer::Process final : internal::Links::Owner {
       status =
           recorder_.Open(options_, {facts_.cluster, disks_.incarnation(), seed_, clock_.start()});
     if (!status.ok()) return status;
+    if (disks_.dropped() > 0) {
+      Warn(
+          "the last " + std::to_string(disks_.dropped()) +
+          " bytes of the log are dropped, as a write that a crash has torn; see \"A lost disk\" in "
+          "docs/serving.md");
+    }
     links_.Start(disks_.incarnation());
     steps_.Boot();
     recorder_.Flush();

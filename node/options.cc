@@ -167,7 +167,7 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
       TextFlag("--listen", "ADDRESS", "Where the replica listens (its address in --peers)",
                options.listen),
       NumberFlag("--first-incarnation", "N",
-                 "For a lost --data: more than its last incarnation (0)",
+                 "For a lost --data: one more than its last incarnation (0)",
                  options.first_incarnation),
       SwitchFlag("--no-sync", "Unsafe: a power failure loses acknowledged writes", options.sync,
                  false),

@@ -22,7 +22,7 @@ struct ServerOptions {
   std::vector<NodeId> nodes;
   std::string listen;  // empty: the replica's address among the peers
   std::string data;    // the folder of its log; empty: data/ and the name of its first node
-  std::uint64_t first_incarnation = 0;  // of a folder without a log
+  std::uint64_t first_incarnation = 0;  // the least that this start gets
 
   // The cluster. Its processes must agree on all of these but the spelling of addresses.
   std::vector<std::string> peers = {"7100", "7101", "7102"};  // [HOST:]PORT of r0, r1, ...

@@ -253,6 +253,18 @@ TEST_F(ServerTest, ANodeThatHasLostItsFolderNeedsALaterIncarnation) {
   EXPECT_EQ(cluster_[0].replica().read, "#1");
 }
 
+TEST_F(ServerTest, KeepsALogWhoseTailItDrops) {
+  cluster_.StartAll();
+  ASSERT_TRUE(cluster_.Call("x").ok());
+  const std::string log = cluster_.folder / "r0/log";
+  for (const bool is_torn : {false, true}) {
+    cluster_.Kill(0);
+    if (is_torn) std::ofstream(log, std::ios::app) << "torn";
+    cluster_.StartAll();
+    EXPECT_EQ(std::filesystem::exists(log + ".torn"), is_torn);
+  }
+}
+
 // r0 answers r1 with a hundred long messages.
 template <Network kKind>
 struct Flood {

@@ -62,6 +62,11 @@ struct Scribbler {
   using Operation = std::string;
   using Result = std::uint64_t;
   static constexpr std::uint16_t kMostOutstanding = 3;
+  [[gnu::noinline]] static void Recurse(const volatile char* outer) {
+    const volatile char inner[256] = {};
+    if (is_fragile) Recurse(inner);
+    if (outer != nullptr) static_cast<void>(*outer + 0);
+  }
   static inline bool is_fragile = false;
 
   static Operation DrawOperation(const Cluster<Scribbler>&, std::uint64_t, std::uint16_t,
@@ -75,6 +80,8 @@ struct Scribbler {
     if (const auto* boot = std::get_if<Boot<Scribbler>>(&input.event)) self.draft = boot->disk;
     if (const auto* invoke = std::get_if<Invoke<Scribbler>>(&input.event)) {
       if (invoke->operation == "abort" && is_fragile) std::abort();
+      if (invoke->operation == "exit" && is_fragile) std::exit(1);  // NOLINT(concurrency-mt-unsafe)
+      if (invoke->operation == "overflow" && is_fragile) Recurse(nullptr);
       out.Assert(invoke->operation != "fail", "no operation says fail");
       self.open.insert(invoke->number);
       out.Send(NodeId::Replica(0), Ask{invoke->number, invoke->operation});

@@ -202,6 +202,8 @@ std::int64_t ChangeMask(const std::int64_t* arguments, ucontext_t& context) {
 bool AnswersInstead(std::int64_t number, const std::int64_t* arguments) {
   // NOLINTBEGIN(performance-no-int-to-ptr)
   if (number == SYS_getrusage) *reinterpret_cast<rusage*>(arguments[1]) = {};
+  if (number == SYS_sigaltstack && arguments[1] != 0)
+    *reinterpret_cast<stack_t*>(arguments[1]) = {nullptr, SS_DISABLE, 0};
   if (number == SYS_prlimit64 && arguments[3] != 0) {
     const rlim_t limit = arguments[1] == RLIMIT_NOFILE  ? 1'024
                          : arguments[1] == RLIMIT_STACK ? 8 << 20
@@ -210,6 +212,7 @@ bool AnswersInstead(std::int64_t number, const std::int64_t* arguments) {
   }
   // NOLINTEND(performance-no-int-to-ptr)
   return number == SYS_getrusage || number == SYS_prlimit64 || number == SYS_getppid ||
+         number == SYS_sigaltstack ||
          (number == SYS_prctl && (arguments[0] == PR_SET_NAME || arguments[0] == PR_SET_PDEATHSIG));
 }
 

@@ -1,5 +1,8 @@
 #include "stampede/node/internal/disks.h"
 
+#include <algorithm>
+#include <fcntl.h>
+
 #include "stampede/core/wire/wire.h"
 #include "stampede/node/internal/hello.h"
 
@@ -32,6 +35,10 @@ absl::Status Disks::Open(std::uint64_t seed) {
   const auto bytes = file_.Open();
   if (!bytes.ok() || bytes->empty()) return bytes.status();
   const absl::Status status = Load(*bytes);
+  if (status.ok() && dropped_ > 0) {
+    auto copy = PosixFile::Open(file_.path() + ".torn", O_WRONLY | O_CREAT | O_TRUNC);
+    if (copy.ok()) copy->WriteAt(0, *bytes).IgnoreError();
+  }
   if (status.ok()) return status;
   return {status.code(), file_.path() + ": " + std::string(status.message())};
 }
@@ -57,7 +64,12 @@ absl::Status Disks::Load(std::string_view bytes) {
   if (const std::string other = DifferenceOfSchemas(facts_.disks, head.schema); !other.empty())
     return absl::FailedPreconditionError("another program has written it: " + other);
   incarnation_ = head.process;
-  ++incarnation_.number;
+  incarnation_.number =
+      std::max(incarnation_.number + 1, static_cast<std::uint32_t>(options_.first_incarnation));
+  const std::string_view last = contents->back();
+  const std::string_view tail =
+      bytes.substr(static_cast<std::size_t>(last.data() + last.size() - bytes.data()));
+  dropped_ = tail.find_last_not_of('\0') + 1;
 
   for (std::size_t slot = 0; slot < writes_.size(); ++slot) {
     writes_[slot] = in.Unsigned();

@@ -31,6 +31,8 @@ class Disks {
   // The same for the bytes of a log.
   absl::Status Load(std::string_view bytes);
   const Incarnation& incarnation() const { return incarnation_; }
+  // The bytes at the end of the log that were no whole frame. log.torn then keeps the old log.
+  std::size_t dropped() const { return dropped_; }
   // How many writes the node has made, in all its incarnations.
   std::uint64_t writes(std::size_t slot) const { return writes_[slot]; }
 
@@ -49,6 +51,7 @@ class Disks {
   Incarnation incarnation_;
   std::vector<std::uint64_t> writes_;
   std::string changes_;
+  std::size_t dropped_ = 0;
   std::uint64_t seed_ = 0;
   std::uint64_t rewrites_ = 0;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <cstdlib>
 #include <fcntl.h>
 
 #include "absl/strings/str_cat.h"
@@ -43,8 +44,13 @@ absl::Status Recorder::Open(const ServerOptions& options, const RecordHead& head
     if (size == 0) break;
     room_ -= std::min(room_, size);
   }
-  auto file = PosixFile::Open(PathOfRecord(options.record, head.process, head.process.number),
-                              O_WRONLY | O_CREAT | O_TRUNC);
+  if (head.process.number > options.first_incarnation && room_ == options.record_limit)
+    warn_("this record cannot be replayed without those of the earlier starts");
+  // After a data folder was restored, this incarnation has a record already. It is evidence.
+  std::string path = PathOfRecord(options.record, head.process, head.process.number);
+  if (SizeOfFile(path) > 0)
+    path.insert(path.size() - kRecordEnding.size(), absl::StrCat("-", absl::Hex(head.seed)));
+  auto file = PosixFile::Open(path, O_WRONLY | O_CREAT | O_TRUNC);
   if (!file.ok()) return file.status();
   file_ = *std::move(file);
   std::string bytes(kRecordMagic);
@@ -92,6 +98,13 @@ void Recorder::WatchForCrashes() {
   if (!is_on_ || crash_watch.recorder != nullptr) return;
   crash_watch.recorder = this;
   watches_ = true;
+  // A step that has overflowed the stack leaves no room for the handler.
+  static std::array<char, 64 << 10> spare_stack;
+  if (stack_t stack = {}; ::sigaltstack(nullptr, &stack) == 0 && stack.ss_flags == SS_DISABLE) {
+    stack = {spare_stack.data(), 0, spare_stack.size()};
+    ::sigaltstack(&stack, nullptr);
+  }
+  [[maybe_unused]] static const int kOnce = std::atexit(&RecordCrash);
   struct sigaction action = {};
   action.sa_handler = &OnCrash;
   action.sa_flags = SA_ONSTACK;
@@ -104,7 +117,8 @@ Recorder::~Recorder() {
 }
 
 // The heap may be broken, so this allocates nothing. Outside a step the frames may be half made.
-void Recorder::OnCrash(int signal) {
+void Recorder::RecordCrash() {
+  if (crash_watch.recorder == nullptr) return;
   Recorder& self = *crash_watch.recorder;
   EndCrashWatch();
   for (std::string* frame : {&self.frame_, &self.crash_}) {
@@ -113,6 +127,10 @@ void Recorder::OnCrash(int signal) {
     self.file_.WriteAt(self.size_, *frame).IgnoreError();
     self.size_ += frame->size();
   }
+}
+
+void Recorder::OnCrash(int signal) {
+  RecordCrash();
   std::raise(signal);
 }
 

@@ -30,7 +30,8 @@ class Recorder {
   // Around the protocol's code.
   void BeginStep(NodeId node, LocalTime now, RecordedStep::Input input);
   void EndStep(std::uint64_t digest);
-  // From now on a step that aborts or faults is recorded, too. For one recorder of a process.
+  // From now on a step that aborts, faults or exits is recorded, too. For one recorder of a
+  // process.
   void WatchForCrashes();
   // Hands the entries to the kernel, where a kill does not lose them. The caller does this before
   // anything of their steps reaches a socket or the log.
@@ -39,6 +40,7 @@ class Recorder {
   void End(const std::string& why);
 
  private:
+  static void RecordCrash();
   static void OnCrash(int signal);
 
   std::function<void(const std::string&)> warn_;

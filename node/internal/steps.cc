@@ -54,7 +54,7 @@ void Steps::TakeStep(std::size_t slot, const Name& name) {
   if (!failed.empty()) {
     status_ = absl::InternalError(
         node.id.ToString().append(" has failed the assertion that ").append(failed));
-    return;
+    return parts_.recorder.End(std::string(status_.message()));
   }
 
   for (std::size_t i = 0; i < effects.size(); ++i) {

@@ -110,6 +110,34 @@ TEST(RecordReplay, AStepThatCrashedTheServerIsTakenAgain) {
   EXPECT_THAT(mended.text, testing::ContainsRegex("crashed in this step:.*abort"));
 }
 
+TEST(RecordReplay, SoIsOneThatExitsOrOverflowsTheStack) {
+  for (const char* const operation : {"exit", "overflow"}) {
+    TestCluster<Scribbler> cluster(3);
+    const auto serve = [&] {
+      Scribbler::is_fragile = true;
+      cluster.StartAll();
+      cluster.client().StopOnSignals();
+      cluster.RunRounds(20);
+      cluster.Call(operation).IgnoreError();
+    };
+    ASSERT_DEATH(serve(), "");
+    EXPECT_THAT(ReplayScribbles({cluster.options.record}).text, HasSubstr("crashed in this step"));
+  }
+}
+
+TEST(RecordReplay, ARestoredFolderOverwritesNoRecord) {
+  TestCluster<Scribbler> cluster(3);
+  ScribbleAmongKills(cluster, 1);
+  fs::copy(cluster.folder / "r0", cluster.folder / "backup");
+  ScribbleAmongKills(cluster, 2);
+  fs::remove_all(cluster.folder / "r0");
+  fs::rename(cluster.folder / "backup", cluster.folder / "r0");
+  cluster.StartAll();
+  cluster.RunRounds(5);
+  EXPECT_THAT(ReplayScribbles({cluster.options.record}).text,
+              HasSubstr("both are incarnation 1 of r0"));
+}
+
 TEST(RecordReplay, ClocksMayBeWrongByYears) {
   constexpr std::time_t kYears = 100'000'000;
   constexpr std::array<std::time_t, 7> kSkews = {0, 1, -kYears, kYears, -1, 20, 3 * kYears};
