@@ -62,7 +62,7 @@ class Courier {
   void Tick() {
     env_.SetTimer(Milliseconds(10), [this] { Tick(); });
     const auto next = static_cast<std::uint16_t>((env_.self() + 1) % env_.nodes());
-    env_.sockets().SendDatagram(next, kPort, std::to_string(env_.Random(0, UINT64_MAX - 1)));
+    env_.sockets().SendDatagram(next, kPort, std::to_string(env_.Random()));
     if (out_.state() > hosted::StreamState::kOpen) {
       out_.Reset();
       out_ = env_.sockets().Connect(next, kPort);

@@ -318,9 +318,11 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     return start;
   }
 
-  static void Take(const Receive<P>& receive, hosted::internal::Host& host, Node& node) {
+  static void Take(const Receive<P>& receive, hosted::internal::Host& host, Node& taker) {
     ::stampede::internal::Visit(
-        [&](const auto& message) {
+        [&]<class M>(const M& message) {
+          // Its type depends on M, or clang would look for members that only some nodes have.
+          std::conditional_t<true, Node, M>& node = taker;
           if constexpr (requires { message.segment; }) {
             TakeSegment(receive.from, message.kKind, message.segment, host, node);
           } else if constexpr (requires { message.bytes; }) {

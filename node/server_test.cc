@@ -2,6 +2,7 @@
 
 #include <asio/write.hpp>
 #include <csignal>
+#include <fstream>
 #include <sys/resource.h>
 
 #include "gmock/gmock.h"

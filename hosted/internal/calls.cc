@@ -142,14 +142,17 @@ CallLibrary(Call call, const Arguments& arguments) {
   return reinterpret_cast<std::int64_t (*)(std::int64_t, ...)>(function)(a, b, c, d, e, f, g);
 }
 
+template <Call kCall>
+using Returned = std::conditional_t<kCall == Call::k_drand48, double, std::int64_t>;
+
 // The seventh argument lies on the caller's stack, where a sanitizer may have put a guard.
 // NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier)
-#define STAMPEDE_DEFINE(name, kind)                                                             \
-  extern "C" [[gnu::no_sanitize_address]] auto StampedeCall_##name(                             \
-      std::int64_t a, std::int64_t b, std::int64_t c, std::int64_t d, std::int64_t e,           \
-      std::int64_t f, std::int64_t g) {                                                         \
-    using Result = std::conditional_t<Call::k_##name == Call::k_drand48, double, std::int64_t>; \
-    return std::bit_cast<Result>(Dispatch(Call::k_##name, {a, b, c, d, e, f, g}));              \
+#define STAMPEDE_DEFINE(name, kind)                                                     \
+  extern "C" [[gnu::no_sanitize_address]] Returned<Call::k_##name> StampedeCall_##name( \
+      std::int64_t a, std::int64_t b, std::int64_t c, std::int64_t d, std::int64_t e,   \
+      std::int64_t f, std::int64_t g) {                                                 \
+    return std::bit_cast<Returned<Call::k_##name>>(                                     \
+        Dispatch(Call::k_##name, {a, b, c, d, e, f, g}));                               \
   }
 STAMPEDE_WATCHED_CALLS(STAMPEDE_DEFINE)
 STAMPEDE_HARMLESS_CALLS(STAMPEDE_DEFINE)

@@ -104,7 +104,7 @@ void Recorder::WatchForCrashes() {
     stack = {spare_stack.data(), 0, spare_stack.size()};
     ::sigaltstack(&stack, nullptr);
   }
-  [[maybe_unused]] static const int kOnce = std::atexit(&RecordCrash);
+  [[maybe_unused]] static const int once = std::atexit(&RecordCrash);
   struct sigaction action = {};
   action.sa_handler = &OnCrash;
   action.sa_flags = SA_ONSTACK;

@@ -80,6 +80,7 @@ Arena::Arena(std::uint16_t node) : slot_(node) {
     slot_ = static_cast<std::size_t>(slots.rend() - free) - 1;
   }
   slots[slot_].taken = true;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr)
   base_ = reinterpret_cast<char*>(first_address +
                                   slot_ * kSlotSize);  // NOLINT(performance-no-int-to-ptr)
   next_ = base_ + kHeapBegin;

@@ -36,7 +36,7 @@ void* dlsym(void*, const char*) noexcept;
 #define STAMPEDE_REAL(name) \
   (&__interceptor_##name != nullptr ? __interceptor_##name : __libc_##name)
 // A sanitizer allocates while it sets itself up.
-#define STAMPEDE_EARLY [[gnu::no_sanitize("address", "thread", "undefined")]]
+#define STAMPEDE_EARLY __attribute__((no_sanitize("address", "thread", "undefined")))
 // NOLINTEND
 
 namespace stampede::posix::internal {

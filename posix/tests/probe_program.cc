@@ -265,7 +265,10 @@ int main(int, char** argv) {
       {"fork", [] { Note(Said(fork())); }},
       {"symlink", [] { Note(Said(symlink("/etc/probe.conf", "/data/link"))); }},
       {"mmap",
-       [] { mmap(nullptr, 1, PROT_READ, MAP_SHARED, open("/etc/probe.conf", O_RDONLY), 0); }},
+       [] {
+         const int file = open("/etc/probe.conf", O_RDONLY);
+         Note(mmap(nullptr, 1, PROT_READ, MAP_SHARED, file, 0) == MAP_FAILED ? "fails" : "maps");
+       }},
       {"raw", [] { Note(Said(syscall(SYS_fsync, -1))); }}};
   node = argv[2];
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
