@@ -206,6 +206,7 @@ self-test: build
 	STAMPEDE_RANDOM_SCENARIOS=20000 build/$(PRESET)/tests/command_test --gtest_filter='*ScenarioSwarm*'
 	STAMPEDE_GENERATED_PROTOCOLS=20000 build/$(PRESET)/tests/complete_test --gtest_filter='Generated*'
 	STAMPEDE_SEARCHED_STATES=200000 build/$(PRESET)/tests/complete_test --gtest_filter='*ShippedSearch*'
+	STAMPEDE_RANDOM_CALLS=20000 build/$(PRESET)/tests/posix_test --gtest_filter='SimulatedLibc*'
 	STAMPEDE_PASTE_ALL=1 build/$(PRESET)/tests/command_test --gtest_filter='*PastedScenario*'
 
 # What README.md, CONTRIBUTING.md and `make help` name is here or in .ci/run (tests/readme_test.cc);
