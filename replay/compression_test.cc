@@ -17,7 +17,7 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr std::size_t kMost = 1 << 20;
+constexpr std::size_t kMostBytes = 1 << 20;
 
 // A text that compresses badly, so that the compressors have something to write before its end.
 std::string Lines(std::uint64_t count) {
@@ -26,7 +26,7 @@ std::string Lines(std::uint64_t count) {
   return text;
 }
 
-std::string Refusal(const std::string& bytes, std::size_t most = kMost) {
+std::string Refusal(const std::string& bytes, std::size_t most = kMostBytes) {
   const auto text = Decompress(bytes, most);
   return text.ok() ? "none" : std::string(text.status().message());
 }
@@ -37,16 +37,16 @@ TEST_P(CompressionTest, TextComesBack) {
   for (const std::string& text : {std::string(), std::string("one line\n"), Lines(30'000)}) {
     const std::string bytes = Compress(text, GetParam());
     EXPECT_NE(bytes, text);
-    EXPECT_EQ(Decompress(bytes, kMost).value(), text);
+    EXPECT_EQ(Decompress(bytes, kMostBytes).value(), text);
     // As `cat a.gz b.gz` makes it.
-    EXPECT_EQ(Decompress(bytes + bytes, 2 * kMost).value(), text + text);
+    EXPECT_EQ(Decompress(bytes + bytes, 2 * kMostBytes).value(), text + text);
   }
 }
 
 TEST_P(CompressionTest, ZerosBehindTheTextAreIgnored) {
   const std::string bytes = Compress(Lines(20), GetParam());
   for (const std::size_t zeros : {1u, 10'240u, 200'000u}) {
-    EXPECT_EQ(Decompress(bytes + std::string(zeros, '\0'), kMost).value(), Lines(20));
+    EXPECT_EQ(Decompress(bytes + std::string(zeros, '\0'), kMostBytes).value(), Lines(20));
   }
   EXPECT_NE(Refusal(bytes + std::string(8, '\0') + "x"), "none");
   // Of gzip's last bytes some are zeros.
@@ -69,13 +69,14 @@ TEST_P(CompressionTest, WhatIsCutShortIsRefused) {
 TEST_P(CompressionTest, WhatIsDamagedIsRefusedOrTheSameText) {
   const std::string text = Lines(20);
   const std::string bytes = Compress(text, GetParam());
-  EXPECT_THAT(Refusal(bytes + "x", kMost), testing::AnyOf(HasSubstr("damaged"), HasSubstr("cut")));
+  EXPECT_THAT(Refusal(bytes + "x", kMostBytes),
+              testing::AnyOf(HasSubstr("damaged"), HasSubstr("cut")));
   EXPECT_THAT(Refusal(bytes + "more text"), HasSubstr("it is damaged: its "));
   std::size_t refused = 0;
   for (std::size_t i = 4; i < bytes.size(); ++i) {
     std::string other = bytes;
     other[i] = static_cast<char>(other[i] ^ 0x55);
-    const auto read = Decompress(other, kMost);
+    const auto read = Decompress(other, kMostBytes);
     refused += read.ok() ? 0 : 1;
     EXPECT_EQ(read.value_or(text), text) << i;
   }
@@ -83,14 +84,14 @@ TEST_P(CompressionTest, WhatIsDamagedIsRefusedOrTheSameText) {
 }
 
 TEST_P(CompressionTest, ABombIsRefusedBeforeItIsLarge) {
-  const std::string bytes = Compress(std::string(kMost, ' '), GetParam());
-  ASSERT_LT(bytes.size(), kMost / 500);
-  EXPECT_EQ(Refusal(bytes, kMost), "none");
-  EXPECT_EQ(Refusal(bytes, kMost - 1), "decompressed, it is larger than 1048575 bytes");
+  const std::string bytes = Compress(std::string(kMostBytes, ' '), GetParam());
+  ASSERT_LT(bytes.size(), kMostBytes / 500);
+  EXPECT_EQ(Refusal(bytes, kMostBytes), "none");
+  EXPECT_EQ(Refusal(bytes, kMostBytes - 1), "decompressed, it is larger than 1048575 bytes");
   // Each stream is small, and all of them together are not.
   std::string many;
   for (int i = 0; i < 3; ++i) many += bytes;
-  EXPECT_EQ(Refusal(many, 2 * kMost), "decompressed, it is larger than 2097152 bytes");
+  EXPECT_EQ(Refusal(many, 2 * kMostBytes), "decompressed, it is larger than 2097152 bytes");
 }
 
 TEST_P(CompressionTest, FilesAreWrittenAsTheirNamesSayAndReadByWhatTheyHold) {
@@ -164,8 +165,8 @@ TEST(Compression, FramesToBeSkippedAreSkipped) {
     std::string skipped = std::string(1, magic) + "\x2a\x4d\x18";
     skipped +=
         std::string("\x04\0\0\0", 4) + static_cast<char>(frame.size()) + std::string(3, '\0');
-    EXPECT_EQ(Decompress(skipped + frame + skipped + frame, kMost).value(), "a\na\n");
-    EXPECT_EQ(Decompress(skipped, kMost).value(), "");
+    EXPECT_EQ(Decompress(skipped + frame + skipped + frame, kMostBytes).value(), "a\na\n");
+    EXPECT_EQ(Decompress(skipped, kMostBytes).value(), "");
     EXPECT_THAT(Refusal(skipped.substr(0, 10)), HasSubstr("it is cut short"));
   }
 }
@@ -181,7 +182,7 @@ TEST(Compression, ArchivesAndOtherCompressionsAreRefusedByName) {
 
 TEST(Compression, OtherTextIsReadAsItIs) {
   for (const std::string text : {"", "{}", "\x1f", "\x28\xb5"}) {
-    EXPECT_EQ(Decompress(text, kMost).value(), text);
+    EXPECT_EQ(Decompress(text, kMostBytes).value(), text);
   }
 }
 

@@ -186,7 +186,8 @@ TEST(Verdicts, AHuntSaysWhenItCannotCheckTheBoundsOnLeaders) {
 }
 
 TEST(Verdicts, SharesOfStrategiesAreThoseThatTheOptionsLeave) {
-  const Result hunt = Stampede("hunt abd --runs 20 --seed 1 --jobs 1 --latency 1ms", ShippedProtocols());
+  const Result hunt =
+      Stampede("hunt abd --runs 20 --seed 1 --jobs 1 --latency 1ms", ShippedProtocols());
   EXPECT_THAT(hunt, Ends(0, "sprints 64%"));
   EXPECT_THAT(hunt, testing::Not(Ends(0, "walks")));
 }
@@ -204,7 +205,8 @@ TEST(Verdicts, AHuntThatFinishedNoRunIsUndecided) {
   EXPECT_THAT(Stampede(hunt), Ends(4, "No run was finished"));
   EXPECT_THAT(Stampede(hunt + " --format junit"), Ends(4, "<failure"));
   EXPECT_THAT(Stampede(hunt + " --format json"), Ends(4, R"("exit_code":4)"));
-  EXPECT_THAT(Stampede("hunt --runs 3 --seed 1 --expect-finding --format junit"), Ends(1, "<failure"));
+  EXPECT_THAT(Stampede("hunt --runs 3 --seed 1 --expect-finding --format junit"),
+              Ends(1, "<failure"));
 }
 
 TEST(Verdicts, AStepThatBlocksIsAHang) {
@@ -361,7 +363,8 @@ TEST(Verdicts, ManyClientsAndFrequentTimersAreNotBlamed) {
 }
 
 TEST(Verdicts, AHuntSaysWhenItsAnswersShowLittle) {
-  EXPECT_THAT(Stampede("hunt abd --runs 20 --seed 1 --mix write=1"), Ends(0, "but no read was answered"));
+  EXPECT_THAT(Stampede("hunt abd --runs 20 --seed 1 --mix write=1"),
+              Ends(0, "but no read was answered"));
   EXPECT_THAT(HuntFlawed("--defect mostly-silent --set gives_up=true"),
               Ends(0, "few operations were answered"));
   EXPECT_THAT(Stampede("hunt --runs 5 --seed 1 --set service=accumulator --mix cas=1"),
