@@ -39,12 +39,6 @@ Client::Done Client::Invoke(const Dialect& dialect, Payload operation) {
   ++number_;
   operation_ = std::move(operation);
   was_sent_ = false;
-  // An answered read would pass for progress where no write is ever answered.
-  constexpr int kMostLostWrites = 3;
-  if (lost_writes_ >= kMostLostWrites && reads()) {
-    operation_.reset();
-    return {.result = {}, .gives_up = true, .ask_again = {}};
-  }
   return Ask(dialect);
 }
 
@@ -78,8 +72,7 @@ Client::Done Client::MoveOn(const Dialect& dialect, std::optional<std::uint16_t>
   Disconnect();
   const std::uint16_t before = replica_;
   replica_ = static_cast<std::uint16_t>(replica.value_or(replica_ + 1) % dialect.replicas);
-  if (is_in_doubt && !dialect.repeats && !reads()) {
-    ++lost_writes_;
+  if (is_in_doubt && !dialect.repeats && !ReadsOnly(*operation_)) {
     operation_.reset();
     return {.result = {}, .gives_up = true, .ask_again = {}};
   }
@@ -110,7 +103,6 @@ Client::Done Client::Look(const Dialect& dialect) {
   Reply reply = awaits ? dialect.decode(RequestOf(dialect), received_) : Reply::Incomplete();
   if (reply.kind == Reply::Kind::kResult) {
     silences_ = 0;
-    if (!reads()) lost_writes_ = 0;
     operation_.reset();
   }
   if (!operation_.has_value()) {

@@ -64,6 +64,10 @@ struct Dialect {
   std::uint16_t replicas = 0;
 };
 
+inline bool ReadsOnly(const Payload& operation) {
+  return operation.bytes().starts_with("get ");
+}
+
 // A client keeps its connection from one operation to the next.
 class Client {
  public:
@@ -82,12 +86,11 @@ class Client {
   // Call it after the transport has taken a segment or its timer.
   Done Look(const Dialect& dialect);
 
-  STAMPEDE_FIELDS(Client, number_, operation_, replica_, was_sent_, silences_, lost_writes_,
-                  unsent_, received_, stream_, transport_)
+  STAMPEDE_FIELDS(Client, number_, operation_, replica_, was_sent_, silences_, unsent_, received_,
+                  stream_, transport_)
 
  private:
   Request RequestOf(const Dialect& dialect) const;
-  bool reads() const { return operation_->bytes().starts_with("get "); }
   Done Ask(const Dialect& dialect);
   Done MoveOn(const Dialect& dialect, std::optional<std::uint16_t> replica, bool is_in_doubt);
   void Disconnect();
@@ -98,7 +101,6 @@ class Client {
   std::uint16_t replica_ = 0;
   bool was_sent_ = false;  // some replica may execute it
   int silences_ = 0;       // timeouts since its last answer
-  int lost_writes_ = 0;    // given up since its last write that was answered
   std::string unsent_;
   std::string received_;
   hosted::internal::Transport::Id stream_ = 0;

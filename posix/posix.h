@@ -124,6 +124,9 @@ struct Posix : Hosted<posix::internal::KernelOf<Program>,
                                  std::uint64_t index) {
     return posix::internal::DrawOperation(kVerbs, key, client, index);
   }
+  static bool ReadsOnly(const Operation& operation) {
+    return posix::internal::ReadsOnly(operation);
+  }
   static void Vary(std::uint64_t, [[maybe_unused]] Cluster<P>& cluster,
                    [[maybe_unused]] const FixedSettings& fixed) {
     if constexpr (requires { Program::kReplicas; }) {

@@ -302,7 +302,7 @@ TEST(Determinism, GoldenFingerprints) {
   EXPECT_EQ(worker.Run(1).fingerprint, 3775547773135480134u);
   EXPECT_EQ(worker.Run(2).fingerprint, 7033322118082030267u);
   EXPECT_EQ(worker.Run(18446744073709551615u).fingerprint, 9654351895873485836u);
-  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 12515691659208116054u);
+  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 14780937926568300131u);
 }
 
 }  // namespace

@@ -208,7 +208,8 @@ class TraceReader {
     Keep(ReadGroupSizes(cluster.value("groups", Json::object()), vocabulary_.roles, spec.groups));
     spec.groups = spec.layout(vocabulary_).sizes();
     if (json.contains("disks")) spec.disks = JsonLine(json["disks"]);
-    spec.settings.insist = false;  // the clients of a trace without this key did not
+    // The clients of a trace without these keys did not.
+    spec.settings.insist = spec.settings.insist_alike = false;
     Keep(FromJson(json.value("settings", Json()), spec.settings, "/settings"));
     Keep(FromJson(json.value("disable", Json::array()), spec.disabled, "/disable"));
     Keep(ValidateSettings(spec.settings, spec.replicas, spec.clients));

@@ -70,9 +70,12 @@ struct RunSettings {
   // The nodes are those of a real cluster. Until healing, only FinishSync ends a sync. A client
   // numbers its operations from its incarnation times 2^32.
   bool served = false;
+  // What a client asks again is of the kind that it gave up: an answered read shows nothing of
+  // writes.
+  bool insist_alike = true;
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
-                  demand_progress, sabotage, insist, calm_events, guess_roles, served)
+                  demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

@@ -1,9 +1,11 @@
 // What clients ask for, and when.
 #include "stampede/sim/typed/workload.h"
 
+#include <algorithm>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -121,6 +123,63 @@ TEST(Mix, IsWrittenAsItIsRead) {
   for (const char* text : {"", "100", "0/s", "/s", "1.5/s", "100/m", "1000001/s"}) {
     EXPECT_FALSE(ParsePerSecond(text).ok()) << text;
   }
+}
+
+// Odd operations are reads. No two are the same.
+struct ReadsAndWrites : Echo {
+  static std::uint64_t DrawOperation(const Cluster<ReadsAndWrites>&, std::uint64_t key,
+                                     std::uint16_t, std::uint64_t index) {
+    return 2 * index + Below(Draw(key, index), 2);
+  }
+  static bool ReadsOnly(std::uint64_t operation) { return operation % 2 == 1; }
+};
+
+// The first operations of a client that gives up all that it asks after healing.
+template <class P>
+std::vector<std::uint64_t> AttemptsOf(const RunOptions<P>& options) {
+  Workload<P> workload;
+  workload.Start(options);
+  workload.Finish();
+  std::vector<std::uint64_t> attempts;
+  while (attempts.size() < 30 && workload.Claim(0)) {
+    const auto asked = workload.Invoke(0);
+    attempts.push_back(asked.operation);
+    workload.Returned(0, asked.number, /*given_up=*/true);
+  }
+  return attempts;
+}
+
+TEST(GivingUp, AfterHealingAClientAsksForTheSameKindAgain) {
+  std::set<std::uint64_t> kinds;
+  RunOptions<Mixed> options;
+  for (options.workload.salt = 0; options.workload.salt < 20; ++options.workload.salt) {
+    const auto attempts = AttemptsOf(options);
+    EXPECT_EQ(attempts, std::vector(30, attempts.at(0)));
+    kinds.insert(attempts[0]);
+  }
+  EXPECT_EQ(kinds.size(), 3u);
+}
+
+TEST(GivingUp, WithoutKindsAReadFollowsAReadAndANewWriteAWrite) {
+  std::set<bool> began_with_a_read;
+  RunOptions<ReadsAndWrites> options;
+  for (options.workload.salt = 0; options.workload.salt < 20; ++options.workload.salt) {
+    const auto attempts = AttemptsOf(options);
+    ASSERT_EQ(std::set(attempts.begin(), attempts.end()).size(), 30u);
+    const bool reads = ReadsAndWrites::ReadsOnly(attempts[0]);
+    EXPECT_EQ(std::ranges::count_if(attempts, ReadsAndWrites::ReadsOnly), reads ? 30 : 0);
+    began_with_a_read.insert(reads);
+  }
+  EXPECT_EQ(began_with_a_read.size(), 2u);
+}
+
+TEST(GivingUp, TheClientsOfEarlierTracesAskForWhateverComesNext) {
+  RunOptions<ReadsAndWrites> options;
+  options.insist_alike = false;
+  const auto attempts = AttemptsOf(options);
+  ASSERT_EQ(attempts.size(), 30u);
+  for (std::uint64_t i = 0; i < attempts.size(); ++i)
+    EXPECT_EQ(attempts[i], ReadsAndWrites::DrawOperation({}, options.workload.salt, 0, i + 1));
 }
 
 // When a client asks, where each operation takes so long.

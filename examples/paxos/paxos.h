@@ -178,6 +178,7 @@ struct Paxos {
   }
   static Operation DrawOperation(const stampede::Cluster<Paxos>&, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index);
+  static bool ReadsOnly(const Operation& operation) { return operation.starts_with("get"); }
   static std::span<const stampede::DefectInfo> Defects();
 };
 

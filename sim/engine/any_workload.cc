@@ -15,6 +15,7 @@ void AnyWorkload::Start(const RunSettings& settings, std::uint16_t clients,
                         const ProtocolFacts& facts) {
   options_ = settings.workload;
   insists_ = settings.insist;
+  insists_alike_ = settings.insist_alike;
   most_outstanding_ = scripted() ? facts.most_outstanding : options_.outstanding;
   finished_ = false;
   operations_ = answers_ = 0;
@@ -112,7 +113,7 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
     const auto ended = std::ranges::find(progress.outstanding, number, &Outstanding::number);
     if (insists_ && finished_ && ended != progress.outstanding.end() && ended->is_last) {
       ++progress.limit;
-      ++progress.asked_again;
+      if (progress.asked_again++ == 0) progress.first_attempt = ended->index;
       if (scripted()) progress.script.push_back(std::size_t{progress.script.back()});
     }
   } else {

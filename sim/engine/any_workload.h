@@ -117,6 +117,13 @@ class AnyWorkload {
   std::size_t ScriptAt(std::uint16_t client, std::uint64_t index) const {
     return clients_[client].script[index - 1];
   }
+  // The index of the operation that the index-th one stands in for, because it was given up after
+  // healing. Otherwise `index`.
+  std::uint64_t FirstAttempt(std::uint16_t client, std::uint64_t index) const {
+    const Progress& progress = clients_[client];
+    return insists_alike_ && progress.asked_again > 0 ? std::min(index, progress.first_attempt)
+                                                      : index;
+  }
   // The kind of the client's index-th operation; nothing where the protocol draws kinds by itself.
   std::optional<std::size_t> KindOf(std::uint16_t client, std::uint64_t index) const;
   // What the client waits for, as a sentence; "" if it is done or need not get an answer. `show`
@@ -137,6 +144,7 @@ class AnyWorkload {
     std::uint64_t returned = 0;
     std::int64_t given_up_in_a_row = 0;    // after healing
     std::int64_t asked_again = 0;          // last operations that were given up
+    std::uint64_t first_attempt = 0;       // the index of the first of those
     std::vector<Outstanding> outstanding;  // in the order of their invocations
     bool thinking = false;
     bool gone = false;
@@ -162,6 +170,7 @@ class AnyWorkload {
   std::vector<Progress> clients_;
   std::size_t most_outstanding_ = 1;
   bool insists_ = true;
+  bool insists_alike_ = true;
   bool finished_ = false;
   std::uint64_t operations_ = 0;
   std::uint64_t answers_ = 0;

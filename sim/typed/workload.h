@@ -2,11 +2,14 @@
 #ifndef STAMPEDE_SIM_TYPED_WORKLOAD_H_
 #define STAMPEDE_SIM_TYPED_WORKLOAD_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "stampede/core/hash.h"
 #include "stampede/core/show.h"
 #include "stampede/sim/engine/any_workload.h"
 
@@ -35,21 +38,11 @@ class Workload : public AnyWorkload {
   // The index-th operation of the client, from its script or drawn.
   OperationOf<P> OperationAt(std::uint16_t client, std::uint64_t index) const {
     if (scripted()) return scripts_[ScriptAt(client, index)];
-    return DrawOperation(client, index);
+    const std::uint64_t first = FirstAttempt(client, index);
+    return first == index ? DrawOperation(client, index) : DrawLike(first, client, index);
   }
-  OperationOf<P> DrawOperation([[maybe_unused]] std::uint16_t client,
-                               [[maybe_unused]] std::uint64_t index) const {
-    if constexpr (kHasOperationKinds<P>) {
-      if (const auto kind = KindOf(client, index)) {
-        return P::DrawOperation(cluster_, salt(), client, index,
-                                static_cast<OperationKindOf<P>>(*kind));
-      }
-    }
-    if constexpr (kDrawsOperations<P>) {
-      return P::DrawOperation(cluster_, salt(), client, index);
-    } else {
-      return {};
-    }
+  OperationOf<P> DrawOperation(std::uint16_t client, std::uint64_t index) const {
+    return DrawWith(salt(), client, index, KindOf(client, index));
   }
 
   // What the client waits for, as a sentence; "" if it is done or need not get an answer.
@@ -59,6 +52,37 @@ class Workload : public AnyWorkload {
   }
 
  private:
+  OperationOf<P> DrawWith([[maybe_unused]] std::uint64_t key, [[maybe_unused]] std::uint16_t client,
+                          [[maybe_unused]] std::uint64_t index,
+                          [[maybe_unused]] std::optional<std::size_t> kind) const {
+    if constexpr (kHasOperationKinds<P>) {
+      if (kind.has_value())
+        return P::DrawOperation(cluster_, key, client, index,
+                                static_cast<OperationKindOf<P>>(*kind));
+    }
+    if constexpr (kDrawsOperations<P>) {
+      return P::DrawOperation(cluster_, key, client, index);
+    } else {
+      return {};
+    }
+  }
+
+  // A new operation that is like the client's `first`. That one will not do: it may have taken
+  // effect, and a protocol's checks may count on values that are written once.
+  [[gnu::cold]] OperationOf<P> DrawLike(std::uint64_t first, std::uint16_t client,
+                                        std::uint64_t index) const {
+    const std::optional<std::size_t> kind = KindOf(client, first);
+    if constexpr (requires(const OperationOf<P>& operation) { P::ReadsOnly(operation); }) {
+      constexpr std::uint64_t kMostDraws = 256;
+      const bool reads = P::ReadsOnly(DrawOperation(client, first));
+      for (std::uint64_t i = 0; i < kMostDraws; ++i) {
+        OperationOf<P> operation = DrawWith(i == 0 ? salt() : Mix(salt(), i), client, index, kind);
+        if (P::ReadsOnly(operation) == reads) return operation;
+      }
+    }
+    return DrawWith(salt(), client, index, kind);
+  }
+
   Cluster<P> cluster_;
   std::vector<OperationOf<P>> scripts_;  // of all clients
 };

@@ -57,6 +57,13 @@ def test_each_check_fires(workload, quirk, violation):
     assert code == 1 and f"VIOLATION {violation}" in said, said
 
 
+@pytest.mark.parametrize("quirk", ["no-reads", "no-writes"])
+def test_one_kind_of_answers_does_not_pass_for_progress(quirk):
+    node = python("server.py", "counter", quirk)
+    code, said = hunt(node, "--strategy", "swarm", "--mix", "read=1,add=1", *SHORT, runs=20)
+    assert code == 1 and "VIOLATION progress" in said, said
+
+
 @pytest.mark.parametrize(
     ("quirk", "name"), [("invariant", "few-writes"), ("asserts", "requests are welcome")]
 )
