@@ -52,6 +52,18 @@ TEST(SeveralFiles, AreReplayedAndTheGravestDecides) {
   EXPECT_THAT(all.out, AllOf(HasSubstr("VIOLATION"), HasSubstr("No violation")));
 }
 
+TEST(Records, AreNamedByAFolderThatHoldsSome) {
+  const std::string record = STAMPEDE_SOURCE_DIR "/tests/data/serving/records/r1-db123f7e-0.record";
+  for (const std::string command : {"replay ", "shrink ", "debug "}) {
+    const Result one = Stampede(command + record);
+    EXPECT_EQ(one.code, 2);
+    EXPECT_THAT(one.err, HasSubstr(record + ": it is the record of one process"));
+    const Result none = Stampede(command + NewFolder());
+    EXPECT_EQ(none.code, 2);
+    EXPECT_THAT(none.err, HasSubstr("holds no file *.record"));
+  }
+}
+
 TEST(SeveralFiles, DoNotShareWhatIsWritten) {
   const std::string folder = FolderOfTraces();
   const std::string traces =

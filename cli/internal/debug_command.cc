@@ -216,7 +216,7 @@ int ServeInChildren(const DebugInput& input, const DebugOptions& options) {
 
 int Debug(const DebugOptions& options) {
   auto run = options.Read(options.runs.front());
-  if (!run.ok()) return RefuseInput(run.status());
+  if (!run.ok()) return RefuseInput(run.status(), options.runs.front());
   DebugInput input{*std::move(run), std::nullopt};
   if (options.from_pipe() || !options.script.empty()) {
     const auto script = ReadFile(options.from_pipe() ? "-" : options.script);

@@ -79,8 +79,16 @@ absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
     if (!seed->ok()) return seed->status();
     return NamedRun{name, **seed};
   }
+  if (std::error_code ignored; std::filesystem::is_directory(name, ignored)) {
+    return absl::InvalidArgumentError(
+        "cannot read it: it is a folder, and holds no file *.record of a server");
+  }
   auto text = ReadFile(name);
   if (!text.ok()) return text.status();
+  if (text->starts_with(internal::kRecordMagic)) {
+    return absl::InvalidArgumentError(
+        "it is the record of one process. Name the folders that hold those of all");
+  }
   return NamedRun{name, std::nullopt, *std::move(text)};
 }
 

@@ -1,6 +1,7 @@
 // The record of one process of a server, from its start to its end: node/ writes it, and
 // replay/records/ reads it. After kRecordMagic come frames (frame.h). The first holds a RecordHead,
-// each further one some RecordEntry values (wire.h).
+// each further one some RecordEntry values (wire.h). The salt of a frame is its offset in the file,
+// so the frame after one that is missing is damaged.
 //
 // A record names the input of each step, and does not hold messages: the replay makes them again.
 #ifndef STAMPEDE_CORE_WIRE_RECORD_H_
@@ -23,7 +24,6 @@ namespace stampede::internal {
 
 inline constexpr std::string_view kRecordMagic = "stampede record 1\n";
 inline constexpr std::string_view kRecordEnding = ".record";
-inline constexpr std::uint64_t kRecordSalt = 0;
 inline constexpr std::size_t kLongestRecordFrame = 64 << 20;
 
 // What all processes of a cluster must agree on.

@@ -56,7 +56,7 @@ absl::Status Recorder::Open(const ServerOptions& options, const RecordHead& head
   std::string bytes(kRecordMagic);
   const std::size_t place = BeginFrame(bytes);
   bytes += Encoded(head);
-  EndFrame(bytes, place, kRecordSalt);
+  EndFrame(bytes, place, /*salt=*/place);
   size_ = bytes.size();
   latest_ = head.start;
   is_on_ = true;
@@ -123,7 +123,7 @@ void Recorder::RecordCrash() {
   EndCrashWatch();
   for (std::string* frame : {&self.frame_, &self.crash_}) {
     if (frame->empty() || self.crash_.empty()) continue;
-    EndFrame(*frame, 0, kRecordSalt);
+    EndFrame(*frame, 0, /*salt=*/self.size_);
     self.file_.WriteAt(self.size_, *frame).IgnoreError();
     self.size_ += frame->size();
   }
@@ -136,7 +136,7 @@ void Recorder::OnCrash(int signal) {
 
 void Recorder::Flush() {
   if (frame_.empty()) return;
-  EndFrame(frame_, 0, kRecordSalt);
+  EndFrame(frame_, 0, /*salt=*/size_);
   if (const absl::Status status = file_.WriteAt(size_, frame_); !status.ok()) {
     is_on_ = false;
     warn_("the record ends here: " + std::string(status.message()));

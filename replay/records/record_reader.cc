@@ -66,10 +66,11 @@ absl::StatusOr<RecordReader> RecordReader::Open(std::unique_ptr<std::istream> fi
 }
 
 bool RecordReader::NextFrame() {
+  offset_ += frame_.size();
   frame_.clear();
   Frame frame;
   while (frame.is == Frame::Is::kPartial && ReadMore(*file_, frame.size - frame_.size(), frame_))
-    frame = ReadFrame(frame_, kRecordSalt, kLongestRecordFrame);
+    frame = ReadFrame(frame_, /*salt=*/offset_, kLongestRecordFrame);
   is_damaged_ = file_->bad() || frame.is == Frame::Is::kDamaged || frame.is == Frame::Is::kTooLong;
   place_ = frame.is == Frame::Is::kWhole ? kFrameHead : frame_.size();
   return frame.is == Frame::Is::kWhole;

@@ -36,7 +36,8 @@ class RecordReader {
   std::unique_ptr<std::istream> file_;
   RecordHead head_;
   std::string frame_;
-  std::size_t place_ = 0;  // of the next entry in the frame
+  std::uint64_t offset_ = kRecordMagic.size();  // of the frame in the file
+  std::size_t place_ = 0;                       // of the next entry in the frame
   bool is_damaged_ = false;
   std::uint64_t steps_ = 0;
   LocalTime now_;

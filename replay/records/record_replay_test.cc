@@ -214,7 +214,7 @@ class StoredRecords : public testing::Test {
     std::string bytes(kRecordMagic);
     const auto add = [&bytes](const std::string& content) {
       const std::size_t place = BeginFrame(bytes);
-      EndFrame(bytes += content, place, kRecordSalt);
+      EndFrame(bytes += content, place, /*salt=*/place);
     };
     add(Encoded(head));
     for (const RecordEntry& entry : entries) add(Encoded(entry));
@@ -277,6 +277,24 @@ TEST_F(StoredRecords, ACutOrDamagedRecordReplaysAsFarAsItReaches) {
     OverwriteFile(path, garbled);
     EXPECT_THAT(ReplayScribbles({records_}).code, testing::AnyOf(kUndecided, kBadInput)) << place;
   }
+}
+
+TEST_F(StoredRecords, AFrameThatIsMissingOrRepeatedIsDamage) {
+  const std::string path = PathOf("r1", 1);
+  const std::string bytes = BytesOfFile(path);
+  int frames = 0;
+  for (std::size_t begin = kRecordMagic.size(), end = 0;; begin = end, ++frames) {
+    end = begin + ReadFrame(bytes.substr(begin), /*salt=*/begin, kLongestRecordFrame).size;
+    if (end >= bytes.size()) break;  // without its last frame, a record is one that was cut off
+    for (const std::string& spoiled :
+         {bytes.substr(0, begin) + bytes.substr(end), bytes.substr(0, end) + bytes.substr(begin)}) {
+      OverwriteFile(path, spoiled);
+      const Judged judged = ReplayScribbles({records_});
+      EXPECT_THAT(judged.code, testing::AnyOf(kUndecided, kBadInput)) << begin;
+      EXPECT_THAT(judged.text, HasSubstr("is damaged")) << begin;
+    }
+  }
+  EXPECT_GT(frames, 5);
 }
 
 TEST_F(StoredRecords, OfTwoClustersAreRefused) {

@@ -74,7 +74,7 @@ bool ReadAsContentOfRecord(std::string_view content) {
   for (const std::string_view part :
        {content.substr(0, content.size() - in.rest().size()), in.rest()}) {
     const std::size_t place = BeginFrame(bytes);
-    EndFrame(bytes += part, place, kRecordSalt);
+    EndFrame(bytes += part, place, /*salt=*/place);
   }
   return ReadAsRecord(bytes);
 }
