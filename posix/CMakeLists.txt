@@ -14,6 +14,7 @@ stampede_library(posix APART
     internal/arena.cc internal/composed_calls.cc
     internal/console.cc internal/datagram_socket.cc internal/descriptor_calls.cc internal/devices.cc
     internal/event_calls.cc internal/fiber.cc internal/file_calls.cc internal/image.cc internal/kernel.cc
+    internal/machine_calls.cc
     internal/open_file.cc internal/overrides.cc internal/paths.cc internal/pipe.cc internal/poll_calls.cc
     internal/process.cc internal/process_calls.cc internal/socket.cc internal/socket_calls.cc internal/stdio_calls.cc
     internal/stream_socket.cc internal/time_calls.cc

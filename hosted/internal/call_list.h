@@ -82,6 +82,10 @@
   X(lcong48, kHarmless) X(initstate, kHarmless) X(setstate, kHarmless) X(fclose, kHarmless) \
   X(fcloseall, kHarmless) X(fflush_unlocked, kHarmless) X(setvbuf, kHarmless) \
   X(setbuf, kHarmless) X(setbuffer, kHarmless) X(setlinebuf, kHarmless) \
+  X(uname, kHarmless) X(sysconf, kHarmless) X(sysinfo, kHarmless) X(get_nprocs, kHarmless) \
+  X(get_nprocs_conf, kHarmless) X(get_phys_pages, kHarmless) X(get_avphys_pages, kHarmless) \
+  X(sched_getaffinity, kHarmless) X(sched_getcpu, kHarmless) X(getuid, kHarmless) \
+  X(geteuid, kHarmless) X(getgid, kHarmless) X(getegid, kHarmless) \
   X(fflush, kHarmless) X(_ZNSt8ios_base15sync_with_stdioEb, kHarmless)
 // clang-format on
 

@@ -334,8 +334,8 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
     if (known != ids_.end()) return;
     Segment answer = segment;
     answer.callee_boot = incarnation_;
-    return Answer(from, Admits(from, segment.port) ? SegmentKind::kAccept : SegmentKind::kReset,
-                  answer);
+    const bool accepts = Admits(from, segment.port) && !(faults_.resets && from != self_);
+    return Answer(from, accepts ? SegmentKind::kAccept : SegmentKind::kReset, answer);
   }
   const bool resets = kind == SegmentKind::kReset;
   const Id id = known != ids_.end() ? known->second : resets ? 0 : Open(from, segment);

@@ -79,6 +79,7 @@ inline Result Succeed(Process&) {
 void AddDescriptorCalls(CallTable& table);
 void AddEventCalls(CallTable& table);
 void AddFileCalls(CallTable& table);
+void AddMachineCalls(CallTable& table);
 void AddPollCalls(CallTable& table);
 void AddProcessCalls(CallTable& table);
 void AddSocketCalls(CallTable& table);
@@ -88,8 +89,9 @@ void AddTimeCalls(CallTable& table);
 inline const CallTable& CallTable::Get() {
   static const CallTable table = [] {
     CallTable all;
-    for (const auto add : {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddPollCalls,
-                           AddProcessCalls, AddSocketCalls, AddStdioCalls, AddTimeCalls}) {
+    for (const auto add :
+         {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddMachineCalls, AddPollCalls,
+          AddProcessCalls, AddSocketCalls, AddStdioCalls, AddTimeCalls}) {
       add(all);
     }
     return all;

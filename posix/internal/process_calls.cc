@@ -75,12 +75,6 @@ Result SetSignalMask(Process& process, int how, const sigset_t* given, sigset_t*
 Result ProcessId(Process& process) {
   return process.id;
 }
-Result HostName(Process& process, char* name, std::size_t size) {
-  const std::string own = NodeId::Replica(process.env().self()).ToString();
-  if (own.size() >= size) return -ENAMETOOLONG;
-  std::memcpy(name, own.c_str(), own.size() + 1);
-  return 0;
-}
 Result SetVariable(Process& process, const char* name, const char* value, int overwrites) {
   if (*name == 0 || std::strchr(name, '=') != nullptr) return -EINVAL;
   process.SetVariable(std::string(name) + "=" + value, overwrites != 0);
@@ -182,7 +176,6 @@ void AddProcessCalls(CallTable& table) {
   table.Add<SetHandler>(k_signal);
   table.Add<SetSignalMask>(k_sigprocmask, k_pthread_sigmask);
   table.Add<ProcessId>(k_getpid, k_gettid);
-  table.Add<HostName>(k_gethostname);
   table.Add<SetVariable>(k_setenv);
   table.Add<PutVariable>(k_putenv);
   table.Add<CreateKey>(k_pthread_key_create);

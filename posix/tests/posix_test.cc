@@ -165,6 +165,11 @@ TEST(Program, DrawsWhatTheSeedSays) {
   EXPECT_NE(drawn(1), drawn(2));
 }
 
+TEST(Program, RunsOnTheSameMachineEverywhere) {
+  EXPECT_EQ(Play("machine").notes,
+            "r0: r0 6.1.0 user 1000\nr0: processors 111\nr0: MiB 1024 1024 up 0\n");
+}
+
 TEST(Program, HearsOfEachEdgeOnce) {
   EXPECT_EQ(Play("edges").notes, "r0: 01010\n");
 }
@@ -213,6 +218,12 @@ TEST(Sockets, CarryAMegabyteThroughFullBuffersFragmentsAndACut) {
       {"run": "5s"})",
                           2);
   EXPECT_EQ(run.notes, "r0: has all\n") << run.out;
+}
+
+// A server listens in its first step, so without this fault no hunt would meet the error.
+TEST(Sockets, AreRefusedByANodeThatResets) {
+  const Played run = Play("outlives", R"({"resets": "r0", "for": "10ms"}, {"run": "20ms"})", 2);
+  EXPECT_EQ(run.notes, "r1: connect: ECONNREFUSED\n") << run.out;
 }
 
 TEST(Sockets, EndWhenThePeerIsKilledAndStayHalfOpenWhenItLosesPower) {

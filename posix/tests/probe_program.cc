@@ -23,6 +23,8 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
 #include <thread>
 #include <unistd.h>
 
@@ -142,6 +144,20 @@ void IgnoresWrites() {
   }
 }
 
+void AsksAboutItsMachine() {
+  utsname name = {};
+  struct sysinfo info = {};
+  cpu_set_t processors;
+  if (uname(&name) != 0 || sysinfo(&info) != 0 ||
+      sched_getaffinity(0, sizeof(processors), &processors) != 0)
+    return;
+  Note(std::string(name.nodename) + " " + name.release + " user " + Said(geteuid()));
+  Note("processors " + Said(sysconf(_SC_NPROCESSORS_ONLN)) +
+       Said(std::thread::hardware_concurrency()) + Said(CPU_COUNT(&processors)));
+  Note("MiB " + Said((sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE)) >> 20) + " " +
+       std::to_string(info.totalram * info.mem_unit >> 20) + " up " + Said(info.uptime));
+}
+
 void BreaksAPipe() {
   std::array<int, 2> ends = {};
   if (pipe(ends.data()) == 0) close(ends[0]);
@@ -231,6 +247,7 @@ int main(int, char** argv) {
       {"globals", CountsInGlobals},
       {"library", UsesTheStandardLibrary},
       {"numbers", DrawsNumbers},
+      {"machine", AsksAboutItsMachine},
       {"edges", WaitsForEdges},
       {"unsynced", LeavesUnsyncedBytes},
       {"failed-sync", RepeatsAFailedSync},
