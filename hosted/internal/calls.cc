@@ -3,17 +3,16 @@
 #include <atomic>
 #include <bit>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <ctime>
 #include <dlfcn.h>
 #include <netdb.h>
-#include <string_view>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <type_traits>
 #include <utility>
 
+#include "stampede/hosted/internal/sanitizers.h"
 #include "stampede/hosted/internal/system_calls.h"
 #include "stampede/hosted/real_world.h"
 
@@ -34,31 +33,38 @@ namespace {
 #define STAMPEDE_CLAIM_kDescriptor(name) "hosted code uses no real descriptor: " #name "()", -1
 #define STAMPEDE_CLAIM_kRaw(name) "", -1
 #define STAMPEDE_CLAIM_kHarmless(name) nullptr, 0
-#define STAMPEDE_DESCRIBE(name, kind) {#name, STAMPEDE_CLAIM_##kind(name)},
+#define STAMPEDE_DESCRIBE(name, kind) {"__interceptor_" #name, STAMPEDE_CLAIM_##kind(name)},
 // NOLINTEND(readability-identifier-naming,bugprone-macro-parentheses)
 
 // A refused call returns a constant, so that the run with the violation is reproducible.
 constexpr struct {
-  const char* name;
+  const char* interceptor;  // the name of a sanitizer's definition, which ends with the call's own
   const char* claim;
   std::int64_t refused;
 } kCalls[kCallCount] = {STAMPEDE_WATCHED_CALLS(STAMPEDE_DESCRIBE) STAMPEDE_HARMLESS_CALLS(
-    STAMPEDE_DESCRIBE){"_ZNSt13random_device9_M_getvalEv",
+    STAMPEDE_DESCRIBE){"__interceptor__ZNSt13random_device9_M_getvalEv",
                        "hosted code reads no real random numbers: std::random_device", 0x55555555}};
 
-// Finds the definition that the override hides: a sanitizer's, or else the C library's. Before
-// glibc 2.36, dlsym gives the oldest version of a function, which for these behaves otherwise.
-void* HiddenDefinition(const char* name) {
-  char of_sanitizer[64];
-  std::snprintf(of_sanitizer, sizeof(of_sanitizer), "__interceptor_%s", name);
-  void* found = dlsym(RTLD_DEFAULT, of_sanitizer);
-  for (const auto& [prefix, version] : {std::pair("pthread_cond", "GLIBC_2.3.2"),
-                                        {"realpath", "GLIBC_2.3"},
-                                        {"posix_spawn", "GLIBC_2.15"}}) {
-    if (found == nullptr && std::string_view(name).starts_with(prefix))
-      found = dlvsym(RTLD_NEXT, name, version);
+// Before glibc 2.36, dlsym gives the oldest version of a function, which for these behaves
+// otherwise.
+const char* VersionOf(Call call) {
+  switch (call) {
+    case Call::k_pthread_cond_wait:
+    case Call::k_pthread_cond_timedwait: return "GLIBC_2.3.2";
+    case Call::k_realpath: return "GLIBC_2.3";
+    case Call::k_posix_spawn:
+    case Call::k_posix_spawnp: return "GLIBC_2.15";
+    default: return nullptr;
   }
-  return found != nullptr ? found : dlsym(RTLD_NEXT, name);
+}
+
+// Finds the definition that the override hides: a sanitizer's, or else the C library's. A sanitizer
+// may be setting itself up, so this calls nothing that one intercepts, such as strlen.
+void* HiddenDefinition(Call call) {
+  void* found = dlsym(RTLD_DEFAULT, kCalls[static_cast<std::size_t>(call)].interceptor);
+  if (found == nullptr && VersionOf(call) != nullptr)
+    found = dlvsym(RTLD_NEXT, NameOf(call), VersionOf(call));
+  return found != nullptr ? found : dlsym(RTLD_NEXT, NameOf(call));
 }
 
 template <class T>
@@ -104,7 +110,8 @@ std::int64_t Refuse(Call call, const Arguments& arguments) {
   }
 }
 
-std::int64_t Dispatch(Call call, const Arguments& arguments) {
+std::int64_t Dispatch(Call call, const Arguments& arguments, const void* caller) {
+  if (IsOfASanitizer(caller)) return CallLibrary(call, arguments);
   if (current_simulator != nullptr) return current_simulator(call, arguments);
   if (RealCallWatch::Forbids() && !StaysInside(call, arguments)) return Refuse(call, arguments);
   return CallLibrary(call, arguments);
@@ -115,24 +122,20 @@ std::int64_t Dispatch(Call call, const Arguments& arguments) {
 thread_local constinit Simulator current_simulator = nullptr;
 
 const char* NameOf(Call call) {
-  return kCalls[static_cast<std::size_t>(call)].name;
+  return kCalls[static_cast<std::size_t>(call)].interceptor + (sizeof("__interceptor_") - 1);
 }
 
 const char* ClaimOf(Call call) {
   return kCalls[static_cast<std::size_t>(call)].claim;
 }
 
-#ifdef __clang__
-[[clang::no_sanitize("function")]]
-#endif
-std::int64_t
-CallLibrary(Call call, const Arguments& arguments) {
+std::int64_t CallLibrary(Call call, const Arguments& arguments) {
   static std::array<std::atomic<void*>, kCallCount> found;
   std::atomic<void*>& known = found[static_cast<std::size_t>(call)];
   void* function = known.load(std::memory_order_relaxed);
   if (function == nullptr) {
     const int error = errno;
-    known.store(function = HiddenDefinition(NameOf(call)), std::memory_order_relaxed);
+    known.store(function = HiddenDefinition(call), std::memory_order_relaxed);
     errno = function == nullptr ? ENOSYS : error;
     if (function == nullptr) return -1;
   }
@@ -145,14 +148,13 @@ CallLibrary(Call call, const Arguments& arguments) {
 template <Call kCall>
 using Returned = std::conditional_t<kCall == Call::k_drand48, double, std::int64_t>;
 
-// The seventh argument lies on the caller's stack, where a sanitizer may have put a guard.
 // NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier)
-#define STAMPEDE_DEFINE(name, kind)                                                     \
-  extern "C" [[gnu::no_sanitize_address]] Returned<Call::k_##name> StampedeCall_##name( \
-      std::int64_t a, std::int64_t b, std::int64_t c, std::int64_t d, std::int64_t e,   \
-      std::int64_t f, std::int64_t g) {                                                 \
-    return std::bit_cast<Returned<Call::k_##name>>(                                     \
-        Dispatch(Call::k_##name, {a, b, c, d, e, f, g}));                               \
+#define STAMPEDE_DEFINE(name, kind)                                                    \
+  extern "C" Returned<Call::k_##name> StampedeCall_##name(                             \
+      std::int64_t a, std::int64_t b, std::int64_t c, std::int64_t d, std::int64_t e,  \
+      std::int64_t f, std::int64_t g) {                                                \
+    return std::bit_cast<Returned<Call::k_##name>>(                                    \
+        Dispatch(Call::k_##name, {a, b, c, d, e, f, g}, __builtin_return_address(0))); \
   }
 STAMPEDE_WATCHED_CALLS(STAMPEDE_DEFINE)
 STAMPEDE_HARMLESS_CALLS(STAMPEDE_DEFINE)

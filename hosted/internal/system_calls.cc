@@ -18,10 +18,8 @@
 #include <ucontext.h>
 #include <unistd.h>
 
+#include "stampede/hosted/internal/sanitizers.h"
 #include "stampede/hosted/real_world.h"
-
-// Every sanitizer's runtime has it.
-extern "C" [[gnu::weak]] void __sanitizer_print_stack_trace();  // NOLINT
 
 namespace stampede::hosted::internal {
 namespace {
@@ -250,7 +248,7 @@ bool IsObserved() {
 
 // sigaction() would put in the C library's way back from the handler, which is trapped.
 bool HandleSystemCalls() {
-  if (&__sanitizer_print_stack_trace != nullptr || IsObserved()) return false;
+  if (HasSanitizer() || IsObserved()) return false;
   ClaimOfSystemCall(0);
   constexpr std::uint64_t kHasRestorer = 0x04000000;
   const struct {

@@ -105,7 +105,7 @@ bool Arena::Holds(const void* block) const {
   return base_ <= block && block < next_;
 }
 
-bool Arena::IsOfSome(const void* block) {
+STAMPEDE_EARLY bool Arena::IsOfSome(const void* block) {
   const std::uintptr_t first = first_address.load(std::memory_order_relaxed);
   return first != 0 && reinterpret_cast<std::uintptr_t>(block) - first < kSlots * kSlotSize;
 }

@@ -11,6 +11,7 @@
 #include "stampede/posix/internal/arena.h"
 #include "stampede/posix/internal/image.h"
 #include "stampede/posix/internal/process.h"
+#include "stampede/posix/internal/sanitizer.h"
 
 // They are strong, unlike those of hosted/, so that they win over a sanitizer that is linked in.
 #define STAMPEDE_OVERRIDE_STRONGLY(name, kind) \
@@ -35,8 +36,6 @@ void* dlsym(void*, const char*) noexcept;
 
 #define STAMPEDE_REAL(name) \
   (&__interceptor_##name != nullptr ? __interceptor_##name : __libc_##name)
-// A sanitizer allocates while it sets itself up.
-#define STAMPEDE_EARLY __attribute__((no_sanitize("address", "thread", "undefined")))
 // NOLINTEND
 
 namespace stampede::posix::internal {

@@ -17,6 +17,9 @@ extern "C" {
 }
 // NOLINTEND
 
+// For what a sanitizer calls while it sets itself up: it allocates and frees then.
+#define STAMPEDE_EARLY __attribute__((no_sanitize("address", "thread", "undefined")))
+
 namespace stampede::posix::internal {
 
 inline bool HasAddressSanitizer() {

@@ -1,0 +1,78 @@
+#include "stampede/hosted/internal/sanitizers.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <dlfcn.h>
+#include <initializer_list>
+#include <link.h>
+
+// NOLINTBEGIN: the sanitizers have chosen these names.
+extern "C" {
+[[gnu::weak]] void __sanitizer_set_report_path(const char*);  // every runtime has it
+// It is hidden, so this finds it only where the runtime is linked statically, as clang does.
+[[gnu::weak]] void _ZN11__sanitizer23IsAccessibleMemoryRangeEmm();
+}
+// NOLINTEND
+
+namespace stampede::hosted::internal {
+namespace {
+
+bool BeginsWith(const char* text, const char* prefix) {
+  while (*prefix != 0 && *text == *prefix) ++text, ++prefix;
+  return *prefix == 0;
+}
+
+bool IsRuntime(const char* path) {
+  const char* file = path;
+  for (; *path != 0; ++path) {
+    if (*path == '/') file = path + 1;
+  }
+  bool is = false;
+  for (const char* const name : {"libasan.", "libubsan.", "libtsan.", "liblsan.", "libclang_rt."})
+    is = is || BeginsWith(file, name);
+  return is;
+}
+
+// Null after the last. Threads that fill it at the same time write the same.
+constexpr std::size_t kMostRuntimes = 4;
+std::atomic<const link_map*> runtimes[kMostRuntimes];
+std::atomic<bool> knows_runtimes;
+
+void FindRuntimes() {
+  Dl_info ignored;
+  void* own = nullptr;
+  dladdr1(&knows_runtimes, &ignored, &own, RTLD_DL_LINKMAP);
+  const auto* library = static_cast<const link_map*>(own);
+  while (library != nullptr && library->l_prev != nullptr) library = library->l_prev;
+  for (std::size_t found = 0; library != nullptr && found < kMostRuntimes;
+       library = library->l_next) {
+    if (IsRuntime(library->l_name)) runtimes[found++] = library;
+  }
+  knows_runtimes = true;
+}
+
+}  // namespace
+
+bool HasSanitizer() {
+  return &__sanitizer_set_report_path != nullptr;
+}
+
+bool IsOfASanitizer(const void* code) {
+  if (!HasSanitizer()) return false;
+  const auto address = reinterpret_cast<std::uintptr_t>(code);
+  constexpr std::uintptr_t kUpToItsPipe = 160;  // bytes of that function
+  const auto probe =
+      reinterpret_cast<std::uintptr_t>(&_ZN11__sanitizer23IsAccessibleMemoryRangeEmm);
+  if (probe != 0 && address - probe < kUpToItsPipe) return true;
+  if (!knows_runtimes) FindRuntimes();
+  for (const link_map* const runtime : runtimes) {
+    if (runtime == nullptr) break;
+    // The dynamic section of a library follows its code.
+    if (runtime->l_addr <= address && address < reinterpret_cast<std::uintptr_t>(runtime->l_ld))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace stampede::hosted::internal

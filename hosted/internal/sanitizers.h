@@ -1,0 +1,15 @@
+// The runtime of a sanitizer calls the C library in the middle of a step, and before main(). Those
+// calls are not the node's. For example, -fsanitize=vptr learns whether an object is readable by
+// writing it to a pipe, and AddressSanitizer makes the folder of its log_path as it sets itself up.
+#ifndef STAMPEDE_HOSTED_INTERNAL_SANITIZERS_H_
+#define STAMPEDE_HOSTED_INTERNAL_SANITIZERS_H_
+
+namespace stampede::hosted::internal {
+
+bool HasSanitizer();
+// Whether this address of code is in such a runtime. It calls nothing that a sanitizer intercepts.
+bool IsOfASanitizer(const void* code);
+
+}  // namespace stampede::hosted::internal
+
+#endif  // STAMPEDE_HOSTED_INTERNAL_SANITIZERS_H_

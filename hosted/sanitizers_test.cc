@@ -1,0 +1,39 @@
+// This program has a sanitizer, as a user's may, whatever the libraries were built with.
+#include <gtest/gtest.h>
+#include <string_view>
+#include <unistd.h>
+
+#include "stampede/hosted/internal/real_calls.h"
+
+namespace stampede::hosted::internal {
+namespace {
+
+struct Shape {
+  virtual ~Shape() = default;
+  virtual int Corners() const { return 0; }
+};
+struct Square : Shape {
+  int Corners() const override { return 4; }
+};
+
+TEST(ASanitizer, ChecksATypeInAStep) {
+  const Square square;
+  const Shape* volatile shape = &square;
+  const RealCallWatch watch;
+  const int corners = shape->Corners();
+  EXPECT_EQ(watch.failed_claim(), "");
+  EXPECT_EQ(corners, 4);
+}
+
+TEST(ASanitizer, ExcusesNoCallOfTheNode) {
+  std::string_view claim;
+  {
+    const RealCallWatch watch;
+    int ends[2];
+    if (pipe(ends) != 0) claim = watch.failed_claim();
+  }
+  EXPECT_EQ(claim, "hosted code uses no real descriptor: pipe()");
+}
+
+}  // namespace
+}  // namespace stampede::hosted::internal
