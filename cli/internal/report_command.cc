@@ -11,6 +11,7 @@
 #include "stampede/hunt/folder/hunt_page.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/merge.h"
+#include "stampede/replay/compression.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/other_formats.h"
 #include "stampede/replay/report/page.h"
