@@ -171,9 +171,12 @@ void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
     case Move::kRevive: break;
     case Move::kLead: FireNext(mover_, run); break;
     case Move::kAsk: Ask(shape, run); break;
-    case Move::kTimer:
-      Fire(ChooseTimer(world), Flip(kMillion / 2) ? circle_ : ReplicaSet(), run);
+    case Move::kTimer: {
+      // Both draw, and compilers differ in the order in which they evaluate arguments.
+      const ReplicaSet along = Flip(kMillion / 2) ? circle_ : ReplicaSet();
+      Fire(ChooseTimer(world), along, run);
       break;
+    }
     case Move::kRestart: Restart(mover_, shape, run); break;
   }
 }
