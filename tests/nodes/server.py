@@ -83,7 +83,7 @@ class Server(stampede.Node):
         if QUIRK == "counts-in-a-global":
             kept.append(0)
             self.env.disk.put("x", len(kept))
-        if QUIRK == "mute" or QUIRK == ("no-reads" if request["type"] == "read" else "no-writes"):
+        if QUIRK in ("mute", "no-reads" if request["type"] == "read" else "no-writes"):
             return
         if self.env.id != 0 or QUIRK == "refuses":
             return self.env.reply_error(request)
