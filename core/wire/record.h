@@ -22,7 +22,9 @@
 
 namespace stampede::internal {
 
-inline constexpr std::string_view kRecordMagic = "stampede record 1\n";
+inline constexpr std::string_view kRecordMagic = "stampede record 2\n";
+// In version 1 every salt is 0.
+inline constexpr std::string_view kRecordMagicOfVersion1 = "stampede record 1\n";
 inline constexpr std::string_view kRecordEnding = ".record";
 inline constexpr std::size_t kLongestRecordFrame = 64 << 20;
 

@@ -50,9 +50,10 @@ absl::StatusOr<RecordReader> RecordReader::Open(std::unique_ptr<std::istream> fi
   reader.file_ = std::move(file);
   std::string magic;
   ReadMore(*reader.file_, kRecordMagic.size(), magic);
-  if (!kRecordMagic.starts_with(magic)) {
+  reader.is_salted_ = magic != kRecordMagicOfVersion1;
+  if (!kRecordMagic.starts_with(magic) && !kRecordMagicOfVersion1.starts_with(magic)) {
     return absl::InvalidArgumentError(
-        "it is no record of this version: that begins with 'stampede record 1'");
+        "it is no record of this version: that begins with 'stampede record 2'");
   }
   const bool has_head = reader.NextFrame();
   if (!has_head && !reader.is_damaged_) return absl::OutOfRangeError("it ends within its head");
@@ -70,7 +71,7 @@ bool RecordReader::NextFrame() {
   frame_.clear();
   Frame frame;
   while (frame.is == Frame::Is::kPartial && ReadMore(*file_, frame.size - frame_.size(), frame_))
-    frame = ReadFrame(frame_, /*salt=*/offset_, kLongestRecordFrame);
+    frame = ReadFrame(frame_, is_salted_ ? offset_ : 0, kLongestRecordFrame);
   is_damaged_ = file_->bad() || frame.is == Frame::Is::kDamaged || frame.is == Frame::Is::kTooLong;
   place_ = frame.is == Frame::Is::kWhole ? kFrameHead : frame_.size();
   return frame.is == Frame::Is::kWhole;

@@ -226,6 +226,12 @@ class StoredRecords : public testing::Test {
 };
 
 TEST_F(StoredRecords, OfVersion1Replay) {
+  const Judged judged = ReplayScribbles({StoredSample("records-1")});
+  EXPECT_EQ(judged.code, kNothingFound) << judged.text;
+  EXPECT_EQ(judged.replayed.same_steps, 665);
+}
+
+TEST_F(StoredRecords, OfVersion2Replay) {
   const Judged judged = ReplayScribbles({records_, records_});
   EXPECT_EQ(judged.code, kNothingFound) << judged.text;
   EXPECT_EQ(judged.replayed.same_steps, 665);
