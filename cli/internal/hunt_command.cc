@@ -359,14 +359,22 @@ class OneHunt {
   absl::Status WriteHistoryOf(const HuntResult& result) const {
     const std::uint64_t run_seed =
         result.findings.empty() ? plan_.SeedOf(plan_.first) : result.findings.front().outcome.seed;
-    const auto recorded = executor_.Call([&] {
+    const auto record = [&] {
       std::string history;
       RunOutputs outputs;
       outputs.history = &history;
       chosen_.runs->Record(run_seed, outputs);
       return history;
-    });
+    };
+    CallOptions call;
+    call.known_violation =
+        result.findings.empty() ? "" : result.findings.front().outcome.violation->invariant;
+    const auto recorded = executor_.Call(record, call);
     if (!recorded.ok()) return recorded.status();
+    if (recorded->death.has_value()) {
+      return absl::UnavailableError(options_.history + ": " +
+                                    recorded->death->AsFatalStep(1).summary);
+    }
     return WriteHistory(recorded->value, *chosen_.protocol, options_.history);
   }
 

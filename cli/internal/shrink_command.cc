@@ -151,7 +151,7 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
   if (!called.ok()) return RefuseInput(called.status());
   if (called->stopped) return kWasInterrupted;
   if (!called->death.has_value()) return PrintCalled(called->value);
-  LogError("cannot shrink the run: a candidate run ends the process");
+  LogError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
   return kNondeterminism;
 }
 

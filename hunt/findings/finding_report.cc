@@ -56,11 +56,12 @@ absl::Status WriteFindingPage(const std::string& name, const ProtocolDriver& pro
   };
   CallOptions call;
   call.stop = [] { return ChildStop().load(); };
+  call.known_violation = report.outcome.violation->invariant;
   const auto called = executor.Call([&] { return std::string(write().message()); }, call);
   if (!called.ok()) return called.status();
   if (called->stopped) return absl::CancelledError("interrupted");
   if (called->death.has_value()) {
-    return absl::UnavailableError("the process that writes " + name + ".html has died");
+    return absl::UnavailableError(name + ".html: " + called->death->AsFatalStep(1).summary);
   }
   return called->value.empty() ? absl::OkStatus() : absl::UnavailableError(called->value);
 }

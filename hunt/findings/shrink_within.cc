@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
@@ -30,6 +31,13 @@ bool HasClocks(const Scenario& scenario) {
 
 // A scenario with more steps is hard to read, and worth more work.
 constexpr std::size_t kFewSteps = 10;
+
+// The run of the shrunk scenario.
+struct LastRun {
+  RunOutcome outcome;
+  LastEvents events;
+  STAMPEDE_FIELDS(LastRun, outcome, events)
+};
 
 // Shrinks one run. Run() lists the phases in order.
 class LimitedShrinker {
@@ -248,21 +256,40 @@ class LimitedShrinker {
 
   void MakeLastRun() {
     const Scenario& best = report_.shrunk.scenario;
-    RunOutputs outputs;
-    if (!executor_.in_process()) {
-      outputs.story = [this](const std::string& line) { report_.last_events.Add(line); };
+    LastRun last = executor_.in_process() ? LastRun() : TellInChild(best);
+    if (!last.outcome.violation.has_value()) {
+      last.outcome = executor_.RunScenario(protocol_, best, {}).value_or(ScenarioResult()).run;
     }
-    const auto last = executor_.RunScenario(protocol_, best, outputs);
-    if (last.ok() && last->run.violation.has_value()) {
-      report_.violation = *last->run.violation;
-      report_.steps = last->run.steps;
+    // A run near the memory limit may end otherwise each time.
+    if (last.outcome.violation.has_value() && last.outcome.violation->invariant == invariant_) {
+      report_.violation = *last.outcome.violation;
+      report_.steps = last.outcome.steps;
+      report_.last_events = std::move(last.events);
       if (executor_.in_process()) {
-        report_.causes = report::TellCauses(last->run, [&](const RunOutputs& wanted) {
+        report_.causes = report::TellCauses(last.outcome, [&](const RunOutputs& wanted) {
           executor_.RunScenario(protocol_, best, wanted).status().IgnoreError();
         });
       }
     }
     report_.signature = is_fatal_ ? signature_ : StorySignature(protocol_, report_.shrunk.scenario);
+  }
+
+  // The child keeps only the last events: the whole story of a storm may exceed the memory limit.
+  LastRun TellInChild(const Scenario& scenario) const {
+    const auto tell = [&]() -> absl::StatusOr<LastRun> {
+      LastRun last;
+      RunOutputs outputs;
+      outputs.story = [&last](const std::string& line) { last.events.Add(line); };
+      auto result = protocol_.RunScenario(scenario, false, outputs);
+      if (!result.ok()) return result.status();
+      last.outcome = std::move(result->run);
+      return last;
+    };
+    CallOptions options;
+    options.known_violation = invariant_;
+    const auto called = executor_.Call([&] { return internal::ResultText(tell()); }, options);
+    if (!called.ok() || called->death.has_value()) return {};
+    return internal::ReadResult<LastRun>(called->value).value_or(LastRun());
   }
 
   bool FailsAlike(const Scenario& variant) {
@@ -334,7 +361,7 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
 std::string ShrunkFile(const ShrinkReport& report, const ProtocolDriver& protocol,
                        const std::string& source) {
   Scenario scenario = report.shrunk.scenario;
-  if (scenario.title.empty()) {
+  if (scenario.title.empty() && !report.violation.invariant.empty()) {
     scenario.title = report.violation.invariant + ": " + report.violation.summary;
   }
   if (scenario.why.empty()) {

@@ -40,7 +40,8 @@ struct ShrinkReport {
   bool cut_short = false;  // by `time` or `stop`, so the result may not be reproducible
   // The key that groups findings: StorySignature(), or SignatureOf() if the run ends its process.
   std::string signature;
-  // The violation and the last events of the shrunk scenario's run.
+  // The violation and the last events of the shrunk scenario's run. Both are empty if that run
+  // ended otherwise when it was made again.
   Violation violation;
   LastEvents last_events;           // only if there are no `causes`
   std::vector<std::string> causes;  // see report::TellCauses()

@@ -219,7 +219,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
       IsFatal(entry.invariant));
   if (!called.ok()) return called.status();
   if (called->death.has_value()) {
-    return absl::InternalError("a candidate run ended the process: " + called->death->how);
+    return absl::InternalError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
   }
   const auto shortened = internal::ReadResult<Shorter>(called->value);
   if (!shortened.ok()) return shortened.status();

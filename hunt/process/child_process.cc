@@ -179,6 +179,13 @@ FatalStep Death::AsFatalStep(std::uint64_t run_number) const {
       });
   const std::string ended =
       how + (first == fatal.details.end() ? "" : ": " + first->substr(0, 300));
+  if (!in_step && kind == Kind::kMemory) {
+    fatal.invariant = kInternalErrorName;
+    fatal.summary = "outside of the protocol's steps the run came to take more memory than " + how;
+    fatal.details.emplace_back(
+        "messages in flight, disks, invariants and what records the run count too: raise --memory");
+    return fatal;
+  }
   if (!in_step) {
     fatal.invariant = kInternalErrorName;
     fatal.summary = "the process ended outside of the protocol's steps: " + ended;
@@ -513,7 +520,9 @@ absl::StatusOr<CallResult> CallSurviving(const std::function<std::string()>& cal
     const bool known = std::any_of(options.fatal_steps.begin(), options.fatal_steps.end(),
                                    [&](const FatalStep& step) { return step.run == death.run; });
     if (death.run == 0 || known || deaths == kMostDeaths || death.from_outside) return result;
-    options.fatal_steps.push_back(death.AsFatalStep(death.run));
+    FatalStep fatal = death.AsFatalStep(death.run);
+    if (fatal.invariant != options.known_violation.value_or(fatal.invariant)) return result;
+    options.fatal_steps.push_back(std::move(fatal));
   }
 }
 

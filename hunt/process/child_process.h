@@ -164,6 +164,10 @@ struct CallOptions {
   std::function<bool()> stop = [] { return false; };
   ChildProcess::StandardError error = ChildProcess::StandardError::kKept;
   std::vector<FatalStep> fatal_steps = {};  // the steps that the call must skip
+  // For a run that was made before: the name of its violation, or "" if it has none.
+  // CallSurviving() then skips no step that would give it another one. Such a death comes from what
+  // records the run, as when its story exceeds the memory limit.
+  std::optional<std::string> known_violation = {};
 };
 
 // Calls `call` in a child. Tries once more if the child is killed from outside. Fails if the system

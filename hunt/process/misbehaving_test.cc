@@ -13,6 +13,7 @@
 #include <thread>
 #include <unistd.h>
 
+#include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
@@ -136,6 +137,51 @@ TEST(Misbehaving, IsReadFromAPipeThoughItTakesTwoChildren) {
   const Result shrunk = StampedeReading(trace, "shrink - --for 3s", Protocols());
   EXPECT_EQ(shrunk.code, 1) << shrunk.err;
   EXPECT_THAT(shrunk.out, HasSubstr("\"violation\": \"crash\""));
+}
+
+// A storm fits into the limit, and its whole story does not.
+TEST(Misbehaving, AStormThatIsShrunkInChildrenStaysAStorm) {
+  const ProtocolDriver& protocol = **Protocols().Find("misbehaving");
+  const auto scenario = ParseScenario(
+      R"({"protocol": "misbehaving", "defect": "floods", "cluster": {"replicas": 3, "clients": 0},
+          "steps": [{"heal": "all"}, {"run": "1s"}], "expect": {"violation": "storm"}})",
+      protocol.vocabulary());
+  ASSERT_TRUE(scenario.ok()) << scenario.status();
+  ShrinkLimits limits;
+  limits.time = std::chrono::milliseconds(1);
+  limits.children = ChildLimits{.memory = std::uint64_t{96} << 20};
+  const auto report = ShrinkWithin(limits, protocol, *scenario);
+  ASSERT_TRUE(report.ok()) << report.status();
+  EXPECT_EQ(report->violation.invariant, "storm") << report->violation.summary;
+  EXPECT_THAT(report->last_events.lines(), testing::Contains(HasSubstr("Pass#")));
+}
+
+TEST(ChildProcess, ThatRecordsAKnownRunGivesItNoOtherViolation) {
+  const auto call = [](std::optional<std::string> known) {
+    CallOptions options;
+    options.known_violation = std::move(known);
+    const auto abort_unless_skipped = [] {
+      CurrentRunPosition().BeginRun(1);
+      CurrentRunPosition().EnterStep();
+      if (CurrentRunPosition().fatal_step == RunPosition::kNoStep) std::abort();
+      return std::string("skipped");
+    };
+    return CallSurviving(abort_unless_skipped, options).value();
+  };
+  EXPECT_EQ(call(std::nullopt).value, "skipped");
+  EXPECT_EQ(call("crash").value, "skipped");
+  EXPECT_TRUE(call("storm").death.has_value());
+  EXPECT_TRUE(call("").death.has_value());
+}
+
+TEST(Misbehaving, MemoryThatRunsOutBetweenStepsIsNamedWithItsRemedy) {
+  if (!HoldsMemoryLimit()) GTEST_SKIP() << "a sanitizer owns the address space";
+  const Result hunt = Command(
+      "hunt --defect floods --seed 3 --runs 100 --replicas 3 --jobs 1 --repeat-every 0 --no-shrink "
+      "--memory 16MiB");
+  EXPECT_EQ(hunt.code, 3) << hunt.out;
+  EXPECT_THAT(hunt.out, AllOf(HasSubstr("more memory than 16 MiB"), HasSubstr("raise --memory"),
+                              testing::Not(HasSubstr("a defect of Stampede"))));
 }
 
 TEST(Misbehaving, WithoutADefectNothingIsFound) {
