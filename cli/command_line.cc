@@ -78,6 +78,7 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
   const Program program(argc > 0 ? argv[0] : "stampede", node);
   ProtocolRegistry of_node;
   std::vector<std::string> required;
+  std::string node_build;
   if (!node.empty()) {
     const bool explores = others.size() > 1 && others[1] == "explore";
     auto loaded = !explores ? load_node(node)
@@ -89,6 +90,7 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
     }
     of_node.Add(std::move(loaded->driver));
     required = std::move(loaded->required);
+    node_build = std::move(loaded->build);
   }
   const CommandContext context{program,
                                node.empty() ? protocols : of_node,
@@ -96,7 +98,8 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
                                nullptr,
                                &explorers,
                                load_node != nullptr,
-                               std::move(required)};
+                               std::move(required),
+                               std::move(node_build)};
   Commands commands(context, others.size() > 1 ? others[1] : "");
   if (const char* level = std::getenv("STAMPEDE_LOG")) commands.level = level;
   const auto refused =

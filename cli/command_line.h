@@ -32,6 +32,7 @@ int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& pr
 struct NodeProtocol {
   std::unique_ptr<ProtocolDriver> driver;
   std::vector<std::string> required;  // marks without which a check has seen nothing
+  std::string build = {};             // changes with the code of the nodes; "" if unknown
 };
 using NodeLoader = absl::StatusOr<NodeProtocol>(const std::string& command);
 

@@ -10,7 +10,8 @@ namespace {
 absl::StatusOr<stampede::NodeProtocol> LoadNode(const std::string& command) {
   auto driver = stampede::external::NewDriver(command);
   if (!driver.ok()) return driver.status();
-  return stampede::NodeProtocol{*std::move(driver), stampede::external::RequiredMarks()};
+  return stampede::NodeProtocol{*std::move(driver), stampede::external::RequiredMarks(),
+                                stampede::external::BuildOfProgram()};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"math/rand"
 	"os"
@@ -173,6 +174,20 @@ func (s *server[N]) check(given *input) {
 			s.step.begin("violate").text("name", invariant.Name).text("what", what)
 		}
 	}
+}
+
+// build returns a checksum of this program, or "" if that cannot be read.
+func build() string {
+	program, err := os.Open("/proc/self/exe")
+	if err != nil {
+		return ""
+	}
+	defer program.Close()
+	checksum := crc32.NewIEEE()
+	if _, err := io.Copy(checksum, program); err != nil {
+		return ""
+	}
+	return fmt.Sprintf("go-%08x", checksum.Sum32())
 }
 
 // stack has no addresses and no arguments, which would differ from process to process.

@@ -210,6 +210,7 @@ func (p Protocol[N]) hello() []byte {
 	var all map[string]any
 	JSON(encode(p)).Decode(&all)
 	all["version"] = 1
+	all["build"] = build()
 	all["linearizable"] = !p.NotLinearizable
 	if p.Ordered {
 		all["network"] = "ordered"

@@ -33,6 +33,7 @@ struct CommandContext {
   bool takes_node = false;  // the program has the option --node
   // The marks that every hunt requires.
   std::vector<std::string> required = {};
+  std::string node_build = {};  // see NodeProtocol::build
 };
 
 // What a command does once its options are parsed.

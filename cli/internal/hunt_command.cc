@@ -239,6 +239,7 @@ class OneHunt {
     request.options = {options_.resume || options_.resume_with_this_build,
                        options_.resume_with_this_build};
     request.seed_was_chosen = options_.seed.has_value();
+    request.node_build = options_.context.node_build;
     request.hunt.protocol = std::string(chosen_.protocol->name());
     request.hunt.options = chosen_.choice_options;
     request.hunt.runs = options_.whole;

@@ -61,7 +61,7 @@ absl::Status WriteFindingPage(const std::string& name, const ProtocolDriver& pro
   if (!called.ok()) return called.status();
   if (called->stopped) return absl::CancelledError("interrupted");
   if (called->death.has_value()) {
-    return absl::UnavailableError(name + ".html: " + called->death->AsFatalStep(1).summary);
+    return absl::UnavailableError("the page: " + called->death->AsFatalStep(1).summary);
   }
   return called->value.empty() ? absl::OkStatus() : absl::UnavailableError(called->value);
 }

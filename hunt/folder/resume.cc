@@ -15,7 +15,7 @@ absl::StatusOr<std::unique_ptr<HuntFolder>> OpenForPlan(FolderRequest request, H
   }
   request.hunt.hunt_seed = plan.seed;
   request.hunt.repeat_every = plan.repeat_every;
-  request.hunt.build = BuildId();
+  request.hunt.build = BuildId() + (request.node_build.empty() ? "" : "+" + request.node_build);
   request.hunt.began = UtcNow();
   auto folder = HuntFolder::Open(request.path, request.hunt, request.options);
   if (folder.ok()) NarrowPlan((*folder)->before(), plan);

@@ -17,6 +17,7 @@ struct FolderRequest {
   bool seed_was_chosen = true;  // if not, a hunt in the folder keeps its own hunt seed
   // OpenForPlan() fills in hunt_seed, repeat_every, build and began.
   HuntDescription hunt;
+  std::string node_build = {};  // of nodes in another process; it becomes a part of the build
 };
 
 // Opens the folder and narrows `plan` to what the folder's hunt has left to do.

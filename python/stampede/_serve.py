@@ -1,6 +1,7 @@
 """The program's side of the node protocol, version 1."""
 
 import base64
+import contextlib
 import dataclasses
 import inspect
 import io
@@ -8,6 +9,7 @@ import json
 import os
 import sys
 import traceback
+import zlib
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Generic, Literal, TypeVar
 
@@ -58,6 +60,18 @@ def _thrown(error: BaseException) -> dict[str, str]:
 def _is_deferred(function: Callable[..., object]) -> bool:
     kinds = (inspect.iscoroutinefunction, inspect.isgeneratorfunction, inspect.isasyncgenfunction)
     return any(kind(one) for kind in kinds for one in (function, inspect.unwrap(function)))
+
+
+def _build() -> str:
+    """A checksum of the files of all imported modules outside of the standard library."""
+    checksum = 0
+    for name, module in sorted(sys.modules.items()):
+        # getattr() could make a lazy module load itself.
+        file = inspect.getattr_static(module, "__file__", None)
+        if isinstance(file, str) and name.partition(".")[0] not in sys.stdlib_module_names:
+            with contextlib.suppress(OSError), open(file, "rb") as source:
+                checksum = zlib.crc32(source.read(), checksum)
+    return f"python-{checksum:08x}"
 
 
 class _Server(Generic[N]):
@@ -209,6 +223,7 @@ def serve(
         "progress": progress,
         "timeout": round(timeout * 1e6),
         "behaviour": behaviour,
+        "build": _build(),
     }
     # Stampede shows each printed line with its step.
     if isinstance(sys.stdout, io.TextIOWrapper):

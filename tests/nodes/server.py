@@ -53,6 +53,10 @@ class Server(stampede.Node):
             self.env.report(term=1, leading=True)
         if QUIRK == "diverges":
             self.env.report(data=self.env.id)
+        if QUIRK == "executes-alike" or (QUIRK == "executes-alone" and self.env.id == 0):
+            self.env.execute(1, "first")
+        if QUIRK == "executes-apart":
+            self.env.execute(1 + self.env.id, self.env.id)
 
     def execute(self, request):
         name = request["client"], request["id"]
@@ -122,6 +126,9 @@ stampede.serve(
     checks={
         "two-leaders": ["election-safety"],
         "diverges": ["convergence"],
+        "executes-alike": ["same-commands"],
+        "executes-alone": ["same-commands"],
+        "executes-apart": ["same-commands"],
         "reports-nothing": ["election-safety", "same-commands", "convergence"],
     }.get(QUIRK, []),
     invariants={"invariant": [few_writes], "yields": [yields]}.get(QUIRK, []),

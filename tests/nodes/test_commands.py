@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from conftest import ROOT, hunt, stampede
+from conftest import ROOT, hunt, new_project, stampede
 
 NODE = shlex.join([sys.executable, "node.py", "it's; quoted"])
 DEFECT = ["--defect", "answers-before-sync"]
@@ -97,6 +97,28 @@ def test_jobs_and_shards_make_the_same_runs(python_project, tmp_path):
     assert prints.pop() in tool(
         "merge", tmp_path / "0", tmp_path / "1", "-o", tmp_path / "all", "--format", "json"
     )
+
+
+@pytest.mark.parametrize("language", ["python", "go"])
+def test_a_hunt_is_not_resumed_with_other_code(language, tmp_path):
+    project = new_project(tmp_path, language)
+    if language == "python":
+        node, file, change = NODE, project / "helper.py", "CHANGED = 1\n"
+        file.write_text("")
+        script = project / "node.py"
+        script.write_text(script.read_text().replace("import stampede", "import helper, stampede"))
+    else:
+        node, file, change = "go run .", project / "node.go", 'func init() { print("") }\n'
+
+    def resume(option="--resume"):
+        return hunt(node, "--events", 100, "--out", "out", option, runs=2, cwd=project)
+
+    code, said = resume()
+    assert code in (0, 5) and resume()[0] == code, said
+    file.write_text(file.read_text() + change)
+    refused, said = resume()
+    assert refused == 2 and "another build" in said, said
+    assert resume("--resume-with-this-build")[0] == code
 
 
 def test_a_folder_cannot_name_the_node(python_project, tmp_path):

@@ -85,8 +85,23 @@ def test_a_server_that_knows_repeated_requests_passes():
 def test_a_check_without_reports_is_no_success():
     code, said = hunt(python("server.py", "kv", "reports-nothing"), *SHORT, runs=3)
     assert code == 5, said
-    for mark in "leads", "executes a command", "reports its data":
-        assert f"it never came up: a node {mark}" in said
+    for mark in "a node leads", "two nodes execute at one place", "a node reports its data":
+        assert f"it never came up: {mark}" in said
+
+
+@pytest.mark.parametrize(
+    ("quirk", "replicas", "expected"),
+    [
+        ("executes-alone", 3, 5),
+        ("executes-apart", 3, 5),
+        ("executes-alike", 3, 0),
+        ("executes-alone", 1, 0),  # again after each restart
+    ],
+)
+def test_commands_that_are_never_compared_are_no_success(quirk, replicas, expected):
+    code, said = hunt(python("server.py", "kv", quirk), "--events", 300, "--replicas", replicas)
+    assert code == expected, said
+    assert ("it never came up: two nodes execute" in said) == (expected == 5), said
 
 
 def test_a_node_that_declares_nothing_is_told_so():
