@@ -21,8 +21,9 @@ std::string PartOf(const std::string& text, const std::string& from, const std::
   return end == std::string::npos ? "" : text.substr(begin, end + to.size() - begin);
 }
 
+// On a busy machine the usual --shrink-for would cut shrinking short, and so change the text.
 Result HuntOfDefect(const std::string& words) {
-  return Stampede("hunt --seed 1 --jobs 1 --runs 100000 " + words);
+  return Stampede("hunt --seed 1 --jobs 1 --runs 100000 --shrink-for 600s " + words);
 }
 
 class PastedScenarioTest : public testing::TestWithParam<const char*> {};
