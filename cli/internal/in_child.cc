@@ -37,9 +37,9 @@ void ChildOptions::AddTo(Subcommand& command) {
               "A step that computes or waits longer than this is a violation, `hang`");
   command.Add(
       "--memory", memory_,
-      std::string(
-          "A run that takes this much more memory than its process had, such as 512MiB, is "
-          "a violation, `memory`. Half of the machine's memory if that is less. 0: no limit") +
+      std::string("A run that takes this much more memory than its process had, such as 512MiB, is "
+                  "a violation: `memory` in a step, `internal-error` between steps. Half of the "
+                  "machine's memory if that is less. 0: no limit") +
           (HoldsMemoryLimit() ? ""
                               : ". No effect in this build: a sanitizer owns the address space"));
   command.AddFlag("--in-process", in_process_,
