@@ -24,8 +24,8 @@ CHAOS_SECONDS ?= 600
 # How long `make cluster` runs; 0: until Ctrl-C.
 CLUSTER_SECONDS ?= 0
 # Where `make scoreboard` writes its tables.
-SCOREBOARD_DOC ?= bench/scoreboard.md
-# What those of bench/scoreboard.md were made with.
+SCOREBOARD_DOC ?= tools/bench/scoreboard.md
+# What those of tools/bench/scoreboard.md were made with.
 SCOREBOARD_ARGS ?= --repeats 7 --cap 30000000
 
 help:
@@ -46,7 +46,7 @@ help:
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
 	@echo 'make debug | asan | tsan | clang | clang-debug     the tests in another build'
-	@echo 'make scoreboard                how soon hunts find planted defects: bench/scoreboard.md'
+	@echo 'make scoreboard                how soon hunts find planted defects: tools/bench/scoreboard.md'
 	@echo 'make campaign                  the long hunt: an hour of each protocol'
 	@echo 'make fuzz [FUZZ_SECONDS=3600]  each fuzzer for so long'
 	@echo 'make chaos [CHAOS_SECONDS=600] hunts among kills, full disks and closed outputs'

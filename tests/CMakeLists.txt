@@ -8,15 +8,15 @@ endif()
 
 # Tests that need the same templates share a program, so that a unity build compiles those once.
 stampede_test(shipped_protocols_test
-  SOURCES ../protocols/abd_hunt_test.cc ../sim/fork_test.cc ../protocols/large_cluster_test.cc
-  ../protocols/raft_hunt_test.cc ../protocols/strategies_test.cc ../protocols/vsr_hunt_test.cc
+  SOURCES ../app/shipped/abd_hunt_test.cc ../sim/fork_test.cc ../app/shipped/large_cluster_test.cc
+  ../app/shipped/raft_hunt_test.cc ../app/shipped/strategies_test.cc ../app/shipped/vsr_hunt_test.cc
   DEPENDS stampede::hunt stampede::shipped_protocols
   # Millions of events each. The scenarios of these defects are short tests.
   LONG_CASES
     */change_before_commit_in_term */lost_meta_means_term_0 */removed_node_may_not_stand
     */renews_epoch_question */start_view_in_transfer */vote_forgotten_on_step_down
     */backups_send_logs */start_view_commit_low VsrHunt.StatusesChangeAsTheRulesSay)
-stampede_test(concerns_test LONG SOURCES ../protocols/concerns_test.cc DEPENDS stampede::shipped_protocols)
+stampede_test(concerns_test LONG SOURCES ../app/shipped/concerns_test.cc DEPENDS stampede::shipped_protocols)
 stampede_test(own_protocols_test
   SOURCES
     ../invariants/assertions_test.cc ../invariants/convergence_test.cc ../replay/every_effect_test.cc
@@ -26,11 +26,11 @@ stampede_test(own_protocols_test
   DEPENDS stampede::hunt stampede::histories)
 stampede_test(command_test
   SOURCES
-    ../cli/bench_command_test.cc ../cli/command_line_test.cc ../replay/debug/debug_test.cc ../cli/finding_text_test.cc
-    ../cli/check_guesses_test.cc ../cli/same_words_test.cc ../scenarios/condition_test.cc
-    ../histories/history_forms_test.cc ../cli/hunt_command_test.cc
-    ../cli/input_files_test.cc readme_test.cc ../replay/replay_test.cc ../replay/report/report_test.cc
-    ../scenarios/scenario_swarm_test.cc ../scenarios/scenario_test.cc ../cli/shards_test.cc
+    ../app/cli/bench_command_test.cc ../app/cli/command_line_test.cc ../replay/debug/debug_test.cc ../app/cli/finding_text_test.cc
+    ../app/cli/check_guesses_test.cc ../app/cli/same_words_test.cc ../scenarios/condition_test.cc
+    ../invariants/histories/history_forms_test.cc ../app/cli/hunt_command_test.cc
+    ../app/cli/input_files_test.cc readme_test.cc ../replay/replay_test.cc ../replay/report/report_test.cc
+    ../scenarios/scenario_swarm_test.cc ../scenarios/scenario_test.cc ../app/cli/shards_test.cc
     ../replay/shrink/shrink_test.cc stored_files_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols
   LONG_CASES
@@ -41,41 +41,41 @@ find_path(VALIJSON_INCLUDE_DIR valijson/schema.hpp REQUIRED)
 stampede_test(corpus_test SOURCES ../scenarios/shipped_scenarios_test.cc DEPENDS stampede::shipped_protocols
     stampede::hunt)
 target_include_directories(corpus_test SYSTEM PRIVATE ${VALIJSON_INCLUDE_DIR})
-stampede_test(determinism_test SOURCES ../hunt/runs/determinism_test.cc
+stampede_test(determinism_test SOURCES ../search/hunt/runs/determinism_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(verdicts_test SOURCES verdicts_test.cc
   DEPENDS stampede::cli stampede::hosted stampede::shipped_protocols)
 stampede_test(parts_test SOURCES parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
-stampede_test(complete_test LONG SOURCES ../explore/complete_test.cc ../explore/generated_protocols_test.cc
+stampede_test(complete_test LONG SOURCES ../search/explore/complete_test.cc ../search/explore/generated_protocols_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
 target_compile_definitions(complete_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(complete_test stampede)
 # One of its protocols lacks a field on purpose, and the linker would warn of that.
 target_link_options(complete_test PRIVATE
   LINKER:--wrap=StampedeUnlistedMember)
-stampede_test(explore_test SOURCES ../explore/explore_test.cc
+stampede_test(explore_test SOURCES ../search/explore/explore_test.cc
   DEPENDS stampede::abd_driver stampede::raft_driver stampede::vsr_driver stampede::testing
   LONG_CASES Explore.BestFirstFindsFigure8AndTheMembershipBugOf2015)
 # It replaces operator new, as sanitizers do.
 if(NOT STAMPEDE_SANITIZE)
-  stampede_test(allocations_test SOURCES ../protocols/allocations_test.cc DEPENDS stampede::shipped_protocols
+  stampede_test(allocations_test SOURCES ../app/shipped/allocations_test.cc DEPENDS stampede::shipped_protocols
     LONG_CASES Shipped/LongRunTest.*)
 endif()
-stampede_test(misbehaving_test LONG SOURCES ../hunt/process/misbehaving_test.cc DEPENDS stampede::cli
+stampede_test(misbehaving_test LONG SOURCES ../search/hunt/process/misbehaving_test.cc DEPENDS stampede::cli
     stampede::shipped_protocols)
-stampede_test(hosted_test SOURCES ../hosted/faults_hunt_test.cc ../hosted/hosted_hunt_test.cc ../hosted/hosted_test.cc
+stampede_test(hosted_test SOURCES ../adapters/hosted/faults_hunt_test.cc ../adapters/hosted/hosted_hunt_test.cc ../adapters/hosted/hosted_test.cc
   DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
-  stampede_add_program(probe SOURCES ../posix/tests/probe_program.cc ../posix/tests/random_calls.cc
+  stampede_add_program(probe SOURCES ../adapters/posix/tests/probe_program.cc ../adapters/posix/tests/random_calls.cc
     LIBRARIES stampede_build_flags stampede_test_flags)
   target_include_directories(probe_program PRIVATE ${PROJECT_SOURCE_DIR}/include)
-  stampede_test(posix_test SOURCES ../posix/tests/posix_test.cc ../posix/tests/random_calls.cc
+  stampede_test(posix_test SOURCES ../adapters/posix/tests/posix_test.cc ../adapters/posix/tests/random_calls.cc
     DEPENDS probe_program stampede::cli)
 endif()
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 target_compile_definitions(hostile_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(hostile_test stampede)
-stampede_test(option_swarm_test LONG SOURCES ../cli/option_swarm_test.cc DEPENDS stampede::json stampede::sim)
+stampede_test(option_swarm_test LONG SOURCES ../app/cli/option_swarm_test.cc DEPENDS stampede::json stampede::sim)
 target_compile_definitions(option_swarm_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(option_swarm_test stampede)
 stampede_test(chaos_test LONG SOURCES chaos_test.cc DEPENDS stampede::json)
@@ -84,7 +84,7 @@ add_dependencies(chaos_test stampede)
 stampede_test(damage_test LONG SOURCES damage_test.cc limits_test.cc stored_test.cc DEPENDS stampede::json)
 target_compile_definitions(damage_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(damage_test stampede)
-stampede_test(resume_test LONG SOURCES ../hunt/folder/merge_size_test.cc ../hunt/folder/resume_test.cc DEPENDS
+stampede_test(resume_test LONG SOURCES ../search/hunt/folder/merge_size_test.cc ../search/hunt/folder/resume_test.cc DEPENDS
     stampede::hunt)
 target_compile_definitions(resume_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
 add_dependencies(resume_test stampede)
@@ -92,8 +92,8 @@ add_dependencies(resume_test stampede)
 add_test(NAME pod_life COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pod_life_test.sh $<TARGET_FILE:stampede>)
 set_tests_properties(pod_life PROPERTIES LABELS long)
 add_test(NAME colors COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/colors_test.sh $<TARGET_FILE:stampede>)
-stampede_test(compat_test LONG SOURCES ../compat/compat_test.cc DEPENDS stampede::replay)
-stampede_test(check_main_test SOURCES ../testing/check_main_test.cc DEPENDS stampede::main)
+stampede_test(compat_test LONG SOURCES ../include/compat/compat_test.cc DEPENDS stampede::replay)
+stampede_test(check_main_test SOURCES ../app/testing/check_main_test.cc DEPENDS stampede::main)
 add_test(NAME protocol_tables
          COMMAND ${PROJECT_SOURCE_DIR}/tools/protocol_tables.sh $<TARGET_FILE:stampede> --check)
 add_dependencies(stampede_short_tests stampede)

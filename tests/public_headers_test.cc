@@ -1,4 +1,4 @@
-// Every header that users were offered is there, in its room or in compat/.
+// Every header that users were offered is there, in its room or in include/compat/.
 
 #include <filesystem>
 #include <fstream>
@@ -34,12 +34,13 @@ TEST(PublicHeaders, OfTheGuideAreNoFormerPaths) {
 }
 
 TEST(PublicHeaders, OfEarlierReleasesAreInExactlyOnePlace) {
-  const std::set<std::string> offered = HeadersNamedIn("compat/headers.txt");
+  const std::set<std::string> offered = HeadersNamedIn("include/compat/headers.txt");
   EXPECT_GE(offered.size(), 276u);
   for (const std::string& header : offered) {
     EXPECT_NE(std::filesystem::exists(InTree("include/" + header)),
-              std::filesystem::exists(InTree("compat/include/" + header)))
-        << header << ": users include it, so leave a header in compat/ that includes the new one";
+              std::filesystem::exists(InTree("include/compat/include/" + header)))
+        << header
+        << ": users include it, so leave a header in include/compat/ that includes the new one";
   }
 }
 

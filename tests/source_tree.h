@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <set>
+#include <map>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -16,7 +16,7 @@
 namespace stampede {
 
 struct File {
-  std::string path;  // From the root of the repository, with slashes.
+  std::string path;  // From its room, as includes write it: "hunt/runs/hunt.h".
   std::string text;
 };
 
@@ -27,19 +27,34 @@ struct Complaint {
 };
 using Complaints = std::vector<Complaint>;
 
+// The folder of each room, by the name that includes use. The links in include/stampede decide.
+inline const std::map<std::string, std::filesystem::path>& Folders() {
+  static const auto& folders = *[] {
+    const std::filesystem::path root = std::filesystem::canonical(STAMPEDE_SOURCE_DIR);
+    auto* all = new std::map<std::string, std::filesystem::path>{{"bench", root / "tools/bench"},
+                                                                 {"examples", root / "examples"},
+                                                                 {"tests", root / "tests"}};
+    for (const auto& link : std::filesystem::directory_iterator(root / "include/stampede"))
+      (*all)[link.path().filename()] = std::filesystem::canonical(link);
+    return all;
+  }();
+  return folders;
+}
+
 // Prints file:line: message for each complaint, as compilers do, so that editors jump there.
 inline void ExpectNone(const Complaints& complaints) {
   for (const Complaint& complaint : complaints) {
-    ADD_FAILURE_AT(complaint.path.c_str(), complaint.line) << complaint.message;
+    const std::size_t slash = complaint.path.find('/');
+    const auto room = Folders().find(complaint.path.substr(0, slash));
+    const std::string path = room == Folders().end()
+                                 ? complaint.path
+                                 : room->second.string() + complaint.path.substr(slash);
+    ADD_FAILURE_AT(path.c_str(), complaint.line) << complaint.message;
   }
 }
 
-inline const std::set<std::string>& Folders() {
-  static const auto& folders = *new std::set<std::string>{
-      "bench",     "cli",       "core", "examples",   "explore", "external",
-      "histories", "hosted",    "hunt", "invariants", "posix",   "protocols",
-      "replay",    "scenarios", "sim",  "testing",    "tests",   "node"};
-  return folders;
+inline bool IsRoom(const std::filesystem::path& folder) {
+  return std::ranges::any_of(Folders(), [&](const auto& room) { return room.second == folder; });
 }
 
 inline bool IsHeader(std::string_view path) {
@@ -53,24 +68,23 @@ inline std::vector<std::string> Lines(const std::string& text) {
   return lines;
 }
 
-inline std::vector<File> ReadSourceTree(const std::filesystem::path& root) {
+inline std::vector<File> ReadSourceTree() {
   std::vector<File> files;
-  for (const std::string& folder : Folders()) {
-    if (!std::filesystem::exists(root / folder)) continue;
-    std::filesystem::recursive_directory_iterator entries(root / folder);
+  for (const auto& [room, folder] : Folders()) {
+    std::filesystem::recursive_directory_iterator entries(folder);
     for (auto entry = begin(entries); entry != end(entries); ++entry) {
       const std::filesystem::path& path = entry->path();
       // An example may have been built where it stands; tests/package and cli/templates are
       // projects of users.
       const bool skipped = path.filename() == "build" || path.filename() == "package" ||
-                           path.filename() == "templates";
+                           path.filename() == "templates" || IsRoom(path);
       if (entry->is_directory() && skipped) entry.disable_recursion_pending();
       if (!entry->is_regular_file() || (path.extension() != ".h" && path.extension() != ".cc")) {
         continue;
       }
       std::ostringstream text;
       text << std::ifstream(path).rdbuf();
-      files.push_back({path.lexically_relative(root).generic_string(), text.str()});
+      files.push_back({(room / path.lexically_relative(folder)).generic_string(), text.str()});
     }
   }
   std::ranges::sort(files, {}, &File::path);
@@ -79,7 +93,7 @@ inline std::vector<File> ReadSourceTree(const std::filesystem::path& root) {
 
 // All headers and sources of this repository, by path.
 inline const std::vector<File>& Files() {
-  static const auto& files = *new std::vector<File>(ReadSourceTree(STAMPEDE_SOURCE_DIR));
+  static const auto& files = *new std::vector<File>(ReadSourceTree());
   return files;
 }
 

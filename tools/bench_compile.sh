@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the processor seconds that a new project takes to build, and to build again after an edit: the table of
-# bench/README.md. Each PREFIX holds an installed Stampede, so that versions can be compared in one run.
+# tools/bench/README.md. Each PREFIX holds an installed Stampede, so that versions can be compared in one run.
 #   tools/bench_compile.sh PREFIX...
 set -euo pipefail
 export LC_ALL=C

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Prints the events that trivial nodes in Go and Python make in a processor second: the table of bench/README.md.
+# Prints the events that trivial nodes in Go and Python make in a processor second: the table of tools/bench/README.md.
 #   tools/bench_nodes.sh build/release/cli/stampede
 set -euo pipefail
 export LC_ALL=C PYTHONDONTWRITEBYTECODE=1
 program=$(realpath "$1")
-cd "$(dirname "$0")/../bench/nodes"
+cd "$(dirname "$0")/bench/nodes"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 go build -o "$scratch/trivial" .

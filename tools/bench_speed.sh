@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the table of bench/README.md, with how fast hunts are against the commits in bench/baseline.json,
+# Prints the table of tools/bench/README.md, with how fast hunts are against the commits in tools/bench/baseline.json,
 # and which parts take the instructions. It builds those commits once, in build/baseline.
 #   tools/bench_speed.sh build/release/cli/stampede
 set -euo pipefail
@@ -79,10 +79,10 @@ split_by_part() {
     }'
 }
 
-for commit in $(jq -r '.[].commit' bench/baseline.json); do build_commit "$commit"; done
+for commit in $(jq -r '.[].commit' tools/bench/baseline.json); do build_commit "$commit"; done
 echo '| protocol | million events a second | times that of | instructions an event | steps | checks | World | faults | fingerprint | libraries |'
 echo '|---|---|---|---|---|---|---|---|---|---|'
-jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' bench/baseline.json |
+jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' tools/bench/baseline.json |
   while read -r protocol commit options; do
     earlier=$(program_of "build/baseline/$commit" "$protocol")
     present=$(program_of . "$protocol")

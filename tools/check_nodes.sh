@@ -25,13 +25,13 @@ mapfile -t python < <(git ls-files '*.py')
 "$ruff" format --no-cache --quiet --diff --config ruff.toml "${python[@]}"
 # Tests need no annotations. Two files are called node.py, so they take two calls.
 typed() { MYPYPATH=python mypy --strict --ignore-missing-imports --no-error-summary --cache-dir build/mypy "$@"; }
-typed python/stampede bench/nodes/*.py examples/pysyncobj/*.py
-typed cli/templates/python/node.py
+typed python/stampede tools/bench/nodes/*.py examples/pysyncobj/*.py
+typed app/cli/templates/python/node.py
 typed examples/cluster/*.py
 
 unformatted=$(git ls-files '*.go' | xargs gofmt -l)
 [[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }
 (cd go && go vet ./... && go test .)
-(cd bench/nodes && go vet .)
+(cd tools/bench/nodes && go vet .)
 examples/etcd-raft/build.sh vet
 GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/cluster/etcd_load.go

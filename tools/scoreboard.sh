@@ -1,6 +1,6 @@
 #!/bin/sh
 # Measures how soon hunts find the planted defects of the shipped protocols and two examples, and writes
-# the tables to bench/scoreboard.md, or to SCOREBOARD_DOC. What was measured is kept as JSON beside the
+# the tables to tools/bench/scoreboard.md, or to SCOREBOARD_DOC. What was measured is kept as JSON beside the
 # program, for `bench hunting --against`.
 #   tools/scoreboard.sh build/release/cli/stampede [options of bench hunting]
 set -eu
@@ -29,4 +29,4 @@ for example in paxos shards; do
   if [ "$example" = shards ]; then where=--set=defect_in=shard1; else where=; fi
   "$build/$example/$example" bench hunting "$@" $where --format markdown -o "$kept/scoreboard-$example.json"
 done >>"$tables"
-cat "$tables" >"${SCOREBOARD_DOC:-bench/scoreboard.md}"
+cat "$tables" >"${SCOREBOARD_DOC:-tools/bench/scoreboard.md}"

@@ -6,13 +6,18 @@ set -euo pipefail
 base=$(git merge-base "$1" HEAD)
 commands=$2/compile_commands.json
 
+# The path of a header in includes: without the folder that holds its room.
+included_as() {
+  sed -E 's,^(search|adapters|app)/,,; s,^invariants/(histories/),\1,; s,^server/,node/,; s,^shipped/,protocols/,' <<<"$1"
+}
+
 # Sources that include header $1; headers that do are followed.
 sources_of() {
   local queue=("$1") seen=" $1 " found=0
   while [[ ${#queue[@]} -gt 0 ]]; do
     local header=${queue[0]}
     queue=("${queue[@]:1}")
-    for file in $(git grep -lF "#include \"stampede/$header\"" -- '*.cc' '*.h' || true); do
+    for file in $(git grep -lF "#include \"stampede/$(included_as "$header")\"" -- '*.cc' '*.h' || true); do
       [[ $seen == *" $file "* ]] && continue
       seen+="$file "
       if [[ $file == *.h ]]; then

@@ -5,8 +5,8 @@ add_custom_command(
   COMMAND ${CMAKE_COMMAND} -DFILE=${CMAKE_CURRENT_SOURCE_DIR}/page.html
           -DHEADER=stampede/replay/report/page.h -DNAMESPACE=stampede::report
           -DFUNCTION=PageTemplate -DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/page_template.cc
-          -P ${PROJECT_SOURCE_DIR}/cmake/EmbedText.cmake
-  DEPENDS page.html ${PROJECT_SOURCE_DIR}/cmake/EmbedText.cmake
+          -P ${PROJECT_SOURCE_DIR}/tools/cmake/EmbedText.cmake
+  DEPENDS page.html ${PROJECT_SOURCE_DIR}/tools/cmake/EmbedText.cmake
   VERBATIM)
 # For clang-tidy, which needs the source and none of the libraries.
 add_custom_target(stampede_page_template DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/page_template.cc)

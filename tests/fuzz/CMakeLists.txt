@@ -1,5 +1,5 @@
 # One fuzzer for each reader. With STAMPEDE_BUILD_FUZZERS (clang) they are libFuzzer's, our libraries
-# are instrumented as they are (cmake/StampedeTargets.cmake), and a test fuzzes for
+# are instrumented as they are (tools/cmake/StampedeTargets.cmake), and a test fuzzes for
 # STAMPEDE_FUZZ_SECONDS: `make fuzz`. Elsewhere a test gives them their seeds, whole and damaged.
 if(STAMPEDE_BUILD_FUZZERS AND NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   message(FATAL_ERROR "STAMPEDE_BUILD_FUZZERS needs clang")
@@ -36,7 +36,7 @@ stampede_fuzzer(history_reader_fuzz SEEDS tests/data/histories/register tests/da
                 DEPENDS stampede::histories)
 stampede_fuzzer(compressed_file_fuzz SEEDS tests/data/compressed
                 DEPENDS stampede::replay)
-stampede_fuzzer(profile_reader_fuzz SEEDS hunt/profiles DEPENDS stampede::hunt)
+stampede_fuzzer(profile_reader_fuzz SEEDS search/hunt/profiles DEPENDS stampede::hunt)
 stampede_fuzzer(hunt_folder_fuzz SEEDS tests/data/hunt_folders
                 DEPENDS stampede::hunt)
 stampede_fuzzer(command_line_fuzz SEEDS tests/data/command_lines

@@ -168,7 +168,8 @@ function(stampede_library name)
     set_target_properties(${target} PROPERTIES SYSTEM ON)
   endif()
   target_compile_features(${target} ${scope} cxx_std_20)
-  cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_SOURCE_DIR}
+  # A room has the same name in the build folder and in include/stampede.
+  cmake_path(RELATIVE_PATH CMAKE_CURRENT_BINARY_DIR BASE_DIRECTORY ${PROJECT_BINARY_DIR}
              OUTPUT_VARIABLE room)
   list(TRANSFORM ARG_HEADERS PREPEND ${STAMPEDE_INCLUDE_DIR}/stampede/${room}/)
   target_sources(${target} ${scope} FILE_SET HEADERS BASE_DIRS ${STAMPEDE_INCLUDE_DIR}

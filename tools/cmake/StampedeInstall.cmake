@@ -25,7 +25,7 @@ foreach(room core scenarios)
           DESTINATION ${CMAKE_INSTALL_DOCDIR}/${room}
           PATTERN CMakeLists.txt EXCLUDE PATTERN *_test.cc EXCLUDE PATTERN test_* EXCLUDE)
 endforeach()
-foreach(linked bench/README.md bench/scoreboard.md bench/stateright/README.md core/connectivity.h
+foreach(linked tools/bench/README.md tools/bench/scoreboard.md tools/bench/stateright/README.md core/connectivity.h
                core/kv/service.h core/log/shared_log.h core/protocol.h scenarios/README.md
                scenarios/scenario.schema.json)
   cmake_path(GET linked PARENT_PATH folder)
@@ -51,7 +51,8 @@ foreach(target IN LISTS targets)
   endif()
 endforeach()
 install(TARGETS ${targets} EXPORT stampedeTargets COMPONENT stampede_dev
-        FILE_SET HEADERS DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT stampede_dev)
+        FILE_SET HEADERS DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT stampede_dev
+        FILE_SET former_headers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT stampede_dev)
 install(EXPORT stampedeTargets NAMESPACE stampede:: DESTINATION ${cmake_folder}
         COMPONENT stampede_dev)
 
@@ -67,12 +68,12 @@ foreach(package absl nlohmann_json spdlog)
            "set(_stampede_version_of_${package} ${${package}_VERSION} EXACT)\n")
   endif()
 endforeach()
-configure_package_config_file(cmake/stampedeConfig.cmake.in
+configure_package_config_file(tools/cmake/stampedeConfig.cmake.in
   ${PROJECT_BINARY_DIR}/stampedeConfig.cmake INSTALL_DESTINATION ${cmake_folder})
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/stampedeConfigVersion.cmake
   COMPATIBILITY SameMinorVersion)
-install(FILES ${PROJECT_BINARY_DIR}/stampedeConfig.cmake cmake/StampedeProtocol.cmake
-              cmake/StampedeProgram.cmake cmake/Findlibedit.cmake
+install(FILES ${PROJECT_BINARY_DIR}/stampedeConfig.cmake tools/cmake/StampedeProtocol.cmake
+              tools/cmake/StampedeProgram.cmake tools/cmake/Findlibedit.cmake
               ${PROJECT_BINARY_DIR}/stampedeConfigVersion.cmake
         DESTINATION ${cmake_folder} COMPONENT stampede_dev)
 
@@ -104,5 +105,5 @@ list(JOIN linked " " STAMPEDE_PC_REQUIRES)
 set(pc_folder ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 cmake_path(RELATIVE_PATH CMAKE_INSTALL_PREFIX
            BASE_DIRECTORY ${CMAKE_INSTALL_PREFIX}/${pc_folder} OUTPUT_VARIABLE STAMPEDE_PC_UP)
-configure_file(cmake/stampede.pc.in ${PROJECT_BINARY_DIR}/stampede.pc @ONLY)
+configure_file(tools/cmake/stampede.pc.in ${PROJECT_BINARY_DIR}/stampede.pc @ONLY)
 install(FILES ${PROJECT_BINARY_DIR}/stampede.pc DESTINATION ${pc_folder} COMPONENT stampede_dev)

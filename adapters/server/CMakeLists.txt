@@ -18,5 +18,5 @@ stampede_library(node APART PIC
 target_include_directories(stampede_node SYSTEM PUBLIC $<BUILD_INTERFACE:${STAMPEDE_ASIO_INCLUDE_DIR}>)
 
 stampede_test(node_test
-  SOURCES server_test.cc internal/disks_test.cc ../replay/records/record_replay_test.cc
+  SOURCES server_test.cc internal/disks_test.cc ../../replay/records/record_replay_test.cc
   DEPENDS stampede::node stampede::replay)

@@ -23,8 +23,8 @@ add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/project_templates.cc
   COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_CURRENT_SOURCE_DIR}/templates -DROOT_NAME=cli/templates
           -DFILES=${template_list} -DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/project_templates.cc
-          -P ${PROJECT_SOURCE_DIR}/cmake/EmbedFiles.cmake
-  DEPENDS ${template_paths} ${PROJECT_SOURCE_DIR}/cmake/EmbedFiles.cmake
+          -P ${PROJECT_SOURCE_DIR}/tools/cmake/EmbedFiles.cmake
+  DEPENDS ${template_paths} ${PROJECT_SOURCE_DIR}/tools/cmake/EmbedFiles.cmake
   VERBATIM)
 # For clang-tidy, which needs the source and none of the libraries.
 add_custom_target(stampede_project_templates DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/project_templates.cc)
