@@ -30,6 +30,18 @@ Connectivity Connectivity::Among(std::uint16_t first, std::uint16_t count) const
   return among;
 }
 
+void Connectivity::AddClientsOf(const Connectivity& all, std::uint16_t first,
+                                std::uint16_t clients) {
+  const auto inward = [&](ReplicaSet set) {
+    return ReplicaSet::OfBits(set.bits() >> first) & ReplicaSet::First(replicas_);
+  };
+  for (std::size_t client = 0; client < clients; ++client) {
+    const Node& node = all.nodes_[(all.replicas_ + client) % all.nodes_.size()];
+    nodes_.push_back(
+        {inward(node.reached), inward(node.heard), inward(node.in_touch), inward(node.lossy)});
+  }
+}
+
 void Connectivity::Part(NodeId a, NodeId b) {
   whole_ = false;
   if (!b.is_client()) nodes_[SlotOf(a)].in_touch.Remove(b);

@@ -38,6 +38,9 @@ class Connectivity {
 
   // The links among `count` replicas from number `first` on, which become r0, r1, ...
   Connectivity Among(std::uint16_t first, std::uint16_t count) const;
+  // Gives a result of all.Among(first, ...) so many clients: those of `all`, and then its replicas,
+  // whose sessions are clients of a part.
+  void AddClientsOf(const Connectivity& all, std::uint16_t first, std::uint16_t clients);
 
   void SetRunning(ReplicaSet running) { running_ = running; }
   void SetLasting() { anything_lasts_ = true; }

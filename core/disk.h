@@ -14,7 +14,8 @@
 //
 // Each is one write, and costs what it writes. Boot gives the node all that its disk holds. A crash
 // loses the writes that no Sync has covered, keeps them, or tears them. A torn crash keeps any of
-// them: the second Put, say, and not the first. Of one log it keeps the first few.
+// them: the second Put, say, and not the first. Of one log it keeps the first few: no Append
+// without the Append, Set or Write before it.
 #ifndef STAMPEDE_CORE_DISK_H_
 #define STAMPEDE_CORE_DISK_H_
 
@@ -39,7 +40,8 @@
 
 namespace stampede {
 
-// A SharedLog that is a field type. Its text and JSON have its latest entries.
+// A SharedLog that is a field type. Its text and JSON have its latest entries. Conditions compare
+// all of them.
 template <class Entry>
 class DiskLog : public SharedLog<Entry> {
  public:
@@ -90,6 +92,7 @@ class FieldEdit final : public AnyEdit<Durable> {
     STAMPEDE_CHECK(place < kFieldNames<Durable>.size(), "a write goes to a listed field");
     this->digest = Mix(Fingerprint(arguments_), Mix(place, Fingerprint(Verb::kKeys[0])));
     this->order = Verb::kIsOrdered ? place + 1 : 0;
+    this->replaces = Verb::kVerb == EditParts::Verb::kSet ? place + 1 : 0;
   }
 
   void ApplyTo(Durable& disk) const override {

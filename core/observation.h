@@ -36,7 +36,7 @@ struct Observation {
   std::span<const DurableOf<P>> disks = {};    // each replica's disk, as a restart would find it
   const Connectivity* connectivity = nullptr;  // after healing: which nodes still reach which
   // Since when no fault has struck, but for replicas that are lost for good; later than `now` while
-  // one does. Known only if P has BoundsOfLeaders.
+  // one does. Known only if P or a part of it has BoundsOfLeaders.
   Time calm_since = Time(std::int64_t{1} << 60);
   Time lost_at = {};  // when a replica last crashed for good, or the run healed. Known likewise
 

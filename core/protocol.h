@@ -285,6 +285,11 @@ template <class P>
 inline constexpr bool kBoundsLeaders = requires(const Cluster<P>& cluster) {
   P::BoundsOfLeaders(cluster);
 };
+// Whether P or one of its parts has.
+template <class P>
+inline constexpr bool kWatchesLeaders = kBoundsLeaders<P> || requires {
+  requires P::kPartsBoundLeaders;
+};
 
 // -------------------------------------------------------------------------------------------------
 // Planted defects; optional

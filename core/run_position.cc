@@ -29,6 +29,11 @@ bool IsFatal(std::string_view invariant) {
          invariant == kInternalErrorName;
 }
 
+void NoteSearching() {
+  position->searched.store(position->searched.load(std::memory_order_relaxed) + 1,
+                           std::memory_order_relaxed);
+}
+
 void RunPosition::BeginRun(std::uint64_t run_seed) {
   const std::uint64_t number = runs.load(std::memory_order_relaxed) + 1;
   runs.store(number, std::memory_order_relaxed);

@@ -23,10 +23,11 @@ struct RunPosition {
   std::atomic<std::uint64_t> seed{0};
   std::atomic<std::uint64_t> runs{0};  // runs begun on this thread, including the current one
   std::atomic<std::uint64_t> step{0};
-  std::atomic<std::int64_t> at{0};     // the step's virtual time, in microseconds
-  std::atomic<std::uint16_t> node{0};  // NodeId::code() of the node that takes the step
-  std::atomic<bool> in_step{false};    // the protocol's step has been entered and not left
-  std::uint64_t fatal_step = kNoStep;  // the number of this run's FatalStep, if any
+  std::atomic<std::int64_t> at{0};         // the step's virtual time, in microseconds
+  std::atomic<std::uint16_t> node{0};      // NodeId::code() of the node that takes the step
+  std::atomic<bool> in_step{false};        // the protocol's step has been entered and not left
+  std::atomic<std::uint64_t> searched{0};  // grows while a check searches: see NoteSearching()
+  std::uint64_t fatal_step = kNoStep;      // the number of this run's FatalStep, if any
 
   void BeginRun(std::uint64_t run_seed);
   void BeginStep(std::uint64_t number, Time now, NodeId id) {
@@ -47,6 +48,9 @@ struct RunPosition {
 
 // The position of the calling thread.
 RunPosition& CurrentRunPosition();
+// A search with a budget calls this now and then. However long it takes, it then is no hang: it
+// ends with a verdict, or leaves its run undecided.
+void NoteSearching();
 // From now on, stores the calling thread's position in `shared`.
 void KeepRunPositionIn(RunPosition& shared);
 

@@ -31,6 +31,8 @@ class Answers {
   static constexpr InvariantInfo kInfo = {
       "answers", "every answer that is sent is that of its request's place in the decided order"};
   static constexpr Scope kScope = Scope::kAll;
+  static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = internal::kUnitOfAnswers;
   static constexpr bool kAsks = kNamesAnswers<P>;
   static constexpr bool kFollowsGhostState = true;
 
@@ -51,6 +53,10 @@ class Answers {
       if (seen.node.is_client()) return std::holds_alternative<Invoke<P>>(seen.input.event);
       return seen_rows_ < ghost.decided.size() || seen.effects.SendsToClient();
     }
+  }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return !seen.node.is_client() && seen.effects.SendsToClient();
   }
 
   std::optional<Violation> After([[maybe_unused]] const Observation<P>& seen,

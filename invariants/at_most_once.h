@@ -21,6 +21,7 @@ class AtMostOnce {
   static constexpr InvariantInfo kInfo = {"at-most-once",
                                           "a request has at most one place in the log"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
   static constexpr bool kFollowsGhostState = true;
 
   void Start(const Cluster<P>&) {

@@ -1,6 +1,7 @@
 #ifndef STAMPEDE_INVARIANTS_COMMIT_ORDER_WITNESS_H_
 #define STAMPEDE_INVARIANTS_COMMIT_ORDER_WITNESS_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,6 +25,8 @@ class CommitOrderWitness {
   static constexpr InvariantInfo kInfo = {
       "commit-order", "every answer is that of the decided order, which respects real time"};
   static constexpr Scope kScope = Scope::kAll;
+  static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = internal::kUnitOfAnswers;
   static constexpr bool kFollowsGhostState = true;
   static constexpr bool kJudgesAnswers = kComparesEntries<P>;
 
@@ -35,6 +38,12 @@ class CommitOrderWitness {
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>& ghost) const {
     return seen.node.is_client() || seen_rows_ < ghost.decided.size();
+  }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return seen.node.is_client() && std::ranges::any_of(seen.effects.items(), [](const auto& item) {
+             return item.kind == EffectKind::kReturn;
+           });
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {

@@ -25,6 +25,8 @@ class DurableTerm {
   static constexpr InvariantInfo kInfo = {
       "durable-term", "a replica never starts again in a lower term than one that it has named"};
   static constexpr Scope kScope = Scope::kReplicas;
+  static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "restarts";
 
   void Start(const Cluster<P>& cluster) {
     on_ = P::KeepsTerm(cluster);
@@ -35,6 +37,11 @@ class DurableTerm {
     if (!on_) return false;
     const Term now{seen.summary().epoch, seen.summary().term};
     return DurableMax<Term>::ConcernsDisk(seen) || named_[seen.node.index()].left() < now;
+  }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    const auto* boot = std::get_if<Boot<P>>(&seen.input.event);
+    return boot != nullptr && boot->incarnation > 0;
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {

@@ -16,6 +16,10 @@
 // - `static constexpr bool kJudgesAnswers = true`: the invariant holds the answers that clients get
 //   against what they asked. A hunt says so if none does. If it leaves some answers out,
 //   `std::uint64_t judged() const` counts the others.
+// - `static bool Counts(seen, ghost)` with `static constexpr std::string_view kUnit`, or
+//   `std::uint64_t compared() const` for comparisons of two nodes in this run: what the invariant
+//   really judges. A hunt says so if that, or the number of calls, stays 0. Unless the invariant is
+//   one of Stampede's (`kIsShipped`), a hunt that never calls it fails.
 // - `static constexpr bool kAsks`: false if the invariant does not apply to P; List() omits it.
 // - `std::string Describe(const GhostState<P>&) const`: a few words on its current state,
 //   for reports and the debugger. Hunts never call it.
@@ -34,6 +38,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/judged.h"
 #include "stampede/core/observation.h"
 #include "stampede/core/violation.h"
 #include "stampede/invariants/client_history.h"

@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/base/attributes.h"
@@ -51,7 +53,7 @@ class InvariantSet {
         (All::List(list), ...);
       }(static_cast<Parts*>(nullptr));
     }
-    (List<Is>(list), ...);
+    ((Applies<Is>() ? list.push_back(Is::kInfo) : void()), ...);
     list.push_back(kAssertions);
     for (const InvariantInfo& info : Liveness<P>::List()) list.push_back(info);
     Timeliness<P>::List(list);
@@ -106,6 +108,9 @@ class InvariantSet {
     if constexpr (kHasLog<P>) ghost_.decided.Start(cluster);
     ghost_.history.Start();
     observed_.clear();
+    counts_ = {};
+    started_ = true;
+    if constexpr (kHasTwoSummaries) own_summaries_.assign(cluster.replicas, {});
     ForEachPart(*this, [&](auto& part) { part.Start(cluster, brief_); });
     std::apply([&](auto&... invariant) { (invariant.Start(cluster), ...); }, invariants_);
     liveness_.Start(demand);
@@ -126,19 +131,24 @@ class InvariantSet {
       });
       if (violation_.has_value()) return false;
     }
-    if (AskAll(seen, scope, std::index_sequence_for<Is...>())) return false;
+    if constexpr (kHasTwoSummaries) SummarizeOwn(seen);
+    const Observation<P>& own = WithOwnSummaries(seen);
+    if (AskAll(own, scope, std::index_sequence_for<Is...>())) return false;
     if (!seen.effects.failed_claim().empty() && IsAssertionBroken(seen)) [[unlikely]]
       return false;
     if constexpr (kBoundsLeaders<P>) {
-      if (auto late = timeliness_.After(seen)) [[unlikely]] {
+      if (auto late = timeliness_.After(own)) [[unlikely]] {
         Keep(*late);
         return false;
       }
     }
-    if (!seen.healed) return true;
+    if (!seen.healed || is_of_part_) return true;
     violation_ = liveness_.After(seen, scope == Scope::kState);
-    if constexpr (kBoundsLeaders<P>) {
-      if (liveness_.settled()) timeliness_.NoteTime(seen);
+    if (kWatchesLeaders<P> && liveness_.settled()) {
+      AskAboutLeaders(seen, [](auto& timeliness, const auto& group) {
+        timeliness.NoteTime(group);
+        return std::optional<Violation>();
+      });
     }
     return !violation_.has_value();
   }
@@ -146,7 +156,11 @@ class InvariantSet {
   // REQUIRES: CheckAfterStep() was false.
   const Violation& violation() const { return *violation_; }
 
-  bool settled() const { return liveness_.settled() && (halted() || !timeliness_.waits()); }
+  bool settled() const { return liveness_.settled() && (halted() || !waits_for_leader()); }
+  bool waits_for_leader() const {
+    return timeliness_.waits() ||
+           InAnyPart([](const auto& checks) { return checks.waits_for_leader(); });
+  }
   bool halted() const { return liveness_.halted(); }
   bool at_rest() const { return liveness_.at_rest(); }
 
@@ -174,9 +188,7 @@ class InvariantSet {
   // Call when the run has healed and has no events left. Afterwards it is settled, or violated.
   std::optional<Violation> CheckQuiet(const Observation<P>& seen, std::optional<NodeId> waiting) {
     std::optional<Violation> violation = liveness_.WhenQuiet(seen);
-    if constexpr (kBoundsLeaders<P>) {
-      if (!violation.has_value() && !halted()) violation = timeliness_.Conclude(seen, true);
-    }
+    if (!violation.has_value()) violation = ConcludeLeaders(seen, /*for_ever=*/true);
     if (!violation.has_value() || violation->invariant != kProgressName || !waiting.has_value()) {
       return violation;
     }
@@ -190,16 +202,34 @@ class InvariantSet {
     ForEachPart(*this, [&](auto& part) {
       if (!violation.has_value()) violation = part.Conclude(seen);
     });
-    ForEachEnabled(*this, [&](auto& invariant) {
-      if constexpr (requires { invariant.AtEnd(seen, ghost_); }) {
-        if (!violation.has_value()) violation = invariant.AtEnd(seen, ghost_);
-      }
-    });
-    if constexpr (kBoundsLeaders<P>) {
-      if (!violation.has_value() && !halted()) violation = timeliness_.Conclude(seen, false);
-    }
+    const Observation<P>& own = WithOwnSummaries(seen);
+    ForEachWithPlace(
+        *this, [&]<class I>([[maybe_unused]] I& invariant, [[maybe_unused]] std::size_t place) {
+          if constexpr (requires { invariant.AtEnd(own, ghost_); }) {
+            if (violation.has_value() || off_[place]) return;
+            ++counts_[place].calls;
+            counts_[place].nodes[0] |= seen.all_replicas().bits();
+            violation = invariant.AtEnd(own, ghost_);
+          }
+        });
+    if (!violation.has_value() && !is_of_part_) violation = ConcludeLeaders(seen, false);
     return violation;
   }
+
+  // What each check has judged in this run, in the order of List(). Assertions are not counted.
+  void Count(internal::JudgedSink sink) const {
+    ForEachPart(*this, [&](const auto& part) { part.Count(sink); });
+    ForEachWithPlace(
+        *this, [&](const auto& invariant, std::size_t place) { Count(invariant, place, sink); });
+    if (!is_of_part_) liveness_.Count(sink);
+    timeliness_.Count(sink);
+  }
+
+  // The set of the whole protocol checks liveness and assertions for a part, and knows when the
+  // bounds on the part's leaders are to be concluded.
+  void MakeItOfPart() { is_of_part_ = assertions_off_ = true; }
+  Timeliness<P>& timeliness() { return timeliness_; }
+
   // How many of the run's `answers` the most thorough invariant has judged.
   std::uint64_t CountJudged(std::uint64_t answers) const {
     std::uint64_t most = 0;
@@ -274,16 +304,99 @@ class InvariantSet {
     return any;
   }
 
+  // The run follows the summaries of a part. The protocol's invariants judge its own.
+  static constexpr bool kHasTwoSummaries = requires { requires P::kHasTwoSummaries; };
+  void SummarizeOwn(const Observation<P>& seen) {
+    if (seen.node.is_client()) return;
+    ReplicaSummary& summary = own_summaries_[seen.node.index()];
+    own_before_ = std::holds_alternative<Boot<P>>(seen.input.event) ? ReplicaSummary() : summary;
+    summary = P::SummarizeOwn(Context<P>(seen.cluster, seen.node), seen.replica());
+  }
+  decltype(auto) WithOwnSummaries(const Observation<P>& seen) const {
+    if constexpr (kHasTwoSummaries) {
+      Observation<P> own = seen;
+      own.summaries = own_summaries_;
+      if (!seen.node.is_client()) own.before = own_before_;
+      return own;
+    } else {
+      return seen;
+    }
+  }
+
+  // Calls ask(timeliness, observation) for the protocol and for each group of a part, if they bound
+  // their leaders. Returns the first violation.
+  template <class Question>
+  std::optional<Violation> AskAboutLeaders([[maybe_unused]] const Observation<P>& seen,
+                                           [[maybe_unused]] const Question& ask) {
+    std::optional<Violation> violation;
+    if constexpr (kBoundsLeaders<P>) violation = ask(timeliness_, WithOwnSummaries(seen));
+    ForEachPart(*this, [&](auto& part) {
+      if (!violation.has_value()) violation = part.AskAboutLeaders(seen, ask);
+    });
+    return violation;
+  }
+  std::optional<Violation> ConcludeLeaders(const Observation<P>& seen, bool for_ever) {
+    if (halted()) return std::nullopt;
+    return AskAboutLeaders(seen, [for_ever](auto& timeliness, const auto& group) {
+      return timeliness.Conclude(group, for_ever);
+    });
+  }
+
+  // What one invariant was given in this run.
+  struct Counts {
+    std::uint64_t calls = 0;
+    std::uint64_t units = 0;                  // by its Counts()
+    std::array<std::uint64_t, 2> nodes = {};  // as bits: replicas, and the first 64 clients
+  };
+  template <class I>
+  static constexpr bool kIsShipped = requires {
+    requires I::kIsShipped;
+  };
+  template <class I>
+  static constexpr bool kHasUnit = requires(const I& invariant, const Observation<P>& seen,
+                                            const GhostState<P>& ghost) {
+    I::kUnit;
+    invariant.Counts(seen, ghost);
+  };
+
+  template <class I>
+  void Count([[maybe_unused]] const I& invariant, std::size_t place,
+             internal::JudgedSink sink) const {
+    if (!Applies<I>()) return;
+    const Counts& counts = counts_[place];
+    bool any = false;
+    const auto add = [&](std::string_view unit, std::uint64_t count, bool is_required = false) {
+      sink({I::kInfo.name, unit, count, !off_[place], is_required});
+      any = true;
+    };
+    if constexpr (!kIsShipped<I>) {
+      add(internal::kUnitOfCalls, counts.calls, /*is_required=*/true);
+      add(internal::kUnitOfNodes, static_cast<std::uint64_t>(std::popcount(counts.nodes[0]) +
+                                                             std::popcount(counts.nodes[1])));
+    }
+    if constexpr (kHasUnit<I>) add(I::kUnit, counts.units);
+    if constexpr (requires { invariant.judged(); })
+      add(internal::kUnitOfAnswers, started_ ? invariant.judged() : 0);
+    if constexpr (requires { invariant.compared(); })
+      add(internal::kUnitOfComparisons, started_ ? invariant.compared() : 0);
+    if (!any) add("steps", counts.calls);
+  }
+
   template <class I>
   static constexpr bool kIsJudge = requires {
     requires I::kJudgesAnswers;
   };
 
   template <class Set, class F>
-  static void ForEachEnabled(Set& set, [[maybe_unused]] const F& f) {
+  static void ForEachWithPlace(Set& set, [[maybe_unused]] const F& f) {
     [[maybe_unused]] std::size_t i = 0;
-    std::apply([&](auto&... invariant) { ((set.off_[i++] ? void() : f(invariant)), ...); },
-               set.invariants_);
+    std::apply([&](auto&... invariant) { (f(invariant, i++), ...); }, set.invariants_);
+  }
+  template <class Set, class F>
+  static void ForEachEnabled(Set& set, const F& f) {
+    ForEachWithPlace(set, [&](auto& invariant, std::size_t place) {
+      if (!set.off_[place]) f(invariant);
+    });
   }
 
   template <class I>
@@ -294,11 +407,9 @@ class InvariantSet {
   }
 
   template <class I>
-  static void List(std::vector<InvariantInfo>& list) {
-    if constexpr (requires { I::kAsks; }) {
-      if (!I::kAsks) return;
-    }
-    list.push_back(I::kInfo);
+  static bool Applies() {
+    if constexpr (requires { I::kAsks; }) return I::kAsks;
+    return true;
   }
 
   // The narrowest scope that covers this step. Invariants with a narrower kScope skip the step.
@@ -355,6 +466,12 @@ class InvariantSet {
       if (!invariant.Concerns(seen, ghost_)) [[likely]]
         return false;
     }
+    using I = std::tuple_element_t<kIndex, std::tuple<Is...>>;
+    Counts& counts = counts_[kIndex];
+    if constexpr (kHasUnit<I>) counts.units += invariant.Counts(seen, ghost_) ? 1 : 0;
+    if constexpr (!kHasUnit<I> || !kIsShipped<I>) ++counts.calls;
+    if constexpr (!kIsShipped<I>)
+      counts.nodes[seen.node.is_client() ? 1 : 0] |= std::uint64_t{1} << seen.node.index() % 64;
     return Ask(invariant, seen);
   }
 
@@ -373,7 +490,12 @@ class InvariantSet {
       observed_;  // by replica, after its latest step
   std::tuple<Is...> invariants_;
   std::array<bool, sizeof...(Is)> off_{};
+  std::array<Counts, sizeof...(Is)> counts_{};
   Parts parts_;
+  std::vector<ReplicaSummary> own_summaries_;  // by replica, if kHasTwoSummaries
+  ReplicaSummary own_before_;
+  bool started_ = false;
+  bool is_of_part_ = false;
   bool brief_ = false;
   bool assertions_off_ = false;
   std::vector<std::string> claims_off_;

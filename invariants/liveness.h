@@ -76,6 +76,19 @@ class Liveness {
   }
   const std::vector<std::string>& disabled() const { return off_; }
 
+  // A run is judged if it has waited until all was done.
+  void Count(internal::JudgedSink sink) const {
+    const bool judged = settled_ && !halted_;
+    const auto count = [&](const InvariantInfo& info, std::string_view unit, bool counts) {
+      sink({info.name, unit, judged && counts ? 1u : 0u, Demands(info)});
+    };
+    if (kHasClients<P>) count(kProgress, "runs judged to their end", true);
+    if (kHasLog<P> || kHasDigest)
+      count(kConvergence, internal::kUnitOfComparisons, compares_ && !excuses_);
+    if (kHasSummary<P>) count(kStability, "runs judged under lasting faults", watched_);
+    if (kHasDuties) count(kDuties, "runs judged to their end", !excuses_);
+  }
+
   void Start(const LivenessDemand& demand) {
     bound_ = demand.bound;
     progress_demanded_ = demand.progress;
@@ -169,6 +182,8 @@ class Liveness {
     // A few lost heartbeats may always cost a term.
     watched_ = seen.connectivity->anything_lasts() && !seen.connectivity->loses() &&
                kHasSummary<P> && Demands(kStability);
+    // Replicas without a log may rely on the clients' last operations to make up for what was lost.
+    excuses_ = !kHasLog<P> && seen.connectivity->loses();
     changes_ = 0;
     calm_ = watched_ ? TimeoutOf<P>(seen.cluster) : Duration();
     highest_ = {};
@@ -186,8 +201,7 @@ class Liveness {
   }
 
   bool IsAtRest(const Observation<P>& seen) const {
-    // Replicas without a log may rely on the clients' last operations to make up for what was lost.
-    if (!kHasLog<P> && seen.connectivity->loses()) return seen.clients_done;
+    if (excuses_) return seen.clients_done;
     return seen.clients_done && Converged(seen, core_) && !FindDuty(seen).has_value();
   }
 
@@ -250,6 +264,9 @@ class Liveness {
         seen.cluster, NewestMembers<P>(seen.cluster, seen.replicas, seen.summaries, seen.up),
         recovering_, *seen.connectivity, seen.summaries);
     attached_ = InTouchWithAll(core_, *seen.connectivity);
+    compares_ = false;
+    for (const ReplicaGroup group : seen.cluster.layout())
+      compares_ = compares_ || (core_ & group.members()).size() > 1;
   }
 
   void NoteChange(const Observation<P>& seen) {
@@ -385,8 +402,10 @@ class Liveness {
 
   ReplicaSet up_;  // the replicas that were up at the last FindReplicas()
   ReplicaSet recovering_;
-  ReplicaSet core_;      // the replicas that must make progress
-  ReplicaSet attached_;  // core_ and the replicas in touch with all of it
+  ReplicaSet core_;        // the replicas that must make progress
+  ReplicaSet attached_;    // core_ and the replicas in touch with all of it
+  bool compares_ = false;  // some group has two replicas in core_
+  bool excuses_ = false;   // the replicas need not converge
   bool watched_ = false;
   Duration calm_;     // how long terms and leaders must stay unchanged
   Time last_change_;  // when the highest term or a leader last changed, or the run healed

@@ -19,8 +19,17 @@ class LogAgreement {
   static constexpr InvariantInfo kInfo = {
       "log-agreement", "all replicas execute the same operations in the same order"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = internal::kUnitOfComparisons;
 
   void Start(const Cluster<P>&) {}
+
+  // The replica has executed up to a position that another one executed first.
+  static bool Counts(const Observation<P>& seen, const GhostState<P>& ghost) {
+    const std::uint64_t committed = seen.summary().committed;
+    return committed > seen.before.committed && ghost.decided.Knows(committed) &&
+           ghost.decided.at(committed).by != seen.node;
+  }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     const std::uint64_t committed = seen.summary().committed;

@@ -17,8 +17,14 @@ class StateAgreement {
   static constexpr InvariantInfo kInfo = {
       "state-agreement", "a replica's state is that of the decided operations, each executed once"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "states after an operation";
 
   void Start(const Cluster<P>&) {}
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return seen.summary().committed > seen.before.committed;
+  }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     const std::uint64_t committed = seen.summary().committed;

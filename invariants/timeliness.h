@@ -24,9 +24,10 @@ template <class P, bool = kBoundsLeaders<P>>
 class Timeliness {
  public:
   static void List(std::vector<InvariantInfo>&) {}
-  static bool Disable(std::string_view name) { return IsOfTime(name); }
+  static bool Disable(std::string_view name) { return internal::IsOwnBound(name); }
   static std::vector<std::string> disabled() { return {}; }
   static bool waits() { return false; }
+  static void Count(internal::JudgedSink) {}
 };
 
 template <class P>
@@ -38,10 +39,17 @@ class Timeliness<P, true> {
     list.push_back({kLeaderStaysName, "a leader stays while no fault strikes"});
   }
   bool Disable(std::string_view name) {
-    if (IsOfTime(name)) off_.emplace_back(name);
-    return IsOfTime(name);
+    if (internal::IsOwnBound(name)) off_.emplace_back(name);
+    return internal::IsOwnBound(name);
   }
   const std::vector<std::string>& disabled() const { return off_; }
+  void Count(internal::JudgedSink sink) const {
+    const internal::LeaderWatch::Counts counts = watch_.counts();
+    const LeaderBounds& bounds = watch_.bounds();
+    sink({kFailoverName, "failovers timed", counts.failovers, bounds.failover > 0});
+    sink({kLeaderlessName, "elections timed", counts.elections, bounds.leaderless > 0});
+    sink({kLeaderStaysName, "leaders settled", counts.settled, bounds.stays});
+  }
 
   void Start(const Cluster<P>& cluster) {
     LeaderBounds bounds = P::BoundsOfLeaders(cluster);
@@ -71,7 +79,15 @@ class Timeliness<P, true> {
     return Look(seen);
   }
 
-  // Whether the run has to go on, because the group has no leader and still has time to find one.
+  // Call also when `up` or `healed` has changed without a step of this group.
+  [[gnu::noinline]] std::optional<Violation> Look(const Observation<P>& seen) {
+    up_ = seen.up;
+    healed_ = seen.healed;
+    if (auto violation = LookBackAtLoss(seen)) return violation;
+    return LookAt(seen, seen.summaries, seen.now);
+  }
+
+  // Whether the run has to go on: see LeaderWatch::IsWaiting().
   bool waits() const { return waits_; }
   // Call after each step of a healed run whose liveness has settled.
   void NoteTime(const Observation<P>& seen) {
@@ -92,13 +108,6 @@ class Timeliness<P, true> {
     const ReplicaSummary& b = seen.summary();
     return a.term != b.term || a.epoch != b.epoch || a.leading != b.leading ||
            a.serving != b.serving || a.recovering != b.recovering || a.member != b.member;
-  }
-
-  [[gnu::noinline]] std::optional<Violation> Look(const Observation<P>& seen) {
-    up_ = seen.up;
-    healed_ = seen.healed;
-    if (auto violation = LookBackAtLoss(seen)) return violation;
-    return LookAt(seen, seen.summaries, seen.now);
   }
 
   // After the crash of a leader nobody may take a step until a timer expires. That time counts.

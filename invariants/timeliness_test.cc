@@ -153,10 +153,27 @@ TEST(Timeliness, ALeaderThatHasSettledInMustStayUnlessAFaultStrikes) {
   }
 }
 
+// A leader falls every 300 ms, just before it has settled in.
+TEST(Timeliness, LeadersThatAllFallSoonDoNotStay) {
+  EXPECT_EQ(VerdictOn(50, 250, R"({"run": "10s"})"), "leader-stays");
+  std::string restless;
+  for (int i = 0; i < 10; ++i) restless += R"({"run": "500ms"}, {"cut": "r1->r2", "for": "1ms"}, )";
+  EXPECT_EQ(VerdictOn(50, 250, restless + R"({"run": "1ms"})"), "");
+}
+
+TEST(Timeliness, ALeaderMustAlsoStayBesideAMemberThatIsLost) {
+  const std::string steps = R"({"run": "1ms"}, {"crash": "r2", "for": "ever"}, {"run": "1s"})";
+  EXPECT_EQ(VerdictOn(50, 500, steps), "leader-stays");
+  EXPECT_EQ(VerdictOn(50, 3'600'000, steps), "");
+}
+
 // The first violation of 300 runs of the strategy, or "".
-std::string FoundByFailovers(const std::string& setting, const std::string& value) {
+std::string FoundByFailovers(const std::string& setting, const std::string& value,
+                             const Profile& profile = {}) {
   const auto runs = SuccessionDriver()
-                        .Open({.settings = {{setting, value}}, .strategy = Strategy::kFailovers})
+                        .Open({.settings = {{setting, value}},
+                               .profile = profile,
+                               .strategy = Strategy::kFailovers})
                         .value();
   const auto worker = runs->NewWorker();
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
@@ -169,6 +186,13 @@ TEST(Timeliness, HuntsWaitForTheFailoverOfAProtocolWithoutClients) {
   EXPECT_EQ(FoundByFailovers("patience", "30ms"), "");
   EXPECT_NE(FoundByFailovers("patience", "500ms"), "");
   EXPECT_EQ(FoundByFailovers("tenure", "1s"), "leader-stays");
+}
+
+TEST(Timeliness, HuntsTimeFailoversAfterCrashesToo) {
+  Profile profile;
+  profile.faults.SwitchOff({FaultKind::kLastingPause, FaultKind::kLastingIsolation});
+  EXPECT_EQ(FoundByFailovers("patience", "30ms", profile), "");
+  EXPECT_NE(FoundByFailovers("patience", "450ms", profile), "");
 }
 
 }  // namespace

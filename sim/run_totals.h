@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "stampede/core/fields.h"
@@ -51,6 +52,16 @@ struct AnswerCounts {
   }
 };
 
+// What a check has judged: see core/internal/judged.h. A check may count several units.
+struct CheckTally {
+  std::string check;
+  std::string unit;
+  Tally tally;
+  std::uint64_t runs_on = 0;  // in which the check was on
+  bool required = false;      // a hunt in which `tally` stays 0 fails
+  STAMPEDE_FIELDS(CheckTally, check, unit, tally, runs_on, required)
+};
+
 // Sums over runs. The order in which runs are added does not matter.
 struct RunTotals {
   std::uint64_t runs = 0;
@@ -69,15 +80,20 @@ struct RunTotals {
   std::vector<Tally> transitions;     // of replicas' statuses, at index from * statuses + to
   std::vector<Tally> struck;          // replicas, by fault and status: see struck_by.h
   AnswerCounts answers;
-  std::uint64_t brief = 0;  // runs that ended before their liveness was judged
+  std::uint64_t brief = 0;     // runs that ended before their liveness was judged
+  std::vector<Tally> by_role;  // faults, by row of the layout: see struck_by.h
+  std::vector<CheckTally> checks;
   STAMPEDE_FIELDS(RunTotals, runs, events, fewest_events, undecided, undecided_seed, halted,
                   virtual_time, fingerprint, faults, cuts, marks, measures, received, transitions,
-                  struck, answers, brief)
+                  struck, answers, brief, by_role, checks)
 
   void Add(const RunTotals& other);
 };
 
 namespace internal {
+
+// Adds by name and unit.
+void AddChecks(std::vector<CheckTally>& sums, const std::vector<CheckTally>& others);
 
 // Adds the members of RunTotals that are not kept by fault, mark, message or status. `Sum` and
 // `Other` are RunTotals, or have these members too.
@@ -94,6 +110,7 @@ void AddCommonTotals(Sum& sum, const Other& other) {
   sum.fingerprint += other.fingerprint;
   sum.cuts.Add(other.cuts);
   sum.answers.Add(other.answers);
+  AddChecks(sum.checks, other.checks);
 }
 
 }  // namespace internal

@@ -45,7 +45,7 @@ stampede_test(determinism_test SOURCES ../search/hunt/runs/determinism_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(verdicts_test SOURCES verdicts_test.cc
   DEPENDS stampede::cli stampede::hosted stampede::shipped_protocols)
-stampede_test(parts_test SOURCES parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
+stampede_test(parts_test SOURCES idle_checks_test.cc parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(complete_test LONG SOURCES ../search/explore/complete_test.cc ../search/explore/generated_protocols_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
 target_compile_definitions(complete_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
@@ -100,6 +100,7 @@ add_dependencies(stampede_short_tests stampede)
 add_subdirectory(contract)
 add_subdirectory(package)
 add_subdirectory(read_index)
+add_subdirectory(wrapped)
 
 if(TARGET stampede::node)
   stampede_test(served_protocols_test LONG SOURCES served_protocols_test.cc

@@ -109,8 +109,7 @@ class Witness final : public RunObserver {
     for (std::size_t slot = 0; slot < faults.nodes(); ++slot) {
       const NodeFaults& node = faults.node(slot);
       Note(node.clock_jump > Duration(), "clock-jump");
-      Note(node.clock_jump > Duration() && shape_.budget.clocks.jump == Duration(),
-           "a jump beyond the budget");
+      Note(node.clock_jump > shape_.budget.clocks.jump, "a jump beyond the budget");
       Note(node.disk_full, "full-disk");
     }
   }
@@ -174,6 +173,13 @@ TEST(DefaultHunts, HaveNoFaultThatIsOffAndKeepTheirOtherStrategies) {
                 testing::Not(testing::Contains(name)));
     EXPECT_GE(strategies.size(), 7u) << name;
   }
+}
+
+TEST(DefaultHunts, FireLongTimersWithoutLongJumps) {
+  const RunChoices slow{.settings = {{"election_timeout", "900ms"}}, .strategy = Strategy::kWalks};
+  const std::set<std::string> seen = SeenInHunt("raft", slow, 100);
+  EXPECT_TRUE(seen.contains("clock-jump"));
+  EXPECT_FALSE(seen.contains("a jump beyond the budget"));
 }
 
 // A worker forks where it can, and Record() makes each run from its start.

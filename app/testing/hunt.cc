@@ -56,7 +56,9 @@ void Judge(const HuntResult& result, const ProtocolDriver& protocol,
   report.never_reached = NeverCameUp(demands.required, NameTotals(result.totals, protocol));
   for (const internal::Gap& gap : verdict.gaps) {
     if (gap.code == internal::kNothingFound) report.warnings += internal::ShowGaps({&gap, 1});
-    if (gap.code != internal::kUndecided) continue;
+    const bool is_unasked =
+        gap.code == internal::kNeverReached && gap.name.starts_with(internal::kIdle);
+    if (gap.code != internal::kUndecided && !is_unasked) continue;
     report.blind += (report.blind.empty() ? "" : " ") + gap.text;
     if (gap.name == "undecided runs") report.blind += " HuntOptions::allow_undecided accepts more.";
   }
@@ -114,7 +116,8 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   }
   report.nondeterministic = result.nondeterministic;
   internal::HuntDemands demands{.allowance = *allowance,
-                                .blind_spots = internal::BlindSpots(**runs)};
+                                .blind_spots = internal::BlindSpots(**runs),
+                                .is_partial = options.only_run.has_value()};
   if (!options.only_run.has_value()) demands.required = *required;
   Judge(result, protocol, demands, report);
   for (FindingGroups::Group& group : finished->groups) {

@@ -62,7 +62,8 @@ struct HuntReport {
   std::optional<RunDifference> difference;       // where the first such run diverges
   std::vector<UnfinishedRun> unfinished;         // runs that did not finish
   std::vector<std::string> never_reached;        // required marks and faults that never occurred
-  // Why a hunt without findings is inconclusive: too many runs are undecided, or none finished.
+  // Why a hunt without findings is inconclusive: too many runs are undecided, none finished, or
+  // an invariant of the protocol's own was never asked.
   std::string blind;
 
   // What was not checked and does not fail the hunt, and choices that have no effect, as lines.

@@ -39,7 +39,8 @@ class AnyEdit {
   virtual EditParts Parts() const = 0;
 
   std::uint64_t digest = 0;
-  std::uint64_t order = 0;  // see DiskEdit::order()
+  std::uint64_t order = 0;     // see DiskEdit::order()
+  std::uint64_t replaces = 0;  // see DiskEdit::replaces()
   mutable std::uint32_t references = 0;
 };
 
@@ -56,7 +57,7 @@ class DiskEdit {
   explicit DiskEdit(Ref<const internal::AnyEdit<Durable>> edit) : edit_(std::move(edit)) {}
 
   explicit operator bool() const { return static_cast<bool>(edit_); }
-  // ApplyTo(), Parts() and order() require an edit.
+  // ApplyTo(), Parts(), order() and replaces() require an edit.
   void ApplyTo(Durable& disk) const { edit_->ApplyTo(disk); }
   internal::EditParts Parts() const { return edit_->Parts(); }
   void WriteData(internal::ValueWriter& out) const {
@@ -64,6 +65,9 @@ class DiskEdit {
   }
   // Edits with the same order, other than 0, reach the disk one after the other: those of one log.
   std::uint64_t order() const { return edit_->order; }
+  // The order of the edits whose field this one replaces as a whole; 0 if it replaces none. Of a
+  // part's whole share: the lowest byte of those orders.
+  std::uint64_t replaces() const { return edit_->replaces; }
 
   std::uint64_t digest() const { return edit_ ? edit_->digest : 0; }
   friend bool operator==(const DiskEdit& a, const DiskEdit& b) { return a.digest() == b.digest(); }

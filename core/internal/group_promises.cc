@@ -46,7 +46,8 @@ FaultBudget CommonBudget(const FaultBudget& a, const FaultBudget& b) {
 
 bool IsWithinBudget(const ReplicaGroup& group, const FaultBudget& budget,
                     const ReplicaLosses& losses) {
-  const ReplicaSet lost = budget.restarts ? losses.crashed : losses.crashed | losses.unavailable;
+  const ReplicaSet lost =
+      budget.restarts || budget.wipes ? losses.crashed : losses.crashed | losses.unavailable;
   return (lost & group.members()).size() <= budget.crashes;
 }
 

@@ -18,6 +18,7 @@
 #include "absl/functional/function_ref.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
+#include "stampede/core/hash.h"
 #include "stampede/core/internal/kinds.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
@@ -63,6 +64,28 @@ class ValueWriter {
 
   // Whether the next value is to be left out, with all its parts.
   bool Skips() { return picks_ && !Wants(); }
+  virtual bool Wants() { return true; }
+
+  // Of the entries first..last of a log, the first that the writer does not know from before.
+  // `chain_at` is SharedLog::ChainAt. The list has begun.
+  virtual std::uint64_t FirstWanted(std::uint64_t first, std::uint64_t /*last*/,
+                                    absl::FunctionRef<std::uint64_t(std::uint64_t)> /*chain_at*/) {
+    return first;
+  }
+  // The next value has this digest of its own, and what is written may show only a part of it.
+  virtual void Digest(std::uint64_t) {}
+  // Whether the next value, a service, is to be written as "state DIGEST" though it has fields.
+  virtual bool WantsStateDigest() { return false; }
+
+  // These three serve a writer that asks what a type can hold. It is given default values.
+  // The alternative of the next value, a variant, that is to be written.
+  virtual std::size_t Choose(std::span<const std::string_view> /*names*/, std::size_t held) {
+    return held;
+  }
+  // Whether an empty optional is to get a value, or the open container one more element.
+  virtual bool WantsExample() { return false; }
+  // The next value writes itself, so another one of its type may have other parts.
+  virtual void WritesItself() {}
 
   // That of the value that is being written.
   NodeShift& shift() { return shift_; }
@@ -74,8 +97,6 @@ class ValueWriter {
   ~ValueWriter() = default;
 
  private:
-  virtual bool Wants() { return true; }
-
   bool picks_ = false;
   NodeShift shift_;
 };
@@ -112,6 +133,35 @@ inline constexpr auto kAlternativeNames = AlternativeNames(static_cast<Variant*>
 template <class T>
 inline constexpr auto kFieldNames = T::FieldNames();
 
+template <class T>
+void WriteValue(ValueWriter& out, const T& value);
+
+template <class T>
+[[gnu::noinline]] void WriteDefault(ValueWriter& out) {
+  if constexpr (std::default_initializable<T>) {
+    WriteValue(out, T());
+  } else if (!out.Skips()) {
+    out.Null();
+  }
+}
+
+template <class... Types>
+void WriteDefaultAmong(const std::variant<Types...>*, std::size_t index, ValueWriter& out) {
+  ((index-- == 0 ? WriteDefault<Types>(out) : void()), ...);
+}
+
+template <class T>
+void WriteOwnDigest([[maybe_unused]] ValueWriter& out, [[maybe_unused]] const T& value) {
+  [[maybe_unused]] Hasher hasher;
+  if constexpr (requires { value.AddTo(hasher, RunContext()); }) {
+    value.AddTo(hasher, RunContext());
+    out.Digest(hasher.value());
+  } else if constexpr (requires { value.AddTo(hasher); }) {
+    value.AddTo(hasher);
+    out.Digest(hasher.value());
+  }
+}
+
 // Not inlined: one copy serves all fields of a type.
 template <class T>
 [[gnu::noinline]] void WriteValue(ValueWriter& out, const T& value) {
@@ -119,8 +169,10 @@ template <class T>
   if constexpr (std::same_as<T, bool>) {
     out.Bool(value);
   } else if constexpr (requires { value.WriteData(out); }) {
+    out.WritesItself();
     value.WriteData(out);
   } else if constexpr (requires { value.AsData(); }) {
+    WriteOwnDigest(out, value);
     WriteValue(out, value.AsData());
   } else if constexpr (NamedEnum<T>) {
     static constexpr auto kNames = EnumNames(T{});
@@ -145,12 +197,19 @@ template <class T>
   } else if constexpr (std::same_as<T, ReplicaSet>) {
     out.BeginList();
     for (const NodeId replica : value) WriteValue(out, replica);
+    if (out.WantsExample()) WriteDefault<NodeId>(out);
     out.End();
   } else if constexpr (kIsOptional<T>) {
-    value.has_value() ? WriteValue(out, *value) : out.Null();
+    if (value.has_value()) return WriteValue(out, *value);
+    out.WantsExample() ? WriteDefault<typename T::value_type>(out) : out.Null();
   } else if constexpr (kIsVariant<T>) {
-    out.BeginAlternative(kAlternativeNames<T>[value.index()], value.index());
-    Visit([&](const auto& alternative) { WriteValue(out, alternative); }, value);
+    const std::size_t index = out.Choose(kAlternativeNames<T>, value.index());
+    out.BeginAlternative(kAlternativeNames<T>[index], index);
+    if (index == value.index()) {
+      Visit([&](const auto& alternative) { WriteValue(out, alternative); }, value);
+    } else {
+      WriteDefaultAmong(&value, index, out);
+    }
     out.End();
   } else if constexpr (kIsTuple<T>) {
     out.BeginList();
@@ -165,10 +224,12 @@ template <class T>
   } else if constexpr (requires {
                          { value.ToString(RunContext()) } -> std::same_as<std::string>;
                        }) {
+    WriteOwnDigest(out, value);
     out.String(value.ToString(RunContext()));
   } else if constexpr (requires {
                          { value.ToString() } -> std::same_as<std::string>;
                        }) {
+    WriteOwnDigest(out, value);
     out.String(value.ToString());
   } else if constexpr (SortedMap<T>) {
     constexpr bool kIsObject = JsonKey<typename T::key_type>;
@@ -179,14 +240,50 @@ template <class T>
       WriteValue(out, mapped);
       if (!kIsObject) out.End();
     }
+    if (out.WantsExample()) {
+      kIsObject ? out.NextIsKey() : out.BeginList();
+      WriteDefault<typename T::key_type>(out);
+      WriteDefault<typename T::mapped_type>(out);
+      if (!kIsObject) out.End();
+    }
     out.End();
   } else {
     static_assert(Sequence<T>, "give the type a STAMPEDE_FIELDS list");
     out.BeginList();
     for (const typename T::value_type& element : value) WriteValue(out, element);
+    if (out.WantsExample()) WriteDefault<typename T::value_type>(out);
     out.End();
   }
 }
+
+// The entries of a SharedLog from `first` on, as a list. It takes the time of those that the writer
+// wants.
+template <class Log>
+struct LogEntries {
+  const Log* log = nullptr;
+  std::uint64_t first = 0;
+
+  void WriteData(ValueWriter& out) const {
+    out.BeginList();
+    const auto chain_at = [this](std::uint64_t at) { return log->ChainAt(at); };
+    for (auto at = out.FirstWanted(first, log->size(), chain_at); at <= log->size(); ++at)
+      WriteValue(out, log->At(at));
+    if (out.WantsExample()) WriteDefault<std::remove_cvref_t<decltype(log->At(0))>>(out);
+    out.End();
+  }
+};
+
+// A SharedLog from `first` on, as files hold it.
+template <class Log>
+struct LogView {
+  LogView(const Log& log, std::uint64_t first)
+      : size(log.size()), dropped(first - 1), entries{&log, first} {}
+
+  std::uint64_t size;
+  std::uint64_t dropped;
+  LogEntries<Log> entries;
+  STAMPEDE_FIELDS(LogView, size, dropped, entries)
+};
 
 }  // namespace stampede::internal
 

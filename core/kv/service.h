@@ -100,7 +100,11 @@ class ServiceHandle {
   void AddTo(Hasher& hasher) const { hasher.Add(Digest()); }
   std::string ToString() const { return service_ ? service_->ShowState() : "state 0"; }
   void WriteData(std::derived_from<internal::ValueWriter> auto& out) const {
-    if (!service_ || !service_->WriteState(out)) out.String(ToString());
+    if (!service_ || out.WantsStateDigest()) {
+      out.String("state " + std::to_string(Digest()));
+    } else if (!service_->WriteState(out)) {
+      out.String(ToString());
+    }
   }
 
  private:

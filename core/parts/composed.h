@@ -146,7 +146,8 @@ struct Composed : Own {
     return replica;
   }
 
-  // That of the first part that has one, else the protocol's own.
+  // That of the first part that has one, else the protocol's own. Faults and liveness follow it,
+  // because the part's promises are in its terms. The protocol's invariants see SummarizeOwn().
   template <class P>
   static ReplicaSummary Summarize(const stampede::Context<P>& context, const Replica& replica) {
     ReplicaSummary summary;
@@ -156,6 +157,10 @@ struct Composed : Own {
     if (((kHasSummary<typename Parts::Protocol> && WithMember<Parts>(context, replica, of_part)) ||
          ...))
       return summary;
+    return SummarizeOwn(context, replica);
+  }
+  template <class P>
+  static ReplicaSummary SummarizeOwn(const stampede::Context<P>& context, const Replica& replica) {
     const auto knobs = OwnKnobs(context);
     return stampede::Summarize<Own>({context, knobs}, replica);
   }
@@ -260,10 +265,17 @@ struct Composed : Own {
   using StepsOfParts = typename Types::StepsOfParts;
   using TypesOfParts = Types;
   using PartList = internal::TypeList<Parts...>;
+  static constexpr bool kHasTwoSummaries =
+      kHasSummary<Own> && (kHasSummary<typename Parts::Protocol> || ...);
+  static constexpr bool kPartsBoundLeaders = (kBoundsLeaders<typename Parts::Protocol> || ...);
   static constexpr bool kPartsConverge = (requires(const typename Parts::Protocol::Replica& state) {
     Parts::Protocol::StateDigest(state);
   } || ...);
 
+  template <class P>
+  static Duration ShortestTimeout(const stampede::Cluster<P>& cluster) {
+    return Promises<P>(cluster).ShortestTimeout();
+  }
   template <class Part, class P>
   static bool RunsPart(const stampede::Cluster<P>& cluster, const ReplicaGroup& group) {
     return Promises<P>(cluster).template Runs<Part>(group);

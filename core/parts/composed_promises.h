@@ -124,6 +124,15 @@ class ComposedPromises {
     return longest;
   }
 
+  // Of those that bound their leaders.
+  Duration ShortestTimeout() const {
+    Duration shortest = Timeout();
+    ForEachRun([&]<class Part>(const ReplicaGroup&, const auto& inner) {
+      if (kBoundsLeaders<typename Part::Protocol>) shortest = std::min(shortest, TimeoutOf(inner));
+    });
+    return shortest;
+  }
+
   // The groups recover at the same time, and the protocol itself after them.
   absl::StatusOr<Duration> LivenessBound(Duration latency) const {
     absl::StatusOr<Duration> own = LivenessBoundOf<Own>(own_, latency);

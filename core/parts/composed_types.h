@@ -272,6 +272,8 @@ class ShareEdit final : public AnyEdit<Durable> {
     this->digest = Mix(kPlace, edit() ? edit().digest() : Fingerprint(record));
     if (!edit() || edit().order() != 0)
       this->order = (edit() ? edit().order() : 0) << 8 | (kPlace + 1);
+    if (!edit() || edit().replaces() != 0)
+      this->replaces = (edit() ? edit().replaces() : 0) << 8 | (kPlace + 1);
   }
   void ApplyTo(Durable& disk) const override {
     Share& share = std::get<kPlace>(disk.Fields());

@@ -1,6 +1,7 @@
 #include "stampede/core/raft/log.h"
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/show.h"
 
@@ -25,6 +26,10 @@ LogData Log::AsData() const {
   LogData data{last(), dropped(), {}};
   for (Index i = first(); i <= last(); ++i) data.entries.push_back((*this)[i]);
   return data;
+}
+
+void Log::WriteData(internal::ValueWriter& out) const {
+  internal::WriteValue(out, internal::LogView(*this, first().value()));
 }
 
 std::string Log::ToString() const {

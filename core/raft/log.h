@@ -81,7 +81,8 @@ class Log : public SharedLog<Entry> {
   void CutBehind(Index index) { Truncate(index.value()); }
 
   LogData AsData() const;
-  std::string ToString() const;  // 12 entries, the last c0#4 "put x 1" (term 2)
+  void WriteData(internal::ValueWriter& out) const;  // as AsData(), without a copy
+  std::string ToString() const;                      // 12 entries, the last c0#4 "put x 1" (term 2)
 };
 
 // The latest request of a client that was executed, and its answer (the thesis, section 6.3). There

@@ -1,5 +1,6 @@
 #include "stampede/core/vsr/log.h"
 
+#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/show.h"
 
@@ -16,6 +17,14 @@ LogData Log::Part(OpNumber from) const {
   LogData data{last(), from.value() - 1, {}};
   for (OpNumber op = from; op <= last(); ++op) data.entries.push_back((*this)[op]);
   return data;
+}
+
+void Log::WriteData(internal::ValueWriter& out) const {
+  internal::WriteValue(out, internal::LogView(*this, first().value()));
+}
+
+void Entries::WriteData(internal::ValueWriter& out) const {
+  internal::WriteValue(out, internal::LogView(log_, first_.value()));
 }
 
 std::string Log::ToString() const {

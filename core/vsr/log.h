@@ -13,6 +13,10 @@
 #include "stampede/core/vsr/group.h"
 #include "stampede/core/vsr/types.h"
 
+namespace stampede::internal {
+class ValueWriter;
+}  // namespace stampede::internal
+
 namespace stampede::vsr {
 
 struct Entry {
@@ -48,6 +52,7 @@ class Log : public SharedLog<Entry> {
   void CutBehind(OpNumber op) { Truncate(op.value()); }
 
   LogData AsData() const { return Part(first()); }
+  void WriteData(internal::ValueWriter& out) const;  // as AsData(), without a copy
   // The entries from `from` on. REQUIRES: first() <= from.
   LogData Part(OpNumber from) const;
   std::string ToString() const;  // 12 entries, the last c0#2 "put x 1" (view 3)
@@ -83,6 +88,7 @@ class Entries {
     hasher.Add(log_.chain());
   }
   LogData AsData() const { return log_.Part(first_); }
+  void WriteData(internal::ValueWriter& out) const;
   std::string ToString() const;  // 3..4: c0#2 "put x 1" (view 3), c1#1 "get x" (view 3)
   // The entries before first() stay behind.
   std::pair<Log, std::uint64_t> ToWire() const {

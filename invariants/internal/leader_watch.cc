@@ -36,6 +36,7 @@ LeaderWatch::State LeaderWatch::StateOf(const Scene& scene) {
       state.healthy &= (state.working - links->InTouchWith(id)).empty();
   }
   const ReplicaSet rest = scene.members & state.working;
+  state.members = scene.members;
   state.lost = scene.members - rest;
   state.healthy &= state.lost.size() <= 1 && 2 * rest.size() > scene.members.size();
   for (const NodeId id : rest) {
@@ -52,9 +53,15 @@ LeaderWatch::State LeaderWatch::StateOf(const Scene& scene) {
     if (2 * in_term <= scene.members.size()) continue;
     state.leader = id;
     state.term = own.term;
-    state.unanimous = all_serve && in_term == scene.members.size();
+    state.unanimous = all_serve && in_term == rest.size();
   }
   return state;
+}
+
+bool LeaderWatch::HasSettled(ReplicaSet members, Time calm, Time now) const {
+  return state_.healthy && state_.unanimous && calm <= now &&
+         now - std::max(since_, calm) >= timeout_ * kSettling &&
+         (!has_log_ || (members - state_.lost - committed_).empty());
 }
 
 std::optional<LeaderWatch::Miss> LeaderWatch::Look(const Scene& scene, Time calm, Time now) {
@@ -64,13 +71,21 @@ std::optional<LeaderWatch::Miss> LeaderWatch::Look(const Scene& scene, Time calm
       is.healthy == was.healthy && is.lost == was.lost && is.working == was.working;
   const bool same_leader = is.leader == was.leader && is.term == was.term;
   if (same_group && same_leader && is.unanimous == was.unanimous) return std::nullopt;
-  const bool settled = was.healthy && was.unanimous && calm <= now &&
-                       now - std::max(since_, calm) >= timeout_ * kSettling &&
-                       (!has_log_ || (scene.members - committed_).empty());
+  const bool settled = HasSettled(scene.members, calm, now);
+  counts_.settled += settled ? 1 : 0;
   std::optional<Miss> miss;
-  if (const Wait wait = WaitAfter(calm);
-      wait.timeouts > 0 && is.leader.has_value() && now - wait.since > timeout_ * wait.timeouts) {
-    miss = Late(wait, now);
+  if (const Wait wait = WaitAfter(calm); wait.timeouts > 0 && is.leader.has_value()) {
+    if (calm <= now) ++(wait.invariant == kFailoverName ? counts_.failovers : counts_.elections);
+    if (now - wait.since > timeout_ * wait.timeouts) miss = Late(wait, now);
+  }
+  if (!same_group || std::exchange(calm_, calm) != calm) fallen_ = 0;
+  if (same_group && was.healthy && was.leader.has_value() && !same_leader && calm <= since_ &&
+      ++fallen_ >= kMostFallen && bounds_.stays) {
+    miss = {kLeaderStaysName,
+            "no leader stays, though no fault strikes",
+            {std::to_string(fallen_) + " leaders in a row have lost their terms, the last " +
+                 was.leader->ToString() + " term " + std::to_string(was.term),
+             "no fault has struck since " + ShowMilliseconds(calm)}};
   }
   // A member that pauses its service in the same term, as to fetch a state, deposes nobody.
   const bool deposes = !same_leader || (!scene.node.is_client() &&
@@ -78,8 +93,10 @@ std::optional<LeaderWatch::Miss> LeaderWatch::Look(const Scene& scene, Time calm
   if (settled && same_group && deposes && bounds_.stays) {
     miss = {kLeaderStaysName,
             scene.node.ToString() + " ends the term of a leader, though no fault strikes",
-            {was.leader->ToString() + " has led all members in term " + std::to_string(was.term) +
-             ", and no fault has struck, since " + ShowMilliseconds(std::max(since_, calm))}};
+            {was.leader->ToString() + " has led " +
+             (was.lost.empty() ? "all members" : "the remaining members") + " in term " +
+             std::to_string(was.term) + ", and no fault has struck, since " +
+             ShowMilliseconds(std::max(since_, calm))}};
   }
   fails_over_ = settled && is.lost.Contains(*was.leader);
   state_ = is;
@@ -96,13 +113,19 @@ LeaderWatch::Wait LeaderWatch::WaitAfter(Time calm) const {
 }
 
 bool LeaderWatch::IsWaiting(Time calm, Time now) const {
+  constexpr int kSuspicious = 3;
+  if (bounds_.stays && fallen_ >= kSuspicious && calm == calm_ &&
+      now - since_ < timeout_ * kSettling) {
+    return true;
+  }
   const Wait wait = WaitAfter(calm);
   // Faults that last may keep a run from ever being calm.
   return wait.timeouts > 0 && wait.since - now < Seconds(3600) &&
          now - wait.since <= timeout_ * wait.timeouts;
 }
 
-std::optional<LeaderWatch::Miss> LeaderWatch::Conclude(Time calm, Time now, bool for_ever) const {
+std::optional<LeaderWatch::Miss> LeaderWatch::Conclude(Time calm, Time now, bool for_ever) {
+  ends_settled_ = HasSettled(state_.members, calm, now);
   const Wait wait = WaitAfter(calm);
   if (wait.timeouts == 0 || calm > now) return std::nullopt;
   if (!for_ever && now - wait.since <= timeout_ * wait.timeouts) return std::nullopt;

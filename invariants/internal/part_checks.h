@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "stampede/core/parts/part_names.h"
+#include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede {
@@ -34,8 +35,7 @@ class ChecksOfPart {
       "Invariants = stampede::InvariantSet<ThePart>");
   using Checks = typename InvariantsOf<Inner>::Type;
 
-  // The protocol itself reports the part's assertions, and checks liveness.
-  ChecksOfPart() { usual_.Disable(Checks::kAssertions.name); }
+  ChecksOfPart() { usual_.MakeItOfPart(); }
 
   static void List(std::vector<InvariantInfo>& list) {
     static const auto& named = *new auto([] {
@@ -47,9 +47,13 @@ class ChecksOfPart {
     }());
     for (const auto& [name, claim] : named) list.push_back({name, claim});
   }
+  // Without the name of a part, a bound on leaders means that of every part.
   bool Disable(std::string_view name) {
-    if (!name.starts_with(Prefixed(""))) return false;
-    name.remove_prefix(Part::kName.size() + 1);
+    if (name.starts_with(Prefixed(""))) {
+      name.remove_prefix(Part::kName.size() + 1);
+    } else if (!IsOwnBound(name)) {
+      return false;
+    }
     groups_.clear();
     return IsOwn(name) && usual_.Disable(name);
   }
@@ -61,6 +65,8 @@ class ChecksOfPart {
 
   void Start(const Cluster<P>& cluster, bool brief) {
     const ClusterLayout layout = cluster.layout();
+    up_ = {};
+    healed_ = false;
     if (groups_.size() != layout.size()) groups_.assign(layout.size(), OfGroup{usual_});
     for (const ReplicaGroup group : layout) {
       OfGroup& of = groups_[group.number];
@@ -80,26 +86,52 @@ class ChecksOfPart {
   }
 
   std::optional<Violation> After(const Observation<P>& seen) {
+    const bool changed = FollowFaults(seen);
     const auto& steps = P::TypesOfParts::template StepsOf<Part>(seen.effects.part_steps());
     for (std::size_t i = 0; i < steps.size(); ++i) {
       OfGroup& of = groups_[steps[i].group];
       if (!of.runs()) continue;  // its first message fails an assertion
       if (!Holds(of, seen, steps[i])) return Outward(of, seen, of.checks.violation());
     }
-    return std::nullopt;
+    // A group may lose its leader and take no step until a timer expires.
+    if (!changed) return std::nullopt;
+    return AskAboutLeaders(
+        seen, [](auto& timeliness, const auto& group) { return timeliness.Look(group); });
   }
 
   std::optional<Violation> Conclude(const Observation<P>& seen) {
-    const Input<Inner> input;
-    const Effects<Inner> effects;
-    for (OfGroup& of : groups_) {
-      if (!of.runs()) continue;
-      FollowDisks(of, seen, std::nullopt);
-      auto violation =
-          of.checks.Conclude(Inward(of, seen, NodeId(), input, effects, of.summaries[0]));
-      if (violation.has_value()) return Outward(of, seen, *std::move(violation));
+    return AskEachGroup(seen, [](Checks& checks, const Observation<Inner>& group) {
+      return checks.Conclude(group);
+    });
+  }
+  // Calls ask(timeliness, observation) for each group, up to the first violation.
+  template <class Question>
+  std::optional<Violation> AskAboutLeaders([[maybe_unused]] const Observation<P>& seen,
+                                           [[maybe_unused]] const Question& ask) {
+    if constexpr (kBoundsLeaders<Inner>) {
+      return AskEachGroup(seen, [&](Checks& checks, const Observation<Inner>& group) {
+        return ask(checks.timeliness(), group);
+      });
     }
     return std::nullopt;
+  }
+
+  // The sums over all groups.
+  void Count(JudgedSink sink) const {
+    std::vector<Judged> sums;
+    usual_.Count([&](const Judged& one) {
+      sums.push_back({one.check, one.unit, 0, false, one.is_required, Part::kName});
+    });
+    for (const OfGroup& of : groups_) {
+      if (!of.runs()) continue;
+      auto sum = sums.begin();
+      of.checks.Count([&sum](const Judged& one) {
+        sum->count += one.count;
+        sum->is_on |= one.is_on;
+        ++sum;
+      });
+    }
+    for (const Judged& sum : sums) sink(sum);
   }
 
   template <class Test>
@@ -138,6 +170,33 @@ class ChecksOfPart {
   }
   static bool IsOwn(std::string_view name) {
     return name != Checks::kAssertions.name && !Checks::IsOfLiveness(name);
+  }
+
+  // Returns whether the run has healed, or other replicas are up, since the last call.
+  bool FollowFaults(const Observation<P>& seen) {
+    if (seen.up == up_ && seen.healed == healed_) return false;
+    up_ = seen.up;
+    healed_ = seen.healed;
+    for (OfGroup& of : groups_) {
+      if (!of.runs() || !healed_) continue;
+      of.connectivity = seen.connectivity->Among(of.group.first, of.group.size);
+      of.connectivity.AddClientsOf(*seen.connectivity, of.group.first, of.cluster.clients);
+    }
+    return true;
+  }
+
+  // Calls ask(checks, observation) between the steps of each group, up to the first violation.
+  template <class Question>
+  std::optional<Violation> AskEachGroup(const Observation<P>& seen, const Question& ask) {
+    FollowFaults(seen);
+    for (OfGroup& of : groups_) {
+      if (!of.runs()) continue;
+      FollowDisks(of, seen, std::nullopt);
+      auto violation =
+          ask(of.checks, Inward(of, seen, NodeId(), no_input_, no_effects_, of.summaries[0]));
+      if (violation.has_value()) return Outward(of, seen, *std::move(violation));
+    }
+    return std::nullopt;
   }
 
   // A disk changes before its node hears of a sync, and in a crash.
@@ -203,9 +262,13 @@ class ChecksOfPart {
             .before = before,
             .up = of.group.Inward(seen.up),
             .clients = of.clients,
+            .healed = seen.healed,
+            .clients_done = seen.clients_done,
             .crashed = seen.crashed,
             .disks = of.disks,
-            .connectivity = &of.connectivity};
+            .connectivity = &of.connectivity,
+            .calm_since = seen.calm_since,
+            .lost_at = seen.lost_at};
   }
   static Violation Outward(const OfGroup& of, const Observation<P>& seen, Violation violation) {
     const PartNames names{of.group, seen.cluster.clients};
@@ -218,6 +281,10 @@ class ChecksOfPart {
 
   Checks usual_;
   std::vector<OfGroup> groups_;  // by number
+  ReplicaSet up_;
+  bool healed_ = false;
+  Input<Inner> no_input_;
+  Effects<Inner> no_effects_;
 };
 
 // A ChecksOfPart for each part of P.

@@ -54,6 +54,7 @@ class Linearizability {
   static constexpr InvariantInfo kInfo = {kLinearizabilityName,
                                           "one order of the operations explains all answers"};
   static constexpr Scope kScope = Scope::kAll;
+  static constexpr bool kIsShipped = true;
   static constexpr bool kFollowsGhostState = true;
   static constexpr bool kJudgesAnswers = true;
 

@@ -41,6 +41,7 @@ class LinearizableAs {
   static constexpr InvariantInfo kInfo = {
       "model-linearizability", "the model gives all answers in one order of the operations"};
   static constexpr Scope kScope = Scope::kAll;
+  static constexpr bool kIsShipped = true;
   static constexpr bool kFollowsGhostState = true;
   static constexpr bool kJudgesAnswers = true;
 

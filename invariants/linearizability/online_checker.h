@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/run_position.h"
 #include "stampede/invariants/linearizability/internal/timeline.h"
 #include "stampede/invariants/linearizability/model.h"
 #include "stampede/invariants/linearizability/search_progress.h"
@@ -595,6 +596,7 @@ Progress OnlineChecker<M>::Explore(Budget& budget, Configurations* all) {
         std::min<std::uint64_t>(budget.configurations, timeline_.open().words() / 8);
     if (budget.configurations == 0 || IsTooBig(budget)) return Progress::kSuspended;
     if (all != nullptr && all->size() > kMostEnds) return Progress::kSuspended;
+    NoteSearching();
     Node& node = nodes_.back();
     const bool hopeless = node.tried_up_to == kNothingTried && IsHopeless(node.state);
     const auto child = hopeless ? std::nullopt : NextChild(node);

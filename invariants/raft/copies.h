@@ -37,6 +37,7 @@ class Copies {
       "copies",
       "entries that a leader counts as copies are on the follower's disk, and stay there"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>& cluster) { known_.assign(cluster.replicas, {}); }
 

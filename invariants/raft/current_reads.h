@@ -20,11 +20,18 @@ class CurrentReads {
   static constexpr InvariantInfo kInfo = {
       "current-reads", "a read sees all that was committed when it was asked for"};
   static constexpr Scope kScope = Scope::kAll;
+  static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "reads";
 
   void Start(const Cluster<P>& cluster) { asked_.assign(cluster.clients, {}); }
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
     return seen.effects.SendsToClient() || std::holds_alternative<Invoke<P>>(seen.input.event);
+  }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event);
+    return invoke != nullptr && P::ReadsOnly(invoke->operation);
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {

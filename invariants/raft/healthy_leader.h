@@ -21,6 +21,7 @@ class HealthyLeader {
       "healthy-leader",
       "a leader that is heard stays, unless it hands over to a replica with the whole log"};
   static constexpr Scope kScope = Scope::kReplicas;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>&) {}
 

@@ -35,6 +35,7 @@ class LeaderCompleteness {
       "leader-completeness",
       "every leader and every electable replica holds all committed entries"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>& cluster) {
     decided_ = 0;

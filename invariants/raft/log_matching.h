@@ -22,6 +22,7 @@ class LogMatching {
   static constexpr InvariantInfo kInfo = {
       "log-matching", "two logs that hold an entry of one term at one index are equal up to there"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>&) { first_.clear(); }
 

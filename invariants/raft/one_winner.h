@@ -20,6 +20,7 @@ class OneWinner {
   static constexpr InvariantInfo kInfo = {
       "one-winner", "no two replicas could win the same election, whatever groups they know"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>&) {}
 

@@ -23,6 +23,7 @@ class Votes {
       "votes",
       "in a term each replica votes for one candidate, and a leader has votes of a majority"};
   static constexpr Scope kScope = Scope::kReplicas;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>&) { given_.clear(); }
 

@@ -21,6 +21,7 @@ class Checkpoints {
   static constexpr InvariantInfo kInfo = {
       "checkpoints", "checkpoints of one operation are equal, and stand for all that logs drop"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>&) { first_.clear(); }
 

@@ -18,6 +18,7 @@ class ClientTableFold {
   static constexpr InvariantInfo kInfo = {"client-table",
                                           "a client table records exactly the executed operations"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>&) {}
 

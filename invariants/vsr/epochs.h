@@ -22,6 +22,7 @@ class Epochs {
   static constexpr InvariantInfo kInfo = {
       "epochs", "operations belong to their epochs, and epochs to their members"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>& cluster) {
     epochs_.assign(1, {});

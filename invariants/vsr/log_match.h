@@ -26,6 +26,7 @@ class LogMatch {
   static constexpr InvariantInfo kInfo = {
       "log-match", "of two logs of the same last normal view, one is a prefix of the other"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>&) { views_.clear(); }
 

@@ -19,6 +19,7 @@ class LoneViewChange {
   static constexpr InvariantInfo kInfo = {
       "lone-view-change", "a replica that hears from no other changes its view once at most"};
   static constexpr Scope kScope = Scope::kReplicas;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>&) { left_alone_.Clear(); }
 

@@ -17,6 +17,7 @@ class NormalView {
   static constexpr InvariantInfo kInfo = {
       "normal-view", "a normal replica's last normal view is its view; otherwise it is not later"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>&) {}
 

@@ -25,6 +25,7 @@ class Promise {
       "promise",
       "a replica that sent DoViewChange for a view never serves or acknowledges in a lower one"};
   static constexpr Scope kScope = Scope::kReplicas;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>& cluster) { promises_.assign(cluster.replicas, {}); }
 

@@ -25,6 +25,7 @@ class QuorumDurability {
   static constexpr InvariantInfo kInfo = {
       "quorum-durability", "the best log of every quorum holds all that was decided"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>& cluster) {
     decided_ = 0;

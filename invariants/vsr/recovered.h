@@ -29,6 +29,7 @@ class Recovered {
                                           "a replica comes back with every operation that it "
                                           "acknowledged and that this helped to decide"};
   static constexpr Scope kScope = Scope::kReplicas;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<Vsr>& cluster) {
     pasts_.assign(cluster.replicas, {});

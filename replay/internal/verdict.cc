@@ -15,8 +15,7 @@ namespace {
 // away.
 void AddUnjudgedBounds(const SeededRuns& runs, std::vector<Gap>& gaps) {
   const std::vector<InvariantInfo> invariants = runs.protocol().invariants();
-  if (std::ranges::find(invariants, kFailoverName, &InvariantInfo::name) == invariants.end())
-    return;
+  if (std::ranges::none_of(invariants, IsOfTime, &InvariantInfo::name)) return;
   constexpr std::uint64_t kSamples = 256;
   for (std::uint64_t seed = 0; seed < kSamples; ++seed) {
     const RunSpec spec = runs.SpecOf(seed * 0x9e37'79b9);

@@ -51,6 +51,9 @@ Verdict Decide(Evidence evidence);
 // The name of the gap of a protocol whose answers no invariant judges.
 inline constexpr std::string_view kAnswersUnchecked = "answers unchecked";
 
+// The name of the gap of a check that judged nothing begins so, and goes on with the check's.
+inline constexpr std::string_view kIdle = "idle ";
+
 // What no run of the protocol checks if the invariants `disabled` are off.
 std::vector<Gap> BlindSpots(const ProtocolDriver& protocol,
                             std::span<const std::string> disabled = {});

@@ -62,6 +62,7 @@ void ExileAdversary::Direct(CheckedRun& run) {
                            !shape().layout.is_declared() && Allows(FaultKind::kRestart);
   if (may_restart && Chance(Draw(key_, 4), kMillion / 3) && world.IsWithinFaultModel(crash)) {
     Count(FaultKind::kRestart);
+    if (world.nodes().IsOnlyWiped(exile_)) crash.loss = DiskLoss::kEverything;
     run.Do(CrashNode{exile_, crash.loss, crash.down});
   }
   run.Do(HealAll{});

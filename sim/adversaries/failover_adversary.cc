@@ -19,7 +19,7 @@ void FailoverAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
       1 + static_cast<std::uint64_t>(draw.Logarithmic("peace", 4, 31) *
                                      shape.timeout.microseconds() / shape.window.microseconds());
   window_ = stirred_ = faults_until_ = directs_from_ = 0;
-  is_due_ = false;
+  is_due_ = has_crashed_ = false;
   if (!draw.Flip("faults first", kMillion / 2)) return;
   const bool quorums = draw.Flip("quorums", kMillion / 2) &&
                        !MissingFor(Strategy::kQuorums, shape.faults).has_value();
@@ -50,17 +50,33 @@ void FailoverAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& befor
 
 void FailoverAdversary::Direct(CheckedRun& run) {
   if (!is_due_) return run.Wait(AnyWorld::kForever);
+  // A protocol may promise nothing beside a replica that is paused or cut off, and survive a crash.
+  const AnyWorld& world = run.any_world();
+  if (world.nodes().facts().bounds_leaders && Allows(FaultKind::kCrash) &&
+      Chance(Draw(key_, 3), kMillion / 3)) {
+    CrashPoint crash;
+    crash.node = world.slots().IdOf(ChooseVictim(world.roles()));
+    has_crashed_ = world.IsUp(crash.node) && world.IsWithinFaultModel(crash) &&
+                   run.Do(CrashNode{crash.node, crash.loss, crash.down});
+    if (has_crashed_) Count(FaultKind::kCrash);
+  }
   run.Do(HealAll{});
 }
 
 // A protocol without leaders loses any replica.
+std::size_t FailoverAdversary::ChooseVictim(std::span<const ReplicaSummary> summaries) const {
+  std::size_t victim = Below(Draw(key_, 1), shape().replicas);
+  for (std::size_t i = 0, first = victim; i < shape().replicas; ++i) {
+    const std::size_t slot = (first + i) % shape().replicas;
+    if (summaries[slot].leading) victim = slot;
+  }
+  return victim;
+}
+
 void FailoverAdversary::OnHeal(const Healing& healing, FaultState& faults) {
   Dismiss();
-  std::size_t victim = Below(Draw(key_, 1), healing.slots.replicas);
-  for (std::size_t i = 0, first = victim; i < healing.slots.replicas; ++i) {
-    const std::size_t slot = (first + i) % healing.slots.replicas;
-    if (healing.summaries[slot].leading) victim = slot;
-  }
+  if (has_crashed_) return;
+  const std::size_t victim = ChooseVictim(healing.summaries);
   const FaultKind kind =
       (Draw(key_, 2) & 1) != 0 ? FaultKind::kLastingPause : FaultKind::kLastingIsolation;
   if (!Allows(kind) || shape().budget.crashes < 1) return;

@@ -4,6 +4,7 @@
 #ifndef STAMPEDE_SIM_ADVERSARIES_FAILOVER_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARIES_FAILOVER_ADVERSARY_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -29,6 +30,8 @@ class FailoverAdversary final : public WrappingAdversary {
   void Direct(CheckedRun& run) override;
 
  private:
+  std::size_t ChooseVictim(std::span<const ReplicaSummary> summaries) const;
+
   std::span<const LayoutRole> roles_;
   std::uint64_t key_ = 0;
   std::uint64_t faults_until_ = 0;  // a step
@@ -36,6 +39,7 @@ class FailoverAdversary final : public WrappingAdversary {
   std::uint64_t window_ = 0;
   std::uint64_t stirred_ = 0;  // the latest window with either
   bool is_due_ = false;        // to heal
+  bool has_crashed_ = false;   // the leader
 };
 
 }  // namespace stampede

@@ -13,9 +13,9 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   draws_ = 0;
   style_ = DrawWalkStyle(key, shape, world.nodes().facts().vocabulary.summarizes);
   heard_ = NodeId::Client(0);
-  // Clocks with the usual bound may jump any way: the swarm lets them jump in every window.
   longest_jump_ = Narrower(shape.faults.clocks, shape.budget.clocks).jump;
-  if (longest_jump_ >= ClockBounds().jump) longest_jump_ = Seconds(3600);
+  most_jumps_ = longest_jump_ >= ClockBounds().jump ? 8 : 1;
+  leap_.reset();
   if (!shape.faults.Allows(FaultKind::kClockJump)) longest_jump_ = Duration();
   last_step_ = shape.exact_events ? Adversary::kNever : world.steps() + style_.steps;
   seen_steps_ = world.steps();
@@ -54,6 +54,9 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
   constexpr int kMostIdle = 24;
   if (world.steps() >= last_step_ || idle_ > kMostIdle) {
     run.Do(HealAll{});
+  } else if (const std::optional<Leap> leap = std::exchange(leap_, std::nullopt)) {
+    const TimerState& timer = world.timers().at(leap->timer.place);
+    if (timer.set && timer.count == leap->count) Fire(leap->timer, leap->along, run);
   } else if (!std::exchange(is_made_, true)) {
     Make(move_, shape, run);
   } else if (left_ <= 0 || !(Deliver(run) || AwaitsDisks(world) || GoOn(run))) {

@@ -8,8 +8,9 @@
 // of PCT (Burckhardt et al., ASPLOS 2010) and of partial-order sampling (Yuan et al., CAV 2018).
 //
 // A timer fires early because its node's clock jumps. So a walk does nothing that the fault model
-// lacks, and the timers of one node keep their order. If the protocol's clocks may not jump so far,
-// the walk lets the time pass instead.
+// lacks, and the timers of one node keep their order. No jump is longer than the bound on clocks.
+// With the usual bound a clock may jump in several windows in a row, as in the swarm. If that is
+// not enough, or the protocol's bound is lower, the walk lets the time pass instead.
 #ifndef STAMPEDE_SIM_ADVERSARIES_WALK_H_
 #define STAMPEDE_SIM_ADVERSARIES_WALK_H_
 
@@ -55,6 +56,13 @@ class Walk {
     std::uint32_t place = 0;
   };
 
+  // A timer that needs further jumps.
+  struct Leap {
+    SetTimer timer;
+    std::uint32_t count = 0;  // of its TimerState
+    ReplicaSet along;
+  };
+
   static constexpr Duration kMoment = Microseconds(1);
 
   std::uint64_t Next() { return Draw(key_, ++draws_); }
@@ -91,6 +99,8 @@ class Walk {
   std::uint64_t draws_ = 0;
   WalkStyle style_;
   Duration longest_jump_;
+  int most_jumps_ = 1;  // for one timer
+  std::optional<Leap> leap_;
   std::uint64_t last_step_ = 0;
   std::array<std::uint64_t, kFaultKindCount> counts_{};
 

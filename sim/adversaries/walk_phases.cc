@@ -231,6 +231,7 @@ bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
   CrashPoint crash;
   crash.node = node;
   crash.down = kMoment;
+  crash.within_fault_model = true;
   FaultBudget budget = shape.budget;
   if (crash.node.is_client()) {
     if (!budget.client_crashes || !shape.faults.Allows(FaultKind::kClientCrash)) return false;
@@ -296,15 +297,19 @@ bool Walk::Fire(std::optional<SetTimer> timer, ReplicaSet along, CheckedRun& run
   const TimerState& state = world.timers().at(timer->place);
   const Duration left = state.deadline - world.now();
   if (left <= Duration()) return true;
-  if (left > longest_jump_) {
+  if (left > longest_jump_ * most_jumps_) {
     until_ = state.deadline + kMoment;
     return true;
+  }
+  if (left > longest_jump_) {
+    leap_ = {*timer, state.count, along};
+    until_ = world.now() + world.settings().window;
   }
   FaultState faults;
   faults.Reset(world.slots());
   AddStalls(faults);
   for (const NodeId id : along& world.up()) {
-    Duration jump = left;
+    Duration jump = std::min(left, longest_jump_);
     world.timers().ForEachSet(id.index(), [&](std::uint32_t place) {
       constexpr Duration kAhead = Microseconds(200);  // a phase takes less
       const TimerState& own = world.timers().at(place);
@@ -312,7 +317,7 @@ bool Walk::Fire(std::optional<SetTimer> timer, ReplicaSet along, CheckedRun& run
     });
     faults.node(id.index()).clock_jump = std::max(jump, Duration());
   }
-  faults.node(state.slot).clock_jump = left;
+  faults.node(state.slot).clock_jump = std::min(left, longest_jump_);
   Count(FaultKind::kClockJump);
   return run.Do(ChangeFaults{std::move(faults)});
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "stampede/core/internal/judged.h"
 #include "stampede/core/progress.h"
 #include "stampede/core/violation.h"
 #include "stampede/sim/engine/any_world.h"
@@ -46,6 +47,7 @@ class AnyChecks {
   virtual bool missed_history() const = 0;
   // Fills in what the invariants made of the `counts.answered` answers of the run.
   virtual void CountJudged(AnswerCounts& counts) const = 0;
+  virtual void Count(internal::JudgedSink sink) const = 0;
 
  protected:
   AnyChecks() = default;

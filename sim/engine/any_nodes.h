@@ -96,7 +96,10 @@ class AnyNodes {
   // --- What the protocol promises: core/progress.h and core/protocol.h.
   virtual bool WithinFaultModel(const ReplicaLosses& losses) const = 0;
   virtual int Rots() const = 0;  // of its FaultBudget
+  // Whether the replica may restart with an empty disk, and not with its own.
+  virtual bool IsOnlyWiped(NodeId replica) const = 0;
   virtual Duration Timeout() const = 0;
+  virtual Duration ShortestTimeout() const = 0;  // of the protocol and of parts that bound leaders
   virtual ReplicaSet NewestMembers(ReplicaSet up) const = 0;
   virtual ReplicaSet CanProgress(ReplicaSet members, const Connectivity& connectivity) const = 0;
   virtual ReplicaSet NeededByClients(ReplicaSet progressing, ReplicaSet leaders) const = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -30,12 +31,18 @@ AnySwarmWorker::AnySwarmWorker(AnyHuntSettings settings)
   totals_.received.resize(facts.vocabulary.messages.size());
   totals_.transitions.resize(facts.statuses.size() * facts.statuses.size());
   totals_.struck.resize(StruckCells(facts.statuses.size()));
+  totals_.by_role.resize(RoleCells(facts.vocabulary.roles.size()));
 }
 
 AnySwarmWorker::~AnySwarmWorker() = default;
 
 void AnySwarmWorker::Attach(CheckedRun& run) {
   run_ = &run;
+  run_->any_checks().Count([this](const internal::Judged& judged) {
+    const std::string part = judged.part.empty() ? "" : std::string(judged.part) + ".";
+    totals_.checks.push_back(
+        {part + std::string(judged.check), std::string(judged.unit), {}, 0, judged.is_required});
+  });
   std::swap(run_->adversary(), idle_[strategy_]);
 }
 
@@ -117,6 +124,12 @@ void AnySwarmWorker::Count(const RunOutcome& outcome) {
     latest().any_checks().CountJudged(answers);
     totals_.answers.Add(answers);
   }
+  CheckTally* check = totals_.checks.data();
+  latest().any_checks().Count([&check](const internal::Judged& judged) {
+    check->tally.Add(judged.count);
+    check->runs_on += judged.is_on ? 1 : 0;
+    ++check;
+  });
   const Coverage& coverage = world.coverage();
   AddCounts(coverage.marks, totals_.marks);
   for (std::size_t i = 0; i < totals_.measures.size(); ++i) {
@@ -125,6 +138,7 @@ void AnySwarmWorker::Count(const RunOutcome& outcome) {
   AddCounts(coverage.received, totals_.received);
   AddCounts(coverage.transitions, totals_.transitions);
   AddCounts(coverage.struck, totals_.struck);
+  AddCounts(coverage.by_role, totals_.by_role);
 }
 
 }  // namespace stampede

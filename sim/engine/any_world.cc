@@ -49,14 +49,14 @@ void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
   up_ = ReplicaSet::First(slots_.replicas);
   states_.assign(slots_.nodes(), {});
   node_steps_.assign(slots_.nodes(), 0);
-  nodes().coverage().Start(slots_, nodes().facts());
+  nodes().coverage().Start(slots_, nodes().facts(), nodes().layout());
   faults_.Reset(slots_);
   queue_.Start(options.network.salt);
   timers_.Start(slots_, nodes().facts().vocabulary.timers.size(), options.manual_timers);
   clocks_.Start(slots_, options.network.salt, options.clock_offset_max);
   paused_events_.clear();
   receivers_.clear();
-  calm_.Start(nodes().facts().bounds_leaders, options, nodes().Timeout());
+  calm_.Start(nodes().facts().bounds_leaders, options, nodes().ShortestTimeout());
   guesses_roles_ = options.guess_roles;
   if (guesses_roles_) guess_.Start(slots_);
   for (std::uint32_t slot = 0; slot < slots_.nodes(); ++slot) {

@@ -4,7 +4,8 @@
 
 namespace stampede {
 
-void AnyCoverageCounter::Start(const NodeSlots& slots, const ProtocolFacts& facts) {
+void AnyCoverageCounter::Start(const NodeSlots& slots, const ProtocolFacts& facts,
+                               const ClusterLayout& layout) {
   slots_ = slots;
   statuses_ = facts.statuses.size();
   counts_.marks.assign(facts.marks.size(), 0);
@@ -12,11 +13,22 @@ void AnyCoverageCounter::Start(const NodeSlots& slots, const ProtocolFacts& fact
   counts_.received.assign(facts.vocabulary.messages.size(), 0);
   counts_.transitions.assign(statuses_ * statuses_, 0);
   counts_.struck.assign(StruckCells(statuses_), 0);
+  const std::span<const LayoutRole> roles = facts.vocabulary.roles;
+  counts_.by_role.assign(RoleCells(roles.size()), 0);
+  counts_all_ = statuses_ > 0 || !roles.empty();
+  if (roles.empty()) return;
+  for (const ReplicaGroup group : layout) {
+    // Rows with one name count as the first of them.
+    const auto row = std::ranges::find(roles, group.role->name, &LayoutRole::name) - roles.begin();
+    for (const NodeId id : group.members())
+      role_at_[id.index()] =
+          static_cast<std::uint16_t>(static_cast<std::size_t>(row) * kFaultsOfRole);
+  }
 }
 
 void AnyCoverageCounter::OnMessageFault(NodeId from, NodeId to, const MessageFault& fault,
                                         const Replicas& replicas) {
-  if (statuses_ == 0) return;
+  if (!counts_all_) return;
   const auto count = [&](bool strikes, StruckBy by) {
     if (!strikes) return;
     Count(by, slots_.SlotOf(from), replicas);
@@ -29,7 +41,11 @@ void AnyCoverageCounter::OnMessageFault(NodeId from, NodeId to, const MessageFau
 }
 
 void AnyCoverageCounter::OnCrash(std::size_t slot, DiskLoss loss, Duration down,
-                                 const Replicas& replicas) {
+                                 const Replicas& replicas, bool is_writing) {
+  if (slot >= slots_.replicas) return;
+  if (loss == DiskLoss::kEverything) ++counts_.by_role[role_at_[slot] + kWipesOfRole];
+  if (is_writing && (loss == DiskLoss::kTorn || loss == DiskLoss::kGarbled))
+    ++counts_.by_role[role_at_[slot] + kTearsOfRole];
   Count(down == Duration() ? StruckBy::kCrash : StruckBy::kRestart, slot, replicas);
   if (loss == DiskLoss::kUnsynced || loss == DiskLoss::kNothing || loss == DiskLoss::kKilled)
     return;
@@ -39,7 +55,7 @@ void AnyCoverageCounter::OnCrash(std::size_t slot, DiskLoss loss, Duration down,
 // Most nodes have no fault in most windows.
 void AnyCoverageCounter::OnFaults(const FaultState& faults, const FaultState& before,
                                   const Replicas& replicas) {
-  if (statuses_ == 0) return;
+  if (!counts_all_) return;
   for (std::size_t slot = 0; slot < slots_.replicas; ++slot) {
     if (faults.node(slot).IsNone()) [[likely]]
       continue;
@@ -68,7 +84,9 @@ void AnyCoverageCounter::OnHeal(const FaultState& lasting, const Replicas& repli
 }
 
 void AnyCoverageCounter::Count(StruckBy fault, std::size_t slot, const Replicas& replicas) {
-  if (statuses_ == 0 || slot >= slots_.replicas) return;
+  if (slot >= slots_.replicas) return;
+  ++counts_.by_role[role_at_[slot] + static_cast<std::size_t>(fault)];
+  if (statuses_ == 0) return;
   std::uint64_t* const row =
       counts_.struck.data() + static_cast<std::size_t>(fault) * StruckColumns(statuses_);
   ++row[replicas.status(slot)];

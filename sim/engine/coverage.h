@@ -4,6 +4,7 @@
 #define STAMPEDE_SIM_ENGINE_COVERAGE_H_
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -40,7 +41,8 @@ struct Coverage {
   std::vector<std::uint64_t> transitions;  // of replicas' statuses, by from * statuses + to
   std::vector<std::uint64_t> struck;       // replicas, by fault and status: see struck_by.h
   std::vector<MarkMeasure> measures;       // by P::Mark
-  STAMPEDE_FIELDS(Coverage, marks, received, transitions, struck, measures)
+  std::vector<std::uint64_t> by_role;      // faults, by row of the layout: see struck_by.h
+  STAMPEDE_FIELDS(Coverage, marks, received, transitions, struck, measures, by_role)
 };
 
 // Counts the events that the World reports. The counts never influence the run.
@@ -55,7 +57,7 @@ class AnyCoverageCounter {
 
   const Coverage& counts() const { return counts_; }
 
-  void Start(const NodeSlots& slots, const ProtocolFacts& facts);
+  void Start(const NodeSlots& slots, const ProtocolFacts& facts, const ClusterLayout& layout = {});
 
   void OnReceive(std::size_t type) { ++counts_.received[type]; }
   void OnStatus(std::size_t from, std::size_t to) {
@@ -73,7 +75,9 @@ class AnyCoverageCounter {
 
   // Counts a message fault for both the sender and the receiver.
   void OnMessageFault(NodeId from, NodeId to, const MessageFault& fault, const Replicas& replicas);
-  void OnCrash(std::size_t slot, DiskLoss loss, Duration down, const Replicas& replicas);
+  // `is_writing`: the node has writes that the crash can tear.
+  void OnCrash(std::size_t slot, DiskLoss loss, Duration down, const Replicas& replicas,
+               bool is_writing = false);
   // Counts the faults of nodes and links that are new since `before`, for replicas that are up.
   void OnFaults(const FaultState& faults, const FaultState& before, const Replicas& replicas);
   // Counts the replicas that are up and struck by a lasting fault.
@@ -90,6 +94,8 @@ class AnyCoverageCounter {
 
   NodeSlots slots_;
   std::size_t statuses_ = 0;
+  bool counts_all_ = false;  // else only crashes, which is enough without statuses and roles
+  std::array<std::uint16_t, 64> role_at_{};  // by replica: where its role begins in `by_role`
   Coverage counts_;
 };
 

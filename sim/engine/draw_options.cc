@@ -107,6 +107,13 @@ void DrawClusterFor(Strategy strategy, std::uint64_t key, const AnyHuntSettings&
   draw(best.second);
 }
 
+// To an adversary a wipe is a restart. AnyWorld::ChooseLossOfFiles() sees to it that the disk is
+// lost.
+FaultBudget WithRestartsForWipes(FaultBudget budget) {
+  budget.restarts |= budget.wipes;
+  return budget;
+}
+
 // Of the numbers that the user allows, the one that is nearest to `wanted`.
 std::uint16_t NearestTo(int wanted, const std::vector<std::uint16_t>& allowed) {
   return std::ranges::min(allowed, {}, [wanted](int number) { return std::abs(number - wanted); });
@@ -234,11 +241,11 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
   const ClusterLayout layout = options.layout();
   std::vector<FaultBudget> group_budgets;
   for (std::size_t i = 0; layout.is_declared() && i < layout.size(); ++i)
-    group_budgets.push_back(options.GroupBudget(layout[i]));
+    group_budgets.push_back(WithRestartsForWipes(options.GroupBudget(layout[i])));
   return SwarmShape{
       .replicas = options.shape().replicas,
       .clients = options.shape().clients,
-      .budget = options.Budget(),
+      .budget = WithRestartsForWipes(options.Budget()),
       .message_types = static_cast<std::uint8_t>(options.facts().vocabulary.messages.size()),
       .window = settings.window,
       .beyond_fault_model = beyond_fault_model,

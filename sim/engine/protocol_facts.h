@@ -28,7 +28,7 @@ struct ProtocolFacts {
   bool draws_operations = false;  // it has DrawOperation without a kind
   bool draws_kinds = false;       // and with one
   bool has_timer_values = false;
-  bool bounds_leaders = false;  // it has BoundsOfLeaders
+  bool bounds_leaders = false;  // it or a part has BoundsOfLeaders
   bool syncs_fail = false;
   bool has_sockets = false;
 };
@@ -63,7 +63,7 @@ inline constexpr ProtocolFacts kFactsOf = {
     .draws_operations = kDrawsOperations<P>,
     .draws_kinds = kHasOperationKinds<P>,
     .has_timer_values = kHasTimerValues<P>,
-    .bounds_leaders = kBoundsLeaders<P>,
+    .bounds_leaders = kWatchesLeaders<P>,
     .syncs_fail = kSyncsFail<P>,
     .has_sockets = kHasSockets<P>};
 

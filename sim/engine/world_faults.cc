@@ -53,7 +53,7 @@ std::uint64_t AnyWorld::TearOf(const Node& node, DiskLoss loss, std::uint64_t ch
 // Discards what the node loses in a crash, and schedules its restart unless `down` is zero.
 void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tear) {
   Cover([&](auto& coverage, const auto& replicas) {
-    coverage.OnCrash(node.slot, loss, down, replicas);
+    coverage.OnCrash(node.slot, loss, down, replicas, has_files_ || node.disk.unsynced > 0);
   });
   node.up = false;
   node.returns = down != Duration();
@@ -114,7 +114,10 @@ void AnyWorld::PlanCrashes(const WindowStart& start) {
 
 // The replicas that may rot are neighbours, from a place that each run draws.
 void AnyWorld::ChooseLossOfFiles(CrashPoint& crash) {
-  if (!has_files_ || crash.node.is_client() || crash.down == Duration()) return;
+  if (crash.node.is_client() || crash.down == Duration()) return;
+  if (crash.within_fault_model && nodes().IsOnlyWiped(crash.node))
+    crash.loss = DiskLoss::kEverything;
+  if (!has_files_) return;
   const std::uint64_t key = SubKey(entropy_salt_, "files");
   const Node& node = states_[crash.node.index()];
   const auto place = static_cast<int>((node.slot + Below(key, slots_.replicas)) % slots_.replicas);

@@ -50,6 +50,16 @@ constexpr std::size_t StruckCells(std::size_t statuses) {
   return kStruckByCount * StruckColumns(statuses);
 }
 
+// Each role has a count for each StruckBy, and these two: crashes that lost the whole disk, and
+// crashes that tore writes.
+inline constexpr std::size_t kWipesOfRole = kStruckByCount;
+inline constexpr std::size_t kTearsOfRole = kStruckByCount + 1;
+inline constexpr std::size_t kFaultsOfRole = kStruckByCount + 2;
+// Without a layout all replicas have one role.
+constexpr std::size_t RoleCells(std::size_t roles) {
+  return kFaultsOfRole * (roles == 0 ? 1 : roles);
+}
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_SIM_FAULTS_STRUCK_BY_H_

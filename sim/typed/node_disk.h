@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "stampede/core/disk_faults.h"
+#include "stampede/core/fields.h"
 #include "stampede/core/internal/disk_edit.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/engine/crash_rules.h"
@@ -49,6 +51,7 @@ class NodeDisk {
   // that a torn crash keeps. With 0 it keeps all but the last write.
   [[gnu::noinline]] void Crash(DiskLoss loss, std::size_t unsynced, std::uint64_t key,
                                Durable& durable) {
+    torn_.clear();
     if (loss == DiskLoss::kEverything || loss == DiskLoss::kCorrupted) before_ = {};
     if (loss == DiskLoss::kEverything || loss == DiskLoss::kCorrupted || loss == DiskLoss::kStale) {
       durable = before_;
@@ -63,7 +66,36 @@ class NodeDisk {
     edits_.clear();
   }
 
+  // Which writes the latest crash kept; empty unless it tore edits.
+  std::string DescribeTear() const {
+    if (torn_.empty()) return "";
+    std::string lists[2];
+    for (std::size_t i = 0; i < torn_.size(); ++i) {
+      std::string& list = lists[torn_[i].is_kept ? 1 : 0];
+      list += (list.empty() ? "write " : ", write ") + std::to_string(i + 1);
+      if constexpr (HasFields<Durable>) {
+        if (torn_[i].edit)
+          list += " (" + std::string(Durable::FieldNames()[torn_[i].edit.Parts().field]) + ")";
+      }
+    }
+    return "of the writes that no sync had covered, the torn crash kept " +
+           (lists[1].empty() ? "none" : lists[1]) + ", and lost " +
+           (lists[0].empty() ? "none" : lists[0]);
+  }
+
  private:
+  struct TornWrite {
+    DiskEdit<Durable> edit;
+    bool is_kept = false;
+  };
+  static constexpr std::uint64_t kWholeDisk = ~std::uint64_t{0};
+
+  // Whether a write that `replaces` so much comes before the edits of this order.
+  static bool Covers(std::uint64_t replaces, std::uint64_t order) {
+    return replaces == kWholeDisk || replaces == order ||
+           (order > 0xff && order != kWholeDisk && replaces == (order & 0xff));
+  }
+
   // Edits change both disks in place. A copy of `durable` at each sync would share its tables, and
   // the next edit would then copy a part of them.
   [[gnu::noinline]] void PersistEdits(std::size_t count, Durable& durable) {
@@ -92,14 +124,24 @@ class NodeDisk {
   std::size_t Tear(std::size_t unsynced, std::uint64_t key) {
     edits_.resize(written_.size());
     std::vector<std::uint64_t> broken;  // the logs that have lost a write
+    std::vector<std::uint64_t> stale;   // what a lost write would have replaced
     std::size_t kept = 0;
     for (std::size_t i = 0; i < unsynced; ++i) {
       const std::uint64_t order = edits_[i] ? edits_[i].order() : 0;
-      if ((Draw(key, i) & 1) != 0 ||
-          std::find(broken.begin(), broken.end(), order) != broken.end()) {
+      const std::uint64_t replaces = edits_[i] ? edits_[i].replaces() : kWholeDisk;
+      const bool is_stale = order != 0 && std::ranges::any_of(stale, [order](std::uint64_t lost) {
+                              return Covers(lost, order);
+                            });
+      const bool keeps = (Draw(key, i) & 1) == 0 && !is_stale &&
+                         std::find(broken.begin(), broken.end(), order) == broken.end();
+      torn_.push_back({edits_[i], keeps});
+      if (!keeps) {
         if (order != 0) broken.push_back(order);
+        if (replaces != 0) stale.push_back(replaces);
         continue;
       }
+      if (replaces != 0)
+        std::erase_if(stale, [replaces](std::uint64_t lost) { return Covers(replaces, lost); });
       std::iter_swap(written_.begin() + static_cast<std::ptrdiff_t>(kept),
                      written_.begin() + static_cast<std::ptrdiff_t>(i));
       std::swap(edits_[kept++], edits_[i]);
@@ -112,6 +154,7 @@ class NodeDisk {
   Durable before_{};                      // the disk before its latest sync
   bool is_behind_ = false;                // `before_` and `behind_` make what is durable
   std::vector<DiskEdit<Durable>> behind_;
+  std::vector<TornWrite> torn_;  // by the latest crash
 };
 
 }  // namespace stampede::internal

@@ -32,6 +32,7 @@ struct PlainDisk {
 struct PlainWrite {
   std::function<void(PlainDisk&)> apply;
   bool of_log = false;
+  bool replaces_log = false;
 };
 
 PlainDisk AsPlain(const KeyedDisk& disk) {
@@ -43,7 +44,12 @@ PlainDisk AsPlain(const KeyedDisk& disk) {
 PlainWrite DrawWrite(std::uint64_t draw, int value, Effects<Keyed>& out) {
   const int key = static_cast<int>(Below(Draw(draw, 1), 4));
   switch (Below(draw, 12)) {
-    case 0: out.Write({{}, {}, value}); return {[=](PlainDisk& disk) { disk = {{}, {}, value}; }};
+    case 0:
+      out.Write({{}, {}, value});
+      return {[=](PlainDisk& disk) { disk = {{}, {}, value}; }, false, true};
+    case 7:
+      out.Set(&KeyedDisk::log, decltype(KeyedDisk::log)());
+      return {[](PlainDisk& disk) { disk.log.clear(); }, false, true};
     case 1:
       out.Set(&KeyedDisk::plain, value);
       return {[=](PlainDisk& disk) { disk.plain = value; }};
@@ -71,14 +77,26 @@ std::set<std::string> TornDisks(const PlainDisk& synced, const std::vector<Plain
   for (unsigned kept = 0; kept < 1u << writes.size(); ++kept) {
     PlainDisk disk = synced;
     bool gap = false;
+    bool stale = false;
     for (std::size_t i = 0; i < writes.size(); ++i) {
-      const bool keeps = (kept >> i & 1) != 0 && !(gap && writes[i].of_log);
+      const bool keeps = (kept >> i & 1) != 0 && !((gap || stale) && writes[i].of_log);
       if (keeps) writes[i].apply(disk);
       gap = gap || (!keeps && writes[i].of_log);
+      if (writes[i].replaces_log) stale = !keeps;
     }
     all.insert(Show(disk));
   }
   return all;
+}
+
+// Whether the log is as it was after some write.
+bool IsAfterFirstFew(const std::vector<int>& log, PlainDisk disk,
+                     const std::vector<PlainWrite>& writes) {
+  for (const PlainWrite& write : writes) {
+    if (disk.log == log) return true;
+    write.apply(disk);
+  }
+  return disk.log == log;
 }
 
 TEST(NodeDisk, KeepsWhatWasSyncedAndAnyOfTheRest) {
@@ -105,6 +123,7 @@ TEST(NodeDisk, KeepsWhatWasSyncedAndAnyOfTheRest) {
         internal::NodeDisk<KeyedDisk>(disk).Crash(DiskLoss::kTorn, writes.size(), Draw(key, tear),
                                                   left);
         seen.insert(Show(AsPlain(left)));
+        ASSERT_TRUE(IsAfterFirstFew(AsPlain(left).log, synced, writes));
       }
       if (edits) {
         ASSERT_EQ(seen, TornDisks(synced, writes));

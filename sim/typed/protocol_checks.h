@@ -82,6 +82,9 @@ class ProtocolChecks : public Base {
       if (checks_.SawOnlyWrites()) counts.without_reads = counts.answered;
     }
   }
+  void Count([[maybe_unused]] internal::JudgedSink sink) const final {
+    if constexpr (requires { checks_.Count(sink); }) checks_.Count(sink);
+  }
 
  private:
   using Nodes = ProtocolNodes<P>;

@@ -60,7 +60,7 @@ class ProtocolNodes final : public AnyNodes {
     seen.step = world.steps();
     seen.now = world.now();
     seen.up = world.up();
-    if constexpr (kBoundsLeaders<P>) {
+    if constexpr (kWatchesLeaders<P>) {
       seen.calm_since = world.calm_since();
       seen.lost_at = world.lost_at();
     }
@@ -110,6 +110,8 @@ class ProtocolNodes final : public AnyNodes {
     input_.event.template emplace<stampede::Boot<P>>(
         stampede::Boot<P>{durable_[slots_.SlotOf(turn_.node)], incarnation});
     Step();
+    if (effects_.logs()) [[unlikely]]
+      LogTear();
   }
   void Receive(NodeId from, std::uint32_t body) override {
     auto* receive =
@@ -265,7 +267,15 @@ class ProtocolNodes final : public AnyNodes {
     if constexpr (kHasFiles<P>) return BudgetOf<P>(options_.cluster).rots;
     return 0;
   }
+  bool IsOnlyWiped(NodeId replica) const override {
+    const FaultBudget budget = BudgetAt<P>(options_.cluster, replica);
+    return budget.wipes && !budget.restarts;
+  }
   Duration Timeout() const override { return TimeoutOf<P>(options_.cluster); }
+  Duration ShortestTimeout() const override {
+    if constexpr (kHasParts<P>) return P::ShortestTimeout(options_.cluster);
+    return Timeout();
+  }
   ReplicaSet NewestMembers(ReplicaSet up) const override {
     return stampede::NewestMembers<P>(options_.cluster, replicas_, summaries_, up);
   }
@@ -320,6 +330,10 @@ class ProtocolNodes final : public AnyNodes {
     disk.writes.Crash(loss, unsynced, key, durable_[slot]);
     disk.held_back.clear();
     disk.posted = 0;
+  }
+  [[gnu::cold, gnu::noinline]] void LogTear() {
+    const std::string text = disks_[slots_.SlotOf(turn_.node)].writes.DescribeTear();
+    if (!text.empty()) effects_.Log("{}", text);
   }
   [[gnu::cold, gnu::noinline]] void BeginObserving() const {
     seen_.value.emplace(

@@ -469,7 +469,8 @@ class OneHunt {
         .allowance = options_.allowance,
         .required = Required(),
         .blind_spots = blind_spots_,
-        .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); }};
+        .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); },
+        .is_partial = options_.shard.has_value()};
     demands.blind_spots.insert(demands.blind_spots.end(), failed_.begin(), failed_.end());
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);

@@ -13,7 +13,7 @@ namespace {
 
 std::string ShowTally(std::string_view name, const Tally& tally, std::uint64_t runs,
                       const Style& style) {
-  char text[160];
+  char text[256];
   const auto width = static_cast<int>(name.size());
   if (tally.times == 0) {
     std::snprintf(text, sizeof(text), "    %-50.*s %14s", width, name.data(), "never");
@@ -98,8 +98,8 @@ std::string ShowGaps(std::span<const internal::Gap> gaps, const Style& style) {
   std::size_t unfinished = 0;
   for (const internal::Gap& gap : gaps) {
     // The verdict's own lines and the log say these.
-    if (gap.code == internal::kNeverReached || gap.code == internal::kWasInterrupted ||
-        gap.name == "nothing checked")
+    if ((gap.code == internal::kNeverReached && !gap.name.starts_with(internal::kIdle)) ||
+        gap.code == internal::kWasInterrupted || gap.name == "nothing checked")
       continue;
     if (gap.name.starts_with("unfinished") && ++unfinished > kMostUnfinished) continue;
     text += Colored(style.yellow, OneLine(gap.text), style) + "\n";
@@ -170,7 +170,13 @@ std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
     if (!tallies.empty()) text += "  " + std::string(title) + "\n";
     for (const auto& [name, tally] : tallies) text += ShowTally(name, tally, totals.runs, style);
   };
+  std::vector<NamedTally> checks;
+  for (const CheckTally& count : totals.checks) {
+    if (count.runs_on > 0) checks.push_back({count.check + ": " + count.unit, count.tally});
+  }
+  add("What the checks judged:", checks);
   add("Faults:", named.faults);
+  add("Faults that struck a replica, by its role:", named.by_role);
   add("What the protocol did:", named.marks);
   add("Messages received:", named.received);
   add("Changes of replicas' status:", named.transitions);

@@ -6,6 +6,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/run_position.h"
 
 namespace stampede::linearizability {
 
@@ -256,6 +257,7 @@ std::vector<StateId> OfflineSearch::FindEnds(OfflineLimits& limits, bool& comple
 SearchEnd OfflineSearch::Spend(OfflineLimits& limits) const {
   constexpr std::uint64_t kBetweenLooks = 256;
   if (limits.configurations == 0) return SearchEnd::kConfigurations;
+  NoteSearching();
   if (--limits.configurations % kBetweenLooks != 0) return SearchEnd::kFound;
   if (bytes() > limits.bytes) return SearchEnd::kMemory;
   if (limits.must_stop && limits.must_stop()) return SearchEnd::kTime;

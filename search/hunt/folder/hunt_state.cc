@@ -92,6 +92,7 @@ void ForEachField(State& state, const F& f) {
   f("second_opinions", state.second_opinions);
   f("disabled", state.disabled);
   f("brief", state.counts.brief);
+  f("checks", state.counts.checks);
 }
 
 }  // namespace
@@ -104,6 +105,7 @@ void NamedCounts::Add(const NamedCounts& other) {
   AddTo(named.received, other.named.received);
   AddTo(named.transitions, other.named.transitions);
   AddTo(named.struck, other.named.struck);
+  AddTo(named.by_role, other.named.by_role);
 }
 
 NamedCounts CountsOf(const RunTotals& totals, const ProtocolDriver& protocol) {
@@ -139,6 +141,10 @@ RunTotals TotalsOf(const NamedCounts& counts, const ProtocolDriver& protocol) {
   totals.struck.resize(StruckCells(statuses.size()));
   for (std::size_t i = 0; i < totals.struck.size(); ++i) {
     Find(counts.named.struck, StruckName(statuses, i), totals.struck[i]);
+  }
+  totals.by_role.resize(RoleCells(vocabulary.roles.size()));
+  for (std::size_t i = 0; i < totals.by_role.size(); ++i) {
+    Find(counts.named.by_role, RoleFaultName(vocabulary.roles, i), totals.by_role[i]);
   }
   return totals;
 }
@@ -179,6 +185,7 @@ Json StateToJson(const HuntState& state) {
   json["received"] = NamedToJson(state.counts.named.received);
   json["transitions"] = NamedToJson(state.counts.named.transitions);
   json["struck"] = NamedToJson(state.counts.named.struck);
+  json["faults_by_role"] = NamedToJson(state.counts.named.by_role);
   return json;
 }
 
@@ -206,6 +213,7 @@ absl::StatusOr<HuntState> StateFromJson(const Json& json) {
   if (status.ok()) status = ReadTallies(json, "received", named.received);
   if (status.ok()) status = ReadTallies(json, "transitions", named.transitions);
   if (status.ok()) status = ReadTallies(json, "struck", named.struck, May::kBeMissing);
+  if (status.ok()) status = ReadTallies(json, "faults_by_role", named.by_role, May::kBeMissing);
   if (!status.ok()) return status;
   return state;
 }

@@ -31,6 +31,7 @@ struct NamedCounts {
   NamedTotals named;
   AnswerCounts answers = {};
   std::uint64_t brief = 0;
+  std::vector<CheckTally> checks = {};
 
   void Add(const NamedCounts& other);
 };

@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/internal/judged.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/runs/hunt_summary.h"
+#include "stampede/invariants/internal/leader_watch.h"
+#include "stampede/invariants/liveness.h"
+#include "stampede/sim/faults/struck_by.h"
 
 namespace stampede::internal {
 namespace {
@@ -105,7 +109,56 @@ class HuntGaps {
          "every run halted"});
   }
 
+  // One gap for each check that was on and judged nothing.
+  void AddIdle() {
+    for (const CheckTally& count : totals_.checks) {
+      const std::string name = std::string(kIdle) + count.check;
+      if (count.runs_on == 0 || count.tally.times > 0 || Has(name) || IsExplained(count)) continue;
+      Gap gap{kNothingFound,
+              name,
+              "The check " + count.check + " judged nothing: no " + count.unit + ".",
+              {},
+              "not every check judged something"};
+      if (count.required) {
+        gap.code = demands_.is_partial ? kNothingFound : kNeverReached;
+        gap.text = "The check " + count.check + " was never asked.";
+        gap.advice = {
+            "No run had a step that it applies to. Make more runs, or look at when it is asked."};
+      }
+      gaps_.push_back(std::move(gap));
+    }
+  }
+
+  // A role that declares wipes is hunted for them.
+  void AddUnwiped(std::span<const LayoutRole> roles) {
+    const auto times = [this](FaultKind kind) {
+      return totals_.faults[static_cast<std::size_t>(kind)].times;
+    };
+    if (times(FaultKind::kRestart) + times(FaultKind::kTargetedCrash) == 0) return;
+    for (const LayoutRole& role : roles) {
+      const auto row = std::ranges::find(roles, role.name, &LayoutRole::name) - roles.begin();
+      const std::size_t wipes = static_cast<std::size_t>(row) * kFaultsOfRole + kWipesOfRole;
+      const std::string name = "wipe of " + std::string(role.name);
+      if (!role.wipes || wipes >= totals_.by_role.size() || totals_.by_role[wipes].times > 0 ||
+          Has(name))
+        continue;
+      gaps_.push_back({kNothingFound,
+                       name,
+                       "The role " + std::string(role.name) + " may be wiped, and never was.",
+                       {},
+                       "a role was never wiped"});
+    }
+  }
+
  private:
+  // Whether another gap says why the check judged nothing.
+  bool IsExplained(const CheckTally& count) const {
+    if (count.required) return false;
+    if (IsOfTime(count.check))
+      return Has("bounds on leaders") || (count.check.ends_with(kFailoverName) && Has("failover"));
+    if (IsOfLiveness(count.check)) return Has("halted runs") || Has("brief runs");
+    return count.unit == kUnitOfAnswers && Has("no answers");
+  }
   bool Has(std::string_view name) const {
     return std::ranges::find(gaps_, name, &Gap::name) != gaps_.end();
   }
@@ -138,6 +191,8 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
   if (result.findings.empty()) {
     gaps.AddUnjudged();
     gaps.AddHalted();
+    gaps.AddIdle();
+    gaps.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :
        NeverCameUp(demands.required, NameTotals(result.totals, protocol))) {

@@ -25,6 +25,8 @@ struct HuntDemands {
   std::vector<Gap> blind_spots = {};       // see BlindSpots()
   // The command that replays a run; may be empty.
   std::function<std::string(std::uint64_t run_seed)> replay_command = {};
+  // The runs are only some of those of a hunt, so that a check may well judge nothing in them.
+  bool is_partial = false;
 };
 
 Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,

@@ -342,13 +342,14 @@ void ChildProcess::Read() {
 }
 
 void ChildProcess::LookForHang() {
-  // Allow more time outside of steps, for example for a long search for a linearization.
+  // Allow more time outside of steps, for example for invariants that read all states.
   constexpr int kPatience = 4;
   // Before its first run, the child may read a trace of a million steps.
   constexpr int kPatienceAtFirst = 30;
   const RunPosition& position = (*shared_)->position;
   const std::uint64_t run = position.runs.load(std::memory_order_relaxed);
-  const std::uint64_t step = position.step.load(std::memory_order_relaxed);
+  const std::uint64_t step = position.step.load(std::memory_order_relaxed) +
+                             position.searched.load(std::memory_order_relaxed);
   const bool in_step = position.in_step.load(std::memory_order_relaxed);
   const nanoseconds taken = ProcessorTime();
   const auto now = std::chrono::steady_clock::now();

@@ -35,8 +35,13 @@ void ForEachNumber(Totals& totals, const F& f) {
     f(measure.greatest);
     f(measure.least);
   }
-  for (auto* list : {&totals.marks, &totals.received, &totals.transitions, &totals.struck}) {
+  for (auto* list :
+       {&totals.marks, &totals.received, &totals.transitions, &totals.struck, &totals.by_role}) {
     for (auto& counted : *list) tally(counted);
+  }
+  for (auto& check : totals.checks) {
+    tally(check.tally);
+    f(check.runs_on);
   }
 }
 

@@ -54,6 +54,23 @@ std::string StruckName(const std::vector<std::string_view>& statuses, std::size_
          std::string(status < statuses.size() ? statuses[status] : kStruckLeading);
 }
 
+std::string RoleFaultName(std::span<const LayoutRole> roles, std::size_t index) {
+  const std::size_t row = index / kFaultsOfRole;
+  const std::size_t column = index % kFaultsOfRole;
+  const auto by = static_cast<StruckBy>(column);
+  const std::string fault(column == kWipesOfRole   ? "wipe"
+                          : column == kTearsOfRole ? "tear"
+                                                   : EnumName(by));
+  if (roles.empty()) {
+    const bool of_crash =
+        column >= kStruckByCount || by == StruckBy::kCrash || by == StruckBy::kRestart;
+    return of_crash ? fault + " of replicas" : "";
+  }
+  const bool is_first =
+      &*std::ranges::find(roles, roles[row].name, &LayoutRole::name) == &roles[row];
+  return is_first ? fault + " of " + std::string(roles[row].name) : "";
+}
+
 StruckTable TableOf(const std::vector<NamedTally>& struck) {
   StruckTable table;
   std::vector<std::pair<std::string, std::string>> pairs;
@@ -117,6 +134,10 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
   for (std::size_t i = 0; i < totals.struck.size(); ++i) {
     if (!leads(i) || any_led) named.struck.push_back({StruckName(statuses, i), totals.struck[i]});
   }
+  for (std::size_t i = 0; i < totals.by_role.size(); ++i) {
+    std::string name = RoleFaultName(vocabulary.roles, i);
+    if (!name.empty()) named.by_role.push_back({std::move(name), totals.by_role[i]});
+  }
   return named;
 }
 
@@ -164,6 +185,8 @@ Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
   json["received"] = NamedToJson(named.received);
   json["transitions"] = NamedToJson(named.transitions);
   json["struck"] = NamedToJson(named.struck);
+  json["faults_by_role"] = NamedToJson(named.by_role);
+  json["checks"] = ToJson(totals.checks);
   return json;
 }
 

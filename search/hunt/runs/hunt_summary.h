@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,13 +37,17 @@ struct NamedTotals {
   std::vector<NamedTally> received;     // by message type
   std::vector<NamedTally> transitions;  // "from -> to", only those that occurred
   std::vector<NamedTally> struck;       // "crash in normal"; has leaders only if a fault hit one
-  STAMPEDE_FIELDS(NamedTotals, faults, marks, measures, received, transitions, struck)
+  std::vector<NamedTally> by_role;      // "wipe of cache"
+  STAMPEDE_FIELDS(NamedTotals, faults, marks, measures, received, transitions, struck, by_role)
 };
 NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol);
 // The change of status whose tally is at `index` in RunTotals::transitions.
 std::string TransitionName(const std::vector<std::string_view>& statuses, std::size_t index);
 // The pair of fault and status whose tally is at `index` in RunTotals::struck.
 std::string StruckName(const std::vector<std::string_view>& statuses, std::size_t index);
+// The pair of fault and role whose tally is at `index` in RunTotals::by_role; empty if that is not
+// counted.
+std::string RoleFaultName(std::span<const LayoutRole> roles, std::size_t index);
 // NamedTotals::struck as a table. The last column may count leaders, whatever their status. The
 // table has no rows if the protocol has no statuses.
 struct StruckTable {
