@@ -1,3 +1,4 @@
+#include <cstdio>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,8 @@ namespace {
 absl::StatusOr<stampede::NodeProtocol> LoadNode(const std::string& command) {
   auto driver = stampede::external::NewDriver(command);
   if (!driver.ok()) return driver.status();
+  if (const std::string off = stampede::external::UnguardedOfProgram(); !off.empty())
+    std::fprintf(stderr, "Not guarded: %s\n", off.c_str());
   return stampede::NodeProtocol{*std::move(driver), stampede::external::RequiredMarks(),
                                 stampede::external::BuildOfProgram()};
 }
