@@ -153,6 +153,12 @@ def test_null_is_data_and_no_report_is_not(program, reporters, expected):
     assert code == expected and ("data not reported" in said) == (expected == 1), said
 
 
+def test_a_node_that_contradicts_itself_is_shown_earlier_and_now(program):
+    source = "def step(given): return [dict(do='execute', index=1, command=n) for n in (5, 6)]"
+    said = quick(program(source, checks=["same-commands"]))[1]
+    assert ", earlier: 5\n" in said and ", now: 6\n" in said, said
+
+
 # It answers the requests with ANSWERS, in the order in which they come. None is no answer.
 ANSWERS = """
 answers = {answers!r}
