@@ -2,14 +2,16 @@
 //
 // Each function builds the main package in the test's folder, which calls stampede.Serve. The
 // command stampede must be on the PATH, or be named by the variable STAMPEDE. Options are those of
-// `stampede hunt`.
+// `stampede hunt`. `go test` does not cache the result of a package that calls one of them.
 package stampedetest
 
 import (
 	"errors"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -22,11 +24,42 @@ func Hunt(t testing.TB, runs int, options ...string) string {
 	return stampede(t, 0, hunt(runs, options))
 }
 
-// Find is like Hunt, but fails the test unless the hunt finds a violation.
+// Find is like Hunt, but fails the test unless the hunt finds a violation. Any violation will do, even
+// a panic, unless the options have an [Expect].
 func Find(t testing.TB, runs int, options ...string) string {
 	t.Helper()
-	return stampede(t, 1, hunt(runs, options))
+	var names, others []string
+	expected := map[string]bool{}
+	for _, option := range options {
+		if name := strings.TrimPrefix(option, expect); name != option {
+			names, expected[name] = append(names, name), true
+		} else {
+			others = append(others, option)
+		}
+	}
+	output := stampede(t, 1, hunt(runs, others))
+	if len(names) == 0 {
+		return output
+	}
+	found := violation.FindAllStringSubmatch(output, -1)
+	if len(found) == 0 {
+		t.Fatalf("the hunt names no violation; Expect needs its output as text:\n%s", output)
+	}
+	for _, line := range found {
+		if !expected[line[1]] {
+			t.Fatalf("the hunt found %q, not %q:\n%s", line[1], names, output)
+		}
+	}
+	return output
 }
+
+// Expect is an option of [Find]: the name of an invariant, or the claim of an assertion. Find then
+// accepts no other violation. It may be given several times.
+func Expect(violation string) string { return expect + violation }
+
+const expect = "--expected-violation="
+
+var violation = regexp.MustCompile(`(?m)^(?:\x1b\[[0-9;]*m)*VIOLATION ([^\x1b\n]*)`)
 
 // Run fails the test unless each scenario of these files or folders ends as it expects.
 func Run(t testing.TB, scenarios ...string) string {
@@ -44,8 +77,22 @@ func hunt(runs int, options []string) []string {
 	return append(arguments, "--seed", "1")
 }
 
+// keepOutOfCache makes `go test` run this package's tests again next time. It would repeat an "ok"
+// while the test binary and the files that it opened in its module stay the same. But the linker
+// leaves the node out of that binary, and other processes read its sources, other modules, the
+// scenarios and the command. Go caches no result without its log of opened files.
+func keepOutOfCache(t testing.TB) {
+	t.Helper()
+	if log := flag.Lookup("test.testlogfile"); log != nil && log.Value.String() != "" {
+		if err := os.Remove(log.Value.String()); err != nil && !errors.Is(err, os.ErrNotExist) {
+			t.Fatalf("%v; use go test -count=1", err)
+		}
+	}
+}
+
 func stampede(t testing.TB, expected int, arguments []string) string {
 	t.Helper()
+	keepOutOfCache(t)
 	node := filepath.Join(t.TempDir(), "node")
 	if output, err := exec.Command("go", "build", "-o", node, ".").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, output)

@@ -93,7 +93,7 @@ func (n *node) execute(request stampede.Request) {
 	n.env.ReportData(n.data)
 }
 
-// A node that is down is nil.
+// A node that is down is nil. One that waits for a sync is there, and is ahead of its disk.
 func primaryIsAhead(nodes []*node) error {
 	for id, n := range nodes {
 		if n != nil && nodes[primary] != nil && len(n.log) > len(nodes[primary].log) {

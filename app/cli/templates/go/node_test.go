@@ -11,5 +11,5 @@ func TestSurvivesFaults(t *testing.T) {
 }
 
 func TestChecksNoticeThePlantedDefect(t *testing.T) {
-	stampedetest.Find(t, 1000, "--defect", "planted-defect")
+	stampedetest.Find(t, 1000, "--defect", "planted-defect", stampedetest.Expect("same-commands"))
 }
