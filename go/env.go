@@ -2,21 +2,39 @@ package stampede
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"math/rand"
+	"reflect"
 	"sort"
 	"strconv"
 	"time"
+	"unicode/utf8"
 )
 
 // step is the step that is being taken. All nodes of the process share it.
 type step struct {
-	effects []byte
-	now     int64
-	verbose bool
-	node    *Env
-	state   uint64 // of SplitMix64: seeding Go's own generator takes as long as a step
-	rand    *rand.Rand
+	effects  []byte
+	now      int64
+	verbose  bool
+	node     *Env   // that takes the step
+	checking bool   // the invariants are asked instead
+	checks   uint64 // how often they were
+	state    uint64 // of SplitMix64: seeding Go's own generator takes as long as a step
+	rand     *rand.Rand
+}
+
+var current = step{now: 1e9, effects: []byte("[")}
+
+// A refusal is a panic that is a finding already.
+type refusal string
+
+func (r refusal) Error() string { return string(r) }
+
+// refuse records a finding before it panics, so that no recover can swallow it.
+func (s *step) refuse(what, advice string) {
+	s.begin("exception").text("what", "panic: "+what).text("details", advice+"\n"+stack())
+	panic(refusal(what))
 }
 
 func (s *step) Uint64() uint64 {
@@ -71,11 +89,17 @@ type Env struct {
 	Incarnation int              // counts the node's starts from 0
 	Disk        Disk
 
-	step     *step
+	compared *comparisons
+	workload Workload
 	knobs    map[string]bool
 	defects  map[string]bool
 	role     *role
 	position [2]uint64
+
+	// As the invariants see the node, when they are asked for that time.
+	check   uint64
+	clock   int64
+	syncing bool
 }
 
 type role struct {
@@ -84,20 +108,44 @@ type role struct {
 }
 
 func (e *Env) begin(verb string) effect {
-	if e.step.node != e {
-		panic(fmt.Sprintf("the Env of node %d is used outside of that node's step", e.ID))
+	if current.node != e {
+		current.refuse(fmt.Sprintf("the Env of node %d is used outside of that node's step", e.ID), "")
 	}
-	return e.step.begin(verb)
+	return current.begin(verb)
 }
 
-// Now is the time on the node's clock. It stands still during a step.
-func (e *Env) Now() time.Time { return time.UnixMicro(1_700_000_000e6 + e.step.now).UTC() }
+// Now is the time on the node's clock, also in an invariant. It stands still during a step.
+func (e *Env) Now() time.Time {
+	if !current.checking {
+		return timeOf(current.now)
+	}
+	e.mustBeChecked("Now")
+	return timeOf(e.clock)
+}
+
+func timeOf(clock int64) time.Time { return time.UnixMicro(1_700_000_000e6 + clock).UTC() }
+
+// Syncing tells an invariant whether the node waits for a sync, and so is ahead of its disk.
+func (e *Env) Syncing() bool {
+	if !current.checking {
+		current.refuse("only an invariant may call Env.Syncing", "Disk.SyncThen tells a node when a sync is done.")
+	}
+	e.mustBeChecked("Syncing")
+	return e.syncing
+}
+
+func (e *Env) mustBeChecked(method string) {
+	if e.check != current.checks {
+		current.refuse(fmt.Sprintf("an invariant calls Env.%s of node %d, which Stampede has not told", method, e.ID),
+			"The Env is that of a node that has crashed, or the command is older than this package.")
+	}
+}
 
 // Rand follows from the bits of the current step. A library may keep it.
-func (e *Env) Rand() *rand.Rand { return e.step.rand }
+func (e *Env) Rand() *rand.Rand { return current.rand }
 
 // Verbose says whether somebody reads the log lines of this step. Use it for nothing else.
-func (e *Env) Verbose() bool { return e.step.verbose }
+func (e *Env) Verbose() bool { return current.verbose }
 
 // IsOn says whether this run has the knob on. It panics unless the knob is declared.
 func (e *Env) IsOn(knob string) bool { return declared(e.knobs, "knob", knob) }
@@ -108,7 +156,7 @@ func (e *Env) IsPlanted(defect string) bool { return declared(e.defects, "defect
 func declared(all map[string]bool, what, name string) bool {
 	on, known := all[name]
 	if !known {
-		panic(fmt.Sprintf("the protocol declares no %s %q", what, name))
+		current.refuse(fmt.Sprintf("the protocol declares no %s %q", what, name), "")
 	}
 	return on
 }
@@ -133,7 +181,7 @@ func (e *Env) Broadcast(messageType string, body any) {
 // nil. It is called only in verbose steps.
 func (e *Env) SendBytes(to int, messageType string, bytes []byte, describe func() any) {
 	body := []byte("null")
-	if describe != nil && e.step.verbose {
+	if describe != nil && current.verbose {
 		body = encode(describe())
 	}
 	e.send(to, messageType, body).text("bytes", base64.StdEncoding.EncodeToString(bytes))
@@ -168,14 +216,40 @@ func (e *Env) CancelKeyedTimer(name string, key any) {
 	e.begin("cancel-timer").text("name", name).raw("key", text)
 }
 
-// Reply answers ok. Only a read has a value: a number, a slice of numbers for a set, or nil if
-// nothing was written.
+// Reply answers ok. Only a read has a value: a number, or nil if nothing was written. That of a set
+// is a slice of numbers, or a map from numbers to struct{} or bool. Either may be nil.
 func (e *Env) Reply(request Request, value any) {
-	text := encode(value)
-	if elements, isSet := value.([]int64); isSet && elements == nil {
-		text = []byte("[]")
+	if e.workload == Set && request.Type != "add" {
+		value = elements(value)
 	}
+	text := encode(value)
 	e.reply(request).raw("value", text)
+}
+
+// elements returns a set as what JSON writes as a list of numbers, and any other value as it is.
+func elements(value any) any {
+	set, list := reflect.Indirect(reflect.ValueOf(value)), []json.Number{}
+	isWhole := func(of reflect.Type) bool { return reflect.Zero(of).CanInt() || reflect.Zero(of).CanUint() }
+	switch kind := set.Kind(); {
+	case (kind == reflect.Slice || kind == reflect.Map) && set.Len() == 0:
+	case !set.IsValid() || hasOwnJSON(set.Type()):
+		return value
+	case kind == reflect.Slice && isWhole(set.Type().Elem()):
+		for i := 0; i < set.Len(); i++ {
+			list = append(list, json.Number(digits(set.Index(i))))
+		}
+	case kind == reflect.Map && isWhole(set.Type().Key()) &&
+		(set.Type().Elem().Kind() == reflect.Bool || set.Type().Elem().Size() == 0):
+		for entry := set.MapRange(); entry.Next(); {
+			if entry.Value().Kind() != reflect.Bool || entry.Value().Bool() {
+				list = append(list, json.Number(digits(entry.Key())))
+			}
+		}
+		sort.Slice(list, func(i, j int) bool { return list[i] < list[j] })
+	default:
+		return value
+	}
+	return list
 }
 
 // ReplyError answers that the operation had no effect, or with Timeout and Crash perhaps.
@@ -213,16 +287,30 @@ func (e *Env) ReportState(state any) {
 	e.begin("report").raw("state", text)
 }
 
-// ReportData gives what must become the same at all nodes of a group.
+// ReportData gives what must become the same at all nodes of a group. It is compared as the commands
+// of [Env.Execute] are.
 func (e *Env) ReportData(data any) {
-	text := encode(data)
-	e.begin("report").raw("data", text)
+	others := make([]*compared, len(e.Peers))
+	for i, peer := range e.Peers {
+		others[i] = e.compared.data[peer]
+	}
+	result, _ := compare(data, others)
+	e.begin("report").raw("data", result.text)
+	e.compared.data[e.ID] = result
 }
 
 // Execute says that this node executes command at place index of its log.
+//
+// A nil slice or map equals an empty one. Two commands that differ although their JSON is the same,
+// as in an unexported field or in their types, are a finding that names the difference. A field
+// with the tag `stampede:"-"` is not compared.
 func (e *Env) Execute(index uint64, command any) {
-	text := encode(command)
-	e.begin("execute").number("index", int64(index)).raw("command", text)
+	at := place{e.Group, index}
+	result, isNew := compare(command, e.compared.commands[at])
+	e.begin("execute").number("index", int64(index)).raw("command", result.text)
+	if isNew {
+		e.compared.commands[at] = append(e.compared.commands[at], result)
+	}
 }
 
 // Mark says that the run has reached this point. Hunts list the marks that no run reached.
@@ -237,7 +325,7 @@ func (e *Env) Assert(condition bool, claim string) {
 
 // Logf adds a line to this step in stories and reports, as fmt.Printf does.
 func (e *Env) Logf(format string, values ...any) {
-	if e.step.verbose {
+	if current.verbose {
 		text := fmt.Sprintf(format, values...)
 		e.begin("log").text("text", text)
 	}
@@ -277,6 +365,9 @@ func (d *Disk) Entries() (entries []JSON, dropped int) {
 
 // Put writes a record.
 func (d *Disk) Put(key string, value any) {
+	if !utf8.ValidString(key) {
+		current.refuse("the key of a record is not UTF-8, so a restart would find another", "Encode it, as with hex.EncodeToString.")
+	}
 	d.records[key] = encode(value)
 	d.env.begin("put").text("key", key).raw("value", d.records[key])
 }

@@ -30,6 +30,8 @@ type input struct {
 	Request Request `json:"request"`
 	Token   JSON    `json:"token"`
 	Nodes   JSON    `json:"nodes"`
+	Waiting []int   `json:"waiting"`
+	Clocks  []int64 `json:"clocks"`
 
 	Incarnation int              `json:"incarnation"`
 	Groups      map[string][]int `json:"groups"`
@@ -43,15 +45,15 @@ type input struct {
 	} `json:"disk"`
 }
 
-type running[N Node] struct {
-	node N
-	env  *Env
+type run[N Node] struct {
+	nodes    []N
+	envs     []*Env
+	compared comparisons
 }
 
 type server[N Node] struct {
 	protocol Protocol[N]
-	step     step
-	runs     map[int64][]running[N]
+	runs     map[int64]*run[N]
 }
 
 // Serve takes the steps that Stampede asks for, until it closes the pipe. A panic in a step becomes
@@ -63,30 +65,31 @@ func Serve[N Node](protocol Protocol[N]) {
 	}
 	// Steps come one at a time. Idle threads would only spin.
 	runtime.GOMAXPROCS(1)
-	if err := serve(protocol, pipe(3), pipe(4)); err != nil {
+	refuseWaiting()
+	if err := serve(protocol, build(), pipe(3), pipe(4)); err != nil {
 		fmt.Fprintln(os.Stderr, "stampede:", err)
 		os.Exit(2)
 	}
 }
 
-func serve[N Node](protocol Protocol[N], in io.Reader, out io.Writer) error {
-	s := &server[N]{protocol: protocol, runs: map[int64][]running[N]{}}
-	s.step.rand = rand.New(&s.step)
+func serve[N Node](protocol Protocol[N], build string, in io.Reader, out io.Writer) error {
+	s := &server[N]{protocol: protocol, runs: map[int64]*run[N]{}}
+	current.rand = rand.New(&current)
 	lines := bufio.NewScanner(in)
 	lines.Buffer(make([]byte, 1<<16), 1<<31-1)
-	_, err := out.Write(protocol.hello())
+	_, err := out.Write(protocol.hello(build))
 	for err == nil && lines.Scan() {
 		var given input
 		if err := json.Unmarshal(lines.Bytes(), &given); err != nil {
 			return err
 		}
-		s.step.effects = append(s.step.effects[:0], '[')
 		s.take(&given)
-		if len(s.step.effects) > 1 {
-			s.step.effects = append(s.step.effects, '}')
+		if len(current.effects) > 1 {
+			current.effects = append(current.effects, '}')
 		}
-		s.step.effects = append(s.step.effects, "]\n"...)
-		_, err = out.Write(s.step.effects)
+		current.effects = append(current.effects, "]\n"...)
+		_, err = out.Write(current.effects)
+		current.effects = current.effects[:1]
 	}
 	if err != nil {
 		return err
@@ -95,41 +98,48 @@ func serve[N Node](protocol Protocol[N], in io.Reader, out io.Writer) error {
 }
 
 func (s *server[N]) take(given *input) {
+	returned := false // recover gives nil after panic(nil) too
 	defer func() {
-		if cause := recover(); cause != nil {
-			s.step.begin("exception").text("what", fmt.Sprint("panic: ", cause)).text("details", stack())
+		cause := recover()
+		if _, isRecorded := cause.(refusal); !returned && !isRecorded {
+			current.begin("exception").text("what", fmt.Sprint("panic: ", cause)).text("details", stack())
 		}
+		current.node, current.checking = nil, false
 	}()
-	s.step.node = nil
 	if given.Input == "check" {
 		s.check(given)
-		return
+	} else {
+		s.step(given)
 	}
-	s.step.now, s.step.verbose = given.Now, given.Verbose
-	s.step.rand.Seed(int64(given.Random))
+	returned = true
+}
+
+func (s *server[N]) step(given *input) {
+	current.now, current.verbose = given.Now, given.Verbose
+	current.rand.Seed(int64(given.Random))
 	if given.Input == "start" {
 		s.start(given)
 		return
 	}
-	one := s.runs[given.Run][given.Node]
-	s.step.node = one.env
+	node := s.runs[given.Run].nodes[given.Node]
+	current.node = s.runs[given.Run].envs[given.Node]
 	switch given.Input {
 	case "message":
-		one.node.OnMessage(Message{given.From, given.Type, given.Body, given.Bytes})
+		node.OnMessage(Message{given.From, given.Type, given.Body, given.Bytes})
 	case "timer":
-		one.node.OnTimer(Timer{given.Name, given.Key})
+		node.OnTimer(Timer{given.Name, given.Key})
 	case "request":
-		one.node.OnRequest(given.Request)
+		node.OnRequest(given.Request)
 	case "synced":
-		any(one.node).(Syncer).OnSynced(given.Token)
+		any(node).(Syncer).OnSynced(given.Token)
 	}
 }
 
 func (s *server[N]) start(given *input) {
-	for _, run := range given.Forget {
-		delete(s.runs, run)
+	for _, number := range given.Forget {
+		delete(s.runs, number)
 	}
-	env := &Env{ID: given.Node, Groups: given.Groups, Incarnation: given.Incarnation, step: &s.step,
+	env := &Env{ID: given.Node, Groups: given.Groups, Incarnation: given.Incarnation, workload: s.protocol.Workload,
 		knobs: map[string]bool{}, defects: map[string]bool{}}
 	given.Nodes.Decode(&env.Nodes)
 	env.Disk = Disk{env, given.Disk.Records, given.Disk.Log, given.Disk.Dropped}
@@ -149,29 +159,42 @@ func (s *server[N]) start(given *input) {
 	for _, defect := range s.protocol.Defects {
 		env.defects[defect.Name] = defect.Name == given.Defect
 	}
-	if s.runs[given.Run] == nil {
-		s.runs[given.Run] = make([]running[N], env.Nodes)
+	r := s.runs[given.Run]
+	if r == nil {
+		r = &run[N]{make([]N, env.Nodes), make([]*Env, env.Nodes),
+			comparisons{make([]*compared, env.Nodes), map[place][]*compared{}}}
+		s.runs[given.Run] = r
 	}
+	env.compared, r.compared.data[env.ID] = &r.compared, nil
 	// The functions of math/rand then repeat too, though they shrink less well than Env.Rand.
 	rand.Seed(int64(given.Random))
-	s.step.node = env
+	current.node = env
 	node := s.protocol.New()
-	s.runs[given.Run][env.ID] = running[N]{node, env}
+	r.nodes[env.ID], r.envs[env.ID] = node, env
 	node.OnStart(env)
 }
 
 func (s *server[N]) check(given *input) {
 	var ids []int
 	given.Nodes.Decode(&ids)
-	run := s.runs[given.Run]
-	nodes := make([]N, len(run))
+	r := s.runs[given.Run]
+	current.checking = true
+	current.checks++
+	nodes := make([]N, len(r.nodes))
 	for _, id := range ids {
-		nodes[id] = run[id].node
+		nodes[id] = r.nodes[id]
+	}
+	for i, clock := range given.Clocks {
+		env := r.envs[ids[i]]
+		env.check, env.clock, env.syncing = current.checks, clock, false
+	}
+	for _, id := range given.Waiting {
+		r.envs[id].syncing = true
 	}
 	for _, invariant := range s.protocol.Invariants {
 		if err := invariant.Check(nodes); err != nil {
 			what := err.Error()
-			s.step.begin("violate").text("name", invariant.Name).text("what", what)
+			current.begin("violate").text("name", invariant.Name).text("what", what)
 		}
 	}
 }
@@ -190,19 +213,28 @@ func build() string {
 	return fmt.Sprintf("go-%08x", checksum.Sum32())
 }
 
-// stack has no addresses and no arguments, which would differ from process to process.
-func stack() string {
-	counters := make([]uintptr, 40)
-	frames := runtime.CallersFrames(counters[:runtime.Callers(1, counters)])
-	_, thisFile, _, _ := runtime.Caller(0)
-	var lines []string
+// callers returns the frames of this goroutine, up to the loop of steps if it is in that.
+func callers() (all []runtime.Frame, inStep bool) {
+	counters := make([]uintptr, 1<<10)
+	count := runtime.Callers(2, counters)
+	frames := runtime.CallersFrames(counters[:count])
 	for more := true; more; {
 		var frame runtime.Frame
-		frame, more = frames.Next()
-		if strings.HasPrefix(frame.Function, "stampede.serve") {
-			break
+		if frame, more = frames.Next(); strings.HasPrefix(frame.Function, "stampede.serve") {
+			return all, true
 		}
-		if !strings.HasPrefix(frame.Function, "runtime.") && frame.File != thisFile {
+		all = append(all, frame)
+	}
+	return all, count == len(counters)
+}
+
+// stack has no addresses and no arguments, which would differ from process to process.
+func stack() string {
+	frames, _ := callers()
+	var lines []string
+	for _, frame := range frames {
+		isOurs := strings.HasPrefix(frame.Function, "stampede.") && !strings.HasSuffix(frame.File, "_test.go")
+		if !strings.HasPrefix(frame.Function, "runtime.") && !isOurs && len(lines) < 40 {
 			lines = append(lines, fmt.Sprintf("%s:%d in %s", frame.File, frame.Line, frame.Function))
 		}
 	}

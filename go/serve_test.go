@@ -3,6 +3,7 @@ package stampede
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -29,7 +30,7 @@ const (
 func answers(t *testing.T, do func(env *Env), inputs ...string) []string {
 	t.Helper()
 	protocol := Protocol[*scripted]{
-		New: func() *scripted { return &scripted{do: do} }, Knobs: []string{"on", "off"},
+		New: func() *scripted { return &scripted{do: do} }, Knobs: []string{"on", "off"}, Workload: Set,
 		Invariants: []Invariant[*scripted]{{Name: "up", Check: func(nodes []*scripted) error {
 			if nodes[1] == nil {
 				return errors.New("r1 is down")
@@ -38,7 +39,7 @@ func answers(t *testing.T, do func(env *Env), inputs ...string) []string {
 		}}},
 	}
 	var out strings.Builder
-	if err := serve(protocol, strings.NewReader(start+"\n"+strings.Join(inputs, "\n")), &out); err != nil {
+	if err := serve(protocol, "", strings.NewReader(start+"\n"+strings.Join(inputs, "\n")), &out); err != nil {
 		t.Fatal(err)
 	}
 	return strings.Split(out.String(), "\n")[2:]
@@ -103,4 +104,64 @@ func TestAPanicIsAFindingWithItsStack(t *testing.T) {
 func TestInvariantsSeeOnlyRunningNodes(t *testing.T) {
 	got := answers(t, nil, `{"input":"check","run":1,"nodes":[1]}`, `{"input":"check","run":1,"nodes":[]}`)
 	expect(t, got[0]+got[1], `[][{"do":"violate","name":"up","what":"r1 is down"}]`)
+}
+
+func TestNoRecoverSwallowsAFinding(t *testing.T) {
+	for what, do := range map[string]func(env *Env){
+		"declares no defect":         func(env *Env) { env.IsPlanted("none") },
+		"a float64 has no JSON":      func(env *Env) { env.Send(0, "Hi", math.NaN()) },
+		"outside of that node's":     func(*Env) { (&Env{}).Mark("m") },
+		"is not UTF-8":               func(env *Env) { env.Disk.Put("\xff", 1) },
+		"only an invariant may call": func(env *Env) { env.Syncing() },
+	} {
+		got := answers(t, func(env *Env) {
+			defer func() { _ = recover() }()
+			do(env)
+		}, timer)[0]
+		expect(t, got, `[{"do":"exception"`, what, "serve_test.go:")
+		if got := answers(t, do, timer)[0]; strings.Count(got, `"exception"`) != 1 {
+			t.Error("not one finding:", got)
+		}
+	}
+}
+
+func TestAPanicWithNilIsAFinding(t *testing.T) {
+	expect(t, answers(t, func(*Env) { panic(nil) }, timer)[0], `"do":"exception"`)
+}
+
+func TestEachFormOfASetIsAList(t *testing.T) {
+	type members []uint16
+	for _, one := range []struct {
+		set  any
+		list string
+	}{
+		{[]int(nil), "[]"}, {members(nil), "[]"}, {new([]int32), "[]"}, {[]any(nil), "[]"}, {map[int]bool(nil), "[]"},
+		{[]byte{3, 1}, "[3,1]"}, {map[int64]struct{}{2: {}, 1: {}}, "[1,2]"}, {map[int]bool{1: false, 2: true}, "[2]"},
+		{map[int]int{1: 0}, `{"1":0}`}, {nil, "null"}, // Stampede refuses these two
+	} {
+		got := answers(t, func(env *Env) { env.Reply(Request{Type: "read"}, one.set) }, timer)[0]
+		expect(t, got, `"value":`+one.list+"}")
+	}
+	got := answers(t, func(env *Env) { env.Reply(Request{Type: "add"}, []int(nil)) }, timer)[0]
+	expect(t, got, `"value":null`)
+}
+
+func TestInvariantsSeeTheClockAndSyncsOfEachNode(t *testing.T) {
+	protocol := Protocol[*scripted]{
+		New: func() *scripted { return &scripted{} },
+		Invariants: []Invariant[*scripted]{{Name: "tells", Check: func(nodes []*scripted) error {
+			a, b := nodes[1].env, nodes[2].env
+			return fmt.Errorf("%v %v %v", b.Now().Sub(a.Now()), a.Syncing(), b.Syncing())
+		}}},
+	}
+	var out strings.Builder
+	lines := []string{start, strings.Replace(start, `"node":1`, `"node":2`, 1),
+		`{"input":"check","run":1,"nodes":[1,2],"waiting":[2],"clocks":[10,3010]}`,
+		`{"input":"check","run":1,"nodes":[1,2]}`}
+	if err := serve(protocol, "", strings.NewReader(strings.Join(lines, "\n")), &out); err != nil {
+		t.Fatal(err)
+	}
+	got := strings.Split(out.String(), "\n")[3:]
+	expect(t, got[0], `"what":"3ms false true"`)
+	expect(t, got[1], `"do":"exception"`, "older than this package")
 }

@@ -10,10 +10,14 @@
 // A step must depend only on its node and its input. So it takes time from [Env.Now] and chance
 // from [Env.Rand], starts no goroutines, and lets no order of a map reach its effects. All nodes
 // live in one process, so they keep nothing in global variables.
+//
+// Under Stampede, math/rand and crypto/rand follow the simulation too. On linux/amd64 so do time.Now
+// and math/rand/v2, and time.Sleep and the timers of package time are findings.
 package stampede
 
 import (
 	"encoding/json"
+	"fmt"
 	"time"
 )
 
@@ -138,7 +142,7 @@ type Defect struct {
 }
 
 // An Invariant is asked after each step. Check gets the running nodes by number, with nil for the
-// others, and returns an error if it does not hold.
+// others, and returns an error if it does not hold. Some may wait for a sync: see [Env.Syncing].
 type Invariant[N Node] struct {
 	Name  string                `json:"name"`
 	What  string                `json:"what"`
@@ -206,12 +210,15 @@ type Protocol[N Node] struct {
 	Behaviour       int            `json:"behaviour"`
 }
 
-func (p Protocol[N]) hello() []byte {
+func (p Protocol[N]) hello(build string) []byte {
 	var all map[string]any
 	JSON(encode(p)).Decode(&all)
 	all["version"] = 1
-	all["build"] = build()
+	all["build"] = build
 	all["linearizable"] = !p.NotLinearizable
+	if unguarded != "" {
+		all["unguarded"] = unguarded
+	}
 	if p.Ordered {
 		all["network"] = "ordered"
 	}
@@ -231,7 +238,7 @@ func (p Protocol[N]) hello() []byte {
 func encode(value any) []byte {
 	text, err := json.Marshal(value)
 	if err != nil {
-		panic(err)
+		current.refuse(fmt.Sprintf("a %T has no JSON: %v", value, err), "")
 	}
 	return text
 }

@@ -1,0 +1,153 @@
+package stampede
+
+// The clocks and random numbers of Go's library follow the simulation, however a node reaches them.
+// The library has no hook for most of them. So on linux/amd64 the first instruction of such a
+// function becomes a jump to one of this file.
+
+import (
+	crypto "crypto/rand"
+	"encoding/binary"
+	"fmt"
+	"math/rand"
+	"os"
+	"reflect"
+	"runtime"
+	"strings"
+	"syscall"
+	"time"
+	"unsafe"
+)
+
+var (
+	simulated = map[string]any{
+		"time.Now":                             simulatedNow,
+		"math/rand/v2.runtimeSource.Uint64":    simulatedBits,
+		"math/rand/v2.(*runtimeSource).Uint64": simulatedBits,
+		// For packages that have kept crypto.Reader before init has replaced it.
+		"crypto/rand.(*reader).Read":          simulatedRead,
+		"crypto/internal/rand.(*reader).Read": simulatedRead,
+	}
+	// All timers and tickers begin in one of these, in one version of Go or another.
+	refused = map[string]any{
+		"time.Sleep":      refusedWait,
+		"time.startTimer": refusedWait,
+		"time.newTimer":   refusedWait,
+		"time.resetTimer": refusedWait,
+		"time.modTimer":   refusedWait,
+	}
+	entries       map[uintptr]string // of those functions
+	unguarded     string             // for the hello
+	hasBackground bool               // goroutines that are older than all nodes
+)
+
+// This runs before the variables of package main get their values.
+func init() {
+	if os.Getenv("STAMPEDE_NODE") == "" {
+		return
+	}
+	// Without this setting, rand.Seed does nothing from Go 1.24 on.
+	os.Setenv("GODEBUG", strings.TrimPrefix(os.Getenv("GODEBUG")+",randseednop=0", ","))
+	rand.Seed(1)
+	if rand.Int63() != rand.New(rand.NewSource(1)).Int63() {
+		fmt.Fprintln(os.Stderr, "stampede: rand.Seed does nothing in", runtime.Version()+", so runs would not repeat")
+		os.Exit(2)
+	}
+	rand.Seed(1)
+	crypto.Reader = simulatedReader{}
+	entries = findEntries()
+	redirect(simulated)
+	if !time.Now().Equal(timeOf(current.now)) {
+		unguarded = "time.Now, time.Sleep, timers and math/rand/v2 stay real: the guard needs linux/amd64, and a system that lets a program change its code"
+	}
+}
+
+// refuseWaiting comes later than init, because main may wait for something before it serves.
+func refuseWaiting() {
+	hasBackground = runtime.NumGoroutine() > 1
+	redirect(refused)
+}
+
+func simulatedNow() time.Time {
+	if current.checking && !isLogging() {
+		current.refuse("an invariant calls time.Now, but each node has a clock of its own",
+			"Call Now of that node's Env.")
+	}
+	return timeOf(current.now)
+}
+
+func simulatedBits() uint64 { return current.Uint64() }
+
+type simulatedReader struct{}
+
+func (simulatedReader) Read(buffer []byte) (int, error) { return simulatedRead(nil, buffer) }
+
+func simulatedRead(_ unsafe.Pointer, buffer []byte) (int, error) {
+	var word [8]byte
+	for at := 0; at < len(buffer); at += len(word) {
+		binary.LittleEndian.PutUint64(word[:], current.Uint64())
+		copy(buffer[at:], word[:])
+	}
+	return len(buffer), nil
+}
+
+func refusedWait() {
+	if _, inStep := callers(); !inStep && hasBackground {
+		select {} // a library's housekeeping is no part of a run
+	}
+	current.refuse("a node does not sleep, and starts no timer of package time", "Call Env.SetTimer.")
+}
+
+// isLogging says whether the time is wanted for a line of package log, or outside of the step.
+func isLogging() bool {
+	frames, inStep := callers()
+	for _, frame := range frames {
+		if strings.HasPrefix(frame.Function, "log.") || strings.HasPrefix(frame.Function, "log/slog.") {
+			return true
+		}
+	}
+	return !inStep
+}
+
+// findEntries walks the program's table of functions. It lacks those that nothing calls.
+func findEntries() map[uintptr]string {
+	const alignment = 32
+	found := map[uintptr]string{}
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		return found
+	}
+	pc := reflect.ValueOf(timeOf).Pointer()
+	for runtime.FuncForPC(pc-4096) != nil {
+		pc -= 4096
+	}
+	for runtime.FuncForPC(pc-alignment) != nil {
+		pc -= alignment
+	}
+	for function := runtime.FuncForPC(pc); function != nil; function = runtime.FuncForPC(pc) {
+		if function.Entry() == pc && (simulated[function.Name()] != nil || refused[function.Name()] != nil) {
+			found[pc] = function.Name()
+		}
+		pc += alignment
+	}
+	return found
+}
+
+// redirect leaves a function as it is where the system forbids writing to code.
+func redirect(replacements map[string]any) {
+	const jump, size, runnable = 0xE9, 5, syscall.PROT_READ | syscall.PROT_EXEC
+	for entry, name := range entries {
+		if replacements[name] == nil {
+			continue
+		}
+		begin := entry &^ uintptr(os.Getpagesize()-1)
+		page := unsafe.Slice(*(**byte)(unsafe.Pointer(&begin)), os.Getpagesize())
+		if syscall.Mprotect(page, runnable|syscall.PROT_WRITE) != nil {
+			continue
+		}
+		code := page[entry-begin:]
+		target := reflect.ValueOf(replacements[name]).Pointer()
+		// One store, in case another thread is calling the function.
+		binary.LittleEndian.PutUint64(code,
+			binary.LittleEndian.Uint64(code)>>(8*size)<<(8*size)|uint64(uint32(target-entry-size))<<8|jump)
+		_ = syscall.Mprotect(page, runnable)
+	}
+}
