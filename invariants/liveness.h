@@ -108,7 +108,9 @@ class Liveness {
     if (at_rest_ && AwaitsQuestions(seen)) at_rest_ = IsAtRest(seen);
     if (seen.node.is_client() ? IsAnswered(seen) : changed && IsCatchingUp(seen))
       GrantTime(seen.now);
-    settled_ = at_rest_ && seen.now >= last_change_ + calm_;
+    // A run that heals at once is at rest before its nodes have started, which are its first steps.
+    settled_ = at_rest_ && seen.now >= last_change_ + calm_ &&
+               seen.step >= seen.replicas.size() + seen.clients.size();
     // Detect long before the bound that the group has lost too much to make progress.
     if (!settled_ && seen.now > *healed_at_ + patience_) {
       if (!Demands(Missed(seen)) || PromisesNothing(seen)) settled_ = halted_ = true;

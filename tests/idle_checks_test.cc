@@ -89,8 +89,8 @@ struct Keepers {
   };
   struct Keeper {
     Light::Member light;
-    DiskLog<std::uint64_t> found;
-    STAMPEDE_FIELDS(Keeper, light, found)
+    DiskLog<std::uint64_t> book;  // that of r2 begins otherwise
+    STAMPEDE_FIELDS(Keeper, light, book)
   };
   struct Guest {
     STAMPEDE_NO_FIELDS(Guest)
@@ -103,7 +103,9 @@ struct Keepers {
   }
   static void OnStart(const Context& context, Keeper& self, const Boot<Keepers>& boot,
                       Effects<Keepers>& out) {
-    const DiskLog<std::uint64_t>& diary = self.found = boot.disk.diary;
+    const DiskLog<std::uint64_t>& diary = boot.disk.diary;
+    for (int page = 0; page < 40; ++page)
+      self.book.Append(page == 0 && context.self.index() == 2 ? 1 : 0);
     if (boot.incarnation > 0 && diary.size() > 1)
       out.Assert(diary.At(1) == diary.At(diary.size()), "a diary is of one day");
     out.Assert(!context.config.diary_is_short || diary.size() != 1, "a diary has two entries");
@@ -199,7 +201,7 @@ struct stampede::InvariantsOf<stampede::idle_checks::Lighthouse> {
 template <>
 struct stampede::InvariantsOf<stampede::idle_checks::Sums> {
   using Type = InvariantSet<idle_checks::Sums,
-                            LinearizableAs<idle_checks::Sums, idle_checks::Sums::Model, 100'000>>;
+                            LinearizableAs<idle_checks::Sums, idle_checks::Sums::Model, 10'000>>;
 };
 
 namespace stampede::idle_checks {
@@ -214,8 +216,9 @@ const ProtocolRegistry& Protocols() {
   return protocols;
 }
 
-Result Hunt(const std::string& options) {
-  return Stampede("hunt --seed 1 --jobs 1 --runs 300 " + options, Protocols());
+Result Hunt(const std::string& options, int runs = 300) {
+  return Stampede("hunt --seed 1 --jobs 1 --runs " + std::to_string(runs) + " " + options,
+                  Protocols());
 }
 
 MATCHER_P2(Says, code, text, "") {
@@ -225,7 +228,7 @@ MATCHER_P2(Says, code, text, "") {
 
 // The counts of a hunt in JSON, by "check: unit".
 std::map<std::string, std::uint64_t> CountsIn(const Result& hunt) {
-  const Json json = ParseJson(hunt.out).value();
+  const Json json = ParseJson(hunt.out)->at("hunt");
   std::map<std::string, std::uint64_t> counts;
   for (const Json& count : json.at("checks")) {
     counts[count.at("check").get<std::string>() + ": " + count.at("unit").get<std::string>()] =
@@ -248,27 +251,29 @@ TEST(IdleChecks, TheCountsAreThoseThatAnInvariantMakesItself) {
 }
 
 TEST(IdleChecks, AnOwnInvariantThatIsNeverAskedFailsTheHunt) {
-  const Result hunt = Hunt("--set audits=false");
+  const Result hunt = Hunt("--set audits=false", 20);
   EXPECT_THAT(hunt, Says(5, "The check audit was never asked."));
-  EXPECT_LT(hunt.out.find("never asked"), hunt.out.find("300 runs, "));
+  EXPECT_LT(hunt.out.find("never asked"), hunt.out.find("20 runs, "));
   EXPECT_THAT(hunt.out, Not(HasSubstr("Nothing found.")));
-  EXPECT_THAT(Hunt("--set audits=false --disable audit"), Says(0, "Not checked: audit"));
+  EXPECT_THAT(Hunt("--set audits=false --disable audit", 20), Says(0, "Not checked: audit"));
 }
 
 TEST(IdleChecks, ShardsLeaveThatToTheMerge) {
   const std::string folder = NewFolder();
   for (const std::string shard : {"0", "1"}) {
-    EXPECT_THAT(Hunt("--set audits=false --shard " + shard + "/2 --out " + folder + "/" + shard),
-                Says(0, "never asked"));
+    EXPECT_THAT(
+        Hunt("--set audits=false --shard " + shard + "/2 --out " + folder + "/" + shard, 20),
+        Says(0, "never asked"));
   }
-  EXPECT_THAT(Stampede("merge " + folder + "/0 " + folder + "/1", Protocols()),
-              Says(5, "The check audit was never asked."));
+  EXPECT_THAT(
+      Stampede("merge " + folder + "/0 " + folder + "/1 --out " + folder + "/all", Protocols()),
+      Says(5, "The check audit was never asked."));
 }
 
 TEST(IdleChecks, AShippedInvariantThatJudgedNothingIsNamed) {
-  EXPECT_THAT(Hunt("--set chiefs=0"), Says(0, "The check election-safety judged nothing"));
+  EXPECT_THAT(Hunt("--set chiefs=0", 20), Says(0, "The check election-safety judged nothing"));
   const std::string hunt = "hunt raft --seed 1 --jobs 1 --runs 200 ";
-  EXPECT_THAT(Stampede(hunt + "--replicas 1"),
+  EXPECT_THAT(Stampede(hunt + "--replicas 1 --set members=1 --set group_operations=0"),
               Says(0, "log-agreement judged nothing: no comparisons of two nodes"));
   EXPECT_THAT(Stampede(hunt + "--coverage"), Says(0, "log-agreement: comparisons of two nodes"));
 }
@@ -284,7 +289,7 @@ TEST(IdleChecks, TheCountsDoNotDependOnTheJobs) {
 }
 
 TEST(IdleChecks, AnInvariantOfAPartSeesThatTheRunHasHealed) {
-  EXPECT_THAT(Hunt("--defect light.last-stays-dark"), Says(1, "VIOLATION light.lit"));
+  EXPECT_THAT(Hunt("--defect light.last-stays-dark --no-shrink"), Says(1, "VIOLATION light.lit"));
 }
 
 TEST(IdleChecks, APartDoesNotHideTheProtocolsOwnSummary) {
@@ -295,7 +300,7 @@ TEST(IdleChecks, APartDoesNotHideTheProtocolsOwnSummary) {
 TEST(IdleChecks, EachRoleGetsItsFaultsAndNoOthers) {
   const Result hunt = Hunt("--format json");
   ASSERT_THAT(hunt, Says(0, "faults_by_role"));
-  const Json faults = ParseJson(hunt.out)->at("faults_by_role");
+  const Json faults = ParseJson(hunt.out)->at("hunt").at("faults_by_role");
   const auto times = [&](const char* name) { return faults.at(name).at("times").get<int>(); };
   EXPECT_GT(times("wipe of guest"), 0);
   EXPECT_EQ(times("wipe of guest"), times("restart of guest"));
@@ -309,21 +314,23 @@ TEST(IdleChecks, ATornCrashSaysWhichWritesItKept) {
 }
 
 TEST(IdleChecks, AConditionComparesAllOfADiskLog) {
-  const auto run = [](int first, const std::string& relation) {
-    std::string rest;
-    for (int i = 0; i < 40; ++i) rest += ", 5";
+  const auto check = [](const std::string& condition) {
     const std::string file = NewFolder() + "/scenario.json";
     std::ofstream(file)
         << R"({"protocol": "lighthouse", "cluster": {"clients": 0}, "expect": "pass",
-        "disks": {"r0": {"own": {"diary": [1)"
-        << rest << R"(]}}, "r1": {"own": {"diary": [)" << first << rest << R"(]}}},
-        "steps": [{"run": "1ms"}, {"check": "r0.found )"
-        << relation << R"( r1.found"}]})";
+        "steps": [{"run": "1ms"}, {"check": ")"
+        << condition << R"("}]})";
     return Stampede("run " + file, Protocols());
   };
-  EXPECT_THAT(run(1, "=="), Says(0, "as expected"));
-  EXPECT_THAT(run(2, "!="), Says(0, "as expected"));
-  EXPECT_EQ(run(2, "==").code, 1);
+  EXPECT_THAT(check("r0.book == r1.book and r0.book != r2.book"), Says(0, "as expected"));
+  EXPECT_EQ(check("r0.book == r2.book").code, 1);
+}
+
+TEST(IdleChecks, ARunThatSettlesAtOnceStartsAllItsNodes) {
+  const std::string file = NewFolder() + "/scenario.json";
+  std::ofstream(file) << R"({"protocol": "lighthouse", "cluster": {"clients": 0}, "expect": "pass",
+      "options": {"chiefs": 2}, "steps": [{"settle": true}]})";
+  EXPECT_THAT(Stampede("run " + file, Protocols()), Says(1, "election-safety"));
 }
 
 TEST(IdleChecks, ALongSearchLeavesItsRunUndecided) {

@@ -141,6 +141,7 @@ template <class T>
   if constexpr (std::default_initializable<T>) {
     WriteValue(out, T());
   } else if (!out.Skips()) {
+    out.WritesItself();  // nothing is known of the type
     out.Null();
   }
 }

@@ -19,8 +19,10 @@ Commands::Commands(const CommandContext& context, std::string_view first)
           context.program, "Deterministic simulation testing of distributed protocols",
           "Exit codes: 0 nothing found, 1 a violation, 2 bad usage or input, 3 "
           "nondeterminism or an\ninternal defect, 4 undecided within the limits, 5 something "
-          "that --require names never came\nup, 130 interrupted, or a shard that is not done; "
-          "where several hold, the first of 3, 1,\n130, 4, 5, 2, 0.") {
+          "that --require names never came\nup, or an invariant of yours was never asked, 130 "
+          "interrupted, or a shard that is not done;\nwhere several hold, the first of 3, 1, 130, "
+          "4, "
+          "5, 2, 0.") {
   const auto add = [&](const std::string& group, const std::string& name, CommandFunction* function,
                        std::string_view help) {
     Subcommand command = arguments.AddCommand(name, help, group);
