@@ -1,10 +1,12 @@
 """Hunts and scenarios as tests, for pytest or unittest."""
 
 import os
+import re
 import shlex
 import shutil
 import subprocess
 import sys
+from collections.abc import Collection
 
 Path = str | os.PathLike[str]
 
@@ -31,6 +33,10 @@ def _hunt(options: tuple[str, ...], runs: int, seed: int, defect: str | None) ->
     return ["hunt", "--runs", str(runs), "--seed", str(seed), *planted, *options]
 
 
+def _violations_in(said: str) -> list[str]:
+    return re.findall(r"^VIOLATION (.+)", re.sub(r"\x1b\[[0-9;]*m", "", said), re.MULTILINE)
+
+
 def hunt(node: Path, *options: str, runs: int = 100, seed: int = 1) -> str:
     """Hunts the nodes of the script `node`, and returns what the hunt printed.
 
@@ -42,11 +48,28 @@ def hunt(node: Path, *options: str, runs: int = 100, seed: int = 1) -> str:
 
 
 def find(
-    node: Path, *options: str, defect: str | None = None, runs: int = 1000, seed: int = 1
+    node: Path,
+    *options: str,
+    defect: str | None = None,
+    violation: str | Collection[str] | None = None,
+    runs: int = 1000,
+    seed: int = 1,
 ) -> str:
-    """Like `hunt`, but raises AssertionError unless the hunt finds a violation."""
+    """Like `hunt`, but raises AssertionError unless the hunt finds a violation.
+
+    `violation` is the name that the hunt prints after VIOLATION, or several names. With it, any
+    other violation raises too, such as the `exception` of a typing error.
+    """
     __tracebackhide__ = True
-    return _stampede(node, _hunt(options, runs, seed, defect), _FOUND)
+    said = _stampede(node, _hunt(options, runs, seed, defect), _FOUND)
+    if violation is not None:
+        expected = [violation] if isinstance(violation, str) else list(violation)
+        found = _violations_in(said)
+        if not found or any(
+            {name, name.removeprefix("assertion ")}.isdisjoint(expected) for name in found
+        ):
+            raise AssertionError(f"the hunt found {found}, not {' or '.join(expected)}:\n{said}")
+    return said
 
 
 def run(node: Path, *scenarios: Path) -> str:

@@ -10,4 +10,4 @@ def test_survives_faults():
 
 
 def test_checks_notice_the_planted_defect():
-    stampede.find(NODE, defect="planted-defect")
+    stampede.find(NODE, defect="planted-defect", violation="same-commands")
