@@ -23,7 +23,7 @@ MENDED = "--mended" in sys.argv
 # Small batches bring out a second bug, which would sometimes end a hunt before the first.
 SMALL_BATCHES = MENDED or "--small-batches" in sys.argv
 
-running: "Server"  # the node that takes a step
+running: "Server"  # the node that takes a step; each node has its own value of it
 
 
 class Register(SyncObj):  # type: ignore[misc]

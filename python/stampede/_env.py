@@ -5,8 +5,30 @@ import json
 from collections.abc import Callable, Collection
 from typing import Any, Literal, NamedTuple, TypedDict
 
-# NaN and the infinities are no JSON.
-encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
+from stampede._step import Process, step
+from stampede._values import encode, exact
+
+_UNCHANGED: Any = object()
+
+
+def _encode(value: Any) -> str:
+    try:
+        return encode(value)
+    except (TypeError, ValueError, RecursionError) as error:
+        step.refuse(type(error)(str(error)))
+
+
+def _exact(value: Any, name: str) -> Any:
+    try:
+        return exact(value, name)
+    except (TypeError, ValueError) as error:
+        step.refuse(type(error)(str(error)))
+
+
+def _declared(names: dict[str, bool], name: str) -> bool:
+    if name not in names:
+        step.refuse(KeyError(name), f"serve() declares only {list(names)}")
+    return names[name]
 
 
 class Message(NamedTuple):
@@ -51,23 +73,13 @@ Error = Literal[
 ]
 
 
-class Step:
-    """The step that is being taken. All nodes of the process share it."""
-
-    def __init__(self) -> None:
-        self.effects: list[str] = []
-        self.now = 0  # microseconds
-        self.verbose = False
-        self.node: Env | None = None
-
-
 class Disk:
     """Keyed records and one log. A crash may lose the writes that no sync has covered."""
 
     def __init__(self, env: "Env", content: dict[str, Any]) -> None:
         self._emit = env._emit
-        self._records = {key: encode(value) for key, value in content["records"].items()}
-        self._log = [encode(entry) for entry in content["log"]]
+        self._records = {key: _encode(value) for key, value in content["records"].items()}
+        self._log = [_encode(entry) for entry in content["log"]]
         self.dropped: int = content["dropped"]  # entries before those of `entries()`
 
     def get(self, key: str, default: Any = None) -> Any:
@@ -81,15 +93,15 @@ class Disk:
         return [json.loads(entry) for entry in self._log]
 
     def put(self, key: str, value: Any) -> None:
-        text = self._records[key] = encode(value)
-        self._emit(f'{{"do":"put","key":{encode(key)},"value":{text}}}')
+        text = self._records[key] = _encode(value)
+        self._emit(f'{{"do":"put","key":{_encode(key)},"value":{text}}}')
 
     def erase(self, key: str) -> None:
         self._records.pop(key, None)
-        self._emit(f'{{"do":"erase","key":{encode(key)}}}')
+        self._emit(f'{{"do":"erase","key":{_encode(key)}}}')
 
     def append(self, entry: Any) -> None:
-        self._log.append(encode(entry))
+        self._log.append(_encode(entry))
         self._emit(f'{{"do":"append","value":{self._log[-1]}}}')
 
     def truncate(self, size: int) -> None:
@@ -109,14 +121,14 @@ class Disk:
 
         With a token, `on_synced` gets it when the sync is done.
         """
-        self._emit(encode({"do": "sync", "token": token}))
+        self._emit(_encode({"do": "sync", "token": token}))
 
 
 class Env:
     """The world of one node, from its start to its crash."""
 
-    def __init__(self, step: Step, hello: dict[str, Any], start: dict[str, Any]) -> None:
-        self._step = step
+    def __init__(self, process: Process, hello: dict[str, Any], start: dict[str, Any]) -> None:
+        self._process = process
         self._knobs = {name: name in start["knobs"] for name in hello["knobs"]}
         self._defects: dict[str, bool] = {
             one["name"]: one["name"] == start.get("defect") for one in hello["defects"]
@@ -131,27 +143,43 @@ class Env:
         self.disk = Disk(self, start["disk"])
 
     def _emit(self, effect: str) -> None:
-        if self._step.node is not self:
-            raise RuntimeError(f"the Env of node {self.id} is used outside of that node's step")
-        self._step.effects.append(effect)
+        if step.node is not self:
+            step.refuse(
+                RuntimeError(f"the Env of node {self.id} is used outside of that node's step")
+            )
+        step.effects.append(effect)
 
     @property
     def now(self) -> float:
-        """The node's clock, in seconds. It stands still during a step."""
-        return self._step.now / 1e6
+        """The node's clock, in seconds. It stands still during a step.
+
+        An invariant reads the clock of each node as it is at the same moment.
+        """
+        if step.clocks is None:
+            return step.now / 1e6
+        if self.id not in step.clocks:
+            step.refuse(RuntimeError("this version of the command gives invariants no clocks"))
+        return step.clocks[self.id] / 1e6
+
+    @property
+    def syncing(self) -> bool:
+        """For invariants: whether the node waits for a sync, so that a crash may set it back."""
+        if step.waiting is None:
+            step.refuse(RuntimeError("env.syncing is for invariants: a step gives sync() a token"))
+        return self.id in step.waiting
 
     @property
     def verbose(self) -> bool:
         """Whether somebody reads the log lines of this step. Use it for nothing else."""
-        return self._step.verbose
+        return step.verbose
 
     def is_on(self, knob: str) -> bool:
         """Whether this run has the knob on. Raises KeyError unless it is declared."""
-        return self._knobs[knob]
+        return _declared(self._knobs, knob)
 
     def is_planted(self, defect: str) -> bool:
         """Whether this run has the defect. Raises KeyError unless it is declared."""
-        return self._defects[defect]
+        return _declared(self._defects, defect)
 
     def send(
         self,
@@ -169,13 +197,13 @@ class Env:
         effect: dict[str, Any] = {"do": "send", "to": to, "type": type}
         if isinstance(body, bytes):
             effect["bytes"] = base64.b64encode(body).decode()
-            if describe is not None and self._step.verbose:
+            if describe is not None and step.verbose:
                 effect["body"] = describe()
         else:
             effect["body"] = body
         if at_once:
             effect["at_once"] = True
-        self._emit(encode(effect))
+        self._emit(_encode(effect))
 
     def broadcast(self, type: str, body: Any = None) -> None:
         """Sends to the other nodes of this node's group."""
@@ -185,17 +213,17 @@ class Env:
     def set_timer(self, name: str, seconds: float, key: Any = None) -> None:
         """Sets a timer, in place of one with the same name and key."""
         after = max(0, round(seconds * 1e6))
-        self._emit(encode({"do": "set-timer", "name": name, "after": after, "key": key}))
+        self._emit(_encode({"do": "set-timer", "name": name, "after": after, "key": key}))
 
     def cancel_timer(self, name: str, key: Any = None) -> None:
-        self._emit(encode({"do": "cancel-timer", "name": name, "key": key}))
+        self._emit(_encode({"do": "cancel-timer", "name": name, "key": key}))
 
     def reply(self, request: Request, value: int | Collection[int] | None = None) -> None:
         """Answers ok. A read has a value: None if nothing was written."""
         if not (value is None or isinstance(value, int)):
             value = sorted(value) if isinstance(value, (set, frozenset)) else value
         self._emit(
-            encode(
+            _encode(
                 {"do": "reply", "client": request["client"], "id": request["id"], "value": value}
             )
         )
@@ -203,7 +231,7 @@ class Env:
     def reply_error(self, request: Request, error: Error = "temporarily-unavailable") -> None:
         """Answers that the operation had no effect, or with "timeout" and "crash" perhaps."""
         self._emit(
-            encode(
+            _encode(
                 {"do": "reply", "client": request["client"], "id": request["id"], "error": error}
             )
         )
@@ -217,12 +245,13 @@ class Env:
         recovering: bool | None = None,
         last: int | None = None,
         committed: int | None = None,
-        state: Any = None,
-        data: Any = None,
+        state: Any = _UNCHANGED,
+        data: Any = _UNCHANGED,
     ) -> None:
-        """Tells checks, strategies and reports about this node. What is None stays as it was.
+        """Tells checks, strategies and reports about this node. What is left out stays as it was.
 
-        `state` is only shown. `data` must become the same at all nodes of a group.
+        `state` is only shown. `data` must become the same at all nodes of a group, and is compared
+        as a command of `execute` is. For these two, None is a value like any other.
         """
         given = {
             "do": "report",
@@ -232,28 +261,36 @@ class Env:
             "recovering": recovering,
             "last": last,
             "committed": committed,
-            "state": state,
-            "data": data,
         }
-        effect = encode({key: value for key, value in given.items() if value is not None})
+        told: dict[str, Any] = {key: value for key, value in given.items() if value is not None}
+        if state is not _UNCHANGED:
+            told["state"] = state
+        if data is not _UNCHANGED:
+            told["data"] = _exact(data, "data")
+        effect = _encode(told)
         if effect != self._reported:
             self._reported = effect
             self._emit(effect)
 
     def execute(self, index: int, command: Any) -> None:
-        """Says that this node executes `command` at place `index` of its log."""
-        self._emit(encode({"do": "execute", "index": index, "command": command}))
+        """Says that this node executes `command` at place `index` of its log.
+
+        It is made of None, numbers, strings, bytes, lists, tuples, sets and dicts. Commands are
+        compared as by `==`, but a tuple equals a list, True is not 1, and NaN equals itself.
+        """
+        command = _exact(command, "command")
+        self._emit(_encode({"do": "execute", "index": index, "command": command}))
 
     def mark(self, name: str) -> None:
         """Says that the run has reached this point. Hunts list the marks that no run reached."""
-        self._emit(encode({"do": "mark", "name": name}))
+        self._emit(_encode({"do": "mark", "name": name}))
 
     def check(self, condition: object, claim: str) -> None:
         """Makes a finding with the name `claim`, unless the condition holds."""
         if not condition:
-            self._emit(encode({"do": "fail", "claim": claim}))
+            self._emit(_encode({"do": "fail", "claim": claim}))
 
     def log(self, text: str) -> None:
         """Adds a line to this step in stories and reports, as `print` does."""
-        if self._step.verbose:
-            self._emit(encode({"do": "log", "text": text}))
+        if step.verbose:
+            self._emit(_encode({"do": "log", "text": text}))

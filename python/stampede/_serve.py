@@ -1,29 +1,26 @@
-"""The program's side of the node protocol, version 1."""
+"""What a program declares: its node, and the hello."""
 
-import base64
 import contextlib
 import dataclasses
 import inspect
 import io
-import json
 import os
 import sys
-import traceback
 import zlib
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, Generic, Literal, TypeVar
+from typing import Any, Literal, TypeVar
 
-from stampede import _world
 from stampede._declarations import Clocks, Faults, Role
-from stampede._env import Env, Message, Request, Step, Timer, encode
+from stampede._env import Env, Message, Request, Timer
+from stampede._step import PACKAGE, step
 
-_PACKAGE = os.path.dirname(__file__)
+_STARTUP = os.path.join(PACKAGE, "_startup")
 
 
 class Node:
     """One node, from its start to its crash. A restart makes a new object.
 
-    All nodes live in one process, so they keep nothing in globals or in their class.
+    All nodes live in one process, so a change of a global or of a class's variable is a finding.
     """
 
     env: Env  # set before __init__ is called
@@ -49,14 +46,6 @@ class Node:
 N = TypeVar("N", bound=Node)
 
 
-def _thrown(error: BaseException) -> dict[str, str]:
-    frames = traceback.extract_tb(error.__traceback__)
-    own = [frame for frame in frames if os.path.dirname(frame.filename) != _PACKAGE]
-    lines = [f"{frame.filename}:{frame.lineno} in {frame.name}: {frame.line}" for frame in own]
-    what = str(error) or (own[-1].line if own else "")
-    return {"what": f"{type(error).__name__}: {what}", "details": "\n".join(lines[-30:])}
-
-
 def _is_deferred(function: Callable[..., object]) -> bool:
     kinds = (inspect.iscoroutinefunction, inspect.isgeneratorfunction, inspect.isasyncgenfunction)
     return any(kind(one) for kind in kinds for one in (function, inspect.unwrap(function)))
@@ -74,81 +63,21 @@ def _build() -> str:
     return f"python-{checksum:08x}"
 
 
-class _Server(Generic[N]):
-    def __init__(
-        self,
-        node_class: type[N],
-        hello: dict[str, Any],
-        invariants: dict[str, Callable[[dict[int, N]], object]],
-    ) -> None:
-        self.node_class = node_class
-        self.hello = hello
-        self.invariants = invariants
-        self.step = Step()
-        self.runs: dict[int, dict[int, N]] = {}
+def _start_again() -> None:
+    """Starts the program again unless it has begun in the simulation, without a salt of hashes.
 
-    def loop(self) -> None:
-        step = self.step
-        chance = _world.take_over(step)
-        decode = json.JSONDecoder().raw_decode
-        with open(3, "rb") as inputs, open(4, "wb") as output:
-            output.write(encode(self.hello).encode() + b"\n")
-            output.flush()
-            for line in inputs:
-                given = decode(line.decode())[0]
-                step.effects.clear()
-                step.node = None
-                try:
-                    if given["input"] == "check":
-                        self.check(given)
-                    else:
-                        step.now, step.verbose = given["now"], "verbose" in given
-                        chance.state, chance.gauss_next = given["random"], None
-                        self.take(given)
-                except (Exception, SystemExit) as error:
-                    step.effects.append(encode({"do": "exception", **_thrown(error)}))
-                output.write(f"[{','.join(step.effects)}]\n".encode())
-                output.flush()
-
-    def take(self, given: dict[str, Any]) -> None:
-        kind = given["input"]
-        if kind == "start":
-            return self.start(given)
-        node = self.runs[given["run"]][given["node"]]
-        self.step.node = node.env
-        if kind == "message":
-            body = base64.b64decode(given["bytes"]) if "bytes" in given else given.get("body")
-            node.on_message(Message(given["from"], given["type"], body))
-        elif kind == "timer":
-            node.on_timer(Timer(given["name"], given.get("key")))
-        elif kind == "request":
-            node.on_request(given["request"])
-        elif kind == "synced":
-            node.on_synced(given["token"])
-
-    def start(self, given: dict[str, Any]) -> None:
-        for run in given["forget"]:
-            self.runs.pop(run, None)
-        node = self.runs.setdefault(given["run"], {})[given["node"]] = object.__new__(
-            self.node_class
+    The salt would change the order of sets of strings.
+    """
+    if step.is_simulated and not sys.flags.hash_randomization:
+        return
+    path = os.environ.get("PYTHONPATH", "")
+    if step.is_simulated or path.startswith(_STARTUP):
+        sys.exit(
+            "stampede: runs would not repeat, because Python has ignored PYTHONHASHSEED or"
+            " has not run our sitecustomize. Start it without -E, -I, -R and -S"
         )
-        self.step.node = node.env = Env(self.step, self.hello, given)
-        self.node_class.__init__(node)
-        node.on_start()
-
-    def check(self, given: dict[str, Any]) -> None:
-        run = self.runs[given["run"]]
-        for name, invariant in self.invariants.items():
-            try:
-                verdict = invariant({node: run[node] for node in given["nodes"]})
-            except AssertionError as error:
-                found = _thrown(error)
-                found["what"] = found["what"].removeprefix("AssertionError: ")
-            else:
-                if verdict is None or verdict is True:
-                    continue
-                found = {"what": verdict if isinstance(verdict, str) else f"it returned {verdict}"}
-            self.step.effects.append(encode({"do": "violate", "name": name, **found}))
+    ours = {"PYTHONHASHSEED": "0", "PYTHONPATH": os.pathsep.join(filter(None, [_STARTUP, path]))}
+    os.execve(sys.executable, sys.orig_argv, {**os.environ, **ours})
 
 
 def serve(
@@ -172,11 +101,13 @@ def serve(
     progress: Literal["connected-majority", "led-majority", "whole-network"] = "connected-majority",
     timeout: float = 0.1,
     behaviour: int = 0,
+    shared: Sequence[str] = (),
 ) -> None:
     """Takes the steps that Stampede asks for, until it closes the pipe.
 
     The arguments are the keys of the hello, which docs/node-protocol.md describes. Times are in
-    seconds. `defects` maps each name to a sentence.
+    seconds. `defects` maps each name to a sentence. `shared` names the variables and modules that
+    steps may change although all nodes share them, such as caches.
 
     An invariant gets the running nodes by number after each step. It raises AssertionError, or
     returns False or a sentence, if it does not hold. Its name and docstring describe it.
@@ -192,7 +123,9 @@ def serve(
                 f"stampede: {function.__name__} is async or yields, so a call would not run it."
                 " Make it a plain function"
             )
-    _world.fix_hash_salt()
+    _start_again()
+    from stampede._server import Server  # the first start is spared its imports
+
     by_name = {function.__name__.strip("_").replace("_", "-"): function for function in invariants}
     if len(by_name) < len(invariants):
         sys.exit("stampede: two invariants have the same name")
@@ -228,4 +161,4 @@ def serve(
     # Stampede shows each printed line with its step.
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(line_buffering=True)
-    _Server(node_class, hello, by_name).loop()
+    Server(node_class, hello, by_name, [shared] if isinstance(shared, str) else shared).loop()

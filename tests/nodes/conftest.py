@@ -1,9 +1,11 @@
 """The command with nodes in other processes, as its users run it. `make test-nodes` runs these."""
 
+import json
 import os
 import shlex
 import subprocess
 import sys
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -37,6 +39,57 @@ def hunt(node, *options, runs=10, cwd=None):
 
 def python(script, *words):
     return shlex.join([sys.executable, str(HERE / script), *words])
+
+
+def failures(folder, source, scenarios, *options):
+    """Runs each scenario on the Python program `source`. Returns the failures, or None, by name.
+
+    A scenario gives only what differs from two nodes that start and run for a second. One process
+    runs them all, because starting Python takes longer than a run.
+    """
+    (folder / "node.py").write_text(source)
+    (folder / "scenarios").mkdir()
+    usual = {"version": 2, "protocol": "t", "cluster": {"replicas": 2}, "steps": [{"run": "1s"}]}
+    for name, own in scenarios.items():
+        (folder / f"scenarios/{name}.json").write_text(json.dumps(usual | {"expect": "pass"} | own))
+    node = shlex.join([sys.executable, *options, "node.py"])
+    said = stampede(
+        "run", "scenarios", "--in-process", "--jobs", 1, "--format", "json", node=node, cwd=folder
+    )[1]
+    results = [json.loads(line) for line in said.splitlines() if line.startswith("{")]
+    assert len(results) == len(scenarios), said
+    return {Path(result["file"]).stem: result.get("failure") for result in results}
+
+
+_RUNS_CASES = """
+class Node(Base):
+    def on_start(self):
+        self.case = next(case for name, case in CASES.items() if self.env.is_planted(name))
+        self.ticks = 0
+        self.env.set_timer("tick", 0.1)
+
+    def on_timer(self, timer):
+        self.ticks += 1
+        self.env.set_timer("tick", 0.1)
+        self.case(self)
+
+stampede.serve(Node, name="t", timers=["tick"], defects=dict.fromkeys(CASES, "a case"), **DECLARED)
+"""
+
+
+def program_of_cases(start, cases):
+    """A program whose nodes run the code of one case at each tick. A defect names the case."""
+    source = "import stampede\nBase, CASES, DECLARED = stampede.Node, {}, {}\n"
+    source += textwrap.dedent(start)
+    for name, code in cases.items():
+        source += f"\ndef case(self):\n{textwrap.indent(textwrap.dedent(code), '    ')}"
+        source += f"\nCASES[{name!r}] = case\n"
+    return source + _RUNS_CASES
+
+
+def failures_of_cases(folder, start, cases, *options):
+    scenarios = {name: {"defect": name} for name in cases}
+    return failures(folder, program_of_cases(start, cases), scenarios, *options)
 
 
 def new_project(folder, language):

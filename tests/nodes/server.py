@@ -2,6 +2,7 @@
 
 import os
 import random
+import resource
 import sys
 import threading
 import time
@@ -12,6 +13,10 @@ import stampede
 
 WORKLOAD, QUIRK = sys.argv[1], sys.argv[-1]
 kept = []
+
+
+def real_processor_time():
+    return sum(resource.getrusage(resource.RUSAGE_SELF)[:2])
 
 
 def misbehave():
@@ -46,8 +51,8 @@ class Server(stampede.Node):
         for request in self.env.disk.entries():
             self.execute(request)
         if QUIRK == "burns" and self.env.id == self.env.incarnation == 0:
-            until = time.process_time() + 0.5
-            while time.process_time() < until:
+            until = real_processor_time() + 0.5
+            while real_processor_time() < until:
                 pass
         if QUIRK == "two-leaders":
             self.env.report(term=1, leading=True)
@@ -134,4 +139,5 @@ stampede.serve(
     invariants={"invariant": [few_writes], "yields": [yields]}.get(QUIRK, []),
     faults=stampede.Faults(crashes=0),
     progress="whole-network",
+    shared=["kept"],
 )

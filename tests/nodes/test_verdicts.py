@@ -113,7 +113,7 @@ def test_the_package_owns_clocks_and_chance():
     assert code == 0 and "in a second process.\nAll repetitions came out the same" in said, said
 
 
-def test_a_global_is_nondeterminism():
+def test_a_global_that_is_declared_as_shared_is_nondeterminism():
     node = python("server.py", "kv", "counts-in-a-global")
     code, said = hunt(node, "--repeat-every", 1, *SHORT, runs=4)
     assert code == 3, said

@@ -1,0 +1,138 @@
+"""The program's side of the node protocol, version 1."""
+
+import base64
+import dataclasses
+import gc
+import json
+import random
+import sys
+from collections.abc import Callable, Sequence
+from typing import Any, Generic
+
+from stampede import _world
+from stampede._env import Env, Message, Timer
+from stampede._guard import Guard
+from stampede._serve import N
+from stampede._shared import SharedState
+from stampede._step import Process, step, thrown
+from stampede._swallowed import Swallowed
+from stampede._values import encode
+
+
+@dataclasses.dataclass
+class _Run(Generic[N]):
+    nodes: dict[int, N] = dataclasses.field(default_factory=dict)
+    inputs: int = 0
+
+
+class Server(Generic[N]):
+    def __init__(
+        self,
+        node_class: type[N],
+        hello: dict[str, Any],
+        invariants: dict[str, Callable[[dict[int, N]], object]],
+        shared: Sequence[str],
+    ) -> None:
+        self.node_class = node_class
+        self.hello = hello
+        self.invariants = invariants
+        self.runs: dict[int, _Run[N]] = {}
+        self.run = _Run[N]()  # of the latest input
+        self.generator = step.process.generator  # as the program's start has seeded it
+        self.guard = Guard()  # first, as it changes globals
+        if self.guard.gap:
+            hello["unguarded"] = self.guard.gap
+        self.shared = SharedState((node_class, Env), [node_class, *invariants.values()], shared)
+        self.swallowed = Swallowed()
+        step.is_serving = True
+
+    def loop(self) -> None:
+        decode = json.JSONDecoder().raw_decode
+        with open(3, "rb") as inputs, open(4, "wb") as output:
+            output.write(encode(self.hello).encode() + b"\n")
+            output.flush()
+            for line in inputs:
+                self.answer(decode(line.decode())[0])
+                effects, step.effects, step.has_failed = step.effects, [], False
+                output.write(f"[{','.join(effects)}]\n".encode())
+                output.flush()
+        step.node, step.is_muted = None, True
+        sys.unraisablehook = sys.__unraisablehook__
+
+    def answer(self, given: dict[str, Any]) -> None:
+        step.node = step.clocks = step.waiting = None
+        step.verbose = "verbose" in given
+        if given["input"] == "start" or self.runs.get(given["run"]) is not self.run:
+            self.let_go(given)
+        try:
+            if given["input"] == "check":
+                self.check(given)
+            else:
+                step.now = given["now"]
+                _world.chance.state, _world.chance.gauss_next = given["random"], None
+                self.take(given)
+        except BaseException as error:
+            step.fail(error)
+        self.run.inputs += 1
+        self.swallowed.after_step(self.run.inputs)
+        self.guard.after_step()
+        self.shared.after_step(self.run.inputs)
+
+    def let_go(self, given: dict[str, Any]) -> None:
+        """Frees what is over. A crash runs no finalizers, so what they do here is no finding."""
+        step.is_muted = True
+        step.process = Process()
+        self.shared.before_step()
+        before, self.run = self.run, self.runs.setdefault(given["run"], _Run())
+        has_garbage = before is not self.run
+        del before
+        if given["input"] == "start":
+            has_garbage |= self.run.nodes.pop(given["node"], None) is not None
+            for run in given["forget"]:
+                has_garbage |= self.runs.pop(run, None) is not None
+        if has_garbage:
+            gc.collect()
+        step.is_muted = False
+
+    def take(self, given: dict[str, Any]) -> None:
+        kind = given["input"]
+        if kind == "start":
+            return self.start(given)
+        node = self.run.nodes[given["node"]]
+        step.node, step.process = node.env, node.env._process
+        self.shared.before_step()
+        if kind == "message":
+            body = base64.b64decode(given["bytes"]) if "bytes" in given else given.get("body")
+            node.on_message(Message(given["from"], given["type"], body))
+        elif kind == "timer":
+            node.on_timer(Timer(given["name"], given.get("key")))
+        elif kind == "request":
+            node.on_request(given["request"])
+        elif kind == "synced":
+            node.on_synced(given["token"])
+
+    def start(self, given: dict[str, Any]) -> None:
+        if self.generator is not None:
+            step.process.generator = random.Random(0)
+            step.process.generator.setstate(self.generator.getstate())
+        node = self.run.nodes[given["node"]] = object.__new__(self.node_class)
+        step.node = node.env = Env(step.process, self.hello, given)
+        self.node_class.__init__(node)
+        node.on_start()
+
+    def check(self, given: dict[str, Any]) -> None:
+        run = self.run.nodes
+        step.process = Process()
+        step.clocks = dict(zip(given["nodes"], given.get("clocks", []), strict=False))
+        step.waiting = given.get("waiting", [])
+        for name, invariant in self.invariants.items():
+            try:
+                verdict = invariant({node: run[node] for node in given["nodes"]})
+            except AssertionError as error:
+                found = thrown(error)
+                found["what"] = found["what"].removeprefix("AssertionError: ")
+            else:
+                if verdict is None or verdict is True:
+                    continue
+                found = {"what": verdict if isinstance(verdict, str) else f"it returned {verdict}"}
+            step.effects.append(encode({"do": "violate", "name": name, **found}))

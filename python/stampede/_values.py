@@ -1,0 +1,114 @@
+"""Turns values into JSON: plainly for messages and the disk, and without loss for checks."""
+
+import collections
+import enum
+import json
+import math
+import re
+from typing import Any
+
+# NaN and the infinities are no JSON.
+encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
+
+_canonical = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
+_has_surrogate = re.compile("[\ud800-\udfff]").search
+_BASES = (int, float, str, bytes, bytearray, list, tuple, set, frozenset, dict)
+_DEEPEST = 48  # as in the node protocol
+
+
+class _Inexact(Exception):
+    """Its arguments are the reason, and then the path to the value from the inside out."""
+
+
+def exact(value: Any, name: str) -> Any:
+    """Returns JSON that has the same content as that of another value only if the two are equal.
+
+    Equal means `==`, except that a tuple equals the list that a message makes of it, True is not
+    1, and NaN equals itself. What JSON lacks becomes an object with a key in angle brackets.
+    Raises TypeError, with `name` and the path, for a value that it cannot compare.
+    """
+    try:
+        return _tree(value, 0, False)
+    except _Inexact as inexact:
+        reason, *path = inexact.args
+        where = name + "".join(path[::-1][:8]) + "..." * (len(path) > 8)
+        raise TypeError(f"no check can compare {where}: {reason}") from None
+
+
+def _tree(value: Any, depth: int, as_text: bool) -> Any:
+    """With `as_text`, equal values also give the same text: the result is sorted, or is a key."""
+    kind = type(value)
+    if kind is int or kind is bool or value is None:
+        return value
+    if kind not in _BASES:
+        kind = _base_of(value)
+    if kind is str:
+        # JSON would join two halves of a pair to one letter.
+        is_text = value.isascii() or not _has_surrogate(value)
+        return value if is_text else {"<str>": str.encode(value, "unicode_escape").decode()}
+    if kind is float:
+        if not math.isfinite(value):
+            return {"<float>": float.__repr__(value)}
+        # The shortest digits of a large float are those of another integer.
+        return int(value) if value.is_integer() and (as_text or abs(value) > 2**53) else value
+    if kind is int:
+        return value
+    if kind is bytes or kind is bytearray:
+        return {"<bytes>": repr(bytes(value))[2:-1]}
+    if depth == _DEEPEST:
+        raise _Inexact(f"it contains itself, or has more than {_DEEPEST} levels")
+    if kind is set or kind is frozenset:
+        return {"<set>": sorted((_tree(one, depth + 1, True) for one in value), key=_canonical)}
+    parts = []
+    for key, part in value.items() if kind is dict else enumerate(value):
+        try:
+            parts.append(part if type(part) is int else _tree(part, depth + 1, as_text))
+        except _Inexact as inexact:
+            inexact.args += (f"[{key!r}]" if type(key) in _BASES else "[...]",)
+            raise
+    return _object(value, parts, depth) if kind is dict else parts
+
+
+def _object(keys: dict[Any, Any], parts: list[Any], depth: int) -> dict[str, Any]:
+    names = [
+        key if type(key) is str and key.isascii() and key[:1] != "<" else _key(key, depth)
+        for key in keys
+    ]
+    if names and all(isinstance(name, int) for name in names):
+        # Scenarios name such fields as JSON does.
+        return {**dict(zip(map(str, names), parts, strict=True)), "<keys>": "int"}
+    texts = [name if isinstance(name, str) else f"<{name}>" for name in names]
+    members = dict(zip(texts, parts, strict=True))
+    if len(members) < len(parts):
+        raise _Inexact("several of its keys are NaN")
+    return members
+
+
+def _key(key: Any, depth: int) -> str | int:
+    tree = _tree(key, depth + 1, True)
+    if isinstance(tree, str) and tree[:1] != "<":
+        return str.__str__(tree)
+    if isinstance(tree, int) and not isinstance(tree, bool):
+        return int(tree)
+    return f"<{_canonical(tree)}>"
+
+
+def _base_of(value: Any) -> type:
+    """The built-in type that holds all of the value, as for a named tuple or an IntEnum."""
+    kind = type(value)
+    base = next((one for one in _BASES if issubclass(kind, one)), None)
+    if base is None:
+        advice = "its name" if isinstance(value, enum.Enum) else "a dict of what is to be compared"
+        raise _Inexact(f"its type is {kind.__qualname__}; give {advice}")
+    if isinstance(value, collections.OrderedDict):
+        raise _Inexact("it is an OrderedDict; give a dict, or its items if their order counts")
+    has_fields = getattr(value, "__dict__", None) or any(
+        vars(one).get("__slots__") for one in kind.__mro__
+    )
+    compares_alike = kind.__eq__ in (base.__eq__, collections.Counter.__eq__)
+    if not compares_alike or (has_fields and not isinstance(value, enum.Enum)):
+        raise _Inexact(
+            f"its type {kind.__qualname__} adds fields or __eq__ to {base.__name__};"
+            " give a dict of what is to be compared"
+        )
+    return base
