@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "stampede/core/internal/step_rules.h"
 #include "stampede/core/keyed_random.h"
 
 namespace stampede {
@@ -93,14 +94,8 @@ OperationNumber AnyWorkload::Begin(std::uint16_t client) {
 
 std::optional<OperationNumber> AnyWorkload::Answered(std::uint16_t client, OperationNumber number) {
   auto& outstanding = clients_[client].outstanding;
-  const auto is_open = [](const Outstanding& operation) { return !operation.answered; };
-  auto found = std::find_if(outstanding.begin(), outstanding.end(), [&](const auto& operation) {
-    return is_open(operation) && (number.value() == 0 || operation.number == number);
-  });
+  const auto found = internal::FindAnswered(outstanding, number);
   if (found == outstanding.end()) return std::nullopt;
-  if (number.value() == 0 && std::count_if(found, outstanding.end(), is_open) > 1) {
-    return std::nullopt;
-  }
   found->answered = true;
   return found->number;
 }

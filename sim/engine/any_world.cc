@@ -118,7 +118,7 @@ void AnyWorld::ReactToStep(Node& node) {
   // other violation. A protocol may emit such a send at only one cluster size.
   for (const Effect& effect : turn.effects()) {
     if (effect.kind == EffectKind::kSend && !slots_.Exists(effect.to))
-      nodes().Fail("messages go to nodes that exist");
+      nodes().Fail(internal::kReceiverExists);
   }
 }
 
@@ -173,15 +173,14 @@ void AnyWorld::Steer(Node& client) {
 void AnyWorld::MarkAnswered(const Node& node) {
   const std::span<const Effect> effects = nodes().turn().effects();
   for (std::size_t i = 0; i < effects.size(); ++i) {
-    if (effects[i].kind != EffectKind::kReturn && effects[i].kind != EffectKind::kGiveUp) continue;
-    if (!node.id.is_client()) return nodes().Fail("only a client is done with an operation");
+    if (!internal::IsAnswer(effects[i].kind)) continue;
     const OperationNumber named = effects[i].operation();
-    if (const auto number = parts_.workload->Answered(node.id.index(), named)) {
-      if (*number != named) nodes().NameOperation(i, *number);
-    } else {
-      nodes().Fail(nodes().facts().most_outstanding > 1 && named.value() == 0
-                       ? "a client that may have several operations says which is done"
-                       : "an operation that a client is done with is outstanding");
+    const auto number =
+        node.id.is_client() ? parts_.workload->Answered(node.id.index(), named) : std::nullopt;
+    if (!number.has_value()) {
+      nodes().Fail(internal::ClaimOfWrongAnswer(node.id, named, nodes().facts().most_outstanding));
+    } else if (*number != named) {
+      nodes().NameOperation(i, *number);
     }
   }
 }
@@ -192,7 +191,7 @@ void AnyWorld::MarkAnswered(const Node& node) {
 template <bool kWaited>
 [[gnu::always_inline]] inline void AnyWorld::Emit(Node& node, const Effect& effect) {
   if (effect.kind == EffectKind::kSend) {
-    STAMPEDE_CHECK(slots_.Exists(effect.to), "messages go to nodes that exist");
+    STAMPEDE_CHECK(slots_.Exists(effect.to), internal::kReceiverExists);
     const AnyNetwork::Sent sent = parts_.network->Send(
         node.id, effect.to, effect.which, {now_, step_, healed_, faults_, faults_strike_},
         adversary_, *parts_.observer, queue_);
@@ -216,7 +215,7 @@ template <bool kWaited>
   } else if (effect.kind == EffectKind::kSync) {
     StartSync(node, effect.token());
   } else {
-    STAMPEDE_CHECK(node.id.is_client(), "only a client is done with an operation");
+    STAMPEDE_CHECK(node.id.is_client(), internal::kOnlyClientsAnswer);
     parts_.workload->Returned(node.id.index(), effect.operation(),
                               effect.kind == EffectKind::kGiveUp);
     ScheduleInvoke(node.id.index());

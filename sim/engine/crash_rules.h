@@ -1,25 +1,15 @@
-// What syncs hold back and what crashes lose. The World and the exhaustive search both follow these
-// rules, so that they agree on what can happen.
+// What crashes lose. The World and the exhaustive search both follow these rules, so that they
+// agree on what can happen.
 #ifndef STAMPEDE_SIM_ENGINE_CRASH_RULES_H_
 #define STAMPEDE_SIM_ENGINE_CRASH_RULES_H_
 
 #include <cstddef>
 
 #include "stampede/core/disk_faults.h"
-#include "stampede/core/effects.h"
+#include "stampede/core/internal/step_rules.h"  // IWYU pragma: export
 #include "stampede/core/protocol.h"
 
 namespace stampede::internal {
-
-constexpr bool IsOfTimer(EffectKind kind) {
-  return kind == EffectKind::kSetTimer || kind == EffectKind::kCancelTimer;
-}
-
-// Whether the effect waits while its node syncs. Timers promise nothing to other nodes.
-template <class Item>
-constexpr bool WaitsForSync(const Item& item) {
-  return !item.at_once && !IsOfTimer(item.kind);
-}
 
 // How many of the first of `unsynced` writes reach the disk in a crash.
 constexpr std::size_t WritesKept(DiskLoss loss, std::size_t unsynced) {

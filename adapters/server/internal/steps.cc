@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "stampede/core/internal/step_rules.h"
+
 namespace stampede::internal {
 namespace {
 
@@ -42,11 +44,11 @@ void Steps::TakeStep(std::size_t slot, const Name& name) {
   for (std::size_t i = 0; i < effects.size(); ++i) {
     const HostedEffect& effect = effects[i];
     std::string_view claim;
-    if (effect.kind == EffectKind::kReturn || effect.kind == EffectKind::kGiveUp) {
+    if (IsAnswer(effect.kind)) {
       claim = MarkAnswered(node, i, effect.operation);
     } else if (effect.kind == EffectKind::kSend &&
                effect.to.index() >= (effect.to.is_client() ? cluster.clients : cluster.replicas)) {
-      claim = "messages go to nodes that exist";
+      claim = kReceiverExists;
     }
     if (failed.empty()) failed = claim;
   }
@@ -66,9 +68,9 @@ void Steps::TakeStep(std::size_t slot, const Name& name) {
     bytes_.clear();
     if (effect.kind != EffectKind::kSend || SlotOf(effect.to) || parts_.outbox.Takes(effect.to))
       host.TakeValue(slot, i, bytes_);
-    if (effect.kind == EffectKind::kSetTimer || effect.kind == EffectKind::kCancelTimer) {
+    if (IsOfTimer(effect.kind)) {
       EmitTimer(slot, effect, now);
-    } else if (node.sync.has_value() && !effect.at_once) {
+    } else if (node.sync.has_value() && WaitsForSync(effect)) {
       node.waiting.push_back({effect, steps_, bytes_});
     } else {
       Emit(slot, effect, steps_, bytes_);
@@ -76,16 +78,11 @@ void Steps::TakeStep(std::size_t slot, const Name& name) {
   }
 }
 
-// Returns the claim that the answer breaks, if any. Number 0 means the only open operation.
+// Returns the claim that the answer breaks, if any.
 std::string_view Steps::MarkAnswered(Node& node, std::size_t place, OperationNumber number) {
-  if (!node.id.is_client()) return "only a client is done with an operation";
-  Outstanding* found = nullptr;
-  for (Outstanding& operation : node.outstanding) {
-    if (operation.answered || (number.value() != 0 && operation.number != number)) continue;
-    if (found != nullptr) return "a client that may have several operations says which is done";
-    found = &operation;
-  }
-  if (found == nullptr) return "an operation that a client is done with is outstanding";
+  const auto found = FindAnswered(node.outstanding, number);
+  if (found == node.outstanding.end())
+    return ClaimOfWrongAnswer(node.id, number, parts_.facts.most_outstanding);
   found->answered = true;
   parts_.host.NameOperation(place, found->number);
   return {};

@@ -389,22 +389,13 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   // a client returns or gives up.
   void JudgeEffects(std::size_t slot) {
     for (const Item& item : effects_.items()) {
-      if (item.kind == EffectKind::kSend && !slots_.Exists(item.to)) {
-        effects_.Assert(false, "messages go to nodes that exist");
-      }
-      if (item.kind != EffectKind::kReturn && item.kind != EffectKind::kGiveUp) continue;
-      if (slot < slots_.replicas) {
-        effects_.Assert(false, "only a client is done with an operation");
-        continue;
-      }
+      if (item.kind == EffectKind::kSend) effects_.Assert(slots_.Exists(item.to), kReceiverExists);
+      if (!IsAnswer(item.kind)) continue;
       auto& open = rests_[slot].open;
       const OperationNumber named = effects_.operation(item);
-      const bool only = named.value() == 0 && open.size() == 1;
-      const auto found = only ? open.begin() : std::find(open.begin(), open.end(), named);
+      const auto found = FindAnswered(open, named);
       if (found == open.end()) {
-        effects_.Assert(false, MostOutstanding<P>() > 1 && named.value() == 0
-                                   ? "a client that may have several operations says which is done"
-                                   : "an operation that a client is done with is outstanding");
+        effects_.Assert(false, ClaimOfWrongAnswer(slots_.IdOf(slot), named, MostOutstanding<P>()));
         continue;
       }
       effects_.NameOperation(item, *found);
