@@ -1,8 +1,8 @@
 #include "stampede/sim/adversaries/strategy.h"
 
 #include <algorithm>
-#include <initializer_list>
 #include <numeric>
+#include <utility>
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/adversaries/exile_adversary.h"
@@ -20,10 +20,73 @@
 namespace stampede {
 namespace {
 
-// Runs differ much in length: docs/hunting.md has the shares of the time.
-constexpr std::array<std::uint32_t, kStrategyCount> kShares = {
-    15'000, 15'000, 30'000, 50'000, 130'000, 20'000, 490'000, 100'000, 5'000, 120'000, 25'000};
-static_assert(std::accumulate(kShares.begin(), kShares.end(), 0u) == kMillion);
+using Roles = std::span<const LayoutRole>;
+
+template <class Kind, auto... kArguments>
+std::unique_ptr<SeededAdversary> Make(Roles) {
+  return std::make_unique<Kind>(kArguments...);
+}
+template <class Kind, auto... kArguments>
+std::unique_ptr<SeededAdversary> MakeFor(Roles roles) {
+  return std::make_unique<Kind>(kArguments..., roles);
+}
+
+// What sets a strategy apart. The defaults are those of `sprints`.
+struct StrategyRow {
+  Strategy strategy;
+  std::uint32_t share;  // of the portfolio's runs, per million; runs differ much in length
+  std::unique_ptr<SeededAdversary> (*make)(Roles);
+  std::array<std::optional<FaultKind>, 3> needs = {};
+  bool per_group = true;  // each group of a layout gets an adversary of its own
+  // The steps before healing, in multiples of the user's limit; 0: drawn, and far fewer.
+  // Adversaries that heal a run when they are done need the room.
+  std::uint64_t length = 0;
+  std::pair<std::int64_t, std::int64_t> think = {4'000,
+                                                 255'999};  // range of think_max, microseconds
+  std::uint32_t fewest_replicas = kMillion / 2;
+  // Damage shows within a few rounds of messages. Liveness takes many timeouts to judge.
+  std::uint32_t brief = kMillion / 2;
+};
+
+constexpr StrategyRow WalkRow(Strategy strategy, std::uint32_t share,
+                              decltype(StrategyRow::make) make) {
+  return {.strategy = strategy,
+          .share = share,
+          .make = make,
+          .needs = {FaultKind::kHold, FaultKind::kDelay, FaultKind::kReorder},
+          .per_group = false,
+          .length = 1,
+          .fewest_replicas = kMillion / 3 * 2,
+          .brief = kMillion / 32 * 31};
+}
+
+// Twists and exiles wait for what the clients bring about, so those think less.
+// clang-format off
+constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
+    {Strategy::kSwarm, 15'000, Make<SwarmAdversary>},
+    {Strategy::kExceptions, 15'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kPlaces, 30'000, Make<PlannedAdversary, DrawPlaces>, {FaultKind::kRestart, FaultKind::kTargetedCrash}},
+    {Strategy::kSprints, 50'000, Make<SwarmAdversary>},
+    {Strategy::kQuorums, 130'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kPriorities, 20'000, Make<PriorityAdversary>, {FaultKind::kDelay, FaultKind::kReorder}},
+    WalkRow(Strategy::kWalks, 490'000, MakeFor<WalkAdversary, /*branches=*/false>),
+    WalkRow(Strategy::kBranches, 100'000, MakeFor<WalkAdversary, /*branches=*/true>),
+    {.strategy = Strategy::kFailovers, .share = 5'000, .make = MakeFor<FailoverAdversary>,
+     .per_group = false, .length = 4, .think = {1'000, 255'999}, .brief = 0},
+    {.strategy = Strategy::kTwists, .share = 120'000, .make = Make<TwistedAdversary, nullptr>,
+     .per_group = false, .think = {1'000, 31'999}},
+    {.strategy = Strategy::kExiles, .share = 25'000, .make = Make<ExileAdversary>, .needs = {FaultKind::kPartition},
+     .per_group = false, .length = 1, .think = {1'000, 31'999}, .fewest_replicas = kMillion / 4 * 3, .brief = 0},
+}};
+// clang-format on
+static_assert(std::ranges::is_sorted(kStrategyRows, {}, &StrategyRow::strategy));
+static_assert(std::accumulate(kStrategyRows.begin(), kStrategyRows.end(), 0u,
+                              [](auto sum, const auto& row) { return sum + row.share; }) ==
+              kMillion);
+
+const StrategyRow& RowOf(Strategy strategy) {
+  return kStrategyRows[static_cast<std::size_t>(strategy)];
+}
 
 // The top 16 bits of a seed that names a strategy are kFirstTag plus the strategy's number.
 constexpr std::uint64_t kFirstTag = 0x57A0;
@@ -32,14 +95,14 @@ constexpr int kTagShift = 48;
 }  // namespace
 
 std::uint32_t ShareOf(Strategy strategy) {
-  return kShares[static_cast<std::size_t>(strategy)];
+  return RowOf(strategy).share;
 }
 
 std::uint64_t PortfolioSeed(std::uint64_t plain) {
   std::uint64_t pick = Below(SubKey(plain, "strategy"), kMillion);
-  std::size_t strategy = 0;
-  while (pick >= kShares[strategy]) pick -= kShares[strategy++];
-  return SeedNaming(static_cast<Strategy>(strategy), plain);
+  const StrategyRow* row = kStrategyRows.data();
+  while (pick >= row->share) pick -= (row++)->share;
+  return SeedNaming(row->strategy, plain);
 }
 
 std::uint64_t SeedNaming(Strategy strategy, std::uint64_t plain) {
@@ -55,25 +118,8 @@ Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen) {
 }
 
 std::optional<FaultKind> MissingFor(Strategy strategy, const FaultChoice& faults) {
-  const auto first_off = [&](std::initializer_list<FaultKind> needed) -> std::optional<FaultKind> {
-    for (const FaultKind kind : needed) {
-      if (!faults.Allows(kind)) return kind;
-    }
-    return std::nullopt;
-  };
-  switch (strategy) {
-    case Strategy::kSwarm:
-    case Strategy::kSprints:
-    case Strategy::kFailovers:
-    case Strategy::kTwists: return std::nullopt;
-    case Strategy::kExiles: return first_off({FaultKind::kPartition});
-    case Strategy::kExceptions:
-    case Strategy::kQuorums: return first_off({FaultKind::kPartition, FaultKind::kDrop});
-    case Strategy::kPlaces: return first_off({FaultKind::kRestart, FaultKind::kTargetedCrash});
-    case Strategy::kPriorities: return first_off({FaultKind::kDelay, FaultKind::kReorder});
-    case Strategy::kWalks:
-    case Strategy::kBranches:
-      return first_off({FaultKind::kHold, FaultKind::kDelay, FaultKind::kReorder});
+  for (const std::optional<FaultKind>& kind : RowOf(strategy).needs) {
+    if (kind.has_value() && !faults.Allows(*kind)) return kind;
   }
   return std::nullopt;
 }
@@ -83,63 +129,33 @@ RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most)
   const internal::NamedDraws draw(SubKey(FamilyOf(strategy, seed), "run shape"));
   const auto shortest = static_cast<std::int64_t>(most / 16);
   const bool timeless = IsTimeless(strategy);
+  const StrategyRow& row = RowOf(strategy);
   RunShape shape;
   shape.fault_events =
-      static_cast<std::uint64_t>(draw.Logarithmic("events", shortest, 8 * shortest - 1));
-  shape.think_max = Microseconds(draw.Logarithmic("think", 4'000, 255'999));
-  shape.fewest_replicas = draw.Flip("fewest replicas", timeless ? kMillion / 3 * 2 : kMillion / 2);
+      row.length > 0
+          ? row.length * most
+          : static_cast<std::uint64_t>(draw.Logarithmic("events", shortest, 8 * shortest - 1));
+  shape.think_max = Microseconds(draw.Logarithmic("think", row.think.first, row.think.second));
+  shape.fewest_replicas = draw.Flip("fewest replicas", row.fewest_replicas);
   shape.middle_replicas = timeless && draw.Flip("middle replicas", kMillion / 8 * 7);
   shape.most_clients = draw.Flip("most clients", kMillion / 2);
   shape.drawn_mix = draw.Flip("drawn mix", kMillion / 2);
   shape.two_kinds = draw.Flip("two kinds", kMillion / 2);
   shape.ordered = draw.Flip("ordered", kMillion / 8);
-  // Damage shows within a few rounds of messages. Liveness takes many timeouts to judge.
-  if (draw.Flip("brief", timeless ? kMillion / 32 * 31 : kMillion / 2))
+  if (draw.Flip("brief", row.brief))
     shape.calm_events = static_cast<std::uint64_t>(
         draw.Logarithmic("calm", timeless ? 8 : 32, timeless ? 63 : 127));
-  // The adversaries of these heal a run when they are done.
-  if (timeless || strategy == Strategy::kFailovers) shape.fault_events = most;
-  if (strategy == Strategy::kWalks) shape.few_clients = true;
-  // Twists and exiles wait for what the clients bring about.
-  if (strategy == Strategy::kTwists || strategy == Strategy::kExiles)
-    shape.think_max = Microseconds(draw.Logarithmic("think", 1'000, 31'999));
-  if (strategy == Strategy::kExiles) {
-    shape.fault_events = most;
-    shape.fewest_replicas = draw.Flip("fewest replicas", kMillion / 4 * 3);
-    shape.calm_events = 0;
-  }
-  if (strategy == Strategy::kFailovers) {
-    shape.think_max = Microseconds(draw.Logarithmic("think", 1'000, 255'999));
-    shape.fault_events = 4 * most;
-    shape.calm_events = 0;
-  }
+  shape.few_clients = strategy == Strategy::kWalks;
   return shape;
 }
 
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy) {
-  switch (strategy) {
-    case Strategy::kSwarm:
-    case Strategy::kSprints: break;
-    case Strategy::kExceptions: return std::make_unique<PlannedAdversary>(DrawExceptions);
-    case Strategy::kPlaces: return std::make_unique<PlannedAdversary>(DrawPlaces);
-    case Strategy::kQuorums: return std::make_unique<QuorumAdversary>();
-    case Strategy::kPriorities: return std::make_unique<PriorityAdversary>();
-    case Strategy::kWalks:
-    case Strategy::kBranches:
-    case Strategy::kFailovers:
-    case Strategy::kTwists:
-    case Strategy::kExiles: return NewAdversary(strategy, {});
-  }
-  return std::make_unique<SwarmAdversary>();
+  return RowOf(strategy).make({});
 }
 
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy,
                                               std::span<const LayoutRole> roles) {
-  if (IsTimeless(strategy))
-    return std::make_unique<WalkAdversary>(strategy == Strategy::kBranches, roles);
-  if (strategy == Strategy::kFailovers) return std::make_unique<FailoverAdversary>(roles);
-  if (strategy == Strategy::kExiles) return std::make_unique<ExileAdversary>();
-  if (strategy == Strategy::kTwists) return std::make_unique<TwistedAdversary>(nullptr);
+  if (!RowOf(strategy).per_group) return RowOf(strategy).make(roles);
   auto plain = roles.empty() ? NewAdversary(strategy) : std::make_unique<GroupsAdversary>(strategy);
   if (strategy == Strategy::kSwarm) return plain;
   return std::make_unique<TwistedAdversary>(std::move(plain));

@@ -9,6 +9,31 @@
 namespace stampede {
 namespace {
 
+// The chances of what all walks draw alike. Those that differ between walks are in WalkStyle.
+constexpr std::uint32_t kChangesStalls = kMillion / 3;  // other disks stall from a new phase on
+constexpr std::uint32_t kVictimIsStalled = kMillion / 4 * 3;
+constexpr std::uint32_t kVictimHasNewRole = kMillion / 3;
+constexpr std::uint32_t kVictimIsInCircle = kMillion / 2;  // else it is the node of the latest step
+constexpr std::uint32_t kAsksDeposed = kMillion / 5;
+constexpr std::uint32_t kRestartsStalled = kMillion / 3;
+constexpr std::uint32_t kElectsFirst = kMillion / 4 * 3;       // if the leader has stepped down
+constexpr std::uint32_t kExcludesLeader = kMillion / 8 * 7;    // from the circle of an election
+constexpr std::uint32_t kExcludesFormerLeader = kMillion / 2;  // the same, if it has stepped down
+constexpr std::uint32_t kAskProbesDeposed = kMillion / 2;
+constexpr std::uint32_t kLeadProbesDeposed = kMillion / 4;
+constexpr std::uint32_t kProbeExcludesLeader = kMillion / 8 * 7;
+constexpr std::uint32_t kKeepsCircle = kMillion / 3;
+constexpr std::uint32_t kExcludesNonMember = kMillion / 2;
+constexpr std::uint32_t kRestartWidensCircle = kMillion / 3 * 2;
+constexpr std::uint32_t kElectionInMinority = kMillion / 16;
+constexpr std::uint32_t kMoveInMinority = kMillion / 3;
+constexpr std::uint32_t kRestartRunsOut = kMillion / 2;    // its phase is not cut short
+constexpr std::uint32_t kCircleWaitsAlong = kMillion / 2;  // for a timer
+constexpr std::uint32_t kTriesOneClient = kMillion / 4;
+constexpr std::uint32_t kRestartsWaitingClient = kMillion / 2;
+constexpr std::uint32_t kTrustsGuessedLeader = kMillion / 4;
+constexpr std::uint32_t kRestartWipes = kMillion / 2;
+
 // REQUIRES: `from` is not empty.
 NodeId SomeReplicaOf(ReplicaSet from, std::uint64_t draw) {
   auto at = from.begin();
@@ -27,7 +52,7 @@ void Walk::BeginPhase(CheckedRun& run) {
   fired_.clear();
   DrawCircle(world, move_);
   DrawEnd(move_);
-  if (!stalled_.empty() && move_ != Move::kRestart && Flip(kMillion / 3)) ChangeStalls({}, run);
+  if (!stalled_.empty() && move_ != Move::kRestart && Flip(kChangesStalls)) ChangeStalls({}, run);
   Revive(world);
 }
 
@@ -43,17 +68,18 @@ ReplicaSet Walk::Deposed() const {
 // A node has most at stake if its write is under way, if it has just changed its role, or if it has
 // taken the last step.
 NodeId Walk::ChooseVictim(const AnyWorld& world) {
-  if (!stalled_.empty() && Flip(kMillion / 4 * 3)) return SomeReplicaOf(stalled_, Next());
-  if (changed_.has_value() && Flip(kMillion / 3)) return *changed_;
-  return Flip(kMillion / 2) && !circle_.empty() ? SomeReplicaOf(circle_, Next())
-                                                : world.latest_node();
+  if (!stalled_.empty() && Flip(kVictimIsStalled)) return SomeReplicaOf(stalled_, Next());
+  if (changed_.has_value() && Flip(kVictimHasNewRole)) return *changed_;
+  return Flip(kVictimIsInCircle) && !circle_.empty() ? SomeReplicaOf(circle_, Next())
+                                                     : world.latest_node();
 }
 
 Move Walk::DrawMove() {
   // A leader that does not know that it is deposed is worth a question.
   const bool has_clients = style_.weights[static_cast<std::size_t>(Move::kAsk)] > 0;
-  if (has_clients && !Deposed().empty() && Flip(kMillion / 5)) return Move::kAsk;
-  if (!stalled_.empty() && style_.most_restarts > 0 && Flip(kMillion / 3)) return Move::kRestart;
+  if (has_clients && !Deposed().empty() && Flip(kAsksDeposed)) return Move::kAsk;
+  if (!stalled_.empty() && style_.most_restarts > 0 && Flip(kRestartsStalled))
+    return Move::kRestart;
   const auto& weights = style_.weights;
   std::uint64_t pick = Below(Next(), std::accumulate(weights.begin(), weights.end(), 0u));
   std::size_t number = 0;
@@ -63,7 +89,7 @@ Move Walk::DrawMove() {
   if (move == Move::kLead && !leader_.has_value()) return Move::kTimer;
   const bool is_for_leader = move == Move::kLead || move == Move::kAsk;
   if (is_for_leader && leader_.has_value() && !roles_[leader_->index()].leading &&
-      Flip(kMillion / 4 * 3)) {
+      Flip(kElectsFirst)) {
     return Move::kElect;
   }
   return idle_ > 8 ? Move::kTimer : move;
@@ -75,16 +101,16 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
   const ReplicaSet all = ReplicaSet::First(roles_.size());
   ReplicaSet inside;
   ReplicaSet outside;
-  if (leader_.has_value() && move == Move::kElect && Flip(kMillion / 8 * 7) &&
-      (roles_[leader_->index()].leading || Flip(kMillion / 2))) {
+  if (leader_.has_value() && move == Move::kElect && Flip(kExcludesLeader) &&
+      (roles_[leader_->index()].leading || Flip(kExcludesFormerLeader))) {
     outside.Add(*leader_);
   }
   if (leader_.has_value() && (move == Move::kLead || move == Move::kAsk)) {
     const ReplicaSet deposed = Deposed();
-    probes_ = !deposed.empty() && Flip(move == Move::kAsk ? kMillion / 2 : kMillion / 4);
+    probes_ = !deposed.empty() && Flip(move == Move::kAsk ? kAskProbesDeposed : kLeadProbesDeposed);
     mover_ = probes_ ? SomeReplicaOf(deposed, Next()) : *leader_;
     inside.Add(mover_);
-    if (probes_ && Flip(kMillion / 8 * 7)) outside.Add(*leader_);
+    if (probes_ && Flip(kProbeExcludesLeader)) outside.Add(*leader_);
   }
   if (move == Move::kRestart) {
     mover_ = ChooseVictim(world);
@@ -92,7 +118,7 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
   }
   if (style_.flows) return;
   const bool fits = (inside - circle_).empty() && (outside & circle_).empty();
-  if (fits && move != Move::kRestart && Flip(kMillion / 3)) return;
+  if (fits && move != Move::kRestart && Flip(kKeepsCircle)) return;
   circle_ = all - outside;
   if (!Flip(style_.split)) return;
   for (const ReplicaGroup group : world.nodes().layout()) {
@@ -100,15 +126,15 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
     for (const NodeId id : group.members()) {
       if (roles_[id.index()].member) {
         members.Add(id);
-      } else if (!inside.Contains(id) && Flip(kMillion / 2)) {
+      } else if (!inside.Contains(id) && Flip(kExcludesNonMember)) {
         circle_.Remove(id);
       }
     }
     int size = members.size() / 2 + 1;
     // A replica that has lost its memory needs a majority besides itself.
-    if (move == Move::kRestart && Flip(kMillion / 3 * 2)) {
+    if (move == Move::kRestart && Flip(kRestartWidensCircle)) {
       ++size;
-    } else if (Flip(move == Move::kElect ? kMillion / 16 : kMillion / 3))
+    } else if (Flip(move == Move::kElect ? kElectionInMinority : kMoveInMinority))
       size = static_cast<int>(Between(Next(), 1, size));
     while ((members & circle_).size() > size && !((members & circle_) - inside).empty())
       circle_.Remove(SomeReplicaOf((members & circle_) - inside, Next()));
@@ -124,7 +150,7 @@ void Walk::DrawEnd(Move move) {
     left_ = LogBetween(Next(), 1, style_.longest_phase);
     return;
   }
-  if (probes_ || (move == Move::kRestart && Flip(kMillion / 2))) return;
+  if (probes_ || (move == Move::kRestart && Flip(kRestartRunsOut))) return;
   if (move == Move::kElect)
     timers_ =
         leader_.has_value() ? 2 * circle_.size() + 3 : static_cast<int>(Between(Next(), 1, 4));
@@ -173,7 +199,7 @@ void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
     case Move::kAsk: Ask(shape, run); break;
     case Move::kTimer: {
       // Both draw, and compilers differ in the order in which they evaluate arguments.
-      const ReplicaSet along = Flip(kMillion / 2) ? circle_ : ReplicaSet();
+      const ReplicaSet along = Flip(kCircleWaitsAlong) ? circle_ : ReplicaSet();
       Fire(ChooseTimer(world), along, run);
       break;
     }
@@ -186,12 +212,12 @@ void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
 void Walk::Ask(const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   const std::uint64_t first = Below(Next(), shape.clients);
-  const std::uint64_t tries = Flip(kMillion / 4) && !probes_ ? 1 : shape.clients;
+  const std::uint64_t tries = Flip(kTriesOneClient) && !probes_ ? 1 : shape.clients;
   for (std::uint64_t i = 0; i < tries; ++i) {
     mover_ = NodeId::Client(static_cast<std::uint16_t>((first + i) % shape.clients));
     if (Invoke(run)) return;
   }
-  if (tries > 1 && world.IsWaiting(mover_.index()) && Flip(kMillion / 2) &&
+  if (tries > 1 && world.IsWaiting(mover_.index()) && Flip(kRestartsWaitingClient) &&
       Restart(mover_, shape, run)) {
     is_made_ = false;
     return;
@@ -207,7 +233,8 @@ bool Walk::Invoke(CheckedRun& run) {
   asking_ = true;
   const bool invoked = run.Do(InvokeDrawn{mover_});
   asking_ = false;
-  const bool is_sure = leader_.has_value() && (!world.settings().guess_roles || Flip(kMillion / 4));
+  const bool is_sure =
+      leader_.has_value() && (!world.settings().guess_roles || Flip(kTrustsGuessedLeader));
   if (is_sure || asked_.empty() || !(asked_ & circle_).empty()) return invoked;
   const NodeId joins = SomeReplicaOf(asked_, Next());
   const ReplicaSet peers = circle_ & world.nodes().layout().GroupOf(joins).members();
@@ -240,7 +267,7 @@ bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
     if (!budget.restarts) return false;
     crash.loss = internal::OneOf(
         Next(), {DiskLoss::kUnsynced, DiskLoss::kUnsynced, DiskLoss::kNothing, DiskLoss::kTorn});
-    if (budget.wipes && Flip(kMillion / 2)) crash.loss = DiskLoss::kEverything;
+    if (budget.wipes && Flip(kRestartWipes)) crash.loss = DiskLoss::kEverything;
   }
   if (!world.IsUp(crash.node) || !world.IsWithinFaultModel(crash)) return false;
   run.any_world().ChooseLossOfFiles(crash);
