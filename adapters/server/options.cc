@@ -1,9 +1,9 @@
 #include "stampede/node/options.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
 
@@ -17,13 +17,6 @@ constexpr std::size_t kMostServedClients = 1000;
 absl::Status IsNot(std::string_view text, std::string_view what) {
   return absl::InvalidArgumentError(
       std::string("'").append(text.substr(0, 64)).append("' is not ").append(what));
-}
-
-std::optional<std::uint64_t> WholeNumber(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 std::vector<std::string> CommaSeparated(std::string_view text) {
@@ -113,7 +106,8 @@ Flag NumberFlag(std::string_view name, std::string_view value, std::string_view 
             const std::size_t unit =
                 text.empty() ? text.npos : std::string_view("kmg").find(text.back());
             const std::size_t shift = unit == text.npos ? 0 : 10 * (unit + 1);
-            const auto parsed = WholeNumber(text.substr(0, text.size() - (shift == 0 ? 0 : 1)));
+            const auto parsed = internal::ParseNumber<std::uint64_t>(
+                text.substr(0, text.size() - (shift == 0 ? 0 : 1)));
             if (!parsed || *parsed << shift >> shift != *parsed)
               return IsNot(text, "a number such as 100, 64k, 8m or 1g");
             number = *parsed << shift;
@@ -156,7 +150,7 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
        }},
       PairFlag("--group", "NAME=SIZE", "The size of a group, or of those of a role",
                [&options](std::string name, std::string_view value) {
-                 const auto size = WholeNumber(value);
+                 const auto size = internal::ParseNumber<std::uint64_t>(value);
                  if (!size) return IsNot(value, "a number");
                  options.groups.emplace_back(std::move(name), *size);
                  return absl::OkStatus();
@@ -228,7 +222,7 @@ absl::StatusOr<Address> ParseAddress(std::string_view text) {
   const std::size_t colon = text.rfind(':');
   std::string_view host = colon == text.npos ? "127.0.0.1" : text.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  const auto port = WholeNumber(text.substr(colon + 1));
+  const auto port = internal::ParseNumber<std::uint64_t>(text.substr(colon + 1));
   if (host.empty() || !port || *port == 0 || *port > 0xFFFF)
     return IsNot(text, "an address such as 10.0.0.1:7100, or a port");
   return Address{std::string(host), static_cast<std::uint16_t>(*port)};

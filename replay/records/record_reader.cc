@@ -1,12 +1,11 @@
 #include "stampede/replay/records/record_reader.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <fstream>
 #include <functional>
 #include <utility>
 
+#include "stampede/core/internal/system_call.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/wire.h"
 #include "stampede/sim/run_options.h"
@@ -41,7 +40,7 @@ bool IsValidHead(const RecordHead& head) {
 
 absl::StatusOr<RecordReader> RecordReader::Open(const std::string& path) {
   auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
-  if (!*file) return absl::NotFoundError(std::string("cannot read it: ") + std::strerror(errno));
+  if (!*file) return SystemError("cannot read it", absl::StatusCode::kNotFound);
   return Open(std::move(file));
 }
 

@@ -13,14 +13,14 @@ stampede_library(hunt
   HEADERS
     executor.h finding_groups.h known_findings.h
     files/figures.h files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h
-    files/output_file.h files/text_style.h files/write_all.h
+    files/output_file.h files/text_style.h
     findings/finding_page.h findings/finding_report.h findings/history_page.h findings/last_events.h
     findings/scenario_files.h findings/shrink_within.h
     folder/corpus.h folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h
     folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/resume.h
     internal/evidence.h internal/hunt_cases.h internal/sabotage_audit.h
     process/child_process.h process/helpers.h process/machine.h process/processor_time.h process/run_executor.h
-    process/scenario_in_child.h process/shared_memory.h process/usable_machine.h
+    process/scenario_in_child.h process/shared_memory.h process/system_process.h process/usable_machine.h
     runs/demands.h runs/determinism.h runs/hunt.h runs/hunt_job.h runs/hunt_summary.h runs/idle_choices.h
     runs/process_hunt.h runs/profiles.h runs/run_ranges.h runs/second_opinion.h runs/second_process.h
     scoreboard/scoreboard.h scoreboard/scoreboard_comparison.h scoreboard/scoreboard_file.h

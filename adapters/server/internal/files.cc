@@ -2,7 +2,6 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/random.h>
@@ -13,53 +12,34 @@ namespace stampede::internal {
 namespace {
 
 absl::Status Cannot(std::string_view verb, const std::string& path) {
-  const int error = errno;
-  const auto code = error == ENOENT   ? absl::StatusCode::kNotFound
-                    : error == EACCES ? absl::StatusCode::kPermissionDenied
+  const auto code = errno == ENOENT   ? absl::StatusCode::kNotFound
+                    : errno == EACCES ? absl::StatusCode::kPermissionDenied
                                       : absl::StatusCode::kInternal;
-  return {code, std::string("cannot ").append(verb) + " " + path + ": " + std::strerror(error)};
-}
-
-template <class Call>
-auto Uninterrupted(const Call& call) {
-  auto result = call();
-  while (result < 0 && errno == EINTR) result = call();
-  return result;
+  return SystemError(std::string("cannot ").append(verb) + " " + path, code);
 }
 
 }  // namespace
-
-PosixFile::~PosixFile() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
 
 absl::StatusOr<PosixFile> PosixFile::Open(const std::string& path, int flags) {
   PosixFile file;
   file.path_ = path;
   // Logs and records hold the data of clients.
-  file.descriptor_ = Uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, 0600); });
-  if (file.descriptor_ < 0) return Cannot("open", path);
+  file.file_ =
+      FileDescriptor(Uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, 0600); }));
+  if (!file.file_.is_open()) return Cannot("open", path);
   return file;
 }
 
 absl::StatusOr<std::string> PosixFile::ReadAll() {
-  std::string bytes(SizeOfFile(path_) + 1, '\0');
-  for (std::size_t size = 0;;) {
-    if (size == bytes.size()) bytes.resize(2 * size);
-    const ssize_t got =
-        Uninterrupted([&] { return ::read(descriptor_, &bytes[size], bytes.size() - size); });
-    if (got < 0) return Cannot("read", path_);
-    size += static_cast<std::size_t>(got);
-    if (got > 0) continue;
-    bytes.resize(size);
-    return bytes;
-  }
+  std::string bytes;
+  if (internal::ReadAll(file_.get(), SizeOfFile(path_), bytes.max_size(), bytes)) return bytes;
+  return Cannot("read", path_);
 }
 
 absl::Status PosixFile::WriteAt(std::uint64_t place, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t written = Uninterrupted([&] {
-      return ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(place));
+      return ::pwrite(file_.get(), bytes.data(), bytes.size(), static_cast<off_t>(place));
     });
     if (written < 0) return Cannot("write", path_);
     bytes.remove_prefix(static_cast<std::size_t>(written));
@@ -69,12 +49,12 @@ absl::Status PosixFile::WriteAt(std::uint64_t place, std::string_view bytes) {
 }
 
 absl::Status PosixFile::SyncData() {
-  const int result = Uninterrupted([this] { return ::fdatasync(descriptor_); });
+  const int result = Uninterrupted([this] { return ::fdatasync(file_.get()); });
   return result == 0 ? absl::OkStatus() : Cannot("sync", path_);
 }
 
 absl::Status PosixFile::SyncAll() {
-  const int result = Uninterrupted([this] { return ::fsync(descriptor_); });
+  const int result = Uninterrupted([this] { return ::fsync(file_.get()); });
   return result == 0 ? absl::OkStatus() : Cannot("sync", path_);
 }
 
@@ -85,7 +65,7 @@ absl::Status PosixFile::RenameTo(const std::string& path) {
 }
 
 absl::StatusOr<bool> PosixFile::Lock() {
-  if (::flock(descriptor_, LOCK_EX | LOCK_NB) == 0) return true;
+  if (::flock(file_.get(), LOCK_EX | LOCK_NB) == 0) return true;
   if (errno == EWOULDBLOCK) return false;
   return Cannot("lock", path_);
 }

@@ -5,24 +5,15 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "stampede/core/internal/system_call.h"
 
 namespace stampede::internal {
 
 class PosixFile {
  public:
-  PosixFile() = default;
-  PosixFile(PosixFile&& other) noexcept { *this = std::move(other); }
-  PosixFile& operator=(PosixFile&& other) noexcept {
-    std::swap(descriptor_, other.descriptor_);
-    std::swap(path_, other.path_);
-    return *this;
-  }
-  ~PosixFile();
-
   // `flags` are those of open(). A missing file is a NotFoundError.
   static absl::StatusOr<PosixFile> Open(const std::string& path, int flags);
 
@@ -35,7 +26,7 @@ class PosixFile {
   absl::StatusOr<bool> Lock();
 
  private:
-  int descriptor_ = -1;
+  FileDescriptor file_;
   std::string path_;
 };
 

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "editline/readline.h"
+#include "stampede/core/internal/system_call.h"
 
 namespace stampede {
 namespace {
@@ -72,10 +73,6 @@ int OpenFile(const std::string& file, int flags) {
 }
 
 // Uses a single write(), because two prompts may append at the same time.
-bool WriteAll(int file, const std::string& text) {
-  return write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
-}
-
 // Creates `folder` and its missing parents, accessible only to the user.
 void MakeFolders(const fs::path& folder) {
   std::error_code error;
@@ -151,7 +148,7 @@ void CommandHistory::Add(const std::string& line) const {
   MakeFolders(fs::path(file_).parent_path());
   const int file = OpenFile(file_, O_WRONLY | O_APPEND | O_CREAT);
   if (file < 0) return;
-  const bool written = WriteAll(file, line + "\n");
+  const bool written = internal::WriteAll(file, line + "\n");
   const bool long_enough = lseek(file, 0, SEEK_END) > kMostBytes;
   close(file);
   if (!written || !long_enough) return;
@@ -160,7 +157,7 @@ void CommandHistory::Add(const std::string& line) const {
   const std::string shorter = file_ + "." + std::to_string(getpid());
   const int made = OpenFile(shorter, O_WRONLY | O_CREAT | O_EXCL);
   if (made < 0) return;
-  const bool whole = WriteAll(made, latest);
+  const bool whole = internal::WriteAll(made, latest);
   close(made);
   if (whole) fs::rename(shorter, file_, ignored);
   if (!whole || ignored) fs::remove(shorter, ignored);

@@ -1,8 +1,6 @@
 #include "stampede/explore/internal/spill.h"
 
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
@@ -10,6 +8,8 @@
 #include <new>
 #include <sys/mman.h>
 #include <unistd.h>
+
+#include "stampede/core/internal/system_call.h"
 
 namespace stampede::internal {
 namespace {
@@ -28,10 +28,10 @@ SpillFolder& TheSpillFolder() {
   return folder;
 }
 
-int NamelessFileIn(const std::string& folder) {
+FileDescriptor NamelessFileIn(const std::string& folder) {
   std::string path = folder + "/spill-XXXXXX";
-  const int file = mkstemp(path.data());
-  if (file >= 0) unlink(path.c_str());
+  FileDescriptor file(mkstemp(path.data()));
+  if (file.is_open()) unlink(path.c_str());
   return file;
 }
 
@@ -40,13 +40,12 @@ void* MapFile(std::size_t bytes) {
   SpillFolder& folder = TheSpillFolder();
   const std::lock_guard lock(folder.mutex);
   if (folder.path.empty() || MemoryInUse() + bytes <= folder.above) return MAP_FAILED;
-  const int file = NamelessFileIn(folder.path);
-  if (file < 0) return MAP_FAILED;
+  const FileDescriptor file = NamelessFileIn(folder.path);
+  if (!file.is_open()) return MAP_FAILED;
   // Without reserved blocks a full disk would end the process by SIGBUS.
-  void* const table = posix_fallocate(file, 0, static_cast<off_t>(bytes)) == 0
-                          ? mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0)
+  void* const table = posix_fallocate(file.get(), 0, static_cast<off_t>(bytes)) == 0
+                          ? mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), 0)
                           : MAP_FAILED;
-  close(file);
   if (table != MAP_FAILED) folder.bytes += bytes;
   return table;
 }
@@ -65,12 +64,7 @@ std::uint64_t MemoryInUse() {
 absl::Status Spill::Open(const std::string& folder, std::uint64_t above) {
   std::error_code ignored;
   std::filesystem::create_directories(folder, ignored);
-  const int file = NamelessFileIn(folder);
-  if (file < 0) {
-    return absl::InvalidArgumentError("cannot make files in " + folder + ": " +
-                                      std::strerror(errno));
-  }
-  close(file);
+  if (!NamelessFileIn(folder).is_open()) return SystemError("cannot make files in " + folder);
   SpillFolder& shared = TheSpillFolder();
   const std::lock_guard lock(shared.mutex);
   if (!shared.path.empty()) {

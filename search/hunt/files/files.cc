@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <initializer_list>
@@ -14,19 +13,14 @@
 #include "nlohmann/json.hpp"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/hunt/files/folders.h"
-#include "stampede/hunt/files/write_all.h"
 #include "stampede/replay/compression.h"
 
 namespace stampede {
 
 namespace {
 
-absl::Status SystemError(const std::string& what) {
-  return absl::InvalidArgumentError(what + ": " + std::strerror(errno));
-}
-
-absl::Status WriteAll(int file, std::string_view text, const std::string& path) {
-  return internal::WriteAll(file, text) ? absl::OkStatus() : SystemError("cannot write " + path);
+absl::Status CannotWrite(const std::string& path) {
+  return internal::SystemError("cannot write " + path);
 }
 
 // The path through which an unnamed file can be reached.
@@ -114,38 +108,20 @@ absl::StatusOr<std::string> ReadBytes(const std::string& path) {
   if (std::filesystem::is_directory(path, error)) {
     return absl::NotFoundError("cannot read it: it is a folder");
   }
-  // A pipe has no known size, so read until the end.
-  const int file = path == "-" ? dup(STDIN_FILENO) : open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return absl::NotFoundError(std::string("cannot read it: ") + std::strerror(errno));
-  std::string text;
+  const internal::FileDescriptor file(path == "-" ? dup(STDIN_FILENO)
+                                                  : open(path.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat found {};
-  if (fstat(file, &found) == 0 && S_ISREG(found.st_mode)) {
-    const auto size = static_cast<std::size_t>(found.st_size);
-    if (size > kMostBytes) {
-      close(file);
-      return too_large;
-    }
-    text.reserve(size);
-  }
-  std::vector<char> part(std::size_t{1} << 16);
-  while (text.size() <= kMostBytes) {
-    const ssize_t some = read(file, part.data(), part.size());
-    if (some < 0 && errno == EINTR) continue;
-    if (some < 0) {
-      const std::string why = std::strerror(errno);
-      close(file);
-      return absl::NotFoundError("cannot read it: " + why);
-    }
-    if (some == 0) break;
-    text.append(part.data(), static_cast<std::size_t>(some));
-  }
-  close(file);
+  const bool has_size = file.is_open() && fstat(file.get(), &found) == 0 && S_ISREG(found.st_mode);
+  const auto size = static_cast<std::size_t>(has_size ? found.st_size : 1 << 16);
+  if (size > kMostBytes) return too_large;
+  std::string text;
+  if (!file.is_open() || !internal::ReadAll(file.get(), size, kMostBytes, text))
+    return internal::SystemError("cannot read it", absl::StatusCode::kNotFound);
   if (text.size() > kMostBytes) return too_large;
   return Decompress(std::move(text), kMostBytes);
 }
 
 NewFile::~NewFile() {
-  if (file_ >= 0) close(file_);
   if (!temporary_.empty()) unlink(temporary_.c_str());
 }
 
@@ -154,8 +130,8 @@ absl::Status NewFile::Open(const std::string& path) {
   std::error_code error;
   const bool exists = std::filesystem::exists(path, error);
   if (exists && !IsRegular(path)) {
-    file_ = open(path.c_str(), O_WRONLY | O_CLOEXEC);
-    return file_ < 0 ? SystemError("cannot write " + path) : absl::OkStatus();
+    file_ = internal::FileDescriptor(open(path.c_str(), O_WRONLY | O_CLOEXEC));
+    return file_.is_open() ? absl::OkStatus() : CannotWrite(path);
   }
   target_ = exists ? std::filesystem::canonical(path, error).string() : path;
   const std::string folder = std::filesystem::path(target_).parent_path().string();
@@ -163,54 +139,46 @@ absl::Status NewFile::Open(const std::string& path) {
   struct stat before {};
   const bool known = exists && stat(target_.c_str(), &before) == 0;
   // Do not replace a read-only file, even if the folder's permissions allow it.
-  if (known && access(target_.c_str(), W_OK) != 0) return SystemError("cannot write " + path);
+  if (known && access(target_.c_str(), W_OK) != 0) return CannotWrite(path);
   const mode_t mode = known ? 0600 : 0666;
-  file_ = open(folder.empty() ? "." : folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
-  if (file_ >= 0 && access(AddressOf(file_).c_str(), F_OK) != 0) {  // linkat() would fail later
-    close(file_);
-    file_ = -1;
+  file_ = internal::FileDescriptor(
+      open(folder.empty() ? "." : folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, mode));
+  if (!file_.is_open() || access(AddressOf(file_.get()).c_str(), F_OK) != 0) {  // linkat() needs it
+    const std::string beside = target_ + ".new-" + std::to_string(getpid());
+    file_ = internal::FileDescriptor(
+        open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
+    if (!file_.is_open()) return CannotWrite(path);
+    temporary_ = beside;
   }
-  if (file_ < 0) {
-    temporary_ = target_ + ".new-" + std::to_string(getpid());
-    file_ = open(temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    if (file_ < 0) {
-      temporary_.clear();
-      return SystemError("cannot write " + path);
-    }
-  }
-  if (known && fchmod(file_, before.st_mode & 07777) != 0) errno = 0;  // on failure, stays 0600
+  if (known && fchmod(file_.get(), before.st_mode & 07777) != 0) errno = 0;  // it stays 0600
   return absl::OkStatus();
 }
 
 absl::Status NewFile::Write(std::string_view text) {
-  return WriteAll(file_, text, path_);
+  return internal::WriteAll(file_.get(), text) ? absl::OkStatus() : CannotWrite(path_);
 }
 
 absl::Status NewFile::Commit() {
   // A pipe has nothing to sync.
-  if (fsync(file_) != 0 && errno != EINVAL && errno != EROFS) {
-    return SystemError("cannot write " + path_);
-  }
+  if (fsync(file_.get()) != 0 && errno != EINVAL && errno != EROFS) return CannotWrite(path_);
   if (auto status = Name(); !status.ok()) return status;
-  const int closed = close(file_);
-  file_ = -1;
-  return closed == 0 ? absl::OkStatus() : SystemError("cannot write " + path_);
+  return file_.Close() ? absl::OkStatus() : CannotWrite(path_);
 }
 
 absl::Status NewFile::Name() {
   if (target_.empty()) return absl::OkStatus();
   if (temporary_.empty()) {
-    const std::string address = AddressOf(file_);
+    const std::string address = AddressOf(file_.get());
     const auto link_to = [&address](const std::string& name) {
       return linkat(AT_FDCWD, address.c_str(), AT_FDCWD, name.c_str(), AT_SYMLINK_FOLLOW) == 0;
     };
     if (link_to(target_)) return internal::SyncFolder(FolderOfFile(target_));
-    if (errno != EEXIST) return SystemError("cannot write " + path_);
+    if (errno != EEXIST) return CannotWrite(path_);
     const std::string beside = target_ + ".new-" + std::to_string(getpid());
-    if (!link_to(beside)) return SystemError("cannot write " + path_);
+    if (!link_to(beside)) return CannotWrite(path_);
     temporary_ = beside;
   }
-  if (rename(temporary_.c_str(), target_.c_str()) != 0) return SystemError("cannot write " + path_);
+  if (rename(temporary_.c_str(), target_.c_str()) != 0) return CannotWrite(path_);
   temporary_.clear();
   return internal::SyncFolder(FolderOfFile(target_));
 }
@@ -230,13 +198,14 @@ absl::Status WriteFile(const std::string& path, std::string_view text) {
 
 absl::Status AppendToFile(const std::string& path, std::string_view text) {
   const bool is_new = access(path.c_str(), F_OK) != 0;
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (file < 0) return SystemError("cannot write " + path);
+  internal::FileDescriptor file(
+      open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
+  if (!file.is_open()) return CannotWrite(path);
   struct stat before {};
-  const bool known = fstat(file, &before) == 0 && S_ISREG(before.st_mode);
-  auto status = WriteAll(file, text, path);
-  if (status.ok() && known && fsync(file) != 0) status = SystemError("cannot write " + path);
-  if (close(file) != 0 && status.ok()) status = SystemError("cannot write " + path);
+  const bool known = fstat(file.get(), &before) == 0 && S_ISREG(before.st_mode);
+  const bool written =
+      internal::WriteAll(file.get(), text) && (!known || fsync(file.get()) == 0) && file.Close();
+  auto status = written ? absl::OkStatus() : CannotWrite(path);
   if (status.ok() && is_new) status = internal::SyncFolder(FolderOfFile(path));
   // Remove a partial write, or the next append would continue it.
   if (!status.ok() && known && truncate(path.c_str(), before.st_size) != 0) {

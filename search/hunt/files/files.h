@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "nlohmann/json_fwd.hpp"
+#include "stampede/core/internal/system_call.h"
 
 namespace stampede {
 
@@ -39,7 +40,7 @@ class NewFile {
   std::string path_;       // as the user wrote it
   std::string target_;     // the file to create or replace; empty for a pipe or device
   std::string temporary_;  // the name before Commit(); empty if the file is unnamed
-  int file_ = -1;
+  internal::FileDescriptor file_;
 };
 
 // Writes the file atomically (see NewFile). Compresses it if the name ends in .gz or .zst.

@@ -26,20 +26,15 @@ std::string TextOf(int file) {
 
 }  // namespace
 
-FolderLock::~FolderLock() {
-  if (file_ >= 0) close(file_);
-}
-
 absl::Status FolderLock::Take(const std::string& folder) {
   const std::string path = folder + "/lock";
-  file_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666);
-  if (file_ < 0) {
-    return absl::InvalidArgumentError("cannot write " + path + ": " + std::strerror(errno));
-  }
+  file_ =
+      internal::FileDescriptor(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666));
+  if (!file_.is_open()) return internal::SystemError("cannot write " + path);
   // The children of a killed hunt hold its lock until they have ended too.
   constexpr int kTries = 40;
   constexpr std::chrono::milliseconds kBetween{25};
-  for (int i = 0; flock(file_, LOCK_EX | LOCK_NB) != 0; ++i) {
+  for (int i = 0; flock(file_.get(), LOCK_EX | LOCK_NB) != 0; ++i) {
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK) {
       warning_ = "the volume of " + folder + " knows no locks (" + std::strerror(errno) +
@@ -47,16 +42,15 @@ absl::Status FolderLock::Take(const std::string& folder) {
       return absl::OkStatus();
     }
     if (i == kTries) {
-      const std::string holder = TextOf(file_);
-      close(file_);
-      file_ = -1;
+      const std::string holder = TextOf(file_.get());
+      file_.Close();
       return absl::FailedPreconditionError(folder + " is being written by " + holder);
     }
     std::this_thread::sleep_for(kBetween);
   }
   const std::string text = ThisProcess() + "\n";
-  if (ftruncate(file_, 0) != 0 ||
-      pwrite(file_, text.data(), text.size(), 0) != static_cast<ssize_t>(text.size())) {
+  if (ftruncate(file_.get(), 0) != 0 ||
+      pwrite(file_.get(), text.data(), text.size(), 0) != static_cast<ssize_t>(text.size())) {
     errno = 0;  // the lock is held even without the text
   }
   return absl::OkStatus();

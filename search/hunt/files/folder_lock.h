@@ -5,6 +5,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "stampede/core/internal/system_call.h"
 
 namespace stampede {
 
@@ -13,11 +14,6 @@ namespace stampede {
 // refuse it, which gives a warning and not an error.
 class FolderLock {
  public:
-  FolderLock() = default;
-  FolderLock(const FolderLock&) = delete;
-  FolderLock& operator=(const FolderLock&) = delete;
-  ~FolderLock();
-
   // Waits up to a second in case the holder is dying. Then fails with an error that names the
   // holder.
   absl::Status Take(const std::string& folder);
@@ -25,7 +21,7 @@ class FolderLock {
   const std::string& warning() const { return warning_; }
 
  private:
-  int file_ = -1;
+  internal::FileDescriptor file_;
   std::string warning_;
 };
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/stat.h>
@@ -11,14 +10,12 @@
 #include <unistd.h>
 #include <vector>
 
+#include "stampede/core/internal/system_call.h"
+
 namespace stampede::internal {
 namespace {
 
 namespace fs = std::filesystem;
-
-absl::Status Failure(const std::string& what, const std::string& path, int error) {
-  return absl::InvalidArgumentError("cannot " + what + " " + path + ": " + std::strerror(error));
-}
 
 // Whether hunts and corpora write a file of this name into the folder of a report.
 bool IsOfReport(const std::string& name) {
@@ -37,26 +34,22 @@ absl::Status MakeFolder(const std::string& path) {
   }
   if (mkdir(path.c_str(), 0777) == 0) return SyncFolder(above);
   if (errno == EEXIST && fs::is_directory(path, error)) return absl::OkStatus();
-  return Failure("make the folder", path, errno);
+  return SystemError("cannot make the folder " + path);
 }
 
 absl::Status SyncFolder(const std::string& path) {
   const std::string folder = path.empty() ? "." : path;
-  const int opened = open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened < 0) return absl::OkStatus();  // the folder may be writable but not readable
-  const int error = fsync(opened) == 0 ? 0 : errno;
-  close(opened);
-  // Some file systems have nothing to sync for a folder.
-  if (error == 0 || error == EINVAL || error == EROFS) return absl::OkStatus();
-  return Failure("write", folder, error);
+  const FileDescriptor opened(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  // The folder may be writable but not readable, and some file systems have nothing to sync.
+  if (!opened.is_open() || fsync(opened.get()) == 0 || errno == EINVAL || errno == EROFS)
+    return absl::OkStatus();
+  return SystemError("cannot write " + folder);
 }
 
 absl::Status RefuseLinks(const std::string& path) {
   struct stat found {};
-  if (lstat(path.c_str(), &found) != 0) {
-    if (errno == ENOENT) return absl::OkStatus();
-    return Failure("read", path, errno);
-  }
+  if (lstat(path.c_str(), &found) != 0)
+    return errno == ENOENT ? absl::OkStatus() : SystemError("cannot read " + path);
   if (S_ISREG(found.st_mode)) return absl::OkStatus();
   if (!S_ISDIR(found.st_mode)) {
     return absl::InvalidArgumentError(path +
@@ -68,7 +61,8 @@ absl::Status RefuseLinks(const std::string& path) {
   for (const std::string& name : NamesIn(path, error)) {
     if (auto status = RefuseLinks(path + "/" + name); !status.ok()) return status;
   }
-  return error ? Failure("read", path, error.value()) : absl::OkStatus();
+  if (!error) return absl::OkStatus();
+  return absl::InvalidArgumentError("cannot read " + path + ": " + error.message());
 }
 
 std::vector<std::string> NamesIn(const std::string& folder, std::error_code& error) {
@@ -87,7 +81,7 @@ absl::Status PutReport(const std::string& draft, const std::string& place) {
   std::error_code error;
   if (!fs::exists(fs::symlink_status(place, error))) {
     if (std::rename(draft.c_str(), place.c_str()) == 0) return absl::OkStatus();
-    if (errno != EEXIST && errno != ENOTEMPTY) return Failure("write", place, errno);
+    if (errno != EEXIST && errno != ENOTEMPTY) return SystemError("cannot write " + place);
   }
   // If the exchange succeeds, the old report is in `draft`.
   const bool exchanged =
@@ -98,7 +92,7 @@ absl::Status PutReport(const std::string& draft, const std::string& place) {
     const std::string to = place + "/" + name;
     if (exchanged && fs::exists(fs::symlink_status(to, error))) continue;
     if (std::rename((draft + "/" + name).c_str(), to.c_str()) != 0) {
-      return Failure("write", to, errno);
+      return SystemError("cannot write " + to);
     }
     moved = true;
   }
@@ -112,10 +106,10 @@ absl::Status RemoveReport(const std::string& folder) {
   std::error_code error;
   for (const std::string& name : NamesIn(folder, error)) {
     const std::string file = folder + "/" + name;
-    if (IsOfReport(name) && unlink(file.c_str()) != 0) return Failure("remove", file, errno);
+    if (IsOfReport(name) && unlink(file.c_str()) != 0) return SystemError("cannot remove " + file);
   }
   if (rmdir(folder.c_str()) != 0 && errno != ENOTEMPTY && errno != EEXIST && errno != ENOENT) {
-    return Failure("remove", folder, errno);
+    return SystemError("cannot remove " + folder);
   }
   return absl::OkStatus();
 }

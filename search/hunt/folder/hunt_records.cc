@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -13,6 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/internal/system_call.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/replay/shrink/shrink.h"
@@ -54,9 +54,7 @@ absl::StatusOr<std::string> LatestLine(const std::string& file) {
   std::ifstream in(file, std::ios::binary | std::ios::ate);
   if (!in && errno == ENOENT) return "";
   const std::streamoff size = in ? std::streamoff{in.tellg()} : -1;
-  if (size < 0) {
-    return absl::InvalidArgumentError(file + ": cannot read it: " + std::strerror(errno));
-  }
+  if (size < 0) return internal::SystemError(file + ": cannot read it");
   std::string tail;
   for (std::streamoff most = std::streamoff{1} << 14; most <= kLongest; most *= 4) {
     const std::streamoff part = std::min(most, size);
@@ -254,15 +252,6 @@ bool IsShorter(const RecordedGroup& a, const RecordedGroup& b) {
     return std::pair(each.actions == 0 ? ~std::uint64_t{0} : each.actions, each.run);
   };
   return key(a) < key(b);
-}
-
-absl::StatusOr<std::vector<RecordedGroup>> ReadGroups(const std::string& folder) {
-  absl::Status first;
-  auto groups = GroupsIn(folder, [&first](const absl::Status& status) {
-    if (first.ok()) first = status;
-  });
-  if (!first.ok()) return first;
-  return groups;
 }
 
 bool HoldsHunt(const std::string& path) {

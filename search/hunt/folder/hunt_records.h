@@ -98,8 +98,6 @@ std::string HuntId(const HuntDescription& hunt, bool merged);
 
 // The non-empty lines of `text` that end in a newline.
 std::vector<std::string_view> WholeLines(std::string_view text);
-// Reads the groups in a `groups` folder, sorted by run. A missing folder has none.
-absl::StatusOr<std::vector<RecordedGroup>> ReadGroups(const std::string& folder);
 
 // Reads a hunt's folder, skipping a last line that a kill cut off. Fails if the folder holds no
 // hunt, has a later format version, or contains links. Reads reports only if `with_stories`.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
@@ -11,6 +10,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "stampede/core/internal/system_call.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folder_lock.h"
@@ -45,7 +45,7 @@ absl::Status WriteUnsynced(const std::string& file, const std::string& text) {
   out << text;
   out.close();
   if (out) return absl::OkStatus();
-  return absl::InvalidArgumentError("cannot write " + file + ": " + std::strerror(errno));
+  return internal::SystemError("cannot write " + file);
 }
 
 absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
@@ -90,11 +90,9 @@ absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
     const std::string text = JsonText(ToJson(group.group));
     if (auto status = WriteUnsynced(place + "/" + kGroupFile, text); !status.ok()) return status;
   }
-  const int opened = open(draft.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const int failure = opened >= 0 && syncfs(opened) == 0 ? 0 : errno;
-  if (opened >= 0) close(opened);
-  if (failure == 0) return absl::OkStatus();
-  return absl::InvalidArgumentError("cannot write " + draft + ": " + std::strerror(failure));
+  const internal::FileDescriptor opened(open(draft.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (opened.is_open() && syncfs(opened.get()) == 0) return absl::OkStatus();
+  return internal::SystemError("cannot write " + draft);
 }
 
 // Replaces what an earlier merge wrote.

@@ -4,8 +4,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
-#include <cstring>
-#include <ctime>
 #include <cxxabi.h>
 #include <exception>
 #include <fcntl.h>
@@ -13,16 +11,15 @@
 #include <new>
 #include <poll.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <system_error>
 #include <typeinfo>
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/hunt/files/write_all.h"
+#include "absl/strings/str_split.h"
 #include "stampede/hunt/process/helpers.h"
+#include "stampede/hunt/process/system_process.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/sim/run.h"
 
@@ -37,10 +34,6 @@ constexpr int kThrew = 90;
 constexpr int kTookTooMuch = 91;
 
 constexpr std::size_t kMostSaid = 4'096;  // bytes of standard error that are kept
-
-absl::Status SystemError(const char* what) {
-  return absl::InternalError(std::string(what) + ": " + std::strerror(errno));
-}
 
 // The C library's own names exist in glibc only, and its descriptions depend on the locale.
 std::string SignalText(int signal) {
@@ -82,17 +75,6 @@ std::string KilledText(int signal) {
   const MemoryLimit memory = UsableMemory();
   return text + ", probably out of memory: there are " + std::to_string(memory.bytes >> 20) +
          " MiB at most (" + memory.set_by + ")";
-}
-
-// The first `most` lines that are not empty.
-std::vector<std::string> Lines(const std::string& text, std::size_t most) {
-  std::vector<std::string> lines;
-  for (std::size_t begin = 0; begin < text.size() && lines.size() < most;) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    if (end > begin) lines.push_back(text.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return lines;
 }
 
 // Whether the process sleeps in a system call: state S of proc(5). A process that is stopped, waits
@@ -172,7 +154,8 @@ FatalStep Death::AsFatalStep(std::uint64_t run_number) const {
   FatalStep fatal;
   fatal.run = run_number;
   fatal.step = step;
-  fatal.details = Lines(said, 20);
+  fatal.details = absl::StrSplit(said, '\n', absl::SkipEmpty());
+  fatal.details.resize(std::min<std::size_t>(fatal.details.size(), 20));
   const auto first =
       std::find_if(fatal.details.begin(), fatal.details.end(), [](const std::string& line) {
         return line.find_first_not_of(" \t=\r") != std::string::npos;
@@ -234,35 +217,28 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   auto child = std::unique_ptr<ChildProcess>(new ChildProcess());
   child->limits_ = limits;
   child->shared_ = std::make_unique<SharedMemory<Shared>>();
-  int ends[2];
-  if (pipe2(ends, O_CLOEXEC) != 0) return SystemError("no pipe to a child process");
-  child->out_ = ends[0];
-  if (error == StandardError::kKept) child->said_ = memfd_create("stderr", MFD_CLOEXEC);
+  internal::FileDescriptor out;
+  if (!internal::OpenPipe(child->out_, out))
+    return internal::ProcessError("no pipe to a child process");
+  if (error == StandardError::kKept)
+    child->said_ = internal::FileDescriptor(memfd_create("stderr", MFD_CLOEXEC));
   std::fflush(nullptr);  // or the child would inherit the buffered output
   const pid_t parent = getpid();
   child->process_ = fork();
-  if (child->process_ < 0) {
-    close(ends[1]);
-    return SystemError("no child process");
-  }
+  if (child->process_ < 0) return internal::ProcessError("no child process");
   if (child->process_ > 0) {
-    close(ends[1]);
-    fcntl(child->out_, F_SETFL, O_NONBLOCK);
+    fcntl(child->out(), F_SETFL, O_NONBLOCK);
     return child;
   }
-  // In the child. The parent handles interrupts, and the child dies with the parent.
-  std::signal(SIGINT, SIG_IGN);
-  std::signal(SIGTERM, SIG_IGN);
-  std::signal(SIGPIPE, SIG_IGN);
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  internal::FollowParent();
   if (getppid() != parent) _exit(kDone);
   const rlimit no_core{0, 0};
   setrlimit(RLIMIT_CORE, &no_core);
-  if (child->said_ >= 0) {
+  if (child->said_.is_open()) {
     const int visible = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 3);
     if (visible >= 0) visible_standard_error = visible;
   }
-  keeps_standard_error = child->said_ >= 0 && dup2(child->said_, STDERR_FILENO) >= 0;
+  keeps_standard_error = child->said_.is_open() && dup2(child->said_.get(), STDERR_FILENO) >= 0;
   if (children_print_to_error) dup2(VisibleStandardError(), STDOUT_FILENO);
   Shared& shared = **child->shared_;
   KeepRunPositionIn(shared.position);
@@ -277,7 +253,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   };
   std::set_new_handler([] { _exit(kTookTooMuch); });
   try {
-    body(ends[1]);
+    body(out.get());
   } catch (const std::exception& exception) {
     threw(typeid(exception).name(), exception.what());
   } catch (...) {
@@ -290,12 +266,8 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
 }
 
 ChildProcess::~ChildProcess() {
-  if (process_ > 0) {
-    Kill();
-    Reap(0);
-  }
-  if (out_ >= 0) close(out_);
-  if (said_ >= 0) close(said_);
+  Kill();
+  if (process_ > 0) Reap(0);
 }
 
 void ChildProcess::Kill() {
@@ -316,10 +288,8 @@ void ChildProcess::AskToStop() {
 }
 
 nanoseconds ChildProcess::ProcessorTime() const {
-  clockid_t clock = 0;
-  timespec time{};
-  if (clock_getcpuclockid(process_, &clock) != 0 || clock_gettime(clock, &time) != 0) return {};
-  return std::chrono::seconds(time.tv_sec) + nanoseconds(time.tv_nsec) + (*shared_)->helpers.Time();
+  const nanoseconds own = internal::ProcessorTimeOf(process_);
+  return own == nanoseconds() ? own : own + (*shared_)->helpers.Time();
 }
 
 bool ChildProcess::Watch() {
@@ -335,7 +305,7 @@ bool ChildProcess::Watch() {
 void ChildProcess::Read() {
   char part[1 << 16];
   while (true) {
-    const ssize_t size = read(out_, part, sizeof(part));
+    const ssize_t size = read(out(), part, sizeof(part));
     if (size > 0) output_.append(part, static_cast<std::size_t>(size));
     if (size == 0 || (size < 0 && errno != EINTR)) return;
   }
@@ -382,11 +352,7 @@ void ChildProcess::LookAtHelpers() {
 
 void ChildProcess::Reap(int options) {
   int status = 0;
-  pid_t ended = 0;
-  do {
-    ended = waitpid(process_, &status, options);
-  } while (ended < 0 && errno == EINTR);
-  if (ended == 0) return;
+  if (internal::ReapChild(process_, status, options) == 0) return;
   process_ = -1;
   internal::OwnHelpers().Adopt((*shared_)->helpers);
   Read();
@@ -438,11 +404,11 @@ std::vector<std::string> ChildProcess::TakeLines() {
 }
 
 std::string ChildProcess::Said(std::size_t most) const {
-  if (said_ < 0) return "";
-  const off_t size = lseek(said_, 0, SEEK_END);
+  if (!said_.is_open()) return "";
+  const off_t size = lseek(said_.get(), 0, SEEK_END);
   const off_t begin = std::max<off_t>(0, size - static_cast<off_t>(most));
   std::string text(static_cast<std::size_t>(std::max<off_t>(0, size - begin)), '\0');
-  const ssize_t got = pread(said_, text.data(), text.size(), begin);
+  const ssize_t got = pread(said_.get(), text.data(), text.size(), begin);
   text.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   return text;
 }

@@ -18,6 +18,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
+#include "stampede/core/internal/system_call.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/run_position.h"
 #include "stampede/core/time.h"
@@ -85,7 +86,7 @@ class ChildProcess {
   // ended and all of its output has been read.
   bool Watch();
   // The descriptor to poll for the child's output.
-  int out() const { return out_; }
+  int out() const { return out_.get(); }
   // Removes and returns the output read so far.
   std::string TakeOutput() { return std::move(output_); }
   // Removes and returns the complete lines read so far, without their newlines.
@@ -115,8 +116,8 @@ class ChildProcess {
   ChildLimits limits_;
   std::unique_ptr<SharedMemory<Shared>> shared_;
   pid_t process_ = -1;
-  int out_ = -1;
-  int said_ = -1;
+  internal::FileDescriptor out_;
+  internal::FileDescriptor said_;
   std::string output_;
   bool killed_ = false;  // by us
   bool hangs_ = false;

@@ -1,24 +1,17 @@
 #include "stampede/hunt/process/helpers.h"
 
 #include <algorithm>
-#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <unistd.h>
+
+#include "stampede/hunt/process/system_process.h"
 
 namespace stampede::internal {
 namespace {
 
 HelperTable first_helpers;
 HelperTable* own_helpers = &first_helpers;
-
-// In nanoseconds; 0 if the process is gone.
-std::int64_t TimeOfHelper(pid_t process) {
-  clockid_t clock = 0;
-  timespec time{};
-  if (clock_getcpuclockid(process, &clock) != 0 || clock_gettime(clock, &time) != 0) return 0;
-  return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
-}
 
 std::uint64_t ResidentBytes(pid_t process) {
   std::uint64_t size = 0;
@@ -65,7 +58,7 @@ void HelperTable::Add(pid_t helper) {
 void HelperTable::Remove(pid_t helper) {
   for (Helper& place : helpers_) {
     if (place.id != helper) continue;
-    const std::int64_t time = std::max(place.time.load(), TimeOfHelper(helper));
+    const std::int64_t time = std::max(place.time.load(), ProcessorTimeOf(helper).count());
     place.id = 0;
     removed_ += time;
   }
@@ -80,7 +73,7 @@ std::chrono::nanoseconds HelperTable::Time() {
   for (Helper& place : helpers_) {
     const pid_t id = place.id;
     if (id <= 0) continue;
-    if (const std::int64_t time = TimeOfHelper(id); time > 0) place.time = time;
+    if (const std::int64_t time = ProcessorTimeOf(id).count(); time > 0) place.time = time;
     sum += place.time;
   }
   return std::chrono::nanoseconds(sum);

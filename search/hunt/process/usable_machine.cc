@@ -11,18 +11,13 @@
 #include <unistd.h>
 #include <vector>
 
+#include "absl/strings/str_split.h"
+
 namespace stampede {
 namespace {
 
-std::vector<std::string> Words(const std::string& text, char between) {
-  std::vector<std::string> words;
-  std::istringstream in(text);
-  for (std::string word; std::getline(in, word, between);) words.push_back(word);
-  return words;
-}
-
 bool Lists(const std::string& list, std::string_view name) {
-  const auto names = Words(list, ',');
+  const std::vector<std::string> names = absl::StrSplit(list, ',');
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
@@ -63,7 +58,7 @@ std::vector<std::string> GroupFolders(const std::string& root, std::string_view 
   std::ifstream mounts(root + "/proc/self/mountinfo");
   for (std::string mount; std::getline(mounts, mount);) {
     // 36 35 0:29 ROOT POINT options [fields] - TYPE source OPTIONS
-    const auto fields = Words(mount, ' ');
+    const std::vector<std::string> fields = absl::StrSplit(mount, ' ');
     const auto dash = std::find(fields.begin(), fields.end(), "-");
     if (fields.size() < 6 || fields.end() - dash < 4) continue;
     const bool v2 = dash[1] == "cgroup2";

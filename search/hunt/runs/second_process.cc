@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <cstring>
 #include <fcntl.h>
 #include <functional>
 #include <optional>
@@ -13,10 +12,8 @@
 #include <random>
 #include <spawn.h>
 #include <string_view>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <thread>
 #include <unistd.h>
 #include <utility>
 
@@ -24,7 +21,7 @@
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/hunt/files/write_all.h"
+#include "stampede/hunt/process/system_process.h"
 
 namespace stampede {
 namespace {
@@ -63,57 +60,44 @@ ProcessPlace ThisPlace() {
 
 struct SecondProcess {
   pid_t id = -1;
-  int channel = -1;
+  internal::FileDescriptor channel;
 };
 
-absl::Status NoSecondProcess(const std::string& why) {
-  return absl::InternalError(why + ": " + std::strerror(errno));
-}
-
-// Both ends of a new channel. Both are closed on exec.
-absl::StatusOr<std::pair<int, int>> NewChannel() {
+// `start` gets both ends of a new channel, its own first. It returns the new process, or else -1.
+absl::StatusOr<SecondProcess> StartSecond(const char* failure,
+                                          absl::FunctionRef<pid_t(int, int)> start) {
   int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-    return NoSecondProcess("no channel to a second process");
-  }
-  return std::pair(ends[0], ends[1]);
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return internal::ProcessError("no channel to a second process");
+  const internal::FileDescriptor theirs(ends[1]);
+  SecondProcess process{start(ends[1], ends[0]), internal::FileDescriptor(ends[0])};
+  if (process.id < 0) return internal::ProcessError(failure);
+  return process;
 }
 
 absl::StatusOr<SecondProcess> StartBinary(std::vector<std::string> arguments) {
-  const auto channel = NewChannel();
-  if (!channel.ok()) return channel.status();
-  std::vector<char*> argv;
-  for (std::string& argument : arguments) argv.push_back(argument.data());
-  argv.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, channel->second, STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, channel->second, STDOUT_FILENO);
-  SecondProcess process;
-  process.channel = channel->first;
-  const int error =
-      posix_spawn(&process.id, "/proc/self/exe", &actions, nullptr, argv.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  close(channel->second);
-  if (error == 0) return process;
-  close(channel->first);
-  errno = error;
-  return NoSecondProcess("this program cannot be started anew");
+  return StartSecond("this program cannot be started anew", [&](int channel, int) {
+    posix_spawn_file_actions_t actions;
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_adddup2(&actions, channel, STDIN_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, channel, STDOUT_FILENO);
+    pid_t id = -1;
+    const int error = posix_spawn(&id, "/proc/self/exe", &actions, nullptr,
+                                  internal::PointersTo(arguments).data(), environ);
+    posix_spawn_file_actions_destroy(&actions);
+    errno = error;
+    return error == 0 ? id : -1;
+  });
 }
 
 absl::StatusOr<SecondProcess> ForkHere(const SeededRuns& runs) {
-  const auto channel = NewChannel();
-  if (!channel.ok()) return channel.status();
-  const pid_t id = fork();
-  if (id < 0) return NoSecondProcess("this process cannot be forked");
-  if (id == 0) {
-    close(channel->first);
+  return StartSecond("this process cannot be forked", [&](int channel, int of_parent) {
+    if (const pid_t id = fork(); id != 0) return id;
+    close(of_parent);
     // An exception must end the child, not unwind into the parent's code.
-    [&]() noexcept { ServeRepetitions(runs, channel->second, channel->second); }();
+    [&]() noexcept { ServeRepetitions(runs, channel, channel); }();
     _exit(0);  // the exit handlers belong to the parent
-  }
-  close(channel->second);
-  return SecondProcess{id, channel->first};
+  });
 }
 
 // Starts the second process on the first request and ends it in the destructor.
@@ -128,9 +112,9 @@ class ProcessPeer final : public DeterminismPeer {
   absl::Status Start() {
     if (started_) return failure_;
     started_ = true;
-    const auto process = start_();
+    auto process = start_();
     if (!process.ok()) return Fail(std::string(process.status().message()));
-    process_ = *process;
+    process_ = *std::move(process);
     const auto line = ReadLine(kTimeToStart);
     if (!line.ok()) return Fail(std::string(line.status().message()));
     const auto json = ParseJson(*line);
@@ -184,7 +168,7 @@ class ProcessPeer final : public DeterminismPeer {
     if (auto status = Start(); !status.ok()) return status;
     const std::string line = JsonLine(ToJson(request)) + "\n";
     // A request is short, so a partial send means that the other end is gone.
-    const ssize_t sent = send(process_.channel, line.data(), line.size(), MSG_NOSIGNAL);
+    const ssize_t sent = send(process_.channel.get(), line.data(), line.size(), MSG_NOSIGNAL);
     if (sent != static_cast<ssize_t>(line.size())) return FailAsEnded();
     return ReadLine(limit);
   }
@@ -195,14 +179,14 @@ class ProcessPeer final : public DeterminismPeer {
     while (true) {
       const auto left =
           std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
-      pollfd readable{process_.channel, POLLIN, 0};
+      pollfd readable{process_.channel.get(), POLLIN, 0};
       const int ready = poll(&readable, 1, static_cast<int>(std::max<std::int64_t>(left, 0)));
       if (ready < 0 && errno == EINTR) continue;
       if (ready == 0) {
         return Fail("it did not answer within " + std::to_string(limit.count()) + " ms");
       }
       char part[1 << 16];
-      const ssize_t count = recv(process_.channel, part, sizeof(part), 0);
+      const ssize_t count = recv(process_.channel.get(), part, sizeof(part), 0);
       if (count < 0 && errno == EINTR) continue;
       if (count <= 0) return FailAsEnded();
       line.append(part, static_cast<std::size_t>(count));
@@ -222,9 +206,7 @@ class ProcessPeer final : public DeterminismPeer {
   // Records that the process has ended by itself.
   absl::Status FailAsEnded() {
     const int status = End();
-    failure_ = absl::AbortedError(
-        WIFSIGNALED(status) ? "it died of signal " + std::to_string(WTERMSIG(status))
-                            : "it ended with exit code " + std::to_string(WEXITSTATUS(status)));
+    failure_ = absl::AbortedError("it " + internal::HowItEnded(status));
     killed_ = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
     return failure_;
   }
@@ -232,18 +214,10 @@ class ProcessPeer final : public DeterminismPeer {
   // Closes the channel, kills the process if it has not exited after 2 s, and returns its status.
   int End() {
     if (process_.id < 0) return 0;
-    close(process_.channel);
+    process_.channel.Close();
+    if (!internal::EndsSoon(process_.id)) kill(process_.id, SIGKILL);
     int status = 0;
-    const auto deadline = Clock::now() + std::chrono::seconds(2);
-    while (waitpid(process_.id, &status, WNOHANG) == 0) {
-      if (Clock::now() > deadline) {
-        kill(process_.id, SIGKILL);
-        waitpid(process_.id, &status, 0);
-        break;
-      }
-      std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    }
-    process_ = SecondProcess();
+    internal::ReapChild(std::exchange(process_.id, -1), status);
     return status;
   }
 
@@ -329,10 +303,7 @@ absl::StatusOr<std::unique_ptr<DeterminismPeer>> ForkPeer(const SeededRuns& runs
 }
 
 void ServeRepetitions(const SeededRuns& runs, int in, int out) {
-  // An interrupt goes to the whole process group. Ignore it, and exit at the end of the input.
-  for (const int signal : {SIGINT, SIGTERM, SIGPIPE}) std::signal(signal, SIG_IGN);
-  // Die with the parent: in a step that hangs, this process would never see the end of its input.
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  internal::FollowParent();
   const int answers = dup(out);
   const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
   if (answers < 0 || nowhere < 0 || dup2(nowhere, STDOUT_FILENO) < 0) return;
@@ -343,8 +314,7 @@ void ServeRepetitions(const SeededRuns& runs, int in, int out) {
   std::string buffer;
   while (true) {
     char part[256];
-    const ssize_t count = read(in, part, sizeof(part));
-    if (count < 0 && errno == EINTR) continue;
+    const ssize_t count = internal::Uninterrupted([&] { return read(in, part, sizeof(part)); });
     if (count <= 0) return;
     buffer.append(part, static_cast<std::size_t>(count));
     for (std::size_t end; (end = buffer.find('\n')) != std::string::npos;) {
