@@ -1,6 +1,6 @@
 # Only the command `stampede` links it. It is no part of the package, so no project of a user compiles it.
 add_library(stampede_external STATIC
-  checks.cc client.cc driver.cc growing_set.cc hello.cc json_scanner.cc operations.cc program.cc protocol.cc
+  checks.cc client.cc driver.cc growing_set.cc hello.cc operations.cc program.cc protocol.cc
   reader.cc replica.cc value.cc)
 set_target_properties(stampede_external PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(stampede_external PUBLIC stampede::hunt PRIVATE stampede_build_flags)

@@ -2,25 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <limits>
+
+#include "stampede/core/internal/json_scanner.h"
 
 namespace stampede::report {
 namespace {
-
-// The end of the value that begins at `at`.
-std::size_t EndOfValue(std::string_view json, std::size_t at) {
-  for (int depth = 0;; ++at) {
-    const char letter = json[at];
-    if (letter == '"') {
-      for (++at; json[at] != '"';) at += json[at] == '\\' ? 2 : 1;
-    } else if (letter == '{' || letter == '[') {
-      ++depth;
-    } else if (depth == 0 && (letter == ',' || letter == ':' || letter == '}' || letter == ']')) {
-      return at;
-    } else if (letter == '}' || letter == ']') {
-      --depth;
-    }
-  }
-}
 
 class ChangeList {
  public:
@@ -86,15 +73,9 @@ class ChangeList {
 
 std::vector<JsonSpan> PartsOfJson(std::string_view json) {
   std::vector<JsonSpan> parts;
-  for (std::size_t at = 1; at + 1 < json.size(); ++at) {
-    JsonSpan& part = parts.emplace_back();
-    if (json[0] == '{') {
-      part.key = json.substr(at, EndOfValue(json, at) - at);
-      at += part.key.size() + 1;
-    }
-    part.value = json.substr(at, EndOfValue(json, at) - at);
-    at += part.value.size();
-  }
+  JsonScanner scanner(json, std::numeric_limits<int>::max());
+  for (bool more = scanner.Enter(json[0]); more; more = scanner.Next(json[0]))
+    parts.push_back({json[0] == '{' ? scanner.Key() : "", scanner.Value()});
   return parts;
 }
 

@@ -1,10 +1,11 @@
 #include "stampede/scenarios/internal/source_lines.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "absl/functional/function_ref.h"
+#include "stampede/core/internal/json_scanner.h"
 #include "stampede/core/internal/number_text.h"
+#include "stampede/core/json.h"
 
 namespace stampede::internal {
 namespace {
@@ -14,71 +15,41 @@ namespace {
 class PlaceScanner {
  public:
   using Visit = absl::FunctionRef<void(const std::string&, std::uint32_t, std::string_view)>;
-  PlaceScanner(std::string_view text, Visit visit) : text_(text), visit_(visit) {}
+  PlaceScanner(std::string_view text, Visit visit)
+      : uncounted_(text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0)),
+        scanner_(uncounted_, /*deepest=*/0, /*comments=*/true),
+        visit_(visit) {}
 
-  void Scan() {
-    SkipBlanks();
-    Value(line_, 0);
-  }
+  void Scan() { Value("", Line(), 0); }
 
  private:
-  bool Value(std::uint32_t line, int depth) {
+  void Value(const std::string& pointer, std::uint32_t line, int depth) {
     constexpr int kDeepest = 64;
-    if (text_.empty() || depth > kDeepest) return false;
-    const char first = text_[0];
-    visit_(pointer_, line, first == '"' ? TakeString() : "");
-    if (first == '{' || first == '[') return Parts(first == '{', depth);
-    if (first != '"') Skip(std::max<std::size_t>(1, text_.find_first_of(",]}/ \t\r\n")));
-    return true;
-  }
-  bool Parts(bool is_object, int depth) {
-    const std::size_t length = pointer_.size();
-    for (std::size_t index = 0;; ++index) {
-      Skip(1);  // the bracket or comma
-      SkipBlanks();
-      if (text_.empty() || text_[0] == '}' || text_[0] == ']') break;
-      const std::uint32_t line = line_;
-      pointer_ += '/';
-      pointer_ += is_object ? std::string(TakeString()) : std::to_string(index);
-      SkipBlanks();
-      if (is_object) Skip(1);
-      SkipBlanks();
-      if (!Value(line, depth + 1)) return false;
-      pointer_.resize(length);
-      SkipBlanks();
-      if (!text_.starts_with(',')) break;
-    }
-    Skip(1);
-    return true;
-  }
-  std::string_view TakeString() {
-    std::size_t end = 1;
-    while (end < text_.size() && text_[end] != '"') end += text_[end] == '\\' ? 2 : 1;
-    const std::string_view string = text_.substr(1, end - 1);
-    Skip(end + 1);
-    return string;
-  }
-  void SkipBlanks() {
-    while (true) {
-      Skip(text_.find_first_not_of(" \t\r\n\xEF\xBB\xBF"));
-      if (text_.starts_with("//")) {
-        Skip(text_.find_first_of("\r\n"));
-      } else if (text_.starts_with("/*")) {
-        Skip(std::min(text_.find("*/", 2), text_.size()) + 2);
-      } else {
-        return;
-      }
+    if (scanner_.Rest().empty() || depth > kDeepest) return;
+    const char first = scanner_.Rest()[0];
+    const bool has_parts = first == '{' || first == '[';
+    visit_(pointer, line, has_parts ? "" : Inside(scanner_.Value()));
+    std::size_t index = 0;
+    for (bool more = has_parts && scanner_.Enter(first); more; more = scanner_.Next(first)) {
+      const std::uint32_t of_part = Line();
+      const std::string step =
+          first == '{' ? std::string(Inside(scanner_.Key())) : std::to_string(index++);
+      Value(pointer + "/" + step, of_part, depth + 1);
     }
   }
-  void Skip(std::size_t count) {
-    const std::string_view skipped = text_.substr(0, count);
-    line_ += static_cast<std::uint32_t>(std::count(skipped.begin(), skipped.end(), '\n'));
-    text_.remove_prefix(skipped.size());
+  static std::string_view Inside(std::string_view value) {
+    return value.starts_with('"') ? value.substr(1, value.size() - 2) : "";
+  }
+  std::uint32_t Line() {
+    const std::size_t passed = uncounted_.size() - scanner_.Rest().size();
+    line_ += static_cast<std::uint32_t>(std::ranges::count(uncounted_.substr(0, passed), '\n'));
+    uncounted_.remove_prefix(passed);
+    return line_;
   }
 
-  std::string_view text_;
+  std::string_view uncounted_;
+  JsonScanner scanner_;
   Visit visit_;
-  std::string pointer_;
   std::uint32_t line_ = 1;
 };
 
@@ -148,12 +119,9 @@ std::string PlacedMessage(std::string_view message, std::string_view text) {
     message.remove_prefix(end + 2);
   }
   if (pointer == "/options/defect") pointer = "/defect";  // a run gets it as an option
-  const bool is_syntax =
-      message.starts_with("not JSON") || message.starts_with("not UTF-8");  // these name their line
-  const std::uint32_t line =
-      is_syntax ? 0
-                : LineOfPlace(text, pointer, FirstQuoted(message),
-                              message.find("stands twice in one") != std::string_view::npos);
+  // The parser's errors name their line, but for that of a key which stands twice.
+  const bool twice = !ParseJson(text, /*comments=*/true).ok();
+  const std::uint32_t line = LineOfPlace(text, pointer, FirstQuoted(message), twice);
   std::string place = line == 0 ? "" : "line " + std::to_string(line);
   if (!pointer.empty()) place += (place.empty() ? "" : ", ") + PointerInWords(pointer);
   return (place.empty() ? "" : place + ": ") + std::string(message);

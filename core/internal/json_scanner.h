@@ -1,22 +1,25 @@
-// Splits JSON into parts without building a tree. Bodies of messages pass through as the node wrote
-// them, so no number is rounded, and a step costs far less than the round trip to the node.
-#ifndef STAMPEDE_EXTERNAL_JSON_SCANNER_H_
-#define STAMPEDE_EXTERNAL_JSON_SCANNER_H_
+// Splits JSON into parts without building a tree. The parts stay as they were written, so no number
+// is rounded, and each has its place in the text. Link stampede::json.
+#ifndef STAMPEDE_CORE_INTERNAL_JSON_SCANNER_H_
+#define STAMPEDE_CORE_INTERNAL_JSON_SCANNER_H_
 
 #include <cstddef>
 #include <string>
 #include <string_view>
 
-namespace stampede::external {
+namespace stampede {
 
 // Reads one text from left to right. After an error every function returns false or "".
 class JsonScanner {
  public:
-  // Traces hold a value a few levels down, and their reader stops at 64.
+  // Traces hold the values of nodes a few levels down, and their reader stops at 64.
   static constexpr int kDeepest = 48;
 
-  explicit JsonScanner(std::string_view text) : text_(text) {}
+  explicit JsonScanner(std::string_view text, int deepest = kDeepest, bool comments = false)
+      : text_(text), deepest_(deepest), comments_(comments) {}
 
+  // The text from the next key or value on.
+  std::string_view Rest();
   // Goes into a list ('[') or an object ('{'). Returns whether it has a first part.
   bool Enter(char opener);
   // After a part: returns whether another follows, or else leaves the list or object.
@@ -42,13 +45,15 @@ class JsonScanner {
   bool Fail(std::string_view expected);
 
   std::string_view text_;
+  int deepest_;
+  bool comments_;
   std::size_t at_ = 0;
-  std::string_view expected_;
+  std::string expected_;
 };
 
 // The content of a string that a JsonScanner has returned.
 std::string Unquoted(std::string_view string);
 
-}  // namespace stampede::external
+}  // namespace stampede
 
-#endif  // STAMPEDE_EXTERNAL_JSON_SCANNER_H_
+#endif  // STAMPEDE_CORE_INTERNAL_JSON_SCANNER_H_

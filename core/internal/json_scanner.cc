@@ -1,9 +1,16 @@
-#include "stampede/external/json_scanner.h"
+#include "stampede/core/internal/json_scanner.h"
+
+#include <algorithm>
 
 #include "absl/strings/ascii.h"
 #include "stampede/core/json.h"
 
-namespace stampede::external {
+namespace stampede {
+
+std::string_view JsonScanner::Rest() {
+  SkipSpace();
+  return ok() ? text_.substr(at_) : "";
+}
 
 bool JsonScanner::Enter(char opener) {
   SkipSpace();
@@ -41,7 +48,7 @@ bool JsonScanner::End() {
 }
 
 std::string JsonScanner::Error() const {
-  return "expected " + std::string(expected_) + " at byte " + std::to_string(at_ + 1);
+  return "expected " + expected_ + " at byte " + std::to_string(at_ + 1);
 }
 
 void JsonScanner::SkipValue(int depth) {
@@ -50,7 +57,8 @@ void JsonScanner::SkipValue(int depth) {
   if (first == '"') return SkipString();
   if (first == '-' || absl::ascii_isdigit(static_cast<unsigned char>(first))) return SkipNumber();
   if (first == '[' || first == '{') {
-    if (depth == kDeepest) Fail("at most 48 levels of lists and objects");
+    if (depth == deepest_)
+      Fail("at most " + std::to_string(deepest_) + " levels of lists and objects");
     for (bool more = Enter(first); more; more = Next(first)) {
       if (first == '{') Key();
       SkipValue(depth + 1);
@@ -103,7 +111,14 @@ void JsonScanner::SkipDigits() {
 }
 
 void JsonScanner::SkipSpace() {
-  while (Take(' ') || Take('\t') || Take('\r') || Take('\n')) {
+  while (true) {
+    if (comments_ && text_.substr(at_).starts_with("//")) {
+      at_ = std::min(text_.find_first_of("\r\n", at_), text_.size());
+    } else if (comments_ && text_.substr(at_).starts_with("/*")) {
+      at_ = std::min(text_.find("*/", at_ + 2), text_.size() - 2) + 2;
+    } else if (!Take(' ') && !Take('\t') && !Take('\r') && !Take('\n')) {
+      return;
+    }
   }
 }
 
@@ -126,4 +141,4 @@ std::string Unquoted(std::string_view string) {
   return std::string(string.substr(1, string.size() - 2));
 }
 
-}  // namespace stampede::external
+}  // namespace stampede
