@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "stampede/core/internal/message_text.h"
+
 namespace stampede::kv {
 namespace {
 
@@ -60,12 +62,7 @@ std::string Quoted(std::string_view word) {
   if (!word.empty() && word.find_first_of(" \"\\") == std::string_view::npos) {
     return std::string(word);
   }
-  std::string quoted = "\"";
-  for (const char letter : word) {
-    if (letter == '"' || letter == '\\') quoted += '\\';
-    quoted += letter;
-  }
-  return quoted + '"';
+  return stampede::internal::Quoted(word);
 }
 
 }  // namespace stampede::kv

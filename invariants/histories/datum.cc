@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/histories/read/notation.h"
 
@@ -43,13 +44,7 @@ const Datum* Datum::Find(std::string_view key) const {
 namespace {
 
 std::string Quoted(std::string_view text, bool json) {
-  if (json) return JsonQuoted(text);
-  std::string quoted = "\"";
-  for (const char letter : text) {
-    if (letter == '"' || letter == '\\') quoted += '\\';
-    quoted += letter;
-  }
-  return quoted + "\"";
+  return json ? JsonQuoted(text) : internal::Quoted(text);
 }
 
 std::string Write(const Datum& datum, bool json) {

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/histories/internal/operation_text.h"
 #include "stampede/histories/read/history_builder.h"
 
@@ -148,17 +149,6 @@ std::vector<std::string> Begun(std::vector<std::string> words) {
   return words;
 }
 
-std::string ListOf(const std::vector<std::string>& words, std::string_view last) {
-  constexpr std::size_t kMostWords = 12;
-  std::string list;
-  for (std::size_t i = 0; i < std::min(words.size(), kMostWords); ++i) {
-    if (i > 0) list += i + 1 == words.size() ? std::string(last) : ", ";
-    list += words[i];
-  }
-  if (words.size() <= kMostWords) return list;
-  return list + std::string(last) + std::to_string(words.size() - kMostWords) + " more";
-}
-
 std::string AtLine(const ExplainedOperation& operation) {
   return operation.end_line == 0 ? "" : " of line " + std::to_string(operation.end_line);
 }
@@ -173,9 +163,9 @@ void AddSentences(const ObjectFinding& finding, Explanation& explanation) {
     sentence += "in every order that explains the answers before it, ";
     const std::vector<std::string>& states = finding.finals.states;
     if (!explanation.could.empty()) {
-      sentence += "it would have been " + ListOf(Begun(explanation.could), " or ");
+      sentence += "it would have been " + internal::ListOf(Begun(explanation.could), " or ");
     } else if (finding.finals.complete && !states.empty() && states.size() <= 4) {
-      sentence += "what is left is " + ListOf(Begun(states), " or ");
+      sentence += "what is left is " + internal::ListOf(Begun(states), " or ");
     } else {
       sentence += "it would have been another one";
     }
@@ -187,7 +177,7 @@ void AddSentences(const ObjectFinding& finding, Explanation& explanation) {
     const ExplainedOperation& operation = explanation.operations[index];
     lines.push_back(operation.end_line == 0 ? operation.text : std::to_string(operation.end_line));
   }
-  explanation.why.push_back("The answers of lines " + ListOf(Begun(lines), " and ") +
+  explanation.why.push_back("The answers of lines " + internal::ListOf(Begun(lines), " and ") +
                             " contradict each other: without any one of them there is an order.");
 }
 
@@ -345,7 +335,7 @@ class LevelText {
   std::string Names(const std::vector<std::uint32_t>& calls) const {
     std::vector<std::string> names;
     for (const std::uint32_t call : calls) names.push_back(Name(call));
-    return ListOf(names, " and ");
+    return internal::ListOf(names, " and ");
   }
 
   std::string Explain(const Link& link) const {

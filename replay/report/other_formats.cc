@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
 
@@ -17,13 +18,6 @@ constexpr std::int64_t kMostOfSlice = 20;
 
 Json Event(const char* phase, std::string name, std::int64_t time, std::int64_t track) {
   return {{"ph", phase}, {"name", std::move(name)}, {"ts", time}, {"pid", 1}, {"tid", track}};
-}
-
-// ShiViz needs each event on one line.
-std::string OneLine(std::string text) {
-  std::replace_if(
-      text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
-  return text;
 }
 
 // Mermaid ends a statement at ';' and reads '#' as the start of a character code.
@@ -174,7 +168,9 @@ std::string ShivizLog(const RecordedRun& run) {
     for (std::size_t j = 0; j < clock.size(); ++j) {
       if (clock[j] > 0) shown[run.NodeAt(j).ToString()] = clock[j];
     }
-    out += step.node.ToString() + " " + JsonLine(shown) + "\n" + OneLine(step.text) + "\n";
+    // ShiViz needs each event on one line.
+    out += step.node.ToString() + " " + JsonLine(shown) + "\n" +
+           internal::WithoutControls(step.text) + "\n";
   }
   return out;
 }

@@ -256,8 +256,7 @@ std::string InPlainWords(const TimedFault& fault) {
 
 std::string InPlainWords(const scenario::Step& step, const Vocabulary& vocabulary) {
   std::string text = When(step.trigger, vocabulary) + Does(step.action, vocabulary) + ".";
-  if (std::holds_alternative<scenario::InOrder>(step.trigger) && 'a' <= text[0] && text[0] <= 'z' &&
-      text.starts_with("the ")) {
+  if (std::holds_alternative<scenario::InOrder>(step.trigger) && text.starts_with("the ")) {
     text[0] = 'T';
   }
   return text;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/node/options.h"
@@ -79,11 +80,7 @@ std::string DifferenceOfSchemas(const std::vector<WireType>& here,
 }
 
 std::string Printable(std::string_view text) {
-  constexpr std::size_t kLongest = 1000;
-  std::string shown(text.substr(0, kLongest));
-  std::replace_if(
-      shown.begin(), shown.end(), [](char letter) { return letter < ' ' || letter > '~'; }, '?');
-  return shown;
+  return AsAscii(std::string(text.substr(0, 1000)));
 }
 
 }  // namespace stampede::internal

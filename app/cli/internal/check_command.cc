@@ -10,6 +10,7 @@
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/enum_names.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/core/internal/suggest.h"
@@ -271,12 +272,7 @@ constexpr std::size_t kMostKeys = 20;     // keys shown in text output
 constexpr std::size_t kMostValue = 200;   // characters of a value shown in text output
 
 std::string Shortened(std::string_view text, std::size_t most) {
-  std::string shown;
-  for (const char letter : text.substr(0, StartOfLetter(text, most))) {
-    const auto byte = static_cast<unsigned char>(letter);
-    shown += byte < 0x20 || byte == 0x7F ? ' ' : letter;
-  }
-  return shown + (text.size() > most ? "..." : "");
+  return internal::WithoutControls(internal::Clipped(text, most));
 }
 
 std::string ShowPlace(const SourceLine& line, const CheckReport& report) {

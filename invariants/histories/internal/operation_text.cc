@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/histories/models/own_calls.h"
 #include "stampede/histories/read/history_builder.h"
@@ -22,10 +23,7 @@ namespace {
 constexpr std::size_t kWidest = 40;
 
 std::string Shortened(std::string shown) {
-  for (char& letter : shown) {
-    const auto byte = static_cast<unsigned char>(letter);
-    if (byte < 0x20 || byte == 0x7F) letter = ' ';
-  }
+  shown = internal::WithoutControls(std::move(shown));
   if (shown.size() <= kWidest) return shown;
   // Keep both ends, because long texts usually differ there.
   return shown.substr(0, StartOfLetter(shown, kWidest / 2 - 2)) + "..." +

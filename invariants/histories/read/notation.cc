@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/plain_text.h"
 
@@ -14,12 +15,7 @@ namespace stampede {
 // --- Errors --------------------------------------------------------------------------------------
 
 std::string Excerpt(std::string_view text) {
-  std::string shown;
-  for (const char letter : text.substr(0, 60)) {
-    const auto byte = static_cast<unsigned char>(letter);
-    shown += byte < 0x20 || byte == 0x7F ? '?' : letter;
-  }
-  return shown + (text.size() > 60 ? "..." : "");
+  return internal::WithoutControls(internal::Clipped(text, 60), '?');
 }
 
 absl::Status Expected(std::string_view expected, std::string_view found, std::string_view where) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/histories/read/history_builder.h"
 
 namespace stampede {
@@ -83,11 +84,7 @@ class JoinedKeys {
 std::string ListOf(std::vector<std::string> names) {
   constexpr std::size_t kMost = 8;
   std::sort(names.begin(), names.end());
-  std::string list;
-  for (std::size_t i = 0; i < names.size() && i < kMost; ++i)
-    list += (i == 0 ? "" : ", ") + names[i];
-  if (names.size() > kMost) list += " and " + std::to_string(names.size() - kMost) + " more";
-  return list;
+  return internal::ListOf(names, names.size() > kMost ? " and " : ", ", kMost);
 }
 
 }  // namespace

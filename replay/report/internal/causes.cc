@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/json_difference.h"
@@ -19,6 +20,8 @@
 
 namespace stampede::report {
 namespace {
+
+using ::stampede::internal::Clipped;
 
 constexpr std::size_t kMostToldSteps = 24;
 constexpr std::size_t kLastSteps = 4;  // of the causal past: these are always told
@@ -151,12 +154,6 @@ class Sketcher {
   std::vector<Sketch> sketches_;
   std::map<NodeId, Known> known_;
 };
-
-std::string Clipped(std::string text, std::size_t most) {
-  if (text.size() <= most) return text;
-  while (most > 0 && (text[most] & 0xC0) == 0x80) --most;  // not inside a letter of UTF-8
-  return text.substr(0, most) + "...";
-}
 
 // The short changes are the terms, roles and counters. The step's own line shows its entries.
 std::string ChangesInOneLine(std::vector<std::string> changes) {

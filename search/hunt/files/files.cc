@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/replay/compression.h"
@@ -84,12 +85,9 @@ void AddFilesBelow(const std::string& folder, const std::vector<std::string_view
 
 // "*.jsonl, *.log or *.txt".
 std::string Patterns(const std::vector<std::string_view>& endings) {
-  std::string patterns;
-  for (std::size_t i = 0; i < endings.size(); ++i) {
-    const std::string_view between = i + 1 == endings.size() ? " or " : ", ";
-    patterns += (i == 0 ? "*" : std::string(between) + "*") + std::string(endings[i]);
-  }
-  return patterns;
+  std::vector<std::string> patterns;
+  for (const std::string_view ending : endings) patterns.push_back(std::string("*").append(ending));
+  return internal::ListOf(patterns, " or ");
 }
 
 }  // namespace

@@ -1,0 +1,54 @@
+// Puts strings of any origin, and lists of them, into messages.
+#ifndef STAMPEDE_CORE_INTERNAL_MESSAGE_TEXT_H_
+#define STAMPEDE_CORE_INTERNAL_MESSAGE_TEXT_H_
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "stampede/core/internal/plain_text.h"
+
+namespace stampede::internal {
+
+// At most `most` bytes in whole letters, and "..." if there were more.
+inline std::string Clipped(std::string_view text, std::size_t most) {
+  return std::string(text.substr(0, StartOfLetter(text, most))) + (text.size() > most ? "..." : "");
+}
+
+inline std::string WithoutControls(std::string text, char instead = ' ') {
+  std::ranges::replace_if(
+      text, [](unsigned char byte) { return byte < ' ' || byte == 0x7F; }, instead);
+  return text;
+}
+
+// For bytes that need not be text: '?' stands for each that is not printable ASCII.
+inline std::string AsAscii(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char byte) { return byte < ' ' || byte > '~'; }, '?');
+  return text;
+}
+
+// In quotes, with a backslash before each quote and backslash.
+inline std::string Quoted(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char letter : text) {
+    if (letter == '"' || letter == '\\') quoted += '\\';
+    quoted += letter;
+  }
+  return quoted + '"';
+}
+
+// "a, b or c" if `last` is " or ". Beyond `most` words: "a, b or 5 more".
+inline std::string ListOf(const std::vector<std::string>& words, std::string_view last,
+                          std::size_t most = 12) {
+  std::string list;
+  for (std::size_t i = 0; i < std::min(words.size(), most); ++i)
+    list.append(i == 0 ? "" : i + 1 == words.size() ? last : ", ").append(words[i]);
+  if (words.size() <= most) return list;
+  return list.append(last) + std::to_string(words.size() - most) + " more";
+}
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_CORE_INTERNAL_MESSAGE_TEXT_H_
