@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "absl/strings/str_split.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
@@ -19,18 +20,9 @@ absl::Status IsNot(std::string_view text, std::string_view what) {
       std::string("'").append(text.substr(0, 64)).append("' is not ").append(what));
 }
 
-std::vector<std::string> CommaSeparated(std::string_view text) {
-  std::vector<std::string> words;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const std::size_t comma = std::min(text.find(',', begin), text.size());
-    words.emplace_back(text.substr(begin, comma - begin));
-    begin = comma + 1;
-  }
-  return words;
-}
-
 absl::Status AddNodes(std::string_view text, std::vector<NodeId>& nodes) {
-  for (const std::string& word : CommaSeparated(text)) {
+  const std::vector<std::string> words = absl::StrSplit(std::string(text), ',');
+  for (const std::string& word : words) {
     const std::size_t dash = word.find('-');
     const auto first = NodeId::Parse(word.substr(0, dash));
     const auto last = dash == std::string::npos ? first : NodeId::Parse(word.substr(dash + 1));
@@ -130,7 +122,7 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
        [&options](std::string_view text) { return AddNodes(text, options.nodes); }},
       {"--peers", "LIST", "[HOST:]PORT of r0, r1, ...; without HOST on loopback (7100,7101,7102)",
        [&options](std::string_view text) {
-         options.peers = CommaSeparated(text);
+         options.peers = absl::StrSplit(std::string(text), ',');
          return absl::OkStatus();
        }},
       TextFlag("--data", "DIR", "The folder of the log (data/ and the first node)", options.data),

@@ -1,8 +1,9 @@
-// Puts strings of any origin, and lists of them, into messages.
+// Puts strings of any origin, numbers and lists into messages.
 #ifndef STAMPEDE_CORE_INTERNAL_MESSAGE_TEXT_H_
 #define STAMPEDE_CORE_INTERNAL_MESSAGE_TEXT_H_
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,13 @@ inline std::string Quoted(std::string_view text) {
     quoted += letter;
   }
   return quoted + '"';
+}
+
+// 1234567 as "1,234,567".
+inline std::string WithCommas(std::uint64_t number) {
+  std::string text = std::to_string(number);
+  for (std::size_t at = text.size(); at > 3; at -= 3) text.insert(at - 3, 1, ',');
+  return text;
 }
 
 // "a, b or c" if `last` is " or ". Beyond `most` words: "a, b or 5 more".

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <string_view>
+
+#include "stampede/core/internal/number_text.h"
 
 namespace stampede::report {
 namespace {
@@ -29,17 +30,11 @@ void FindNames(std::string_view text, std::uint64_t steps, const NodeSlots& node
     std::size_t end = i;
     while (end < text.size() && IsWordPart(text[end])) ++end;
     const std::string_view word = text.substr(i, end - i);
-    const auto number = [&](std::string_view digits) -> std::uint64_t {
-      std::uint64_t value = 0;
-      const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-      const bool whole = read.ec == std::errc() && read.ptr == digits.data() + digits.size();
-      return whole ? value : ~std::uint64_t{0};
-    };
     if (before == "step" || before == "steps" || (before == "to" && in_range)) {
-      const std::uint64_t step = number(word);
+      const std::uint64_t step = internal::ParseNumber<std::uint64_t>(word).value_or(0);
       if (0 < step && step <= steps) AddOnce(named.steps, step);
     } else if (word.size() > 1 && (word[0] == 'r' || word[0] == 'c')) {
-      const std::uint64_t index = number(word.substr(1));
+      const auto index = internal::ParseNumber<std::uint64_t>(word.substr(1)).value_or(~0u);
       const bool replica = word[0] == 'r';
       // "c0#4" is an operation and "c0.4" a written value. Neither counts as a mention of c0.
       const bool operation = end + 1 < text.size() && (text[end] == '#' || text[end] == '.') &&

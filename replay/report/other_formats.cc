@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
@@ -22,18 +23,9 @@ Json Event(const char* phase, std::string name, std::int64_t time, std::int64_t 
 
 // Mermaid ends a statement at ';' and reads '#' as the start of a character code.
 std::string Escaped(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    switch (c) {
-      case '#': escaped += "#35;"; break;
-      case ';': escaped += "#59;"; break;
-      case '<': escaped += "#lt;"; break;
-      case '>': escaped += "#gt;"; break;
-      case '"': escaped += "#quot;"; break;
-      default: escaped += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
-    }
-  }
-  return escaped;
+  return absl::StrReplaceAll(
+      internal::WithoutControls(std::string(text)),
+      {{"#", "#35;"}, {";", "#59;"}, {"<", "#lt;"}, {">", "#gt;"}, {"\"", "#quot;"}});
 }
 
 std::string NoteOver(const std::string& nodes, std::string_view text) {

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <type_traits>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
@@ -13,14 +14,9 @@ namespace {
 // "a", "a and b", "a, b and c".
 template <class List, class F>
 std::string Enumerate(const List& list, F&& show) {
-  std::string text;
-  std::size_t i = 0;
-  for (const auto& one : list) {
-    if (i > 0) text += i + 1 == list.size() ? " and " : ", ";
-    text += show(one);
-    ++i;
-  }
-  return text;
+  std::vector<std::string> words;
+  for (const auto& one : list) words.push_back(show(one));
+  return internal::ListOf(words, " and ", words.size());
 }
 
 std::string Show(const std::vector<NodeId>& nodes) {

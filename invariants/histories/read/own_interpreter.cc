@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "absl/strings/str_join.h"
 #include "stampede/histories/own_model.h"
 #include "stampede/histories/read/record_interpreter.h"
 
@@ -17,14 +18,6 @@ namespace {
 
 std::string_view FirstWordOf(const OperationDescription& operation) {
   return operation.name.substr(0, operation.name.find(' '));
-}
-
-std::string ListOf(const OwnType& type) {
-  std::string list;
-  for (const OperationDescription& operation : type.operations) {
-    list += (list.empty() ? "" : ", ") + std::string(operation.name);
-  }
-  return list;
 }
 
 class OwnInterpreter final : public RecordInterpreter {
@@ -52,8 +45,11 @@ class OwnInterpreter final : public RecordInterpreter {
   absl::Status Choose(const std::string& function) override {
     chosen_ = Describe(function);
     if (chosen_ != nullptr) return absl::OkStatus();
-    return absl::InvalidArgumentError("/f: the model " + std::string(type_.name) + " has no '" +
-                                      function.substr(0, 64) + "'; it has " + ListOf(type_));
+    return absl::InvalidArgumentError(
+        "/f: the model " + std::string(type_.name) + " has no '" + function.substr(0, 64) +
+        "'; it has " + absl::StrJoin(type_.operations, ", ", [](std::string* out, const auto& one) {
+          out->append(one.name);
+        }));
   }
   std::string FunctionOf(const Event& invocation) const override {
     return own_->operation(invocation.a).function;

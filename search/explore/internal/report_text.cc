@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/internal/evidence.h"
@@ -14,17 +15,12 @@
 namespace stampede {
 namespace {
 
-// 1234567 as "1,234,567".
-std::string Grouped(std::uint64_t number) {
-  std::string text = std::to_string(number);
-  for (std::size_t at = text.size(); at > 3;) text.insert(at -= 3, 1, ',');
-  return text;
-}
+using internal::WithCommas;
 
 // "41 million"
 std::string Roughly(double number) {
   constexpr const char* kNames[] = {"million", "billion", "trillion"};
-  if (number < 1e6) return Grouped(static_cast<std::uint64_t>(number));
+  if (number < 1e6) return WithCommas(static_cast<std::uint64_t>(number));
   const auto power = static_cast<int>(std::log10(number));
   if (power >= 15) return absl::StrCat("more than 10^", power);
   return absl::StrFormat("%.3g %s", std::min(999.0, number / std::pow(10, power / 3 * 3)),
@@ -106,20 +102,20 @@ std::string ShowExploreBudget(const ExploreBudget& budget) {
 std::string ShowExploreProgress(const ExploreCounts& earlier, const ExploreCounts& now) {
   const double seconds = std::max((now.seconds - earlier.seconds).count(), 0.001);
   const auto rate = static_cast<double>(now.states - earlier.states) / seconds;
-  const std::string text =
-      absl::StrCat(Grouped(now.states), " states, ", Grouped(static_cast<std::uint64_t>(rate)),
-                   "/s, depth ", now.depth, ", frontier ", Grouped(now.frontier));
+  const std::string text = absl::StrCat(WithCommas(now.states), " states, ",
+                                        WithCommas(static_cast<std::uint64_t>(rate)), "/s, depth ",
+                                        now.depth, ", frontier ", WithCommas(now.frontier));
   // In a finite world the frontier grows and then shrinks. Only shrinking allows an estimate.
   if (now.frontier >= earlier.frontier) return text + " and growing";
   const double left = seconds * static_cast<double>(now.frontier) /
                       static_cast<double>(earlier.frontier - now.frontier);
-  return absl::StrCat(text, ", empty in ", Grouped(static_cast<std::uint64_t>(std::ceil(left))),
+  return absl::StrCat(text, ", empty in ", WithCommas(static_cast<std::uint64_t>(std::ceil(left))),
                       " s at this rate");
 }
 
 std::string ShowExploreCounts(const ExploreCounts& counts) {
-  return absl::StrCat(Grouped(counts.states), " states, ", Grouped(counts.edges), " edges, depth ",
-                      counts.depth);
+  return absl::StrCat(WithCommas(counts.states), " states, ", WithCommas(counts.edges),
+                      " edges, depth ", counts.depth);
 }
 
 std::string ShowExploreReport(const ExploreReport& report, const ProtocolDriver& protocol) {
@@ -139,7 +135,7 @@ std::string ShowExploreReport(const ExploreReport& report, const ProtocolDriver&
             Roughly(counts.with_networks) + " states.\n";
   }
   if (counts.spilled > 0) {
-    absl::StrAppend(&text, "Tables of ", Grouped(counts.spilled >> 20),
+    absl::StrAppend(&text, "Tables of ", WithCommas(counts.spilled >> 20),
                     " MiB in all went to disk.\n");
   }
   if (report.violation.has_value()) return text;

@@ -12,12 +12,6 @@ std::string Decimal(const char* format, double value) {
   return text;
 }
 
-std::string WithCommas(std::uint64_t number) {
-  std::string text = std::to_string(number);
-  for (std::size_t at = text.size(); at > 3; at -= 3) text.insert(at - 3, 1, ',');
-  return text;
-}
-
 std::string Counted(std::uint64_t count, std::string_view one, std::string_view many) {
   return WithCommas(count) + " " + std::string(count == 1 ? one : many);
 }

@@ -6,13 +6,14 @@
 #include <string>
 #include <string_view>
 
+#include "stampede/core/internal/message_text.h"
+
 namespace stampede {
 
 // Formats one number with a std::printf format.
 std::string Decimal(const char* format, double value);
 
-// 1234567 as "1,234,567".
-std::string WithCommas(std::uint64_t number);
+using internal::WithCommas;
 
 // "1 run", "1,234 runs".
 std::string Counted(std::uint64_t count, std::string_view one, std::string_view many);

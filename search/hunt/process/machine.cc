@@ -3,26 +3,21 @@
 #include <fstream>
 #include <sstream>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "stampede/hunt/process/usable_machine.h"
 
 namespace stampede {
 
 std::string ProcessorIn(std::string_view cpuinfo) {
   // The key depends on the architecture.
-  for (const std::string_view key : {"model name", "Model", "cpu model", "uarch"}) {
-    for (std::size_t begin = 0; begin < cpuinfo.size();) {
-      const std::size_t end = std::min(cpuinfo.find('\n', begin), cpuinfo.size());
-      const std::string_view line = cpuinfo.substr(begin, end - begin);
-      begin = end + 1;
-      if (!line.starts_with(key)) continue;
-      const std::size_t colon = line.find(':');
-      if (colon == std::string_view::npos) continue;
-      if (line.substr(key.size(), colon - key.size()).find_first_not_of(" \t") !=
-          std::string_view::npos) {
-        continue;  // a longer key
-      }
-      const std::size_t value = line.find_first_not_of(" \t", colon + 1);
-      if (value != std::string_view::npos) return std::string(line.substr(value));
+  for (const char* key : {"model name", "Model", "cpu model", "uarch"}) {
+    for (const absl::string_view line : absl::StrSplit(std::string(cpuinfo), '\n')) {
+      const std::pair<std::string, std::string> entry =
+          absl::StrSplit(line, absl::MaxSplits(':', 1));
+      const absl::string_view value = absl::StripAsciiWhitespace(entry.second);
+      if (absl::StripAsciiWhitespace(entry.first) == key && !value.empty())
+        return std::string(value);
     }
   }
   return "unknown";

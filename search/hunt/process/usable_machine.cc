@@ -5,12 +5,12 @@
 #include <cmath>
 #include <fstream>
 #include <sched.h>
-#include <sstream>
 #include <string_view>
 #include <sys/resource.h>
 #include <unistd.h>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_split.h"
 
 namespace stampede {
@@ -24,15 +24,7 @@ bool Lists(const std::string& list, std::string_view name) {
 // Decodes the octal escapes of a path in /proc/self/mountinfo, such as \040 for a space.
 std::string Unescaped(const std::string& text) {
   std::string plain;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\\' && i + 3 < text.size()) {
-      plain += static_cast<char>(std::stoi(text.substr(i + 1, 3), nullptr, 8));
-      i += 3;
-    } else {
-      plain += text[i];
-    }
-  }
-  return plain;
+  return absl::CUnescape(text, &plain) ? plain : text;
 }
 
 // The path of the process's cgroup in the tree of `controller`, or in the version 2 tree if
