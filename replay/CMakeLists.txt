@@ -24,6 +24,8 @@ stampede_library(replay
   PRIVATE_DEPENDS
     ZLIB::ZLIB zstd::libzstd_shared)
 
+stampede_first_hunt(replay EXCLUDE "^(debug/|records/|recording|trace_diff)")
+
 stampede_test(replay_text_test SOURCES driver/value_text_test.cc DEPENDS stampede::replay)
 
 add_subdirectory(report)

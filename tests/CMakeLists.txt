@@ -48,8 +48,6 @@ stampede_test(verdicts_test SOURCES verdicts_test.cc
 stampede_test(parts_test SOURCES parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(complete_test LONG SOURCES ../search/explore/complete_test.cc ../search/explore/generated_protocols_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
-target_compile_definitions(complete_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
-add_dependencies(complete_test stampede)
 # One of its protocols lacks a field on purpose, and the linker would warn of that.
 target_link_options(complete_test PRIVATE
   LINKER:--wrap=StampedeUnlistedMember)
@@ -73,21 +71,16 @@ if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
     DEPENDS probe_program stampede::cli)
 endif()
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
-target_compile_definitions(hostile_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
-add_dependencies(hostile_test stampede)
 stampede_test(option_swarm_test LONG SOURCES ../app/cli/option_swarm_test.cc DEPENDS stampede::json stampede::sim)
-target_compile_definitions(option_swarm_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
-add_dependencies(option_swarm_test stampede)
 stampede_test(chaos_test LONG SOURCES chaos_test.cc DEPENDS stampede::json)
-target_compile_definitions(chaos_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
-add_dependencies(chaos_test stampede)
 stampede_test(damage_test LONG SOURCES damage_test.cc limits_test.cc stored_test.cc DEPENDS stampede::json)
-target_compile_definitions(damage_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
-add_dependencies(damage_test stampede)
 stampede_test(resume_test LONG SOURCES ../search/hunt/folder/merge_size_test.cc ../search/hunt/folder/resume_test.cc DEPENDS
     stampede::hunt)
-target_compile_definitions(resume_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
-add_dependencies(resume_test stampede)
+# These start the command.
+foreach(test complete hostile option_swarm chaos damage resume)
+  target_compile_definitions(${test}_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
+  add_dependencies(${test}_test stampede)
+endforeach()
 # The manifests of examples/kubernetes, with plain processes in place of pods.
 add_test(NAME pod_life COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pod_life_test.sh $<TARGET_FILE:stampede>)
 set_tests_properties(pod_life PROPERTIES LABELS long)
@@ -97,6 +90,11 @@ stampede_test(check_main_test SOURCES ../app/testing/check_main_test.cc DEPENDS 
 add_test(NAME protocol_tables
          COMMAND ${PROJECT_SOURCE_DIR}/tools/protocol_tables.sh $<TARGET_FILE:stampede> --check)
 add_dependencies(stampede_short_tests stampede)
+if(TARGET stampede-vsr)
+  add_test(NAME first_hunt
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/first_hunt_test.sh $<TARGET_FILE:stampede-vsr> $<TARGET_FILE:stampede>)
+  add_dependencies(stampede_short_tests stampede-vsr)
+endif()
 add_subdirectory(contract)
 add_subdirectory(package)
 add_subdirectory(read_index)

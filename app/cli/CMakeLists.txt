@@ -21,7 +21,7 @@ list(TRANSFORM template_files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/templates/
 list(JOIN template_files " " template_list)
 add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/project_templates.cc
-  COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_CURRENT_SOURCE_DIR}/templates -DROOT_NAME=cli/templates
+  COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_CURRENT_SOURCE_DIR}/templates -DROOT_NAME=app/cli/templates
           -DFILES=${template_list} -DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/project_templates.cc
           -P ${PROJECT_SOURCE_DIR}/tools/cmake/EmbedFiles.cmake
   DEPENDS ${template_paths} ${PROJECT_SOURCE_DIR}/tools/cmake/EmbedFiles.cmake
@@ -53,6 +53,9 @@ stampede_library(cli
 # One source knows it, so that a new version compiles little anew.
 set_source_files_properties(internal/commands.cc PROPERTIES
   COMPILE_DEFINITIONS "STAMPEDE_VERSION=\"${stampede_VERSION}\"")
+
+stampede_first_hunt(cli EXCLUDE
+  "/(bench|check|completion|corpus|debug|diff|explore|list|man|merge|new|replay|report|run|shrink)_|/(inputs|prompt|project_templates)[.]")
 
 # A project that adds Stampede as a subdirectory has a target of this name itself, perhaps.
 if(stampede_IS_TOP_LEVEL OR STAMPEDE_INSTALL)

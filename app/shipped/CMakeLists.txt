@@ -17,7 +17,12 @@ stampede_library(shipped_protocols
   SOURCES shipped.cc
   DEPENDS stampede::vsr_driver stampede::abd_driver stampede::raft_driver)
 
-# The command with VSR alone and without its search, for `make hunt`.
+# The command for `make hunt`. It links no library that holds more than such a hunt calls.
 if(stampede_IS_TOP_LEVEL)
-  stampede_executable(stampede-vsr EXCLUDE_FROM_ALL SOURCES vsr_main.cc DEPENDS stampede::main stampede::vsr_nodes)
+  stampede_first_hunt(vsr_nodes INCLUDE .)
+  stampede_executable(stampede-vsr EXCLUDE_FROM_ALL SOURCES vsr_main.cc $<TARGET_OBJECTS:stampede_invariants>
+    DEPENDS stampede_cli_first stampede_hunt_first stampede_report_first stampede_histories_first
+            stampede_replay_first stampede_vsr_nodes_first stampede::scenarios stampede::vsr)
+  target_compile_definitions(stampede-vsr PRIVATE STAMPEDE_BUILD_DIR="${PROJECT_BINARY_DIR}")
+  target_link_options(stampede-vsr PRIVATE LINKER:--gc-sections)
 endif()

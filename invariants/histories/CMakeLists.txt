@@ -25,6 +25,9 @@ stampede_library(histories
 # Programs that link stampede::invariants include headers whose content is here.
 target_link_libraries(stampede_invariants INTERFACE stampede_histories)
 
+# A hunt asks this checker for a second opinion.
+stampede_first_hunt(histories INCLUDE "^(offline_checker|models/)")
+
 # It looks at which headers are included.
 set_source_files_properties(history_check_test.cc PROPERTIES
                             SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)

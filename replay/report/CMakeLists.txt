@@ -24,4 +24,7 @@ stampede_library(report
   DEPENDS
     stampede::replay)
 
+# The text of a finding tells its causes.
+stampede_first_hunt(report INCLUDE "^(causal_past|named_in_text|internal/causes)")
+
 stampede_test(report_unit_test SOURCES state_changes_test.cc svg_picture_test.cc DEPENDS stampede::report)

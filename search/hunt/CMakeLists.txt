@@ -44,6 +44,8 @@ stampede_library(hunt
   PRIVATE_DEPENDS
     absl::hash)
 
+stampede_first_hunt(hunt EXCLUDE "^(scoreboard/|folder/(merge|resume)|process/machine)|_page[.]cc$")
+
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
     process/usable_machine_test.cc DEPENDS stampede::hunt)

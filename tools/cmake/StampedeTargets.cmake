@@ -77,6 +77,9 @@ function(stampede_precompile by)
   endif()
   foreach(target IN LISTS ARGN)
     target_precompile_headers(${target} REUSE_FROM stampede_${by}_headers)
+    if(TARGET ${target}_first)
+      stampede_precompile(${by} ${target}_first)
+    endif()
   endforeach()
 endfunction()
 
@@ -179,6 +182,31 @@ function(stampede_library name)
   if(ARG_APART)
     set_property(GLOBAL APPEND PROPERTY STAMPEDE_LIBRARIES_APART ${name})
   endif()
+endfunction()
+
+# stampede_first_hunt(<name> INCLUDE|EXCLUDE <regex>)
+#
+# Compiles those sources of the library <name> apart that `make hunt` needs (app/shipped/vsr_main.cc), as the
+# objects stampede_<name>_first. The library holds them and the rest. If stampede-vsr does not link, a
+# source that hunts call is missing here.
+function(stampede_first_hunt name filter regex)
+  if(NOT stampede_IS_TOP_LEVEL)
+    return()
+  endif()
+  set(whole stampede_${name})
+  get_target_property(rest ${whole} SOURCES)
+  set(first ${rest})
+  list(FILTER first ${filter} REGEX ${regex})
+  list(REMOVE_ITEM rest ${first})
+  set_property(TARGET ${whole} PROPERTY SOURCES ${rest} $<TARGET_OBJECTS:${whole}_first>)
+  add_library(${whole}_first OBJECT ${first})
+  set_target_properties(${whole}_first PROPERTIES CXX_EXTENSIONS OFF)
+  # The linker drops each function that nothing calls, so such a function may call the rest.
+  target_compile_options(${whole}_first PRIVATE $<TARGET_PROPERTY:${whole},COMPILE_OPTIONS> -ffunction-sections)
+  # Linking a library of ours would build all of it.
+  get_target_property(linked ${whole} LINK_LIBRARIES)
+  list(FILTER linked EXCLUDE REGEX "^stampede::")
+  target_link_libraries(${whole}_first PRIVATE ${linked} stampede::json)
 endfunction()
 
 # Makes stampede::stampede: all libraries that were declared, but those that are APART.
