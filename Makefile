@@ -78,7 +78,7 @@ test-browser: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	cd tests/browser && npm ci --silent && STAMPEDE=$(CURDIR)/build/release/cli/stampede npm test --silent
 
-# The whole command takes longer to build. Until it is built, a script in its place builds it on first use.
+# The whole command takes longer to build. A script in its place builds it on first use, and so does stampede-vsr.
 # The script is dated back, or Ninja could take it for the command.
 hunt: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede-vsr
@@ -161,9 +161,13 @@ bench-cluster: configure-cluster
 	@/usr/bin/python3 -B examples/cluster/bench.py $(CLUSTER) build/cluster-bench
 
 test-old-programs:
+	@tools/install-dependencies.sh nodes
+	@tools/install-dependencies.sh cluster
+	@tools/install-dependencies.sh examples
 	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
 	tests/package/old_programs.sh build/installed 3059ddc
 	tests/package/old_programs.sh build/installed eb8fd0e
+	tests/package/old_programs.sh build/installed bfb3673
 
 bench: build
 	build/release/bench/simulation_benchmark

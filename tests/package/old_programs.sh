@@ -1,34 +1,62 @@
 #!/usr/bin/env bash
-# Builds the examples and the new projects of an earlier commit, unchanged, against an installed Stampede,
-# and runs their tests. The clone must hold that commit.
-#   tests/package/old_programs.sh PREFIX COMMIT
+# Builds the examples and the new projects of an earlier commit, unchanged, against today's Stampede, and runs
+# their tests. C++ finds the installed package, Python what pip installs, and Go the module. One example also gets
+# this tree by FetchContent. The clone must hold that commit.
+#   tests/package/old_programs.sh PREFIX COMMIT [PATTERN]    only the projects whose path matches PATTERN
 set -euo pipefail
 prefix=$(realpath "$1")
+tree=$(realpath "$(dirname "$0")/../..")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-git -C "$(dirname "$0")/../.." archive "$2" examples cli/templates | tar -x -C "$work"
+templates=$(git -C "$tree" ls-tree --name-only "$2" cli/templates app/cli/templates)
+git -C "$tree" archive "$2" examples "$templates" | tar -x -C "$work"
 cd "$work"
+mv "$templates" templates
+cp -r examples/accumulator examples/accumulator-fetched
+ln -s "$prefix/share/stampede/go" go  # where examples/etcd-raft looks for the module
+export PATH=$prefix/bin:$PATH STAMPEDE=$prefix/bin/stampede
 
 # As `stampede new` did, but the protocol keeps the name that the template has.
-for kind in request-reply replicated-log gossip; do
-  cp -r cli/templates/common/. "cli/templates/$kind"
-  defect=$(basename "cli/templates/$kind"/scenarios/*.json .json)
-  find "cli/templates/$kind" -type f -exec sed -i "s/planted-defect/$defect/g" {} +
+for scenario in templates/*/scenarios/*.json; do
+  project=${scenario%/scenarios/*}
+  cp -rn templates/common/. "$project"
+  find "$project" -type f -exec sed -i "s/planted-defect/$(basename "$scenario" .json)/g" {} +
 done
+rm -r templates/common
+cat >fetch.cmake <<TEXT
+include(FetchContent)
+FetchContent_Declare(stampede SOURCE_DIR "$tree" OVERRIDE_FIND_PACKAGE)
+TEXT
 
-check() {
-  cmake -S "$1" -B "$1/build" -G Ninja -DCMAKE_PREFIX_PATH="$prefix" -DCMAKE_CXX_FLAGS='-O1 -Wall -Wextra -Werror' &&
-    cmake --build "$1/build" -j "$(nproc)" &&
-    if [[ $1 == */accumulator ]]; then
-      "$1/build/accumulator"
-    else
-      ctest --test-dir "$1/build" -j "$(nproc)" --no-tests=error --output-on-failure
-    fi
+build() {
+  cmake -S . -B build -G Ninja -DCMAKE_CXX_FLAGS='-O1 -Wall -Wextra -Werror' "$@" && cmake --build build -j "$(nproc)"
 }
 
-failed=0
-for project in examples/{accumulator,chain,own-model,two-phase-commit} \
-  cli/templates/{request-reply,replicated-log,gossip}; do
+# Debian's Python has pytest and PySyncObj. Pip builds in the folder that it installs from, so it gets a copy.
+pip_install() {
+  /usr/bin/python3 -m venv --system-site-packages venv && cp -r "$tree/python" package &&
+    venv/bin/pip install --no-index --no-build-isolation ./package && rm -r package
+}
+
+check() (
+  cd "$1" || exit
+  case $1 in
+    */accumulator) build -DCMAKE_PREFIX_PATH="$prefix" && build/accumulator ;;
+    */accumulator-fetched) build -DCMAKE_PROJECT_accumulator_INCLUDE="$work/fetch.cmake" && build/accumulator ;;
+    */python) pip_install && sed -i '/PACKAGE_FOLDER/d' pyproject.toml && venv/bin/python -m pytest test_node.py ;;
+    */go) go mod edit -replace "stampede=$tree/go" && GOPROXY=off go get stampede && go test -count=1 ;;
+    */pysyncobj) pip_install && stampede run scenarios --node 'venv/bin/python node.py --small-batches' ;;
+    */etcd-raft) XDG_CACHE_HOME=$work ./build.sh "$PWD/node" && stampede run scenarios --node ./node ;;
+    *) build -DCMAKE_PREFIX_PATH="$prefix" &&
+         ctest --test-dir build -j "$(nproc)" --no-tests=error --output-on-failure ;;
+  esac
+)
+
+failed=0 tried=0
+for project in examples/* examples/cluster/hunt templates/*; do
+  [[ $project =~ ${3:-.} ]] || continue
+  [[ -f $project/CMakeLists.txt || -f $project/node.py || -f $project/node.go ]] || continue
+  tried=$((tried + 1))
   if check "$project" >log 2>&1; then
     echo "$project of $2: passed"
   else
@@ -37,4 +65,5 @@ for project in examples/{accumulator,chain,own-model,two-phase-commit} \
     failed=1
   fi
 done
+[[ $tried -gt 0 ]] || { echo "no project of $2 matches ${3:-}" >&2; exit 2; }
 exit "$failed"
