@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <regex>
+#include <set>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -27,10 +29,14 @@ struct Complaint {
 };
 using Complaints = std::vector<Complaint>;
 
+inline std::filesystem::path Root() {
+  return std::filesystem::canonical(STAMPEDE_SOURCE_DIR);
+}
+
 // The folder of each room, by the name that includes use. The links in include/stampede decide.
 inline const std::map<std::string, std::filesystem::path>& Folders() {
   static const auto& folders = *[] {
-    const std::filesystem::path root = std::filesystem::canonical(STAMPEDE_SOURCE_DIR);
+    const std::filesystem::path root = Root();
     auto* all = new std::map<std::string, std::filesystem::path>{{"bench", root / "tools/bench"},
                                                                  {"examples", root / "examples"},
                                                                  {"tests", root / "tests"}};
@@ -89,6 +95,26 @@ inline std::vector<File> ReadSourceTree() {
   }
   std::ranges::sort(files, {}, &File::path);
   return files;
+}
+
+// Every file and folder from the top, but for what builds and hunts leave (.gitignore).
+inline std::set<std::string> TreePaths() {
+  static const auto& left = *new std::regex(
+      R"([.]git|build|stampede-findings|node_modules|__pycache__|[.].*_cache|.*[.]egg-info)");
+  const std::filesystem::path root = Root();
+  std::set<std::string> paths;
+  std::filesystem::recursive_directory_iterator entries(root);
+  for (auto entry = begin(entries); entry != end(entries); ++entry) {
+    const std::string path = entry->path().lexically_relative(root);
+    const bool is_ours =
+        path != "findings" && !std::regex_match(entry->path().filename().string(), left);
+    if (is_ours && !std::filesystem::exists(root / path / "CMakeCache.txt")) {
+      paths.insert(path);
+    } else {
+      entry.disable_recursion_pending();
+    }
+  }
+  return paths;
 }
 
 // All headers and sources of this repository, by path.

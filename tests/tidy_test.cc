@@ -402,6 +402,69 @@ Complaints PassagesInTwoRooms(const std::vector<File>& files) {
   return complaints;
 }
 
+// `paths` are those of TreePaths().
+Complaints WrongTop(const std::set<std::string>& paths) {
+  constexpr std::size_t kMost = 15;
+  std::set<std::string> top;
+  for (const std::string& path : paths) {
+    if (path.find('/') != std::string::npos && !path.starts_with('.')) top.insert(Folder(path));
+  }
+  Complaints complaints;
+  if (top.size() > kMost) complaints.push_back({".", 1, "the top has more than 15 folders"});
+  for (const std::string& folder : top) {
+    if (folder != "docs" && folder != "examples" && !paths.contains(folder + "/README.md"))
+      complaints.push_back({folder + "/README.md", 1, "say what is here, and what to read first"});
+  }
+  return complaints;
+}
+
+// Whether a word in backticks is a path of our tree that is not there. A path begins at the top,
+// beside its document, or as an include does. Within a room that the text has named it may be the
+// end of a path. A word that begins in no folder of ours is a path if it is that of a source.
+bool IsStale(std::string word, const std::string& beside, const std::set<std::string>& paths) {
+  static const auto& path_like = *new std::regex(R"([a-z][\w.-]*(/[\w.-]+)*/?)");
+  static const auto& source = *new std::regex(R"(.*[.](h|cc|md|sh|py|go|cmake|ts|mjs))");
+  if (!std::regex_match(word, path_like) || word.starts_with("build/")) return false;
+  const bool has_folder = word.find('/') != std::string::npos;
+  if (word.ends_with('/')) word.pop_back();
+  if (paths.contains(word) || paths.contains(beside + word)) return false;
+  const std::string first = Folder(word);
+  if (first == "stampede")
+    return !std::filesystem::exists(Root() / "include" / word) &&
+           !paths.contains("include/compat/include/" + word) && IsHeader(word);
+  if (has_folder && (paths.contains(first) || Folders().contains(first))) return true;
+  // Manuals and examples also name the files of the reader's own project.
+  const bool is_manual = beside.empty() || beside == "docs/" || beside.starts_with("examples/");
+  if (!std::regex_match(word, source) || (!has_folder && is_manual)) return false;
+  return std::ranges::none_of(paths, [&](const auto& path) { return path.ends_with("/" + word); });
+}
+
+// The targets of links, and the paths in backticks. Blocks of code show the reader's folders.
+Complaints StalePaths(const File& document, const std::set<std::string>& paths) {
+  static const auto& named = *new std::regex(R"(`([^`]+)`|\]\(([^)#: ]+)[)#])");
+  const std::string beside = document.path.substr(0, document.path.rfind('/') + 1);
+  Complaints complaints;
+  bool in_block = false;
+  int number = 0;
+  for (const std::string& line : Lines(document.text)) {
+    ++number;
+    if (line.find("```") != std::string::npos) in_block = !in_block;
+    if (in_block) continue;
+    for (std::sregex_iterator match(line.begin(), line.end(), named), end; match != end; ++match) {
+      std::string target = std::filesystem::path(beside + match->str(2)).lexically_normal();
+      if (target.ends_with('/')) target.pop_back();
+      if ((*match)[2].matched && target != "." && !paths.contains(target))
+        complaints.push_back({document.path, number, match->str(2) + " is not there"});
+      std::istringstream words(match->str(1));
+      for (std::string word; words >> word;) {
+        if (IsStale(word, beside, paths))
+          complaints.push_back({document.path, number, word + " is not there"});
+      }
+    }
+  }
+  return complaints;
+}
+
 // --- The source tree ---------------------------------------------------------------------------
 
 void ExpectNone(Complaints (*rule)(const File&)) {
@@ -446,6 +509,20 @@ TEST(SourceTree, IncludesEveryHeader) {
 }
 TEST(SourceTree, SaysNothingInTwoRooms) {
   ExpectNone(PassagesInTwoRooms(Files()));
+}
+TEST(SourceTree, HasFewFoldersAtItsTopAndSaysWhatIsInThem) {
+  ExpectNone(WrongTop(TreePaths()));
+}
+TEST(SourceTree, HasEveryPathThatADocumentNames) {
+  const std::set<std::string> paths = TreePaths();
+  ASSERT_TRUE(paths.contains("docs/ARCHITECTURE.md"));
+  for (const std::string& path : paths) {
+    // Templates become the reader's project.
+    if (!path.ends_with(".md") || path.find("/templates/") != std::string::npos) continue;
+    std::ostringstream text;
+    text << std::ifstream(Root() / path).rdbuf();
+    ExpectNone(StalePaths({path, text.str()}, paths));
+  }
 }
 
 // --- That each rule can fire ---------------------------------------------------------------------
@@ -549,6 +626,34 @@ TEST(RulesOfFolders, Fire) {
   EXPECT_THAT(FormerPaths({{"cli/a.cc", text}, {"hunt/runs/hunt.h", ""}}), IsEmpty());
   EXPECT_THAT(CrowdedFolders(std::vector<File>(51, {"sim/a.h", ""})), SizeIs(1));
   EXPECT_THAT(CrowdedFolders(std::vector<File>(50, {"sim/a.h", ""})), IsEmpty());
+}
+
+TEST(WrongTop, Fires) {
+  std::set<std::string> paths = {"LICENSE", ".github/ci.yml"};
+  for (int i = 0; i < 15; ++i) paths.insert(std::to_string(i) + "/README.md");
+  EXPECT_THAT(WrongTop(paths), IsEmpty());
+  paths.insert("more/README.md");
+  EXPECT_THAT(WrongTop(paths), SizeIs(1));
+  EXPECT_THAT(WrongTop({"sim/world.h"}), SizeIs(1));
+}
+
+TEST(StalePaths, Fires) {
+  const std::set<std::string> paths = {
+      "docs", "docs/a.md", "search", "search/hunt", "search/hunt/runs", "search/hunt/runs/hunt.h"};
+  for (const std::string text :
+       {"`search/hunt/gone.h`", "`hunt/runs/hunt.h`", "`cat search/gone`", "`internal/hunt.h`",
+        "`search/gone/`", "`stampede/hunt/gone.h`", "[a](gone.md)", "[a](gone.md#top)",
+        "[`a`](search/hunt)", "```\n```\n[a](b)"}) {
+    EXPECT_THAT(StalePaths({"docs/a.md", text}, paths), SizeIs(1)) << text;
+  }
+  for (const std::string text :
+       {"`search/hunt/`", "`runs/hunt.h`", "`stampede/hunt/runs/hunt.h`", "`search/<room>`",
+        "`build/x.h`", "`mine.cc`", "`found/story.json`", "[a](a.md#top)", "[a](../search/)",
+        "[a](https://x/y)", "```\n[a](b)\n```"}) {
+    EXPECT_THAT(StalePaths({"docs/a.md", text}, paths), IsEmpty()) << text;
+  }
+  EXPECT_THAT(StalePaths({"search/README.md", "`hunt/runs`, `hunt.h`, `gone.cc`"}, paths),
+              SizeIs(1));
 }
 
 TEST(WrongGuard, Fires) {

@@ -2,7 +2,7 @@
 #   cmake -DROOT=... -DROOT_NAME=... -DFILES="a/x b/y" -DOUTPUT=... -P EmbedFiles.cmake
 # FILES are relative to ROOT; the first part of their path is the folder.
 separate_arguments(FILES)
-set(source "// Made by cmake/EmbedFiles.cmake from the files below ${ROOT_NAME}.\n")
+set(source "// Made by tools/cmake/EmbedFiles.cmake from the files below ${ROOT_NAME}.\n")
 string(APPEND source "#include \"stampede/cli/internal/new_command.h\"\n\n")
 string(APPEND source "namespace stampede {\n\n")
 string(APPEND source "std::span<const ProjectTemplate> ProjectTemplates() {\n")

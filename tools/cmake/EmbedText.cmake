@@ -10,7 +10,7 @@ file(READ ${FILE} bytes HEX)
 string(REGEX REPLACE "([0-9a-f][0-9a-f])" "0x\\1," bytes "${bytes}")
 string(REPEAT "....." 24 line)
 string(REGEX REPLACE "(${line})" "\\1\n" bytes "${bytes}")
-file(WRITE ${OUTPUT} "// Made by cmake/EmbedText.cmake.
+file(WRITE ${OUTPUT} "// Made by tools/cmake/EmbedText.cmake.
 #include \"${HEADER}\"
 
 namespace ${NAMESPACE} {
