@@ -44,7 +44,7 @@ check() (
     */accumulator) build -DCMAKE_PREFIX_PATH="$prefix" && build/accumulator ;;
     */accumulator-fetched) build -DCMAKE_PROJECT_accumulator_INCLUDE="$work/fetch.cmake" && build/accumulator ;;
     */python) pip_install && sed -i '/PACKAGE_FOLDER/d' pyproject.toml && venv/bin/python -m pytest test_node.py ;;
-    */go) go mod edit -replace "stampede=$tree/go" && GOPROXY=off go get stampede && go test -count=1 ;;
+    */go) sed -i "s,PACKAGE_FOLDER,$tree/go," go.mod && GOPROXY=off go get stampede && go test -count=1 ;;
     */pysyncobj) pip_install && stampede run scenarios --node 'venv/bin/python node.py --small-batches' ;;
     */etcd-raft) XDG_CACHE_HOME=$work ./build.sh "$PWD/node" && stampede run scenarios --node ./node ;;
     *) build -DCMAKE_PREFIX_PATH="$prefix" &&
