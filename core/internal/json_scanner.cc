@@ -7,6 +7,13 @@
 
 namespace stampede {
 
+template <class Fits>
+void JsonScanner::SkipWhile(Fits fits) {
+  std::size_t at = at_;  // a member would be stored for each byte
+  while (at < text_.size() && fits(static_cast<unsigned char>(text_[at]))) ++at;
+  if (ok()) at_ = at;
+}
+
 std::string_view JsonScanner::Rest() {
   SkipSpace();
   return ok() ? text_.substr(at_) : "";
@@ -79,7 +86,7 @@ void JsonScanner::SkipString() {
     if (at_ == text_.size() || static_cast<unsigned char>(text_[at_]) < 0x20) {
       Fail("the rest of a string");
     } else if (!Take('\\')) {
-      ++at_;
+      SkipWhile([](unsigned char byte) { return byte >= 0x20 && byte != '"' && byte != '\\'; });
     } else if (Take('u')) {
       for (int i = 0; i < 4 && ok(); ++i) {
         const bool fits =
@@ -106,11 +113,15 @@ void JsonScanner::SkipNumber() {
 
 void JsonScanner::SkipDigits() {
   const std::size_t begin = at_;
-  while (ok() && at_ < text_.size() && text_[at_] >= '0' && text_[at_] <= '9') ++at_;
+  SkipWhile([](unsigned char byte) { return byte >= '0' && byte <= '9'; });
   if (at_ == begin) Fail("a digit");
 }
 
-void JsonScanner::SkipSpace() {
+inline void JsonScanner::SkipSpace() {
+  if (at_ < text_.size() && (text_[at_] <= ' ' || text_[at_] == '/')) SkipSpaceAndComments();
+}
+
+void JsonScanner::SkipSpaceAndComments() {
   while (true) {
     if (comments_ && text_.substr(at_).starts_with("//")) {
       at_ = std::min(text_.find_first_of("\r\n", at_), text_.size());
@@ -122,7 +133,7 @@ void JsonScanner::SkipSpace() {
   }
 }
 
-bool JsonScanner::Take(char letter) {
+inline bool JsonScanner::Take(char letter) {
   if (at_ == text_.size() || text_[at_] != letter || !ok()) return false;
   ++at_;
   return true;

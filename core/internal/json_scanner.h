@@ -41,6 +41,9 @@ class JsonScanner {
   void SkipNumber();
   void SkipDigits();
   void SkipSpace();
+  void SkipSpaceAndComments();
+  template <class Fits>
+  void SkipWhile(Fits fits);
   bool Take(char letter);
   bool Fail(std::string_view expected);
 
