@@ -5,7 +5,8 @@ stampede_library(core PIC
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h run_context.h
     run_position.h shared_map.h show.h time.h violation.h
     groups/layout.h
-    internal/disk_edit.h internal/judged.h internal/timer.h
+    internal/disk_edit.h internal/judged.h internal/message_text.h internal/step_rules.h internal/system_call.h
+    internal/timer.h
     internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
     internal/member_probe.h internal/number_text.h internal/plain_text.h internal/protocol_access.h
     internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h
@@ -30,8 +31,8 @@ target_compile_options(stampede_core INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU,C
 
 # Apart from core, so that a library user who reads and writes no files does not get nlohmann/json.
 stampede_library(json PIC
-  HEADERS json.h internal/json_value.h settings/setting_text.h
-  SOURCES json.cc internal/json_reader.cc internal/json_writer.cc settings/setting_text.cc
+  HEADERS json.h internal/json_scanner.h internal/json_value.h settings/setting_text.h
+  SOURCES json.cc internal/json_reader.cc internal/json_scanner.cc internal/json_writer.cc settings/setting_text.cc
   DEPENDS stampede::core nlohmann_json::nlohmann_json)
 # A project that asks for the component `invariants` links this library, through `histories`, but includes
 # none of its headers and has not looked for nlohmann/json.

@@ -1,9 +1,10 @@
 #include "stampede/node/options.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
 
@@ -19,25 +20,9 @@ absl::Status IsNot(std::string_view text, std::string_view what) {
       std::string("'").append(text.substr(0, 64)).append("' is not ").append(what));
 }
 
-std::optional<std::uint64_t> WholeNumber(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
-std::vector<std::string> CommaSeparated(std::string_view text) {
-  std::vector<std::string> words;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const std::size_t comma = std::min(text.find(',', begin), text.size());
-    words.emplace_back(text.substr(begin, comma - begin));
-    begin = comma + 1;
-  }
-  return words;
-}
-
 absl::Status AddNodes(std::string_view text, std::vector<NodeId>& nodes) {
-  for (const std::string& word : CommaSeparated(text)) {
+  const std::vector<std::string> words = absl::StrSplit(std::string(text), ',');
+  for (const std::string& word : words) {
     const std::size_t dash = word.find('-');
     const auto first = NodeId::Parse(word.substr(0, dash));
     const auto last = dash == std::string::npos ? first : NodeId::Parse(word.substr(dash + 1));
@@ -113,7 +98,8 @@ Flag NumberFlag(std::string_view name, std::string_view value, std::string_view 
             const std::size_t unit =
                 text.empty() ? text.npos : std::string_view("kmg").find(text.back());
             const std::size_t shift = unit == text.npos ? 0 : 10 * (unit + 1);
-            const auto parsed = WholeNumber(text.substr(0, text.size() - (shift == 0 ? 0 : 1)));
+            const auto parsed = internal::ParseNumber<std::uint64_t>(
+                text.substr(0, text.size() - (shift == 0 ? 0 : 1)));
             if (!parsed || *parsed << shift >> shift != *parsed)
               return IsNot(text, "a number such as 100, 64k, 8m or 1g");
             number = *parsed << shift;
@@ -136,7 +122,7 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
        [&options](std::string_view text) { return AddNodes(text, options.nodes); }},
       {"--peers", "LIST", "[HOST:]PORT of r0, r1, ...; without HOST on loopback (7100,7101,7102)",
        [&options](std::string_view text) {
-         options.peers = CommaSeparated(text);
+         options.peers = absl::StrSplit(std::string(text), ',');
          return absl::OkStatus();
        }},
       TextFlag("--data", "DIR", "The folder of the log (data/ and the first node)", options.data),
@@ -156,7 +142,7 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
        }},
       PairFlag("--group", "NAME=SIZE", "The size of a group, or of those of a role",
                [&options](std::string name, std::string_view value) {
-                 const auto size = WholeNumber(value);
+                 const auto size = internal::ParseNumber<std::uint64_t>(value);
                  if (!size) return IsNot(value, "a number");
                  options.groups.emplace_back(std::move(name), *size);
                  return absl::OkStatus();
@@ -228,7 +214,7 @@ absl::StatusOr<Address> ParseAddress(std::string_view text) {
   const std::size_t colon = text.rfind(':');
   std::string_view host = colon == text.npos ? "127.0.0.1" : text.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  const auto port = WholeNumber(text.substr(colon + 1));
+  const auto port = internal::ParseNumber<std::uint64_t>(text.substr(colon + 1));
   if (host.empty() || !port || *port == 0 || *port > 0xFFFF)
     return IsNot(text, "an address such as 10.0.0.1:7100, or a port");
   return Address{std::string(host), static_cast<std::uint16_t>(*port)};

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
 
@@ -19,27 +21,11 @@ Json Event(const char* phase, std::string name, std::int64_t time, std::int64_t 
   return {{"ph", phase}, {"name", std::move(name)}, {"ts", time}, {"pid", 1}, {"tid", track}};
 }
 
-// ShiViz needs each event on one line.
-std::string OneLine(std::string text) {
-  std::replace_if(
-      text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
-  return text;
-}
-
 // Mermaid ends a statement at ';' and reads '#' as the start of a character code.
 std::string Escaped(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    switch (c) {
-      case '#': escaped += "#35;"; break;
-      case ';': escaped += "#59;"; break;
-      case '<': escaped += "#lt;"; break;
-      case '>': escaped += "#gt;"; break;
-      case '"': escaped += "#quot;"; break;
-      default: escaped += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
-    }
-  }
-  return escaped;
+  return absl::StrReplaceAll(
+      internal::WithoutControls(std::string(text)),
+      {{"#", "#35;"}, {";", "#59;"}, {"<", "#lt;"}, {">", "#gt;"}, {"\"", "#quot;"}});
 }
 
 std::string NoteOver(const std::string& nodes, std::string_view text) {
@@ -174,7 +160,9 @@ std::string ShivizLog(const RecordedRun& run) {
     for (std::size_t j = 0; j < clock.size(); ++j) {
       if (clock[j] > 0) shown[run.NodeAt(j).ToString()] = clock[j];
     }
-    out += step.node.ToString() + " " + JsonLine(shown) + "\n" + OneLine(step.text) + "\n";
+    // ShiViz needs each event on one line.
+    out += step.node.ToString() + " " + JsonLine(shown) + "\n" +
+           internal::WithoutControls(step.text) + "\n";
   }
   return out;
 }

@@ -1,9 +1,23 @@
-#include "stampede/external/json_scanner.h"
+#include "stampede/core/internal/json_scanner.h"
+
+#include <algorithm>
 
 #include "absl/strings/ascii.h"
 #include "stampede/core/json.h"
 
-namespace stampede::external {
+namespace stampede {
+
+template <class Fits>
+void JsonScanner::SkipWhile(Fits fits) {
+  std::size_t at = at_;  // a member would be stored for each byte
+  while (at < text_.size() && fits(static_cast<unsigned char>(text_[at]))) ++at;
+  if (ok()) at_ = at;
+}
+
+std::string_view JsonScanner::Rest() {
+  SkipSpace();
+  return ok() ? text_.substr(at_) : "";
+}
 
 bool JsonScanner::Enter(char opener) {
   SkipSpace();
@@ -41,7 +55,7 @@ bool JsonScanner::End() {
 }
 
 std::string JsonScanner::Error() const {
-  return "expected " + std::string(expected_) + " at byte " + std::to_string(at_ + 1);
+  return "expected " + expected_ + " at byte " + std::to_string(at_ + 1);
 }
 
 void JsonScanner::SkipValue(int depth) {
@@ -50,7 +64,8 @@ void JsonScanner::SkipValue(int depth) {
   if (first == '"') return SkipString();
   if (first == '-' || absl::ascii_isdigit(static_cast<unsigned char>(first))) return SkipNumber();
   if (first == '[' || first == '{') {
-    if (depth == kDeepest) Fail("at most 48 levels of lists and objects");
+    if (depth == deepest_)
+      Fail("at most " + std::to_string(deepest_) + " levels of lists and objects");
     for (bool more = Enter(first); more; more = Next(first)) {
       if (first == '{') Key();
       SkipValue(depth + 1);
@@ -71,7 +86,7 @@ void JsonScanner::SkipString() {
     if (at_ == text_.size() || static_cast<unsigned char>(text_[at_]) < 0x20) {
       Fail("the rest of a string");
     } else if (!Take('\\')) {
-      ++at_;
+      SkipWhile([](unsigned char byte) { return byte >= 0x20 && byte != '"' && byte != '\\'; });
     } else if (Take('u')) {
       for (int i = 0; i < 4 && ok(); ++i) {
         const bool fits =
@@ -98,16 +113,27 @@ void JsonScanner::SkipNumber() {
 
 void JsonScanner::SkipDigits() {
   const std::size_t begin = at_;
-  while (ok() && at_ < text_.size() && text_[at_] >= '0' && text_[at_] <= '9') ++at_;
+  SkipWhile([](unsigned char byte) { return byte >= '0' && byte <= '9'; });
   if (at_ == begin) Fail("a digit");
 }
 
-void JsonScanner::SkipSpace() {
-  while (Take(' ') || Take('\t') || Take('\r') || Take('\n')) {
+inline void JsonScanner::SkipSpace() {
+  if (at_ < text_.size() && (text_[at_] <= ' ' || text_[at_] == '/')) SkipSpaceAndComments();
+}
+
+void JsonScanner::SkipSpaceAndComments() {
+  while (true) {
+    if (comments_ && text_.substr(at_).starts_with("//")) {
+      at_ = std::min(text_.find_first_of("\r\n", at_), text_.size());
+    } else if (comments_ && text_.substr(at_).starts_with("/*")) {
+      at_ = std::min(text_.find("*/", at_ + 2), text_.size() - 2) + 2;
+    } else if (!Take(' ') && !Take('\t') && !Take('\r') && !Take('\n')) {
+      return;
+    }
   }
 }
 
-bool JsonScanner::Take(char letter) {
+inline bool JsonScanner::Take(char letter) {
   if (at_ == text_.size() || text_[at_] != letter || !ok()) return false;
   ++at_;
   return true;
@@ -126,4 +152,4 @@ std::string Unquoted(std::string_view string) {
   return std::string(string.substr(1, string.size() - 2));
 }
 
-}  // namespace stampede::external
+}  // namespace stampede
