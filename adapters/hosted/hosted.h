@@ -163,12 +163,8 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
   }
 
   // The step of a client; see hosted::internal::Asking.
-  template <class C>
-  requires(hosted::internal::TakesRequests<Node>&&
-               std::same_as<C, typename hosted::internal::Asking<
-                                   Node>::Client>) static void Step(const Context<P>& context,
-                                                                    C& self, const Input<P>& input,
-                                                                    Effects<P>& out) {
+  template <hosted::internal::ClientOf<Node> C>
+  static void Step(const Context<P>& context, C& self, const Input<P>& input, Effects<P>& out) {
     using Asking = hosted::internal::Asking<Node>;
     const auto ask = [&] {
       for (const NodeId node : context.all_replicas()) {
@@ -402,10 +398,8 @@ class SameCommands {
 }  // namespace hosted
 
 // The default invariants of a hosted protocol that defines no Invariants.
-template <class P>
-requires(
-    requires { typename P::HostedNode; } &&
-    !requires { typename P::Invariants; }) struct InvariantsOf<P> {
+template <hosted::internal::HasDefaultInvariants P>
+struct InvariantsOf<P> {
   template <class... More>
   using Set = InvariantSet<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>;
   static auto Choose() {

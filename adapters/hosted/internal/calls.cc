@@ -33,16 +33,18 @@ namespace {
 #define STAMPEDE_CLAIM_kDescriptor(name) "hosted code uses no real descriptor: " #name "()", -1
 #define STAMPEDE_CLAIM_kRaw(name) "", -1
 #define STAMPEDE_CLAIM_kHarmless(name) nullptr, 0
-#define STAMPEDE_DESCRIBE(name, kind) {"__interceptor_" #name, STAMPEDE_CLAIM_##kind(name)},
+#define STAMPEDE_DESCRIBE(name, kind) \
+  {"__interceptor_" #name, CallKind::kind, STAMPEDE_CLAIM_##kind(name)},
 // NOLINTEND(readability-identifier-naming,bugprone-macro-parentheses)
 
 // A refused call returns a constant, so that the run with the violation is reproducible.
 constexpr struct {
   const char* interceptor;  // the name of a sanitizer's definition, which ends with the call's own
+  CallKind kind;
   const char* claim;
   std::int64_t refused;
 } kCalls[kCallCount] = {STAMPEDE_WATCHED_CALLS(STAMPEDE_DESCRIBE) STAMPEDE_HARMLESS_CALLS(
-    STAMPEDE_DESCRIBE){"__interceptor__ZNSt13random_device9_M_getvalEv",
+    STAMPEDE_DESCRIBE){"__interceptor__ZNSt13random_device9_M_getvalEv", CallKind::kRandom,
                        "hosted code reads no real random numbers: std::random_device", 0x55555555}};
 
 // Before glibc 2.36, dlsym gives the oldest version of a function, which for these behaves
@@ -83,7 +85,7 @@ bool StaysInside(Call call, const Arguments& arguments) {
     case Call::k_fstat:
     case Call::k_fstat64:
       return IsHarmless(SYS_write, arguments.data());  // standard output or error
-    default: return ClaimOf(call) == nullptr;
+    default: return KindOf(call) == CallKind::kHarmless;
   }
 }
 
@@ -123,6 +125,10 @@ thread_local constinit Simulator current_simulator = nullptr;
 
 const char* NameOf(Call call) {
   return kCalls[static_cast<std::size_t>(call)].interceptor + (sizeof("__interceptor_") - 1);
+}
+
+CallKind KindOf(Call call) {
+  return kCalls[static_cast<std::size_t>(call)].kind;
 }
 
 const char* ClaimOf(Call call) {

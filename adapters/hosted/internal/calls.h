@@ -20,6 +20,23 @@ enum class Call : std::uint16_t {
 // NOLINTEND(readability-identifier-naming)
 inline constexpr std::size_t kCallCount = static_cast<std::size_t>(Call::k_random_device) + 1;
 
+// What a call reaches. Those of a kind that ends with Pointer return null when they are refused.
+enum class CallKind : std::uint8_t {
+  kHarmless,
+  kClock,
+  kRandom,
+  kThread,
+  kSleep,
+  kProcess,
+  kProcessPointer,
+  kFile,
+  kFilePointer,
+  kNetwork,
+  kNetworkPointer,
+  kDescriptor,
+  kRaw,
+};
+
 // All these calls take only integers and pointers, and each of those has a register or a slot of
 // its own. The arguments that a call does not have hold garbage. drand48 returns a double's bits.
 using Arguments = std::array<std::int64_t, 7>;
@@ -30,6 +47,7 @@ extern thread_local constinit Simulator current_simulator;
 
 // Such as "open".
 const char* NameOf(Call call);
+CallKind KindOf(Call call);
 // "hosted code starts no thread: pthread_create()"; null if the call is harmless.
 const char* ClaimOf(Call call);
 // Makes the call of the C library, or of a sanitizer that overrides it too.

@@ -167,6 +167,9 @@ struct Asking {
   };
 };
 
+template <class C, class Node>
+concept ClientOf = TakesRequests<Node> && std::same_as<C, typename Asking<Node>::Client>;
+
 // The members of a protocol whose nodes take requests.
 template <class Node>
 struct ClientsOf {};
@@ -221,6 +224,17 @@ void WithMessageOf(Transport::Outgoing& outgoing, const Send& send) {
   }
   (std::make_index_sequence<EnumCount<SegmentKind>()>());
 }
+
+// --- Invariants ---
+
+template <class P>
+concept IsHosted = requires {
+  typename P::HostedNode;
+};
+template <class P>
+concept HasDefaultInvariants = IsHosted<P> && !requires {
+  typename P::Invariants;
+};
 
 // --- Observable state of a node ---
 

@@ -22,13 +22,13 @@
 #include "stampede/hosted/real_world.h"
 
 namespace stampede::hosted::internal {
-namespace {
 
 constexpr std::int64_t kMostNumber = 512;
 
 std::string NameOfSystemCall(std::int64_t number) {
+  if (number < 0 || number >= kMostNumber) return "an unknown one";
 #ifdef __x86_64__
-  // clang-format off
+    // clang-format off
 #define STAMPEDE_NAMED_SYSTEM_CALLS(X) \
   X(read) X(write) X(open) X(close) X(stat) X(fstat) X(lstat) X(poll) X(lseek) X(mmap) X(ioctl) \
   X(pread64) X(pwrite64) X(readv) X(writev) X(access) X(pipe) X(select) X(dup) X(dup2) X(pause) \
@@ -47,7 +47,7 @@ std::string NameOfSystemCall(std::int64_t number) {
   X(setgid) X(setgroups) X(setpgid) X(setpriority) X(sched_setaffinity) X(mlock) X(mlockall) \
   X(msync) X(fchmod) X(fchown) X(fsetxattr) X(fgetxattr) X(inotify_add_watch) X(signalfd4) \
   X(sendmmsg) X(recvmmsg) X(getcpu) X(getpgrp) X(getsid) X(getgroups) X(umask) X(faccessat2)
-  // clang-format on
+    // clang-format on
 #define STAMPEDE_NAME_IT(name) \
   if (number == SYS_##name) return #name;
   STAMPEDE_NAMED_SYSTEM_CALLS(STAMPEDE_NAME_IT)
@@ -55,6 +55,8 @@ std::string NameOfSystemCall(std::int64_t number) {
 #endif
   return "number " + std::to_string(number);
 }
+
+namespace {
 
 bool IsConsole(std::int64_t argument) {
   return static_cast<int>(argument) == STDOUT_FILENO || static_cast<int>(argument) == STDERR_FILENO;
@@ -112,9 +114,8 @@ const char* ClaimOfSystemCall(std::int64_t number) {
   static const auto& claims = *new auto([] {
     std::array<std::string, kMostNumber + 1> all;
     for (std::size_t i = 0; i < all.size(); ++i) {
-      all[i] =
-          "hosted code makes no system call with an effect outside: " +
-          (i == kMostNumber ? "an unknown one" : NameOfSystemCall(static_cast<std::int64_t>(i)));
+      all[i] = "hosted code makes no system call with an effect outside: " +
+               NameOfSystemCall(static_cast<std::int64_t>(i));
     }
     return all;
   }());

@@ -4,6 +4,7 @@
 #define STAMPEDE_HOSTED_INTERNAL_SYSTEM_CALLS_H_
 
 #include <cstdint>
+#include <string>
 
 namespace stampede::hosted::internal {
 
@@ -15,6 +16,8 @@ void SetTrap(bool set);
 
 // Whether the system call leaves the world outside the process as it is, and tells nothing of it.
 bool IsHarmless(std::int64_t number, const std::int64_t* arguments);
+// "openat"
+std::string NameOfSystemCall(std::int64_t number);
 // "hosted code makes no system call with an effect outside: openat"
 const char* ClaimOfSystemCall(std::int64_t number);
 

@@ -173,10 +173,10 @@ Result Process::Simulate(hosted::internal::Call call,
   Process& self = Running();
   self.latest_call_ = call;
   if (const auto handler = CallTable::Get().HandlerOf(call)) return handler(self, arguments);
-  const std::string_view claim = hosted::internal::ClaimOf(call);
-  if (claim.find("thread") != std::string_view::npos ||
-      claim.find("process") != std::string_view::npos)
-    self.Fail(std::string(claim));
+  using enum hosted::internal::CallKind;
+  if (const auto kind = KindOf(call);
+      kind == kThread || kind == kProcess || kind == kProcessPointer)
+    self.Fail(ClaimOf(call));
   self.Fail("the program makes only calls that are simulated: " + std::string(self.latest_call()) +
             "()");
 }

@@ -157,8 +157,7 @@ Result SystemCall(Process& process, std::int64_t number, std::int64_t a, std::in
   if (number == SYS_getrandom) return as(Call::k_getrandom);
   if (number == SYS_clock_gettime) return as(Call::k_clock_gettime);
   if (number == SYS_futex && (b & FUTEX_CMD_MASK) == FUTEX_WAKE) return 0;
-  const std::string_view claim = hosted::internal::ClaimOfSystemCall(number);
-  process.Lacks("for " + std::string(claim.substr(claim.rfind(": ") + 2)));
+  process.Lacks("for " + hosted::internal::NameOfSystemCall(number));
 }
 
 }  // namespace
