@@ -5,7 +5,7 @@ stampede_library(core PIC
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h run_context.h
     run_position.h shared_map.h show.h time.h violation.h
     groups/layout.h
-    internal/disk_edit.h internal/timer.h
+    internal/caveats.h internal/disk_edit.h internal/timer.h
     internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
     internal/member_probe.h internal/number_text.h internal/plain_text.h internal/protocol_access.h
     internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h

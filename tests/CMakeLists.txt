@@ -66,8 +66,11 @@ stampede_test(misbehaving_test LONG SOURCES ../search/hunt/process/misbehaving_t
 stampede_test(hosted_test SOURCES ../adapters/hosted/faults_hunt_test.cc ../adapters/hosted/hosted_hunt_test.cc ../adapters/hosted/hosted_test.cc
   DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
+  add_library(probe_library SHARED ../adapters/posix/tests/probe_library.cc)
+  target_link_libraries(probe_library PRIVATE stampede_build_flags stampede_test_flags)
   stampede_add_program(probe SOURCES ../adapters/posix/tests/probe_program.cc ../adapters/posix/tests/random_calls.cc
-    LIBRARIES stampede_build_flags stampede_test_flags)
+    ../adapters/posix/tests/folder_changes.cc
+    LIBRARIES probe_library stampede_build_flags stampede_test_flags)
   target_include_directories(probe_program PRIVATE ${PROJECT_SOURCE_DIR}/include)
   stampede_test(posix_test SOURCES ../adapters/posix/tests/posix_test.cc ../adapters/posix/tests/random_calls.cc
     DEPENDS probe_program stampede::cli)

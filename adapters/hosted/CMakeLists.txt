@@ -11,8 +11,9 @@ stampede_library(hosted
     internal/system_calls.cc internal/transport.cc internal/volume.cc
   DEPENDS
     stampede::invariants absl::flat_hash_map absl::statusor)
-# A sanitizer calls them before it is set up. They also read a seventh argument that the caller may not have passed.
-set_source_files_properties(internal/calls.cc internal/sanitizers.cc
+# A sanitizer calls them before it is set up, or while it holds its locks. They also read a seventh argument that the
+# caller may not have passed.
+set_source_files_properties(real_world.cc internal/calls.cc internal/sanitizers.cc internal/system_calls.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "-fno-sanitize=all;-O2")
 
 stampede_test(host_test SOURCES coroutines_test.cc file_system_test.cc DEPENDS stampede::hosted)

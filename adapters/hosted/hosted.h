@@ -117,6 +117,8 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     Process(const Process&) = delete;
     Process& operator=(const Process&) = delete;
     ~Process() {
+      hosted::internal::RealCallWatch watch;
+      watch.AllowClosing();
       host.DropCallbacks();
       if constexpr (requires { node->EndTasks(); }) {  // tasks may use the node's members
         if (node != nullptr) node->EndTasks();
@@ -156,14 +158,14 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     hosted::internal::RealCallWatch watch;
     try {
       TakeStep(context, self, input, out);
-    } catch (const std::exception&) {  // such as std::thread throws if its call is refused
+    } catch (...) {  // such as std::thread throws if its call is refused
       if (watch.failed_claim().empty()) throw;
     }
     out.Assert(watch.failed_claim().empty(), watch.failed_claim());
   }
 
   // The step of a client; see hosted::internal::Asking.
-  template <hosted::internal::ClientOf<Node> C>
+  template <hosted::internal::IsClientOf<Node> C>
   static void Step(const Context<P>& context, C& self, const Input<P>& input, Effects<P>& out) {
     using Asking = hosted::internal::Asking<Node>;
     const auto ask = [&] {
@@ -233,6 +235,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     void Note(std::size_t mark) override { out_.Note(static_cast<MarkOf<P>>(mark)); }
     bool Logs() const override { return out_.logs(); }
     void Log(const std::string& line) override { out_.Log("{}", line); }
+    void LogOf(EffectKind, const std::string& line) override { Log(line); }
 
    private:
     template <std::size_t... kTypes>
@@ -369,7 +372,10 @@ class SameCommands {
       "same-commands", "nodes execute the same command at each place of their log"};
   static constexpr Scope kScope = Scope::kState;
 
-  void Start(const Cluster<P>&) { first_.clear(); }
+  void Start(const Cluster<P>&) {
+    first_.clear();
+    compared_ = 0;
+  }
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
     return !seen.replica().executed.empty();
   }
@@ -377,6 +383,7 @@ class SameCommands {
     for (const Execution& execution : seen.replica().executed) {
       const auto [at, is_new] =
           first_.try_emplace(execution.index, std::pair(seen.node, execution.command));
+      if (at->second.first != seen.node) ++compared_;
       if (is_new || at->second.second == execution.command) continue;
       return Violated(kInfo, seen,
                       seen.node.ToString() + " executes another command at place " +
@@ -389,10 +396,13 @@ class SameCommands {
   std::string Describe(const GhostState<P>&) const {
     return std::to_string(first_.size()) + " commands were executed";
   }
+  // How often in this run a command was held against that of another node.
+  std::uint64_t compared() const { return compared_; }
 
  private:
   // The first node and command that were seen at each position. Never iterated.
   absl::flat_hash_map<std::uint64_t, std::pair<NodeId, Bytes>> first_;
+  std::uint64_t compared_ = 0;
 };
 
 }  // namespace hosted

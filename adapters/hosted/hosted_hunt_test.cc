@@ -1,6 +1,8 @@
 // Hunts on a hosted node that has coroutines and files: each planted defect is found by what it
 // should break, and the node as it is survives.
 #include <chrono>
+#include <csignal>
+#include <dirent.h>
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
@@ -22,6 +24,10 @@ namespace stampede {
 const std::string& RealFile() {
   static const auto& path = *new std::string(testing::TempDir() + "/stampede_real_file");
   return path;
+}
+
+void MakeRealFile() {
+  close(creat(RealFile().c_str(), 0600));
 }
 
 // r0 keeps a register in one file, which it replaces for each request. It tells r1 before it
@@ -46,12 +52,17 @@ class Vault final : public hosted::Coroutines {
     kSleep,
     kArc4random,
     kTimespec,
-    kSystemCall
+    kSystemCall,
+    kOwnHandler,
+    kThrowsAfterIt,
+    kCrashesAfterIt,
+    kAtItsEnd
   };
   friend constexpr auto EnumNames(Defect) {
     return Names("none", "no-file-sync", "no-folder-sync", "in-place", "writes-once", "reads-once",
                  "clock", "rand", "device", "thread", "file", "stream", "socket", "sleep",
-                 "arc4random", "timespec", "system-call");
+                 "arc4random", "timespec", "system-call", "own-handler", "throws-after-it",
+                 "crashes-after-it", "at-its-end");
   }
 
   explicit Vault(hosted::Env& of_node) : Coroutines(of_node) {
@@ -60,15 +71,22 @@ class Vault final : public hosted::Coroutines {
     if (Has(Defect::kRand)) env().Log("{}", std::rand());  // NOLINT
     if (Has(Defect::kDevice)) std::random_device()();
     if (Has(Defect::kThread)) std::thread([] {}).join();
-    if (Has(Defect::kFile)) close(creat(RealFile().c_str(), 0600));
+    if (Has(Defect::kFile)) MakeRealFile();
     if (Has(Defect::kStream)) std::ofstream(RealFile()) << "real";
     if (Has(Defect::kSocket)) close(socket(AF_INET, SOCK_STREAM, 0));
     if (Has(Defect::kSleep)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
     if (Has(Defect::kArc4random)) env().Log("{}", arc4random());
     if (std::timespec now = {}; Has(Defect::kTimespec)) std::timespec_get(&now, TIME_UTC);
-    if (Has(Defect::kSystemCall)) mknod(RealFile().c_str(), S_IFREG | 0600, 0);
+    if (Has(Defect::kOwnHandler)) std::signal(SIGSYS, [](int) {});
+    if (Has(Defect::kSystemCall) || Has(Defect::kOwnHandler)) getsid(0);
+    if (Has(Defect::kThrowsAfterIt) && mknod(RealFile().c_str(), S_IFREG | 0600, 0) != 0) throw 1;
+    if (Has(Defect::kCrashesAfterIt) && opendir("/") == nullptr) std::abort();
+    if (Has(Defect::kAtItsEnd)) std::atexit(MakeRealFile);
     const hosted::AllowRealWorld for_a_logger;
     if (std::time(nullptr) == 0) env().Fail("an allowed call is made");
+  }
+  ~Vault() {
+    if (Has(Defect::kAtItsEnd)) MakeRealFile();
   }
   void OnRequest(const hosted::Request& request, const hosted::Operation& operation) {
     if (env().self() == 0) commands_.Push(hosted::Register::CommandOf(request, operation));
@@ -133,14 +151,20 @@ struct Vaults : Hosted<Vault, Vaults> {
 
 namespace {
 
-// What a hunt finds first; "" for nothing.
-std::string FoundInVaults(const std::string& defect, std::uint64_t runs,
-                          std::vector<FaultKind> off = {}) {
+HuntOptions OneRunWith(const std::string& defect) {
   HuntOptions options;
-  options.runs = runs;
+  options.runs = 1;
   options.shrink_for = std::chrono::milliseconds(0);
   options.choices.replicas = {2};
   options.choices.defect = defect;
+  return options;
+}
+
+// What a hunt finds first; "" for nothing.
+std::string FoundInVaults(const std::string& defect, std::uint64_t runs,
+                          std::vector<FaultKind> off = {}) {
+  HuntOptions options = OneRunWith(defect);
+  options.runs = runs;
   options.choices.profile.faults.off = std::move(off);
   const auto hunt = Hunt<Vaults>(options);
   if (!hunt.ok()) return hunt.status().ToString();
@@ -179,20 +203,59 @@ TEST(HostedHunt, RefusesFilesSocketsAndSleeps) {
                                      {"stream", "fopen"},
                                      {"socket", "socket"},
                                      {"sleep", "nanosleep"},
+                                     {"throws-after-it", "mknod"},
                                      {"arc4random", "arc4random"},
                                      {"timespec", "timespec_get"}})
     EXPECT_THAT(FoundInVaults(defect, 1), testing::HasSubstr(call));
   EXPECT_FALSE(std::filesystem::exists(RealFile()));
 }
 
-// No list names mknod.
+// No list names getsid.
 TEST(HostedHunt, RefusesAnyOtherSystemCall) {
-  hosted::internal::RealCallWatch::TrapSystemCalls();
-  const auto sees = [] { return hosted::internal::RealCallWatch().SeesSystemCalls(); };
-  if (!sees()) GTEST_SKIP() << "this kernel or this build does not report system calls";
+  if (!hosted::internal::RealCallWatch::SeesSystemCalls())
+    GTEST_SKIP() << "this kernel does not report system calls";
+  EXPECT_THAT(FoundInVaults("system-call", 1), testing::HasSubstr("getsid"));
+  EXPECT_THAT(FoundInVaults("own-handler", 1), testing::HasSubstr("getsid"));
+}
+
+TEST(HostedHunt, ACrashAfterARefusalNamesTheCall) {
+  const auto hunt = Hunt<Vaults>(OneRunWith("crashes-after-it"));
+  ASSERT_TRUE(hunt.ok() && !hunt->findings.empty()) << ShowHunt(hunt);
+  EXPECT_THAT(
+      hunt->findings[0].outcome.violation->summary,
+      testing::HasSubstr("after a refused call: hosted code touches no real file: opendir()"));
+}
+
+TEST(HostedHunt, ANodeChangesNothingAsItEndsOrAsTheHuntDoes) {
   std::filesystem::remove(RealFile());
-  EXPECT_THAT(FoundInVaults("system-call", 1), testing::HasSubstr("mknod"));
+  HuntOptions options = OneRunWith("at-its-end");
+  options.in_process = true;
+  EXPECT_EXIT(std::exit(Hunt<Vaults>(options).ok() ? 0 : 1), testing::ExitedWithCode(0),
+              "");  // NOLINT(concurrency-mt-unsafe)
   EXPECT_FALSE(std::filesystem::exists(RealFile()));
+}
+
+TEST(SameCommands, CountsComparisonsOfDifferentNodes) {
+  const Cluster<Vaults> cluster;
+  const Input<Vaults> input;
+  const Effects<Vaults> effects;
+  const GhostState<Vaults> ghost;
+  std::array<Vaults::Replica, 2> replicas;
+  hosted::SameCommands<Vaults> check;
+  const auto compared_after = [&](std::uint16_t node, std::uint64_t place) {
+    replicas.at(node).executed = {{place, hosted::Bytes("put")}};
+    check.After(
+        {cluster, 1, Time(), NodeId::Replica(node), input, effects, replicas, {}, {}, {}, {}},
+        ghost);
+    return check.compared();
+  };
+  check.Start(cluster);
+  EXPECT_EQ(compared_after(0, 1), 0u);
+  EXPECT_EQ(compared_after(0, 1), 0u);
+  EXPECT_EQ(compared_after(1, 2), 0u);
+  EXPECT_EQ(compared_after(1, 1), 1u);
+  check.Start(cluster);
+  EXPECT_EQ(check.compared(), 0u);
 }
 
 }  // namespace

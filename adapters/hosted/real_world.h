@@ -4,6 +4,7 @@
 #ifndef STAMPEDE_HOSTED_REAL_WORLD_H_
 #define STAMPEDE_HOSTED_REAL_WORLD_H_
 
+#include <cstdint>
 #include <string_view>
 
 namespace stampede::hosted {
@@ -18,27 +19,34 @@ class RealCallWatch {
   RealCallWatch& operator=(const RealCallWatch&) = delete;
   ~RealCallWatch();
 
-  // Lets later watches see system calls too, where the kernel can report them. Returns true.
-  static bool TrapSystemCalls();
+  // Says whether later watches see system calls too, where the kernel can report them. Returns what
+  // held before.
+  static bool TrapSystemCalls(bool on = true);
   // Whether a watch on this thread sees them.
   static bool SeesSystemCalls();
 
   static bool Forbids() { return current_ != nullptr && !current_->allows_; }
+  static bool AllowsClosing() { return current_ != nullptr && current_->allows_closing_; }
   // Returns true if the call is forbidden, and then records `claim`, which must outlive the run.
-  static bool Refuses(const char* claim) {
-    if (!Forbids()) return false;
-    if (current_->failed_claim_.empty()) current_->failed_claim_ = claim;
-    return true;
-  }
-  static bool HasRefused() { return current_ != nullptr && !current_->failed_claim_.empty(); }
+  // If the code goes on to crash, exit or spin, the standard error gets the claim.
+  static bool Refuses(const char* claim);
+  static bool HasRefused() { return !FailedClaim().empty(); }
   // The claim of the first refused call; empty if there was none.
   std::string_view failed_claim() const { return failed_claim_; }
+  static std::string_view FailedClaim() {
+    return current_ == nullptr ? "" : current_->failed_claim_;
+  }
   void Allow();
+  // For destructors: a real descriptor, which an AllowRealWorld has opened, may be flushed and
+  // closed.
+  void AllowClosing() { allows_closing_ = true; }
 
  private:
   static inline thread_local RealCallWatch* current_ = nullptr;
   RealCallWatch* outer_;
   bool allows_ = false;
+  bool allows_closing_ = false;
+  std::uint64_t refusals_ = 0;
   std::string_view failed_claim_;
 };
 

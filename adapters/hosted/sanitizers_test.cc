@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "stampede/hosted/internal/real_calls.h"
+#include "stampede/hosted/internal/system_calls.h"
 
 namespace stampede::hosted::internal {
 namespace {
@@ -33,6 +34,16 @@ TEST(ASanitizer, ExcusesNoCallOfTheNode) {
     if (pipe(ends) != 0) claim = watch.failed_claim();
   }
   EXPECT_EQ(claim, "hosted code uses no real descriptor: pipe()");
+}
+
+TEST(ASanitizer, HidesNoSystemCallOfTheNode) {
+  if (const char* const why = WhyNoTrap()) GTEST_SKIP() << "the kernel reports none " << why;
+  std::string_view claim;
+  {
+    const RealCallWatch watch;
+    if (getsid(0) < 0) claim = watch.failed_claim();
+  }
+  EXPECT_EQ(claim, "hosted code makes no system call with an effect outside: getsid");
 }
 
 }  // namespace

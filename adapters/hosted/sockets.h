@@ -74,8 +74,8 @@ class Sockets {
   Sockets& operator=(const Sockets&) = delete;
 
   // Connections to this port are accepted from now on.
-  void Listen(std::uint16_t port) { transport_.Listen(port); }
-  void StopListening(std::uint16_t port) { transport_.StopListening(port); }
+  void Listen(std::uint16_t port) { transport_.Listen({port}); }
+  void StopListening(std::uint16_t port) { transport_.StopListening({port}); }
   Stream Connect(std::uint16_t node, std::uint16_t port);
   // It may be lost, repeated or overtaken. It has at most 65,507 bytes.
   void SendDatagram(std::uint16_t node, std::uint16_t port, std::string_view bytes);

@@ -76,6 +76,7 @@ class TestHost final : internal::Outlet {
   void Note(std::size_t) override {}
   bool Logs() const override { return true; }
   void Log(const std::string& line) override { story.push_back(line); }
+  void LogOf(EffectKind, const std::string& line) override { Log(line); }
 
   FileSystemKind kind_;
   std::unique_ptr<internal::Host> host_;

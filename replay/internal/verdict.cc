@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "stampede/core/internal/caveats.h"
 #include "stampede/core/run_position.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/sim/engine/calm.h"
@@ -89,6 +90,10 @@ Verdict Decide(Evidence evidence) {
 
 std::vector<Gap> BlindSpots(const ProtocolDriver& protocol, std::span<const std::string> disabled) {
   std::vector<Gap> gaps;
+  if (protocol.has_files()) {  // only hosted nodes have files
+    for (const Caveat& caveat : CaveatsOfHosting())
+      gaps.push_back({kNothingFound, "real world", caveat.text, {}, caveat.brief});
+  }
   const auto is_off = [disabled](std::string_view name) {
     return std::ranges::find(disabled, name) != disabled.end();
   };

@@ -13,22 +13,28 @@ function(stampede_add_program name)
                         "and build Stampede again.")
   endif()
   set(scripts ${CMAKE_CURRENT_BINARY_DIR}/${name}_program)
-  # Each simulated process runs the constructors, and the loader must not. Those with a priority below 100 are a
-  # sanitizer's, and stay. gcc writes a priority with five digits, and clang with as few as it can.
+  # Each simulated process runs the constructors and the destructors. Those with a priority below 100 are a sanitizer's,
+  # and stay: posix/internal/loader.h. gcc writes a priority with five digits, and clang with as few as it can.
   file(CONFIGURE OUTPUT ${scripts}.ld CONTENT [[
 SECTIONS {
   .stampede_constructors : ALIGN(8) {
     stampede_constructors_begin = .;
     KEEP(*(SORT_BY_INIT_PRIORITY(.init_array.[1-9]??*) SORT_BY_INIT_PRIORITY(.init_array.0[1-9]???)
-           SORT_BY_INIT_PRIORITY(.init_array.00[1-9]??)))
-    KEEP(*(.init_array))
+           SORT_BY_INIT_PRIORITY(.init_array.00[1-9]??) SORT_BY_INIT_PRIORITY(.ctors.*)))
+    KEEP(*(.init_array EXCLUDE_FILE(*crtbegin*.o *crtend*.o) .ctors))
     stampede_constructors_end = .;
+    stampede_destructors_begin = .;
+    KEEP(*(SORT_BY_INIT_PRIORITY(.fini_array.[1-9]??*) SORT_BY_INIT_PRIORITY(.fini_array.0[1-9]???)
+           SORT_BY_INIT_PRIORITY(.fini_array.00[1-9]??) SORT_BY_INIT_PRIORITY(.dtors.*)))
+    KEEP(*(EXCLUDE_FILE(*crtbegin*.o) .fini_array EXCLUDE_FILE(*crtbegin*.o *crtend*.o) .dtors))
+    stampede_destructors_end = .;
   }
 }
 INSERT AFTER .data;
 ]])
   # No variable of the program may be shared with the hunt, not even that of an inline function.
-  file(CONFIGURE OUTPUT ${scripts}.exports @ONLY CONTENT "{ global: stampede_main_@name@; stampede_constructors_*; local: *; };\n")
+  file(CONFIGURE OUTPUT ${scripts}.exports @ONLY
+    CONTENT "{ global: stampede_main_@name@; stampede_constructors_*; stampede_destructors_*; local: *; };\n")
 
   add_library(${name}_program SHARED ${ARG_SOURCES})
   target_link_libraries(${name}_program PRIVATE ${ARG_LIBRARIES} INTERFACE stampede::posix)

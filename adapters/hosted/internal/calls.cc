@@ -1,8 +1,10 @@
 #include "stampede/hosted/internal/calls.h"
 
+#include <alloca.h>
 #include <atomic>
 #include <bit>
 #include <cerrno>
+#include <cstdarg>
 #include <cstring>
 #include <ctime>
 #include <dlfcn.h>
@@ -32,6 +34,7 @@ namespace {
 #define STAMPEDE_CLAIM_kNetworkPointer(name) "hosted code uses no real network: " #name "()", 0
 #define STAMPEDE_CLAIM_kDescriptor(name) "hosted code uses no real descriptor: " #name "()", -1
 #define STAMPEDE_CLAIM_kRaw(name) "", -1
+#define STAMPEDE_CLAIM_kLeaves(name) nullptr, 0
 #define STAMPEDE_CLAIM_kHarmless(name) nullptr, 0
 #define STAMPEDE_DESCRIBE(name, kind) \
   {"__interceptor_" #name, CallKind::kind, STAMPEDE_CLAIM_##kind(name)},
@@ -66,7 +69,12 @@ void* HiddenDefinition(Call call) {
   void* found = dlsym(RTLD_DEFAULT, kCalls[static_cast<std::size_t>(call)].interceptor);
   if (found == nullptr && VersionOf(call) != nullptr)
     found = dlvsym(RTLD_NEXT, NameOf(call), VersionOf(call));
-  return found != nullptr ? found : dlsym(RTLD_NEXT, NameOf(call));
+  if (found == nullptr) found = dlsym(RTLD_NEXT, NameOf(call));
+  // Since glibc 2.33 the forms of stat with an x serve old libraries only, and dlsym hides them.
+  for (const char* const version : {"GLIBC_2.2.5", "GLIBC_2.4", "GLIBC_2.17"}) {
+    if (found == nullptr) found = dlvsym(RTLD_NEXT, NameOf(call), version);
+  }
+  return found;
 }
 
 template <class T>
@@ -79,12 +87,17 @@ bool StaysInside(Call call, const Arguments& arguments) {
     case Call::k_syscall: return IsHarmless(arguments[0], &arguments[1]);
     case Call::k_mmap:
     case Call::k_mmap64: return IsHarmless(SYS_mmap, arguments.data());
+    case Call::k_close: return IsHarmless(SYS_close, arguments.data());
     case Call::k_write:
-    case Call::k_writev:
+    case Call::k_writev: return IsHarmless(SYS_write, arguments.data());
     case Call::k_ioctl:
     case Call::k_fstat:
     case Call::k_fstat64:
-      return IsHarmless(SYS_write, arguments.data());  // standard output or error
+    case Call::k___fxstat:
+    case Call::k___fxstat64: {
+      const bool has_version = call == Call::k___fxstat || call == Call::k___fxstat64;
+      return IsHarmless(SYS_ioctl, &arguments[has_version ? 1 : 0]);  // standard output or error
+    }
     default: return KindOf(call) == CallKind::kHarmless;
   }
 }
@@ -112,11 +125,50 @@ std::int64_t Refuse(Call call, const Arguments& arguments) {
   }
 }
 
+// A node crashes and never exits, so what it leaves for the exit is dropped. The destructor of a
+// thread-local variable runs under a watch, because the thread may end long before the hunt.
+std::int64_t LeaveBehind(Call call, const Arguments& arguments) {
+  if (call != Call::k___cxa_thread_atexit_impl) return 0;
+  using Destruction = std::pair<void (*)(void*), void*>;
+  void (*const destroy)(void*) = [](void* untyped) {
+    const Destruction destruction = *static_cast<Destruction*>(untyped);
+    delete static_cast<Destruction*>(untyped);
+    RealCallWatch watch;
+    watch.AllowClosing();
+    destruction.first(destruction.second);
+  };
+  const auto* const destruction =
+      new Destruction(PointerIn<void(void*)>(arguments[0]), PointerIn<void>(arguments[1]));
+  return CallLibrary(call, {reinterpret_cast<std::int64_t>(destroy),
+                            reinterpret_cast<std::int64_t>(destruction), arguments[2]});
+}
+
 std::int64_t Dispatch(Call call, const Arguments& arguments, const void* caller) {
-  if (IsOfASanitizer(caller)) return CallLibrary(call, arguments);
+  if (IsOfASanitizer(caller)) {
+    if (!RealCallWatch::Forbids()) return CallLibrary(call, arguments);
+    const AllowRealWorld for_the_sanitizer;
+    return CallLibrary(call, arguments);
+  }
   if (current_simulator != nullptr) return current_simulator(call, arguments);
-  if (RealCallWatch::Forbids() && !StaysInside(call, arguments)) return Refuse(call, arguments);
-  return CallLibrary(call, arguments);
+  if (!RealCallWatch::Forbids() || StaysInside(call, arguments))
+    return CallLibrary(call, arguments);
+  return KindOf(call) == CallKind::kLeaves ? LeaveBehind(call, arguments) : Refuse(call, arguments);
+}
+
+// The list of `words` ends with null. For execve the environment follows it.
+std::int64_t ExecuteList(Call call, const char* path, const char* first, va_list words) {
+  va_list counted;
+  va_copy(counted, words);
+  std::size_t count = 1;
+  for (const char* word = first; word != nullptr; word = va_arg(counted, const char*)) ++count;
+  va_end(counted);
+  auto** const list = static_cast<const char**>(alloca(count * sizeof(char*)));
+  for (std::size_t i = 0; i < count; ++i) list[i] = i == 0 ? first : va_arg(words, const char*);
+  const auto number = [](const void* pointer) { return reinterpret_cast<std::int64_t>(pointer); };
+  return Dispatch(
+      call,
+      {number(path), number(list), call == Call::k_execve ? number(va_arg(words, char**)) : 0},
+      nullptr);
 }
 
 }  // namespace
@@ -165,6 +217,18 @@ using Returned = std::conditional_t<kCall == Call::k_drand48, double, std::int64
 STAMPEDE_WATCHED_CALLS(STAMPEDE_DEFINE)
 STAMPEDE_HARMLESS_CALLS(STAMPEDE_DEFINE)
 STAMPEDE_DEFINE(random_device, kRandom)
+
+#define STAMPEDE_DEFINE_WITH_LIST(name, call)                                             \
+  extern "C" std::int64_t StampedeCall_##name(const char* path, const char* first, ...) { \
+    va_list words;                                                                        \
+    va_start(words, first);                                                               \
+    const std::int64_t result = ExecuteList(Call::k_##call, path, first, words);          \
+    va_end(words);                                                                        \
+    return result;                                                                        \
+  }
+STAMPEDE_DEFINE_WITH_LIST(execl, execv)
+STAMPEDE_DEFINE_WITH_LIST(execlp, execvp)
+STAMPEDE_DEFINE_WITH_LIST(execle, execve)
 // NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier)
 
 }  // namespace stampede::hosted::internal

@@ -35,6 +35,7 @@ enum class CallKind : std::uint8_t {
   kNetworkPointer,
   kDescriptor,
   kRaw,
+  kLeaves,
 };
 
 // All these calls take only integers and pointers, and each of those has a register or a slot of

@@ -27,7 +27,7 @@ enum class Fate : std::uint8_t {
 Journal JournalOf(const Image& image) {
   Journal journal;
   for (const auto& [name, inode] : image.inodes) {
-    if (ParentOf(name) != kRootFolder && image.PathOf(name).starts_with('?')) continue;
+    if (!image.Reaches(name)) continue;
     journal.Append({.kind = Does::kName, .inode = inode, .path = Bytes(name)});
     journal.Append({.kind = Does::kWrite, .inode = inode, .data = Bytes(image.contents.at(inode))});
   }

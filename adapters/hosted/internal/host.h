@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "stampede/core/effects.h"
 #include "stampede/core/time.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/heap.h"
@@ -35,6 +36,8 @@ class Outlet {
   virtual void Note(std::size_t mark) = 0;
   virtual bool Logs() const = 0;
   virtual void Log(const std::string& line) = 0;
+  // A line that tells of the next Write or Sync. A crash that cuts that off takes the line too.
+  virtual void LogOf(EffectKind next, const std::string& line) = 0;
 
  protected:
   ~Outlet() = default;

@@ -69,6 +69,15 @@ std::string Image::PathOf(std::string_view name) const {
   return path;
 }
 
+bool Image::Reaches(std::string_view name) const {
+  if (contents.empty() || !IsFolder(contents.rbegin()->first)) return true;
+  for (std::size_t depth = 0; ParentOf(name) != kRootFolder; ++depth) {
+    name = NameOf(ParentOf(name));
+    if (name.empty() || depth == inodes.size()) return false;
+  }
+  return true;
+}
+
 std::string Image::Show(std::uint64_t inode) const {
   if (inode == kRootFolder) return Quoted("/");
   const std::string_view name = NameOf(inode);

@@ -63,6 +63,8 @@ struct Image {
   std::string_view NameOf(std::uint64_t inode) const;
   // The whole path of a name. It begins with "?" if no path leads there.
   std::string PathOf(std::string_view name) const;
+  // Whether a path leads to the name.
+  bool Reaches(std::string_view name) const;
   // For people: a file or folder, and what a change does. REQUIRES: it has not been applied yet.
   std::string Show(std::uint64_t inode) const;
   std::string Show(const Change& change, std::uint64_t bytes) const;

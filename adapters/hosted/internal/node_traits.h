@@ -168,7 +168,7 @@ struct Asking {
 };
 
 template <class C, class Node>
-concept ClientOf = TakesRequests<Node> && std::same_as<C, typename Asking<Node>::Client>;
+concept IsClientOf = TakesRequests<Node> && std::same_as<C, typename Asking<Node>::Client>;
 
 // The members of a protocol whose nodes take requests.
 template <class Node>

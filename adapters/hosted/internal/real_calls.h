@@ -16,12 +16,16 @@
   asm(STAMPEDE_OVERRIDE(".weak", name, StampedeCall_##name));
 STAMPEDE_WATCHED_CALLS(STAMPEDE_OVERRIDE_WEAKLY)
 #undef STAMPEDE_OVERRIDE_WEAKLY
+#define STAMPEDE_ALIAS_WEAKLY(name, call) \
+  asm(STAMPEDE_OVERRIDE(".weak", name, StampedeCall_##call));
+STAMPEDE_WATCHED_ALIASES(STAMPEDE_ALIAS_WEAKLY)
+#undef STAMPEDE_ALIAS_WEAKLY
 // std::random_device reads from the processor directly, and calls none of those functions.
 asm(STAMPEDE_OVERRIDE(".weak", _ZNSt13random_device9_M_getvalEv, StampedeCall_random_device));
 
 namespace stampede::hosted::internal {
 
-inline const bool kTrapsSystemCalls = RealCallWatch::TrapSystemCalls();
+inline const bool kTrappedBefore = RealCallWatch::TrapSystemCalls();
 
 }  // namespace stampede::hosted::internal
 

@@ -37,6 +37,7 @@ bool IsRuntime(const char* path) {
 // Null after the last. Threads that fill it at the same time write the same.
 constexpr std::size_t kMostRuntimes = 4;
 std::atomic<const link_map*> runtimes[kMostRuntimes];
+std::atomic<const link_map*> executable;
 std::atomic<bool> knows_runtimes;
 
 void FindRuntimes() {
@@ -45,11 +46,19 @@ void FindRuntimes() {
   dladdr1(&knows_runtimes, &ignored, &own, RTLD_DL_LINKMAP);
   const auto* library = static_cast<const link_map*>(own);
   while (library != nullptr && library->l_prev != nullptr) library = library->l_prev;
+  executable = library;
   for (std::size_t found = 0; library != nullptr && found < kMostRuntimes;
        library = library->l_next) {
     if (IsRuntime(library->l_name)) runtimes[found++] = library;
   }
   knows_runtimes = true;
+}
+
+// The dynamic section of an object follows its code.
+bool HasCode(const link_map* object, const void* code) {
+  const auto address = reinterpret_cast<std::uintptr_t>(code);
+  return object != nullptr && object->l_addr <= address &&
+         address < reinterpret_cast<std::uintptr_t>(object->l_ld);
 }
 
 }  // namespace
@@ -67,12 +76,14 @@ bool IsOfASanitizer(const void* code) {
   if (probe != 0 && address - probe < kUpToItsPipe) return true;
   if (!knows_runtimes) FindRuntimes();
   for (const link_map* const runtime : runtimes) {
-    if (runtime == nullptr) break;
-    // The dynamic section of a library follows its code.
-    if (runtime->l_addr <= address && address < reinterpret_cast<std::uintptr_t>(runtime->l_ld))
-      return true;
+    if (HasCode(runtime, code)) return true;
   }
   return false;
+}
+
+bool MayBeOfASanitizer(const void* code) {
+  return IsOfASanitizer(code) ||
+         (HasSanitizer() && runtimes[0] == nullptr && HasCode(executable, code));
 }
 
 }  // namespace stampede::hosted::internal

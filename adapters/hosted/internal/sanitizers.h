@@ -9,6 +9,9 @@ namespace stampede::hosted::internal {
 bool HasSanitizer();
 // Whether this address of code is in such a runtime. It calls nothing that a sanitizer intercepts.
 bool IsOfASanitizer(const void* code);
+// The same for code that makes a system call itself. A runtime that is linked statically cannot be
+// told from the rest of the executable, so all of that counts then.
+bool MayBeOfASanitizer(const void* code);
 
 }  // namespace stampede::hosted::internal
 

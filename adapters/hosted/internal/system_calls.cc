@@ -58,15 +58,19 @@ std::string NameOfSystemCall(std::int64_t number) {
 
 namespace {
 
+thread_local std::int64_t own_process = 0;  // once the trap is set up
+
 bool IsConsole(std::int64_t argument) {
   return static_cast<int>(argument) == STDOUT_FILENO || static_cast<int>(argument) == STDERR_FILENO;
 }
 
-// The C library reads these by itself: in malloc, qsort, localtime, strerror and sysconf.
+// The C library reads these by itself: in malloc, qsort, localtime, strerror, sysconf and mbrtowc.
 bool IsOfTheLibrary(std::int64_t argument) {
   const char* const path =
       reinterpret_cast<const char*>(argument);  // NOLINT(performance-no-int-to-ptr)
   if (path == nullptr || std::strstr(path, "..") != nullptr) return false;
+  if (std::string_view(path).starts_with("/usr/lib") && std::strstr(path, "/gconv/") != nullptr)
+    return true;
   return std::ranges::any_of(
       std::array{"/proc/sys/vm/", "/sys/devices/system/cpu/", "/etc/localtime",
                  "/usr/share/zoneinfo/", "/usr/lib/locale/", "/usr/share/locale/"},
@@ -95,15 +99,16 @@ bool IsHarmless(std::int64_t number, const std::int64_t* arguments) {
     case SYS_uname:
     case SYS_sysinfo:
     case SYS_sigaltstack:
-    case SYS_rt_sigaction:
     case SYS_rt_sigprocmask:
-    case SYS_tgkill:
     case SYS_exit:
     case SYS_exit_group: return true;
+    case SYS_rt_sigaction: return arguments[1] == 0;
     case SYS_prlimit64: return arguments[2] == 0;
     case SYS_mmap: return (arguments[3] & MAP_ANONYMOUS) != 0;
+    case SYS_tgkill: return static_cast<int>(arguments[0]) == own_process;
+    case SYS_close: return RealCallWatch::AllowsClosing();
     case SYS_write:
-    case SYS_writev:
+    case SYS_writev: return IsConsole(arguments[0]) || RealCallWatch::AllowsClosing();
     case SYS_ioctl: return IsConsole(arguments[0]);
     default: return false;
   }
@@ -157,7 +162,7 @@ StampedeUntrappedEnd:
 
 namespace {
 
-enum class Trap : std::uint8_t { kUntried, kNone, kReady };
+enum class Trap : std::uint8_t { kUntried, kObserved, kNone, kReady };
 thread_local Trap trap = Trap::kUntried;
 thread_local volatile char selector = SYSCALL_DISPATCH_FILTER_ALLOW;
 thread_local std::int64_t library_file = -1;  // the descriptor of a file that IsOfTheLibrary()
@@ -171,6 +176,7 @@ bool ReadsForTheLibrary(std::int64_t number, const std::int64_t* arguments) {
     case SYS_newfstatat: return has_it || IsConsole(arguments[0]) || IsOfTheLibrary(arguments[1]);
     case SYS_fstat: return has_it || IsConsole(arguments[0]);
     case SYS_read:
+    case SYS_pread64:
     case SYS_lseek:
     case SYS_mmap:
     case SYS_close: return has_it;
@@ -215,6 +221,14 @@ bool AnswersInstead(std::int64_t number, const std::int64_t* arguments) {
          (number == SYS_prctl && (arguments[0] == PR_SET_NAME || arguments[0] == PR_SET_PDEATHSIG));
 }
 
+// A node's handler would run outside of its steps, or swallow a crash or this very trap. So the
+// node only learns the action that there is.
+std::int64_t KeepAction(const std::int64_t* arguments) {
+  const std::int64_t only_asking[] = {arguments[0], 0, arguments[2], arguments[3], 0, 0};
+  return StampedeSystemCall(SYS_rt_sigaction, only_asking);
+}
+
+// It may have interrupted a sanitizer, and then calls nothing that one intercepts.
 void OnSystemCall(int, siginfo_t* info, void* untyped) {
   auto& context = *static_cast<ucontext_t*>(untyped);
   greg_t* const registers = context.uc_mcontext.gregs;
@@ -225,6 +239,10 @@ void OnSystemCall(int, siginfo_t* info, void* untyped) {
     registers[REG_RIP] = reinterpret_cast<greg_t>(&StampedeReturnFromSignal);
   } else if (number == SYS_rt_sigprocmask) {
     registers[REG_RAX] = ChangeMask(arguments, context);
+  } else if (MayBeOfASanitizer(info->si_call_addr)) {
+    registers[REG_RAX] = StampedeSystemCall(number, arguments);
+  } else if (number == SYS_rt_sigaction) {
+    registers[REG_RAX] = KeepAction(arguments);
   } else if (AnswersInstead(number, arguments)) {
     registers[REG_RAX] = number == SYS_getppid ? 1 : 0;
   } else if (IsHarmless(number, arguments) || ReadsForTheLibrary(number, arguments)) {
@@ -237,6 +255,7 @@ void OnSystemCall(int, siginfo_t* info, void* untyped) {
   }
 }
 
+// A debugger would stop at each trapped call, even at those of malloc.
 bool IsObserved() {
   const char* const preloaded = std::getenv("LD_PRELOAD");
   if (preloaded != nullptr && std::strstr(preloaded, "vgpreload") != nullptr) return true;
@@ -249,7 +268,7 @@ bool IsObserved() {
 
 // sigaction() would put in the C library's way back from the handler, which is trapped.
 bool HandleSystemCalls() {
-  if (HasSanitizer() || IsObserved()) return false;
+  MayBeOfASanitizer(nullptr);  // so that the handler has nothing to look up
   ClaimOfSystemCall(0);
   constexpr std::uint64_t kHasRestorer = 0x04000000;
   const struct {
@@ -260,9 +279,7 @@ bool HandleSystemCalls() {
   } action;
   const std::int64_t arguments[] = {
       SIGSYS, reinterpret_cast<std::int64_t>(&action), 0, sizeof(action.mask), 0, 0};
-  // A child process does not inherit the trap.
-  return StampedeSystemCall(SYS_rt_sigaction, arguments) == 0 &&
-         pthread_atfork(nullptr, nullptr, [] { trap = Trap::kUntried; }) == 0;
+  return StampedeSystemCall(SYS_rt_sigaction, arguments) == 0;
 }
 
 }  // namespace
@@ -271,7 +288,15 @@ bool HasTrap() {
   if (trap != Trap::kUntried) return trap == Trap::kReady;
   trap = Trap::kNone;
   const AllowRealWorld to_set_it_up;
-  static const bool is_handled = HandleSystemCalls();
+  // A child process inherits neither the trap nor, as a rule, the debugger.
+  static const bool is_set_up_in_children =
+      pthread_atfork(nullptr, nullptr, [] { trap = Trap::kUntried; }) == 0;
+  own_process = getpid();
+  if (IsObserved()) {
+    trap = Trap::kObserved;
+    return false;
+  }
+  static const bool is_handled = is_set_up_in_children && HandleSystemCalls();
   const auto begin = reinterpret_cast<std::uintptr_t>(&StampedeUntrapped);
   const auto end = reinterpret_cast<std::uintptr_t>(&StampedeUntrappedEnd);
   sigset_t ours;
@@ -284,6 +309,12 @@ bool HasTrap() {
   return trap == Trap::kReady;
 }
 
+const char* WhyNoTrap() {
+  return HasTrap()                 ? nullptr
+         : trap == Trap::kObserved ? "under a debugger or Valgrind"
+                                   : "before Linux 5.11";
+}
+
 void SetTrap(bool set) {
   selector = set && HasTrap() ? SYSCALL_DISPATCH_FILTER_BLOCK : SYSCALL_DISPATCH_FILTER_ALLOW;
 }
@@ -292,6 +323,9 @@ void SetTrap(bool set) {
 
 bool HasTrap() {
   return false;
+}
+const char* WhyNoTrap() {
+  return "on this processor or system";
 }
 void SetTrap(bool) {}
 

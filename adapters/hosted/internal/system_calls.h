@@ -8,9 +8,10 @@
 
 namespace stampede::hosted::internal {
 
-// Whether this thread has the trap. It has none on other processors than x86-64, and under a
-// debugger, Valgrind or a sanitizer, which make system calls of their own inside steps.
+// Whether this thread has the trap.
 bool HasTrap();
+// Completes "The kernel reports no system calls", such as "under a debugger". Null if it does.
+const char* WhyNoTrap();
 // While it is set, a system call with an effect outside is refused, and RealCallWatch learns of it.
 void SetTrap(bool set);
 

@@ -42,36 +42,48 @@ void Transport::BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults
 
 // --- The owner -----------------------------------------------------------------------------------
 
-void Transport::Listen(std::uint16_t port, bool queues, bool only_self) {
-  listening_.try_emplace(port, Listener{queues, only_self});
+void Transport::Listen(Place place, bool queues) {
+  listening_.try_emplace(place, Listener{queues});
 }
 
-void Transport::StopListening(std::uint16_t port) {
-  const auto listener = listening_.extract(port);
+void Transport::StopListening(Place place) {
+  const auto listener = listening_.extract(place);
   if (listener.empty()) return;
   for (const Id id : listener.mapped().waiting) Close(id, /*resets=*/true);
 }
 
-Transport::Id Transport::Accept(std::uint16_t port) {
-  std::vector<Id>& waiting = listening_.at(port).waiting;
+Transport::Id Transport::Accept(Place place) {
+  std::vector<Id>& waiting = listening_.at(place).waiting;
   const Id first = waiting.front();
   waiting.erase(waiting.begin());
   return first;
 }
 
-bool Transport::Admits(NodeId from, std::uint16_t port) const {
-  const auto listener = listening_.find(port);
-  return listener != listening_.end() && (from == self_ || !listener->second.only_self);
+const Transport::Connection* Transport::OwnCallerOf(NodeId from, const Segment& segment) const {
+  const auto id = from == self_ ? ids_.find(KeyOf(from, true, segment)) : ids_.end();
+  const auto caller = id == ids_.end() ? connections_.end() : connections_.find(id->second);
+  return caller == connections_.end() ? nullptr : &caller->second;
 }
 
-Transport::Id Transport::Connect(NodeId to, std::uint16_t port, std::uint16_t own_port) {
-  Segment head{.port = port, .from_caller = true, .number = ++calls_, .caller_boot = incarnation_};
+Transport::Listener* Transport::ListenerFor(NodeId from, const Segment& segment) {
+  const Connection* const caller = OwnCallerOf(from, segment);
+  auto listener =
+      listening_.find({segment.port, caller != nullptr ? caller->called_address : address_});
+  if (listener == listening_.end()) listener = listening_.find({segment.port, kAnyAddress});
+  return listener == listening_.end() ? nullptr : &listener->second;
+}
+
+Transport::Id Transport::Connect(NodeId to, Place place, Place own) {
+  Segment head{
+      .port = place.port, .from_caller = true, .number = ++calls_, .caller_boot = incarnation_};
   head.caller_port =
-      own_port != 0 ? own_port : static_cast<std::uint16_t>(kFirstOwnPort + calls_ % 16'384);
+      own.port != 0 ? own.port : static_cast<std::uint16_t>(kFirstOwnPort + calls_ % 16'384);
   const Id id = ids_.size() + 1;
   ids_[KeyOf(to, true, head)] = id;
   Connection& connection = connections_[id];
   connection.peer = to;
+  connection.caller_address = own.address;
+  connection.called_address = place.address;
   connection.head = head;
   connection.sends_now = true;
   Settle(connection);
@@ -309,20 +321,21 @@ void Transport::Fail(Id id, Connection& connection, StreamState how) {
 // The callee keeps nothing of a Connect. The caller's next segment opens the connection, if it
 // names this incarnation: so no old copy of a segment opens one after a restart.
 Transport::Id Transport::Open(NodeId from, const Segment& segment) {
-  if (!segment.from_caller || segment.callee_boot != incarnation_ || !Admits(from, segment.port)) {
-    return 0;
-  }
+  Listener* const listener = ListenerFor(from, segment);
+  if (!segment.from_caller || segment.callee_boot != incarnation_ || listener == nullptr) return 0;
   const Id id = ids_.size() + 1;
   ids_[KeyOf(from, false, segment)] = id;
   Connection& connection = connections_[id];
   connection.peer = from;
+  const Connection* const caller = OwnCallerOf(from, segment);
+  connection.caller_address = caller != nullptr ? caller->caller_address : kAnyAddress;
+  connection.called_address = caller != nullptr ? caller->called_address : address_;
   connection.head = {segment.port,   segment.caller_port, false,
                      segment.number, segment.caller_boot, incarnation_};
   connection.state = StreamState::kOpen;
   connection.ack_at = now_ + kAckDelay;
-  Listener& listener = listening_.at(segment.port);
-  if (listener.queues) listener.waiting.push_back(id);
-  ++listener.arrivals;
+  if (listener->queues) listener->waiting.push_back(id);
+  ++listener->arrivals;
   Note(id);
   return id;
 }
@@ -334,7 +347,8 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
     if (known != ids_.end()) return;
     Segment answer = segment;
     answer.callee_boot = incarnation_;
-    const bool accepts = Admits(from, segment.port) && !(faults_.resets && from != self_);
+    const bool accepts =
+        ListenerFor(from, segment) != nullptr && !(faults_.resets && from != self_);
     return Answer(from, accepts ? SegmentKind::kAccept : SegmentKind::kReset, answer);
   }
   const bool resets = kind == SegmentKind::kReset;
@@ -445,8 +459,8 @@ void Transport::AddTo(Hasher& hasher) const {
 
 std::string Transport::ToString() const {
   std::string text;
-  for (const auto& [port, listener] : listening_)
-    text += "; listens on port " + std::to_string(port);
+  for (const auto& [place, listener] : listening_)
+    text += "; listens on port " + std::to_string(place.port);
   for (const auto& [id, connection] : connections_) {
     if (connection.closed) continue;
     text += "; connection " + std::to_string(connection.head.number) +

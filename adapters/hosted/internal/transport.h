@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_HOSTED_INTERNAL_TRANSPORT_H_
 #define STAMPEDE_HOSTED_INTERNAL_TRANSPORT_H_
 
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -28,8 +29,20 @@ class Transport {
   static constexpr std::size_t kBuffer = 256 << 10;
   static constexpr std::size_t kLargestDatagram = 65'507;
 
+  // The node has one address that others call, and any number that only it reaches. The owner
+  // chooses their numbers.
+  using Address = std::uint32_t;
+  static constexpr Address kAnyAddress = 0;
+  struct Place {
+    std::uint16_t port = 0;
+    Address address = kAnyAddress;
+    friend auto operator<=>(const Place&, const Place&) = default;
+  };
+
   struct Connection {
     NodeId peer;
+    Address caller_address = kAnyAddress;  // known only if the node has called itself
+    Address called_address = kAnyAddress;
     Segment head;  // the fields that name the connection
     StreamState state = StreamState::kConnecting;
     bool closed = false;   // by its owner. It lasts until both directions have ended
@@ -71,7 +84,6 @@ class Transport {
   };
   struct Listener {
     bool queues = false;
-    bool only_self = false;
     std::vector<Id> waiting = {};
     std::uint64_t arrivals = 0;
     friend bool operator==(const Listener&, const Listener&) = default;
@@ -85,17 +97,20 @@ class Transport {
 
   Transport() = default;
   Transport(NodeId self, std::uint32_t incarnation) : self_(self), incarnation_(incarnation) {}
+  // Sets the address that other nodes call.
+  void SetAddress(Address address) { address_ = address; }
   void BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults& faults);
 
   // For the owner of the sockets. What a node sends to itself arrives before the call returns.
 
   // With `queues`, new connections wait in the listener until Accept() takes them.
-  void Listen(std::uint16_t port, bool queues = false, bool only_self = false);
-  void StopListening(std::uint16_t port);
+  void Listen(Place place, bool queues = false);
+  void StopListening(Place place);
   // REQUIRES for both: the node listens there.
-  const Listener& ListenerOf(std::uint16_t port) const { return listening_.at(port); }
-  Id Accept(std::uint16_t port);  // REQUIRES: a connection waits
-  Id Connect(NodeId to, std::uint16_t port, std::uint16_t own_port = 0);
+  const Listener& ListenerOf(Place place) const { return listening_.at(place); }
+  Id Accept(Place place);  // REQUIRES: a connection waits
+  Id Connect(NodeId to, Place place, Place own);
+  Id Connect(NodeId to, std::uint16_t port) { return Connect(to, {port}, {}); }
   // Null once the connection is closed.
   const Connection* Find(Id id) const;
   // These do nothing with a connection that is closed.
@@ -135,7 +150,10 @@ class Transport {
     return {peer, calls, segment.caller_boot, segment.number};
   }
   Connection* Owned(Id id);
-  bool Admits(NodeId from, std::uint16_t port) const;
+  // The caller's end, if the node has sent the segment to itself; else null.
+  const Connection* OwnCallerOf(NodeId from, const Segment& segment) const;
+  // Null if nobody listens where the segment goes.
+  Listener* ListenerFor(NodeId from, const Segment& segment);
   std::size_t RoomOf(const Connection& connection) const;
   Duration PatienceWith(const Connection& connection) const;
   void Note(Id id);
@@ -150,12 +168,13 @@ class Transport {
   void TakeKill(NodeId from, std::uint32_t boot);
 
   NodeId self_;
+  Address address_ = kAnyAddress;
   std::uint32_t incarnation_ = 0;
   LocalTime now_;
   std::uint64_t entropy_ = 0;
   FileFaults faults_;
 
-  std::map<std::uint16_t, Listener> listening_;
+  std::map<Place, Listener> listening_;
   std::map<Id, Connection> connections_;
   std::map<Key, Id> ids_;  // also of those that are gone, so that a late segment opens none again
   std::uint32_t calls_ = 0;

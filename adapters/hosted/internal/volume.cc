@@ -3,6 +3,7 @@
 #include <iterator>
 
 #include "stampede/hosted/env.h"
+#include "stampede/hosted/internal/host.h"
 
 namespace stampede::hosted::internal {
 
@@ -18,7 +19,7 @@ void Volume::Do(const Change& change) {
 }
 
 void Volume::DoAlone(const Change& change) {
-  if (env_.Logs()) env_.AddLine(image_.Show(change, 0));
+  if (env_.Logs()) env_.outlet_->LogOf(EffectKind::kWrite, image_.Show(change, 0));
   env_.BeforeChangeOfFile();
   Do(change);
   env_.AfterChangeOfFile();
@@ -39,7 +40,9 @@ std::uint64_t Volume::Create(std::string_view name, bool is_folder) {
 
 void Volume::Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes) {
   if (bytes.empty()) return;
-  if (env_.Logs()) env_.AddLine(image_.Show({Change::Kind::kWrite, inode, offset}, bytes.size()));
+  if (env_.Logs())
+    env_.outlet_->LogOf(EffectKind::kWrite,
+                        image_.Show({Change::Kind::kWrite, inode, offset}, bytes.size()));
   env_.BeforeChangeOfFile();
   while (!bytes.empty()) {
     const std::string_view part = bytes.substr(0, kSectorSize - offset % kSectorSize);
@@ -95,7 +98,7 @@ void Volume::Sync(const Change& change, Done done) {
   if (!journal_.empty()) {
     if (env_.Logs()) {
       syncing_.emplace_back(env_.issued_ + 1, image_.Show(change, 0));
-      env_.AddLine(syncing_.back().second + " begins");
+      env_.outlet_->LogOf(EffectKind::kSync, syncing_.back().second + " begins");
     }
     Do(change);
     if (!done) Do({Change::Kind::kBlock});

@@ -174,12 +174,4 @@ char* Arena::Carve(std::size_t size) {
   return true;
 }
 
-bool Arena::GiveBack(void* block) {
-  const auto found = std::find(borrowed_.rbegin(), borrowed_.rend(), block);
-  if (found == borrowed_.rend()) return false;
-  *found = borrowed_.back();
-  borrowed_.pop_back();
-  return true;
-}
-
 }  // namespace stampede::posix::internal

@@ -32,10 +32,6 @@ class Arena {
   static bool IsOfSome(const void* block);
   static std::size_t SizeOf(const void* block);
 
-  // Blocks of the real heap that the C library has allocated for the program.
-  void Borrow(void* block) { borrowed_.push_back(block); }
-  bool GiveBack(void* block);
-
  private:
   struct Header;
   static constexpr std::size_t kClasses = 128;
@@ -48,7 +44,6 @@ class Arena {
   char* next_ = nullptr;  // where the heap has never been used
   std::array<Header*, kClasses> free_{};
   std::vector<Header*> quarantine_;  // under AddressSanitizer, freed blocks wait here
-  std::vector<void*> borrowed_;
 };
 
 // The arena of the program that runs on this thread; null while other code runs.

@@ -79,6 +79,7 @@ inline Result Succeed(Process&) {
 void AddDescriptorCalls(CallTable& table);
 void AddEventCalls(CallTable& table);
 void AddFileCalls(CallTable& table);
+void AddLibraryCalls(CallTable& table);
 void AddMachineCalls(CallTable& table);
 void AddPollCalls(CallTable& table);
 void AddProcessCalls(CallTable& table);
@@ -90,8 +91,8 @@ inline const CallTable& CallTable::Get() {
   static const CallTable table = [] {
     CallTable all;
     for (const auto add :
-         {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddMachineCalls, AddPollCalls,
-          AddProcessCalls, AddSocketCalls, AddStdioCalls, AddTimeCalls}) {
+         {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddLibraryCalls, AddMachineCalls,
+          AddPollCalls, AddProcessCalls, AddSocketCalls, AddStdioCalls, AddTimeCalls}) {
       add(all);
     }
     return all;

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <dirent.h>
+#include <dlfcn.h>
 #include <sys/time.h>
 #include <sys/timeb.h>
 #include <unistd.h>
@@ -35,6 +36,12 @@ void Verrx(int status, const char* format, va_list values) asm("verrx");
 void Err(int status, const char* format, ...) asm("err");
 void Errx(int status, const char* format, ...) asm("errx");
 void Error(int status, int error, const char* format, ...) asm("error");
+void ErrorAtLine(int status, int error, const char* file, unsigned line, const char* format,
+                 ...) asm("error_at_line");
+void VsyslogChecked(int, int, const char* format, va_list values) asm("__vsyslog_chk");
+int VdprintfChecked(int number, int, const char* format, va_list values) asm("__vdprintf_chk");
+std::FILE* OpenCookie(void* cookie, const char* mode,
+                      cookie_io_functions_t functions) asm("fopencookie");
 void Vsyslog(int, const char* format, va_list values) asm("vsyslog");
 void Syslog(int, const char* format, ...) asm("syslog");
 void SyslogChecked(int, int, const char* format, ...) asm("__syslog_chk");
@@ -70,8 +77,16 @@ void Error(int status, int error, const char* format, ...) {
   STAMPEDE_WITH_VALUES(Complain(error, format, values));
   if (status != 0) std::exit(status);
 }
+void ErrorAtLine(int status, int error, const char* file, unsigned line, const char* format, ...) {
+  if (file != nullptr) std::fprintf(stderr, "%s:%u: ", file, line);
+  STAMPEDE_WITH_VALUES(Complain(error, format, values));
+  if (status != 0) std::exit(status);
+}
 
 // The system's log is the standard error.
+void VsyslogChecked(int, int, const char* format, va_list values) {
+  Complain(0, format, values);
+}
 void Vsyslog(int, const char* format, va_list values) {
   Complain(0, format, values);
 }
@@ -92,6 +107,9 @@ int Vdprintf(int number, const char* format, va_list values) {
   std::free(text);
   return done == size ? size : -1;
 }
+int VdprintfChecked(int number, int, const char* format, va_list values) {
+  return Vdprintf(number, format, values);
+}
 int Dprintf(int number, const char* format, ...) {
   STAMPEDE_WITH_VALUES(const int result = Vdprintf(number, format, values));
   return result;
@@ -101,6 +119,16 @@ int DprintfChecked(int number, int, const char* format, ...) {
   return result;
 }
 #undef STAMPEDE_WITH_VALUES
+
+// It takes a struct, which the overrides cannot pass on.
+std::FILE* OpenCookie(void* cookie, const char* mode, cookie_io_functions_t functions) {
+  static const auto real = reinterpret_cast<decltype(&OpenCookie)>(dlsym(RTLD_NEXT, "fopencookie"));
+  std::FILE* const file = real(cookie, mode, functions);
+  if (file == nullptr || current_arena == nullptr) return file;
+  const Outside outside;
+  KeepOwnFile(Process::Running(), file);
+  return file;
+}
 
 int Scandir(const char* path, dirent*** list, int (*takes)(const dirent*),
             int (*compare)(const dirent**, const dirent**)) {

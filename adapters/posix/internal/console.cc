@@ -1,10 +1,13 @@
 #include "stampede/posix/internal/console.h"
 
 #include <algorithm>
+#include <array>
+#include <cstring>
 #include <cwchar>
 #include <iostream>
 #include <stdio_ext.h>
 #include <streambuf>
+#include <type_traits>
 #include <unistd.h>
 #include <utility>
 
@@ -55,31 +58,103 @@ std::array<std::FILE*, 3> ConsoleFiles() {
   return {ConsoleFile<STDIN_FILENO>(), ConsoleFile<STDOUT_FILENO>(), ConsoleFile<STDERR_FILENO>()};
 }
 
-class ConsoleBuffer final : public std::streambuf {
+}  // namespace
+
+// A wide character beyond ASCII is printed as a question mark.
+template <class Char>
+class ConsoleBuffer final : public std::basic_streambuf<Char> {
  public:
   explicit ConsoleBuffer(int number) : number_(number) {}
 
  private:
-  std::streamsize xsputn(const char* bytes, std::streamsize size) override {
-    return PrintTo(number_, bytes, static_cast<std::size_t>(size));
+  using Traits = std::char_traits<Char>;
+
+  std::streamsize xsputn(const Char* letters, std::streamsize size) override {
+    if constexpr (std::is_same_v<Char, char>) {
+      return PrintTo(number_, letters, static_cast<std::size_t>(size));
+    } else {
+      for (std::streamsize i = 0; i < size; ++i) {
+        const char byte = (letters[i] & ~Char{127}) == 0 ? static_cast<char>(letters[i]) : '?';
+        if (PrintTo(number_, &byte, 1) != 1) return i;
+      }
+      return size;
+    }
   }
-  int overflow(int letter) override {
-    const char byte = static_cast<char>(letter);
-    return letter == EOF || xsputn(&byte, 1) == 1 ? 0 : EOF;
+  typename Traits::int_type overflow(typename Traits::int_type given) override {
+    const Char letter = Traits::to_char_type(given);
+    return given == Traits::eof() || xsputn(&letter, 1) == 1 ? 0 : Traits::eof();
+  }
+  typename Traits::int_type underflow() override {
+    unsigned char byte = 0;
+    if (AsItsOwner([&] { return read(number_, &byte, 1); }) != 1) return Traits::eof();
+    latest_ = static_cast<Char>(byte);
+    this->setg(&latest_, &latest_, &latest_ + 1);
+    return Traits::to_int_type(latest_);
   }
 
   int number_;
+  Char latest_ = 0;
 };
 
-}  // namespace
+// The other state of a standard stream of C++. Only its bytes hold all of that: the locale, the
+// words and callbacks of xalloc, the mask of exceptions.
+template <class Char>
+class StoredStream {
+ public:
+  StoredStream(std::basic_ios<Char>& live, int number) : live_(&live), buffer_(number) {}
+
+  // Stores the hunt's state, and makes the stream as new. It keeps its class.
+  void Renew(std::basic_ostream<Char>* tied) {
+    std::memcpy(bytes_.data(), live_, bytes_.size());
+    (new (live_) std::basic_ios<Char>(&buffer_.value))->tie(tied);
+    std::memcpy(live_, bytes_.data(), sizeof(void*));
+  }
+  void Exchange() {
+    const auto stored = bytes_;
+    std::memcpy(bytes_.data(), live_, bytes_.size());
+    std::memcpy(live_, stored.data(), bytes_.size());
+  }
+
+ private:
+  void* const live_;
+  NeverDestroyed<ConsoleBuffer<Char>> buffer_;
+  std::array<char, sizeof(std::basic_ios<Char>)> bytes_{};
+};
+
+template <class Char>
+class StoredStreams {
+ public:
+  using Output = std::basic_ostream<Char>;
+
+  StoredStreams(std::basic_istream<Char>& in, Output& out, Output& error, Output& log)
+      : streams_{{in, STDIN_FILENO},
+                 {out, STDOUT_FILENO},
+                 {error, STDERR_FILENO},
+                 {log, STDERR_FILENO}} {
+    for (std::size_t i = 0; i < std::size(streams_); ++i)
+      streams_[i].Renew(i % 2 == 0 ? &out : nullptr);
+    error.setf(std::ios::unitbuf);
+    Exchange();
+  }
+  void Exchange() {
+    for (StoredStream<Char>& stream : streams_) stream.Exchange();
+  }
+
+ private:
+  StoredStream<Char> streams_[4];
+};
+
+struct Console::Streams {
+  std::array<std::FILE*, 3> files = ConsoleFiles();
+  StoredStreams<char> narrow{std::cin, std::cout, std::cerr, std::clog};
+  StoredStreams<wchar_t> wide{std::wcin, std::wcout, std::wcerr, std::wclog};
+};
+
+Console::Console(hosted::Env& env) : env_(env) {}
+Console::~Console() = default;
 
 void Console::Enter() {
-  if (files_[0] == nullptr) {
-    static auto& output = *new ConsoleBuffer(STDOUT_FILENO);
-    static auto& error = *new ConsoleBuffer(STDERR_FILENO);
-    files_ = ConsoleFiles();
-    streams_ = {Stream{&output}, Stream{&error}, Stream{&error}};
-  }
+  if (streams_ == nullptr) streams_ = std::make_unique<Streams>();
   for (std::FILE* const file : ConsoleFiles()) clearerr_unlocked(file);
   Exchange();
 }
@@ -89,19 +164,11 @@ void Console::Leave() {
 }
 
 void Console::Exchange() {
-  std::swap(stdin, files_[STDIN_FILENO]);
-  std::swap(stdout, files_[STDOUT_FILENO]);
-  std::swap(stderr, files_[STDERR_FILENO]);
-  Stream* stored = streams_.data();
-  for (std::ostream* const live : {&std::cout, &std::cerr, &std::clog}) {
-    const std::ios::iostate state = live->rdstate();
-    stored->buffer = live->rdbuf(stored->buffer);
-    live->clear(std::exchange(stored->state, state));
-    stored->flags = live->flags(stored->flags);
-    stored->precision = live->precision(stored->precision);
-    stored->fill = live->fill(stored->fill);
-    ++stored;
-  }
+  std::swap(stdin, streams_->files[STDIN_FILENO]);
+  std::swap(stdout, streams_->files[STDOUT_FILENO]);
+  std::swap(stderr, streams_->files[STDERR_FILENO]);
+  streams_->narrow.Exchange();
+  streams_->wide.Exchange();
 }
 
 int Console::DescriptorOf(const std::FILE* file) {

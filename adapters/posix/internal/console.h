@@ -3,9 +3,8 @@
 #ifndef STAMPEDE_POSIX_INTERNAL_CONSOLE_H_
 #define STAMPEDE_POSIX_INTERNAL_CONSOLE_H_
 
-#include <array>
 #include <cstdio>
-#include <ios>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -15,9 +14,12 @@ namespace stampede::posix::internal {
 
 class Console {
  public:
-  explicit Console(hosted::Env& env) : env_(env) {}
+  explicit Console(hosted::Env& env);
+  Console(const Console&) = delete;
+  Console& operator=(const Console&) = delete;
+  ~Console();
 
-  // Between these, stdin, stdout, stderr and the output streams of C++ are those of the process.
+  // Between these, stdin, stdout, stderr and the streams of C++ are those of the process.
   void Enter();
   void Leave();
 
@@ -28,20 +30,12 @@ class Console {
   void EndLine();
 
  private:
-  // What the side that does not run has made of a stream of C++.
-  struct Stream {
-    std::streambuf* buffer = nullptr;
-    std::ios::iostate state = std::ios::goodbit;
-    std::ios::fmtflags flags = std::ios::dec | std::ios::skipws;
-    std::streamsize precision = 6;
-    char fill = ' ';
-  };
+  struct Streams;
   void Exchange();
 
   hosted::Env& env_;
   std::string line_;
-  std::array<std::FILE*, 3> files_{};
-  std::array<Stream, 3> streams_;
+  std::unique_ptr<Streams> streams_;  // those of the side that does not run
 };
 
 }  // namespace stampede::posix::internal

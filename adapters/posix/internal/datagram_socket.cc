@@ -6,27 +6,30 @@
 
 namespace stampede::posix::internal {
 
-void DatagramSocket::Deliver(Process& process, NodeId from, std::uint16_t from_port,
-                             std::uint16_t port, std::string_view bytes) {
+// Of several sockets Linux chooses the one that fits most exactly, and of equal ones the newest.
+void DatagramSocket::Deliver(Process& process, const Endpoint& from, const Endpoint& to,
+                             std::string_view bytes) {
   constexpr std::size_t kMostQueued = 256;  // as many small ones as the usual buffer of Linux holds
-  const bool is_own = from == NodeId::Replica(process.env().self());
+  const auto rank = [](const DatagramSocket* socket) {
+    return std::pair(socket->own.host != INADDR_ANY, socket->peer_.has_value());
+  };
+  DatagramSocket* best = nullptr;
   for (int number = 0; number < process.descriptors(); ++number) {
     auto* const socket = process.Find<DatagramSocket>(number);
-    if (socket == nullptr || socket->own.port != port) continue;
-    const bool is_loopback =
-        is_own && (socket->own.is_loopback() || socket->own.host == INADDR_ANY);
-    const Endpoint sender{is_loopback ? INADDR_LOOPBACK : HostOf(from), from_port};
-    if ((socket->own.is_loopback() && !is_own) || socket->peer_.value_or(sender) != sender) return;
-    if (socket->queue_.size() < kMostQueued) socket->queue_.emplace_back(sender, bytes);
-    ++socket->edges_.in;
-    return;
+    if (socket == nullptr || !socket->own.Overlaps(to) || socket->peer_.value_or(from) != from)
+      continue;
+    if (best == nullptr || rank(socket) >= rank(best)) best = socket;
   }
+  if (best == nullptr) return;
+  if (best->queue_.size() < kMostQueued) best->queue_.emplace_back(from, bytes);
+  ++best->edges_.in;
 }
 
 Result DatagramSocket::Connect(const Endpoint& to) {
-  if (!NodeAt(process_, to).has_value()) return -ENETUNREACH;
-  BindTowards(to);
-  peer_ = to;
+  const Route route = RouteTo(to);
+  if (route.error != 0) return route.error;
+  own = route.from;
+  peer_ = route.to;
   return 0;
 }
 
@@ -47,13 +50,13 @@ Result DatagramSocket::Send(std::string_view bytes, int, const Endpoint* to) {
   if (receiver.port == 0) return -EINVAL;
   if (IN_MULTICAST(receiver.host) || (receiver.host & 255) == 255)
     process_.Lacks("to a broadcast or multicast address");
-  const auto node = NodeAt(process_, receiver);
-  if (!node.has_value()) return -ENETUNREACH;
+  const Route route = RouteTo(receiver);
+  if (route.error != 0) return route.error;
   if (bytes.size() > hosted::internal::Transport::kLargestDatagram) return -EMSGSIZE;
-  if (*node == NodeId::Replica(process_.env().self())) {
-    Deliver(process_, *node, own.port, receiver.port, bytes);
+  if (route.node == NodeId::Replica(process_.env().self())) {
+    Deliver(process_, route.from, route.to, bytes);
   } else {
-    process_.transport().SendDatagram(*node, receiver.port, own.port, bytes);
+    process_.transport().SendDatagram(route.node, receiver.port, own.port, bytes);
   }
   ++edges_.out;
   return std::ssize(bytes);

@@ -16,8 +16,8 @@ class DatagramSocket final : public Socket {
   DatagramSocket(Process& process, int initial_flags)
       : Socket(process, initial_flags, SOCK_DGRAM) {}
 
-  // Gives a datagram to the socket of the process that has this port.
-  static void Deliver(Process& process, NodeId from, std::uint16_t from_port, std::uint16_t port,
+  // Gives a datagram to the socket of the process that is bound to `to`.
+  static void Deliver(Process& process, const Endpoint& from, const Endpoint& to,
                       std::string_view bytes);
 
   Result Connect(const Endpoint& to) override;

@@ -99,17 +99,26 @@ Result Rename(Process& process, const char* from, const char* to) {
   return RenameAt(process, AT_FDCWD, from, AT_FDCWD, to);
 }
 
-// Replaces the six letters X that end a template.
-bool NameTemporary(Process& process, char* path) {
-  const std::size_t size = std::strlen(path);
-  if (!std::string_view(path).ends_with(std::string(6, 'X'))) return false;
+// Replaces the six letters X that precede the last `suffix` letters of a template.
+bool NameTemporary(Process& process, char* path, int suffix = 0) {
+  const std::size_t size = std::strlen(path) - static_cast<std::size_t>(suffix);
+  if (suffix < 0 || size > std::strlen(path) ||
+      !std::string_view(path, size).ends_with(std::string(6, 'X')))
+    return false;
   for (std::size_t i = size - 6; i < size; ++i)
     path[i] = static_cast<char>(process.env().Random('a', 'z'));
   return true;
 }
+Result MakeSuffixedWith(Process& process, char* path, int suffix, int flags) {
+  return NameTemporary(process, path, suffix)
+             ? OpenPath(process, path, flags | O_RDWR | O_CREAT | O_EXCL)
+             : -EINVAL;
+}
+Result MakeSuffixed(Process& process, char* path, int suffix) {
+  return MakeSuffixedWith(process, path, suffix, 0);
+}
 Result MakeTemporaryWith(Process& process, char* path, int flags) {
-  return NameTemporary(process, path) ? OpenPath(process, path, flags | O_RDWR | O_CREAT | O_EXCL)
-                                      : -EINVAL;
+  return MakeSuffixedWith(process, path, 0, flags);
 }
 Result MakeTemporary(Process& process, char* path) {
   return MakeTemporaryWith(process, path, 0);
@@ -153,13 +162,33 @@ Result StatAt(Process& process, int folder, const char* path, struct stat* statu
 Result StatPath(Process& process, const char* path, struct stat* status) {
   return StatAt(process, AT_FDCWD, path, status, 0);
 }
-Result StatVolume(Process& process, const char* path, struct statvfs* status) {
+// Before glibc 2.33 the headers chose these, which take the version of the struct first.
+Result OldStatOpen(Process& process, int, int number, struct stat* status) {
+  return StatOpen(process, number, status);
+}
+Result OldStatAt(Process& process, int, int folder, const char* path, struct stat* status,
+                 int flags) {
+  return StatAt(process, folder, path, status, flags);
+}
+Result OldStatPath(Process& process, int, const char* path, struct stat* status) {
+  return StatPath(process, path, status);
+}
+
+Result DescribeVolume(Process& process, struct statvfs* status) {
+  process.excuses.NoteLookAtDisk(process.env().Now(), process.volume().faults().full);
   *status = {};
   status->f_bsize = status->f_frsize = 4'096;
   status->f_blocks = 1 << 24;
   status->f_bfree = status->f_bavail = process.volume().faults().full ? 0 : status->f_blocks;
   status->f_namemax = NAME_MAX;
-  return Exists(process, path);
+  return 0;
+}
+Result StatVolume(Process& process, const char* path, struct statvfs* status) {
+  const Result missing = Exists(process, path);
+  return missing != 0 ? missing : DescribeVolume(process, status);
+}
+Result StatVolumeOf(Process& process, int number, struct statvfs* status) {
+  return process.IsOpen(number) ? DescribeVolume(process, status) : -EBADF;
 }
 
 // Allocates if `buffer` is null.
@@ -178,6 +207,9 @@ Result RealPath(Process& process, const char* path, char* buffer) {
   const Place place = Resolve(process, AT_FDCWD, path);
   if (const Result missing = place.Missing(); missing != 0) return missing;
   return CopyPath(process, place.inode, buffer, buffer == nullptr ? 0 : PATH_MAX);
+}
+Result NewRealPath(Process& process, const char* path) {
+  return RealPath(process, path, nullptr);
 }
 Result ChangeFolder(Process& process, const char* path) {
   const Place place = Resolve(process, AT_FDCWD, path);
@@ -270,17 +302,26 @@ void AddFileCalls(CallTable& table) {
   table.Add<RenameAtWith>(k_renameat2);
   table.Add<MakeTemporary>(k_mkstemp, k_mkstemp64);
   table.Add<MakeTemporaryWith>(k_mkostemp, k_mkostemp64);
+  table.Add<MakeSuffixed>(k_mkstemps, k_mkstemps64);
+  table.Add<MakeSuffixedWith>(k_mkostemps, k_mkostemps64);
   table.Add<MakeTemporaryFolder, Fails::kWithNull>(k_mkdtemp);
-  table.Add<Exists>(k_access, k_chmod, k_chown, k_utimes);
-  table.Add<ExistsAt>(k_faccessat, k_utimensat);
-  table.Add<ReadLink>(k_readlink);
+  table.Add<Exists>(k_access, k_eaccess, k_euidaccess, k_chmod, k_lchmod, k_chown, k_lchown,
+                    k_utime, k_utimes, k_lutimes);
+  table.Add<ExistsAt>(k_faccessat, k_fchmodat, k_fchownat, k_utimensat);
+  table.Add<ReadLink>(k_readlink, k___readlink_chk);
   // The manual of sync_file_range warns that it makes nothing durable.
-  table.Add<IsOpen>(k_fchmod, k_fchown, k_lockf, k_lockf64, k_sync_file_range);
+  table.Add<IsOpen>(k_fchmod, k_fchown, k_futimes, k_futimens, k_lockf, k_lockf64,
+                    k_sync_file_range);
   table.Add<Succeed>(k_posix_fadvise, k_posix_fadvise64);
   table.Add<StatOpen>(k_fstat, k_fstat64);
   table.Add<StatAt>(k_fstatat, k_fstatat64);
   table.Add<StatPath>(k_stat, k_stat64, k_lstat, k_lstat64);
   table.Add<StatVolume>(k_statvfs, k_statvfs64);
+  table.Add<StatVolumeOf>(k_fstatvfs, k_fstatvfs64);
+  table.Add<OldStatOpen>(k___fxstat, k___fxstat64);
+  table.Add<OldStatAt>(k___fxstatat, k___fxstatat64);
+  table.Add<OldStatPath>(k___xstat, k___xstat64, k___lxstat, k___lxstat64);
+  table.Add<NewRealPath, Fails::kWithNull>(k_canonicalize_file_name);
   table.Add<CurrentFolder, Fails::kWithNull>(k_getcwd, k___getcwd_chk);
   table.Add<RealPath, Fails::kWithNull>(k_realpath, k___realpath_chk);
   table.Add<ChangeFolder>(k_chdir);

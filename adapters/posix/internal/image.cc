@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "stampede/hosted/real_world.h"
+#include "stampede/posix/internal/loader.h"
 #include "stampede/posix/internal/sanitizer.h"
 
 namespace stampede::posix::internal {
@@ -22,12 +23,6 @@ thread_local char thread_anchor = 0;
 
 // A sanitizer's memcpy would stop at the red zones between the variables.
 void* (*copy_bytes)(void*, const void*, std::size_t) = nullptr;
-
-bool IsNamed(std::string_view path, std::initializer_list<std::string_view> beginnings) {
-  path.remove_prefix(path.rfind('/') + 1);
-  return std::ranges::any_of(beginnings,
-                             [path](std::string_view one) { return path.starts_with(one); });
-}
 
 // LeakSanitizer spares what the loader allocates, but not if that goes through our malloc.
 void* HandleOf(const char* loaded) {
@@ -41,7 +36,6 @@ struct Range {
   std::uintptr_t begin = 0;
   std::uintptr_t end = 0;
 };
-std::array<Range, 2> c_library;  // and the dynamic linker
 
 // A shared object, as it was before main().
 struct Loaded {
@@ -61,16 +55,8 @@ int NoteObject(dl_phdr_info* object, std::size_t, void* all) {
   std::uintptr_t read_only_end = 0;
   for (const ElfW(Phdr) & header : headers) {
     if (header.p_type == PT_GNU_RELRO) read_only_end = range_of(header).end;
-    if (header.p_type == PT_LOAD && (header.p_flags & PF_X) != 0 &&
-        IsNamed(name, {"libc.so", "ld-linux"}))
-      c_library[IsNamed(name, {"libc.so"}) ? 0 : 1] = range_of(header);
   }
-  if (name.empty() || IsNamed(name, {"libc.so", "ld-linux", "linux-vdso", "libm.so", "libmvec.",
-                                     "libpthread.", "libdl.", "librt.", "libresolv.", "libstdc++.",
-                                     "libc++", "libgcc_s.", "libunwind.", "libasan.", "libubsan.",
-                                     "libtsan.", "liblsan.", "libclang_rt.", "vgpreload"})) {
-    return 0;
-  }
+  if (IsOfTheSystem(name)) return 0;
   Loaded& loaded = (*static_cast<AllLoaded*>(all))[std::string(name)];
   for (const ElfW(Phdr) & header : headers) {
     const auto [begin, end] = range_of(header);
@@ -94,28 +80,19 @@ int NoteObject(dl_phdr_info* object, std::size_t, void* all) {
 AllLoaded* before_main = nullptr;
 [[gnu::constructor(101)]] void NoteAllLoaded() {
   copy_bytes = reinterpret_cast<decltype(copy_bytes)>(dlsym(HandleOf("libc.so.6"), "memcpy"));
+  RunConstructorsOfLibraries();
   before_main = new AllLoaded();
   dl_iterate_phdr(NoteObject, before_main);
 }
 
-// Adds the object of this name, and all that it needs.
-void AddObject(const char* name, std::vector<std::string>& seen, Image& image) {
-  void* const handle = HandleOf(name);
-  const link_map* map = nullptr;
-  if (handle == nullptr || dlinfo(handle, RTLD_DI_LINKMAP, &map) != 0) return;
-  const auto loaded = before_main->find(map->l_name);
-  if (loaded == before_main->end() || std::ranges::count(seen, loaded->first) > 0) return;
-  for (const Image::Segment& segment : loaded->second.segments)
-    (seen.empty() ? image.own : image.of_libraries).push_back(segment);
-  for (const Image::ThreadLocals& block : loaded->second.thread_locals)
-    image.thread_locals.push_back(block);
-  seen.push_back(loaded->first);
-  const char* strings = nullptr;
-  for (const ElfW(Dyn)* entry = map->l_ld; entry->d_tag != DT_NULL; ++entry) {
-    if (entry->d_tag == DT_STRTAB) strings = reinterpret_cast<const char*>(entry->d_un.d_ptr);
-  }
-  for (const ElfW(Dyn)* entry = map->l_ld; entry->d_tag != DT_NULL; ++entry) {
-    if (entry->d_tag == DT_NEEDED) AddObject(strings + entry->d_un.d_val, seen, image);
+// Adds the variables of the program, and of all that it needs.
+void AddObjects(const link_map* program, Image& image) {
+  for (const link_map* const object : ObjectsOf(program)) {
+    const Loaded& loaded = before_main->at(object->l_name);
+    for (const Image::Segment& segment : loaded.segments)
+      (object == program ? image.own : image.of_libraries).push_back(segment);
+    for (const Image::ThreadLocals& block : loaded.thread_locals)
+      image.thread_locals.push_back(block);
   }
 }
 
@@ -131,15 +108,20 @@ std::unique_ptr<Image> NewImage(MainFunction main) {
   if (dladdr(reinterpret_cast<void*>(main), &info) == 0 || !before_main->contains(info.dli_fname))
     return nullptr;
   void* const handle = HandleOf(info.dli_fname);
-  const auto* const begin =
-      static_cast<Image::Constructor*>(dlsym(handle, "stampede_constructors_begin"));
-  const auto* const end =
-      static_cast<Image::Constructor*>(dlsym(handle, "stampede_constructors_end"));
-  if (begin == nullptr || end == nullptr) return nullptr;
+  const auto list = [handle]<class Function>(const std::string& name,
+                                             std::span<const Function>& functions) {
+    const auto* const begin = static_cast<Function*>(dlsym(handle, (name + "_begin").c_str()));
+    const auto* const end = static_cast<Function*>(dlsym(handle, (name + "_end").c_str()));
+    if (begin != nullptr && end != nullptr) functions = {begin, end};
+    return begin != nullptr && end != nullptr;
+  };
   auto image = std::make_unique<Image>();
-  image->constructors = {begin, end};
-  std::vector<std::string> seen;
-  AddObject(info.dli_fname, seen, *image);
+  const link_map* program = nullptr;
+  if (!list("stampede_constructors", image->constructors) ||
+      !list("stampede_destructors", image->destructors) ||
+      dlinfo(handle, RTLD_DI_LINKMAP, &program) != 0)
+    return nullptr;
+  AddObjects(program, *image);
   return image;
 }
 
@@ -174,7 +156,7 @@ Globals::Globals(const Image* image) : image_(image) {
   for (const Image::ThreadLocals& block : image->thread_locals) shared_.push_back(block.first);
 }
 
-// The program's destructors run when the hunt ends, and must find no pointer into an arena.
+// The hunt may call a function of the program, which must find no pointer into an arena.
 Globals::~Globals() {
   const std::lock_guard lock(running);
   if (resident != this) return;
@@ -205,12 +187,6 @@ void Globals::Enter() {
 void Globals::Leave() {
   if (image_ != nullptr) ExchangeShared();
   running.unlock();
-}
-
-bool IsInTheCLibrary(const void* code) {
-  const auto address = reinterpret_cast<std::uintptr_t>(code);
-  return std::ranges::any_of(
-      c_library, [address](Range range) { return range.begin <= address && address < range.end; });
 }
 
 }  // namespace stampede::posix::internal

@@ -14,6 +14,7 @@ namespace stampede::posix::internal {
 // A program as it was loaded. stampede_add_program has kept its constructors from running.
 struct Image {
   using Constructor = void (*)(int, char**, char**);
+  using Destructor = void (*)(void*);
   struct Segment {
     char* begin = nullptr;
     std::vector<char> first;  // its bytes when a process starts
@@ -27,6 +28,7 @@ struct Image {
   static const Image* Of(MainFunction main);
 
   std::span<const Constructor> constructors;
+  std::span<const Destructor> destructors;  // the last runs first
   std::vector<Segment> own;
   std::vector<Segment> of_libraries;  // but for the C and C++ libraries, which all processes share
   std::vector<ThreadLocals> thread_locals;
@@ -51,9 +53,6 @@ class Globals {
   std::vector<std::vector<char>> own_;
   std::vector<std::vector<char>> shared_;  // hold the values of the code outside while it runs
 };
-
-// Whether this is the address of code of the C library or of the dynamic linker.
-bool IsInTheCLibrary(const void* code);
 
 }  // namespace stampede::posix::internal
 

@@ -10,6 +10,7 @@ namespace stampede::posix::internal {
 
 Kernel::Kernel(hosted::internal::Host& host, Service program)
     : host_(host), program_(std::move(program)) {
+  host_.transport().SetAddress(HostOf(NodeId::Replica(host_.env().self())));
   if (host_.volume().journal().empty()) GiveFiles(host_.volume(), program_.command);
   Start();
 }
@@ -28,7 +29,8 @@ void Kernel::Start() {
 
 void Kernel::TakeDatagram(NodeId from, const hosted::internal::Segment& datagram) {
   if (process_ == nullptr) return;
-  DatagramSocket::Deliver(*process_, from, datagram.caller_port, datagram.port,
+  DatagramSocket::Deliver(*process_, {HostOf(from), datagram.caller_port},
+                          {HostOf(NodeId::Replica(host_.env().self())), datagram.port},
                           datagram.bytes.view());
   Resume();
 }
@@ -42,7 +44,7 @@ void Kernel::Resume() {
   hosted::Env& env = host_.env();
   const Process::End& end = *process_->end();
   if (end.is_finding) return env.Fail(end.how);
-  if (!process_->has_met_fault() && !program_.may_exit)
+  if (!process_->excuses.HoldAt(env.Now()) && !program_.may_exit)
     return env.Fail("the program keeps running: " + end.how);
   env.Log("{}, and will be started again", end.how);
   WakeAt(std::nullopt);

@@ -83,7 +83,7 @@ Result Configuration(Process& process, int name) {
 
 void AddMachineCalls(CallTable& table) {
   using enum Call;
-  table.Add<HostName>(k_gethostname);
+  table.Add<HostName>(k_gethostname, k___gethostname_chk);
   table.Add<SystemName>(k_uname);
   table.Add<User>(k_getuid, k_geteuid, k_getgid, k_getegid);
   table.Add<Processors>(k_get_nprocs, k_get_nprocs_conf);

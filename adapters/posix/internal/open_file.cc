@@ -21,7 +21,7 @@ void CheckSize(Process& process, std::int64_t offset, std::size_t more) {
 Result Struck(Process& process, std::string_view call, std::uint64_t inode, int error) {
   process.volume().TellFailure(call, inode,
                                error == EIO ? "input/output error" : "the disk is full");
-  process.NoteFault();
+  process.excuses.NoteFailedCall();
   process.NotePolling();  // a program may try until the fault is over
   return -error;
 }
@@ -89,10 +89,9 @@ Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes) {
   hosted::internal::Volume& volume = process_.volume();
   if (volume.faults().full && offset + std::ssize(bytes) > size())
     return Struck(process_, "write", inode_, ENOSPC);
-  if (volume.faults().short_writes && bytes.size() > 1) {
-    bytes.remove_suffix(bytes.size() / 2);
-    process_.NoteFault();
-  }
+  const std::size_t taken = bytes.size() - (volume.faults().short_writes ? bytes.size() / 2 : 0);
+  process_.excuses.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
+  bytes = bytes.substr(0, taken);
   volume.Write(inode_, static_cast<std::uint64_t>(offset), bytes);
   const Result synced = (flags & O_DSYNC) != 0 ? Sync() : 0;
   return synced != 0 ? synced : std::ssize(bytes);
@@ -129,7 +128,7 @@ Result OpenFile::Sync() {
     return true;
   });
   if (synced) return 0;
-  process_.NoteFault();
+  process_.excuses.NoteFailedCall();
   process_.WaitUntil([] { return false; }, process_.env().Now() + Milliseconds(1));
   return -EIO;
 }

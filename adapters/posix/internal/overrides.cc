@@ -5,11 +5,12 @@
 #include <cstddef>
 #include <cstring>
 #include <new>
+#include <unistd.h>
 #include <utility>
 
 #include "stampede/hosted/internal/call_list.h"
 #include "stampede/posix/internal/arena.h"
-#include "stampede/posix/internal/image.h"
+#include "stampede/posix/internal/library_heap.h"
 #include "stampede/posix/internal/process.h"
 #include "stampede/posix/internal/sanitizer.h"
 
@@ -18,6 +19,10 @@
   asm(STAMPEDE_OVERRIDE(".globl", name, StampedeCall_##name));
 STAMPEDE_WATCHED_CALLS(STAMPEDE_OVERRIDE_STRONGLY)
 STAMPEDE_HARMLESS_CALLS(STAMPEDE_OVERRIDE_STRONGLY)
+#define STAMPEDE_ALIAS_STRONGLY(name, call) \
+  asm(STAMPEDE_OVERRIDE(".globl", name, StampedeCall_##call));
+STAMPEDE_WATCHED_ALIASES(STAMPEDE_ALIAS_STRONGLY)
+STAMPEDE_HARMLESS_ALIASES(STAMPEDE_ALIAS_STRONGLY)
 
 // NOLINTBEGIN: the C library and the sanitizers have chosen these names and types.
 extern "C" {
@@ -49,12 +54,23 @@ class WithoutArena {
   WithoutArena& operator=(const WithoutArena&) = delete;
   ~WithoutArena() { current_arena = arena_; }
   Arena* operator->() const { return arena_; }
+  Arena& operator*() const { return *arena_; }
 
  private:
   Arena* const arena_ = std::exchange(current_arena, nullptr);
 };
 
-// What the C library allocates may end up in its own variables, which outlive the process.
+// Returns the block, which was allocated outside of any process.
+STAMPEDE_EARLY void* Noted(void* block, std::size_t size, const void* caller) {
+  if (block != nullptr && IsInTheCLibrary(caller)) NoteLibraryBlock(block, size, caller, nullptr);
+  return block;
+}
+
+STAMPEDE_EARLY void FreeReal(void* block) {
+  ForgetLibraryBlock(block);
+  STAMPEDE_REAL(free)(block);
+}
+
 void* AllocateInside(std::size_t size, std::size_t alignment, const void* caller) {
   const WithoutArena arena;
   if (!IsInTheCLibrary(caller)) {
@@ -64,7 +80,7 @@ void* AllocateInside(std::size_t size, std::size_t alignment, const void* caller
   }
   void* const block = STAMPEDE_REAL(memalign)(alignment, size);
   if (block == nullptr) return nullptr;
-  arena->Borrow(block);
+  NoteLibraryBlock(block, size, caller, &*arena);
   return std::memset(block, 0, size);
 }
 
@@ -76,19 +92,21 @@ void FreeInside(void* block, const void* caller) {
     if (arena->Free(block)) return;
     const Outside outside;
     Process::Running().Fail("the program frees only memory that is in use");
-  } else if (!Arena::IsOfSome(block) && (arena->GiveBack(block) || IsInTheCLibrary(caller))) {
-    STAMPEDE_REAL(free)(block);
+  } else if (!Arena::IsOfSome(block) &&
+             (IsInTheCLibrary(caller) || IsLibraryBlockOf(block, *arena))) {
+    FreeReal(block);
   }
 }
 
 STAMPEDE_EARLY void Free(void* block, const void* caller) {
   if (block == nullptr) return;
   if (current_arena != nullptr) return FreeInside(block, caller);
-  if (!Arena::IsOfSome(block)) STAMPEDE_REAL(free)(block);
+  if (!Arena::IsOfSome(block)) FreeReal(block);
 }
 
 STAMPEDE_EARLY void* AllocateAligned(std::size_t alignment, std::size_t size, const void* caller) {
-  if (current_arena == nullptr) return STAMPEDE_REAL(memalign)(alignment, size);
+  if (current_arena == nullptr)
+    return Noted(STAMPEDE_REAL(memalign)(alignment, size), size, caller);
   return AllocateInside(size, alignment, caller);
 }
 
@@ -106,7 +124,7 @@ void* New(std::size_t size, std::size_t alignment) {
                         : alignment <= 16        ? STAMPEDE_REAL(malloc)(size)
                                                  : STAMPEDE_REAL(memalign)(alignment, size);
     if (block != nullptr) return block;
-    if (current_arena != nullptr || std::get_new_handler() == nullptr) throw std::bad_alloc();
+    if (std::get_new_handler() == nullptr) throw std::bad_alloc();
     std::get_new_handler()();
   }
 }
@@ -133,11 +151,13 @@ namespace overrides = stampede::posix::internal;
 extern "C" {
 
 STAMPEDE_EARLY void* malloc(std::size_t size) noexcept {
-  if (overrides::current_arena == nullptr) return STAMPEDE_REAL(malloc)(size);
+  if (overrides::current_arena == nullptr)
+    return overrides::Noted(STAMPEDE_REAL(malloc)(size), size, STAMPEDE_CALLER);
   return overrides::AllocateInside(size, 16, STAMPEDE_CALLER);
 }
 STAMPEDE_EARLY void* calloc(std::size_t count, std::size_t size) noexcept {
-  if (overrides::current_arena == nullptr) return STAMPEDE_REAL(calloc)(count, size);
+  if (overrides::current_arena == nullptr)
+    return overrides::Noted(STAMPEDE_REAL(calloc)(count, size), count * size, STAMPEDE_CALLER);
   std::size_t all = 0;
   return __builtin_mul_overflow(count, size, &all)
              ? nullptr
@@ -145,7 +165,10 @@ STAMPEDE_EARLY void* calloc(std::size_t count, std::size_t size) noexcept {
 }
 STAMPEDE_EARLY void* realloc(void* block, std::size_t size) noexcept {
   const bool is_inside = overrides::current_arena != nullptr;
-  if (!is_inside && !overrides::Arena::IsOfSome(block)) return STAMPEDE_REAL(realloc)(block, size);
+  if (!is_inside && !overrides::Arena::IsOfSome(block)) {
+    overrides::ForgetLibraryBlock(block);
+    return overrides::Noted(STAMPEDE_REAL(realloc)(block, size), size, STAMPEDE_CALLER);
+  }
   void* moved = nullptr;
   if (size != 0 || block == nullptr) {
     moved = is_inside ? overrides::AllocateInside(size, 16, STAMPEDE_CALLER)
@@ -164,6 +187,9 @@ STAMPEDE_EARLY void* memalign(std::size_t alignment, std::size_t size) noexcept 
 }
 STAMPEDE_EARLY void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
   return overrides::AllocateAligned(alignment, size, STAMPEDE_CALLER);
+}
+void* valloc(std::size_t size) noexcept {
+  return overrides::AllocateAligned(static_cast<std::size_t>(getpagesize()), size, STAMPEDE_CALLER);
 }
 STAMPEDE_EARLY int posix_memalign(void** block, std::size_t alignment, std::size_t size) noexcept {
   if (alignment < sizeof(void*) || (alignment & (alignment - 1)) != 0) return EINVAL;

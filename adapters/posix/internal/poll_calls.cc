@@ -212,7 +212,7 @@ Result WaitOnEpoll(Process& process, int poller, epoll_event* events, int most, 
 void AddPollCalls(CallTable& table) {
   using enum Call;
   table.Add<Poll>(k_poll, k___poll_chk);
-  table.Add<PollPrecisely>(k_ppoll);
+  table.Add<PollPrecisely>(k_ppoll, k___ppoll_chk);
   table.Add<Select>(k_select);
   table.Add<SelectPrecisely>(k_pselect);
   table.Add<OpenEpoll>(k_epoll_create);

@@ -10,6 +10,7 @@
 
 #include "stampede/posix/internal/call_table.h"
 #include "stampede/posix/internal/devices.h"
+#include "stampede/posix/internal/library_heap.h"
 #include "stampede/posix/internal/sanitizer.h"
 
 namespace stampede::posix::internal {
@@ -53,6 +54,7 @@ Process::Process(hosted::internal::Host& host, MainFunction main, std::string_vi
   arguments_.push_back(nullptr);
   for (const std::string& entry : command.environment) environment_.push_back(Copy(entry));
   environment_.push_back(nullptr);
+  library.Start(arguments_[0], environment_.data());
   Open(NewDevice(*this, Device::kNull, O_RDONLY), false);
   for (int i = 0; i < 2; ++i) Open(NewDevice(*this, Device::kConsole, O_WRONLY), false);
 }
@@ -65,6 +67,7 @@ Process::~Process() {
     descriptors_.pop_back();
   }
   for (const auto& [begin, end] : mappings) munmap(begin, static_cast<std::size_t>(end - begin));
+  FreeLibraryBlocksOf(arena_);
 }
 
 char* Process::Copy(std::string_view text) {
@@ -74,7 +77,9 @@ char* Process::Copy(std::string_view text) {
 
 void Process::SetVariable(std::string_view entry, bool overwrites) {
   const std::string_view name = entry.substr(0, entry.find('=') + 1);
-  std::erase(environment_, nullptr);  // unsetenv leaves more than one
+  std::vector<char*> entries;
+  for (char** each = environ; each != nullptr && *each != nullptr; ++each) entries.push_back(*each);
+  environment_ = std::move(entries);
   const auto found = std::ranges::find_if(
       environment_, [name](std::string_view one) { return one.starts_with(name); });
   if (found == environment_.end()) {
@@ -122,13 +127,13 @@ bool Process::is_running() const {
 void Process::Resume() {
   if (end_.has_value() || syncs_) return;
   globals_.Enter();
+  library.Exchange();
   console_.Enter();
-  char** const outer_environment = std::exchange(environ, environment_.data());
   running_process = this;
   fiber_.Resume();
   running_process = nullptr;
-  environ = outer_environment;
   console_.Leave();
+  library.Exchange();
   globals_.Leave();
 }
 
@@ -142,16 +147,20 @@ void Process::CallBack(absl::FunctionRef<void()> code) {
 void Process::Run(void* process) {
   Process& self = *static_cast<Process*>(process);
   const int count = static_cast<int>(self.arguments_.size()) - 1;
-  optind = 0;  // getopt starts anew
-  opterr = 1;
-  int status = 0;
+  if (self.image_ != nullptr) {
+    for (const Image::Destructor destruct : self.image_->destructors)
+      self.at_exit.push_back({destruct});
+  }
+  errno = 0;
   self.CallBack([&] {
     try {
       if (self.image_ != nullptr) {
         for (const Image::Constructor construct : self.image_->constructors)
           construct(count, self.arguments_.data(), environ);
       }
-      status = self.main_(count, self.arguments_.data(), environ);
+      const int status = self.main_(count, self.arguments_.data(), environ);
+      const Outside outside;
+      self.Exit(status, Exits::kNormally);
     } catch (const std::exception& exception) {
       ForgetFrames(self.arena_.stack());
       const char* const what = exception.what();
@@ -164,7 +173,6 @@ void Process::Run(void* process) {
       self.Die("it throws " + NameOfType(abi::__cxa_current_exception_type()));
     }
   });
-  self.Exit(status, /*runs_handlers=*/true);
 }
 
 Result Process::Simulate(hosted::internal::Call call,
@@ -233,13 +241,24 @@ void Process::Stop(End end) {
   while (true) fiber_.Suspend();
 }
 
-void Process::Exit(int status, bool runs_handlers) {
-  while (runs_handlers && !at_exit.empty()) {
-    const auto handler = at_exit.back();
-    at_exit.pop_back();
-    CallBack([&handler] { handler.first(handler.second); });
+void Process::RunHandlers(ExitHandlers& handlers, int status) {
+  while (!handlers.empty()) {
+    const ExitHandler handler = handlers.back();
+    handlers.pop_back();
+    CallBack([&] {
+      handler.plain != nullptr ? handler.plain(handler.argument)
+                               : handler.with_status(status, handler.argument);
+    });
   }
-  if (runs_handlers) FlushResources();
+}
+
+void Process::Exit(int status, Exits how) {
+  if (how == Exits::kQuickly) RunHandlers(at_quick_exit, status);
+  if (how == Exits::kNormally) {
+    RunHandlers(at_exit_of_thread, status);
+    RunHandlers(at_exit, status);
+    FlushResources();
+  }
   Die("it exits with status " + std::to_string(status & 255));
 }
 
@@ -262,6 +281,7 @@ Result Process::BrokenPipe() {
   if (action.sa_handler == SIG_DFL)
     Fail("the program survives a peer that is gone: SIGPIPE ends it");
   if (action.sa_handler == SIG_IGN) return -EPIPE;
+  if ((static_cast<unsigned>(action.sa_flags) & SA_RESETHAND) != 0) signal_actions[SIGPIPE] = {};
   siginfo_t info{};
   info.si_signo = SIGPIPE;
   CallBack([&] {

@@ -24,8 +24,10 @@
 #include "stampede/posix/internal/arena.h"
 #include "stampede/posix/internal/console.h"
 #include "stampede/posix/internal/description.h"
+#include "stampede/posix/internal/excuses.h"
 #include "stampede/posix/internal/fiber.h"
 #include "stampede/posix/internal/image.h"
+#include "stampede/posix/internal/library_state.h"
 
 namespace stampede::posix::internal {
 
@@ -49,6 +51,14 @@ class Process {
     std::shared_ptr<Description> description;
     bool closes_on_exec = false;
   };
+  // As exit, quick_exit and _exit do.
+  enum class Exits : std::uint8_t { kNormally, kQuickly, kAtOnce };
+  struct ExitHandler {
+    void (*plain)(void*) = nullptr;
+    void (*with_status)(int, void*) = nullptr;
+    void* argument = nullptr;
+  };
+  using ExitHandlers = std::vector<ExitHandler>;  // the last runs first
   static constexpr int kMostDescriptors = 1'024;
 
   // It calls `resume` when a sync that it waits for is done.
@@ -65,8 +75,6 @@ class Process {
   const std::optional<End>& end() const { return end_; }
   // When it wants to be resumed, if nothing else happens.
   std::optional<LocalTime> wake_at() const { return wake_at_; }
-  // Whether a fault of the disk has made one of its calls fail.
-  bool has_met_fault() const { return has_met_fault_; }
   const char* latest_call() const { return hosted::internal::NameOf(latest_call_); }
 
   // --- For calls. A crash abandons their frames, so they own no memory while they wait.
@@ -90,11 +98,10 @@ class Process {
   bool WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync);
   // The program has looked for something without waiting. Time passes if it does nothing else.
   void NotePolling();
-  void NoteFault() { has_met_fault_ = true; }
   // Runs code of the program.
   void CallBack(absl::FunctionRef<void()> code);
 
-  [[noreturn]] void Exit(int status, bool runs_handlers);
+  [[noreturn]] void Exit(int status, Exits how);
   [[noreturn]] void Die(std::string how);
   [[noreturn]] void Fail(std::string claim);
   // The simulated libc lacks this use of the current call.
@@ -127,7 +134,11 @@ class Process {
   mode_t mask = 022;
   std::string gathered;  // the bytes of a call with several buffers
   std::map<const void*, std::unique_ptr<Resource>> resources;  // by what the program holds
-  std::vector<std::pair<void (*)(void*), void*>> at_exit;
+  ExitHandlers at_exit;
+  ExitHandlers at_exit_of_thread;
+  ExitHandlers at_quick_exit;
+  Excuses excuses;
+  LibraryState library;
   std::map<int, struct sigaction> signal_actions;
   sigset_t blocked_signals{};
   std::map<unsigned, void*> keys;   // of pthread_setspecific
@@ -140,6 +151,7 @@ class Process {
   static void Run(void* process);
   static Result Simulate(hosted::internal::Call call, const hosted::internal::Arguments& arguments);
   char* Copy(std::string_view text);
+  void RunHandlers(ExitHandlers& handlers, int status);
   [[noreturn]] void Stop(End end);
 
   hosted::internal::Host& host_;
@@ -151,7 +163,7 @@ class Process {
   Console console_;
   Fiber fiber_;
   std::vector<char*> arguments_;
-  std::vector<char*> environment_;
+  std::vector<char*> environment_;  // unless the program has set `environ` to a list of its own
   std::vector<Descriptor> descriptors_;
 
   hosted::internal::Call latest_call_{};
@@ -159,7 +171,6 @@ class Process {
   bool syncs_ = false;
   int polls_ = 0;
   std::uint64_t resources_kept_ = 0;
-  bool has_met_fault_ = false;
   std::optional<End> end_;
 };
 
@@ -180,6 +191,9 @@ class Outside {
       std::exchange(hosted::internal::current_simulator, nullptr);
   Arena* const arena_ = std::exchange(current_arena, nullptr);
 };
+
+// Takes over a FILE of fopencookie or fmemopen, which the hunt would flush otherwise.
+void KeepOwnFile(Process& process, std::FILE* file);
 
 void LinkComposedCalls();
 void LinkOverrides();

@@ -18,11 +18,9 @@ namespace {
 
 // --- Ending --------------------------------------------------------------------------------------
 
+template <Process::Exits kHow>
 Result Exit(Process& process, int status) {
-  process.Exit(status, /*runs_handlers=*/true);
-}
-Result ExitAtOnce(Process& process, int status) {
-  process.Exit(status, /*runs_handlers=*/false);
+  process.Exit(status, kHow);
 }
 Result Abort(Process& process) {
   process.Die("it aborts");
@@ -31,8 +29,13 @@ Result FailAssertion(Process& process, const char* assertion, const char* file, 
   process.env().Log("the assertion in {}:{} fails", std::string(file), line);
   process.Die("its assertion fails: " + std::string(assertion));
 }
+template <Process::ExitHandlers Process::*kList>
 Result AtExit(Process& process, void (*handler)(void*), void* argument) {
-  process.at_exit.emplace_back(handler, argument);
+  (process.*kList).push_back({handler, nullptr, argument});
+  return 0;
+}
+Result OnExit(Process& process, void (*handler)(int, void*), void* argument) {
+  process.at_exit.push_back({nullptr, handler, argument});
   return 0;
 }
 
@@ -41,6 +44,9 @@ Result AtExit(Process& process, void (*handler)(void*), void* argument) {
 Result Raise(Process& process, int signal) {
   if (signal == SIGABRT) return Abort(process);
   process.Lacks("with the signal " + std::to_string(signal));
+}
+Result RaiseInThread(Process& process, pthread_t, int signal) {
+  return signal == 0 ? 0 : Raise(process, signal);
 }
 Result SetAction(Process& process, int signal, const struct sigaction* action,
                  struct sigaction* old) {
@@ -52,8 +58,10 @@ Result SetAction(Process& process, int signal, const struct sigaction* action,
   if (old != nullptr) *old = before;
   return 0;
 }
+template <unsigned kFlags = 0>
 Result SetHandler(Process& process, int signal, void (*handler)(int)) {
   struct sigaction action {};
+  action.sa_flags = static_cast<int>(kFlags);
   action.sa_handler = handler;
   const Result error = SetAction(process, signal, &action, &action);
   return error != 0 ? error : reinterpret_cast<Result>(action.sa_handler);
@@ -68,6 +76,36 @@ Result SetSignalMask(Process& process, int how, const sigset_t* given, sigset_t*
   }
   if (old != nullptr) *old = before;
   return 0;
+}
+
+// The older calls, of System V and of BSD.
+Result Ignore(Process& process, int signal) {
+  return std::min<Result>(SetHandler(process, signal, SIG_IGN), 0);
+}
+template <int kHow>
+Result MaskOne(Process& process, int signal) {
+  sigset_t one{};
+  return sigaddset(&one, signal) != 0 ? -EINVAL : SetSignalMask(process, kHow, &one, nullptr);
+}
+Result SetDisposition(Process& process, int signal, void (*handler)(int)) {
+  const bool was_held = sigismember(&process.blocked_signals, signal) == 1;
+  const bool holds = handler == SIG_HOLD;
+  const Result old =
+      SetHandler(process, signal, holds ? process.signal_actions[signal].sa_handler : handler);
+  if (old < 0) return old;
+  holds ? MaskOne<SIG_BLOCK>(process, signal) : MaskOne<SIG_UNBLOCK>(process, signal);
+  return was_held ? reinterpret_cast<Result>(SIG_HOLD) : old;
+}
+template <int kHow>
+Result MaskByBits(Process& process, unsigned bits) {
+  sigset_t given{};
+  Result old = 0;
+  for (int signal = 1; signal < 32; ++signal) {
+    if ((bits >> (signal - 1) & 1) != 0) sigaddset(&given, signal);
+    old |= Result{sigismember(&process.blocked_signals, signal)} << (signal - 1);
+  }
+  SetSignalMask(process, kHow, &given, nullptr);
+  return old;
 }
 
 // --- What a process knows of itself --------------------------------------------------------------
@@ -164,23 +202,35 @@ Result SystemCall(Process& process, std::int64_t number, std::int64_t a, std::in
 
 void AddProcessCalls(CallTable& table) {
   using enum Call;
-  table.Add<Exit>(k_exit);
-  table.Add<ExitAtOnce>(k__exit, k__Exit, k_quick_exit);
-  table.Add<Succeed>(k_openlog, k_closelog);
+  table.Add<Exit<Process::Exits::kNormally>>(k_exit);
+  table.Add<Exit<Process::Exits::kQuickly>>(k_quick_exit);
+  table.Add<Exit<Process::Exits::kAtOnce>>(k__exit, k__Exit);
+  table.Add<Succeed>(k_openlog, k_closelog, k___register_atfork, k_siginterrupt, k_tss_delete);
   table.Add<Abort>(k_abort);
   table.Add<FailAssertion>(k___assert_fail);
-  table.Add<AtExit>(k___cxa_atexit, k___cxa_thread_atexit_impl);
+  table.Add<AtExit<&Process::at_exit>>(k___cxa_atexit);
+  table.Add<AtExit<&Process::at_exit_of_thread>>(k___cxa_thread_atexit_impl);
+  table.Add<AtExit<&Process::at_quick_exit>>(k___cxa_at_quick_exit);
+  table.Add<OnExit>(k_on_exit);
+  table.Add<RaiseInThread>(k_pthread_kill);
   table.Add<Raise>(k_raise);
   table.Add<SetAction>(k_sigaction);
-  table.Add<SetHandler>(k_signal);
+  table.Add<SetHandler<>>(k_signal);
+  table.Add<SetHandler<SA_RESETHAND>>(k___sysv_signal);  // what signal() means in strict C
+  table.Add<SetDisposition>(k_sigset);
+  table.Add<Ignore>(k_sigignore);
+  table.Add<MaskOne<SIG_BLOCK>>(k_sighold);
+  table.Add<MaskOne<SIG_UNBLOCK>>(k_sigrelse);
+  table.Add<MaskByBits<SIG_BLOCK>>(k_sigblock);
+  table.Add<MaskByBits<SIG_SETMASK>>(k_sigsetmask);
   table.Add<SetSignalMask>(k_sigprocmask, k_pthread_sigmask);
   table.Add<ProcessId>(k_getpid, k_gettid);
   table.Add<SetVariable>(k_setenv);
   table.Add<PutVariable>(k_putenv);
-  table.Add<CreateKey>(k_pthread_key_create);
+  table.Add<CreateKey>(k_pthread_key_create, k_tss_create);
   table.Add<Succeed>(k_pthread_key_delete);
-  table.Add<GetOfKey, Fails::kNever>(k_pthread_getspecific);
-  table.Add<SetOfKey, Fails::kNever>(k_pthread_setspecific);
+  table.Add<GetOfKey, Fails::kNever>(k_pthread_getspecific, k_tss_get);
+  table.Add<SetOfKey, Fails::kNever>(k_pthread_setspecific, k_tss_set);
   table.Add<CopyAtMost, Fails::kWithNull>(k_strndup);
   table.Add<CopyText, Fails::kWithNull>(k_strdup);
   table.Add<MapPages>(k_mmap, k_mmap64);

@@ -23,16 +23,8 @@ std::uint32_t HostOf(NodeId node) {
   return (node.is_client() ? kFirstClient : kFirstReplica) + node.index();
 }
 
-std::optional<NodeId> NodeAt(const Process& process, const Endpoint& endpoint) {
-  if (endpoint.is_loopback() || endpoint.host == INADDR_ANY)
-    return NodeId::Replica(process.env().self());
-  const std::uint32_t index = endpoint.host - kFirstReplica;
-  if (index < process.env().nodes()) return NodeId::Replica(static_cast<std::uint16_t>(index));
-  process.env().Log("no node has the address {}", endpoint.ToString());
-  return std::nullopt;
-}
-
-// With SO_REUSEADDR only a socket that listens stands in the way of a stream.
+// With SO_REUSEADDR only a socket that listens stands in the way of a stream. Sockets of datagrams
+// share a port if both have that option.
 Result Socket::Bind(Endpoint endpoint) {
   if (endpoint.host != INADDR_ANY && !endpoint.is_loopback() &&
       endpoint.host != HostOf(NodeId::Replica(process_.env().self())))
@@ -41,10 +33,10 @@ Result Socket::Bind(Endpoint endpoint) {
   const auto is_taken = [&] {
     for (int number = 0; number < process_.descriptors(); ++number) {
       const auto* const other = process_.Find<Socket>(number);
-      if (other == nullptr || other->type != type || other->own.port != endpoint.port) continue;
-      if (type != SOCK_STREAM || other->is_listening() ||
-          Option<int>(SOL_SOCKET, SO_REUSEADDR) == 0)
-        return true;
+      if (other == nullptr || other->type != type || !other->own.Overlaps(endpoint)) continue;
+      const bool yields = type == SOCK_STREAM ? !other->is_listening()
+                                              : other->Option<int>(SOL_SOCKET, SO_REUSEADDR) != 0;
+      if (!yields || Option<int>(SOL_SOCKET, SO_REUSEADDR) == 0) return true;
     }
     return false;
   };
@@ -55,12 +47,19 @@ Result Socket::Bind(Endpoint endpoint) {
   return 0;
 }
 
-void Socket::BindTowards(const Endpoint& to) {
+Socket::Route Socket::RouteTo(Endpoint to) {
+  const NodeId self = NodeId::Replica(process_.env().self());
+  if (to.host == INADDR_ANY) to.host = own.host != INADDR_ANY ? own.host : INADDR_LOOPBACK;
+  const std::uint32_t index = to.is_loopback() ? self.index() : to.host - kFirstReplica;
+  if (index >= process_.env().nodes()) {
+    process_.env().Log("no node has the address {}", to.ToString());
+    return {-ENETUNREACH};
+  }
+  if (own.is_loopback() && index != self.index()) return {-EINVAL};
   if (own.port == 0) Bind({});
-  if (own.host != INADDR_ANY) return;
-  own.host = to.is_loopback() || to.host == INADDR_ANY
-                 ? INADDR_LOOPBACK
-                 : HostOf(NodeId::Replica(process_.env().self()));
+  Endpoint from = own;
+  if (from.host == INADDR_ANY) from.host = to.is_loopback() ? INADDR_LOOPBACK : HostOf(self);
+  return {0, NodeId::Replica(static_cast<std::uint16_t>(index)), from, to};
 }
 
 bool Socket::Await(absl::FunctionRef<bool()> holds, int how, int timeout_option) {

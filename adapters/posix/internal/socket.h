@@ -24,12 +24,15 @@ struct Endpoint {
   std::uint16_t port = 0;
 
   bool is_loopback() const { return host >> 24 == 127; }
+  // Whether sockets at the two would get the same messages.
+  bool Overlaps(const Endpoint& other) const {
+    return port == other.port &&
+           (host == other.host || host == INADDR_ANY || other.host == INADDR_ANY);
+  }
   std::string ToString() const;
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 std::uint32_t HostOf(NodeId node);
-// The node that this process reaches at the address, if there is one.
-std::optional<NodeId> NodeAt(const Process& process, const Endpoint& endpoint);
 
 // read and write are Receive and Send without flags.
 class Socket : public Description {
@@ -72,8 +75,15 @@ class Socket : public Description {
  protected:
   // Waits as the flags and the option SO_RCVTIMEO or SO_SNDTIMEO say.
   bool Await(absl::FunctionRef<bool()> holds, int how, int timeout_option);
-  // Gives the socket the address that it has towards `to`, unless it has one.
-  void BindTowards(const Endpoint& to);
+  // The two ends of what the socket sends to an address, as Linux chooses them.
+  struct Route {
+    Result error = 0;
+    NodeId node = {};
+    Endpoint from = {};
+    Endpoint to = {};
+  };
+  // Gives the socket a port, unless it has one.
+  Route RouteTo(Endpoint to);
   // Returns the error of a write to a stream that has ended.
   Result Broken(int how);
 };

@@ -1,11 +1,13 @@
 // The calls about sockets and their addresses.
 #include <algorithm>
 #include <arpa/inet.h>
+#include <array>
 #include <charconv>
 #include <cstring>
 #include <memory>
 #include <netdb.h>
 #include <netinet/tcp.h>
+#include <strings.h>
 
 #include "stampede/posix/internal/buffers.h"
 #include "stampede/posix/internal/call_table.h"
@@ -277,6 +279,25 @@ Result NameOfAddress(Process&, const void* address, socklen_t size, char* host, 
              : EAI_OVERFLOW;
 }
 
+// The lines of /etc/protocols that matter here. A program must not change what it gets.
+constexpr std::array<const char*, 1> kNoAliases = {nullptr};
+Result FindProtocol(absl::FunctionRef<bool(const protoent&)> is_wanted) {
+  const auto line = [](const char* name, int number) {
+    return protoent{const_cast<char*>(name), const_cast<char**>(kNoAliases.data()), number};
+  };
+  static const std::array kProtocols = {line("ip", IPPROTO_IP), line("icmp", IPPROTO_ICMP),
+                                        line("tcp", IPPROTO_TCP), line("udp", IPPROTO_UDP),
+                                        line("ipv6", IPPROTO_IPV6)};
+  const auto* const found = std::ranges::find_if(kProtocols, is_wanted);
+  return found == kProtocols.end() ? 0 : ResultOf(found);
+}
+Result ProtocolNamed(Process&, const char* name) {
+  return FindProtocol([name](const protoent& one) { return strcasecmp(one.p_name, name) == 0; });
+}
+Result ProtocolNumbered(Process&, int number) {
+  return FindProtocol([number](const protoent& one) { return one.p_proto == number; });
+}
+
 }  // namespace
 
 void AddSocketCalls(CallTable& table) {
@@ -302,6 +323,8 @@ void AddSocketCalls(CallTable& table) {
   table.Add<OwnAddress>(k_getsockname);
   table.Add<PeerAddress>(k_getpeername);
   table.Add<LookUp, Fails::kNever>(k_getaddrinfo);
+  table.Add<ProtocolNamed>(k_getprotobyname);
+  table.Add<ProtocolNumbered>(k_getprotobynumber);
   table.Add<FreeFound>(k_freeaddrinfo);
   table.Add<NameOfAddress, Fails::kNever>(k_getnameinfo);
 }

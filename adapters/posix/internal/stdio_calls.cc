@@ -1,6 +1,7 @@
 // FILE and DIR on simulated descriptors. The C library's own would make its system calls directly.
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdio>
 #include <cstring>
 #include <dirent.h>
@@ -19,6 +20,14 @@ extern "C" void _IO_un_link(std::FILE* file);  // NOLINT
 
 namespace stampede::posix::internal {
 namespace {
+
+// The C library may call functions of the program's own FILE, and allocate for it.
+template <class Returned = int>
+Returned CallAsProgram(Process& process, Call call, const hosted::internal::Arguments& arguments) {
+  Result result = 0;
+  process.CallBack([&] { result = hosted::internal::CallLibrary(call, arguments); });
+  return static_cast<Returned>(result);
+}
 
 // Its functions make the same calls as the program would.
 class StdioFile final : public Resource {
@@ -80,6 +89,25 @@ class StdioFile final : public Resource {
   std::array<char, 4'096> buffer_{};  // as glibc chooses for a file of ext4
 };
 
+// A FILE without a descriptor. It is never closed for the program, because that would run its code.
+class OwnFile final : public Resource {
+ public:
+  OwnFile(Process& process, std::FILE* file) : process_(process), file_(file) {}
+  void Flush() override { CallAsProgram(process_, Call::k_fflush, {ResultOf(file_)}); }
+
+ private:
+  Process& process_;
+  std::FILE* const file_;
+};
+
+Result OpenMemory(Process& process, void* bytes, std::int64_t size, const char* mode) {
+  const auto file =
+      CallAsProgram<Result>(process, Call::k_fmemopen, {ResultOf(bytes), size, ResultOf(mode)});
+  if (file == 0) return -errno;
+  KeepOwnFile(process, reinterpret_cast<std::FILE*>(file));  // NOLINT(performance-no-int-to-ptr)
+  return file;
+}
+
 Result OpenStdioOn(Process& process, int number, const char* mode) {
   if (!process.IsOpen(number)) return -EBADF;
   // fopencookie looks for the + only in the second and third place.
@@ -123,27 +151,26 @@ Result CloseStdio(Process& process, std::FILE* file) {
     process.descriptor(own) = {};
     return 0;
   }
-  int result = 0;
-  // As the program, because the C library frees what it has allocated for that.
-  process.CallBack([&] {
-    result = static_cast<int>(hosted::internal::CallLibrary(Call::k_fclose, {ResultOf(file)}));
-  });
+  const int result = CallAsProgram(process, Call::k_fclose, {ResultOf(file)});
   const int error = errno;
   process.resources.erase(file);
   return result == 0 ? 0 : -error;
 }
 
 template <Call kCall>
-Result SetBuffer(Process&, std::FILE* file, std::int64_t a, std::int64_t b, std::int64_t c) {
+Result SetBuffer(Process& process, std::FILE* file, std::int64_t a, std::int64_t b,
+                 std::int64_t c) {
   return Console::DescriptorOf(file) >= 0
              ? 0
-             : hosted::internal::CallLibrary(kCall, {ResultOf(file), a, b, c});
+             : CallAsProgram(process, kCall, {ResultOf(file), a, b, c});
 }
 
 Result FlushStdio(Process& process, std::FILE* file) {
-  if (file != nullptr) return std::fflush(file) == 0 ? 0 : -errno;
-  process.FlushResources();
-  return 0;
+  if (file == nullptr) {
+    process.FlushResources();
+    return 0;
+  }
+  return CallAsProgram(process, Call::k_fflush, {ResultOf(file)}) == 0 ? 0 : -errno;
 }
 Result FlushAll(Process& process) {
   return FlushStdio(process, nullptr);
@@ -197,6 +224,13 @@ Result OpenListing(Process& process, const char* path) {
 Result ReadListing(Process&, Listing* listing) {
   return ResultOf(listing->Next());
 }
+Result ReadListingInto(Process&, Listing* listing, dirent* entry, dirent** found) {
+  const dirent* const next = listing->Next();
+  if (next != nullptr)
+    std::memcpy(entry, next, offsetof(dirent, d_name) + std::strlen(next->d_name) + 1);
+  *found = next == nullptr ? nullptr : entry;
+  return 0;
+}
 Result RewindListing(Process&, Listing* listing) {
   listing->Rewind();
   return 0;
@@ -217,11 +251,17 @@ Result KeepInStep(Process&) {
 
 }  // namespace
 
+void KeepOwnFile(Process& process, std::FILE* file) {
+  _IO_un_link(file);
+  process.Keep(file, std::make_unique<OwnFile>(process, file));
+}
+
 void AddStdioCalls(CallTable& table) {
   using enum Call;
   table.Add<OpenStdio, Fails::kWithNull>(k_fopen, k_fopen64);
   table.Add<OpenStdioOn, Fails::kWithNull>(k_fdopen);
   table.Add<Reopen, Fails::kWithNull>(k_freopen, k_freopen64);
+  table.Add<OpenMemory, Fails::kWithNull>(k_fmemopen);
   table.Add<CloseStdio>(k_fclose);
   table.Add<FlushStdio>(k_fflush, k_fflush_unlocked);
   table.Add<FlushAll>(k_fcloseall);
@@ -232,6 +272,7 @@ void AddStdioCalls(CallTable& table) {
   table.Add<OpenListing, Fails::kWithNull>(k_opendir);
   table.Add<OpenListingOn, Fails::kWithNull>(k_fdopendir);
   table.Add<ReadListing>(k_readdir, k_readdir64);
+  table.Add<ReadListingInto>(k_readdir_r, k_readdir64_r);
   table.Add<RewindListing>(k_rewinddir);
   table.Add<DescriptorOfListing>(k_dirfd);
   table.Add<CloseListing>(k_closedir);

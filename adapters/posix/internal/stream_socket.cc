@@ -11,7 +11,7 @@ using hosted::StreamState;
 
 StreamSocket::~StreamSocket() {
   const auto lingers = Option<linger>(SOL_SOCKET, SO_LINGER);
-  if (listens_) process_.transport().StopListening(own.port);
+  if (listens_) process_.transport().StopListening(place());
   process_.transport().Close(id_, lingers.l_onoff != 0 && lingers.l_linger == 0);
 }
 
@@ -49,11 +49,11 @@ Result StreamSocket::Listen() {
   if (own.port == 0) Bind({});
   for (int number = 0; number < process_.descriptors(); ++number) {
     const auto* const other = process_.Find<StreamSocket>(number);
-    if (other != nullptr && other != this && other->listens_ && other->own.port == own.port)
+    if (other != nullptr && other != this && other->listens_ && other->own.Overlaps(own))
       return -EADDRINUSE;
   }
   listens_ = true;
-  process_.transport().Listen(own.port, /*queues=*/true, own.is_loopback());
+  process_.transport().Listen(place(), /*queues=*/true);
   if (own.is_loopback())
     process_.env().Log("listens on {}, which no other node reaches", own.ToString());
   return 0;
@@ -62,16 +62,15 @@ Result StreamSocket::Listen() {
 Result StreamSocket::Accept(int how, Endpoint& from) {
   if (!listens_) return -EINVAL;
   Transport& transport = process_.transport();
-  if (!Await([&] { return !transport.ListenerOf(own.port).waiting.empty(); }, 0, SO_RCVTIMEO))
+  if (!Await([&] { return !transport.ListenerOf(place()).waiting.empty(); }, 0, SO_RCVTIMEO))
     return -EAGAIN;
   auto accepted = std::make_shared<StreamSocket>(process_, O_RDWR | (how & SOCK_NONBLOCK));
-  accepted->id_ = transport.Accept(own.port);
+  accepted->id_ = transport.Accept(place());
   const Transport::Connection& opened = *accepted->connection();
   const bool is_own = opened.peer == NodeId::Replica(process_.env().self());
-  from =
-      accepted->peer_ = {is_own ? INADDR_LOOPBACK : HostOf(opened.peer), opened.head.caller_port};
-  accepted->own = own;
-  accepted->BindTowards(from);
+  from = accepted->peer_ = {is_own ? opened.caller_address : HostOf(opened.peer),
+                            opened.head.caller_port};
+  accepted->own = {opened.called_address, own.port};
   accepted->has_connected_ = true;
   accepted->options = options;
   accepted->OnOption();
@@ -83,11 +82,11 @@ Result StreamSocket::Connect(const Endpoint& to) {
   if (has_connected_ || listens_) return -EISCONN;
   const bool begins = id_ == 0;
   if (begins) {
-    const auto node = NodeAt(process_, to);
-    if (!node.has_value()) return -ENETUNREACH;
-    BindTowards(to);
-    peer_ = to;
-    id_ = process_.transport().Connect(*node, to.port, own.port);
+    const Route route = RouteTo(to);
+    if (route.error != 0) return route.error;
+    own = route.from;
+    peer_ = route.to;
+    id_ = process_.transport().Connect(route.node, {peer_.port, peer_.host}, place());
     OnOption();
     if (!blocks()) return -EINPROGRESS;
   }
@@ -149,7 +148,7 @@ Result StreamSocket::Send(std::string_view bytes, int how, const Endpoint*) {
 
 Result StreamSocket::Shutdown(int how) {
   if (listens_) {
-    if (how != SHUT_WR) process_.transport().StopListening(own.port);
+    if (how != SHUT_WR) process_.transport().StopListening(place());
     listens_ = how == SHUT_WR;
     return 0;
   }
@@ -165,7 +164,7 @@ Result StreamSocket::Shutdown(int how) {
 // --- Events --------------------------------------------------------------------------------------
 
 std::uint32_t StreamSocket::Events(std::uint32_t wanted) {
-  if (listens_) return process_.transport().ListenerOf(own.port).waiting.empty() ? 0 : POLLIN;
+  if (listens_) return process_.transport().ListenerOf(place()).waiting.empty() ? 0 : POLLIN;
   if (connection() == nullptr) return POLLOUT | POLLHUP;
   const Transport::Connection& open = *connection();
   if (open.failed()) return POLLIN | POLLOUT | POLLHUP | POLLRDHUP | (error_taken_ ? 0u : POLLERR);
@@ -177,7 +176,7 @@ std::uint32_t StreamSocket::Events(std::uint32_t wanted) {
 }
 
 Description::Edges StreamSocket::edges() {
-  if (listens_) return {process_.transport().ListenerOf(own.port).arrivals, 0};
+  if (listens_) return {process_.transport().ListenerOf(place()).arrivals, 0};
   if (connection() == nullptr) return {};
   return {connection()->arrivals + shutdowns_,
           connection()->departures + shutdowns_ + (connection()->ended() ? 1 : 0)};

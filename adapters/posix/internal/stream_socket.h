@@ -34,6 +34,7 @@ class StreamSocket final : public Socket {
 
   // Null if the socket has none.
   const Transport::Connection* connection() const;
+  Transport::Place place() const { return {own.port, own.host}; }
   bool is_over() const;
   Result ReceiveSome(std::span<char> bytes, int how);
 

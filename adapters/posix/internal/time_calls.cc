@@ -50,8 +50,18 @@ Result ProcessorTime(Process& process) {
 Result LocalDateInto(Process&, const time_t* time, tm* date) {
   return ResultOf(gmtime_r(time, date));
 }
-Result LocalDate(Process&, const time_t* time) {
-  return ResultOf(gmtime(time));
+Result LocalDate(Process& process, const time_t* time) {
+  return LocalDateInto(process, time, &process.library.date);
+}
+Result ShowDate(Process& process, const tm* date) {
+  return ResultOf(date == nullptr ? nullptr : asctime_r(date, process.library.text_of_date.data()));
+}
+Result ShowTimeIn(Process&, const time_t* time, char* text) {
+  tm date{};
+  return ResultOf(gmtime_r(time, &date) == nullptr ? nullptr : asctime_r(&date, text));
+}
+Result ShowTime(Process& process, const time_t* time) {
+  return ShowDate(process, gmtime_r(time, &process.library.date));
 }
 Result TimeOfDate(Process&, tm* date) {
   return timegm(date);
@@ -154,16 +164,19 @@ void AddTimeCalls(CallTable& table) {
   table.Add<TimeOfC>(k_timespec_get);
   table.Add<ProcessorTime>(k_clock);
   table.Add<LocalDateInto>(k_localtime_r);
-  table.Add<LocalDate>(k_localtime);
+  table.Add<LocalDate>(k_localtime, k_gmtime);
+  table.Add<ShowDate>(k_asctime);
+  table.Add<ShowTime>(k_ctime);
+  table.Add<ShowTimeIn>(k_ctime_r);
   table.Add<TimeOfDate, Fails::kNever>(k_mktime);
   table.Add<Succeed>(k_tzset);
   table.Add<SleepOn, Fails::kNever>(k_clock_nanosleep);
-  table.Add<SleepFor>(k_nanosleep);
+  table.Add<SleepFor>(k_nanosleep, k_thrd_sleep);
   table.Add<SleepSeconds>(k_sleep);
   table.Add<SleepMicroseconds>(k_usleep);
   table.Add<AwaitSignal>(k_pause, k_sigwait, k_sigwaitinfo, k_sigsuspend);
   table.Add<AwaitSignalFor>(k_sigtimedwait);
-  table.Add<Yield>(k_sched_yield);
+  table.Add<Yield>(k_sched_yield, k_thrd_yield);
   table.Add<AwaitThread>(k_pthread_cond_wait);
   table.Add<AwaitThreadOn, Fails::kNever>(k_pthread_cond_clockwait);
   table.Add<AwaitThreadUntil, Fails::kNever>(k_pthread_cond_timedwait);

@@ -3,6 +3,7 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <clocale>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -12,24 +13,34 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
+#include <getopt.h>
 #include <iostream>
+#include <locale>
 #include <map>
+#include <memory_resource>
 #include <netdb.h>
 #include <random>
+#include <regex.h>
+#include <search.h>
 #include <stdexcept>
 #include <string>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 #include <thread>
 #include <unistd.h>
 
+#include "stampede/posix/tests/folder_changes.h"
 #include "stampede/posix/tests/notes.h"
 #include "stampede/posix/tests/random_calls.h"
+
+extern "C" int ConstructionsOfProbeLibrary();
 
 namespace {
 
@@ -164,7 +175,158 @@ void BreaksAPipe() {
   Put(ends[1], "x");
 }
 
+// NOLINTBEGIN(concurrency-mt-unsafe)
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+void SurvivesBrokenPipes() {
+  const std::array<void (*)(), 6> ways = {
+      [] { __sysv_signal(SIGPIPE, SIG_IGN); },  // what strict C calls signal
+      [] { ssignal(SIGPIPE, SIG_IGN); },       [] { sigignore(SIGPIPE); },
+      [] { sigset(SIGPIPE, SIG_HOLD); },       [] { sighold(SIGPIPE); },
+      [] { sigblock(1 << (SIGPIPE - 1)); }};
+  for (const auto survive : ways) {
+    survive();
+    BreaksAPipe();
+    sigset(SIGPIPE, SIG_DFL);
+  }
+  sysv_signal(SIGPIPE, [](int) { Note("handled once"); });
+  BreaksAPipe();
+  BreaksAPipe();
+}
+#pragma GCC diagnostic pop
+
+bool tells_of_its_end = false;
+[[gnu::destructor]] void TellOfDestructor() {
+  if (tells_of_its_end) notes->Add("destructor ");
+}
+
+void Ends(void (*end)(int)) {
+  struct OfThread {
+    ~OfThread() { notes->Add("thread "); }
+  };
+  thread_local const OfThread of_thread;
+  tells_of_its_end = true;
+  on_exit([](int status, void*) { notes->Add("on_exit" + std::to_string(status) + " "); }, nullptr);
+  std::atexit([] { notes->Add("atexit "); });
+  std::at_quick_exit([] { notes->Add("quick "); });
+  cookie_io_functions_t functions{};
+  functions.write = [](void*, const char* bytes, std::size_t size) {
+    notes->Add({bytes, size});
+    return static_cast<ssize_t>(size);
+  };
+  std::fputs("flushed", fopencookie(nullptr, "w", functions));
+  end(7);
+}
+
+struct Separated : std::numpunct<char> {
+  char do_decimal_point() const override { return node.back(); }
+};
+
+// What the process has set in the libraries.
+std::string Settings() {
+  const auto point = [](const std::locale& locale) {
+    return std::use_facet<std::numpunct<char>>(locale).decimal_point();
+  };
+  const bool is_usual = std::get_new_handler() == nullptr && std::get_terminate() != std::abort &&
+                        std::pmr::get_default_resource() == std::pmr::new_delete_resource();
+  return std::string{point(std::cout.getloc()), point(std::wcerr.getloc()), point(std::locale()),
+                     ' '} +
+         std::setlocale(LC_CTYPE, nullptr) + " " + std::to_string(std::cin.width()) +
+         std::to_string(std::clog.iword(1)) + (is_usual ? " usual" : " own");
+}
+
+// Other nodes run while it sleeps, and do the same with other values.
+void KeepsStateInTheLibraries() {
+  const int number = node.back() - '0';
+  std::string seen = Settings() + " " + std::to_string(std::ios::xalloc()) + " |";
+  const std::locale own(std::locale(), new Separated());
+  std::cout.imbue(own);
+  std::wcerr.imbue(own);
+  std::locale::global(own);
+  std::cin.width(number + 1);
+  std::clog.iword(1) = number + 1;
+  if (number == 0) std::setlocale(LC_CTYPE, "C.UTF-8");
+  if (number == 0) std::set_new_handler(std::abort);
+  if (number == 0) std::set_terminate(std::abort);
+  if (number == 0) std::pmr::set_default_resource(std::pmr::null_memory_resource());
+  std::string words = "first " + node;
+  std::strtok(words.data(), " ");
+  std::array<std::string, 3> texts = {"probe", "file", number == 0 ? "-ab" : "-bca"};
+  std::array<char*, 4> arguments = {texts[0].data(), texts[1].data(), texts[2].data()};
+  getopt(3, arguments.data(), "abc");
+  const char* const address = inet_ntoa({htonl(static_cast<std::uint32_t>(number))});
+  const time_t time = number;
+  const char* const date = std::ctime(&time);
+  hcreate(1);
+  hsearch({texts[0].data(), words.data()}, ENTER);
+  usleep(1'000);
+  seen += " " + Settings() + " " + std::strtok(nullptr, " ") + " ";
+  for (int letter = 0; (letter = getopt(3, arguments.data(), "abc")) != -1;)
+    seen += static_cast<char>(letter);
+  const bool finds = hsearch({texts[0].data(), nullptr}, FIND)->data == words.data();
+  Note(seen + " " + arguments.at(static_cast<std::size_t>(optind)) + " " + address + " " +
+       std::string(date + 11, 8) + (finds ? " found" : " lost"));
+}
+
+// The C library allocates 4 MB for it, and a time zone and a locale for itself.
+void LetsTheLibraryAllocate() {
+  constexpr int kMuch = 1'000'000;
+  char* text = nullptr;
+  if (asprintf(&text, "%*s", kMuch, "") != kMuch) std::abort();
+  char* line = nullptr;
+  std::size_t size = 0;
+  if (getline(&line, &size, fmemopen(text, kMuch, "r")) != kMuch) std::abort();
+  std::fputs(text, open_memstream(&line, &size));
+  regex_t pattern{};
+  regcomp(&pattern, "[a-z]{100}", REG_EXTENDED);
+  const std::string zone = "<Z" + std::to_string(getpid() + 100) + ">3";
+  setenv("TZ", zone.c_str(), 1);
+  newlocale(LC_ALL_MASK, "C.UTF-8", nullptr);
+  std::array<char, 16> name = {};
+  const tm date = {};
+  std::strftime(name.data(), name.size(), "%Z", &date);
+  notes->Add(zone == std::string("<") + name.data() + ">3" ? "." : name.data());
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
 // --- Files
+
+// It aborts some time after a short write, of which it has written the rest or not.
+void AbortsAfterAShortWrite(bool writes_the_rest, unsigned pause) {
+  usleep(1'000);
+  const int file = open("/data/log", O_WRONLY | O_CREAT, 0600);
+  std::string_view bytes = "eight by";
+  do {
+    bytes.remove_prefix(static_cast<std::size_t>(write(file, bytes.data(), bytes.size())));
+    notes->Add(bytes.empty() ? "" : "short ");
+  } while (writes_the_rest && !bytes.empty());
+  if (bytes.empty() && !writes_the_rest) return;
+  usleep(pause);
+  std::abort();
+}
+
+void LeavesAFullDisk(bool waits_for_room) {
+  usleep(1'000);
+  struct statvfs disk = {};
+  if (statvfs("/data", &disk) != 0 || disk.f_bavail > 0) return;
+  notes->Add("full ");
+  while (waits_for_room && statvfs("/data", &disk) == 0 && disk.f_bavail == 0) usleep(1'000);
+  _exit(1);
+}
+
+void WritesThreeFiles() {
+  for (const char* const path : {"/data/one", "/data/two", "/data/three"}) {
+    if (access(path, F_OK) == 0) Note(path + (" has " + Content(path)));
+    Put(open(path, O_WRONLY | O_CREAT, 0600), "x");
+  }
+}
+
+void KeepsAnOddFolder() {
+  Note("finds " + Content("/?/file"));
+  mkdir("/?", 0700);
+  std::ofstream("/?/file") << "kept";
+  sync();
+}
 
 // Tells what it finds, and leaves "old" synced and "new" unsynced.
 void LeavesUnsyncedBytes() {
@@ -186,6 +348,60 @@ void RepeatsAFailedSync() {
   while (fsync(file) != 0) {
   }
   Note("synced " + Content("/etc/probe.conf"));
+}
+
+// --- Sockets of one node
+
+sockaddr_in AddressAt(const char* host, std::uint16_t port) {
+  return {AF_INET, htons(port), {inet_addr(host)}, {}};
+}
+// -1 if the address is in use.
+int BoundTo(int type, const char* host, std::uint16_t port) {
+  const sockaddr_in address = AddressAt(host, port);
+  const int number = socket(AF_INET, type | SOCK_NONBLOCK, 0);
+  if (bind(number, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) return -1;
+  if (type == SOCK_STREAM) listen(number, 8);
+  return number;
+}
+
+// Tells which of the receivers gets what is sent from one host to another, and from where.
+std::string Reached(int type, const char* from, const char* to, std::uint16_t port,
+                    std::initializer_list<int> receivers) {
+  const int sender = socket(AF_INET, type, 0);
+  sockaddr_in address = AddressAt(from, 0);
+  auto* const untyped = reinterpret_cast<sockaddr*>(&address);
+  socklen_t size = sizeof(address);
+  if (bind(sender, untyped, size) != 0) std::abort();
+  address = AddressAt(to, port);
+  if (type == SOCK_STREAM ? connect(sender, untyped, size) != 0
+                          : sendto(sender, "x", 1, 0, untyped, size) != 1)
+    return " " + Said(-1);
+  char place = 'a';
+  for (const int receiver : receivers) {
+    if (char byte = 0; (type == SOCK_STREAM ? accept(receiver, untyped, &size)
+                                            : recvfrom(receiver, &byte, 1, 0, untyped, &size)) >= 0)
+      return std::string{' ', place, ':'} +
+             inet_ntoa(address.sin_addr);  // NOLINT(concurrency-mt-unsafe)
+    ++place;
+  }
+  return " lost";
+}
+
+void CallsItself() {
+  for (const int type : {SOCK_STREAM, SOCK_DGRAM}) {
+    const int any = BoundTo(type, "0.0.0.0", 7001);
+    std::string seen = "any";
+    for (const char* const to : {"10.0.0.1", "127.0.0.1", "127.0.0.5", "0.0.0.0"})
+      seen += Reached(type, "0.0.0.0", to, 7001, {any});
+    Note(seen + Reached(type, "10.0.0.1", "127.0.0.1", 7001, {any}) +
+         Reached(type, "127.0.0.7", "10.0.0.1", 7001, {any}));
+    const int own = BoundTo(type, "10.0.0.1", 7002);
+    const int loopback = BoundTo(type, "127.0.0.1", 7002);
+    seen = "two " + Said(BoundTo(type, "0.0.0.0", 7002));
+    for (const char* const to : {"10.0.0.1", "127.0.0.1", "127.0.0.5"})
+      seen += Reached(type, "0.0.0.0", to, 7002, {own, loopback});
+    Note(seen);
+  }
 }
 
 // --- Sockets: r1 calls r0
@@ -274,6 +490,41 @@ int main(int, char** argv) {
          void* volatile block = std::malloc(1);
          std::free(block);
          std::free(block);  // NOLINT
+       }},
+      {"changes-folder",
+       [] {
+         stampede::posix::ChangeFolder(seed);
+         if (seed != 0) _exit(0);  // or the hunt would wait long for an answer
+       }},
+      {"library-constructed", [] { Note(Said(ConstructionsOfProbeLibrary())); }},
+      {"ignores-sigpipe", SurvivesBrokenPipes},
+      {"exits", [] { Ends(std::exit); }},
+      {"exits-quickly", [] { Ends(std::quick_exit); }},
+      {"exits-at-once", [] { Ends(_exit); }},
+      {"library-state", KeepsStateInTheLibraries},
+      {"library-memory", LetsTheLibraryAllocate},
+      {"stops-at-short-write", [] { AbortsAfterAShortWrite(false, 1'000); }},
+      {"ignores-short-write", [] { AbortsAfterAShortWrite(false, 2'000'000); }},
+      {"completes-short-write", [] { AbortsAfterAShortWrite(true, 1'000); }},
+      {"stops-at-full-disk", [] { LeavesAFullDisk(false); }},
+      {"outlasts-full-disk", [] { LeavesAFullDisk(true); }},
+      {"three-files", WritesThreeFiles},
+      {"odd-folder", KeepsAnOddFolder},
+      {"calls-itself", CallsItself},
+      {"protocols",
+       [] { Note(getprotobynumber(getprotobyname("udp")->p_proto)->p_name); }},  // NOLINT
+      {"services", [] { Note(getservbyname("ssh", "tcp")->s_name); }},           // NOLINT
+      {"crashes-after-refusal",
+       [] {
+         if (getsid(0) < 0) __builtin_trap();
+       }},
+      {"catches-all",
+       [] {
+         try {
+           link("/etc/probe.conf", "/data/link") == 0 ? Note("links") : Note("fails");
+         } catch (...) {
+           Note("caught");
+         }
        }},
       {"aborts", [] { std::abort(); }},
       {"throws", [] { throw std::runtime_error("no more"); }},

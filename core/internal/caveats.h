@@ -1,0 +1,36 @@
+// What a user must know before he trusts a run of hosted nodes in this process, such as a guard
+// that is off under a debugger. The libraries that host nodes supply it, and verdicts show it.
+#ifndef STAMPEDE_CORE_INTERNAL_CAVEATS_H_
+#define STAMPEDE_CORE_INTERNAL_CAVEATS_H_
+
+#include <string>
+#include <vector>
+
+namespace stampede::internal {
+
+struct Caveat {
+  std::string text;   // whole sentences
+  std::string brief;  // completes "Nothing found, but"
+};
+using SourceOfCaveats = void (*)(std::vector<Caveat>& caveats);
+
+inline std::vector<SourceOfCaveats>& SourcesOfCaveats() {
+  static auto& sources = *new std::vector<SourceOfCaveats>();
+  return sources;
+}
+
+// Call it before main(). The source that is added last is shown first. Returns true.
+inline bool AddSourceOfCaveats(SourceOfCaveats source) {
+  SourcesOfCaveats().insert(SourcesOfCaveats().begin(), source);
+  return true;
+}
+
+inline std::vector<Caveat> CaveatsOfHosting() {
+  std::vector<Caveat> caveats;
+  for (const SourceOfCaveats add : SourcesOfCaveats()) add(caveats);
+  return caveats;
+}
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_CORE_INTERNAL_CAVEATS_H_
