@@ -218,6 +218,14 @@ class Effects {
       return;
     log_->push_back(internal::LogLine(format.text(), {internal::LogValue(values)...}));
   }
+  // Like Log, for a line that tells of the next effect of this kind. If a crash cuts that effect
+  // off, the line goes too.
+  void LogOf(EffectKind next, std::string line) {
+    if (log_ == nullptr) return;
+    lines_of_effects_.push_back({log_->size(), items_.size(), next});
+    log_->push_back(std::move(line));
+    has_more_ = true;
+  }
   // Sends later log lines to `lines`; nullptr disables logging. A copy of Effects does not log.
   void LogTo(std::vector<std::string>* lines) { log_ = internal::LogTarget(lines); }
   // Whether log lines are collected.
@@ -298,6 +306,7 @@ class Effects {
   }
   // Keeps only the first `count` effects, because the node crashed after them.
   void CutAfter(std::size_t count) {
+    if (!lines_of_effects_.empty()) DropLinesOfEffectsAfter(count);
     if (count < items_.size()) items_.resize(count);
     syncs_ = std::any_of(items_.begin(), items_.end(),
                          [](const Item& item) { return item.kind == EffectKind::kSync; });
@@ -330,7 +339,23 @@ class Effects {
     }
   }
 
+  struct LineOfEffect {
+    std::size_t line = 0;
+    std::size_t effects_before = 0;
+    EffectKind kind{};
+  };
+  [[gnu::cold]] void DropLinesOfEffectsAfter(std::size_t count) {
+    for (; !lines_of_effects_.empty(); lines_of_effects_.pop_back()) {
+      const LineOfEffect& told = lines_of_effects_.back();
+      std::size_t place = told.effects_before;
+      while (place < items_.size() && items_[place].kind != told.kind) ++place;
+      if (count <= place && place < items_.size() && told.line < log().size())
+        log_->erase(log_->begin() + static_cast<std::ptrdiff_t>(told.line));
+    }
+  }
+
   [[gnu::noinline]] void ClearMore() {
+    lines_of_effects_.clear();
     writes_.clear();
     edits_.clear();
     answers_.clear();
@@ -360,6 +385,7 @@ class Effects {
   std::string_view failed_claim_;
   internal::LogTarget log_;
   PartStepsOf<P> part_steps_;
+  std::vector<LineOfEffect> lines_of_effects_;
 };
 
 }  // namespace stampede

@@ -235,7 +235,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     void Note(std::size_t mark) override { out_.Note(static_cast<MarkOf<P>>(mark)); }
     bool Logs() const override { return out_.logs(); }
     void Log(const std::string& line) override { out_.Log("{}", line); }
-    void LogOf(EffectKind, const std::string& line) override { Log(line); }
+    void LogOf(EffectKind next, const std::string& line) override { out_.LogOf(next, line); }
 
    private:
     template <std::size_t... kTypes>

@@ -402,6 +402,20 @@ TEST(Files, InAFolderNamedByAQuestionMarkSurviveACrash) {
       "r0: finds no file\nr0: finds kept\n");
 }
 
+TEST(Files, AStoryListsNoWriteThatAKillHasPrevented) {
+  const std::string file = Folder() + ".json";
+  std::ofstream(file) << R"({"protocol": "probe", "cluster": {"clients": 0, "replicas": 1},
+      "options": {"does": "three-files"}, "expect": "pass", "steps": [
+      {"crash": "r0", "in": "wake#1 r0", "effects": 3, "loss": "killed"}, {"run": "5ms"}]})";
+  const std::string trace = Folder() + ".trace.jsonl";
+  EXPECT_EQ(RunProbe({"probe", "run", file.c_str(), "--trace", trace.c_str()}).code, 0);
+  std::ifstream lines(trace);
+  const std::string story(std::istreambuf_iterator<char>(lines), {});
+  EXPECT_THAT(story, AllOf(HasSubstr(R"(to \"data/one)"), HasSubstr(R"(creation of \"data/two)")));
+  EXPECT_THAT(story, testing::Not(testing::AnyOf(HasSubstr(R"(to \"data/two)"),
+                                                 HasSubstr(R"(creation of \"data/three)"))));
+}
+
 TEST(Files, AKillKeepsUnsyncedBytesAndALaterCrashLosesThem) {
   const Played run = Play("unsynced", R"({"run": "20ms"}, {"crash": "r0", "loss": "killed"},
       {"restart": "r0"}, {"run": "20ms"}, {"crash": "r0"}, {"restart": "r0"}, {"run": "20ms"})");

@@ -315,10 +315,9 @@ void LeavesAFullDisk(bool waits_for_room) {
 }
 
 void WritesThreeFiles() {
-  for (const char* const path : {"/data/one", "/data/two", "/data/three"}) {
-    if (access(path, F_OK) == 0) Note(path + (" has " + Content(path)));
+  usleep(1'000);
+  for (const char* const path : {"/data/one", "/data/two", "/data/three"})
     Put(open(path, O_WRONLY | O_CREAT, 0600), "x");
-  }
 }
 
 void KeepsAnOddFolder() {
