@@ -24,6 +24,14 @@ void Complain(int error, const char* format, va_list values) {
   std::fputc('\n', stderr);
 }
 
+// AddressSanitizer remembers a stream of memory until it is closed, and a crash closes none. It
+// would stop at the next stream with the same address, so it does not learn of them.
+template <class Function>
+Function* PastSanitizers(const char* name) {
+  const Outside outside;
+  return reinterpret_cast<Function*>(dlsym(dlopen("libc.so.6", RTLD_LAZY | RTLD_NOLOAD), name));
+}
+
 }  // namespace
 
 // Process refers to it, so that the linker takes this file wherever it takes that one.
@@ -50,6 +58,8 @@ int Dprintf(int number, const char* format, ...) asm("dprintf");
 int DprintfChecked(int number, int, const char* format, ...) asm("__dprintf_chk");
 int Scandir(const char* path, dirent*** list, int (*takes)(const dirent*),
             int (*compare)(const dirent**, const dirent**)) asm("scandir");
+std::FILE* OpenMemoryStream(char** bytes, std::size_t* size) asm("open_memstream");
+std::FILE* OpenWideMemoryStream(wchar_t** letters, std::size_t* size) asm("open_wmemstream");
 char* CurrentFolderName() asm("get_current_dir_name");
 int Ftime(timeb* time) asm("ftime");
 
@@ -119,6 +129,15 @@ int DprintfChecked(int number, int, const char* format, ...) {
   return result;
 }
 #undef STAMPEDE_WITH_VALUES
+
+std::FILE* OpenMemoryStream(char** bytes, std::size_t* size) {
+  static const auto real = PastSanitizers<decltype(OpenMemoryStream)>("open_memstream");
+  return real(bytes, size);
+}
+std::FILE* OpenWideMemoryStream(wchar_t** letters, std::size_t* size) {
+  static const auto real = PastSanitizers<decltype(OpenWideMemoryStream)>("open_wmemstream");
+  return real(letters, size);
+}
 
 // It takes a struct, which the overrides cannot pass on.
 std::FILE* OpenCookie(void* cookie, const char* mode, cookie_io_functions_t functions) {
