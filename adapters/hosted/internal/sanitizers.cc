@@ -10,6 +10,7 @@
 // NOLINTBEGIN: the sanitizers have chosen these names.
 extern "C" {
 [[gnu::weak]] void __sanitizer_set_report_path(const char*);  // every runtime has it
+[[gnu::weak]] void __tsan_init();
 // It is hidden, so this finds it only where the runtime is linked statically, as clang does.
 [[gnu::weak]] void _ZN11__sanitizer23IsAccessibleMemoryRangeEmm();
 }
@@ -65,6 +66,12 @@ bool HasCode(const link_map* object, const void* code) {
 
 bool HasSanitizer() {
   return &__sanitizer_set_report_path != nullptr;
+}
+
+bool HasStaticThreadSanitizer() {
+  if (&__tsan_init == nullptr) return false;
+  if (!knows_runtimes) FindRuntimes();
+  return runtimes[0] == nullptr;
 }
 
 bool IsOfASanitizer(const void* code) {

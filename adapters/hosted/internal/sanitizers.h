@@ -7,6 +7,9 @@
 namespace stampede::hosted::internal {
 
 bool HasSanitizer();
+// To report, that runtime starts a process through the C library, and nothing tells those calls
+// from a node's. It hangs if they are refused.
+bool HasStaticThreadSanitizer();
 // Whether this address of code is in such a runtime. It calls nothing that a sanitizer intercepts.
 bool IsOfASanitizer(const void* code);
 // The same for code that makes a system call itself. A runtime that is linked statically cannot be

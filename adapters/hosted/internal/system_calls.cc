@@ -296,7 +296,8 @@ bool HasTrap() {
     trap = Trap::kObserved;
     return false;
   }
-  static const bool is_handled = is_set_up_in_children && HandleSystemCalls();
+  static const bool is_handled =
+      is_set_up_in_children && !HasStaticThreadSanitizer() && HandleSystemCalls();
   const auto begin = reinterpret_cast<std::uintptr_t>(&StampedeUntrapped);
   const auto end = reinterpret_cast<std::uintptr_t>(&StampedeUntrappedEnd);
   sigset_t ours;
@@ -310,9 +311,10 @@ bool HasTrap() {
 }
 
 const char* WhyNoTrap() {
-  return HasTrap()                 ? nullptr
-         : trap == Trap::kObserved ? "under a debugger or Valgrind"
-                                   : "before Linux 5.11";
+  if (HasTrap()) return nullptr;
+  if (trap == Trap::kObserved) return "under a debugger or Valgrind";
+  return HasStaticThreadSanitizer() ? "under a ThreadSanitizer that is linked statically"
+                                    : "before Linux 5.11";
 }
 
 void SetTrap(bool set) {
