@@ -10,6 +10,7 @@
 // NOLINTBEGIN: the sanitizers have chosen these names.
 extern "C" {
 [[gnu::weak]] void __sanitizer_set_report_path(const char*);  // every runtime has it
+[[gnu::weak]] void __tsan_init();
 // It is hidden, so this finds it only where the runtime is linked statically, as clang does.
 [[gnu::weak]] void _ZN11__sanitizer23IsAccessibleMemoryRangeEmm();
 }
@@ -37,6 +38,7 @@ bool IsRuntime(const char* path) {
 // Null after the last. Threads that fill it at the same time write the same.
 constexpr std::size_t kMostRuntimes = 4;
 std::atomic<const link_map*> runtimes[kMostRuntimes];
+std::atomic<const link_map*> executable;
 std::atomic<bool> knows_runtimes;
 
 void FindRuntimes() {
@@ -45,6 +47,7 @@ void FindRuntimes() {
   dladdr1(&knows_runtimes, &ignored, &own, RTLD_DL_LINKMAP);
   const auto* library = static_cast<const link_map*>(own);
   while (library != nullptr && library->l_prev != nullptr) library = library->l_prev;
+  executable = library;
   for (std::size_t found = 0; library != nullptr && found < kMostRuntimes;
        library = library->l_next) {
     if (IsRuntime(library->l_name)) runtimes[found++] = library;
@@ -52,10 +55,23 @@ void FindRuntimes() {
   knows_runtimes = true;
 }
 
+// The dynamic section of an object follows its code.
+bool HasCode(const link_map* object, const void* code) {
+  const auto address = reinterpret_cast<std::uintptr_t>(code);
+  return object != nullptr && object->l_addr <= address &&
+         address < reinterpret_cast<std::uintptr_t>(object->l_ld);
+}
+
 }  // namespace
 
 bool HasSanitizer() {
   return &__sanitizer_set_report_path != nullptr;
+}
+
+bool HasStaticThreadSanitizer() {
+  if (&__tsan_init == nullptr) return false;
+  if (!knows_runtimes) FindRuntimes();
+  return runtimes[0] == nullptr;
 }
 
 bool IsOfASanitizer(const void* code) {
@@ -67,12 +83,14 @@ bool IsOfASanitizer(const void* code) {
   if (probe != 0 && address - probe < kUpToItsPipe) return true;
   if (!knows_runtimes) FindRuntimes();
   for (const link_map* const runtime : runtimes) {
-    if (runtime == nullptr) break;
-    // The dynamic section of a library follows its code.
-    if (runtime->l_addr <= address && address < reinterpret_cast<std::uintptr_t>(runtime->l_ld))
-      return true;
+    if (HasCode(runtime, code)) return true;
   }
   return false;
+}
+
+bool MayBeOfASanitizer(const void* code) {
+  return IsOfASanitizer(code) ||
+         (HasSanitizer() && runtimes[0] == nullptr && HasCode(executable, code));
 }
 
 }  // namespace stampede::hosted::internal

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <dirent.h>
+#include <dlfcn.h>
 #include <sys/time.h>
 #include <sys/timeb.h>
 #include <unistd.h>
@@ -23,6 +24,14 @@ void Complain(int error, const char* format, va_list values) {
   std::fputc('\n', stderr);
 }
 
+// AddressSanitizer remembers a stream of memory until it is closed, and a crash closes none. It
+// would stop at the next stream with the same address, so it does not learn of them.
+template <class Function>
+Function* PastSanitizers(const char* name) {
+  const Outside outside;
+  return reinterpret_cast<Function*>(dlsym(dlopen("libc.so.6", RTLD_LAZY | RTLD_NOLOAD), name));
+}
+
 }  // namespace
 
 // Process refers to it, so that the linker takes this file wherever it takes that one.
@@ -35,6 +44,12 @@ void Verrx(int status, const char* format, va_list values) asm("verrx");
 void Err(int status, const char* format, ...) asm("err");
 void Errx(int status, const char* format, ...) asm("errx");
 void Error(int status, int error, const char* format, ...) asm("error");
+void ErrorAtLine(int status, int error, const char* file, unsigned line, const char* format,
+                 ...) asm("error_at_line");
+void VsyslogChecked(int, int, const char* format, va_list values) asm("__vsyslog_chk");
+int VdprintfChecked(int number, int, const char* format, va_list values) asm("__vdprintf_chk");
+std::FILE* OpenCookie(void* cookie, const char* mode,
+                      cookie_io_functions_t functions) asm("fopencookie");
 void Vsyslog(int, const char* format, va_list values) asm("vsyslog");
 void Syslog(int, const char* format, ...) asm("syslog");
 void SyslogChecked(int, int, const char* format, ...) asm("__syslog_chk");
@@ -43,6 +58,8 @@ int Dprintf(int number, const char* format, ...) asm("dprintf");
 int DprintfChecked(int number, int, const char* format, ...) asm("__dprintf_chk");
 int Scandir(const char* path, dirent*** list, int (*takes)(const dirent*),
             int (*compare)(const dirent**, const dirent**)) asm("scandir");
+std::FILE* OpenMemoryStream(char** bytes, std::size_t* size) asm("open_memstream");
+std::FILE* OpenWideMemoryStream(wchar_t** letters, std::size_t* size) asm("open_wmemstream");
 char* CurrentFolderName() asm("get_current_dir_name");
 int Ftime(timeb* time) asm("ftime");
 
@@ -70,8 +87,16 @@ void Error(int status, int error, const char* format, ...) {
   STAMPEDE_WITH_VALUES(Complain(error, format, values));
   if (status != 0) std::exit(status);
 }
+void ErrorAtLine(int status, int error, const char* file, unsigned line, const char* format, ...) {
+  if (file != nullptr) std::fprintf(stderr, "%s:%u: ", file, line);
+  STAMPEDE_WITH_VALUES(Complain(error, format, values));
+  if (status != 0) std::exit(status);
+}
 
 // The system's log is the standard error.
+void VsyslogChecked(int, int, const char* format, va_list values) {
+  Complain(0, format, values);
+}
 void Vsyslog(int, const char* format, va_list values) {
   Complain(0, format, values);
 }
@@ -92,6 +117,9 @@ int Vdprintf(int number, const char* format, va_list values) {
   std::free(text);
   return done == size ? size : -1;
 }
+int VdprintfChecked(int number, int, const char* format, va_list values) {
+  return Vdprintf(number, format, values);
+}
 int Dprintf(int number, const char* format, ...) {
   STAMPEDE_WITH_VALUES(const int result = Vdprintf(number, format, values));
   return result;
@@ -101,6 +129,25 @@ int DprintfChecked(int number, int, const char* format, ...) {
   return result;
 }
 #undef STAMPEDE_WITH_VALUES
+
+std::FILE* OpenMemoryStream(char** bytes, std::size_t* size) {
+  static const auto real = PastSanitizers<decltype(OpenMemoryStream)>("open_memstream");
+  return real(bytes, size);
+}
+std::FILE* OpenWideMemoryStream(wchar_t** letters, std::size_t* size) {
+  static const auto real = PastSanitizers<decltype(OpenWideMemoryStream)>("open_wmemstream");
+  return real(letters, size);
+}
+
+// It takes a struct, which the overrides cannot pass on.
+std::FILE* OpenCookie(void* cookie, const char* mode, cookie_io_functions_t functions) {
+  static const auto real = reinterpret_cast<decltype(&OpenCookie)>(dlsym(RTLD_NEXT, "fopencookie"));
+  std::FILE* const file = real(cookie, mode, functions);
+  if (file == nullptr || current_arena == nullptr) return file;
+  const Outside outside;
+  KeepOwnFile(Process::Running(), file);
+  return file;
+}
 
 int Scandir(const char* path, dirent*** list, int (*takes)(const dirent*),
             int (*compare)(const dirent**, const dirent**)) {
