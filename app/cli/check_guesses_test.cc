@@ -184,6 +184,80 @@ TEST(CheckGuesses, CountsNoUnreadFileAsAViolation) {
   EXPECT_EQ(result.out, "1 file could not be read.\n");
 }
 
+struct RecordedCallText {
+  std::string type;
+  std::string function;
+  std::string value;
+  std::string answer = {};  // if it is not the value
+};
+
+// What `check` says of operations in a row.
+std::string CheckOfCalls(const std::vector<RecordedCallText>& calls,
+                         const std::string& flags = "") {
+  const std::string file = NewFolder() + "/calls.jsonl";
+  std::ofstream out(file);
+  for (const auto& [type, function, value, answer] : calls) {
+    out << R"({"process": 3, "type": "invoke", "f": ")" << function << R"(", "value": )" << value
+        << "}\n"
+        << R"({"process": 3, "type": ")" << type << R"(", "f": ")" << function << R"(", "value": )"
+        << (answer.empty() ? value : answer) << "}\n";
+  }
+  out.close();
+  const Result result = Stampede("check " + file + " " + flags);
+  EXPECT_EQ(result.code, 1) << result.out << result.err;
+  return result.out;
+}
+
+TEST(CheckGuesses, NamesTheFailedWriteThatAnAnswerHasSeen) {
+  const auto names = [](const std::string& write) {
+    return testing::AllOf(testing::HasSubstr("has seen " + write + ", which failed in line 2"),
+                          testing::Not(testing::HasSubstr("--initial")));
+  };
+  const RecordedCallText read_8 = {"ok", "read", "null", "8"};
+  EXPECT_THAT(CheckOfCalls({{"fail", "write", "8"}, read_8}), names("write 8"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "write", "8"}, read_8}, "--consistency causal"),
+              names("write 8"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "cas", "[3, 8]"}, read_8}), names("cas 3 8"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "write", "8"}, {"ok", "cas", "[8, 9]"}}), names("write 8"));
+  EXPECT_THAT(
+      CheckOfCalls({{"fail", "add", "5"}, {"ok", "add", "3", "null"}, read_8}, "--model counter"),
+      names("add 5"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "enqueue", "8"}, {"ok", "dequeue", "null", "8"}}),
+              names("enqueue 8"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "add", "8"}, {"ok", "read", "null", "[8]"}}, "--model set"),
+              names("add 8"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "append", R"("b")"},
+                            {"ok", "append", R"("a")"},
+                            {"ok", "read", "null", R"("ba")"}},
+                           "--model kv"),
+              names(R"(append "b")"));
+  EXPECT_THAT(CheckOfCalls({{"fail", "txn", R"([["w", "x", 8], ["w", "y", 9]])"},
+                            {"ok", "txn", R"([["r", "x", null], ["r", "y", null]])",
+                             R"([["r", "x", null], ["r", "y", 9]])"}}),
+              names("write x 8, write y 9"));
+}
+
+TEST(CheckGuesses, BlamesNoFailedWriteThatTheAnswerNeedNotHaveSeen) {
+  const RecordedCallText read_8 = {"ok", "read", "null", "8"};
+  EXPECT_THAT(CheckOfCalls({read_8, {"fail", "write", "8"}}),
+              testing::AllOf(testing::HasSubstr("--initial any"),
+                             testing::Not(testing::HasSubstr("which failed"))));
+  EXPECT_THAT(
+      CheckOfCalls({{"fail", "write", "8"}, {"ok", "write", "8"}, {"ok", "write", "9"}, read_8}),
+      testing::Not(testing::HasSubstr("which failed")));
+}
+
+TEST(CheckGuesses, HasAWordOnAReadOfNilAndOnANumberThatComesBackAsAString) {
+  EXPECT_THAT(CheckOfCalls({{"ok", "write", "8"}, {"ok", "read", "null"}}),
+              testing::HasSubstr("Knossos lets a read of nil match any value"));
+  EXPECT_THAT(CheckOfCalls({{"ok", "write", "8"}, {"ok", "read", "null", R"("8")"}}),
+              testing::HasSubstr(R"(has "8", and line 1 writes 8: a string is never equal)"));
+  EXPECT_THAT(CheckOfCalls({{"ok", "write", R"("8")"}, {"ok", "read", "null", "8"}}),
+              testing::HasSubstr(R"(has 8, and line 1 writes "8")"));
+  EXPECT_THAT(CheckOfCalls({{"ok", "write", "8"}, {"ok", "read", "null", "9"}}),
+              testing::Not(testing::ContainsRegex("Knossos|never equal")));
+}
+
 }  // namespace
 
 }  // namespace stampede

@@ -1,7 +1,7 @@
 stampede_library(histories
   HEADERS
     consistency.h datum.h explanation.h guesses.h history_check.h history_reader.h history_text.h model_description.h
-    offline_checker.h own_model.h shipped_types.h
+    offline_checker.h origins.h own_model.h shipped_types.h
     internal/operation_text.h
     levels/level_checks.h levels/order_graph.h levels/sessions.h
     models/object_models.h models/own_calls.h models/unique_containers.h
@@ -9,7 +9,7 @@ stampede_library(histories
     read/record_interpreter.h read/recorded_call.h read/transactions.h
   SOURCES
     consistency.cc datum.cc explanation.cc guesses.cc history_check.cc history_reader.cc history_text.cc
-    model_description.cc offline_checker.cc shipped_types.cc
+    model_description.cc offline_checker.cc origins.cc shipped_types.cc
     internal/operation_text.cc
     levels/causal.cc levels/order_graph.cc levels/sequential.cc levels/session_guarantees.cc levels/sessions.cc
     models/object_models.cc models/own_calls.cc models/queue_and_stack_models.cc models/set_model.cc

@@ -7,6 +7,7 @@
 
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/datum.h"
+#include "stampede/histories/origins.h"
 
 namespace stampede {
 namespace {
@@ -72,7 +73,12 @@ class Questioner {
   void AskAboutTheRest() {
     if (!wants_hints()) return;
     const RecordedHistory::Guesses& guesses = recorded_.guesses;
-    if (guesses.initial && HasInitialValue()) {
+    internal::Origins origins;
+    if (report_.explanation.has_value())
+      origins = internal::FindOrigins(recorded_, settings_, report_);
+    for (std::string& sentence : origins.sentences) report_.warnings.push_back(std::move(sentence));
+    // Any initial value would explain the read of a failed write away.
+    if (guesses.initial && HasInitialValue() && !origins.has_failed_write) {
       ReadOptions other = options_;
       other.initial = InitialValue{InitialValue::Kind::kAny, 0, ""};
       Hint(other, std::string("objects were taken to ") +

@@ -13,6 +13,7 @@ namespace stampede {
 // Returns an error if a column that was skipped looks as if it held the answers, the statuses or
 // the keys, and the verdict is another one if it does. Otherwise it adds a warning to the report of
 // a violation for each other guess without which the history is ok, with the flag that changes it.
+// It also adds the sentences of origins.h.
 // REQUIRES: `recorded` was read from `text` with `options`, and `report` is its check.
 absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
                              const RecordedHistory& recorded, const CheckSettings& settings,

@@ -385,6 +385,7 @@ absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dia
   auto history = interpreter->Finish();
   if (!history.ok()) return history.status();
   recorded.history = *std::move(history);
+  recorded.failed = interpreter->TakeFailed();
   recorded.order = order.order();
   recorded.out_of_order = order.late();
   recorded.notes = std::move(reading.notes());

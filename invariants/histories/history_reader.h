@@ -104,6 +104,14 @@ struct ReadOptions {
   std::map<std::string, ColumnMeaning, std::less<>> columns = {};  // by name, in any case
 };
 
+// An operation that was to change an object, and did not.
+struct FailedCall {
+  linearizability::Event call;  // its invocation; only the function and the values are valid
+  std::string key;
+  std::uint32_t line = 0;           // where it failed
+  std::uint32_t events_before = 0;  // how many events of the history precede its invocation
+};
+
 struct RecordedHistory {
   HistoryFormat format = HistoryFormat::kJsonLines;
   linearizability::ModelKind model = linearizability::ModelKind::kRegister;
@@ -128,6 +136,7 @@ struct RecordedHistory {
     std::vector<std::string> columns;  // those that were skipped without the user's word
   };
   Guesses guesses = {};
+  std::vector<FailedCall> failed = {};  // in the order in which they failed
 };
 
 std::string_view ModelName(const RecordedHistory& recorded);

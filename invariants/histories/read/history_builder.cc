@@ -164,7 +164,9 @@ std::uint32_t HistoryBuilder::Close(std::string_view thread) {
 }
 
 void HistoryBuilder::Answer(std::string_view thread, ValueId seen, bool done) {
-  Event event = history_.events[Close(thread)];
+  const std::uint32_t number = Close(thread);
+  if (!done) NoteFailure(number);
+  Event event = history_.events[number];
   event.kind = Event::Kind::kReturn;
   event.done = done;
   event.a = seen;
@@ -182,6 +184,7 @@ void HistoryBuilder::AnswerAll(std::string_view thread, std::vector<ValueId> val
 
 void HistoryBuilder::AnswerAsRead(std::string_view thread, ValueId seen) {
   const std::uint32_t number = Close(thread);
+  NoteFailure(number);
   history_.events[number].function = Function::kRead;
   Event event = history_.events[number];
   event.kind = Event::Kind::kReturn;
@@ -228,7 +231,15 @@ void HistoryBuilder::Abandon(std::string_view thread) {
 }
 
 void HistoryBuilder::LeaveOut(std::string_view thread) {
-  left_out_[history_.events[Close(thread)].operation] = true;
+  const std::uint32_t number = Close(thread);
+  NoteFailure(number);
+  left_out_[history_.events[number].operation] = true;
+}
+
+void HistoryBuilder::NoteFailure(std::uint32_t invocation) {
+  const Event& call = history_.events[invocation];
+  if (!ChangesNothing(call, history_))
+    failed_.push_back({call, history_.keys[call.key], line_, invocation});
 }
 
 void HistoryBuilder::Add(const Event& event) {
@@ -236,7 +247,7 @@ void HistoryBuilder::Add(const Event& event) {
   history_.lines.push_back(line_);
 }
 
-void HistoryBuilder::DropLeftOut(History& history) const {
+void HistoryBuilder::DropLeftOut(History& history) {
   std::vector<Event> events;
   std::vector<std::uint32_t> lines;
   std::vector<std::uint32_t> invokers;
@@ -245,7 +256,9 @@ void HistoryBuilder::DropLeftOut(History& history) const {
   lines.reserve(history.events.size());
   invokers.reserve(history.invokers.size());
   const std::vector<ValueId> one(1, ValueTable::kNil);
+  std::vector<std::uint32_t> kept_before;  // by event
   for (std::size_t i = 0; i < history.events.size(); ++i) {
+    if (!failed_.empty()) kept_before.push_back(static_cast<std::uint32_t>(events.size()));
     Event event = history.events[i];
     const std::uint32_t number = event.operation;
     const bool unanswered_read = !ended_[number] && ChangesNothing(event, history);
@@ -268,6 +281,7 @@ void HistoryBuilder::DropLeftOut(History& history) const {
     events.push_back(event);
     lines.push_back(history.lines[i]);
   }
+  for (FailedCall& failed : failed_) failed.events_before = kept_before[failed.events_before];
   history.events = std::move(events);
   history.lines = std::move(lines);
   history.invokers = std::move(invokers);
@@ -280,7 +294,7 @@ History HistoryBuilder::Finish() {
   };
   if (is_set(left_out_, true) || is_set(ended_, false) || !several_.empty()) DropLeftOut(history);
   JoinKeys(history);
-  *this = HistoryBuilder(model_);
+  failed_ = std::exchange(*this, HistoryBuilder(model_)).failed_;
   return history;
 }
 

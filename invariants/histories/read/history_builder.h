@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -16,6 +17,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "stampede/histories/datum.h"
+#include "stampede/histories/history_reader.h"
 #include "stampede/histories/read/notation.h"
 #include "stampede/invariants/linearizability/history.h"
 #include "stampede/invariants/linearizability/history_checker.h"
@@ -94,13 +96,16 @@ class HistoryBuilder {
 
   // The history of all lines so far. The builder is empty afterwards.
   linearizability::History Finish();
+  // The operations that changed nothing because they failed. Call after Finish().
+  std::vector<FailedCall> TakeFailed() { return std::move(failed_); }
 
  private:
   std::uint32_t Close(std::string_view thread);  // returns the invocation's event number
   void Add(const linearizability::Event& event);
+  void NoteFailure(std::uint32_t invocation);
   // Removes dropped operations and unanswered reads, abandons the other open operations, and
   // expands the operations ended by AnswerAll.
-  void DropLeftOut(linearizability::History& history) const;
+  void DropLeftOut(linearizability::History& history);
 
   linearizability::ModelKind model_;
   linearizability::History history_;
@@ -110,6 +115,7 @@ class HistoryBuilder {
   std::map<std::uint32_t, std::vector<ValueId>> several_;  // AnswerAll's values, by operation
   std::vector<bool> left_out_;                             // by operation
   std::vector<bool> ended_;                                // by operation
+  std::vector<FailedCall> failed_;
   std::uint32_t line_ = 1;
 };
 

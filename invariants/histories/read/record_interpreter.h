@@ -42,6 +42,7 @@ class RecordInterpreter {
 
   // Sentences on how the answers were understood. Call after Finish().
   const std::vector<std::string>& notes() const { return notes_; }
+  std::vector<FailedCall> TakeFailed() { return builder_.TakeFailed(); }
 
  protected:
   using Event = linearizability::Event;
