@@ -144,7 +144,8 @@ std::optional<Json> MigrateStep(Json& step, bool texts) {
   if (!step.is_object()) return std::nullopt;
   for (const NewName& key : kKeys) RenameKey(step, key.old, key.now);
   if (texts && step.contains("check") && step.contains("is")) MakeData(step["is"]);
-  if (!step.contains("clock")) return std::nullopt;
+  // With "reads" it is today's step that sets a clock.
+  if (!step.contains("clock") || step.contains("reads")) return std::nullopt;
   std::optional<Json> second;
   if (step.contains("jump")) {
     Json jump = step;
