@@ -2,12 +2,14 @@ stampede_library(scenarios
   HEADERS
     condition.h scenario.h scenario_driver.h scenario_result.h
     internal/condition_watch.h internal/fault_choice_json.h internal/fault_json.h internal/field_probe.h
+    internal/field_value.h
     internal/holds.h internal/layout_json.h internal/migrate.h internal/object_reader.h internal/scenario_adversary.h
     internal/scenario_conditions.h internal/source_lines.h internal/state_check.h
   SOURCES
     condition.cc condition_parser.cc scenario_actions.cc scenario_driver.cc scenario_reader.cc scenario_result.cc
     scenario_writer.cc
     internal/condition_watch.cc internal/fault_choice_json.cc internal/fault_json.cc internal/field_probe.cc
+    internal/field_value.cc
     internal/holds.cc internal/layout_json.cc internal/migrate.cc internal/scenario_conditions.cc
     internal/source_lines.cc internal/state_check.cc
   DEPENDS

@@ -248,6 +248,8 @@ struct Scenario {
   GroupSizes groups = {};
   Origin<std::shared_ptr<const std::string>> text = {};  // of its file; may be null
   bool served = false;                                   // see RunSettings
+  // The invariants of invariants/timeliness.h judge the run. They also do if `expect` names one.
+  bool bounds_on_leaders = false;
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

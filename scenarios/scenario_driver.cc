@@ -175,6 +175,11 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
   ListSteps(went_well, run);
   if (went_well && !tolerant_ && result_.stuck.empty() && outcome.ending != Ending::kInterrupted)
     RequireChecks();
+  for (const auto& [step, field] : conditions_.absent()) {
+    result_.remarks.push_back(run.layout().WithNames(
+        "The condition of " + ShowPlaceOfStep(step, scenario_->steps[step].line.value) +
+        " held while " + field + " did not exist, so that field was not compared."));
+  }
   result_.run = outcome;
   result_.stuck = run.layout().WithNames(result_.stuck);
   if (result_.stuck_at != ScenarioResult::kNoStep)

@@ -532,6 +532,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.ReportError(ReadWorkload(fields.Find("workload"), scenario));
   fields.ReportError(ReadRandom(fields.Find("random"), scenario));
   fields.Get("disable", scenario.disable);
+  fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
   fields.ReportError(ReadSteps(fields.Find("steps"), vocabulary, scenario));
   fields.ReportError(ReadExpectation(fields.Find("expect"), layout, scenario));
   if (const Json* verdict = fields.Find("without_defect"); verdict != nullptr) {

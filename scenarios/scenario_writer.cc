@@ -188,6 +188,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
                       {"steps", scenario.random->steps}};
     WriteFaultChoice(scenario.random->faults, json["random"]);
   }
+  if (scenario.bounds_on_leaders) json["bounds_on_leaders"] = true;
   if (!scenario.disable.empty()) json["disable"] = scenario.disable;
   return json;
 }

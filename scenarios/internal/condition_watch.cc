@@ -26,8 +26,19 @@ bool HaveAllBooted(const RunControl& run) {
   return run.now() > Time() || run.steps() >= run.slots().nodes();
 }
 
-ProbedField FieldOfNode(const RunControl& run, NodeId node, const std::string& path) {
-  return ProbeField([&](ValueWriter& out) { run.WriteState(node, out); }, path, "the state");
+ProbedField FieldOfNode(const RunControl& run, NodeId node, const std::string& path,
+                        bool as_state_digest = false) {
+  const auto write = [&](ValueWriter& out) { run.WriteState(node, out); };
+  ProbedField field = ProbeField(write, path, "the state");
+  // A service without fields may have a text of its own.
+  const bool is_text = field.value.has_value() && field.value->kind == FieldValue::Kind::kString;
+  return as_state_digest && !is_text ? ProbeField(write, path, "the state", true) : field;
+}
+
+bool NamesStateDigest(const Condition& term) {
+  std::string_view word = term.value;
+  if (word.size() >= 2 && word.front() == '"') word = word.substr(1, word.size() - 2);
+  return !term.other.has_value() && IsStateDigest(word);
 }
 
 std::vector<NodeId> SubjectsOf(const Condition& term, const RunControl& run) {
@@ -101,12 +112,42 @@ void ConditionWatch::Begin(const RunControl& run) {
       for (std::size_t slot = 0; slot < memory.sent.size(); ++slot)
         CountSentBy(run.slots().IdOf(slot), term, memory, run);
     }
-    // A misspelt field must not wait for a message that never comes.
-    if (!term.tests.empty()) MessageFits(term, run, /*of_example=*/true);
-    if (term.kind == TermKind::kField && !term.other.has_value()) CheckReplica(term.value, run);
+    if (!has_begun_) CheckTypes(term, run);
     if (term.again || counts_ == Counts::kFromBegin) memory.events_before = memory.events;
     if (term.relation == Condition::Relation::kChanges) memory.values = ValuesOf(term, memory, run);
   }
+  has_begun_ = true;
+}
+
+// A misspelt field must not wait for a message or a value that may never come.
+void ConditionWatch::CheckTypes(const Condition& term, const RunControl& run) {
+  if (!term.tests.empty()) MessageFits(term, run, /*of_example=*/true);
+  for (const Condition::Test& test : term.tests) {
+    Fail(WhyNeverAField([&](ValueWriter& out) { run.WriteExample(*term.message.type, out); },
+                        test.path, vocabulary_.messages[*term.message.type],
+                        [&](const FieldValue& field) {
+                          return CompareWithWord(field, test.relation, test.value).status();
+                        }));
+  }
+  if (term.kind != TermKind::kField) return;
+  const auto why_never = [&](NodeId node, const std::string& path, bool compares) {
+    return WhyNeverAField([&](ValueWriter& out) { run.WriteState(node, out); }, path, "the state",
+                          [&](const FieldValue& field) {
+                            return compares
+                                       ? CompareWithWord(field, term.relation, term.value).status()
+                                       : absl::OkStatus();
+                          });
+  };
+  if (!term.other.has_value()) CheckReplica(term.value, run);
+  const bool has_word = !term.other.has_value() && !NamesStateDigest(term) &&
+                        term.relation != Condition::Relation::kChanges;
+  std::string why;
+  for (const NodeId node : SubjectsOf(term, run)) {
+    why = why_never(node, term.path, has_word);
+    if (why.empty()) break;
+  }
+  Fail(why);
+  if (term.other.has_value()) Fail(why_never(*term.other, term.value, false));
 }
 
 // Asks every term, so that each reports its errors.
@@ -150,24 +191,25 @@ void ConditionWatch::CountSentBy(NodeId sender, const Condition& term, Memory& m
 
 // A node that is down has lost its memory, so none of its fields fits.
 bool ConditionWatch::FieldFits(const Condition& term, Memory& memory, const RunControl& run) {
-  std::optional<Json> right;
+  std::optional<FieldValue> right;
   if (term.other.has_value()) {
     ProbedField other = FieldOfNode(run, *term.other, term.value);
     if (!other.error.empty()) Fail(other.error);
     if (run.IsUp(*term.other)) right = std::move(other.value);
-  } else {
-    right = ValueOfWord(term.value);
   }
   bool some = false;
   bool all = true;
   bool may_exist = false;  // replicas may be of different types
   std::string missing;
   for (const NodeId node : SubjectsOf(term, run)) {
-    const ProbedField field = FieldOfNode(run, node, term.path);
+    const ProbedField field = FieldOfNode(run, node, term.path, NamesStateDigest(term));
     may_exist = may_exist || field.error.empty();
     missing = field.error;
-    const bool exists = field.value.has_value() && right.has_value();
-    const absl::StatusOr<bool> fits = exists ? CompareField(field, term.relation, *right) : false;
+    const bool exists = field.value.has_value() && (right.has_value() || !term.other.has_value());
+    const absl::StatusOr<bool> fits =
+        !exists             ? false
+        : right.has_value() ? CompareFields(*field.value, term.relation, *right)
+                            : CompareWithWord(*field.value, term.relation, term.value);
     if (!fits.ok()) Fail(term.path + ": " + std::string(fits.status().message()));
     if (!run.IsUp(node) || IsOfOtherRole(field, run)) continue;
     memory.existed = memory.existed || exists;
@@ -194,8 +236,7 @@ bool ConditionWatch::MessageFits(const Condition& term, const RunControl& run, b
     if (!field.error.empty())
       Fail(field.error.erase(0, of_example ? 0 : message.size() - type.size()));
     const absl::StatusOr<bool> fits =
-        field.value.has_value() ? CompareField(field, test.relation, ValueOfWord(test.value))
-                                : false;
+        field.value.has_value() ? CompareWithWord(*field.value, test.relation, test.value) : false;
     if (!fits.ok()) Fail(test.path + ": " + std::string(fits.status().message()));
     all = all && fits.value_or(false);
   }
@@ -203,17 +244,20 @@ bool ConditionWatch::MessageFits(const Condition& term, const RunControl& run, b
 }
 
 bool ConditionWatch::HasChanged(const Condition& term, Memory& memory, const RunControl& run) {
-  const std::vector<std::string> now = ValuesOf(term, memory, run);
+  const Values now = ValuesOf(term, memory, run);
   bool some = false;
   bool all = true;
   for (std::size_t i = 0; i < now.size() && i < memory.values.size(); ++i) {
     const NodeId replica = NodeId::Replica(static_cast<std::uint16_t>(i));
     if (term.all && !run.IsUp(replica)) continue;
-    if (term.all && term.kind == TermKind::kField && now[i].empty() &&
+    if (term.all && term.kind == TermKind::kField && !now[i].has_value() &&
         IsOfOtherRole(FieldOfNode(run, replica, term.path), run))
       continue;
-    some = some || now[i] != memory.values[i];
-    all = all && now[i] != memory.values[i];
+    const std::optional<FieldValue>& before = memory.values[i];
+    const bool changed = before.has_value() != now[i].has_value() ||
+                         (before.has_value() && !IsUnchanged(*before, *now[i]));
+    some = some || changed;
+    all = all && changed;
   }
   return some && (all || !term.all);
 }
@@ -225,15 +269,15 @@ void ConditionWatch::CheckReplica(const std::string& word, const RunControl& run
        " replicas; put it in quotes if it is a string");
 }
 
-std::vector<std::string> ConditionWatch::ValuesOf(const Condition& term, Memory& memory,
-                                                  const RunControl& run) {
-  std::vector<std::string> values;
+ConditionWatch::Values ConditionWatch::ValuesOf(const Condition& term, Memory& memory,
+                                                const RunControl& run) {
+  Values values;
   if (term.kind == TermKind::kFact) {
     const auto* whole = dynamic_cast<const AnyRun*>(&run);
     std::string known;
     for (const auto& [about, text] :
          whole == nullptr ? decltype(whole->GhostFacts())() : whole->GhostFacts()) {
-      if (about == term.path) values.push_back(text);
+      if (about == term.path) values.push_back(FieldValue{FieldValue::Kind::kString, 0, text});
       known += " " + about;
     }
     if (values.empty())
@@ -242,13 +286,14 @@ std::vector<std::string> ConditionWatch::ValuesOf(const Condition& term, Memory&
   }
   for (const NodeId node : SubjectsOf(term, run)) {
     if (term.kind == TermKind::kNumber) {
-      values.push_back(std::to_string(NumberOf(run.summaries()[node.index()], term.field)));
+      const std::uint64_t number = NumberOf(run.summaries()[node.index()], term.field);
+      values.push_back(FieldValue{FieldValue::Kind::kWhole, static_cast<ExactNumber>(number)});
       continue;
     }
-    const ProbedField field = FieldOfNode(run, node, term.path);
+    ProbedField field = FieldOfNode(run, node, term.path);
     if (!field.error.empty()) Fail(field.error);
     memory.existed = memory.existed || field.value.has_value();
-    values.push_back(field.value.has_value() ? JsonLine(*field.value) : "");
+    values.push_back(std::move(field.value));
   }
   return values;
 }
@@ -257,10 +302,11 @@ void ConditionWatch::Fail(const std::string& error) {
   if (error_.empty()) error_ = error;
 }
 
-std::string ConditionWatch::Unseen() const {
+std::string ConditionWatch::Unseen(bool after_not) const {
   for (std::size_t i = 0; i < size(); ++i) {
     const Condition& term = TermAt(i);
-    if (term.kind != TermKind::kField || memories_[i].existed) continue;
+    if (term.kind != TermKind::kField || memories_[i].existed || (after_not && !term.inverted))
+      continue;
     return (term.node.has_value() ? term.node->ToString() + "." : "") + term.path +
            (term.other.has_value() ? " or " + term.other->ToString() + "." + term.value : "");
   }
@@ -290,11 +336,10 @@ std::string ConditionWatch::DescribeTerm(const Condition& term, const Memory& me
   if (term.kind != TermKind::kField) return "";
   std::string text;
   const auto add = [&](NodeId node, const std::string& path) {
-    constexpr std::size_t kMostShown = 200;
-    const ProbedField field = FieldOfNode(run, node, path);
-    const std::string value = field.value.has_value() ? JsonLine(*field.value) : "not there";
+    const ProbedField field = FieldOfNode(run, node, path, NamesStateDigest(term));
+    const std::string value = field.value.has_value() ? ShowFieldValue(*field.value) : "not there";
     text += (text.empty() ? "" : ", ") + node.ToString() +
-            (run.IsUp(node) ? "." + path + " is " + value.substr(0, kMostShown) : " is down");
+            (run.IsUp(node) ? "." + path + " is " + value : " is down");
   };
   for (const NodeId node : SubjectsOf(term, run)) add(node, term.path);
   if (term.other.has_value()) add(*term.other, term.value);

@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "stampede/scenarios/condition.h"
+#include "stampede/scenarios/internal/field_value.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede::internal {
@@ -31,17 +33,19 @@ class ConditionWatch {
 
   // Why the condition makes no sense, such as a field that does not exist; "" if it does.
   const std::string& error() const { return error_; }
-  // A field that has not existed at any call of Holds(); "" if all have.
-  std::string Unseen() const;
+  // A field that has not existed at any call of Holds(); "" if all have. With `after_not`, only one
+  // whose term has held for that reason.
+  std::string Unseen(bool after_not = false) const;
   // What the condition's terms are now: "r1.log.size is 2, r1 is follower".
   std::string Describe(const RunControl& run) const;
 
  private:
+  using Values = std::vector<std::optional<FieldValue>>;  // by subject
   struct Memory {
     std::uint64_t events = 0;
     std::uint64_t events_before = 0;  // that do not count
     std::vector<std::uint64_t> sent;  // of `sent`: its events by sender; empty before Begin()
-    std::vector<std::string> values;  // at Begin(), for `changes`
+    Values values;                    // at Begin(), for `changes`
     bool existed = false;
   };
 
@@ -53,9 +57,11 @@ class ConditionWatch {
   bool FieldFits(const Condition& term, Memory& memory, const RunControl& run);
   // Tests the latest input, or a message of the type with its default values.
   bool MessageFits(const Condition& term, const RunControl& run, bool of_example);
+  // Fails if the types lack a field of the term, or can never have its value.
+  void CheckTypes(const Condition& term, const RunControl& run);
   void CheckReplica(const std::string& word, const RunControl& run);
   bool HasChanged(const Condition& term, Memory& memory, const RunControl& run);
-  std::vector<std::string> ValuesOf(const Condition& term, Memory& memory, const RunControl& run);
+  Values ValuesOf(const Condition& term, Memory& memory, const RunControl& run);
   void CountSentBy(NodeId sender, const Condition& term, Memory& memory,
                    const RunControl& run) const;
   std::string DescribeTerm(const Condition& term, const Memory& memory,
@@ -66,6 +72,7 @@ class ConditionWatch {
   Vocabulary vocabulary_;
   Counts counts_;
   std::vector<Memory> memories_;  // by term
+  bool has_begun_ = false;
   bool awaits_boots_ = false;
   std::string error_;
 };

@@ -98,6 +98,8 @@ ConditionWatch& ScenarioConditions::BeginWatch(std::size_t step, const Condition
 bool ScenarioConditions::Holds(std::size_t step, ConditionWatch& watch, const RunControl& run) {
   const bool holds = watch.Holds(run);
   if (!watch.error().empty()) Fail(step, watch.error());
+  if (const std::string field = holds ? watch.Unseen(/*after_not=*/true) : ""; !field.empty())
+    absent_[step] = field;
   return holds;
 }
 

@@ -46,6 +46,8 @@ class ScenarioConditions {
   void Conclude(const RunControl& run);
 
   const std::optional<Failure>& failure() const { return failure_; }
+  // By step: a field that did not exist, so that a `not` before its term compared nothing.
+  const std::map<std::size_t, std::string>& absent() const { return absent_; }
 
  private:
   // Triggers such as `committed >= N` that differ only in their number. If one does not hold, the
@@ -79,6 +81,7 @@ class ScenarioConditions {
   std::map<std::size_t, Forbidden> forbidden_;
   Time watched_until_;
   std::optional<Failure> failure_;
+  std::map<std::size_t, std::string> absent_;
 };
 
 }  // namespace stampede::internal

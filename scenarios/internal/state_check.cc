@@ -4,14 +4,16 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/scenarios/internal/field_value.h"
+
 namespace stampede::internal {
 namespace {
 
 // Passes a value on to another writer, with null for the fields of structs that `is` does not name.
 class NamedFields final : public ValueWriter {
  public:
-  NamedFields(const Json& is, ValueWriter& out)
-      : ValueWriter(/*picks=*/true), out_(out), next_(&is) {}
+  NamedFields(const Json& is, bool state_digests, ValueWriter& out)
+      : ValueWriter(/*picks=*/true), out_(out), state_digests_(state_digests), next_(&is) {}
 
   void Null() override { out_.Null(); }
   void Bool(bool value) override { out_.Bool(value); }
@@ -45,6 +47,10 @@ class NamedFields final : public ValueWriter {
     open_.pop_back();
     next_ = nullptr;
   }
+  bool WantsStateDigest() override {
+    return state_digests_ && next_ != nullptr && next_->is_string() &&
+           IsStateDigest(next_->get<std::string>());
+  }
 
  private:
   bool Wants() override {
@@ -59,6 +65,7 @@ class NamedFields final : public ValueWriter {
   }
 
   ValueWriter& out_;
+  const bool state_digests_;
   std::vector<const Json*> open_;  // what is expected of each open value; null: all of it counts
   const Json* next_;
   bool skips_next_ = false;
@@ -73,10 +80,15 @@ std::vector<std::string> KeysOf(const Json& object) {
 }  // namespace
 
 Json StateAsFarAs(const Json& is, NodeId node, const RunControl& run) {
-  return WrittenJson([&](ValueWriter& out) {
-    NamedFields named(is, out);
-    run.WriteState(node, named);
-  });
+  const auto state = [&](bool state_digests) {
+    return WrittenJson([&](ValueWriter& out) {
+      NamedFields named(is, state_digests, out);
+      run.WriteState(node, named);
+    });
+  };
+  // A service without fields may have a text of its own.
+  const Json found = state(false);
+  return Misfits(is, found, "").empty() ? found : state(true);
 }
 
 std::string Misfits(const Json& is, const Json& found, const std::string& where) {
@@ -91,7 +103,11 @@ std::string Misfits(const Json& is, const Json& found, const std::string& where)
     return text;
   }
   if (!is.is_object() || !found.is_object()) {
-    return is == found ? "" : where + " is " + JsonLine(found) + ", not " + JsonLine(is);
+    // The library's == would round a wide integer, and take 2^64 - 1 for -1.
+    const bool same = is.is_number() && found.is_number()
+                          ? ExactNumberOf(is) == ExactNumberOf(found)
+                          : is == found;
+    return same ? "" : where + " is " + JsonLine(found) + ", not " + JsonLine(is);
   }
   for (const auto& [key, value] : is.items()) {
     add(found.contains(key) ? Misfits(value, found[key], where + "/" + key)

@@ -9,7 +9,8 @@
 
 namespace stampede::internal {
 
-// The node's state as far as `is` names its fields. The others are null.
+// The node's state as far as `is` names its fields. The others are null. A state machine is
+// "state DIGEST" if `is` has it in that form.
 Json StateAsFarAs(const Json& is, NodeId node, const RunControl& run);
 
 // Describes each difference between `found` and the expected `is`; "" if none. `is` may omit fields
