@@ -1,12 +1,13 @@
 stampede_library(replay
   HEADERS
     compression.h exit_codes.h readable.h recording.h run_difference.h run_recorder.h same_finding.h
-    scenario_recorder.h state_text.h story_writer.h trace.h trace_diff.h trace_writer.h
+    scenario_recorder.h state_text.h story_writer.h trace.h trace_check.h trace_diff.h trace_writer.h
     debug/debugger.h debug/run_timeline.h debug/stop_condition.h
     driver/client_history_text.h driver/define_checks.h driver/define_driver.h driver/define_nodes.h
     driver/described_protocol.h driver/driver_history.h driver/history_source.h driver/new_protocol_driver.h
     driver/protocol_driver.h driver/protocol_registry.h driver/protocol_run.h driver/protocol_table.h
     driver/run_spec.h driver/setting_text.h driver/step_text.h driver/swarm_runs.h driver/typed_protocol_driver.h
+    internal/abridger.h internal/expander.h internal/promise_watch.h
     internal/json_difference.h internal/replayer.h internal/scenario_run.h internal/verdict.h
     records/cluster_records.h records/record_reader.h records/record_replay.h
     shrink/drops_as_cuts.h shrink/schedule_events.h shrink/shrink.h shrink/subsets.h shrink/walk_search.h
@@ -16,6 +17,7 @@ stampede_library(replay
     debug/debugger.cc debug/run_timeline.cc debug/stop_condition.cc
     driver/client_history_text.cc driver/described_protocol.cc driver/driver_history.cc driver/protocol_driver.cc
     driver/protocol_registry.cc driver/protocol_run.cc driver/step_text.cc
+    internal/abridger.cc internal/expander.cc internal/promise_watch.cc
     internal/json_difference.cc internal/replayer.cc internal/verdict.cc
     records/cluster_records.cc records/record_reader.cc records/record_replay.cc
     shrink/drops_as_cuts.cc shrink/schedule_reducer.cc shrink/shrink.cc shrink/subsets.cc shrink/walk_search.cc
@@ -24,6 +26,6 @@ stampede_library(replay
   PRIVATE_DEPENDS
     ZLIB::ZLIB zstd::libzstd_shared)
 
-stampede_test(replay_text_test SOURCES driver/value_text_test.cc DEPENDS stampede::replay)
+stampede_test(replay_text_test SOURCES driver/value_text_test.cc internal/abridger_test.cc DEPENDS stampede::replay)
 
 add_subdirectory(report)

@@ -124,7 +124,7 @@ TEST(Replay, RefusesWhatIsNotASoundTrace) {
   auto gone = lines;
   gone.erase(gone.begin() + 2);
   std::string version = lines[0];
-  version.replace(version.find("\"stampede_trace\":2"), 18, "\"stampede_trace\":7");
+  version.replace(version.find("\"stampede_trace\":3"), 18, "\"stampede_trace\":7");
   std::string sized = lines[0];
   sized.replace(sized.find("\"replicas\":"), 12, "\"replicas\":9");
 

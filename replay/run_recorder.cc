@@ -1,8 +1,31 @@
 #include "stampede/replay/run_recorder.h"
 
+#include <algorithm>
 #include <utility>
+#include <variant>
+
+#include "stampede/replay/internal/scenario_run.h"
 
 namespace stampede {
+namespace {
+
+// Makes a recorded scenario ask for the bounds on leaders where its outcome depends on them. They
+// also decide when a run has settled.
+void KeepBoundsOnLeaders(const std::vector<std::string>& bounds, scenario::Scenario& scenario) {
+  const auto is_bound = [&](const std::string& name) {
+    return std::ranges::count(bounds, name) > 0;
+  };
+  const auto is_off = [&](const std::string& name) {
+    return std::ranges::count(scenario.disable, name) > 0;
+  };
+  const bool settles = !scenario.steps.empty() &&
+                       std::holds_alternative<scenario::Settle>(scenario.steps.back().action);
+  scenario.bounds_on_leaders =
+      !std::ranges::all_of(bounds, is_off) && (settles || is_bound(scenario.expect.violation));
+  if (!scenario.bounds_on_leaders) std::erase_if(scenario.disable, is_bound);
+}
+
+}  // namespace
 
 RunRecorder::RunRecorder(const ProtocolDriver& protocol, const RunSpec& spec,
                          const RunOutputs& outputs, const TraceOrigin& origin, Also also)
@@ -15,6 +38,7 @@ RunRecorder::RunRecorder(const ProtocolDriver& protocol, const RunSpec& spec,
   }
   if (outputs.scenario != nullptr) {
     scenario_.emplace(spec, protocol.name(), protocol.usual_config(), protocol.network());
+    bounds_on_leaders_ = BoundsOnLeadersOf(protocol);
   }
   if (outputs.observer != nullptr) outputs.observer->OnBegin(protocol, spec);
   if (!outputs.story && !outputs.between_steps) return;
@@ -31,7 +55,10 @@ void RunRecorder::Attach(AnyRun* run) {
 
 void RunRecorder::End(const RunOutcome& outcome) {
   if (trace_) trace_->End(outcome);
-  if (scenario_) *outputs_.scenario = scenario_->Finish(outcome);
+  if (scenario_) {
+    *outputs_.scenario = scenario_->Finish(outcome);
+    KeepBoundsOnLeaders(bounds_on_leaders_, *outputs_.scenario);
+  }
   if (outputs_.observer != nullptr) outputs_.observer->OnEnd(outcome);
 }
 

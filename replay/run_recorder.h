@@ -5,6 +5,8 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
@@ -67,6 +69,7 @@ class RunRecorder final : public RunObserver {
   AnyRun* run_ = nullptr;
   std::optional<TraceWriter> trace_;
   std::optional<ScenarioRecorder> scenario_;
+  std::vector<std::string> bounds_on_leaders_;  // if there is a scenario
   std::optional<StoryWriter> story_;
 };
 

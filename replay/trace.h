@@ -23,7 +23,7 @@
 
 namespace stampede {
 
-inline constexpr int kTraceVersion = 2;
+inline constexpr int kTraceVersion = 3;
 
 // Behaviour versions of the World and the protocol. With equal versions, the same settings and
 // decisions give the same run. A trace with other versions, or none, is replayed tolerantly.
@@ -61,7 +61,7 @@ struct Decisions {
   }
 };
 
-// A recorded step. Strict replay compares the fingerprint; the line serves to show a difference.
+// A recorded step. Strict replay compares the fingerprint. The line is as the file has it.
 struct RecordedStep {
   std::uint64_t fingerprint = 0;
   std::string line;
@@ -96,7 +96,8 @@ absl::StatusOr<std::string> TraceProtocol(std::string_view text);
 absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabulary,
                                  bool lines = true);
 
-// The line of one step of a trace; "" where there is none.
+// The line of one step of a trace, with all that it leaves to earlier lines; "" where there is
+// none.
 std::string StepLine(std::string_view text, std::uint64_t step);
 
 }  // namespace stampede

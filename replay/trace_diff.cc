@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/internal/expander.h"
 #include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/migrate.h"
@@ -16,23 +18,29 @@ namespace {
 
 constexpr std::size_t kMostFields = 8;
 
-// A trace indexed by name. It stores only the offsets of steps, because parsed JSON takes ten times
-// the memory of the text.
+using SharedJson = std::shared_ptr<const internal::Expanded>;
+
+// A step without its numbers, times and fingerprint.
+struct TimelessStep {
+  SharedJson fields;
+  SharedJson state;  // null if the trace has none
+};
+
+// A trace indexed by name. It has only the hashes of steps, because their whole values may take
+// far more memory than the text.
 struct NamedTrace {
-  explicit NamedTrace(std::string_view all) : text(all) {}
+  struct Step {
+    std::string name;
+    std::string node;
+    std::uint64_t number = 0;
+    std::uint64_t hash = 0;
+    std::optional<std::uint64_t> state;
+  };
 
-  // Parses a step and migrates it to the current trace version.
-  Json Step(std::size_t number) const {
-    const std::string_view rest = text.substr(steps[number]);
-    Json step = *ParseJson(rest.substr(0, rest.find('\n')));
-    MigrateTraceLine(step);
-    return step;
-  }
-
-  std::string_view text;
   Json header;
   absl::flat_hash_map<std::string, std::size_t> places;  // index in `steps`, by input name
-  std::vector<std::size_t> steps;                        // offsets in `text`
+  std::vector<Step> steps;
+  std::map<std::size_t, TimelessStep> wanted;  // the values of some steps, by index
   std::map<std::string, std::string> decisions;
   std::string verdict = "no violation";
 };
@@ -48,22 +56,49 @@ std::optional<std::pair<std::string, std::string>> DecisionOf(const Json& json) 
   return std::nullopt;
 }
 
-absl::StatusOr<NamedTrace> ReadRun(std::string_view text) {
+absl::Status AddStep(Json& json, internal::Expander& expander, NamedTrace& run) {
+  const Json node = json.value("node", Json());
+  NamedTrace::Step step{json["name"].get<std::string>(),
+                        node.is_string() ? node.get<std::string>() : "?", 0, 0, std::nullopt};
+  FromJson(json["step"], step.number).IgnoreError();
+  std::optional<Json> state;
+  if (json.contains("state")) state = std::move(json["state"]);
+  for (const char* key : {"step", "at", "because", "fingerprint", "state"}) json.erase(key);
+  if (json.contains("input") && json["input"].is_object()) json["input"].erase("now");
+  const auto fields = expander.Expand(json);
+  if (!fields.ok()) return fields.status();
+  const auto whole_state = state.has_value() ? expander.Expand(*state) : SharedJson();
+  if (!whole_state.ok()) return whole_state.status();
+  step.hash = (*fields)->hash;
+  if (state.has_value()) step.state = (*whole_state)->hash;
+  if (run.wanted.contains(run.steps.size())) run.wanted[run.steps.size()] = {*fields, *whole_state};
+  run.places[step.name] = run.steps.size();
+  run.steps.push_back(std::move(step));
+  return absl::OkStatus();
+}
+
+// With `wanted` steps, it reads no further than the last of them.
+absl::StatusOr<NamedTrace> ReadRun(std::string_view text,
+                                   const std::vector<std::size_t>& wanted = {}) {
   if (const auto protocol = TraceProtocol(text); !protocol.ok()) return protocol.status();
-  NamedTrace run(text);
+  NamedTrace run;
+  for (const std::size_t index : wanted) run.wanted[index];
+  std::optional<internal::Expander> expander;
   std::size_t next = 0;
   for (std::size_t number = 1; next < text.size(); ++number) {
+    if (!wanted.empty() && run.steps.size() > run.wanted.rbegin()->first) break;
+    const auto refuse = [number](absl::string_view why) {
+      return absl::InvalidArgumentError("line " + std::to_string(number) + ": " + std::string(why));
+    };
     const std::size_t place = next;
     const std::size_t end = std::min(text.find('\n', place), text.size());
     next = end + 1;
     auto json = ParseJson(text.substr(place, end - place));
-    if (!json.ok() || !json->is_object()) {
-      return absl::InvalidArgumentError(
-          "line " + std::to_string(number) + ": " +
-          (json.ok() ? "expected an object" : std::string(json.status().message())));
-    }
+    if (!json.ok()) return refuse(json.status().message());
+    if (!json->is_object()) return refuse("expected an object");
     MigrateTraceLine(*json);
     if (number == 1) {
+      expander.emplace(*json);
       run.header = *std::move(json);
     } else if (json->contains("do")) {
       const std::string what = "do " + JsonLine(*json);
@@ -71,8 +106,8 @@ absl::StatusOr<NamedTrace> ReadRun(std::string_view text) {
     } else if (const auto decision = DecisionOf(*json)) {
       run.decisions.insert(*decision);
     } else if (json->contains("step") && json->contains("name") && (*json)["name"].is_string()) {
-      run.places[(*json)["name"].get<std::string>()] = run.steps.size();
-      run.steps.push_back(place);
+      if (auto status = AddStep(*json, *expander, run); !status.ok())
+        return refuse(status.message());
     } else if (json->contains("violation")) {
       const Json& violation = (*json)["violation"];
       run.verdict = violation.is_object() && violation.contains("summary")
@@ -83,16 +118,11 @@ absl::StatusOr<NamedTrace> ReadRun(std::string_view text) {
   return run;
 }
 
-// Removes the step's numbers, times and fingerprint.
-void ForgetTimes(Json& step) {
-  for (const char* key : {"step", "at", "because", "fingerprint"}) step.erase(key);
-  if (step.contains("input") && step["input"].is_object()) step["input"].erase("now");
-}
-
-std::uint64_t NumberOf(const Json& step) {
-  std::uint64_t number = 0;
-  FromJson(step["step"], number).IgnoreError();
-  return number;
+Json JsonOfStep(const TimelessStep& step, bool with_state) {
+  Json json = ParseJson(step.fields->ToText()).value_or(Json::object());
+  if (with_state && json.is_object())
+    json["state"] = ParseJson(step.state->ToText()).value_or(Json());
+  return json;
 }
 
 void DiffDecisions(const NamedTrace& a, const NamedTrace& b, std::vector<std::string>& only_a) {
@@ -119,32 +149,36 @@ absl::StatusOr<TraceDifference> DiffTraces(std::string_view text_a, std::string_
   }
   DiffDecisions(*a, *b, difference.only_a);
   DiffDecisions(*b, *a, difference.only_b);
+  std::vector<std::size_t> detailed_a;
+  std::vector<std::size_t> detailed_b;
   for (std::size_t i = 0; i < a->steps.size(); ++i) {
-    Json of_a = a->Step(i);
-    const std::string name = of_a["name"].get<std::string>();
-    const auto place = b->places.find(name);
+    const NamedTrace::Step& of_a = a->steps[i];
+    const auto place = b->places.find(of_a.name);
     if (place == b->places.end()) {
-      difference.steps_only_a.push_back(name);
+      difference.steps_only_a.push_back(of_a.name);
       continue;
     }
-    Json of_b = b->Step(place->second);
-    const Json node = of_a.value("node", Json());
-    StepDifference changed{
-        name, node.is_string() ? node.get<std::string>() : "?", NumberOf(of_a), NumberOf(of_b), {}};
-    ForgetTimes(of_a);
-    ForgetTimes(of_b);
-    if (of_a.contains("state") != of_b.contains("state")) {  // one trace is without states
-      of_a.erase("state");
-      of_b.erase("state");
-    }
-    if (of_a == of_b) {
+    const NamedTrace::Step& of_b = b->steps[place->second];
+    const bool has_states = of_a.state.has_value() && of_b.state.has_value();
+    if (of_a.hash == of_b.hash && (!has_states || of_a.state == of_b.state)) {
       ++difference.same;
       continue;
     }
-    if (difference.changed.size() < most_detailed) {
-      changed.fields = JsonDifferences(of_a, "A", of_b, "B", kMostFields);
+    difference.changed.push_back({of_a.name, of_a.node, of_a.number, of_b.number, {}});
+    if (detailed_a.size() == most_detailed) continue;
+    detailed_a.push_back(i);
+    detailed_b.push_back(place->second);
+  }
+  if (!detailed_a.empty()) {
+    const auto values_a = ReadRun(text_a, detailed_a)->wanted;
+    const auto values_b = ReadRun(text_b, detailed_b)->wanted;
+    for (std::size_t i = 0; i < detailed_a.size(); ++i) {
+      const TimelessStep& of_a = values_a.at(detailed_a[i]);
+      const TimelessStep& of_b = values_b.at(detailed_b[i]);
+      const bool has_states = of_a.state != nullptr && of_b.state != nullptr;
+      difference.changed[i].fields = JsonDifferences(
+          JsonOfStep(of_a, has_states), "A", JsonOfStep(of_b, has_states), "B", kMostFields);
     }
-    difference.changed.push_back(std::move(changed));
   }
   std::map<std::size_t, std::string> only_b;
   for (const auto& [name, step] : b->places) {

@@ -1,10 +1,13 @@
 #include <array>
+#include <streambuf>
 #include <utility>
 
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/internal/expander.h"
 #include "stampede/replay/trace.h"
+#include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/internal/migrate.h"
@@ -149,34 +152,39 @@ class CommandReader {
   absl::Status status_;
 };
 
+}  // namespace
+
+namespace internal {
+
 // Parses a trace line by line. After an error, it finishes the current line and returns the first
 // error.
 class TraceReader {
  public:
   TraceReader(const Vocabulary& vocabulary, bool lines) : vocabulary_(vocabulary), lines_(lines) {}
 
-  absl::StatusOr<Trace> Read(std::string_view text) {
-    std::string_view line;
-    for (std::size_t number = 1; TakeLine(text, line); ++number) {
-      if (number > 1 && line.find_first_not_of(" \t\r") == std::string_view::npos)
-        continue;  // an editor's
-      if (ended_)
-        return AtLine(number, absl::InvalidArgumentError("there is more after the end line"));
-      number_ = number;
-      auto json = ParseJson(line);
-      if (!json.ok() && text.empty() && number > 1) {
-        return absl::InvalidArgumentError("the trace is cut short in line " +
-                                          std::to_string(number) +
-                                          "; was the run that wrote it interrupted?");
-      }
-      if (!json.ok()) return AtLine(number, json.status());
-      if (!json->is_object()) return AtLine(number, JsonMisfit("", "an object", *json));
-      if (number == 1) version_1_ = (*json)["stampede_trace"] == 1;
-      if (version_1_) MigrateTraceLine(*json);
-      number == 1 ? ReadHeader(*json) : ReadLine(line, *json);
-      if (!status_.ok()) return AtLine(number, status_);
-      digest_.Add(line);
+  // `is_last`: the text ends with this line.
+  absl::Status Add(std::string_view line, bool is_last) {
+    if (++number_ > 1 && line.find_first_not_of(" \t\r") == std::string_view::npos)
+      return absl::OkStatus();  // an editor's
+    if (ended_)
+      return AtLine(number_, absl::InvalidArgumentError("there is more after the end line"));
+    auto json = ParseJson(line);
+    if (!json.ok() && is_last && number_ > 1) {
+      return absl::InvalidArgumentError("the trace is cut short in line " +
+                                        std::to_string(number_) +
+                                        "; was the run that wrote it interrupted?");
     }
+    if (!json.ok()) return AtLine(number_, json.status());
+    if (!json->is_object()) return AtLine(number_, JsonMisfit("", "an object", *json));
+    if (number_ == 1) version_1_ = (*json)["stampede_trace"] == 1;
+    if (version_1_) MigrateTraceLine(*json);
+    number_ == 1 ? ReadHeader(*json) : ReadLine(line, *json);
+    if (!status_.ok()) return AtLine(number_, status_);
+    digest_.Add(line);
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<Trace> Finish() {
     if (!ended_) {
       return absl::InvalidArgumentError(
           "the trace is cut short: it has no end line; was the run that wrote it interrupted?");
@@ -252,7 +260,7 @@ class TraceReader {
       Error("expected step " + std::to_string(trace_.steps.size() + 1) + ", found step " +
             std::to_string(number));
     }
-    RecordedStep& step = trace_.steps.emplace_back();
+    auto& step = trace_.steps.emplace_back();
     if (lines_) step.line = line;
     if (!json.contains("fingerprint")) return Error("/fingerprint is missing");
     const bool says_when = json.contains("at") && FromJson(json["at"], trace_.last_step).ok();
@@ -360,7 +368,7 @@ class TraceReader {
   absl::Status status_;
 };
 
-}  // namespace
+}  // namespace internal
 
 absl::StatusOr<std::string> TraceProtocol(std::string_view text) {
   std::string copy;
@@ -390,19 +398,82 @@ absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabu
   const auto plain = PlainText(text, copy);  // the digest ignores the style of line endings
   if (!plain.ok()) return plain.status();
   if (const auto protocol = TraceProtocol(*plain); !protocol.ok()) return protocol.status();
-  return TraceReader(vocabulary, lines).Read(*plain);
+  internal::TraceReader reader(vocabulary, lines);
+  text = *plain;
+  for (std::string_view line; TakeLine(text, line);) {
+    if (auto status = reader.Add(line, text.empty()); !status.ok()) return status;
+  }
+  return reader.Finish();
 }
 
 std::string StepLine(std::string_view text, std::uint64_t step) {
   const std::string number = "\"step\":" + std::to_string(step);
-  for (std::string_view line; TakeLine(text, line);) {
-    if (line.find(number) == std::string_view::npos) continue;
+  std::string_view line;
+  TakeLine(text, line);
+  internal::Expander expander(ParseJson(line).value_or(Json()));
+  while (TakeLine(text, line)) {
+    const bool keeps = line.find("\"$kept\"") != std::string_view::npos;
+    if (!keeps && line.find(number) == std::string_view::npos) continue;
     const auto json = ParseJson(line);
-    if (json.ok() && json->is_object() && json->contains("step") && (*json)["step"] == step) {
-      return std::string(line);
-    }
+    if (!json.ok() || !json->is_object() || !json->contains("step")) continue;
+    const auto whole = expander.Expand(*json);
+    if ((*json)["step"] == step)
+      return keeps && whole.ok() ? (*whole)->ToText() : std::string(line);
   }
   return "";
+}
+
+class internal::TraceCheck::Buffer final : public std::streambuf {
+ public:
+  Buffer(std::ostream& out, const Vocabulary& vocabulary, std::size_t most_bytes)
+      : out_(out), reader_(vocabulary, /*lines=*/false), most_bytes_(most_bytes) {}
+
+  absl::Status Finish() {
+    if (bytes_ <= most_bytes_) return status_.ok() ? reader_.Finish().status() : status_;
+    return absl::InvalidArgumentError("it has " + std::to_string(bytes_) + " bytes, and at most " +
+                                      std::to_string(most_bytes_) +
+                                      " are read; leave out --states, or shorten the run");
+  }
+
+ private:
+  std::streamsize xsputn(const char* bytes, std::streamsize count) override {
+    out_.write(bytes, count);
+    std::string_view text(bytes, static_cast<std::size_t>(count));
+    bytes_ += text.size();
+    while (status_.ok() && bytes_ <= most_bytes_ && !text.empty()) {
+      const std::size_t end = text.find('\n');
+      line_ += text.substr(0, end);
+      if (end == std::string_view::npos) break;
+      status_ = reader_.Add(std::exchange(line_, {}), /*is_last=*/false);
+      text.remove_prefix(end + 1);
+    }
+    return count;
+  }
+  int_type overflow(int_type letter) override {
+    const char byte = traits_type::to_char_type(letter);
+    if (letter != traits_type::eof()) xsputn(&byte, 1);
+    return traits_type::not_eof(letter);
+  }
+  int sync() override { return out_.flush() ? 0 : -1; }
+
+  std::ostream& out_;
+  TraceReader reader_;
+  const std::size_t most_bytes_;
+  std::size_t bytes_ = 0;
+  std::string line_;
+  absl::Status status_;
+};
+
+internal::TraceCheck::TraceCheck(std::ostream& out, const Vocabulary& vocabulary,
+                                 std::size_t most_bytes)
+    : buffer_(std::make_unique<Buffer>(out, vocabulary, most_bytes)), stream_(buffer_.get()) {}
+internal::TraceCheck::~TraceCheck() = default;
+
+absl::Status internal::TraceCheck::Finish(const std::string& file) {
+  const absl::Status status = buffer_->Finish();
+  if (status.ok()) return status;
+  return absl::InvalidArgumentError("the trace " + file + " was written, but cannot be replayed: " +
+                                    std::string(status.message()));
 }
 
 }  // namespace stampede

@@ -5,6 +5,7 @@
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
@@ -105,8 +106,12 @@ void TraceWriter::OnStep(const StepView& step) {
     Write(JsonLine(Json{{"entropy", ShowInputName(step.cause.packed_name, vocabulary_)},
                         {"bits", ToJson(step.entropy)}}));
   }
-  std::string line = step.TraceLine();
-  if (states_) {  // as the object's last field
+  if (const auto* text = dynamic_cast<const internal::StepText*>(step.text)) {
+    return Write(
+        abridger_.Line(step, [&](internal::ValueWriter& out) { text->Write(step, states_, out); }));
+  }
+  std::string line = step.TraceLine();  // of a Text that can give only the whole line
+  if (states_) {                        // as the object's last field
     line.pop_back();
     line += ",\"state\":" + step.text->State() + "}";
   }

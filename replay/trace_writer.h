@@ -10,6 +10,7 @@
 
 #include "stampede/core/hash.h"
 #include "stampede/replay/driver/run_spec.h"
+#include "stampede/replay/internal/abridger.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
@@ -52,6 +53,7 @@ class TraceWriter final : public RunObserver {
   std::uint64_t window_ = 0;
   std::uint64_t entropy_salt_ = 0;
   Hasher digest_;  // of all lines
+  internal::Abridger abridger_;
 };
 
 }  // namespace stampede

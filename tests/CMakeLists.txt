@@ -20,10 +20,10 @@ stampede_test(concerns_test LONG SOURCES ../app/shipped/concerns_test.cc DEPENDS
 stampede_test(own_protocols_test
   SOURCES
     ../invariants/assertions_test.cc ../invariants/convergence_test.cc ../replay/every_effect_test.cc
-    ../replay/driver/knobs_test.cc ../replay/log_lines_test.cc
+    ../replay/driver/knobs_test.cc ../replay/log_lines_test.cc ../scenarios/own_types_test.cc
     ../invariants/newest_epoch_test.cc ../invariants/outstanding_test.cc random_peers_test.cc
     ../replay/driver/setting_text_test.cc ../invariants/timeliness_test.cc
-  DEPENDS stampede::hunt stampede::histories)
+  DEPENDS stampede::hunt stampede::histories stampede::raft)
 stampede_test(command_test
   SOURCES
     ../app/cli/bench_command_test.cc ../app/cli/command_line_test.cc ../replay/debug/debug_test.cc ../app/cli/finding_text_test.cc
@@ -31,7 +31,7 @@ stampede_test(command_test
     ../invariants/histories/history_forms_test.cc ../app/cli/hunt_command_test.cc
     ../app/cli/input_files_test.cc readme_test.cc ../replay/replay_test.cc ../replay/report/report_test.cc
     ../scenarios/scenario_swarm_test.cc ../scenarios/scenario_test.cc ../app/cli/shards_test.cc
-    ../replay/shrink/shrink_test.cc stored_files_test.cc
+    ../replay/shrink/shrink_test.cc stored_files_test.cc ../search/hunt/findings/scenario_files_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols
   LONG_CASES
     Replay.SurvivesDamageAnywhere Report.StatesAreThoseOfTheRun

@@ -12,6 +12,8 @@
 
 #include "stampede/protocols/shipped.h"
 #include "stampede/replay/compression.h"
+#include "stampede/replay/recording.h"
+#include "stampede/replay/report/report_of_run.h"
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_diff.h"
 #include "stampede/scenarios/scenario.h"
@@ -108,7 +110,9 @@ TEST(StoredTraces, ReplayTolerantlyAndSayHowManyDecisionsApplied) {
 // (replay/trace.h) or the protocol's kBehaviour, and add a sample of the new behaviour.
 TEST(StoredTraces, ReplayExactlyWhileTheirBehaviourIsThatOfToday) {
   std::set<std::string> of_today;
-  for (const auto& [name, text] : Samples("traces-2")) {
+  std::vector<Sample> samples = Samples("traces-2");
+  for (Sample& sample : Samples("traces-3")) samples.push_back(std::move(sample));
+  for (const auto& [name, text] : samples) {
     const std::string protocol = *TraceProtocol(text);
     const auto replayed = (*Protocols().Find(protocol))->Replay(text, {}, {});
     ASSERT_TRUE(replayed.ok()) << name << ": " << replayed.status();
@@ -117,6 +121,34 @@ TEST(StoredTraces, ReplayExactlyWhileTheirBehaviourIsThatOfToday) {
     of_today.insert(protocol);
   }
   EXPECT_EQ(of_today, (std::set<std::string>{"abd", "raft", "vsr"}));
+}
+
+// The samples of one name hold the same run.
+TEST(StoredTraces, OfVersions2And3SayTheSame) {
+  std::map<std::string, std::string> whole;
+  for (const auto& [name, text] : Samples("traces-2")) whole[name] = text;
+  const auto steps_of = [](const std::string& text) {
+    return ParseTrace(text, (*Protocols().Find(*TraceProtocol(text)))->vocabulary())->steps.size();
+  };
+  for (const auto& [name, text] : Samples("traces-3")) {
+    ASSERT_TRUE(whole.contains(name)) << name;
+    EXPECT_LT(text.size(), whole[name].size()) << name;
+    const auto difference = DiffTraces(whole[name], text);
+    ASSERT_TRUE(difference.ok()) << name << ": " << difference.status();
+    EXPECT_EQ(difference->same, steps_of(text)) << name << ShowDifference(*difference, 3);
+    EXPECT_EQ(StepLine(text, steps_of(text)), StepLine(whole[name], steps_of(text))) << name;
+  }
+}
+
+TEST(StoredTraces, OfEachVersionOpenInReportsAndInTheDebugger) {
+  for (const char* folder : {"traces-1", "traces-2", "traces-3"}) {
+    const auto [name, text] = Samples(folder).back();
+    const ProtocolDriver& protocol = **Protocols().Find(*TraceProtocol(text));
+    const auto recording = RecordTrace(protocol, text);
+    ASSERT_TRUE(recording.ok()) << name << ": " << recording.status();
+    EXPECT_GT(recording->outcome.steps, 50u) << name;
+    EXPECT_TRUE(report::ReportOfTrace(protocol, text).ok()) << name;
+  }
 }
 
 std::string WithStep(const std::string& step, const std::string& rest = "") {
@@ -164,8 +196,8 @@ TEST(LaterVersions, AreRefusedWithAWordAboutWhoReadsThem) {
   const std::string scenario = R"({"version": 3, "story": []})";
   EXPECT_THAT(std::string(ScenarioProtocol(scenario).status().message()),
               HasSubstr("\"version\": a scenario of version 3 was written by a later release"));
-  EXPECT_THAT(std::string(TraceProtocol(R"({"stampede_trace": 3})").status().message()),
-              HasSubstr("line 1: a trace of version 3 was written by a later release"));
+  EXPECT_THAT(std::string(TraceProtocol(R"({"stampede_trace": 4})").status().message()),
+              HasSubstr("line 1: a trace of version 4 was written by a later release"));
   EXPECT_THAT(std::string(ScenarioProtocol(R"({"version": "two"})").status().message()),
               HasSubstr("\"version\": expected a version from 1 to 2, found \"two\""));
 }

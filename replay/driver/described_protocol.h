@@ -21,6 +21,9 @@ class DescribedProtocol : public ProtocolDriver {
   ~DescribedProtocol() override;
 
   const std::shared_ptr<const ProtocolTable>& table() const { return table_; }
+  // Returns an error if `spec` is invalid; see Begin().
+  absl::StatusOr<std::unique_ptr<AnyOptions>> OptionsOf(const RunSpec& spec,
+                                                        const std::string& where_config) const;
 
   std::string_view name() const override { return table_->name; }
   std::string_view title() const override { return table_->title; }
@@ -52,8 +55,6 @@ class DescribedProtocol : public ProtocolDriver {
 
  private:
   const ProtocolFacts& facts() const { return table_->options->facts(); }
-  absl::StatusOr<std::unique_ptr<AnyOptions>> OptionsOf(const RunSpec& spec,
-                                                        const std::string& where_config) const;
 
   std::shared_ptr<const ProtocolTable> table_;  // runs and workers may outlive their driver
 };

@@ -8,6 +8,7 @@
 
 #include "stampede/core/check.h"
 #include "stampede/core/json.h"
+#include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/run_recorder.h"
 #include "stampede/scenarios/internal/layout_json.h"
@@ -91,6 +92,15 @@ std::optional<RunDifference> SeededRuns::Diagnose(std::uint64_t seed) const {
   return std::nullopt;
 }
 
+std::vector<std::string> BoundsOnLeadersOf(const ProtocolDriver& protocol) {
+  std::vector<std::string> names;
+  for (const InvariantInfo& info : protocol.invariants()) {
+    // The name of a part's invariant begins with that of the part.
+    if (IsOfTime(info.name.substr(info.name.rfind('.') + 1))) names.emplace_back(info.name);
+  }
+  return names;
+}
+
 namespace {
 
 // Errors begin with a JSON pointer.
@@ -105,6 +115,16 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
     spec.settings.network.ordered = protocol.network() == Network::kOrdered;
   }
   spec.disabled = scenario.disable;
+  const std::vector<std::string> bounds = BoundsOnLeadersOf(protocol);
+  if (scenario.bounds_on_leaders && bounds.empty()) {
+    return absl::InvalidArgumentError(
+        "/bounds_on_leaders: the protocol declares no BoundsOfLeaders");
+  }
+  if (!scenario.bounds_on_leaders && std::ranges::count(bounds, scenario.expect.violation) == 0) {
+    for (const std::string& name : bounds) {
+      if (std::ranges::count(spec.disabled, name) == 0) spec.disabled.push_back(name);
+    }
+  }
   spec.knobs = scenario.knobs;
   spec.disks = scenario.disks;
   const auto options = ParseJson(scenario.options);

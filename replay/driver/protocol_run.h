@@ -46,6 +46,8 @@ class ProtocolRun : public AnyRun {
   // Gives replicas the disks of RunSpec::disks. REQUIRES: no step has been taken.
   absl::Status GiveDisks(const std::string& disks);
 
+  const AnyWorld& world() const { return run_.any_world(); }
+
   bool Step() override { return run_.Step(); }
   RunOutcome Finish() override { return run_.Finish(); }
   void Interrupt() override { run_.Interrupt(); }
@@ -123,7 +125,6 @@ class ProtocolRun : public AnyRun {
   };
 
   ProtocolRun(const ProtocolRun& other);
-  const AnyWorld& world() const { return run_.any_world(); }
   void ShowStep();
 
   const std::shared_ptr<const ProtocolTable> table_;

@@ -50,29 +50,34 @@ void WriteEffectOfStep(const AnyValues& values, const AnyNodes& nodes, std::size
 
 }  // namespace
 
+void StepText::Write(const StepView& step, bool with_state, ValueWriter& out) const {
+  out.BeginObject();
+  WriteField(out, "step", step.step);
+  WriteField(out, "at", step.at);
+  WriteField(out, "node", step.node);
+  WriteField(out, "name", ShowInputName(step.cause.packed_name, nodes_.facts().vocabulary));
+  if (step.cause.step != 0) WriteField(out, "because", step.cause.step);
+  out.Key("input");
+  values_.WriteInput(nodes_, out);
+  out.Key("effects");
+  out.BeginList();
+  for (std::size_t i = 0; i < step.effects.size(); ++i) WriteEffectOfStep(values_, nodes_, i, out);
+  out.End();
+  std::vector<std::string_view> marks;
+  for (const std::uint8_t mark : step.marks) marks.push_back(nodes_.facts().marks[mark]);
+  if (!marks.empty()) WriteField(out, "marks", marks);
+  if (!log_.empty()) WriteField(out, "log", log_);
+  if (!step.node.is_client()) WriteField(out, "summary", nodes_.summaries()[step.node.index()]);
+  WriteField(out, "fingerprint", std::to_string(step.fingerprint));
+  if (with_state) {
+    out.Key("state");
+    values_.WriteState(nodes_, nodes_.turn().node, out);
+  }
+  out.End();
+}
+
 std::string StepText::TraceLine(const StepView& step) const {
-  return WrittenAsText([&](ValueWriter& out) {
-    out.BeginObject();
-    WriteField(out, "step", step.step);
-    WriteField(out, "at", step.at);
-    WriteField(out, "node", step.node);
-    WriteField(out, "name", ShowInputName(step.cause.packed_name, nodes_.facts().vocabulary));
-    if (step.cause.step != 0) WriteField(out, "because", step.cause.step);
-    out.Key("input");
-    values_.WriteInput(nodes_, out);
-    out.Key("effects");
-    out.BeginList();
-    for (std::size_t i = 0; i < step.effects.size(); ++i)
-      WriteEffectOfStep(values_, nodes_, i, out);
-    out.End();
-    std::vector<std::string_view> marks;
-    for (const std::uint8_t mark : step.marks) marks.push_back(nodes_.facts().marks[mark]);
-    if (!marks.empty()) WriteField(out, "marks", marks);
-    if (!log_.empty()) WriteField(out, "log", log_);
-    if (!step.node.is_client()) WriteField(out, "summary", nodes_.summaries()[step.node.index()]);
-    WriteField(out, "fingerprint", std::to_string(step.fingerprint));
-    out.End();
-  });
+  return WrittenAsText([&](ValueWriter& out) { Write(step, /*with_state=*/false, out); });
 }
 
 std::string StepText::Show(const StepView& step) const {

@@ -16,6 +16,8 @@ class StepText final : public StepView::Text {
   StepText(const AnyValues& values, const AnyNodes& nodes, std::span<const std::string> log)
       : values_(values), nodes_(nodes), log_(log) {}
 
+  // Writes what TraceLine() returns, and the node's state as its last field if `with_state`.
+  void Write(const StepView& step, bool with_state, ValueWriter& out) const;
   std::string TraceLine(const StepView& step) const override;
   // Its input, sends, answers, marks and log lines.
   std::string Show(const StepView& step) const override;

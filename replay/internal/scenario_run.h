@@ -3,6 +3,8 @@
 #define STAMPEDE_REPLAY_INTERNAL_SCENARIO_RUN_H_
 
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
@@ -10,6 +12,10 @@
 #include "stampede/scenarios/scenario_result.h"
 
 namespace stampede {
+
+// The names of the protocol's invariants that bound the time of leaders. They judge a scenario only
+// if it asks for them or expects the violation of one.
+std::vector<std::string> BoundsOnLeadersOf(const ProtocolDriver& protocol);
 
 // If the scenario does not fit the protocol, the error gives the location in the scenario.
 absl::StatusOr<RunSpec> SpecOfScenario(const ProtocolDriver& protocol,

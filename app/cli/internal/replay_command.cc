@@ -16,6 +16,7 @@
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/state_text.h"
 #include "stampede/replay/trace.h"
+#include "stampede/replay/trace_check.h"
 
 namespace stampede {
 namespace {
@@ -208,14 +209,16 @@ class ReplayOutput {
   ReplayOutput& operator=(const ReplayOutput&) = delete;
 
   // Opens the trace file `name` in the --out folder, or that of --trace, if there is either.
-  absl::Status OpenTrace(const std::string& name) {
+  absl::Status OpenTrace(const ProtocolDriver& protocol, const std::string& name) {
     if (options_.out.empty() && options_.trace.empty()) return absl::OkStatus();
     std::error_code error;
     std::filesystem::create_directories(options_.out, error);
     report_.trace_file = options_.out.empty() ? options_.trace : options_.out + "/" + name;
     const auto status = trace_.Open(report_.trace_file);
-    outputs_.trace = trace_.stream();
-    if (status.ok()) return status;
+    if (status.ok()) {
+      outputs_.trace = trace_check_.emplace(*trace_.stream(), protocol.vocabulary()).stream();
+      return status;
+    }
     return absl::InvalidArgumentError((options_.out.empty() ? "--trace: " : "--out: ") +
                                       std::string(status.message()));
   }
@@ -229,8 +232,11 @@ class ReplayOutput {
           WriteFile(options_.scenario, WriteScenario(scenario_, protocol.vocabulary(), ""));
       if (!status.ok()) return status;
     }
-    if (options_.history.empty()) return absl::OkStatus();
-    return WriteHistory(history_, protocol, options_.history);
+    if (!options_.history.empty()) {
+      const auto status = WriteHistory(history_, protocol, options_.history);
+      if (!status.ok()) return status;
+    }
+    return trace_check_.has_value() ? trace_check_->Finish(report_.trace_file) : absl::OkStatus();
   }
   // Returns an error if --state, --at or --break names a node or step that the run does not have.
   absl::Status CheckShown(const RunOutcome& outcome) const {
@@ -281,6 +287,7 @@ class ReplayOutput {
   ShownStates states_;
   RunOutputs outputs_;
   OutputFile trace_{OutputFile::Unclosed::kIsDropped};  // an interrupt leaves no partial trace
+  std::optional<internal::TraceCheck> trace_check_;
   scenario::Scenario scenario_;
   std::string history_;
 };
@@ -292,8 +299,9 @@ int ExitCodeOfRun(const RunOutcome& outcome) {
 int ReplaySeed(std::uint64_t seed, const ReplayOptions& options) {
   const ChosenRuns& chosen = *options.chosen;
   ReplayOutput recording(options, chosen.ReplayArguments(seed));
-  absl::Status status = recording.OpenTrace(std::string(chosen.protocol->name()) + "-" +
-                                            std::to_string(seed) + ".trace.jsonl");
+  absl::Status status =
+      recording.OpenTrace(*chosen.protocol, std::string(chosen.protocol->name()) + "-" +
+                                                std::to_string(seed) + ".trace.jsonl");
   if (!status.ok()) return RefuseInput(status);
   const RunOutcome outcome = chosen.runs->Record(seed, recording.outputs());
   status = recording.WriteFiles(*chosen.protocol);
@@ -323,7 +331,7 @@ int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
   if (!protocol.ok()) return RefuseInput(protocol.status(), trace.name);
 
   ReplayOutput recording(options, ArgumentsForTrace(trace.name, options));
-  absl::Status status = recording.OpenTrace("replayed-" + FileNameOf(trace.name));
+  absl::Status status = recording.OpenTrace(**protocol, "replayed-" + FileNameOf(trace.name));
   if (!status.ok()) return RefuseInput(status);
   const auto replayed = (*protocol)->Replay(trace.text, options.of_traces, recording.outputs());
   if (!replayed.ok()) return RefuseInput(replayed.status(), trace.name);
@@ -367,7 +375,7 @@ int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions&
   const auto protocol = options.context.protocols.Find(records.cluster.protocol);
   if (!protocol.ok()) return RefuseInput(protocol.status(), name);
   ReplayOutput recording(options, "replay " + options.WordsOf(name));
-  absl::Status status = recording.OpenTrace("records.trace.jsonl");
+  absl::Status status = recording.OpenTrace(**protocol, "records.trace.jsonl");
   if (!status.ok()) return RefuseInput(status);
   const auto replayed = internal::ReplayRecords(**protocol, records, recording.outputs());
   if (!replayed.ok()) return RefuseInput(replayed.status(), name);

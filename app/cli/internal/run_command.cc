@@ -77,7 +77,8 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style) {
   std::cout << style.red << style.bold << "FAIL  " << style.plain << result.file << "\n";
   if (!result.title.empty()) std::cout << "      " << OneLine(result.title) << "\n";
   std::cout << "      " << (result.variant.empty() ? "" : result.variant + ": ") << result.error
-            << result.failure << "\n";
+            << (result.error.empty() || result.failure.empty() ? "" : "; ") << result.failure
+            << "\n";
   ShowSteps(result.idle, "had no effect");
   if (!result.last_events.lines().empty()) std::cout << "      The last events before that:\n";
   for (const std::string& line : result.last_events.lines()) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <future>
 #include <memory>
+#include <optional>
 #include <poll.h>
 #include <set>
 #include <utility>
@@ -13,7 +14,9 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/files/output_file.h"
+#include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {
@@ -74,12 +77,19 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     outputs.states = trace.states;
     OutputFile trace_file(OutputFile::Unclosed::kIsDropped);
     if (!without_defect && !trace.file.empty()) traced = trace_file.Open(trace.file);
-    outputs.trace = trace_file.stream();
+    std::optional<internal::TraceCheck> trace_check;
+    if (trace_file.stream() != nullptr)
+      outputs.trace = trace_check.emplace(*trace_file.stream(), (*protocol)->vocabulary()).stream();
+    internal::PromiseWatch promises(*scenario);
+    outputs.observer = &promises;
     const auto ran = (*protocol)->RunScenario(*scenario, without_defect, outputs);
     if (!ran.ok()) return ran.status();
     if (!without_defect && traced.ok()) traced = trace_file.Close();
+    if (trace_check.has_value() && traced.ok()) traced = trace_check->Finish(trace.file);
     const scenario::Expectation pass;
     result.failure = Disagreement(without_defect ? pass : scenario->expect, *ran);
+    if (const std::string why = result.failure.empty() ? "" : promises.Explain(*ran); !why.empty())
+      result.failure += ". " + why;
     result.undecided = ran->run.undecided && ran->stuck.empty();
     result.steps += ran->run.steps;
     if (!result.passed()) {
