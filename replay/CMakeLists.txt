@@ -9,16 +9,18 @@ stampede_library(replay
     driver/run_spec.h driver/setting_text.h driver/step_text.h driver/swarm_runs.h driver/typed_protocol_driver.h
     internal/json_difference.h internal/replayer.h internal/scenario_run.h internal/verdict.h
     records/cluster_records.h records/record_reader.h records/record_replay.h
-    shrink/drops_as_cuts.h shrink/schedule_events.h shrink/shrink.h shrink/subsets.h shrink/walk_search.h
+    shrink/drops_as_cuts.h shrink/scenario_edits.h shrink/schedule_events.h shrink/shrink.h shrink/subsets.h
+    shrink/walk_search.h
   SOURCES
     compression.cc readable.cc recording.cc run_difference.cc run_recorder.cc same_finding.cc scenario_recorder.cc
     state_text.cc story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
-    debug/debugger.cc debug/run_timeline.cc debug/stop_condition.cc
+    debug/by_hand.cc debug/debugger.cc debug/looking.cc debug/moving.cc debug/run_timeline.cc debug/stop_condition.cc
     driver/client_history_text.cc driver/described_protocol.cc driver/driver_history.cc driver/protocol_driver.cc
     driver/protocol_registry.cc driver/protocol_run.cc driver/step_text.cc
     internal/json_difference.cc internal/replayer.cc internal/verdict.cc
     records/cluster_records.cc records/record_reader.cc records/record_replay.cc
-    shrink/drops_as_cuts.cc shrink/schedule_reducer.cc shrink/shrink.cc shrink/subsets.cc shrink/walk_search.cc
+    shrink/drops_as_cuts.cc shrink/scenario_edits.cc shrink/schedule_reducer.cc shrink/shrink.cc shrink/subsets.cc
+    shrink/walk_search.cc shrink/without_nodes.cc
   DEPENDS
     stampede::json stampede::sim stampede::scenarios stampede::invariants
   PRIVATE_DEPENDS

@@ -89,14 +89,14 @@ class Debugger {
   // Finds a command by its name or a unique prefix.
   static absl::StatusOr<const CommandInfo*> FindCommand(const std::string& name);
 
-  // Navigation.
+  // Navigation: moving.cc.
   Answer DoStep(const std::string& arguments);
   Answer DoBack(const std::string& arguments);
   Answer DoGoto(const std::string& arguments);
   Answer DoNext(const std::string& arguments);
   Answer DoUntil(const std::string& arguments);
   Answer DoRun(const std::string& arguments);
-  // Inspection.
+  // Inspection: looking.cc.
   Answer DoWhere(const std::string& arguments);
   Answer DoList(const std::string& arguments);
   Answer DoShow(const std::string& arguments);
@@ -106,7 +106,7 @@ class Debugger {
   Answer DoInvariants(const std::string& arguments);
   Answer DoFlight(const std::string& arguments);
   Answer DoTimers(const std::string& arguments);
-  // Changes by hand.
+  // Changes by hand: by_hand.cc.
   Answer DoDeliver(const std::string& arguments);
   Answer DoDrop(const std::string& arguments);
   Answer DoHold(const std::string& arguments);

@@ -1,289 +1,16 @@
 #include "stampede/replay/shrink/shrink.h"
 
 #include <algorithm>
-#include <array>
-#include <bit>
-#include <concepts>
 #include <optional>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
-#include "stampede/sim/names.h"
+#include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede {
-namespace scenario {
+namespace scenario::edits {
 namespace {
-
-// --- Changes to scenarios, and what they cost a reader -------------------------------------------
-
-// The cost of a time: its bit width, plus 3 for each decimal digit before the trailing zeros.
-std::uint64_t CostOfTime(Duration span) {
-  auto amount = static_cast<std::uint64_t>(span.microseconds());
-  std::uint64_t cost = static_cast<std::uint64_t>(std::bit_width(amount));
-  if (amount == 0) return 0;
-  while (amount % 10 == 0) amount /= 10;
-  for (; amount > 0; amount /= 10) cost += 3;
-  return cost;
-}
-
-// The duration of the action's fault or crash; null if the action cannot have one.
-std::optional<Duration>* SpanOf(Action& action) {
-  if (auto* inject = std::get_if<Inject>(&action)) {
-    return IsInstant(inject->fault) ? nullptr : &inject->span;
-  }
-  if (auto* crash = std::get_if<Crash>(&action)) return &crash->span;
-  return nullptr;
-}
-
-// The fault's field of type T, not counting its targets; null if there is none.
-template <class T>
-T* FieldOf(TimedFault& fault) {
-  T* found = nullptr;
-  const auto take = [&found](auto& field) {
-    if constexpr (std::same_as<std::decay_t<decltype(field)>, T>) found = &field;
-  };
-  internal::Visit(
-      [&](auto& one) {
-        WithFields(one, [&](auto& /*struck*/, auto&... amounts) { (take(amounts), ...); });
-      },
-      fault);
-  return found;
-}
-
-// The action's delay or clock jump, which can be shortened or rounded; null if it has none.
-Duration* AmountOf(Action& action) {
-  if (auto* on = std::get_if<OnMessages>(&action)) {
-    return on->by != Duration() ? &on->by : nullptr;
-  }
-  auto* inject = std::get_if<Inject>(&action);
-  return inject == nullptr ? nullptr : FieldOf<Duration>(inject->fault);
-}
-
-// The clock rate that the action sets; null if it sets none.
-std::int64_t* RateOf(Action& action) {
-  auto* inject = std::get_if<Inject>(&action);
-  return inject == nullptr ? nullptr : FieldOf<std::int64_t>(inject->fault);
-}
-
-// How many nodes, links or groups a fault affects; 0 if the action injects no fault.
-std::size_t CountStruck(const Action& action) {
-  const auto* inject = std::get_if<Inject>(&action);
-  if (inject == nullptr) return 0;
-  return internal::Visit([](const auto& fault) { return StruckOf(fault).size(); }, inject->fault);
-}
-
-// Removes the fault's targets [begin, end). Returns false and changes nothing if none would remain.
-bool Spare(Action& action, std::size_t begin, std::size_t end) {
-  auto* inject = std::get_if<Inject>(&action);
-  if (inject == nullptr) return false;
-  return internal::Visit(
-      [&](auto& fault) {
-        auto& struck = StruckOf(fault);
-        if (end > struck.size() || end - begin >= struck.size()) return false;
-        struck.erase(struck.begin() + static_cast<std::ptrdiff_t>(begin),
-                     struck.begin() + static_cast<std::ptrdiff_t>(end));
-        return true;
-      },
-      inject->fault);
-}
-
-// The complexity of a scenario, compared in this order: steps, items, settings, times. Every
-// accepted change lowers the cost, so shrinking terminates.
-using Cost = std::array<std::uint64_t, 4>;
-Cost CostOf(const Scenario& scenario) {
-  const Scenario usual;
-  std::uint64_t settings = scenario.options.size();
-  settings += static_cast<std::uint64_t>(std::bit_width(scenario.network_salt));
-  settings += scenario.latency_min != usual.latency_min;
-  settings += scenario.latency_max != usual.latency_max;
-  settings += static_cast<std::uint64_t>(std::bit_width(scenario.entropy_salt));
-  settings += scenario.clock_offset_max != usual.clock_offset_max;
-  settings += scenario.disk_latency != usual.disk_latency;
-  settings += scenario.knobs.size();
-  std::uint64_t items = std::uint64_t{scenario.replicas} + scenario.clients;
-  std::uint64_t times = 0;
-  for (const Step& step : scenario.steps) {
-    if (const auto* at = std::get_if<AtTime>(&step.trigger)) times += CostOfTime(at->at - Time());
-    Action action = step.action;
-    if (const auto* amount = AmountOf(action)) times += CostOfTime(*amount);
-    if (const auto* span = SpanOf(action); span != nullptr && span->has_value()) {
-      times += CostOfTime(**span);
-    }
-    const auto* invoke = std::get_if<Invoke>(&action);
-    if (invoke != nullptr && invoke->answers.has_value()) ++items;
-    if (const auto* on = std::get_if<OnMessages>(&action)) {
-      items += on->verb == OnMessages::Verb::kDrop ? 1 : 2;
-    }
-    items += CountStruck(action);
-    if (const auto* entropy = std::get_if<Entropy>(&action)) {
-      times += static_cast<std::uint64_t>(std::bit_width(entropy->bits)) +
-               static_cast<std::uint64_t>(std::popcount(entropy->bits));
-    }
-    if (const auto* rate = RateOf(action)) times += CostOfTime(Duration(*rate));
-    if (const auto* crash = std::get_if<Crash>(&action)) {
-      items += crash->loss == DiskLoss::kUnsynced ? 0 : 1;
-      times += static_cast<std::uint64_t>(std::bit_width(crash->tear));
-    }
-  }
-  return {scenario.steps.size(), items, settings, times};
-}
-
-// Maps a node to its new name, or to nullopt if the node is removed.
-using NodeMap = std::function<std::optional<NodeId>(NodeId)>;
-
-// Renames the nodes and drops the removed ones. Returns false if none remains.
-bool Remap(const NodeMap& map, std::vector<NodeId>& nodes) {
-  std::vector<NodeId> kept;
-  for (const NodeId node : nodes) {
-    if (const auto mapped = map(node)) kept.push_back(*mapped);
-  }
-  nodes = std::move(kept);
-  return !nodes.empty();
-}
-bool Remap(const NodeMap& map, std::optional<NodeId>& node) {
-  if (node.has_value()) node = map(*node);
-  return node.has_value();
-}
-bool Remap(const NodeMap& map, std::vector<LinkPattern>& links) {
-  std::vector<LinkPattern> kept;
-  for (LinkPattern link : links) {
-    const bool from = !link.from.has_value() || Remap(map, link.from);
-    const bool to = !link.to.has_value() || Remap(map, link.to);
-    if (from && to) kept.push_back(link);
-  }
-  links = std::move(kept);
-  return !links.empty();
-}
-bool Remap(const NodeMap& map, std::vector<std::vector<NodeId>>& groups) {
-  std::erase_if(groups, [&map](auto& group) { return !Remap(map, group); });
-  return groups.size() > 1;
-}
-
-// Renames the nodes in the steps. Drops steps of removed nodes; a fault keeps its other targets.
-Scenario Renumbered(const Scenario& from, const NodeMap& map) {
-  Scenario to = from;
-  to.steps.clear();
-  for (Step step : from.steps) {
-    bool whole = true;
-    const auto node = [&](NodeId& id) {
-      const auto mapped = map(id);
-      whole &= mapped.has_value();
-      if (mapped.has_value()) id = *mapped;
-    };
-    const auto maybe = [&](std::optional<NodeId>& id) {
-      if (id.has_value()) node(*id);
-    };
-    const auto packed_name = [&](std::uint64_t& input) { input = WithNodesRenamed(input, node); };
-    const auto term = [&](Condition& claim) {
-      for (auto* id : {&claim.node, &claim.other, &claim.message.from, &claim.message.to})
-        maybe(*id);
-      if (claim.kind == Condition::Kind::kInput) packed_name(claim.input);
-    };
-    const auto condition = [&](Condition& claim) {
-      term(claim);
-      for (Condition& next : claim.rest) term(next);
-    };
-    if (auto* after = std::get_if<AfterInput>(&step.trigger)) packed_name(after->input);
-    if (auto* when = std::get_if<When>(&step.trigger)) condition(when->condition);
-    if (auto* invoke = std::get_if<Invoke>(&step.action)) {
-      node(invoke->client);
-      maybe(invoke->to);
-    }
-    if (auto* fire = std::get_if<Fire>(&step.action)) node(fire->node);
-    if (auto* on = std::get_if<OnMessages>(&step.action)) {
-      for (MessagePattern& message : on->messages) {
-        maybe(message.from);
-        maybe(message.to);
-      }
-    }
-    if (auto* inject = std::get_if<Inject>(&step.action)) {
-      internal::Visit([&](auto& fault) { whole &= Remap(map, StruckOf(fault)); }, inject->fault);
-    }
-    if (auto* resume = std::get_if<Resume>(&step.action)) whole &= Remap(map, resume->nodes);
-    if (auto* crash = std::get_if<Crash>(&step.action)) {
-      node(crash->node);
-      if (crash->input.has_value()) packed_name(*crash->input);
-    }
-    if (auto* entropy = std::get_if<Entropy>(&step.action)) packed_name(entropy->input);
-    if (auto* restart = std::get_if<Restart>(&step.action)) node(restart->node);
-    if (auto* sync = std::get_if<Sync>(&step.action)) node(sync->node);
-    if (auto* clock = std::get_if<Clock>(&step.action)) node(clock->node);
-    if (auto* until = std::get_if<Until>(&step.action)) condition(until->condition);
-    if (auto* check = std::get_if<Check>(&step.action)) node(check->node);
-    if (auto* check = std::get_if<CheckThat>(&step.action)) condition(check->condition);
-    if (auto* never = std::get_if<Never>(&step.action)) condition(never->condition);
-    if (whole) to.steps.push_back(std::move(step));
-  }
-  return to;
-}
-
-void EraseStep(std::size_t step, Scenario& scenario) {
-  scenario.steps.erase(scenario.steps.begin() + static_cast<std::ptrdiff_t>(step));
-}
-
-// Merges the clock jump of step `j` into that of step `i`, with the time and amount of `i`. Returns
-// nullopt unless both steps are clock jumps, of different nodes.
-std::optional<Scenario> JumpingTogether(const Scenario& scenario, std::size_t i, std::size_t j) {
-  const auto jump_of = [&](std::size_t step) {
-    const auto* inject = std::get_if<Inject>(&scenario.steps[step].action);
-    return inject == nullptr ? nullptr : std::get_if<fault::ClockJump>(&inject->fault);
-  };
-  const fault::ClockJump* from = jump_of(j);
-  if (jump_of(i) == nullptr || from == nullptr) return std::nullopt;
-  Scenario candidate = scenario;
-  auto* into = &std::get<fault::ClockJump>(std::get<Inject>(candidate.steps[i].action).fault);
-  for (const NodeId node : from->nodes) {
-    if (std::find(into->nodes.begin(), into->nodes.end(), node) != into->nodes.end())
-      return std::nullopt;
-    into->nodes.push_back(node);
-  }
-  EraseStep(j, candidate);
-  return candidate;
-}
-
-// Merges steps `i` and `j`, faults of the same kind, into one fault from the start of `i` to the
-// later end. Returns nullopt if they cannot be merged.
-std::optional<Scenario> Merged(const Scenario& scenario, std::size_t i, std::size_t j) {
-  Scenario candidate = scenario;
-  Step& first = candidate.steps[i];
-  const Step& second = candidate.steps[j];
-  const auto* from = std::get_if<AtTime>(&first.trigger);
-  const auto* to = std::get_if<AtTime>(&second.trigger);
-  if (from == nullptr || to == nullptr || first.action.index() != second.action.index()) {
-    return std::nullopt;
-  }
-  std::optional<Duration>* span = SpanOf(first.action);
-  Action other = second.action;
-  const std::optional<Duration>* later = SpanOf(other);
-  if (span == nullptr) return std::nullopt;
-  auto* into = std::get_if<Inject>(&first.action);
-  auto* from_second = std::get_if<Inject>(&other);
-  if (into == nullptr || from_second == nullptr || AmountOf(first.action) != nullptr ||
-      RateOf(first.action) != nullptr || into->fault.index() != from_second->fault.index() ||
-      into->lasts != from_second->lasts) {
-    return std::nullopt;
-  }
-  internal::Visit(
-      [&]<class F>(F& fault) {
-        auto& struck = StruckOf(fault);
-        for (const auto& one : StruckOf(std::get<F>(from_second->fault))) {
-          if (std::find(struck.begin(), struck.end(), one) == struck.end()) struck.push_back(one);
-        }
-      },
-      into->fault);
-  if (span->has_value() && later->has_value()) {
-    **span = std::max(from->at + **span, to->at + **later) - from->at;
-  } else {
-    span->reset();
-  }
-  EraseStep(j, candidate);
-  return candidate;
-}
-
-// --- Which changes are tried ---------------------------------------------------------------------
 
 // Rounder numbers near `span`, the roundest first.
 std::vector<Duration> Rounder(Duration span) {
@@ -358,6 +85,24 @@ class Shrinker {
     }
     options_.progress({runs_, best_.steps.size()});
     return same;
+  }
+
+  template <class Change>
+  bool TryWith(const Change& change) {
+    Scenario candidate = best_;
+    change(candidate);
+    return Try(std::move(candidate));
+  }
+  template <class Change>
+  bool TryWithStep(std::size_t i, const Change& change) {
+    return i < best_.steps.size() &&
+           TryWith([&](Scenario& candidate) { change(candidate.steps[i]); });
+  }
+  // Changes step `i` if its action is a T.
+  template <class T, class Change>
+  bool TryWithAction(std::size_t i, const Change& change) {
+    return i < best_.steps.size() && std::holds_alternative<T>(best_.steps[i].action) &&
+           TryWithStep(i, [&](Step& step) { change(std::get<T>(step.action)); });
   }
 
   // Whether the scenario still fails the same way.
@@ -479,106 +224,57 @@ class Shrinker {
 
   // Resets the settings to their defaults: all at once, or else one by one.
   bool SimplifySettings() {
-    const Scenario usual;
-    bool better = false;
-    const auto reset = [&](auto Scenario::*field) {
-      Scenario candidate = best_;
-      candidate.*field = usual.*field;
-      better |= Try(std::move(candidate));
+    const auto reset = [this](auto... fields) {
+      return TryWith([&](Scenario& plain) { ((plain.*fields = Scenario().*fields), ...); });
     };
-    Scenario plain = best_;
-    plain.options = usual.options;
-    plain.knobs = usual.knobs;
-    plain.network_salt = usual.network_salt;
-    plain.latency_min = usual.latency_min;
-    plain.latency_max = usual.latency_max;
-    plain.entropy_salt = usual.entropy_salt;
-    plain.clock_offset_max = usual.clock_offset_max;
-    if (Try(std::move(plain))) return true;
-    reset(&Scenario::network_salt);
-    reset(&Scenario::latency_max);
-    reset(&Scenario::entropy_salt);
+    if (reset(&Scenario::options, &Scenario::knobs, &Scenario::network_salt, &Scenario::latency_min,
+              &Scenario::latency_max, &Scenario::entropy_salt, &Scenario::clock_offset_max)) {
+      return true;
+    }
+    bool better = reset(&Scenario::network_salt);
+    better |= reset(&Scenario::latency_max);
+    better |= reset(&Scenario::entropy_salt);
     for (const auto salt : {&Scenario::network_salt, &Scenario::entropy_salt}) {
-      for (std::uint64_t plainer = 1; plainer < 8 && plainer < best_.*salt; ++plainer) {
-        Scenario candidate = best_;
-        candidate.*salt = plainer;
-        better |= Try(std::move(candidate));
-      }
+      for (std::uint64_t plainer = 1; plainer < 8 && plainer < best_.*salt; ++plainer)
+        better |= TryWith([&](Scenario& candidate) { candidate.*salt = plainer; });
     }
-    reset(&Scenario::clock_offset_max);
-    reset(&Scenario::disk_latency);
-    reset(&Scenario::options);
-    for (const std::string& knob : std::vector<std::string>(best_.knobs)) {
-      Scenario candidate = best_;
-      std::erase(candidate.knobs, knob);
-      better |= Try(std::move(candidate));
-    }
+    better |= reset(&Scenario::clock_offset_max);
+    better |= reset(&Scenario::disk_latency);
+    better |= reset(&Scenario::options);
+    for (const std::string& knob : std::vector<std::string>(best_.knobs))
+      better |= TryWith([&](Scenario& candidate) { std::erase(candidate.knobs, knob); });
     const Json options = *ParseJson(best_.options);
     for (const auto& [key, value] : options.items()) {
       Json fewer = *ParseJson(best_.options);
+      const auto use_fewer = [&fewer](Scenario& candidate) { candidate.options = JsonLine(fewer); };
       fewer.erase(key);
-      Scenario candidate = best_;
-      candidate.options = JsonLine(fewer);
-      better |= Try(std::move(candidate));
+      better |= TryWith(use_fewer);
       for (const auto& part : value.items()) {  // the settings of a part, one by one
         fewer = *ParseJson(best_.options);
-        if (!value.is_object() || !fewer.contains(key) || fewer[key].erase(part.key()) == 0)
-          continue;
-        candidate = best_;
-        candidate.options = JsonLine(fewer);
-        better |= Try(candidate);
+        if (value.is_object() && fewer.contains(key) && fewer[key].erase(part.key()) > 0)
+          better |= TryWith(use_fewer);
       }
-    }
-    return better;
-  }
-
-  bool ShrinkCluster() {
-    bool better = false;
-    for (std::uint16_t c = best_.clients; c-- > 0 && best_.clients > 1;) {
-      better |= Try(WithoutClient(c));
-    }
-    for (std::size_t group = 0; group < kMostGroups && best_.groups[group] > 0; ++group) {
-      for (std::uint8_t size = 1; size < best_.groups[group]; ++size)
-        better |= Try(WithGroupOf(group, size));
-    }
-    for (std::uint16_t replicas = 3; replicas < best_.replicas && best_.groups[0] == 0;
-         ++replicas) {
-      better |= Try(WithReplicas(replicas));
     }
     return better;
   }
 
   // The protocol refuses a size that its layout does not have.
-  Scenario WithGroupOf(std::size_t group, std::uint8_t size) const {
-    int end = 0;
-    for (std::size_t i = 0; i <= group; ++i) end += best_.groups[i];
-    const int fewer = best_.groups[group] - size;
-    Scenario candidate = Renumbered(best_, [end, fewer](NodeId id) -> std::optional<NodeId> {
-      if (id.is_client() || id.index() < end - fewer) return id;
-      if (id.index() < end) return std::nullopt;
-      return NodeId::Replica(static_cast<std::uint16_t>(id.index() - fewer));
-    });
-    candidate.groups[group] = size;
-    candidate.replicas = static_cast<std::uint16_t>(best_.replicas - fewer);
-    return candidate;
-  }
-
-  Scenario WithoutClient(std::uint16_t gone) const {
-    Scenario candidate = Renumbered(best_, [gone](NodeId id) -> std::optional<NodeId> {
-      if (!id.is_client() || id.index() < gone) return id;
-      if (id.index() == gone) return std::nullopt;
-      return NodeId::Client(static_cast<std::uint16_t>(id.index() - 1));
-    });
-    --candidate.clients;
-    return candidate;
-  }
-  Scenario WithReplicas(std::uint16_t replicas) const {
-    Scenario candidate = Renumbered(best_, [replicas](NodeId id) -> std::optional<NodeId> {
-      if (id.is_client() || id.index() < replicas) return id;
-      return std::nullopt;
-    });
-    candidate.replicas = replicas;
-    return candidate;
+  bool ShrinkCluster() {
+    bool better = false;
+    for (std::uint16_t c = best_.clients; c-- > 0 && best_.clients > 1;)
+      better |= Try(WithoutNodes(best_, NodeId::Client(c), 1));
+    for (std::size_t group = 0, begin = 0; group < kMostGroups && best_.groups[group] > 0;
+         begin += best_.groups[group++]) {
+      for (std::uint8_t size = 1; size < best_.groups[group]; ++size) {
+        const NodeId first = NodeId::Replica(static_cast<std::uint16_t>(begin + size));
+        Scenario candidate = WithoutNodes(best_, first, best_.groups[group] - size);
+        candidate.groups[group] = size;
+        better |= Try(std::move(candidate));
+      }
+    }
+    for (std::uint16_t size = 3; size < best_.replicas && best_.groups[0] == 0; ++size)
+      better |= Try(WithoutNodes(best_, NodeId::Replica(size), best_.replicas - size));
+    return better;
   }
 
   // Merges two faults of one kind, such as cuts or pauses, into one that covers both.
@@ -611,32 +307,18 @@ class Shrinker {
     bool better = false;
     for (std::size_t i = 0; i < best_.steps.size() && !stopped_; ++i) {
       better |= Thin(i);
-      better |= TryWithStep(i, [](Step& step) {  // drop the expected answer
-        auto* invoke = std::get_if<Invoke>(&step.action);
-        if (invoke != nullptr) invoke->answers.reset();
-      });
-      better |= TryWithStep(i, [](Step& step) {  // use the default disk loss
-        auto* crash = std::get_if<Crash>(&step.action);
-        if (crash != nullptr) crash->loss = DiskLoss::kUnsynced;
-      });
-      for (std::uint64_t tear = 0; tear < 8; ++tear) {
-        better |= TryWithStep(i, [tear](Step& step) {
-          if (auto* crash = std::get_if<Crash>(&step.action)) crash->tear = tear;
-        });
-      }
+      better |= TryWithAction<Invoke>(i, [](Invoke& invoke) { invoke.answers.reset(); });
+      better |= TryWithAction<Crash>(i, [](Crash& crash) { crash.loss = DiskLoss::kUnsynced; });
+      for (std::uint64_t tear = 0; tear < 8; ++tear)
+        better |= TryWithAction<Crash>(i, [tear](Crash& crash) { crash.tear = tear; });
       better |= TryHoldAsDelay(i);
-      better |= TryWithStep(i, [](Step& step) {  // turn a hold into a drop
-        auto* on = std::get_if<OnMessages>(&step.action);
-        if (on != nullptr && on->verb == OnMessages::Verb::kHold) {
-          on->verb = OnMessages::Verb::kDrop;
-        }
+      better |= TryWithAction<OnMessages>(i, [](OnMessages& on) {
+        if (on.verb == OnMessages::Verb::kHold) on.verb = OnMessages::Verb::kDrop;
       });
-      better |= Shorten(i);
-      for (const std::uint64_t bits : kPlainBits) {
-        better |= TryWithStep(i, [bits](Step& step) {
-          if (auto* entropy = std::get_if<scenario::Entropy>(&step.action)) entropy->bits = bits;
-        });
-      }
+      better |= Shorten(i, AmountOf, Milliseconds(1));
+      better |= Shorten(i, LengthOf, Milliseconds(2));
+      for (const std::uint64_t bits : kPlainBits)
+        better |= TryWithAction<Entropy>(i, [bits](Entropy& entropy) { entropy.bits = bits; });
       for (const std::int64_t rate : {2'000'000, 500'000, 1'500'000, 1'200'000, 800'000}) {
         better |= TryWithStep(i, [rate](Step& step) {
           if (std::int64_t* clock_rate = RateOf(step.action)) *clock_rate = rate;
@@ -660,14 +342,6 @@ class Shrinker {
       }
     }
     return better;
-  }
-
-  template <class Change>
-  bool TryWithStep(std::size_t i, Change&& change) {
-    if (i >= best_.steps.size()) return false;
-    Scenario candidate = best_;
-    change(candidate.steps[i]);
-    return Try(std::move(candidate));
   }
 
   // A message that is held and released becomes a message with a delay.
@@ -695,23 +369,14 @@ class Shrinker {
     return false;
   }
 
-  bool Shorten(std::size_t i) {
+  // Halves the duration that `find` finds in step `i` until it is at most `least`.
+  bool Shorten(std::size_t i, Duration* (*find)(Action&), Duration least) {
+    const auto halve = [&](Step& step) {
+      Duration* span = find(step.action);
+      if (span != nullptr && *span > least) *span = Duration(span->microseconds() / 2);
+    };
     bool better = false;
-    while (TryWithStep(i, [](Step& step) {
-      if (Duration* amount = AmountOf(step.action)) {
-        if (*amount > Milliseconds(1)) *amount = Duration(amount->microseconds() / 2);
-      }
-    })) {
-      better = true;
-    }
-    while (TryWithStep(i, [](Step& step) {
-      std::optional<Duration>* span = SpanOf(step.action);
-      if (span != nullptr && span->has_value() && **span > Milliseconds(2)) {
-        *span = Duration((*span)->microseconds() / 2);
-      }
-    })) {
-      better = true;
-    }
+    while (TryWithStep(i, halve)) better = true;
     return better;
   }
 
@@ -748,29 +413,17 @@ class Shrinker {
   bool RoundTimes() {
     bool better = false;
     for (std::size_t i = 0; i < best_.steps.size() && !stopped_; ++i) {
-      if (const auto* at = std::get_if<AtTime>(&best_.steps[i].trigger)) {
-        for (const Duration rounded : Rounder(at->at - Time())) {
-          if (TryWithStep(i, [&](Step& step) { step.trigger = AtTime{Time() + rounded}; })) {
-            better = true;
-            break;
-          }
-        }
-      }
-      const auto round = [&](auto find) {
-        const auto* span = find(best_.steps[i].action);
-        if (span == nullptr) return;
-        for (const Duration rounded : Rounder(*span)) {
-          if (TryWithStep(i, [&](Step& step) { *find(step.action) = rounded; })) {
-            better = true;
-            break;
-          }
-        }
+      const auto round = [&](Duration span, const auto& set) {
+        better |= std::ranges::any_of(Rounder(span), [&](Duration rounded) {
+          return TryWithStep(i, [&](Step& step) { set(step, rounded); });
+        });
       };
-      round([](Action& action) { return AmountOf(action); });
-      round([](Action& action) -> Duration* {
-        std::optional<Duration>* span = SpanOf(action);
-        return span != nullptr && span->has_value() ? &**span : nullptr;
-      });
+      if (const auto* at = std::get_if<AtTime>(&best_.steps[i].trigger))
+        round(at->at - Time(), [](Step& step, Duration to) { step.trigger = AtTime{Time() + to}; });
+      for (const auto find : {AmountOf, LengthOf}) {
+        if (const Duration* span = find(best_.steps[i].action))
+          round(*span, [find](Step& step, Duration to) { *find(step.action) = to; });
+      }
     }
     return better;
   }
@@ -810,12 +463,12 @@ class Shrinker {
 };
 
 }  // namespace
-}  // namespace scenario
+}  // namespace scenario::edits
 
 Shrunk Shrink(const scenario::Scenario& scenario,
               const std::function<ScenarioResult(const scenario::Scenario&)>& run_scenario,
               const ShrinkOptions& options) {
-  return scenario::Shrinker(scenario, run_scenario, options).Work();
+  return scenario::edits::Shrinker(scenario, run_scenario, options).Work();
 }
 
 }  // namespace stampede

@@ -1,0 +1,107 @@
+#include <functional>
+
+#include "stampede/core/internal/visit.h"
+#include "stampede/replay/shrink/scenario_edits.h"
+
+namespace stampede::scenario::edits {
+namespace {
+
+// Maps a node to its new name, or to nullopt if the node is removed.
+using NodeMap = std::function<std::optional<NodeId>(NodeId)>;
+
+// Renames the nodes and drops the removed ones. Returns false if none remains.
+bool Remap(const NodeMap& map, std::vector<NodeId>& nodes) {
+  std::vector<NodeId> kept;
+  for (const NodeId node : nodes) {
+    if (const auto mapped = map(node)) kept.push_back(*mapped);
+  }
+  nodes = std::move(kept);
+  return !nodes.empty();
+}
+bool Remap(const NodeMap& map, std::optional<NodeId>& node) {
+  if (node.has_value()) node = map(*node);
+  return node.has_value();
+}
+bool Remap(const NodeMap& map, std::vector<LinkPattern>& links) {
+  std::vector<LinkPattern> kept;
+  for (LinkPattern link : links) {
+    const bool from = !link.from.has_value() || Remap(map, link.from);
+    const bool to = !link.to.has_value() || Remap(map, link.to);
+    if (from && to) kept.push_back(link);
+  }
+  links = std::move(kept);
+  return !links.empty();
+}
+bool Remap(const NodeMap& map, std::vector<std::vector<NodeId>>& groups) {
+  std::erase_if(groups, [&map](auto& group) { return !Remap(map, group); });
+  return groups.size() > 1;
+}
+
+}  // namespace
+
+Scenario WithoutNodes(const Scenario& from, NodeId first, int count) {
+  const NodeMap map = [first, count](NodeId id) -> std::optional<NodeId> {
+    if (id.is_client() != first.is_client() || id.index() < first.index()) return id;
+    if (id.index() < first.index() + count) return std::nullopt;
+    const auto index = static_cast<std::uint16_t>(id.index() - count);
+    return id.is_client() ? NodeId::Client(index) : NodeId::Replica(index);
+  };
+  Scenario to = from;
+  std::uint16_t& nodes = first.is_client() ? to.clients : to.replicas;
+  nodes = static_cast<std::uint16_t>(nodes - count);
+  to.steps.clear();
+  for (Step step : from.steps) {
+    bool whole = true;
+    const auto node = [&](NodeId& id) {
+      const auto mapped = map(id);
+      whole &= mapped.has_value();
+      if (mapped.has_value()) id = *mapped;
+    };
+    const auto maybe = [&](std::optional<NodeId>& id) {
+      if (id.has_value()) node(*id);
+    };
+    const auto packed_name = [&](std::uint64_t& input) { input = WithNodesRenamed(input, node); };
+    const auto term = [&](Condition& claim) {
+      for (auto* id : {&claim.node, &claim.other, &claim.message.from, &claim.message.to})
+        maybe(*id);
+      if (claim.kind == Condition::Kind::kInput) packed_name(claim.input);
+    };
+    const auto condition = [&](Condition& claim) {
+      term(claim);
+      for (Condition& next : claim.rest) term(next);
+    };
+    if (auto* after = std::get_if<AfterInput>(&step.trigger)) packed_name(after->input);
+    if (auto* when = std::get_if<When>(&step.trigger)) condition(when->condition);
+    if (auto* invoke = std::get_if<Invoke>(&step.action)) {
+      node(invoke->client);
+      maybe(invoke->to);
+    }
+    if (auto* fire = std::get_if<Fire>(&step.action)) node(fire->node);
+    if (auto* on = std::get_if<OnMessages>(&step.action)) {
+      for (MessagePattern& message : on->messages) {
+        maybe(message.from);
+        maybe(message.to);
+      }
+    }
+    if (auto* inject = std::get_if<Inject>(&step.action)) {
+      internal::Visit([&](auto& fault) { whole &= Remap(map, StruckOf(fault)); }, inject->fault);
+    }
+    if (auto* resume = std::get_if<Resume>(&step.action)) whole &= Remap(map, resume->nodes);
+    if (auto* crash = std::get_if<Crash>(&step.action)) {
+      node(crash->node);
+      if (crash->input.has_value()) packed_name(*crash->input);
+    }
+    if (auto* entropy = std::get_if<Entropy>(&step.action)) packed_name(entropy->input);
+    if (auto* restart = std::get_if<Restart>(&step.action)) node(restart->node);
+    if (auto* sync = std::get_if<Sync>(&step.action)) node(sync->node);
+    if (auto* clock = std::get_if<Clock>(&step.action)) node(clock->node);
+    if (auto* until = std::get_if<Until>(&step.action)) condition(until->condition);
+    if (auto* check = std::get_if<Check>(&step.action)) node(check->node);
+    if (auto* check = std::get_if<CheckThat>(&step.action)) condition(check->condition);
+    if (auto* never = std::get_if<Never>(&step.action)) condition(never->condition);
+    if (whole) to.steps.push_back(std::move(step));
+  }
+  return to;
+}
+
+}  // namespace stampede::scenario::edits
