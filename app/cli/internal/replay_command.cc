@@ -247,7 +247,7 @@ class ReplayOutput {
     report_.outcome = outcome;
     if (outcome.violation.has_value() && !IsFatal(outcome.violation->invariant) &&
         !options_.stop_before.has_value()) {
-      report_.causes = report::TellCauses(outcome, again);
+      report_.SetCauses(report::TellCauses(outcome, again));
     }
     std::cout << states_.text();
     if (outcome.violation.has_value()) {

@@ -197,7 +197,7 @@ class Teller {
     const bool is_loss = line.find(" is lost: ") != std::string::npos;
     if (is_loss && !chosen_.contains(step_) && !line.ends_with("dropped")) return;
     if (is_loss ? ++losses_ <= kMostToldLosses : ++faults_ <= kMostToldFaults)
-      lines_.push_back(Clipped(line, 2 * kLineWidth));
+      AddAside(Clipped(line, 2 * kLineWidth));
   }
 
   void OnStep(const StepView& view, const RunControl& control) {
@@ -206,22 +206,26 @@ class Teller {
     if (!is_chosen && !precede_chosen_.contains(step_)) return;
     const std::string before = std::exchange(states_[view.node], control.StateOf(view.node));
     if (!is_chosen) return;
-    lines_.push_back(view.Show());
+    told_.lines.push_back(view.Show());
     const bool is_last = step_ == run_.outcome.violation->step;
     if (!before.empty()) {
       const std::vector<std::string> changes = stampede::StateChanges(before, states_[view.node]);
-      if (!changes.empty())
-        lines_.push_back(std::string(kUnderStep) + "> " + ChangesInOneLine(changes));
+      if (!changes.empty()) AddAside(std::string(kUnderStep) + "> " + ChangesInOneLine(changes));
     }
     if (is_last) TellDifferences(control);
   }
 
-  std::vector<std::string> Lines() && {
-    lines_.insert(lines_.end(), differences_.begin(), differences_.end());
-    return std::move(lines_);
+  Causes Told() && {
+    told_.lines.insert(told_.lines.end(), differences_.begin(), differences_.end());
+    return std::move(told_);
   }
 
  private:
+  void AddAside(std::string line) {
+    told_.asides.push_back(told_.lines.size());
+    told_.lines.push_back(std::move(line));
+  }
+
   void TellDifferences(const RunControl& control) {
     std::vector<NodeId> nodes = run_.Named().nodes;
     std::erase_if(nodes, [](NodeId node) { return node.is_client(); });
@@ -248,14 +252,13 @@ class Teller {
   std::uint64_t step_ = 0;
   std::size_t losses_ = 0;
   std::size_t faults_ = 0;
-  std::vector<std::string> lines_;
+  Causes told_;
   std::vector<std::string> differences_;
 };
 
 }  // namespace
 
-std::vector<std::string> TellCauses(const RunOutcome& outcome,
-                                    const std::function<void(const RunOutputs&)>& make) {
+Causes TellCauses(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make) {
   // An outline takes memory for each step, and a run may have any number.
   constexpr std::uint64_t kMostOutlined = 1'000'000;
   if (outcome.steps > kMostOutlined) {
@@ -265,7 +268,7 @@ std::vector<std::string> TellCauses(const RunOutcome& outcome,
       if (step.step + kMostToldSteps > outcome.steps) last.push_back(step.Show());
     };
     make(outputs);
-    return last;
+    return {std::move(last)};
   }
   Sketcher sketcher(outcome);
   RunOutputs first;
@@ -278,7 +281,7 @@ std::vector<std::string> TellCauses(const RunOutcome& outcome,
   second.on_step = [&](const StepView& step, const RunControl& run) { teller.OnStep(step, run); };
   second.between_steps = [&](const std::string& line) { teller.OnLine(line); };
   make(second);
-  return std::move(teller).Lines();
+  return std::move(teller).Told();
 }
 
 }  // namespace stampede::report

@@ -11,14 +11,18 @@
 
 namespace stampede::report {
 
+struct Causes {
+  std::vector<std::string> lines;
+  std::vector<std::uint64_t> asides = {};  // indexes of the lines of faults and of changes
+};
+
 // The lines of StoryWriter for the most telling steps of the violation's causal past, each with
 // what it changed in its node, and the faults between them. Last come the fields in which the
 // replicas that the violation names differ.
 //
 // `make` makes the run with the given outputs, and is called twice. `outcome` is how it ends.
 // REQUIRES: it has a violation, and no step ends the process.
-std::vector<std::string> TellCauses(const RunOutcome& outcome,
-                                    const std::function<void(const RunOutputs&)>& make);
+Causes TellCauses(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make);
 
 }  // namespace stampede::report
 

@@ -1,5 +1,6 @@
 #include "stampede/hunt/findings/finding_report.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -12,7 +13,6 @@
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/process/run_executor.h"
-#include "stampede/replay/report/internal/causes.h"
 
 namespace stampede {
 namespace {
@@ -35,7 +35,7 @@ void AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protoco
     report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
   }
   report.last_events = shrunk->last_events;
-  report.causes = shrunk->causes;
+  report.SetCauses({shrunk->causes, shrunk->asides});
   if (!shrunk->violation.invariant.empty()) report.scenario_violation = shrunk->violation;
   const ClusterLayout layout(protocol.vocabulary().roles, shrunk->shrunk.scenario.groups,
                              shrunk->shrunk.scenario.replicas);
@@ -125,8 +125,8 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
     AddShrunk(scenario, protocol, *options.shrink, outputs.command, report);
   }
   if (report.scenario.empty() && !is_fatal && again.violation.has_value()) {
-    report.causes =
-        report::TellCauses(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); });
+    report.SetCauses(
+        report::TellCauses(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); }));
   }
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";
@@ -242,12 +242,11 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
              : "\n  Steps that led to it (step, virtual time, node, input => what the node did, > "
                "what changed):");
   }
-  for (const std::string& event : events) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const TextStyle own = std::ranges::count(report.asides, i) > 0 ? style : TextStyle();
     // Indent the step's log lines as far as the step.
-    const std::string shown = absl::StrReplaceAll(event, {{"\n", "\n  "}});
-    const bool is_step = !event.starts_with("       ");
-    line(std::string(is_step ? "" : style.dim) + "  " + shown +
-         std::string(is_step ? "" : style.plain));
+    line(std::string(own.dim) + "  " + absl::StrReplaceAll(events[i], {{"\n", "\n  "}}) +
+         std::string(own.plain));
   }
   line("");
   if (!report.page_file.empty()) line("  Look at it:  " + report.page_file);

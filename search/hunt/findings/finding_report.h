@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -16,6 +17,7 @@
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/report/internal/causes.h"
 
 namespace stampede {
 
@@ -42,6 +44,12 @@ struct FindingReport {
   bool shortest = false;                 // shrinking came to its end
   std::vector<std::string> causes = {};  // in place of `last_events`: see report::TellCauses()
   std::string node_name = {};  // of the shown violation's node, if the protocol has a layout
+  std::vector<std::uint64_t> asides = {};  // of `causes`
+
+  void SetCauses(report::Causes told) {
+    causes = std::move(told.lines);
+    asides = std::move(told.asides);
+  }
 
   // The violation of the run whose steps the report shows.
   const Violation& shown_violation() const {
@@ -50,7 +58,8 @@ struct FindingReport {
 
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
-                  signature, provisional, rule, scenario_violation, shortest, causes, node_name)
+                  signature, provisional, rule, scenario_violation, shortest, causes, node_name,
+                  asides)
 };
 
 struct FindingReportOptions {

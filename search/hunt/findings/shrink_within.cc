@@ -266,9 +266,11 @@ class LimitedShrinker {
       report_.steps = last.outcome.steps;
       report_.last_events = std::move(last.events);
       if (executor_.in_process()) {
-        report_.causes = report::TellCauses(last.outcome, [&](const RunOutputs& wanted) {
+        report::Causes causes = report::TellCauses(last.outcome, [&](const RunOutputs& wanted) {
           executor_.RunScenario(protocol_, best, wanted).status().IgnoreError();
         });
+        report_.causes = std::move(causes.lines);
+        report_.asides = std::move(causes.asides);
       }
     }
     report_.signature = is_fatal_ ? signature_ : StorySignature(protocol_, report_.shrunk.scenario);

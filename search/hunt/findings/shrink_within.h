@@ -44,8 +44,9 @@ struct ShrinkReport {
   // ended otherwise when it was made again.
   Violation violation;
   LastEvents last_events;           // only if there are no `causes`
-  std::vector<std::string> causes;  // see report::TellCauses()
+  std::vector<std::string> causes;  // see report::Causes
   std::uint64_t steps = 0;
+  std::vector<std::uint64_t> asides;  // of `causes`
 };
 
 // Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is
