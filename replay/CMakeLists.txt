@@ -9,8 +9,8 @@ stampede_library(replay
     driver/run_spec.h driver/setting_text.h driver/step_text.h driver/swarm_runs.h driver/typed_protocol_driver.h
     internal/json_difference.h internal/replayer.h internal/scenario_run.h internal/verdict.h
     records/cluster_records.h records/record_reader.h records/record_replay.h
-    shrink/drops_as_cuts.h shrink/scenario_edits.h shrink/schedule_events.h shrink/shrink.h shrink/subsets.h
-    shrink/walk_search.h
+    shrink/drops_as_cuts.h shrink/scenario_edits.h shrink/scenario_faults.h shrink/schedule_events.h
+    shrink/schedule_reducer.h shrink/shrink.h shrink/shrink_guard.h shrink/subsets.h shrink/walk_search.h
   SOURCES
     compression.cc readable.cc recording.cc run_difference.cc run_recorder.cc same_finding.cc scenario_recorder.cc
     state_text.cc story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
@@ -19,8 +19,8 @@ stampede_library(replay
     driver/protocol_registry.cc driver/protocol_run.cc driver/step_text.cc
     internal/json_difference.cc internal/replayer.cc internal/verdict.cc
     records/cluster_records.cc records/record_reader.cc records/record_replay.cc
-    shrink/drops_as_cuts.cc shrink/scenario_edits.cc shrink/schedule_reducer.cc shrink/shrink.cc shrink/subsets.cc
-    shrink/walk_search.cc shrink/without_nodes.cc
+    shrink/drops_as_cuts.cc shrink/scenario_edits.cc shrink/scenario_faults.cc shrink/schedule_reducer.cc
+    shrink/shrink.cc shrink/shrink_guard.cc shrink/subsets.cc shrink/walk_search.cc shrink/without_nodes.cc
   DEPENDS
     stampede::json stampede::sim stampede::scenarios stampede::invariants
   PRIVATE_DEPENDS

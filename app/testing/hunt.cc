@@ -95,7 +95,8 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   }
   FindingReportOptions reporting;
   reporting.folder = options.folder;
-  if (options.shrink_for.count() > 0) reporting.shrink = ShrinkLimits{options.shrink_for};
+  if (options.shrink_for.count() > 0)
+    reporting.shrink = ShrinkLimits{.time = options.shrink_for, .choices = options.choices};
   reporting.replay_command = options.replay_command;
   if (!reporting.replay_command) {
     reporting.replay_command = [](std::uint64_t run_seed) {

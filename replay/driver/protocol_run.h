@@ -46,6 +46,10 @@ class ProtocolRun : public AnyRun {
   // Gives replicas the disks of RunSpec::disks. REQUIRES: no step has been taken.
   absl::Status GiveDisks(const std::string& disks);
 
+  bool IsWithinFaultModel(const ReplicaLosses& losses) const {
+    return world().nodes().WithinFaultModel(losses);
+  }
+
   bool Step() override { return run_.Step(); }
   RunOutcome Finish() override { return run_.Finish(); }
   void Interrupt() override { run_.Interrupt(); }

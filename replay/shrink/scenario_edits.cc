@@ -94,7 +94,7 @@ std::optional<Scenario> JumpingTogether(const Scenario& scenario, std::size_t i,
     return inject == nullptr ? nullptr : std::get_if<fault::ClockJump>(&inject->fault);
   };
   const fault::ClockJump* from = jump_of(j);
-  if (jump_of(i) == nullptr || from == nullptr) return std::nullopt;
+  if (jump_of(i) == nullptr || from == nullptr || jump_of(i)->by > from->by) return std::nullopt;
   Scenario candidate = scenario;
   auto* into = &std::get<fault::ClockJump>(std::get<Inject>(candidate.steps[i].action).fault);
   for (const NodeId node : from->nodes) {
@@ -169,7 +169,7 @@ Cost CostOf(const Scenario& scenario) {
     }
     if (const auto* rate = RateOf(action)) times += CostOfTime(Duration(*rate));
     if (const auto* crash = std::get_if<Crash>(&action)) {
-      items += crash->loss == DiskLoss::kUnsynced ? 0 : 1;
+      items += crash->loss == DiskLoss::kUnsynced ? 0 : crash->loss == DiskLoss::kGarbled ? 2 : 1;
       times += static_cast<std::uint64_t>(std::bit_width(crash->tear));
     }
   }

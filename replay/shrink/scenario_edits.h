@@ -20,7 +20,7 @@ std::size_t CountStruck(const Action& action);
 bool Spare(Action& action, std::size_t begin, std::size_t end);
 void EraseStep(std::size_t step, Scenario& scenario);
 // Merges the clock jump of step `j` into that of step `i`, with the time and amount of `i`. Returns
-// nullopt unless both steps are clock jumps, of different nodes.
+// nullopt unless both steps are clock jumps, of different nodes, and that of `i` is no longer.
 std::optional<Scenario> JumpingTogether(const Scenario& scenario, std::size_t i, std::size_t j);
 // Merges steps `i` and `j`, faults of the same kind, into one fault from the start of `i` to the
 // later end. Returns nullopt if they cannot be merged.
@@ -28,6 +28,9 @@ std::optional<Scenario> Merged(const Scenario& scenario, std::size_t i, std::siz
 // Removes `count` replicas or clients from `first` on, with their steps. Those behind move up. A
 // fault keeps its other targets.
 Scenario WithoutNodes(const Scenario& from, NodeId first, int count);
+// Keeps `size` replicas, and gives the steps of the others to replicas that have none. Returns
+// nullopt if there is nothing to give, or too few can take it.
+std::optional<Scenario> OnFewerReplicas(const Scenario& from, std::uint16_t size);
 
 // The complexity of a scenario, compared in this order: steps, items, settings, times. Every
 // accepted change lowers the cost, so shrinking terminates.

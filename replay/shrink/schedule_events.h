@@ -58,7 +58,8 @@ struct ScheduleEvent {
 class EventObserver final : public RunObserver {
  public:
   // On an `ordered` network a lost message is an event, because it breaks its connection.
-  explicit EventObserver(bool ordered) : ordered_(ordered) {}
+  // With `keeps_writes`, a crash that loses nothing stays so: see CrashedIn().
+  EventObserver(bool ordered, bool keeps_writes) : ordered_(ordered), keeps_writes_(keeps_writes) {}
 
   // The events so far, and for each crash the pair (index of the event to follow, own index).
   std::vector<ScheduleEvent> events;
@@ -187,7 +188,7 @@ class EventObserver final : public RunObserver {
         IsSyncing(step.node) ||
         std::any_of(step.effects.begin(), step.effects.end(),
                     [](const EffectView& effect) { return effect.kind == EffectKind::kWrite; });
-    if (!wrote && (loss == DiskLoss::kNothing || loss == DiskLoss::kTorn)) {
+    if (!wrote && ((loss == DiskLoss::kNothing && !keeps_writes_) || loss == DiskLoss::kTorn)) {
       loss = DiskLoss::kUnsynced;
     }
     AddCrash(step.node, loss, crash_.tear, true, FirstUnsynced(step.node, LastEventOf(step.node)));
@@ -243,6 +244,7 @@ class EventObserver final : public RunObserver {
   absl::flat_hash_map<std::uint64_t, Origin> origins_;  // by message
   CrashPoint crash_;                                    // the latest in a step
   bool ordered_;
+  bool keeps_writes_;
 };
 
 }  // namespace stampede::internal

@@ -7,10 +7,13 @@
 // Systems", NSDI 2016).
 //
 // Code that reads its clock at each timer tick needs many ticks for one timeout. To replace the
-// ticks, a node's clock may leap ahead before an event.
+// ticks, a node's clock may leap ahead before an event. Under a guard, time passes instead if that
+// does as well: a leap is a clock jump, which the run may not have had.
 //
 // For a liveness violation, the schedule ends at healing. Then the messages in flight are dropped,
 // the lasting faults begin, and the run continues on its own.
+#include "stampede/replay/shrink/schedule_reducer.h"
+
 #include <algorithm>
 #include <cstdint>
 #include <functional>
@@ -109,9 +112,11 @@ class HoldingAdversary final : public Adversary {
 // Finds the shortest schedule of one scenario's failure.
 class ScheduleReducer {
  public:
-  // REQUIRES: `scenario` violates an invariant; `spec` is its spec; the references outlive this.
-  ScheduleReducer(const ProtocolDriver& protocol, const scenario::Scenario& scenario, RunSpec spec)
-      : protocol_(protocol), scenario_(scenario), spec_(std::move(spec)) {}
+  // REQUIRES: `scenario` violates an invariant; `spec` is its spec; the references and the guard,
+  // which may be null, outlive this.
+  ScheduleReducer(const ProtocolDriver& protocol, const scenario::Scenario& scenario, RunSpec spec,
+                  const ShrinkGuard* guard)
+      : protocol_(protocol), scenario_(scenario), spec_(std::move(spec)), guard_(guard) {}
 
   // Returns nullopt if no schedule reproduces the violation, because it depends on time or does not
   // repeat. `stop` is polled between runs.
@@ -163,6 +168,9 @@ class ScheduleReducer {
              static_cast<std::size_t>(std::count(leaps.begin(), leaps.end(), Duration()));
     }
   };
+  // How a scenario says a leap: as a clock jump, or as time that passes for all nodes. That is the
+  // time until the leaping clock would be right, or else the whole leap.
+  enum class Leaps : std::uint8_t { kJump, kCatchUp, kWait };
   struct Done {
     std::size_t event = 0;
     MessageName name = {};  // of the message delivered
@@ -171,7 +179,10 @@ class ScheduleReducer {
 
   // Runs the scenario and records its events.
   bool Record() {
-    EventObserver observer(spec_.settings.network.ordered);
+    // Files have unsynced changes of earlier steps, which a power failure would lose.
+    EventObserver observer(
+        spec_.settings.network.ordered,
+        guard_ != nullptr && (protocol_.has_files() || !guard_->Has("unsynced")));
     auto run = BeginScenario(protocol_, spec_, std::make_shared<scenario::Scenario>(scenario_),
                              false, &observer);
     if (!run.ok()) return false;
@@ -195,8 +206,10 @@ class ScheduleReducer {
   // invocations are kept, because the others recur on their own.
   void EndAtHealing(std::size_t healed_after, const std::vector<TimedFault>& lasting) {
     using scenario::OnMessages;
-    ending_.emplace_back(
-        OnMessages{OnMessages::Verb::kDrop, {MessagePattern()}, OnMessages::Which::kAll, {}});
+    if (guard_ == nullptr || guard_->AdmitsDrops()) {
+      ending_.emplace_back(
+          OnMessages{OnMessages::Verb::kDrop, {MessagePattern()}, OnMessages::Which::kAll, {}});
+    }
     for (std::size_t i = healed_after; i < events_.size(); ++i) {
       const ScheduleEvent& event = events_[i];
       if (event.kind == ScheduleEvent::Kind::kRestart)
@@ -237,8 +250,9 @@ class ScheduleReducer {
     const std::uint16_t whole = spec_.replicas;
     for (std::uint16_t replicas = 3; replicas < whole && ending_.empty() && spec_.groups[0] == 0;
          ++replicas) {
-      spec_.replicas = replicas;
-      if (Fails(all)) break;
+      scenario::Scenario smaller = scenario_;
+      smaller.replicas = spec_.replicas = replicas;
+      if ((guard_ == nullptr || guard_->AdmitsSetup(smaller)) && Fails(all)) break;
       spec_.replicas = whole;
     }
     const internal::SubsetSearch search{[this](std::vector<bool>& keep) { return Restrict(keep); },
@@ -363,11 +377,14 @@ class ScheduleReducer {
       sent_[i] = sends.sends();
       done_.push_back(done);
     }
-    RunOutcome outcome = run.outcome();
-    if (!ending_.empty() && !run.ended()) {
-      const auto result = protocol_.RunScenario(Written(), false, {});
-      if (result.ok()) outcome = result->run;
-    }
+    if (!ending_.empty() && !run.ended()) return FailsAsWritten(Written(Leaps::kJump));
+    return IsTheViolation(run.outcome());
+  }
+  bool FailsAsWritten(const scenario::Scenario& schedule) const {
+    const auto result = protocol_.RunScenario(schedule, false, {});
+    return result.ok() && IsTheViolation(result->run);
+  }
+  bool IsTheViolation(const RunOutcome& outcome) const {
     return outcome.violation.has_value() && SignatureOf(*outcome.violation) == signature_;
   }
 
@@ -386,6 +403,7 @@ class ScheduleReducer {
       case ScheduleEvent::Kind::kFire:
         return run.Do(FireTimer{event.node, event.timer, event.timer_value});
       case ScheduleEvent::Kind::kCrash:
+        if (guard_ != nullptr && !guard_->AdmitsCrash(run, event.node, lost_)) return false;
         done.crash_in = crash_in_;
         return run.Do(CrashNode{event.node, event.loss, {}, event.tear});
       case ScheduleEvent::Kind::kRestart: return run.Do(RestartNode{event.node});
@@ -434,8 +452,24 @@ class ScheduleReducer {
     }
   }
 
-  static scenario::Crash CrashOf(const Done& done, const ScheduleEvent& event) {
+  // Whether the node restarts after the event, by an event that is kept or in the ending.
+  bool RestartsAfter(std::size_t event, NodeId node) const {
+    const auto restarts = [&](const Done& done) {
+      const ScheduleEvent& later = events_[done.event];
+      return done.event > event && later.kind == ScheduleEvent::Kind::kRestart &&
+             later.node == node;
+    };
+    return std::ranges::any_of(done_, restarts) ||
+           std::ranges::count(ending_, scenario::Action(scenario::Restart{node})) > 0;
+  }
+
+  scenario::Crash CrashOf(const Done& done, const ScheduleEvent& event) const {
     scenario::Crash crash{event.node, std::nullopt, 0, event.loss, {}, event.tear};
+    // The violation may not need the restart, but a crash for good is another kind of fault.
+    if (guard_ != nullptr && !event.node.is_client() && !lost_.Contains(event.node) &&
+        !RestartsAfter(done.event, event.node)) {
+      crash.span = Seconds(10);
+    }
     if (done.crash_in.input != 0) {
       crash.input = done.crash_in.input;
       crash.effects = static_cast<std::uint32_t>(done.crash_in.effects);
@@ -485,11 +519,25 @@ class ScheduleReducer {
       keeps_entropy_ = true;
       if (!Fails(keep)) return std::nullopt;
     }
-    return Written();
+    const auto has_leap = [this](const Done& done) { return leaps_[done.event] != Duration(); };
+    if (guard_ != nullptr && std::ranges::any_of(done_, has_leap)) {
+      for (const Leaps how : {Leaps::kCatchUp, Leaps::kWait}) {
+        if (scenario::Scenario schedule = Written(how); FailsAsWritten(schedule)) return schedule;
+      }
+    }
+    scenario::Scenario schedule = Written(Leaps::kJump);
+    if (!spec_.settings.network.ordered || FailsAsWritten(schedule)) return schedule;
+    // A drop of a whole name strikes when the message is sent, and breaks its connection too early.
+    for (scenario::Step& step : schedule.steps) {
+      auto* on = std::get_if<scenario::OnMessages>(&step.action);
+      if (on != nullptr && on->verb == scenario::OnMessages::Verb::kDrop)
+        on->messages[0].count.reset();
+    }
+    return schedule;
   }
 
   // The scenario of the schedule that Fails() ran last.
-  scenario::Scenario Written() const {
+  scenario::Scenario Written(Leaps leaps) const {
     scenario::Scenario schedule;
     if (!ending_.empty()) schedule.liveness_bound = scenario_.liveness_bound;
     schedule.title = scenario_.title;
@@ -524,10 +572,20 @@ class ScheduleReducer {
       add(scenario::OnMessages{Verb::kDuplicate, {PatternOf(original)}, {}, {}});
     }
     std::optional<NodeId> last_taker;
+    absl::flat_hash_map<std::uint16_t, Duration> ahead;  // by node
+    Duration passed;
     for (const Done& done : done_) {
       const ScheduleEvent& event = events_[done.event];
-      if (leaps_[done.event] != Duration()) {
-        add(scenario::Inject{fault::ClockJump{{event.taker()}, leaps_[done.event]}, {}, false});
+      const Duration leap = leaps_[done.event];
+      Duration& own = ahead[event.taker().code()];
+      own = own + leap;
+      const Duration wait = leaps == Leaps::kWait ? leap : own - passed;
+      if (leaps == Leaps::kJump && leap != Duration()) {
+        add(scenario::Inject{fault::ClockJump{{event.taker()}, leap}, {}, false});
+      } else if (leaps != Leaps::kJump && wait > Duration()) {
+        const Duration rounded = Milliseconds((wait.microseconds() + 999) / 1000);
+        add(scenario::Run{rounded});
+        passed = passed + rounded;
       }
       switch (event.kind) {
         case ScheduleEvent::Kind::kInvoke:
@@ -559,6 +617,8 @@ class ScheduleReducer {
   const ProtocolDriver& protocol_;
   const scenario::Scenario& scenario_;
   RunSpec spec_;
+  const ShrinkGuard* const guard_;
+  const ReplicaSet lost_ = internal::LostForGood(scenario_);
   std::string signature_;
   std::vector<ScheduleEvent> events_;
   absl::flat_hash_map<std::uint16_t, std::vector<std::uint64_t>> boot_entropy_;
@@ -586,7 +646,16 @@ std::optional<scenario::Scenario> ProtocolDriver::Schedule(
     const scenario::Scenario& scenario, const std::function<bool()>& stop) const {
   auto spec = SpecOfScenario(*this, scenario);
   if (!spec.ok()) return std::nullopt;
-  return ScheduleReducer(*this, scenario, *std::move(spec)).Reduce(stop);
+  return ScheduleReducer(*this, scenario, *std::move(spec), nullptr).Reduce(stop);
+}
+
+std::optional<scenario::Scenario> GuardedSchedule(const ProtocolDriver& protocol,
+                                                  const scenario::Scenario& scenario,
+                                                  const ShrinkGuard& guard,
+                                                  const std::function<bool()>& stop) {
+  auto spec = SpecOfScenario(protocol, scenario);
+  if (!spec.ok() || !guard.AdmitsScheduleOf(scenario)) return std::nullopt;
+  return ScheduleReducer(protocol, scenario, *std::move(spec), &guard).Reduce(stop);
 }
 
 }  // namespace stampede

@@ -272,8 +272,10 @@ class Shrinker {
         better |= Try(std::move(candidate));
       }
     }
-    for (std::uint16_t size = 3; size < best_.replicas && best_.groups[0] == 0; ++size)
+    for (std::uint16_t size = 3; size < best_.replicas && best_.groups[0] == 0; ++size) {
       better |= Try(WithoutNodes(best_, NodeId::Replica(size), best_.replicas - size));
+      if (auto moved = OnFewerReplicas(best_, size)) better |= Try(*std::move(moved));
+    }
     return better;
   }
 
@@ -308,7 +310,13 @@ class Shrinker {
     for (std::size_t i = 0; i < best_.steps.size() && !stopped_; ++i) {
       better |= Thin(i);
       better |= TryWithAction<Invoke>(i, [](Invoke& invoke) { invoke.answers.reset(); });
-      better |= TryWithAction<Crash>(i, [](Crash& crash) { crash.loss = DiskLoss::kUnsynced; });
+      better |= TryWithAction<Crash>(i, [](Crash& crash) {
+        if (crash.loss != DiskLoss::kKilled && crash.loss != DiskLoss::kNothing)
+          crash.loss = DiskLoss::kUnsynced;
+      });
+      better |= TryWithAction<Crash>(i, [](Crash& crash) {
+        if (crash.loss == DiskLoss::kGarbled) crash.loss = DiskLoss::kTorn;
+      });
       for (std::uint64_t tear = 0; tear < 8; ++tear)
         better |= TryWithAction<Crash>(i, [tear](Crash& crash) { crash.tear = tear; });
       better |= TryHoldAsDelay(i);
@@ -319,9 +327,10 @@ class Shrinker {
       better |= Shorten(i, LengthOf, Milliseconds(2));
       for (const std::uint64_t bits : kPlainBits)
         better |= TryWithAction<Entropy>(i, [bits](Entropy& entropy) { entropy.bits = bits; });
-      for (const std::int64_t rate : {2'000'000, 500'000, 1'500'000, 1'200'000, 800'000}) {
-        better |= TryWithStep(i, [rate](Step& step) {
-          if (std::int64_t* clock_rate = RateOf(step.action)) *clock_rate = rate;
+      for (const std::int64_t unit : {500'000, 100'000, 10'000}) {
+        better |= TryWithStep(i, [unit](Step& step) {  // a rounder rate, nearer to the true one
+          constexpr std::int64_t kTrue = kMillion;
+          if (std::int64_t* rate = RateOf(step.action)) *rate -= (*rate - kTrue) % unit;
         });
       }
     }
@@ -420,10 +429,13 @@ class Shrinker {
       };
       if (const auto* at = std::get_if<AtTime>(&best_.steps[i].trigger))
         round(at->at - Time(), [](Step& step, Duration to) { step.trigger = AtTime{Time() + to}; });
-      for (const auto find : {AmountOf, LengthOf}) {
-        if (const Duration* span = find(best_.steps[i].action))
-          round(*span, [find](Step& step, Duration to) { *find(step.action) = to; });
+      if (const Duration* amount = AmountOf(best_.steps[i].action)) {
+        round(*amount, [](Step& step, Duration to) {
+          *AmountOf(step.action) = std::min(*AmountOf(step.action), to);  // never stronger
+        });
       }
+      if (const Duration* length = LengthOf(best_.steps[i].action))
+        round(*length, [](Step& step, Duration to) { *LengthOf(step.action) = to; });
     }
     return better;
   }

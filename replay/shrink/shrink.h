@@ -36,7 +36,7 @@ struct Shrunk {
 // single change helps. Deterministic except for `stop`.
 //
 // A scenario that violates no invariant is returned unchanged, with `finished` false.
-// `run_scenario` must be deterministic.
+// `run_scenario` must be deterministic. It refuses a candidate by returning no violation.
 Shrunk Shrink(const scenario::Scenario& scenario,
               const std::function<ScenarioResult(const scenario::Scenario&)>& run_scenario,
               const ShrinkOptions& options);

@@ -15,7 +15,8 @@ namespace stampede {
 namespace {
 
 // `like` with as few replicas as its settings allow, and as it is.
-std::vector<RunSpec> SmallSpecs(const ProtocolDriver& protocol, const scenario::Scenario& like) {
+std::vector<RunSpec> SmallSpecs(const ProtocolDriver& protocol, const scenario::Scenario& like,
+                                const ShrinkGuard& guard) {
   constexpr std::uint16_t kFewest = 3;
   std::vector<RunSpec> specs;
   const auto add = [&](std::uint16_t replicas) {
@@ -23,7 +24,7 @@ std::vector<RunSpec> SmallSpecs(const ProtocolDriver& protocol, const scenario::
     small.steps.clear();
     small.replicas = replicas;
     auto spec = SpecOfScenario(protocol, small);
-    if (!spec.ok()) return false;
+    if (!spec.ok() || !guard.AdmitsSetup(small)) return false;
     if (!protocol.Begin(*spec, {0, std::make_unique<QuietAdversary>(), nullptr, nullptr}, "").ok())
       return false;
     specs.push_back(*std::move(spec));
@@ -37,9 +38,30 @@ std::vector<RunSpec> SmallSpecs(const ProtocolDriver& protocol, const scenario::
   return specs;
 }
 
-// Keeps the network's order and the protocol's settings.
-RunSpec SpecOfWalk(RunSpec spec, std::uint64_t number) {
+// `kinds`, and those of `others` that the guard has.
+FaultChoice FaultsToDraw(const ShrinkGuard& guard, std::vector<FaultKind> kinds,
+                         const std::vector<FaultKind>& others) {
+  for (const FaultKind kind : others) {
+    if (guard.Has(std::string(EnumName(kind)))) kinds.push_back(kind);
+  }
+  if (guard.Has("restart")) kinds.push_back(FaultKind::kTargetedCrash);
+  FaultChoice faults;
+  faults.DrawOnly(kinds);
+  if (guard.Has("kill") && !guard.Has("nothing")) faults.SetRate({FaultKind::kKill, kMillion});
+  return faults;
+}
+
+std::uint16_t FewClients(const RunSpec& spec, const ShrinkGuard& guard, std::uint64_t most) {
+  const std::vector<std::uint16_t>& chosen = guard.choices().clients;
+  const auto few = static_cast<std::uint16_t>(std::min<std::uint64_t>(spec.clients, most));
+  return std::ranges::count(chosen, few) > 0 ? few : spec.clients;
+}
+
+// Keeps the network's order, the protocol's settings and the user's mix of operations.
+RunSpec SpecOfWalk(RunSpec spec, const ShrinkGuard& guard, std::uint64_t number) {
+  using enum FaultKind;
   RunSettings settings;
+  settings.workload.mix = guard.choices().workload.weights;
   settings.network.ordered = spec.settings.network.ordered;
   settings.sabotage = spec.settings.sabotage;
   settings.workload.think_min = settings.workload.think_max = Milliseconds(50);
@@ -48,45 +70,32 @@ RunSpec SpecOfWalk(RunSpec spec, std::uint64_t number) {
   settings.disk_latency = Microseconds(4);
   settings.calm_events = 16;
   settings.guess_roles = spec.settings.guess_roles;
-  // Schedules have no stalled disks.
-  settings.faults.SwitchOff({FaultKind::kFullDisk});
+  // The first five only decide the order of events, and leave no step in a schedule.
+  settings.faults = FaultsToDraw(guard, {kDrop, kDelay, kReorder, kHold, kClockJump},
+                                 {kDuplicate, kRestart, kClientCrash, kKill, kGarbage, kRot});
   spec.settings = std::move(settings);
-  spec.clients = std::min<std::uint16_t>(spec.clients, 2 + number / 2 % 2);
+  spec.clients = FewClients(spec, guard, 2 + number / 2 % 2);
   return spec;
 }
 
-std::vector<FaultKind> StorageFaultsOf(const scenario::Scenario& like) {
-  using enum FaultKind;
-  std::vector<FaultKind> kinds = {kRestart, kTargetedCrash};
-  for (const scenario::Step& step : like.steps) {
-    if (const auto* crash = std::get_if<scenario::Crash>(&step.action)) {
-      if (crash->loss == DiskLoss::kKilled) kinds.push_back(kKill);
-      if (crash->loss == DiskLoss::kGarbled) kinds.push_back(kGarbage);
-      if (crash->loss == DiskLoss::kRotten || crash->loss == DiskLoss::kMisdirected)
-        kinds.push_back(kRot);
-    } else if (const auto* inject = std::get_if<scenario::Inject>(&step.action)) {
-      if (std::holds_alternative<fault::SyncErrors>(inject->fault)) kinds.push_back(kSyncErrors);
-      if (std::holds_alternative<fault::ReadErrors>(inject->fault)) kinds.push_back(kReadErrors);
-      if (std::holds_alternative<fault::ShortWrites>(inject->fault)) kinds.push_back(kShortWrites);
-      if (std::holds_alternative<fault::FullDisk>(inject->fault)) kinds.push_back(kFullDisk);
-    }
-  }
-  return kinds;
-}
-
 // Without jitter, a step that the shrinker removes renames few later messages.
-RunSpec SpecOfSprint(RunSpec spec, const std::vector<FaultKind>& kinds, std::uint64_t number) {
-  spec = SpecOfWalk(std::move(spec), number);
+RunSpec SpecOfSprint(RunSpec spec, const ShrinkGuard& guard, std::uint64_t number) {
+  using enum FaultKind;
+  spec = SpecOfWalk(std::move(spec), guard, number);
   RunSettings& settings = spec.settings;
-  settings.network.latency_max = settings.network.latency_min;
+  const Duration least = settings.network.latency_min;
+  const LatencyRange latency = guard.choices().profile.latency.value_or(LatencyRange{least, least});
+  settings.network.latency_min = latency.min;
+  settings.network.latency_max = latency.max;
   settings.workload.think_min = Duration();
   settings.workload.think_max = Milliseconds(20);
   settings.disk_latency = RunSettings().disk_latency;
   settings.fault_events = 300;
   settings.calm_events = 64;
-  settings.faults = {};
-  settings.faults.DrawOnly(kinds);
-  spec.clients = std::min<std::uint16_t>(spec.clients, 1 + number / 2 % 2);
+  settings.faults = FaultsToDraw(
+      guard, {},
+      {kRestart, kKill, kGarbage, kRot, kSyncErrors, kReadErrors, kShortWrites, kFullDisk});
+  spec.clients = FewClients(spec, guard, 1 + number / 2 % 2);
   return spec;
 }
 
@@ -102,9 +111,10 @@ RunOutcome MakeRun(const ProtocolDriver& protocol, const RunSpec& spec, SwarmSha
 }
 
 std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& protocol,
-                                       const scenario::Scenario& like, const std::string& signature,
-                                       std::size_t most, const std::function<bool()>& stop) {
-  std::vector<RunSpec> specs = SmallSpecs(protocol, like);
+                                       const scenario::Scenario& like, const ShrinkGuard& guard,
+                                       const std::string& signature, std::size_t most,
+                                       const std::function<bool()>& stop) {
+  std::vector<RunSpec> specs = SmallSpecs(protocol, like, guard);
   if (specs.empty() || !like.disks.empty()) return {};
   std::vector<SwarmShape> shapes;
   for (RunSpec& spec : specs) {
@@ -112,12 +122,11 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
     shapes.push_back(protocol.ShapeOf(spec));
   }
   if (strategy == Strategy::kSprints && !shapes[0].files) return {};
-  const std::vector<FaultKind> kinds = StorageFaultsOf(like);
   // Three of four runs have the fewest replicas.
   const auto which = [&](std::uint64_t number) { return number % 4 == 3 ? specs.size() - 1 : 0; };
   const auto spec_of = [&](std::uint64_t number) {
-    return strategy == Strategy::kWalks ? SpecOfWalk(specs[which(number)], number)
-                                        : SpecOfSprint(specs[which(number)], kinds, number);
+    return strategy == Strategy::kWalks ? SpecOfWalk(specs[which(number)], guard, number)
+                                        : SpecOfSprint(specs[which(number)], guard, number);
   };
   const auto walk = [&](std::uint64_t number, RunObserver* observer) {
     return MakeRun(protocol, spec_of(number), shapes[which(number)], strategy, number, observer);
@@ -137,6 +146,8 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
     found.push_back(recorder.Finish(walk(number, &recorder)));
     found.back().title = like.title;
     found.back().why = like.why;
+    found.back().options = like.options;  // a file may spell them otherwise
+    found.back().defect = like.defect;
   }
   return found;
 }
@@ -145,16 +156,17 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
 
 std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
-                                            const std::string& signature, std::size_t most,
-                                            const std::function<bool()>& stop) {
-  return FindBy(Strategy::kWalks, protocol, like, signature, most, stop);
+                                            const ShrinkGuard& guard, const std::string& signature,
+                                            std::size_t most, const std::function<bool()>& stop) {
+  return FindBy(Strategy::kWalks, protocol, like, guard, signature, most, stop);
 }
 
 std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
                                               const scenario::Scenario& like,
+                                              const ShrinkGuard& guard,
                                               const std::string& signature, std::size_t most,
                                               const std::function<bool()>& stop) {
-  return FindBy(Strategy::kSprints, protocol, like, signature, most, stop);
+  return FindBy(Strategy::kSprints, protocol, like, guard, signature, most, stop);
 }
 
 }  // namespace stampede

@@ -9,21 +9,24 @@
 #include <vector>
 
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/shrink/shrink_guard.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {
 
 // Up to `most` runs with the settings of `like` and few nodes that end in a violation with this
-// signature (SignatureOf), the shortest first. `stop` is polled before each run.
+// signature (SignatureOf), the shortest first. They have the setup and the kinds of crashes that
+// the guard admits. `stop` is polled before each run.
 std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
-                                            const std::string& signature, std::size_t most,
-                                            const std::function<bool()>& stop);
+                                            const ShrinkGuard& guard, const std::string& signature,
+                                            std::size_t most, const std::function<bool()>& stop);
 
-// The same for nodes with files, which walks do not damage. Its runs are sprints with crashes and
-// with those faults of files that `like` has, and with next to nothing else.
+// The same for nodes with files, which walks do not damage. Its runs are sprints with those
+// crashes and faults of files that the guard admits, and with next to nothing else.
 std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
                                               const scenario::Scenario& like,
+                                              const ShrinkGuard& guard,
                                               const std::string& signature, std::size_t most,
                                               const std::function<bool()>& stop);
 

@@ -1,4 +1,5 @@
 #include <functional>
+#include <map>
 
 #include "stampede/core/internal/visit.h"
 #include "stampede/replay/shrink/scenario_edits.h"
@@ -37,18 +38,9 @@ bool Remap(const NodeMap& map, std::vector<std::vector<NodeId>>& groups) {
   return groups.size() > 1;
 }
 
-}  // namespace
-
-Scenario WithoutNodes(const Scenario& from, NodeId first, int count) {
-  const NodeMap map = [first, count](NodeId id) -> std::optional<NodeId> {
-    if (id.is_client() != first.is_client() || id.index() < first.index()) return id;
-    if (id.index() < first.index() + count) return std::nullopt;
-    const auto index = static_cast<std::uint16_t>(id.index() - count);
-    return id.is_client() ? NodeId::Client(index) : NodeId::Replica(index);
-  };
+// Renames the nodes in the steps. Drops steps of removed nodes; a fault keeps its other targets.
+Scenario Renumbered(const Scenario& from, const NodeMap& map) {
   Scenario to = from;
-  std::uint16_t& nodes = first.is_client() ? to.clients : to.replicas;
-  nodes = static_cast<std::uint16_t>(nodes - count);
   to.steps.clear();
   for (Step step : from.steps) {
     bool whole = true;
@@ -101,6 +93,37 @@ Scenario WithoutNodes(const Scenario& from, NodeId first, int count) {
     if (auto* never = std::get_if<Never>(&step.action)) condition(never->condition);
     if (whole) to.steps.push_back(std::move(step));
   }
+  return to;
+}
+
+}  // namespace
+
+Scenario WithoutNodes(const Scenario& from, NodeId first, int count) {
+  const NodeMap map = [first, count](NodeId id) -> std::optional<NodeId> {
+    if (id.is_client() != first.is_client() || id.index() < first.index()) return id;
+    if (id.index() < first.index() + count) return std::nullopt;
+    const auto index = static_cast<std::uint16_t>(id.index() - count);
+    return id.is_client() ? NodeId::Client(index) : NodeId::Replica(index);
+  };
+  Scenario to = Renumbered(from, map);
+  std::uint16_t& nodes = first.is_client() ? to.clients : to.replicas;
+  nodes = static_cast<std::uint16_t>(nodes - count);
+  return to;
+}
+
+std::optional<Scenario> OnFewerReplicas(const Scenario& from, std::uint16_t size) {
+  std::map<NodeId, NodeId> places;
+  Renumbered(from, [&places](NodeId id) { return places[id] = id; });
+  std::uint16_t spare = 0;
+  for (auto& [id, place] : places) {
+    if (id.is_client() || id.index() < size) continue;
+    while (places.contains(NodeId::Replica(spare))) ++spare;
+    if (spare >= size) return std::nullopt;
+    place = NodeId::Replica(spare++);
+  }
+  if (spare == 0) return std::nullopt;
+  Scenario to = Renumbered(from, [&places](NodeId id) { return places.at(id); });
+  to.replicas = size;
   return to;
 }
 

@@ -303,6 +303,7 @@ class OneHunt {
     if (!options_.no_shrink) {
       how.shrink = ShrinkLimitsOf(options_.shrink_time, shrinking_);
       how.shrink->runs = options_.shrink_runs;
+      how.shrink->choices = chosen_.choices;
     }
     return how;
   }

@@ -22,6 +22,7 @@ struct ShrinkCommandOptions : RunsOptions {
 
   std::string out;
   std::string time = "60s";
+  bool any_setup = false;
   // Parsed from the options above.
   std::chrono::milliseconds most_time{};  // for each run
   std::vector<std::string> outputs;       // the output file of each run; "": print the scenario
@@ -65,7 +66,34 @@ absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
 struct FailingRun {
   const ProtocolDriver* protocol = nullptr;
   scenario::Scenario scenario;
+  std::optional<RunSettings> of_trace;
 };
+
+// The choices that led to the run, as far as they are known.
+RunChoices ChoicesOf(const NamedRun& run, const FailingRun& failing,
+                     const ShrinkCommandOptions& options) {
+  RunChoices choices =
+      run.seed.has_value() ? options.chosen->choices : ChoicesOfFile(failing.scenario);
+  if (failing.of_trace.has_value()) {
+    FaultChoice faults = failing.of_trace->faults;
+    faults.SwitchOff(choices.profile.faults.off);
+    choices.profile.faults = std::move(faults);
+    choices.workload.weights = failing.of_trace->workload.mix;
+  }
+  if (!options.any_setup) return choices;
+  return {.profile = {.faults = choices.profile.faults, .latency = {}}};
+}
+
+class SettingsKeeper final : public WholeRunObserver {
+ public:
+  explicit SettingsKeeper(std::optional<RunSettings>& settings) : settings_(settings) {}
+  void OnBegin(const ProtocolDriver&, const RunSpec& spec) override { settings_ = spec.settings; }
+  void OnEnd(const RunOutcome&) override {}
+
+ private:
+  std::optional<RunSettings>& settings_;
+};
+
 absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOptions& options) {
   FailingRun failing;
   RunOutputs outputs;
@@ -93,6 +121,8 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
     failing.scenario = *std::move(scenario);
     return failing;
   }
+  SettingsKeeper keeper(failing.of_trace);
+  outputs.observer = &keeper;
   const auto replayed = failing.protocol->Replay(run.text, {}, outputs);
   if (!replayed.ok()) return unfit(replayed.status());
   if (!replayed->difference.empty()) {
@@ -112,6 +142,7 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
   limits.stop = &ListenForInterrupts();
   limits.children = variants.children();
+  limits.choices = ChoicesOf(run, *failing, options);
   const auto report = ShrinkWithin(limits, *failing->protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
@@ -182,6 +213,9 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
               "scenario; of several runs, write each beside its file");
   command.Add("--for,--timeout", options->time,
               "Stop after this time for each run and keep the shortest scenario");
+  command.AddFlag("--any-setup", options->any_setup,
+                  "Also try default settings, knobs and latencies, and fewer nodes, than a file "
+                  "or the options give");
   options->children.AddTo(command);
   command.Usual({"--out", "--for"});
   command.AddExample("12345 -o finding.json",

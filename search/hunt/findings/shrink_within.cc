@@ -8,11 +8,11 @@
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
+#include "stampede/replay/shrink/schedule_reducer.h"
 #include "stampede/replay/shrink/walk_search.h"
 
 namespace stampede {
@@ -48,7 +48,9 @@ class LimitedShrinker {
 
   absl::StatusOr<ShrinkReport> Run() {
     if (auto status = MakeFirstRun(); !status.ok()) return status;
-    const Scenario whole = WithCuts(WithAllAsSteps());
+    original_ = WithAllAsSteps();
+    guard_.emplace(protocol_, original_, limits_.choices, executor_.in_process());
+    const Scenario whole = WithCuts(original_);
     ShortenPatience(whole);
     // Shrink the whole run's schedule first: its runs are the shortest, so there is a readable
     // result when time is up. A schedule of the shrunk scenario may be shorter still, since its
@@ -92,7 +94,6 @@ class LimitedShrinker {
     is_fatal_ = IsFatal(violation.invariant);
     is_storm_ = violation.invariant == kStormName;
     waits_ = is_storm_ || IsOfLiveness(violation.invariant);
-    may_wipe_ = WipesBeyondBudget(scenario_);
     time_ = limits_.time;
     if (!time_.has_value() && (is_fatal_ || is_storm_)) time_ = std::chrono::seconds(20);
     // Of the variants of a run that hangs, many hang, too.
@@ -119,7 +120,7 @@ class LimitedShrinker {
     executor_.RunScenario(protocol_, scenario_, outputs).status().IgnoreError();
     whole.title = scenario_.title;
     whole.why = scenario_.why;
-    return FailsAlike(whole) ? whole : scenario_;
+    return FailsUnguarded(whole) ? whole : scenario_;
   }
 
   Scenario WithCuts(const Scenario& from) {
@@ -146,26 +147,13 @@ class LimitedShrinker {
     return WithBound(std::move(variant), scenario_.liveness_bound);
   }
 
-  // A protocol may survive the loss of a disk only with a certain setting. A variant without that
-  // setting fails too, but that would be another finding and not a bug.
-  bool WipesBeyondBudget(const Scenario& variant) const {
-    const bool wipes =
-        std::any_of(variant.steps.begin(), variant.steps.end(), [](const auto& step) {
-          const auto* crash = std::get_if<scenario::Crash>(&step.action);
-          return crash != nullptr && crash->loss == DiskLoss::kEverything;
-        });
-    if (!wipes) return false;
-    const auto spec = SpecOfScenario(protocol_, variant);
-    return spec.ok() && !protocol_.ShapeOf(*spec).budget.wipes;
-  }
-
   // The run as a shrunk exact schedule, or nullopt if no schedule fails in the same way. A run that
   // ends its process has no schedule, and a storm's schedule is endless.
   std::optional<Scenario> ScheduleOf(const Scenario& from) {
     if (!executor_.in_process() || (is_storm_ && !patience_.has_value()) || IsStopped())
       return std::nullopt;
-    auto schedule =
-        protocol_.Schedule(WithBound(from, patience_.value_or(from.liveness_bound)), [this] {
+    auto schedule = GuardedSchedule(
+        protocol_, WithBound(from, patience_.value_or(from.liveness_bound)), *guard_, [this] {
           ++runs_;
           return IsOver();
         });
@@ -185,17 +173,32 @@ class LimitedShrinker {
       ++runs_;
       return ++walks > std::min(kMostWalks, limits_.runs / 4) || IsStopped();
     };
-    for (const Scenario& walk : FindByWalks(protocol_, whole, signature_, kMostFound, stop)) {
-      if (!is_short()) KeepIfBetter(ScheduleOf(walk));
+    // Another run must do with the faults that this one has turned out to need, or it may show
+    // another bug. Until it is shrunk it has more, so it is held against its own.
+    const ShrinkGuard needed = guard_->WithFaultsOf(report_.shrunk.scenario);
+    const Scenario like = needed.AdmitsScheduleOf(whole) ? whole : report_.shrunk.scenario;
+    const ShrinkGuard of_run = *guard_;
+    if (needed.AdmitsScheduleOf(like)) {
+      for (const Scenario& walk :
+           FindByWalks(protocol_, like, needed, signature_, kMostFound, stop)) {
+        if (is_short()) break;
+        guard_ = needed.WithFaultsOf(walk);
+        const auto schedule = ScheduleOf(walk);
+        guard_ = of_run;
+        if (schedule.has_value() && needed.Admits(*schedule)) KeepIfBetter(schedule);
+      }
     }
     if (is_short()) return;
     walks = 0;
     for (const Scenario& sprint :
-         FindBySprints(protocol_, whole, signature_, 2 * kMostFound, stop)) {
-      if (is_short() || !FailsAlike(sprint)) continue;
-      Shrunk other = ShrinkFurther(sprint);
-      if (other.scenario.steps.size() < report_.shrunk.scenario.steps.size())
+         FindBySprints(protocol_, whole, needed, signature_, 2 * kMostFound, stop)) {
+      guard_ = needed.WithFaultsOf(sprint);
+      Shrunk other = !is_short() && FailsAlike(sprint) ? ShrinkFurther(sprint) : report_.shrunk;
+      guard_ = of_run;
+      if (other.scenario.steps.size() < report_.shrunk.scenario.steps.size() &&
+          needed.Admits(other.scenario)) {
         report_.shrunk = std::move(other);
+      }
     }
   }
 
@@ -294,10 +297,18 @@ class LimitedShrinker {
     return internal::ReadResult<LastRun>(called->value).value_or(LastRun());
   }
 
+  bool IsAlike(const ScenarioResult& result) const {
+    return result.run.violation.has_value() && SignatureOf(*result.run.violation) == signature_;
+  }
   bool FailsAlike(const Scenario& variant) {
     ++runs_;
-    const std::optional<Violation> violation = run_(variant).run.violation;
-    return violation.has_value() && SignatureOf(*violation) == signature_;
+    return IsAlike(run_(variant));
+  }
+  // For a variant that is never shown.
+  bool FailsUnguarded(const Scenario& variant) {
+    ++runs_;
+    return IsAlike(
+        executor_.RunScenario(protocol_, variant, short_runs_).value_or(ScenarioResult()));
   }
 
   // Whether no further phase may begin.
@@ -326,20 +337,24 @@ class LimitedShrinker {
   const Scenario& scenario_;
   RunExecutor executor_;
   RunOutputs short_runs_;
-  // Runs a variant. The result is empty if the variant cannot run or exceeds the fault model.
+  // Runs a variant. Every stage gets its verdicts from here. The result is empty if the variant
+  // cannot run, or if the guard refuses it.
   const std::function<ScenarioResult(const Scenario&)> run_ = [this](const Scenario& variant) {
+    if (!guard_->Admits(variant)) return ScenarioResult();
     auto result = executor_.RunScenario(protocol_, variant, short_runs_);
-    if (!result.ok() || (!may_wipe_ && WipesBeyondBudget(variant))) return ScenarioResult();
+    if (!result.ok() || (IsAlike(*result) && !guard_->KeepsPromise(variant)))
+      return ScenarioResult();
     return *std::move(result);
   };
 
   // Properties of the original run.
+  Scenario original_;  // with all its faults as steps
+  std::optional<ShrinkGuard> guard_;
   std::string invariant_;
   std::string signature_;
   bool is_fatal_ = false;
   bool is_storm_ = false;
   bool waits_ = false;                // it violates liveness or is a storm
-  bool may_wipe_ = false;             // it already wipes a disk beyond the fault model
   std::optional<Duration> patience_;  // the shorter liveness bound for variants
 
   std::optional<std::chrono::milliseconds> time_;

@@ -15,6 +15,7 @@
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/shrink_guard.h"
 
 namespace stampede {
 
@@ -31,6 +32,8 @@ struct ShrinkLimits {
   // If set, each run is made in its own child process, for runs that crash or hang. When a hang is
   // shrunk, many candidates hang too, so a step gets 1/20 of the timeout, but at least 100 ms.
   std::optional<ChildLimits> children = {};
+  // The choices that led to the run; for a file, ChoicesOfFile(). Shrinking keeps what they fix.
+  RunChoices choices = {};
 };
 
 struct ShrinkReport {
@@ -50,8 +53,8 @@ struct ShrinkReport {
 };
 
 // Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is
-// shorter to read. At a limit, returns the best result so far. Fails if the scenario does not fit
-// the protocol or violates no invariant.
+// shorter to read. Each candidate passes a ShrinkGuard. At a limit, returns the best result so far.
+// Fails if the scenario does not fit the protocol or violates no invariant.
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
                                           const ProtocolDriver& protocol,
                                           const scenario::Scenario& scenario);

@@ -206,6 +206,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
   const auto shorten = [&](const RunExecutor& variants) -> absl::StatusOr<Shorter> {
     ShrinkLimits own = shrink;
     own.children = variants.children();
+    own.choices = ChoicesOfFile(*scenario);
     const auto report = ShrinkWithin(own, protocol, *scenario);
     if (!report.ok()) return report.status();
     CorpusEntry shorter = entry;

@@ -1,0 +1,147 @@
+#include "stampede/replay/shrink/scenario_faults.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "stampede/core/internal/visit.h"
+#include "stampede/replay/shrink/scenario_edits.h"
+
+namespace stampede::internal {
+namespace {
+
+std::string NameOfLoss(DiskLoss loss) {
+  if (loss == DiskLoss::kKilled) return "kill";
+  if (loss == DiskLoss::kGarbled) return "garbage";
+  if (loss == DiskLoss::kRotten || loss == DiskLoss::kMisdirected) return "rot";
+  return std::string(EnumName(loss));
+}
+
+// The next weaker loss. A kill has none: it is the only crash that is no power failure.
+std::optional<DiskLoss> WeakerLoss(DiskLoss loss) {
+  if (loss == DiskLoss::kKilled || loss == DiskLoss::kNothing) return std::nullopt;
+  if (loss == DiskLoss::kGarbled) return DiskLoss::kTorn;
+  return loss == DiskLoss::kUnsynced ? DiskLoss::kNothing : DiskLoss::kUnsynced;
+}
+
+std::string NameOfFault(const TimedFault& timed) {
+  if (std::holds_alternative<fault::Partition>(timed)) return std::string(fault::Cut::kName);
+  return Visit([]<class F>(const F&) { return std::string(F::kName); }, timed);
+}
+
+std::pair<std::string, std::int64_t> StrengthOf(const TimedFault& timed) {
+  constexpr std::int64_t kTrueRate = kMillion;
+  if (const auto* lossy = std::get_if<fault::LossyLink>(&timed))
+    return {NameOfFault(timed), kTrueRate / std::max<std::int64_t>(lossy->one_in, 1)};
+  if (const auto* drift = std::get_if<fault::ClockDrift>(&timed)) {
+    if (drift->rate < kTrueRate) return {"slow clock", kTrueRate - drift->rate};
+    return {"fast clock", drift->rate - kTrueRate};
+  }
+  scenario::Action action = scenario::Inject{timed, std::nullopt, false};
+  const Duration* amount = scenario::edits::AmountOf(action);
+  return {NameOfFault(timed), amount == nullptr ? 1 : amount->microseconds()};
+}
+
+// Of the losses the strongest come first, because taking one away leaves the next weaker.
+constexpr std::string_view kCauses[] = {
+    "everything", "corrupted", "stale",        "rot",          "garbage",     "torn",
+    "unsynced",   "kill",      "restart",      "duplicate",    "read-errors", "sync-errors",
+    "resets",     "fragments", "full-buffers", "short-writes", "full-disk",   "client-crash"};
+
+void RemoveCause(std::string_view cause, bool has_files, scenario::Scenario& scenario) {
+  if (cause == "full-disk" && !has_files) return;  // a disk of records is only late
+  const auto is_restart = [cause](NodeId node) {
+    return cause == (node.is_client() ? "client-crash" : "restart");
+  };
+  for (scenario::Step& step : scenario.steps) {
+    auto* crash = std::get_if<scenario::Crash>(&step.action);
+    if (crash == nullptr) continue;
+    if (is_restart(crash->node)) crash->span.reset();
+    if (!crash->node.is_client() && NameOfLoss(crash->loss) == cause)
+      crash->loss = WeakerLoss(crash->loss).value_or(DiskLoss::kNothing);
+  }
+  std::erase_if(scenario.steps, [&](const scenario::Step& step) {
+    if (const auto* restart = std::get_if<scenario::Restart>(&step.action))
+      return is_restart(restart->node);
+    if (const auto* inject = std::get_if<scenario::Inject>(&step.action))
+      return NameOfFault(inject->fault) == cause;
+    const auto* on = std::get_if<scenario::OnMessages>(&step.action);
+    return on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate &&
+           cause == "duplicate";
+  });
+}
+
+}  // namespace
+
+ReplicaSet LostForGood(const scenario::Scenario& scenario) {
+  std::map<NodeId, int> down;
+  for (const scenario::Step& step : scenario.steps) {
+    const auto* crash = std::get_if<scenario::Crash>(&step.action);
+    if (crash != nullptr && !crash->span.has_value()) ++down[crash->node];
+    if (const auto* restart = std::get_if<scenario::Restart>(&step.action)) --down[restart->node];
+  }
+  ReplicaSet lost;
+  for (const auto& [node, times] : down) {
+    if (times > 0 && !node.is_client()) lost.Add(node);
+  }
+  return lost;
+}
+
+FaultStrengths FaultsOf(const scenario::Scenario& scenario) {
+  using Verb = scenario::OnMessages::Verb;
+  FaultStrengths faults;
+  const auto note = [&faults](const std::string& name, std::int64_t strength) {
+    faults[name] = std::max(faults[name], strength);
+  };
+  std::int64_t crashes = 0;
+  for (const scenario::Step& step : scenario.steps) {
+    if (const auto* on = std::get_if<scenario::OnMessages>(&step.action)) {
+      if (on->verb == Verb::kDrop) note("drop", 1);
+      if (on->verb == Verb::kHold) note("hold", 1);
+      if (on->verb == Verb::kDuplicate) note("duplicate", 1);
+      if (on->verb == Verb::kDelay) note("delay", on->by.microseconds());
+    } else if (const auto* inject = std::get_if<scenario::Inject>(&step.action)) {
+      const auto [name, strength] = StrengthOf(inject->fault);
+      note(name, strength);
+      if (inject->lasts) note("lasting " + name, strength);
+    } else if (const auto* crash = std::get_if<scenario::Crash>(&step.action)) {
+      if (crash->node.is_client()) {
+        ++faults["client-crash"];
+        continue;
+      }
+      ++crashes;
+      for (std::optional loss = crash->loss; loss.has_value(); loss = WeakerLoss(*loss))
+        ++faults[NameOfLoss(*loss)];
+    }
+  }
+  const auto lost = static_cast<std::int64_t>(LostForGood(scenario).size());
+  if (lost > 0) faults["crash"] = lost;
+  if (crashes > lost) faults["restart"] = crashes - lost;
+  return faults;
+}
+
+scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
+                                  bool has_files) {
+  for (const std::string_view cause : kCauses) {
+    if (std::ranges::find(kept, cause) == kept.end()) RemoveCause(cause, has_files, scenario);
+  }
+  return scenario;
+}
+
+std::vector<std::string> NeededCauses(scenario::Scenario scenario, bool has_files,
+                                      const std::function<bool(const scenario::Scenario&)>& fails) {
+  std::vector<std::string> needed;
+  for (const std::string_view cause : kCauses) {
+    scenario::Scenario without = scenario;
+    RemoveCause(cause, has_files, without);
+    if (without == scenario || fails(without)) {
+      scenario = std::move(without);
+    } else {
+      needed.emplace_back(cause);
+    }
+  }
+  return needed;
+}
+
+}  // namespace stampede::internal
