@@ -1,13 +1,15 @@
 // Decides whether two failures are one finding. There are two levels:
 //
-// - SignatureOf() looks at the violation alone. Shrinking keeps it, and a hunt shrinks only the
-//   first run of each.
-// - StorySignature() looks at the shrunk scenario. Findings that share it form one group, whose
-//   folder is named by GroupId().
+// - SignatureOf() looks at the violation alone. Shrinking keeps it, and a hunt shrinks only a few
+//   runs of each.
+// - StorySignature() looks at the shrunk scenario. Findings that share it, and need the same faults
+//   (shrink/scenario_faults.h), form one group, whose folder is named by GroupId().
 #ifndef STAMPEDE_REPLAY_SAME_FINDING_H_
 #define STAMPEDE_REPLAY_SAME_FINDING_H_
 
+#include <map>
 #include <string>
+#include <vector>
 
 #include "stampede/core/violation.h"
 #include "stampede/replay/driver/protocol_driver.h"
@@ -15,8 +17,18 @@
 
 namespace stampede {
 
-// The invariant and the summary with its numbers masked. Equal signatures mean the same violation.
+// Equal signatures mean the same violation. The signature is the invariant and the summary without
+// its data: quoted strings, and words with a digit. If the details have a stack, the place in the
+// program replaces the summary, but for the type of an exception.
 std::string SignatureOf(const Violation& violation);
+
+// Whether SignatureOf() says all: the violation ends its process, or is an exception with a place.
+// Which step has led there does not matter.
+bool IsKnownByPlace(const Violation& violation);
+
+// For the signature of each violation, the first that differs from it only in keys. A key without
+// quotes or digits looks like any word, and is told only by taking many values.
+std::map<std::string, std::string> FirstsButForKeys(const std::vector<Violation>& violations);
 
 // The signature of a shrunk scenario, or "" if it does not fail. It consists of the invariant, the
 // role of the node that took the violating step (replica or client, leading, serving, recovering

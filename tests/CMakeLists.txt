@@ -31,7 +31,7 @@ stampede_test(command_test
     ../invariants/histories/history_forms_test.cc ../app/cli/hunt_command_test.cc
     ../app/cli/input_files_test.cc readme_test.cc ../replay/replay_test.cc ../replay/report/report_test.cc
     ../scenarios/scenario_swarm_test.cc ../scenarios/scenario_test.cc ../app/cli/shards_test.cc
-    ../replay/shrink/shrink_test.cc stored_files_test.cc
+    ../replay/same_finding_test.cc ../replay/shrink/shrink_test.cc stored_files_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols
   LONG_CASES
     Replay.SurvivesDamageAnywhere Report.StatesAreThoseOfTheRun
@@ -64,6 +64,7 @@ endif()
 stampede_test(misbehaving_test LONG SOURCES ../search/hunt/process/misbehaving_test.cc DEPENDS stampede::cli
     stampede::shipped_protocols)
 stampede_test(hosted_test SOURCES ../adapters/hosted/faults_hunt_test.cc ../adapters/hosted/hosted_hunt_test.cc ../adapters/hosted/hosted_test.cc
+  shrinking_test.cc
   DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
   stampede_add_program(probe SOURCES ../adapters/posix/tests/probe_program.cc ../adapters/posix/tests/random_calls.cc

@@ -247,17 +247,6 @@ TEST(Schedule, WhatWasDurableWhenANodeCrashedIs) {
   EXPECT_EQ(CountActions(*schedule), 3u);
 }
 
-TEST(Shrink, FindingsAreAlikeButForTheirNumbers) {
-  Violation a;
-  a.invariant = "commit-order";
-  a.summary = "c0#4 got another answer";
-  Violation b = a;
-  b.summary = "c1#17 got another answer";
-  EXPECT_EQ(SignatureOf(a), SignatureOf(b));
-  b.summary = "c1#17 was answered before it was executed anywhere";
-  EXPECT_NE(SignatureOf(a), SignatureOf(b));
-}
-
 std::string TraceOf(const scenario::Scenario& scenario) {
   std::ostringstream trace;
   RunIt(scenario, &trace);

@@ -4,7 +4,8 @@
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/replay/shrink/shrink.h"
+#include "stampede/hunt/findings/other_causes.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede {
 
@@ -15,9 +16,8 @@ FindingGroups::FindingGroups(Setup setup)
     Group& group = groups_[finished.id] = {finished.id, report};
     // Do not trust the command in the file: it could be anything.
     group.report.replay_command = setup_.options.replay_command(report.outcome.seed);
-    for (const std::string& signature : finished.kinds) group_of_[signature] = finished.id;
     begun_.insert(finished.kinds.begin(), finished.kinds.end());
-    reported_.insert(finished.runs_told.begin(), finished.runs_told.end());
+    for (const std::uint64_t run : finished.runs_told) reported_[run] = finished.id;
   }
 }
 
@@ -62,7 +62,6 @@ bool FindingGroups::IsReporting() {
 }
 
 void FindingGroups::Keep(FindingReport report) {
-  reported_.insert(report.run.value_or(0));
   if (setup_.folder != nullptr) {
     const auto group =
         setup_.folder->KeepStory(report, SignatureOf(*report.outcome.violation),
@@ -77,7 +76,7 @@ void FindingGroups::Keep(FindingReport report) {
 
 void FindingGroups::PutIntoGroup(FindingReport report) {
   const std::string id = GroupId(report.signature);
-  group_of_[SignatureOf(*report.outcome.violation)] = id;
+  reported_[report.run.value_or(0)] = id;
   const auto length = [](const FindingReport& each) {
     // A report that was not shrunk is the longest.
     const std::size_t steps = each.scenario_steps.size();
@@ -112,6 +111,72 @@ bool FindingGroups::IsOfAnotherBuild(const Finding& finding) const {
                      [&](const RecordedFinding& recorded) { return recorded.run == finding.run; });
 }
 
+absl::Status FindingGroups::ReportFirst(const Finding& finding, const std::atomic<bool>& stop,
+                                        Groups& finished) {
+  if (reported_.contains(finding.run)) return absl::OkStatus();
+  auto report = Report(finding, stop);
+  if (absl::IsAborted(report.status()) && IsOfAnotherBuild(finding)) {
+    PutIntoGroup(
+        ReportWithoutStory(finding, setup_.options,
+                           "another build found it, and this build does not reproduce the run"));
+  } else if (absl::IsAborted(report.status())) {
+    finished.nondeterministic.push_back({finding.run, finding.outcome.seed});
+  } else if (absl::IsCancelled(report.status())) {
+    // The finding is still in the folder's findings.jsonl.
+    PutIntoGroup(ReportWithoutStory(finding, setup_.options, "interrupted"));
+  } else if (!report.ok()) {
+    return report.status();
+  } else {
+    Keep(*std::move(report));
+  }
+  return absl::OkStatus();
+}
+
+// A finding that no group so far explains is shrunk too, and begins a group if it needs other
+// faults. Shrinking is dear, so each such try that brings nothing new lowers the demands.
+std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& alike,
+                                             const std::atomic<bool>& stop) {
+  using internal::Proof;
+  std::vector<std::string> ids = {reported_.at(alike[0]->run)};  // of the groups
+  std::vector<std::string> sorted = ids;                         // by finding
+  const auto& first = groups_.at(ids[0]).report.needs;
+  std::vector<std::vector<std::string>> needs = {first.value_or(std::vector<std::string>())};
+  CallOptions call;
+  call.stop = [&stop] { return stop.load(); };
+  const bool can_tell = first.has_value() && setup_.options.shrink.has_value();
+  for (int in_vain = 0; can_tell && sorted.size() < alike.size() && !stop;) {
+    const Proof proof = in_vain < 2   ? Proof::kFailsWithThem
+                        : in_vain < 4 ? Proof::kHasThem
+                                      : Proof::kNone;
+    const auto explained = internal::ExplainByCauses(std::span(alike).subspan(sorted.size()), needs,
+                                                     proof, *setup_.runs, executor_, call);
+    if (!explained.has_value()) {  // a run without some of its faults has ended its process
+      if (proof != Proof::kFailsWithThem) break;
+      in_vain = 2;
+      continue;
+    }
+    for (const std::uint64_t group : *explained) sorted.push_back(ids.at(group));
+    if (sorted.size() == alike.size()) break;
+
+    const Finding& finding = *alike[sorted.size()];
+    const auto known = reported_.find(finding.run);
+    auto report =
+        known != reported_.end() ? groups_.at(known->second).report : Report(finding, stop);
+    const auto own = report.ok() ? report->needs : std::nullopt;
+    const auto same = own.has_value() ? std::ranges::find(needs, *own) : needs.begin();
+    if (same != needs.end()) {
+      ++in_vain;
+      sorted.push_back(ids[static_cast<std::size_t>(same - needs.begin())]);
+      continue;
+    }
+    if (known == reported_.end()) Keep(*std::move(report));
+    needs.push_back(*own);
+    sorted.push_back(ids.emplace_back(reported_.at(finding.run)));
+  }
+  sorted.resize(alike.size(), ids[0]);
+  return sorted;
+}
+
 absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Finding>& findings,
                                                             const std::atomic<bool>& stop) {
   waiting_.clear();
@@ -119,37 +184,43 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
   // starve, and there is no hunt left to slow down.
   child_ = nullptr;
   Groups finished;
-  std::set<std::string> signatures;
+  std::vector<Violation> violations;
+  for (const Finding& finding : findings) violations.push_back(*finding.outcome.violation);
+  const auto firsts = FirstsButForKeys(violations);
+  std::vector<std::string> signatures;  // ordered by their first runs
+  std::map<std::string, std::vector<const Finding*>> by_signature;
+  bool signatures_tell = true;  // a finding's group follows from its signature
   for (const Finding& finding : findings) {
-    if (!signatures.insert(SignatureOf(*finding.outcome.violation)).second) continue;
-    if (signatures.size() > setup_.most) {
-      ++finished.untold_kinds;
-      continue;
-    }
-    if (reported_.contains(finding.run)) continue;
-    auto report = Report(finding, stop);
-    if (absl::IsAborted(report.status()) && IsOfAnotherBuild(finding)) {
-      PutIntoGroup(
-          ReportWithoutStory(finding, setup_.options,
-                             "another build found it, and this build does not reproduce the run"));
-    } else if (absl::IsAborted(report.status())) {
-      finished.nondeterministic.push_back({finding.run, finding.outcome.seed});
-    } else if (absl::IsCancelled(report.status())) {
-      // The finding is still in the folder's findings.jsonl.
-      PutIntoGroup(ReportWithoutStory(finding, setup_.options, "interrupted"));
-    } else if (!report.ok()) {
-      return report.status();
-    } else {
-      Keep(*std::move(report));
+    const auto& [own, first] = *firsts.find(SignatureOf(*finding.outcome.violation));
+    if (by_signature[first].empty()) signatures.push_back(first);
+    by_signature[first].push_back(&finding);
+    signatures_tell &= own == first;
+  }
+  finished.untold_kinds = signatures.size() - std::min(signatures.size(), setup_.most);
+  signatures.resize(signatures.size() - finished.untold_kinds);
+  // After an interrupt, each signature should have a report before any has two.
+  for (const std::string& signature : signatures) {
+    if (auto status = ReportFirst(*by_signature[signature][0], stop, finished); !status.ok())
+      return status;
+  }
+  std::map<std::uint64_t, std::string> group_of;  // by run
+  for (const std::string& signature : signatures) {
+    const std::vector<const Finding*>& alike = by_signature[signature];
+    if (!reported_.contains(alike[0]->run)) continue;
+    const std::vector<std::string> sorted = Sort(alike, stop);
+    for (std::size_t i = 0; i < alike.size(); ++i) {
+      group_of[alike[i]->run] = sorted[i];
+      signatures_tell &= sorted[i] == sorted[0];
     }
   }
-  if (setup_.folder != nullptr) setup_.folder->ClearDrafts();
+  if (setup_.folder != nullptr) {
+    setup_.folder->ClearDrafts();
+    if (!signatures_tell) unwritten_.Update(setup_.folder->KeepMembers(group_of));
+  }
   for (auto& [id, group] : groups_) group.report.count = 0;
   std::vector<std::string> ids;  // ordered by each group's first run
-  for (const Finding& finding : findings) {
-    const auto id = group_of_.find(SignatureOf(*finding.outcome.violation));
-    if (id == group_of_.end()) continue;
-    if (++groups_[id->second].report.count == 1) ids.push_back(id->second);
+  for (const auto& [run, id] : group_of) {
+    if (++groups_[id].report.count == 1) ids.push_back(id);
   }
   for (const std::string& id : ids) finished.groups.push_back(groups_[id]);
   finished.unwritten = unwritten_;

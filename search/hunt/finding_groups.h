@@ -24,8 +24,9 @@
 namespace stampede {
 
 // Reports the first finding of each violation signature, so the choice does not depend on
-// interruptions of the hunt. Reports with the same signature form a group, which keeps the shortest
-// report. The comment on Finding (hunt.h) defines these terms.
+// interruptions of the hunt, and a few later ones that other faults seem to cause. Reports with the
+// same signature form a group, which keeps the shortest report. The comment on Finding (hunt.h)
+// defines these terms.
 class FindingGroups {
  public:
   struct Setup {
@@ -71,6 +72,11 @@ class FindingGroups {
   // Puts the report into the folder, and into its group.
   void Keep(FindingReport report);
   void PutIntoGroup(FindingReport report);
+  // Reports the first of findings with one signature. Notes in `finished` if it does not repeat.
+  absl::Status ReportFirst(const Finding& finding, const std::atomic<bool>& stop, Groups& finished);
+  // The group of each of these findings, which have one signature. REQUIRES: the first is reported.
+  std::vector<std::string> Sort(const std::vector<const Finding*>& alike,
+                                const std::atomic<bool>& stop);
 
   const Setup setup_;
   const Executor executor_;
@@ -80,9 +86,8 @@ class FindingGroups {
   std::optional<Finding> current_;
   std::unique_ptr<ChildProcess> child_;
 
-  std::set<std::uint64_t> reported_;             // runs whose reports are in their groups
-  std::map<std::string, std::string> group_of_;  // group ids, by the signature of the violation
-  std::map<std::string, Group> groups_;          // by id
+  std::map<std::uint64_t, std::string> reported_;  // by run: the id of its report's group
+  std::map<std::string, Group> groups_;            // by id
   absl::Status unwritten_;
   std::optional<std::chrono::steady_clock::time_point> stopped_;
 };

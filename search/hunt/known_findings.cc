@@ -12,7 +12,7 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
   for (const CorpusEntry& entry : *entries) {
     if (entry.defect != setup_.defect || stop) continue;
     const CorpusVerdict verdict = RunEntry(setup_.corpus, entry, *setup_.protocol, limits);
-    known_.insert(entry.id);
+    known_[entry.id] = entry;
     if (StillFails(verdict)) failing_.push_back(verdict);
     on_verdict(verdict);
   }
@@ -26,6 +26,11 @@ bool KnownFindings::Stop(HuntPlan& plan) const {
 }
 
 void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) const {
+  for (FindingGroups::Group& group : groups) {
+    for (const auto& [id, entry] : known_) {
+      if (!Knows(group.id) && IsOfSameKind(entry, group.report)) group.id = id;
+    }
+  }
   std::stable_partition(groups.begin(), groups.end(),
                         [this](const FindingGroups::Group& group) { return !Knows(group.id); });
 }
@@ -33,7 +38,8 @@ void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) const
 absl::Status KnownFindings::Add(const FindingGroups::Group& group) {
   const FindingReport& report = group.report;
   if (!Knows(group.id)) new_findings_ += report.count;
-  if (setup_.corpus.empty() || report.provisional || report.scenario.empty())
+  if (setup_.corpus.empty() || report.provisional || report.scenario.empty() ||
+      group.id != GroupId(report.signature))
     return absl::OkStatus();
   CorpusEntry entry;
   entry.protocol = std::string(setup_.protocol->name());

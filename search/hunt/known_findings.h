@@ -5,7 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <set>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -42,7 +42,7 @@ class KnownFindings {
 
   // Whether Run() has run an entry of this group.
   bool Knows(const std::string& group) const { return known_.contains(group); }
-  // Moves the groups that are not known to the front.
+  // Moves the groups that are not known to the front. The others get the ids of their entries.
   void PutNewFirst(std::vector<FindingGroups::Group>& groups) const;
   // Counts a group of the hunt, and adds it to the corpus if it was shrunk completely.
   absl::Status Add(const FindingGroups::Group& group);
@@ -54,7 +54,7 @@ class KnownFindings {
 
  private:
   const Setup setup_;
-  std::set<std::string> known_;
+  std::map<std::string, CorpusEntry> known_;  // by id
   std::vector<CorpusVerdict> failing_;
   std::uint64_t new_findings_ = 0;  // findings in groups that are not known
 };

@@ -27,10 +27,14 @@ void AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protoco
     return;
   }
   report.scenario = ShrunkFile(*shrunk, protocol, command);
-  // A run that ends its process has its violation's signature, however far it was shrunk.
+  // A finding that is known by its place has its violation's signature, however far it was shrunk.
   report.provisional = shrunk->signature.empty() ||
-                       (shrunk->cut_short && !IsFatal(report.outcome.violation->invariant));
-  if (!report.provisional) report.signature = shrunk->signature;
+                       (shrunk->cut_short && !IsKnownByPlace(*report.outcome.violation));
+  if (!report.provisional) {
+    report.signature = shrunk->signature;
+    report.story_signature = shrunk->story_signature;
+    report.needs = shrunk->needs;
+  }
   for (const scenario::Step& step : shrunk->shrunk.scenario.steps) {
     report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
   }

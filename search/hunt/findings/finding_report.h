@@ -45,6 +45,9 @@ struct FindingReport {
   std::vector<std::string> causes = {};  // in place of `last_events`: see report::TellCauses()
   std::string node_name = {};  // of the shown violation's node, if the protocol has a layout
   std::vector<std::uint64_t> asides = {};  // of `causes`
+  // See ShrinkReport. A provisional report, and one of an earlier version, has neither.
+  std::string story_signature = {};
+  std::optional<std::vector<std::string>> needs = {};
 
   void SetCauses(report::Causes told) {
     causes = std::move(told.lines);
@@ -59,7 +62,7 @@ struct FindingReport {
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
-                  asides)
+                  asides, story_signature, needs)
 };
 
 struct FindingReportOptions {

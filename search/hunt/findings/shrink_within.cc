@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/invariants/internal/leader_watch.h"
@@ -74,6 +75,7 @@ class LimitedShrinker {
     report_.shrunk.finished &= !reached_limit_;
     report_.shrunk.runs = runs_;
     MakeLastRun();
+    SignKind();
     report_.seconds = Clock::now() - start_;
     return std::move(report_);
   }
@@ -92,6 +94,7 @@ class LimitedShrinker {
     invariant_ = violation.invariant;
     signature_ = SignatureOf(violation);
     is_fatal_ = IsFatal(violation.invariant);
+    is_known_by_place_ = IsKnownByPlace(violation);
     is_storm_ = violation.invariant == kStormName;
     waits_ = is_storm_ || IsOfLiveness(violation.invariant);
     time_ = limits_.time;
@@ -276,7 +279,22 @@ class LimitedShrinker {
         report_.asides = std::move(causes.asides);
       }
     }
-    report_.signature = is_fatal_ ? signature_ : StorySignature(protocol_, report_.shrunk.scenario);
+  }
+
+  void SignKind() {
+    constexpr std::size_t kMostSteps = 40;
+    const Scenario& best = report_.shrunk.scenario;
+    if (!is_fatal_) report_.story_signature = StorySignature(protocol_, best);
+    report_.signature = is_known_by_place_ ? signature_ : report_.story_signature;
+    if (is_known_by_place_ || report_.signature.empty() || IsStopped() ||
+        (best.steps.size() > kMostSteps && !report_.shrunk.finished)) {
+      return;
+    }
+    report_.needs =
+        internal::NeededCauses(best, protocol_.has_files(),
+                               [this](const Scenario& other) { return FailsUnguarded(other); });
+    if (!report_.needs->empty())
+      report_.signature += " with " + absl::StrJoin(*report_.needs, ", ");
   }
 
   // The child keeps only the last events: the whole story of a storm may exceed the memory limit.
@@ -353,6 +371,7 @@ class LimitedShrinker {
   std::string invariant_;
   std::string signature_;
   bool is_fatal_ = false;
+  bool is_known_by_place_ = false;
   bool is_storm_ = false;
   bool waits_ = false;                // it violates liveness or is a storm
   std::optional<Duration> patience_;  // the shorter liveness bound for variants

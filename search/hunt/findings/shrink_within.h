@@ -41,7 +41,8 @@ struct ShrinkReport {
   std::size_t actions_before = 0;  // see CountActions
   std::chrono::duration<double> seconds{};
   bool cut_short = false;  // by `time` or `stop`, so the result may not be reproducible
-  // The key that groups findings: StorySignature(), or SignatureOf() if the run ends its process.
+  // The key that groups findings: `story_signature` and `needs`, or SignatureOf() if the violation
+  // IsKnownByPlace().
   std::string signature;
   // The violation and the last events of the shrunk scenario's run. Both are empty if that run
   // ended otherwise when it was made again.
@@ -50,6 +51,10 @@ struct ShrinkReport {
   std::vector<std::string> causes;  // see report::Causes
   std::uint64_t steps = 0;
   std::vector<std::uint64_t> asides;  // of `causes`
+  std::string story_signature;        // see StorySignature(); empty if the run ends its process
+  // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
+  // place, or if the scenario is still so long that taking any fault away upsets it.
+  std::optional<std::vector<std::string>> needs;
 };
 
 // Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is

@@ -97,6 +97,23 @@ absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
   return entries;
 }
 
+bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
+  const Violation& violation = *report.outcome.violation;
+  if (entry.invariant != violation.invariant) return false;
+  const auto without_lines = [](std::string text) {
+    std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
+    return text;
+  };
+  if (IsKnownByPlace(violation) &&
+      without_lines(entry.signature) == without_lines(report.signature))
+    return true;
+  const auto of_summary = [&](const std::string& summary) {
+    return without_lines(SignatureOf({violation.invariant, summary, {}, 0, {}, {}}));
+  };
+  return !entry.tells_causes && (entry.signature == report.story_signature ||
+                                 of_summary(entry.summary) == of_summary(violation.summary));
+}
+
 absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
                                  const FindingReport& report) {
   entry.id = GroupId(report.signature);
@@ -107,6 +124,7 @@ absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
   entry.actions = report.scenario_steps.size();
   entry.replay_command = report.replay_command;
   entry.added = UtcNow();
+  entry.tells_causes = report.needs.has_value() || IsKnownByPlace(*report.outcome.violation);
   const std::string place = FolderOf(corpus, entry);
   std::error_code error;
   if (fs::exists(place + "/" + kEntryFile, error)) {

@@ -29,15 +29,20 @@ struct CorpusEntry {
   std::uint64_t run_seed = 0;
   std::uint64_t actions = 0;  // the number of steps in the scenario
   std::string replay_command;
-  std::string added;  // UTC
+  std::string added;          // UTC
+  bool tells_causes = false;  // the signature is of a version that tells findings by their faults
   STAMPEDE_FIELDS(CorpusEntry, id, protocol, defect, signature, invariant, summary, run_seed,
-                  actions, replay_command, added)
+                  actions, replay_command, added, tells_causes)
 };
 
 // The entries of `protocol` (empty: of all protocols), sorted by id. A missing folder has none.
 absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
                                                     const std::string& protocol = "");
 std::string FolderOf(const std::string& corpus, const CorpusEntry& entry);
+
+// Whether the entry is of the report's kind though their ids differ: an earlier version made the
+// entry, or the line of its place has moved.
+bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report);
 
 // Adds the report unless the corpus has an equally short or shorter one for its group. Returns
 // whether it was added. The entry appears atomically, so several hunts may add at once.

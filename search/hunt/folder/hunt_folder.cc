@@ -217,7 +217,7 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const
       joined.kinds = UnionOf(other.kinds, group.kinds);
       joined.runs_told = UnionOf(other.runs_told, group.runs_told);
       group = std::move(joined);
-    } else if (other.provisional && !group.provisional && other.kinds == std::vector{kind}) {
+    } else if (other.provisional && other.kinds == std::vector{kind}) {
       const auto removed = internal::RemoveReport(groups + "/" + other.id);
       if (!removed.ok()) return removed;
       known = groups_.erase(known);
@@ -246,6 +246,19 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const
   }
   groups_[group.id] = group;
   return group;
+}
+
+absl::Status HuntFolder::KeepMembers(const std::map<std::uint64_t, std::string>& group_of_run) {
+  absl::Status status;
+  for (auto& [id, group] : groups_) {
+    group.runs.clear();
+    for (const auto& [run, its] : group_of_run) {
+      if (its == id) group.runs.push_back(run);
+    }
+    status.Update(WriteFile(path_ + "/" + kGroupsFolder + "/" + id + "/" + kGroupFile,
+                            JsonText(ToJson(group))));
+  }
+  return status;
 }
 
 }  // namespace stampede

@@ -58,6 +58,8 @@ class HuntFolder {
   // replays the run and must not depend on the program's path.
   absl::StatusOr<RecordedGroup> KeepStory(FindingReport& report, const std::string& kind,
                                           const std::string& replay_command);
+  // Stores which group each run is in, for a hunt in which signatures do not say so.
+  absl::Status KeepMembers(const std::map<std::uint64_t, std::string>& group_of_run);
   // Removes leftover drafts. Restores a group whose replacement was interrupted.
   void ClearDrafts() const;
 

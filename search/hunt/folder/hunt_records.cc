@@ -196,6 +196,24 @@ std::vector<RecordedGroup> GroupsIn(const std::string& folder,
   return groups;
 }
 
+// An earlier version may have signed the same violations otherwise.
+void RenewSignatures(HuntFolderContents& contents) {
+  std::map<std::string, std::set<std::string>> renewed;
+  for (RecordedFinding& finding : contents.findings) {
+    if (!finding.outcome.has_value() || !finding.outcome->violation.has_value()) continue;
+    std::set<std::string>& of_stored = renewed[finding.signature];
+    of_stored.insert(finding.signature = SignatureOf(*finding.outcome->violation));
+  }
+  for (RecordedGroup& group : contents.groups) {
+    std::set<std::string> kinds;
+    for (const std::string& kind : group.kinds) {
+      const auto& now = renewed.try_emplace(kind, std::set{kind}).first->second;
+      kinds.insert(now.begin(), now.end());
+    }
+    group.kinds.assign(kinds.begin(), kinds.end());
+  }
+}
+
 absl::StatusOr<FindingReport> ReadReportFile(const std::string& file) {
   auto report = internal::ReadValueFile<FindingReport>(file);
   if (!report.ok()) return report;
@@ -337,6 +355,7 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
   contents.groups = GroupsIn(path + "/" + kGroupsFolder, damaged);
   contents.findings =
       ReadFindings(path + "/" + kFindingsFile, contents.hunt, contents.state, contents.damage);
+  RenewSignatures(contents);
   std::set<std::uint64_t> found;
   for (const RecordedFinding& finding : contents.findings) found.insert(finding.run);
   for (const RecordedGroup& group : contents.groups) {

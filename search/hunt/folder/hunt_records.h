@@ -50,8 +50,9 @@ struct RecordedGroup {
   std::string replay_command;
   std::vector<std::string> kinds;        // the signatures of its violations
   std::vector<std::uint64_t> runs_told;  // the group's runs whose reports were completed
+  std::vector<std::uint64_t> runs;       // all its runs; empty if `kinds` says which they are
   STAMPEDE_FIELDS(RecordedGroup, id, signature, provisional, invariant, summary, run, run_seed,
-                  actions, replay_command, kinds, runs_told)
+                  actions, replay_command, kinds, runs_told, runs)
 };
 
 // Whether a's report is preferred: it is shorter, or equally short with a lower run number.

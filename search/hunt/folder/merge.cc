@@ -235,9 +235,14 @@ void HuntMerger::AddGroups(const HuntFolderContents& contents) {
     const auto id = id_of.find(finding.signature);
     if (id != id_of.end()) group_of_run_[finding.run] = id->second;
   }
+  for (const RecordedGroup& group : contents.groups) {
+    for (const std::uint64_t run : group.runs) group_of_run_[run] = group.id;
+    lists_runs_ |= !group.runs.empty();
+  }
 }
 
 MergedHunt HuntMerger::Finish() {
+  for (auto& [id, group] : groups_) group.group.runs.clear();
   for (auto& [key, finding] : findings_) {
     if (finding.outcome.has_value()) {
       const auto own = group_of_run_.find(finding.run);
@@ -246,6 +251,7 @@ MergedHunt HuntMerger::Finish() {
                              : alike != group_of_signature_.end() ? alike->second
                                                                   : GroupId(finding.signature);
       MergedGroup& group = groups_[id];
+      if (lists_runs_) group.group.runs.push_back(finding.run);
       if (group.count++ == 0 && group.folder.empty()) {
         group.group.id = id;
         group.group.signature = finding.signature;
@@ -261,7 +267,11 @@ MergedHunt HuntMerger::Finish() {
     }
     merged_.findings.push_back(std::move(finding));
   }
-  for (auto& [id, group] : groups_) merged_.groups.push_back(std::move(group));
+  for (auto& [id, group] : groups_) {
+    // A group that was made during the hunt may have turned out to be part of another.
+    if (group.count > 0 || !group_of_run_.contains(group.group.run))
+      merged_.groups.push_back(std::move(group));
+  }
   std::sort(merged_.groups.begin(), merged_.groups.end(),
             [](const MergedGroup& a, const MergedGroup& b) { return a.group.run < b.group.run; });
   const RunRanges whole(wholes_);

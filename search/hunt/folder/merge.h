@@ -60,6 +60,7 @@ class HuntMerger {
   std::vector<RunRange> wholes_;
   std::map<std::pair<std::uint64_t, bool>, RecordedFinding> findings_;
   std::map<std::string, MergedGroup> groups_;  // by id
+  bool lists_runs_ = false;                    // some group has RecordedGroup::runs
   // Group ids, by the signature of the violation and by run.
   std::map<std::string, std::string> group_of_signature_;
   std::map<std::uint64_t, std::string> group_of_run_;
