@@ -47,6 +47,9 @@ class ProtocolRun : public AnyRun {
   absl::Status GiveDisks(const std::string& disks);
 
   const AnyWorld& world() const { return run_.any_world(); }
+  bool IsWithinFaultModel(const ReplicaLosses& losses) const {
+    return world().nodes().WithinFaultModel(losses);
+  }
 
   bool Step() override { return run_.Step(); }
   RunOutcome Finish() override { return run_.Finish(); }

@@ -1,5 +1,6 @@
 #include "stampede/hunt/findings/finding_report.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -12,7 +13,6 @@
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/process/run_executor.h"
-#include "stampede/replay/report/internal/causes.h"
 
 namespace stampede {
 namespace {
@@ -27,15 +27,19 @@ void AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protoco
     return;
   }
   report.scenario = ShrunkFile(*shrunk, protocol, command);
-  // A run that ends its process has its violation's signature, however far it was shrunk.
+  // A finding that is known by its place has its violation's signature, however far it was shrunk.
   report.provisional = shrunk->signature.empty() ||
-                       (shrunk->cut_short && !IsFatal(report.outcome.violation->invariant));
-  if (!report.provisional) report.signature = shrunk->signature;
+                       (shrunk->cut_short && !IsKnownByPlace(*report.outcome.violation));
+  if (!report.provisional) {
+    report.signature = shrunk->signature;
+    report.story_signature = shrunk->story_signature;
+    report.needs = shrunk->needs;
+  }
   for (const scenario::Step& step : shrunk->shrunk.scenario.steps) {
     report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
   }
   report.last_events = shrunk->last_events;
-  report.causes = shrunk->causes;
+  report.SetCauses({shrunk->causes, shrunk->asides});
   if (!shrunk->violation.invariant.empty()) report.scenario_violation = shrunk->violation;
   const ClusterLayout layout(protocol.vocabulary().roles, shrunk->shrunk.scenario.groups,
                              shrunk->shrunk.scenario.replicas);
@@ -125,8 +129,8 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
     AddShrunk(scenario, protocol, *options.shrink, outputs.command, report);
   }
   if (report.scenario.empty() && !is_fatal && again.violation.has_value()) {
-    report.causes =
-        report::TellCauses(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); });
+    report.SetCauses(
+        report::TellCauses(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); }));
   }
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";
@@ -242,12 +246,11 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
              : "\n  Steps that led to it (step, virtual time, node, input => what the node did, > "
                "what changed):");
   }
-  for (const std::string& event : events) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const TextStyle own = std::ranges::count(report.asides, i) > 0 ? style : TextStyle();
     // Indent the step's log lines as far as the step.
-    const std::string shown = absl::StrReplaceAll(event, {{"\n", "\n  "}});
-    const bool is_step = !event.starts_with("       ");
-    line(std::string(is_step ? "" : style.dim) + "  " + shown +
-         std::string(is_step ? "" : style.plain));
+    line(std::string(own.dim) + "  " + absl::StrReplaceAll(events[i], {{"\n", "\n  "}}) +
+         std::string(own.plain));
   }
   line("");
   if (!report.page_file.empty()) line("  Look at it:  " + report.page_file);

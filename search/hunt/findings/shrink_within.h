@@ -15,6 +15,7 @@
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/shrink_guard.h"
 
 namespace stampede {
 
@@ -31,6 +32,8 @@ struct ShrinkLimits {
   // If set, each run is made in its own child process, for runs that crash or hang. When a hang is
   // shrunk, many candidates hang too, so a step gets 1/20 of the timeout, but at least 100 ms.
   std::optional<ChildLimits> children = {};
+  // The choices that led to the run; for a file, ChoicesOfFile(). Shrinking keeps what they fix.
+  RunChoices choices = {};
 };
 
 struct ShrinkReport {
@@ -38,19 +41,25 @@ struct ShrinkReport {
   std::size_t actions_before = 0;  // see CountActions
   std::chrono::duration<double> seconds{};
   bool cut_short = false;  // by `time` or `stop`, so the result may not be reproducible
-  // The key that groups findings: StorySignature(), or SignatureOf() if the run ends its process.
+  // The key that groups findings: `story_signature` and `needs`, or SignatureOf() if the violation
+  // IsKnownByPlace().
   std::string signature;
   // The violation and the last events of the shrunk scenario's run. Both are empty if that run
   // ended otherwise when it was made again.
   Violation violation;
   LastEvents last_events;           // only if there are no `causes`
-  std::vector<std::string> causes;  // see report::TellCauses()
+  std::vector<std::string> causes;  // see report::Causes
   std::uint64_t steps = 0;
+  std::vector<std::uint64_t> asides;  // of `causes`
+  std::string story_signature;        // see StorySignature(); empty if the run ends its process
+  // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
+  // place, or if the scenario is still so long that taking any fault away upsets it.
+  std::optional<std::vector<std::string>> needs;
 };
 
 // Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is
-// shorter to read. At a limit, returns the best result so far. Fails if the scenario does not fit
-// the protocol or violates no invariant.
+// shorter to read. Each candidate passes a ShrinkGuard. At a limit, returns the best result so far.
+// Fails if the scenario does not fit the protocol or violates no invariant.
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
                                           const ProtocolDriver& protocol,
                                           const scenario::Scenario& scenario);
