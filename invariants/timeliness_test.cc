@@ -89,7 +89,7 @@ std::string VerdictOn(std::int64_t patience_ms, std::int64_t tenure_ms, const st
                       const std::string& more = "") {
   const std::string text = R"({"protocol": "succession", "options": {"patience": )" +
                            std::to_string(patience_ms * 1000) + R"(, "tenure": )" +
-                           std::to_string(tenure_ms * 1000) + "}, " + more + R"("steps": [)" +
+                           std::to_string(tenure_ms * 1000) + "}, " + more + R"("bounds_on_leaders": true, "steps": [)" +
                            steps + R"(], "expect": "pass"})";
   const auto scenario = ParseScenario(text, SuccessionDriver().vocabulary());
   const auto violation =

@@ -371,6 +371,7 @@ class SameCommands {
   static constexpr InvariantInfo kInfo = {
       "same-commands", "nodes execute the same command at each place of their log"};
   static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
 
   void Start(const Cluster<P>&) {
     first_.clear();

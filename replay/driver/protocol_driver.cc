@@ -95,8 +95,7 @@ std::optional<RunDifference> SeededRuns::Diagnose(std::uint64_t seed) const {
 std::vector<std::string> BoundsOnLeadersOf(const ProtocolDriver& protocol) {
   std::vector<std::string> names;
   for (const InvariantInfo& info : protocol.invariants()) {
-    // The name of a part's invariant begins with that of the part.
-    if (IsOfTime(info.name.substr(info.name.rfind('.') + 1))) names.emplace_back(info.name);
+    if (IsOfTime(info.name)) names.emplace_back(info.name);
   }
   return names;
 }

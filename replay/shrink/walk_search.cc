@@ -148,6 +148,7 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
     found.back().why = like.why;
     found.back().options = like.options;  // a file may spell them otherwise
     found.back().defect = like.defect;
+    found.back().disable = like.disable;
   }
   return found;
 }
