@@ -87,10 +87,10 @@ const ProtocolDriver& SuccessionDriver() {
 // The violated invariant, or "".
 std::string VerdictOn(std::int64_t patience_ms, std::int64_t tenure_ms, const std::string& steps,
                       const std::string& more = "") {
-  const std::string text = R"({"protocol": "succession", "options": {"patience": )" +
-                           std::to_string(patience_ms * 1000) + R"(, "tenure": )" +
-                           std::to_string(tenure_ms * 1000) + "}, " + more + R"("bounds_on_leaders": true, "steps": [)" +
-                           steps + R"(], "expect": "pass"})";
+  const std::string text =
+      R"({"protocol": "succession", "options": {"patience": )" +
+      std::to_string(patience_ms * 1000) + R"(, "tenure": )" + std::to_string(tenure_ms * 1000) +
+      "}, " + more + R"("bounds_on_leaders": true, "steps": [)" + steps + R"(], "expect": "pass"})";
   const auto scenario = ParseScenario(text, SuccessionDriver().vocabulary());
   const auto violation =
       SuccessionDriver().RunScenario(scenario.value(), false, {}).value().run.violation;

@@ -126,8 +126,10 @@ MATCHER_P2(Ends, code, text, "") {
 // --- Green without a check -----------------------------------------------------------------------
 
 TEST(Verdicts, TheLedgerWithoutDefectsPasses) {
-  EXPECT_THAT(HuntFlawed(""), Ends(0, "Nothing found."));
-  EXPECT_THAT(HuntFlawed("--set gives_up=true"), Ends(0, "Nothing found."));
+  // Its one member has nobody to converge with.
+  EXPECT_THAT(HuntFlawed(""), Ends(0, "The check convergence judged nothing"));
+  EXPECT_THAT(HuntFlawed("--disable convergence"), Ends(0, "Nothing found."));
+  EXPECT_THAT(HuntFlawed("--disable convergence --set gives_up=true"), Ends(0, "Nothing found."));
 }
 
 TEST(Verdicts, NoInvariantTrustsTheLog) {
@@ -182,7 +184,7 @@ TEST(Verdicts, AHuntSaysWhenItCannotCheckTheBoundsOnLeaders) {
   };
   EXPECT_THAT(hunt("--profile wan"), Ends(0, "but the bounds on leaders were not checked"));
   EXPECT_THAT(hunt("--faults drop"), Ends(0, "No failover is checked"));
-  EXPECT_THAT(hunt(""), Ends(0, "Nothing found."));
+  EXPECT_THAT(hunt("--strategy failovers"), Ends(0, "Nothing found."));
 }
 
 TEST(Verdicts, SharesOfStrategiesAreThoseThatTheOptionsLeave) {
@@ -334,7 +336,7 @@ TEST(Verdicts, CorrectProtocolsAreNotBlamed) {
        {"hunt vsr --ordered --seed 2 --runs 600",
         "hunt raft --set heartbeat=100ms --set election_timeout=1s --seed 1 --runs 100",
         "hunt vsr --profile wan --seed 1 --runs 100"}) {
-    EXPECT_THAT(Stampede(line), Ends(0, "Nothing found.")) << line;
+    EXPECT_THAT(Stampede(line), Ends(0, "Nothing found")) << line;
   }
   EXPECT_THAT(Stampede("replay 6314705437260460047 --protocol raft --set snapshot_parts=600"),
               Ends(0, "No violation"));
@@ -359,7 +361,7 @@ TEST(Verdicts, NoMessageOvertakesTheBootOfItsReceiver) {
 TEST(Verdicts, ManyClientsAndFrequentTimersAreNotBlamed) {
   EXPECT_THAT(Stampede("hunt vsr --seed 1 --runs 10 --clients 100"), Ends(0, "Nothing found"));
   EXPECT_THAT(Stampede("hunt raft --seed 1 --runs 20 --set heartbeat=100us"),
-              Ends(0, "Nothing found."));
+              Ends(0, "Nothing found"));
 }
 
 TEST(Verdicts, AHuntSaysWhenItsAnswersShowLittle) {

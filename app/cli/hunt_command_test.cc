@@ -19,7 +19,7 @@ TEST(HuntCommand, AHuntThatFindsNothingExitsWithZero) {
   EXPECT_EQ(result.code, 0) << result.err;
   EXPECT_THAT(result.out, HasSubstr("hunt seed 1,"));
   EXPECT_THAT(result.out, HasSubstr("20 runs"));
-  EXPECT_THAT(result.out, HasSubstr("Nothing found."));
+  EXPECT_THAT(result.out, HasSubstr("Nothing found"));
 }
 
 TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
@@ -36,7 +36,8 @@ TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
 // Without it, the summary begins with what never came up.
 TEST(HuntCommand, WhatIsRequiredAndNeverCameUpFailsTheHunt) {
   const std::string hunt = "hunt abd --runs 1 --seed 1 --events 1 ";
-  EXPECT_THAT(Stampede(hunt).out, testing::ContainsRegex("^Hunting [^\n]*\nNever came up: "));
+  EXPECT_THAT(Stampede(hunt).out,
+              testing::ContainsRegex("^Hunting [^\n]*\n(The check [^\n]*\n)*Never came up: "));
   const Result all = Stampede(hunt + "--require all");
   EXPECT_EQ(all.code, 5) << all.out;
   EXPECT_THAT(all.err, HasSubstr("required, and it never came up: client restarted"));

@@ -226,7 +226,7 @@ INSTANTIATE_TEST_SUITE_P(
                     ExactCase{"commit-order", vsr::Defect::kReplyBeforeCommit, "answers"},
                     ExactCase{"answers", vsr::Defect::kAnswersWithAnother},
                     ExactCase{"lone-view-change", vsr::Defect::kClimbsAlone},
-                    ExactCase{"stability", vsr::Defect::kHeartbeatsIgnored},
+                    ExactCase{"stability", vsr::Defect::kHeartbeatsIgnored, "leader-stays"},
                     ExactCase{"duties", vsr::Defect::kNeverRetires},
                     ExactCase{"at-most-once", vsr::Defect::kNoDuplicateSuppression},
                     ExactCase{"client-table", vsr::Defect::kClientTableReset},

@@ -93,7 +93,7 @@ class NodeDisk {
   // Whether a write that `replaces` so much comes before the edits of this order.
   static bool Covers(std::uint64_t replaces, std::uint64_t order) {
     return replaces == kWholeDisk || replaces == order ||
-           (order > 0xff && order != kWholeDisk && replaces == (order & 0xff));
+           (order > 0xff && replaces == (order & 0xff));
   }
 
   // Edits change both disks in place. A copy of `durable` at each sync would share its tables, and
@@ -123,25 +123,24 @@ class NodeDisk {
   // Moves the writes that survive to the front, and returns their number.
   std::size_t Tear(std::size_t unsynced, std::uint64_t key) {
     edits_.resize(written_.size());
-    std::vector<std::uint64_t> broken;  // the logs that have lost a write
-    std::vector<std::uint64_t> stale;   // what a lost write would have replaced
+    std::vector<std::uint64_t> broken;                     // the logs that have lost a write
+    std::vector<std::pair<std::uint64_t, bool>> replaced;  // by each Set or Write; if it is kept
     std::size_t kept = 0;
     for (std::size_t i = 0; i < unsynced; ++i) {
       const std::uint64_t order = edits_[i] ? edits_[i].order() : 0;
       const std::uint64_t replaces = edits_[i] ? edits_[i].replaces() : kWholeDisk;
-      const bool is_stale = order != 0 && std::ranges::any_of(stale, [order](std::uint64_t lost) {
-                              return Covers(lost, order);
-                            });
+      bool is_stale = false;
+      for (const auto& [what, is_kept] : replaced) {
+        if (order != 0 && Covers(what, order)) is_stale = !is_kept;
+      }
       const bool keeps = (Draw(key, i) & 1) == 0 && !is_stale &&
                          std::find(broken.begin(), broken.end(), order) == broken.end();
       torn_.push_back({edits_[i], keeps});
+      if (replaces != 0) replaced.emplace_back(replaces, keeps);
       if (!keeps) {
         if (order != 0) broken.push_back(order);
-        if (replaces != 0) stale.push_back(replaces);
         continue;
       }
-      if (replaces != 0)
-        std::erase_if(stale, [replaces](std::uint64_t lost) { return Covers(replaces, lost); });
       std::iter_swap(written_.begin() + static_cast<std::ptrdiff_t>(kept),
                      written_.begin() + static_cast<std::ptrdiff_t>(i));
       std::swap(edits_[kept++], edits_[i]);

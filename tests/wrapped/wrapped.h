@@ -51,6 +51,10 @@ struct WithClients : WithoutClients<Inner> {
                        Effects<WithClients>& out) {
     out.Return(answer.result);
   }
+  static void OnGiveUp(const Context&, Client&, const typename Only::Answer&,
+                       Effects<WithClients>& out) {
+    out.GiveUp();
+  }
   static Operation DrawOperation(const Cluster<WithClients>& cluster, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index) {
     return Inner::DrawOperation(Only::ClusterOf(cluster, cluster.layout()[0]), key, client, index);
