@@ -1,4 +1,3 @@
-#include <cstdio>
 #include <string>
 #include <utility>
 
@@ -11,8 +10,6 @@ namespace {
 absl::StatusOr<stampede::NodeProtocol> LoadNode(const std::string& command) {
   auto driver = stampede::external::NewDriver(command);
   if (!driver.ok()) return driver.status();
-  if (const std::string off = stampede::external::UnguardedOfProgram(); !off.empty())
-    std::fprintf(stderr, "Not guarded: %s\n", off.c_str());
   return stampede::NodeProtocol{*std::move(driver), stampede::external::RequiredMarks(),
                                 stampede::external::BuildOfProgram()};
 }

@@ -1,5 +1,5 @@
-// What a user must know before he trusts a run of hosted nodes in this process, such as a guard
-// that is off under a debugger. The libraries that host nodes supply it, and verdicts show it.
+// What a user must know before trusting a run in this process, such as a guard that is off under a
+// debugger. The adapters supply it, and verdicts show it.
 #ifndef STAMPEDE_CORE_INTERNAL_CAVEATS_H_
 #define STAMPEDE_CORE_INTERNAL_CAVEATS_H_
 
@@ -11,6 +11,7 @@ namespace stampede::internal {
 struct Caveat {
   std::string text;   // whole sentences
   std::string brief;  // completes "Nothing found, but"
+  bool is_of_hosting = true;  // it concerns only hosted nodes
 };
 using SourceOfCaveats = void (*)(std::vector<Caveat>& caveats);
 
@@ -25,7 +26,7 @@ inline bool AddSourceOfCaveats(SourceOfCaveats source) {
   return true;
 }
 
-inline std::vector<Caveat> CaveatsOfHosting() {
+inline std::vector<Caveat> AllCaveats() {
   std::vector<Caveat> caveats;
   for (const SourceOfCaveats add : SourcesOfCaveats()) add(caveats);
   return caveats;

@@ -89,8 +89,8 @@ Verdict Decide(Evidence evidence) {
 
 std::vector<Gap> BlindSpots(const ProtocolDriver& protocol, std::span<const std::string> disabled) {
   std::vector<Gap> gaps;
-  if (protocol.has_files()) {  // only hosted nodes have files
-    for (const Caveat& caveat : CaveatsOfHosting())
+  for (const Caveat& caveat : AllCaveats()) {
+    if (!caveat.is_of_hosting || protocol.has_files())  // only hosted nodes have files
       gaps.push_back({kNothingFound, "real world", caveat.text, {}, caveat.brief});
   }
   const auto is_off = [disabled](std::string_view name) {

@@ -246,4 +246,5 @@ def step(given):
 
 def test_a_guard_that_is_off_is_said_first(program):
     said = quick(program("def step(given): pass", unguarded="the clock is real"), runs=1)[1]
-    assert said.startswith("Not guarded: the clock is real\n"), said
+    assert said.splitlines()[1] == "Not guarded: the clock is real", said
+    assert "but a guard against the real world was off" in said

@@ -155,7 +155,7 @@ def test_what_is_harmless_works(folder):
 def test_a_guard_that_a_tool_turns_off_is_named(tmp_path):
     (tmp_path / "node.py").write_text(program_of_cases("import cProfile", {"a": "pass"}))
     said = hunt(python(tmp_path / "node.py"), "--defect", "a", "--events", 10, runs=1)[1]
-    assert said.startswith("Not guarded: code in C") and "cProfile is loaded" in said, said
+    assert "\nNot guarded: code in C" in said and "cProfile is loaded" in said, said
 
 
 def test_a_mapped_file_is_refused(tmp_path):
