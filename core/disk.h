@@ -16,6 +16,13 @@
 // loses the writes that no Sync has covered, keeps them, or tears them. A torn crash keeps any of
 // them: the second Put, say, and not the first. Of one log it keeps the first few: no Append
 // without the Append, Set or Write before it.
+//
+// A batch is one write, as a WriteBatch of RocksDB is. A crash keeps all of it or nothing:
+//
+//   out.Batch([&] {
+//     out.Erase(&Durable::slots, from);
+//     out.Put(&Durable::slots, to, slot);
+//   });
 #ifndef STAMPEDE_CORE_DISK_H_
 #define STAMPEDE_CORE_DISK_H_
 
@@ -91,8 +98,6 @@ class FieldEdit final : public AnyEdit<Durable> {
     const std::size_t place = PlaceOfField(field);
     STAMPEDE_CHECK(place < kFieldNames<Durable>.size(), "a write goes to a listed field");
     this->digest = Mix(Fingerprint(arguments_), Mix(place, Fingerprint(Verb::kKeys[0])));
-    this->order = Verb::kIsOrdered ? place + 1 : 0;
-    this->replaces = Verb::kVerb == EditParts::Verb::kSet ? place + 1 : 0;
   }
 
   void ApplyTo(Durable& disk) const override {
@@ -108,6 +113,11 @@ class FieldEdit final : public AnyEdit<Durable> {
     out.End();
   }
   EditParts Parts() const override { return {Verb::kVerb, PlaceOfField(field_), &arguments_}; }
+  void AddOrders(std::vector<EditOrder>& orders) const override {
+    const std::size_t number = PlaceOfField(field_) + 1;
+    orders.push_back(
+        {Verb::kIsOrdered ? number : 0, Verb::kVerb == EditParts::Verb::kSet ? number : 0});
+  }
 
  private:
   Field Durable::*field_;
@@ -118,6 +128,38 @@ template <class Verb, class Durable, class Field, class... Arguments>
 DiskEdit<Durable> NewEdit(Field Durable::*field, Arguments... arguments) {
   return DiskEdit<Durable>(Ref<const AnyEdit<Durable>>(
       new FieldEdit<Verb, Durable, Field, Arguments...>(field, std::move(arguments)...)));
+}
+
+template <class Durable>
+class BatchEdit final : public AnyEdit<Durable> {
+ public:
+  explicit BatchEdit(std::vector<DiskEdit<Durable>> edits) : edits_(std::move(edits)) {
+    for (const DiskEdit<Durable>& edit : edits_) this->digest = Mix(this->digest, edit.digest());
+  }
+
+  void ApplyTo(Durable& disk) const override {
+    for (const DiskEdit<Durable>& edit : edits_) edit.ApplyTo(disk);
+  }
+  void WriteData(ValueWriter& out) const override {
+    out.BeginObject();
+    out.Key("batch");
+    out.BeginList();
+    for (const DiskEdit<Durable>& edit : edits_) edit.WriteData(out);
+    out.End();
+    out.End();
+  }
+  EditParts Parts() const override { return {EditParts::Verb::kBatch, 0, &edits_}; }
+  void AddOrders(std::vector<EditOrder>& orders) const override {
+    for (const DiskEdit<Durable>& edit : edits_) edit.AddOrders(orders);
+  }
+
+ private:
+  std::vector<DiskEdit<Durable>> edits_;
+};
+
+template <class Durable>
+DiskEdit<Durable> BatchOf(FromDiskHeader, std::vector<DiskEdit<Durable>> edits) {
+  return DiskEdit<Durable>(Ref<const AnyEdit<Durable>>(new BatchEdit<Durable>(std::move(edits))));
 }
 
 struct PutVerb {

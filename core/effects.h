@@ -41,6 +41,12 @@ constexpr auto EnumNames(EffectKind) {
       {"send", "set-timer", "cancel-timer", "write", "sync", "return", "give-up"});
 }
 
+namespace internal {
+// Never defined. A static_assert cannot name a type, but the error about this one does.
+template <class M>
+struct ThisTypeIsNotInMessage;
+}  // namespace internal
+
 // The effects of one step, which leave the node in order. Sync is a barrier: later effects, of this
 // step or a later one, leave only when all earlier writes are durable (persist before send). Timers
 // and SendNow do not wait for a Sync. A crash can fall between any two effects.
@@ -77,10 +83,15 @@ class Effects {
   // `message` is a Message or one of its alternatives.
   template <class M>
   void Send(NodeId to, M&& message) {
-    Add(EffectKind::kSend, messages_.size()).to = to;
-    sent_types_ |= BitOf(messages_.emplace_back(std::forward<M>(message)).index());
-    std::uint16_t& end = receivers_end_[to.is_client()];
-    end = std::max(end, static_cast<std::uint16_t>(to.index() + 1));
+    if constexpr (std::constructible_from<Message, M&&>) {
+      Add(EffectKind::kSend, messages_.size()).to = to;
+      sent_types_ |= BitOf(messages_.emplace_back(std::forward<M>(message)).index());
+      std::uint16_t& end = receivers_end_[to.is_client()];
+      end = std::max(end, static_cast<std::uint16_t>(to.index() + 1));
+    } else {
+      using Error = internal::ThisTypeIsNotInMessage<std::remove_cvref_t<M>>;
+      static_assert(sizeof(Error) > 0, "add this type to the variant Message");
+    }
   }
   // Like Send, but the message leaves at once, even during a sync. It must not reveal unsynced
   // data. A leader sends heartbeats this way, so that a slow disk does not depose it.
@@ -130,6 +141,22 @@ class Effects {
   template <class Log, std::same_as<Durable> D>
   void DropFirst(Log D::*log, std::uint64_t count) {
     Edit(DropEdit(internal::FromDiskHeader(), log, count));
+  }
+  // Makes one write of all edits that `write()` adds.
+  template <std::invocable Function>
+  void Batch(const Function& write) {
+    const std::size_t first = items_.size();
+    write();
+    std::vector<DiskEdit<Durable>> all;
+    for (std::size_t i = first; i < items_.size(); ++i) {
+      if (items_[i].kind != EffectKind::kWrite || edit(items_[i]) == nullptr)
+        return Assert(false, "a batch holds only Put, Erase, Set, Append, Truncate and DropFirst");
+      all.push_back(*edit(items_[i]));
+    }
+    if (all.size() < 2) return;
+    items_.resize(first);
+    writes_.resize(writes_.size() - all.size());
+    Edit(BatchOf(internal::FromDiskHeader(), std::move(all)));
   }
   void Edit(DiskEdit<Durable> edit) {
     edits_.resize(writes_.size());

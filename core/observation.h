@@ -15,6 +15,20 @@
 
 namespace stampede {
 
+namespace internal {
+
+// What an Observation looks up only if somebody asks.
+class WorldView {
+ public:
+  virtual LocalTime ClockOf(NodeId replica) const = 0;
+  virtual bool WaitsForDisk(NodeId replica) const = 0;
+
+ protected:
+  ~WorldView() = default;
+};
+
+}  // namespace internal
+
 // Read-only, valid until the next step.
 template <class P>
 struct Observation {
@@ -39,6 +53,22 @@ struct Observation {
   // one does. Known only if P or a part of it has BoundsOfLeaders.
   Time calm_since = Time(std::int64_t{1} << 60);
   Time lost_at = {};  // when a replica last crashed for good, or the run healed. Known likewise
+  const internal::WorldView* world = nullptr;
+  std::uint16_t first_in_world = 0;  // the World's number of r0, which differs in a part
+
+  // What the replica's own clock shows at `now`, the true time. Where no time passes, as in
+  // `explore`, all clocks show that of the input.
+  LocalTime ClockOf(NodeId id) const {
+    return world == nullptr ? input.now : world->ClockOf(InWorld(id));
+  }
+  // Whether a sync of an earlier step is under way, so that a crash may undo some of its state.
+  // effects.Syncs() tells of this step.
+  bool WaitsForDisk(NodeId id) const {
+    return world != nullptr && world->WaitsForDisk(InWorld(id));
+  }
+  NodeId InWorld(NodeId id) const {
+    return NodeId::Replica(static_cast<std::uint16_t>(first_in_world + id.index()));
+  }
 
   // The ids of the entries in `replicas` and `summaries`.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas.size()); }

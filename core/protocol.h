@@ -168,6 +168,14 @@ namespace stampede {
 //     of some kinds. If P has both overloads, only some runs do, and all runs with --mix.
 // static absl::Status ValidateOperation(const Cluster<P>&, const Operation&)
 //     Returns an error if a user or scenario may not request the operation. Default: all are valid.
+// class Aim
+//     Points drawn operations at what clients have lately done. harness/workload.h has one for its
+//     workloads. It is copied with the run, and has these members:
+//       void Start(const Cluster<P>&, std::uint64_t key, bool aims)
+//           `aims` is false in scenarios and traces that rest on operations as they were drawn.
+//       void Point(std::uint16_t client, std::uint64_t index, Operation&)
+//       void Learn(std::uint16_t client, const Input<P>&, const Effects<P>&)
+//           Follows each step of a client.
 
 // Whether P has clients.
 template <class P>

@@ -217,7 +217,7 @@ class TraceReader {
     spec.groups = spec.layout(vocabulary_).sizes();
     if (json.contains("disks")) spec.disks = JsonLine(json["disks"]);
     // The clients of a trace without these keys did not.
-    spec.settings.insist = spec.settings.insist_alike = false;
+    spec.settings.insist = spec.settings.insist_alike = spec.settings.aims = false;
     Keep(FromJson(json.value("settings", Json()), spec.settings, "/settings"));
     Keep(FromJson(json.value("disable", Json::array()), spec.disabled, "/disable"));
     Keep(ValidateSettings(spec.settings, spec.replicas, spec.clients));

@@ -205,6 +205,7 @@ struct OwnWorkload {
   Duration interval;  // between arrivals; zero: a closed loop
   std::vector<OperationWeight> mix;
   std::uint16_t outstanding = 1;  // the limit of outstanding operations per client
+  bool aims = false;              // as RunSettings::aims
   friend bool operator==(const OwnWorkload&, const OwnWorkload&) = default;
 };
 

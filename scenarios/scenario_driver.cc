@@ -69,6 +69,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
     settings.workload.interval = scenario.workload->interval;
     settings.workload.mix = scenario.workload->mix;
     settings.workload.outstanding = scenario.workload->outstanding;
+    settings.aims = scenario.workload->aims;
   } else {
     settings.workload.scripted.assign(scenario.clients, 0);
     for (const scenario::Step& step : scenario.steps) {

@@ -408,6 +408,7 @@ absl::Status ReadWorkload(const Json* json, Scenario& scenario) {
   workload.Get("salt", loop.salt);
   workload.Get("interval", loop.interval);
   workload.Get("outstanding", loop.outstanding);
+  workload.Get("aims", loop.aims);
   if (const Json* mix = workload.Find("mix"); mix != nullptr) {
     if (!mix->is_object()) {
       workload.ReportError(JsonMisfit("/workload/mix", "an object such as {\"get\": 3}", *mix));

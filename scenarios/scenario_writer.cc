@@ -179,6 +179,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
     if (scenario.workload->outstanding != 1) {
       json["workload"]["outstanding"] = scenario.workload->outstanding;
     }
+    if (scenario.workload->aims) json["workload"]["aims"] = true;
     for (const auto& [kind, weight] : scenario.workload->mix) {
       json["workload"]["mix"][kind] = weight;
     }

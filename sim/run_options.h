@@ -73,9 +73,11 @@ struct RunSettings {
   // What a client asks again is of the kind that it gave up: an answered read shows nothing of
   // writes.
   bool insist_alike = true;
+  bool aims = true;  // see Aim in core/protocol.h
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
-                  demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike)
+                  demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,
+                  aims)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

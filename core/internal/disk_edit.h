@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/hash.h"
 #include "stampede/core/ref.h"
@@ -18,12 +19,30 @@ class ValueWriter;
 
 // An edit taken apart, for the log of a server.
 struct EditParts {
-  enum class Verb : std::uint8_t { kPut, kErase, kSet, kAppend, kTruncate, kDropFirst, kShare };
+  enum class Verb : std::uint8_t {
+    kPut,
+    kErase,
+    kSet,
+    kAppend,
+    kTruncate,
+    kDropFirst,
+    kShare,
+    kBatch,
+  };
   Verb verb{};
   std::size_t field = 0;  // its place in the field list
   // A std::tuple of the verb's arguments. For kShare: of a part's record, and of a DiskEdit that
-  // counts in its place.
+  // counts in its place. For kBatch: a std::vector of DiskEdits.
   const void* arguments = nullptr;
+};
+
+// What a torn crash must know of a write to one field.
+struct EditOrder {
+  // Edits with the same order, other than 0, reach the disk one after the other: those of one log.
+  std::uint64_t order = 0;
+  // The order of the edits whose field this one replaces as a whole; 0 if it replaces none. Of a
+  // part's whole share: the lowest byte of those orders.
+  std::uint64_t replaces = 0;
 };
 
 template <class Durable>
@@ -37,10 +56,9 @@ class AnyEdit {
   virtual void ApplyTo(Durable& disk) const = 0;
   virtual void WriteData(ValueWriter& out) const = 0;
   virtual EditParts Parts() const = 0;
+  virtual void AddOrders(std::vector<EditOrder>& orders) const = 0;
 
   std::uint64_t digest = 0;
-  std::uint64_t order = 0;     // see DiskEdit::order()
-  std::uint64_t replaces = 0;  // see DiskEdit::replaces()
   mutable std::uint32_t references = 0;
 };
 
@@ -57,17 +75,14 @@ class DiskEdit {
   explicit DiskEdit(Ref<const internal::AnyEdit<Durable>> edit) : edit_(std::move(edit)) {}
 
   explicit operator bool() const { return static_cast<bool>(edit_); }
-  // ApplyTo(), Parts(), order() and replaces() require an edit.
+  // ApplyTo(), Parts() and AddOrders() require an edit.
   void ApplyTo(Durable& disk) const { edit_->ApplyTo(disk); }
   internal::EditParts Parts() const { return edit_->Parts(); }
   void WriteData(internal::ValueWriter& out) const {
     if (edit_) edit_->WriteData(out);
   }
-  // Edits with the same order, other than 0, reach the disk one after the other: those of one log.
-  std::uint64_t order() const { return edit_->order; }
-  // The order of the edits whose field this one replaces as a whole; 0 if it replaces none. Of a
-  // part's whole share: the lowest byte of those orders.
-  std::uint64_t replaces() const { return edit_->replaces; }
+  // Appends one element, or for a batch one for each of its edits.
+  void AddOrders(std::vector<internal::EditOrder>& orders) const { edit_->AddOrders(orders); }
 
   std::uint64_t digest() const { return edit_ ? edit_->digest : 0; }
   friend bool operator==(const DiskEdit& a, const DiskEdit& b) { return a.digest() == b.digest(); }

@@ -28,17 +28,24 @@
 
 namespace stampede::internal {
 
-// Whether some node handles the message. The compile error shows its type as a template argument.
-template <class P, class Message, bool kNever = false>
+// Never defined. A static_assert cannot name a type, but the error about this one does.
+template <class Message>
+struct NoNodeHasOnMessageFor;
+// Not constexpr, so that clang reports one error and not one for each caller.
+template <class Message>
+void ReportUntaken() {
+  static_assert(sizeof(NoNodeHasOnMessageFor<Message>) > 0, "no node takes this message");
+}
+
+// Whether some node handles the message.
+template <class P, class Message>
 constexpr bool IsTaken() {
   if constexpr (requires { Message::kIsNeverSent; } ||
                 kTakesMessage<P, typename P::Replica, Message> ||
                 kTakesMessage<P, ClientOf<P>, Message>) {
     return true;
   } else {
-    static_assert(kNever,
-                  "no node takes this message: it needs static void OnMessage(const "
-                  "StepContext<P>&, Replica&, NodeId from, const Message&, Effects<P>&)");
+    static_cast<void>(&ReportUntaken<Message>);
     return false;
   }
 }

@@ -270,10 +270,6 @@ class ShareEdit final : public AnyEdit<Durable> {
   ShareEdit(const Share& record, const DiskEdit<Share>* given)
       : write_(record, given != nullptr ? *given : DiskEdit<Share>()) {
     this->digest = Mix(kPlace, edit() ? edit().digest() : Fingerprint(record));
-    if (!edit() || edit().order() != 0)
-      this->order = (edit() ? edit().order() : 0) << 8 | (kPlace + 1);
-    if (!edit() || edit().replaces() != 0)
-      this->replaces = (edit() ? edit().replaces() : 0) << 8 | (kPlace + 1);
   }
   void ApplyTo(Durable& disk) const override {
     Share& share = std::get<kPlace>(disk.Fields());
@@ -286,6 +282,14 @@ class ShareEdit final : public AnyEdit<Durable> {
     out.End();
   }
   EditParts Parts() const override { return {EditParts::Verb::kShare, kPlace, &write_}; }
+  void AddOrders(std::vector<EditOrder>& orders) const override {
+    if (!edit()) return orders.push_back({kPlace + 1, kPlace + 1});
+    std::size_t at = orders.size();
+    for (edit().AddOrders(orders); at < orders.size(); ++at) {
+      for (std::uint64_t* number : {&orders[at].order, &orders[at].replaces})
+        *number = *number == 0 ? 0 : *number << 8 | (kPlace + 1);
+    }
+  }
 
  private:
   const DiskEdit<Share>& edit() const { return std::get<1>(write_); }

@@ -268,7 +268,9 @@ class ChecksOfPart {
             .disks = of.disks,
             .connectivity = &of.connectivity,
             .calm_since = seen.calm_since,
-            .lost_at = seen.lost_at};
+            .lost_at = seen.lost_at,
+            .world = seen.world,
+            .first_in_world = seen.InWorld(NodeId::Replica(of.group.first)).index()};
   }
   static Violation Outward(const OfGroup& of, const Observation<P>& seen, Violation violation) {
     const PartNames names{of.group, seen.cluster.clients};

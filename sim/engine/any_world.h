@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "stampede/core/observation.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/command.h"
 #include "stampede/sim/engine/any_nodes.h"
@@ -37,7 +38,7 @@ namespace stampede {
 
 class AnyChecks;
 
-class AnyWorld {
+class AnyWorld final : public internal::WorldView {
  public:
   explicit AnyWorld(std::unique_ptr<AnyNodes> nodes);
   // A fork of `other`. `nodes` are a copy of its nodes. A fork must stay on the same thread.
@@ -141,6 +142,10 @@ class AnyWorld {
   }
   const DiskQueue& disk(NodeId node) const { return states_[slots_.SlotOf(node)].disk; }
   const NodeClock& clock(NodeId node) const { return clocks_[slots_.SlotOf(node)]; }
+  LocalTime ClockOf(NodeId replica) const override { return clock(replica).At(now()); }
+  bool WaitsForDisk(NodeId replica) const override {
+    return IsUp(replica) && disk(replica).syncing;
+  }
   // Whether the protocol promises to survive this crash in addition to the existing losses.
   bool IsWithinFaultModel(const CrashPoint& crash) const;
   // Lets the adversary choose among the losses of a file system, if the node has one.

@@ -74,8 +74,11 @@ class NodeDisk {
       std::string& list = lists[torn_[i].is_kept ? 1 : 0];
       list += (list.empty() ? "write " : ", write ") + std::to_string(i + 1);
       if constexpr (HasFields<Durable>) {
-        if (torn_[i].edit)
-          list += " (" + std::string(Durable::FieldNames()[torn_[i].edit.Parts().field]) + ")";
+        if (!torn_[i].edit) continue;
+        const EditParts parts = torn_[i].edit.Parts();
+        list += parts.verb == EditParts::Verb::kBatch
+                    ? " (a batch)"
+                    : " (" + std::string(Durable::FieldNames()[parts.field]) + ")";
       }
     }
     return "of the writes that no sync had covered, the torn crash kept " +
@@ -127,18 +130,25 @@ class NodeDisk {
     std::vector<std::pair<std::uint64_t, bool>> replaced;  // by each Set or Write; if it is kept
     std::size_t kept = 0;
     for (std::size_t i = 0; i < unsynced; ++i) {
-      const std::uint64_t order = edits_[i] ? edits_[i].order() : 0;
-      const std::uint64_t replaces = edits_[i] ? edits_[i].replaces() : kWholeDisk;
-      bool is_stale = false;
-      for (const auto& [what, is_kept] : replaced) {
-        if (order != 0 && Covers(what, order)) is_stale = !is_kept;
+      std::vector<EditOrder> orders;
+      edits_[i] ? edits_[i].AddOrders(orders) : orders.push_back({0, kWholeDisk});
+      bool keeps = (Draw(key, i) & 1) == 0;
+      const std::size_t replaced_before = replaced.size();
+      for (const auto& [order, replaces] : orders) {
+        bool is_stale = false;
+        for (const auto& [what, is_kept] : replaced) {
+          if (order != 0 && Covers(what, order)) is_stale = !is_kept;
+        }
+        keeps = keeps && !is_stale && std::ranges::count(broken, order) == 0;
+        if (replaces != 0) replaced.emplace_back(replaces, true);
       }
-      const bool keeps = (Draw(key, i) & 1) == 0 && !is_stale &&
-                         std::find(broken.begin(), broken.end(), order) == broken.end();
       torn_.push_back({edits_[i], keeps});
-      if (replaces != 0) replaced.emplace_back(replaces, keeps);
       if (!keeps) {
-        if (order != 0) broken.push_back(order);
+        for (std::size_t at = replaced_before; at < replaced.size(); ++at)
+          replaced[at].second = false;
+        for (const EditOrder& one : orders) {
+          if (one.order != 0) broken.push_back(one.order);
+        }
         continue;
       }
       std::iter_swap(written_.begin() + static_cast<std::ptrdiff_t>(kept),

@@ -142,5 +142,41 @@ TEST(NodeDisk, KeepsWhatWasSyncedAndAnyOfTheRest) {
   EXPECT_GT(torn, 100'000);
 }
 
+// Each batch writes its number to all three fields, so they agree unless it was torn.
+TEST(NodeDisk, ABatchIsNeverTorn) {
+  std::set<std::size_t> sizes;
+  for (std::uint64_t crash = 1; crash <= 10'000; ++crash) {
+    Effects<Keyed> out;
+    const int batches = 1 + static_cast<int>(Below(Draw(crash, 1), 3));
+    for (int number = 1; number <= batches; ++number) {
+      out.Put(&KeyedDisk::table, -number, 0);
+      out.Batch([&] {
+        out.Put(&KeyedDisk::table, 0, number);
+        out.Set(&KeyedDisk::plain, number);
+        out.Append(&KeyedDisk::log, number);
+      });
+    }
+    ASSERT_EQ(out.items().size(), static_cast<std::size_t>(2 * batches));
+    internal::NodeDisk<KeyedDisk> disk;
+    for (const auto& item : out.items()) disk.Edit(*out.edit(item));
+    KeyedDisk left;
+    disk.Crash(DiskLoss::kTorn, out.items().size(), Draw(crash, 2), left);
+    PlainDisk plain = AsPlain(left);
+    ASSERT_EQ(plain.table[0], plain.plain);
+    ASSERT_EQ(plain.log.size(), static_cast<std::size_t>(plain.plain));
+    sizes.insert(plain.log.size());
+  }
+  EXPECT_EQ(sizes.size(), 4u);
+}
+
+TEST(NodeDisk, ABatchHoldsOnlyEdits) {
+  Effects<Keyed> out;
+  out.Batch([&] {
+    out.Set(&KeyedDisk::plain, 1);
+    out.Sync(SyncToken(1));
+  });
+  EXPECT_TRUE(out.failed_claim().starts_with("a batch holds only"));
+}
+
 }  // namespace
 }  // namespace stampede

@@ -66,6 +66,7 @@ class ProtocolNodes final : public AnyNodes {
     }
     seen.crashed = nodes.turn_.crashed;
     seen.connectivity = &world.connectivity();
+    seen.world = &world;
     if (world.healed()) {
       seen.healed = true;
       seen.clients_done = nodes.workload_.AllDone();
@@ -135,9 +136,7 @@ class ProtocolNodes final : public AnyNodes {
     Step();
   }
   void Invoke(OperationNumber number) override {
-    const std::uint16_t client = turn_.node.index();
-    input_.event =
-        stampede::Invoke<P>{workload_.OperationAt(client, workload_.invoked(client)), number};
+    input_.event = stampede::Invoke<P>{workload_.TakeOperation(turn_.node.index()), number};
     Step();
   }
   void SetFileFaults([[maybe_unused]] std::size_t slot,
@@ -376,6 +375,7 @@ class ProtocolNodes final : public AnyNodes {
       } else {
         StepNode<P>(ContextOf(id), clients_[id.index()], input_, effects_);
       }
+      workload_.Learn(id.index(), input_, effects_);
       turn_.position->LeaveStep();
     }
   }

@@ -6,14 +6,31 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
+#include "stampede/core/effects.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/keyed_random.h"
 #include "stampede/core/show.h"
 #include "stampede/sim/engine/any_workload.h"
 
 namespace stampede {
+
+namespace internal {
+
+struct NoAim {};
+template <class P>
+auto ChooseAim() {
+  if constexpr (requires { &P::Aim::Point; }) {
+    return std::type_identity<typename P::Aim>();
+  } else {
+    return std::type_identity<NoAim>();
+  }
+}
+
+}  // namespace internal
 
 template <class P>
 class Workload : public AnyWorkload {
@@ -22,6 +39,10 @@ class Workload : public AnyWorkload {
     cluster_ = options.cluster;
     scripts_.clear();
     AnyWorkload::Start(options, cluster_.clients, kFactsOf<P>);
+    if constexpr (kAims) {
+      aim_.Start(cluster_, SubKey(salt(), "aim"), options.aims);
+      aimed_.assign(cluster_.clients, {});
+    }
   }
 
   // Appends an operation to the client's script. REQUIRES: scripted().
@@ -32,7 +53,23 @@ class Workload : public AnyWorkload {
   // Begin(), with the operation.
   stampede::Invoke<P> Invoke(std::uint16_t client) {
     const OperationNumber number = Begin(client);
-    return {OperationAt(client, invoked(client)), number};
+    return {TakeOperation(client), number};
+  }
+  // The operation that the client has just begun. Call it once.
+  OperationOf<P> TakeOperation(std::uint16_t client) {
+    OperationOf<P> operation = OperationAt(client, invoked(client));
+    if constexpr (kAims) {
+      if (!scripted()) aim_.Point(client, invoked(client), operation);
+      aimed_[client] = {invoked(client), operation};
+    }
+    return operation;
+  }
+  // Call it after each step of a client.
+  void Learn([[maybe_unused]] std::uint16_t client, [[maybe_unused]] const Input<P>& input,
+             [[maybe_unused]] const Effects<P>& effects) {
+    if constexpr (kAims) {
+      if (!scripted()) aim_.Learn(client, input, effects);
+    }
   }
 
   // The index-th operation of the client, from its script or drawn.
@@ -47,11 +84,16 @@ class Workload : public AnyWorkload {
 
   // What the client waits for, as a sentence; "" if it is done or need not get an answer.
   std::string DescribeWait(std::uint16_t client) const {
-    return AnyWorkload::DescribeWait(
-        client, [&](std::uint64_t index) { return Show(OperationAt(client, index)); });
+    return AnyWorkload::DescribeWait(client, [&](std::uint64_t index) {
+      const bool is_aimed = kAims && aimed_[client].first == index;
+      return Show(is_aimed ? aimed_[client].second : OperationAt(client, index));
+    });
   }
 
  private:
+  using Aim = typename decltype(internal::ChooseAim<P>())::type;
+  static constexpr bool kAims = !std::is_same_v<Aim, internal::NoAim>;
+
   OperationOf<P> DrawWith([[maybe_unused]] std::uint64_t key, [[maybe_unused]] std::uint16_t client,
                           [[maybe_unused]] std::uint64_t index,
                           [[maybe_unused]] std::optional<std::size_t> kind) const {
@@ -85,6 +127,8 @@ class Workload : public AnyWorkload {
 
   Cluster<P> cluster_;
   std::vector<OperationOf<P>> scripts_;  // of all clients
+  Aim aim_;
+  std::vector<std::pair<std::uint64_t, OperationOf<P>>> aimed_;  // by client: its latest, and index
 };
 
 }  // namespace stampede

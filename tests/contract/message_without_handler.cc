@@ -1,5 +1,5 @@
 // expect: no node takes this message
-// expect: Forgotten
+// expect: NoNodeHasOnMessageFor<stampede::Forgotten>
 #include "tests/contract/parts.h"
 
 namespace stampede {

@@ -194,6 +194,12 @@ void EncodeWrite(WireWriter& out, const Durable& record, const DiskEdit<Durable>
   const EditParts parts = edit.Parts();
   out.Unsigned(parts.field + 1);
   out.Unsigned(static_cast<std::uint64_t>(parts.verb));
+  if (parts.verb == EditParts::Verb::kBatch) {
+    const auto& edits = *static_cast<const std::vector<DiskEdit<Durable>>*>(parts.arguments);
+    out.Unsigned(edits.size());
+    for (const DiskEdit<Durable>& one : edits) EncodeWrite(out, record, one, disk);
+    return;
+  }
   VisitField(disk, parts.field, [&]<class Field>(Field& field) {
     if constexpr (requires { Durable::kHasShares; }) {
       const auto& write = *static_cast<const std::tuple<Field, DiskEdit<Field>>*>(parts.arguments);
@@ -215,10 +221,16 @@ void EncodeWrite(WireWriter& out, const Durable& record, const DiskEdit<Durable>
 }
 
 template <class Durable>
-void ApplyWrite(WireReader& in, Durable& disk) {
+void ApplyWrite(WireReader& in, Durable& disk, int depth = 0) {
   const std::uint64_t place = in.Unsigned();
   if (place == 0) return ApplyDifference(in, disk);
   const auto verb = static_cast<EditParts::Verb>(in.Unsigned(0xFF));
+  constexpr int kDeepestBatch = 64;  // bounds the stack that a damaged file can take
+  if (verb == EditParts::Verb::kBatch && depth < kDeepestBatch) {
+    for (std::uint64_t left = in.Unsigned(); left > 0 && in.ok(); --left)
+      ApplyWrite(in, disk, depth + 1);
+    return;
+  }
   bool fits = false;
   VisitField(disk, place - 1, [&]<class Field>(Field& field) {
     if constexpr (requires { Durable::kHasShares; }) {

@@ -32,6 +32,27 @@ TEST(DiskChange, RandomWritesAreReadBackAsTheyWereMeant) {
   }
 }
 
+TEST(DiskChange, ABatchIsReadBackAsOneWrite) {
+  Effects<Scribbler> out;
+  out.Batch([&] {
+    out.Append(&Scribbler::Durable::journal, 7);
+    out.Batch([&] {
+      out.Put(&Scribbler::Durable::plain, 1, 2);
+      out.Append(&Scribbler::Durable::journal, 8);
+    });
+  });
+  ASSERT_EQ(out.items().size(), 1u);
+  Scribbler::Durable written, read;
+  std::string bytes;
+  WireWriter writer(bytes);
+  EncodeWrite(writer, {}, *out.edit(out.items().front()), written);
+  WireReader reader(bytes);
+  ApplyWrite(reader, read);
+  EXPECT_TRUE(reader.done());
+  EXPECT_EQ(read.journal.size(), 2u);
+  EXPECT_EQ(Encoded(read), Encoded(written));
+}
+
 TEST(DiskChange, AWholeRecordCostsWhatChanged) {
   Scribbler::Durable before;
   for (std::uint64_t i = 0; i < 100'000; ++i) before.journal.Append(i);
