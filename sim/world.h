@@ -45,7 +45,7 @@ class World<P> : public AnyWorld {
     return *this;
   }
   World& operator=(World&&) noexcept = default;
-  ~World() = default;
+  ~World() override = default;
 
   StepObserverRef<P>& observer() { return Nodes::Of(nodes()).observer(); }
 
