@@ -371,8 +371,8 @@ class InvariantSet {
     };
     if constexpr (!kIsShipped<I>) {
       add(internal::kUnitOfCalls, counts.calls, /*is_required=*/true);
-      add(internal::kUnitOfNodes, static_cast<std::uint64_t>(std::popcount(counts.nodes[0]) +
-                                                             std::popcount(counts.nodes[1])));
+      const int nodes = std::popcount(counts.nodes[0]) + std::popcount(counts.nodes[1]);
+      add(internal::kUnitOfNodes, static_cast<std::uint64_t>(nodes));
     }
     if constexpr (kHasUnit<I>) add(I::kUnit, counts.units);
     if constexpr (requires { invariant.judged(); })
