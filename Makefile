@@ -87,9 +87,10 @@ hunt: configure
 	@build/release/protocols/stampede-vsr hunt vsr $(ARGS)
 
 # In a build folder where long tests were never built, CTest lists them by the end of this name.
+# `make test-all` draws more random histories.
 test: configure
 	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede_short_tests
-	ctest --preset $(PRESET) -j $(JOBS) -LE long -E '_NOT_BUILT$$'
+	STAMPEDE_RANDOM_HISTORIES=1000 ctest --preset $(PRESET) -j $(JOBS) -LE long -E '_NOT_BUILT$$'
 
 test-all: build
 	ctest --preset $(PRESET) -j $(JOBS) $(CTEST_ARGS)

@@ -15,12 +15,19 @@ stampede_test(shipped_protocols_test
   LONG_CASES
     */change_before_commit_in_term */lost_meta_means_term_0 */removed_node_may_not_stand
     */renews_epoch_question */start_view_in_transfer */vote_forgotten_on_step_down
-    */backups_send_logs */start_view_commit_low VsrHunt.StatusesChangeAsTheRulesSay)
+    */backups_send_logs */start_view_commit_low VsrHunt.StatusesChangeAsTheRulesSay
+    */old_group_from_snapshot */missed_view_waits */client_reuses_names */half_is_enough
+    */heartbeat_answers_do_not_end_a_term */snapshot_keeps_conflicting_tail */term_and_vote_in_two_writes */paper_vote
+    Strategies.MakeRunsThatTheirTracesAndScenariosMakeAgain Shrinking.MakesAScheduleOnAnOrderedNetwork
+    Shrinking.LeavesFewStepsOfLongRunsAmongManyReplicas Determinism.TheFirstFindingIsTheSameForEveryNumberOfJobs
+    VsrHunt.TheProtocolAsItIsSurvivesAndEverythingHappensToIt)
 stampede_test(concerns_test LONG SOURCES ../app/shipped/concerns_test.cc DEPENDS stampede::shipped_protocols)
 stampede_test(own_protocols_test
   SOURCES
+    # First in the unit: core/parts/part.h must come before any protocol is checked.
+    ../scenarios/own_types_test.cc
     ../invariants/assertions_test.cc ../invariants/convergence_test.cc ../replay/every_effect_test.cc
-    ../replay/driver/knobs_test.cc ../replay/log_lines_test.cc ../scenarios/own_types_test.cc
+    ../replay/driver/knobs_test.cc ../replay/log_lines_test.cc
     ../invariants/newest_epoch_test.cc ../invariants/outstanding_test.cc random_peers_test.cc
     ../replay/driver/setting_text_test.cc ../invariants/timeliness_test.cc
   DEPENDS stampede::hunt stampede::histories stampede::raft)
@@ -36,7 +43,13 @@ stampede_test(command_test
   DEPENDS stampede::cli stampede::shipped_protocols
   LONG_CASES
     Replay.SurvivesDamageAnywhere Report.StatesAreThoseOfTheRun
-    Scenario.EveryRunIsAScenarioThatMakesItAgain Vsr/ShrinkTest.*/start_view_when_normal)
+    Scenario.EveryRunIsAScenarioThatMakesItAgain Vsr/ShrinkTest.*/start_view_when_normal
+    Vsr/ShrinkTest.*/never_catches_up Shrink.AShrunkScenarioOutlivesAnUnrelatedChange
+    FindingText.SaysShortestOnlyWhereShrinkingEnded FindingText.ItsLastStepIsTheOneThatItNames
+    FindingText.ReachesBackToTheCauseAndShowsWhatChanged FindingText.OfProgressNamesOperationFaultsAndPromise
+    Shipped/PastedScenarioTest.*/vsr BenchCommand.AgainstItselfNothingHasChanged UnoptimizedProtocol.IsNamedByAHunt
+    HuntCommand.RunsOfOurProtocolsReachAllThatTheyShould ScenarioReader.SurvivesDamageAnywhere
+    SeveralFiles.AreShrunkBesideThemselvesOrIntoAFolder)
 # valijson is a library of headers; its own warnings are not ours.
 find_path(VALIJSON_INCLUDE_DIR valijson/schema.hpp REQUIRED)
 stampede_test(corpus_test SOURCES ../scenarios/shipped_scenarios_test.cc DEPENDS stampede::shipped_protocols
@@ -45,8 +58,12 @@ target_include_directories(corpus_test SYSTEM PRIVATE ${VALIJSON_INCLUDE_DIR})
 stampede_test(determinism_test SOURCES ../search/hunt/runs/determinism_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(verdicts_test SOURCES verdicts_test.cc
-  DEPENDS stampede::cli stampede::hosted stampede::shipped_protocols)
-stampede_test(parts_test SOURCES idle_checks_test.cc parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
+  DEPENDS stampede::cli stampede::hosted stampede::shipped_protocols
+  LONG_CASES Verdicts.ClocksJumpAsFarAsOptionAndBudgetAllow)
+stampede_test(parts_test SOURCES idle_checks_test.cc parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols
+  LONG_CASES
+    Layouts.FaultsStayWithinEachBudgetAndUseItUp Layouts.LeadersAndConvergenceAreThoseOfAGroup
+    Parts.PassWithoutADefectAndReachTheirMarks Parts.ASessionOfAReplicaMustBeAnswered)
 stampede_test(complete_test LONG SOURCES ../search/explore/complete_test.cc ../search/explore/generated_protocols_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
 # One of its protocols lacks a field on purpose, and the linker would warn of that.

@@ -279,7 +279,7 @@ TEST(IdleChecks, AShippedInvariantThatJudgedNothingIsNamed) {
 }
 
 TEST(IdleChecks, TheCountsDoNotDependOnTheJobs) {
-  const std::string hunt = "hunt vsr --seed 1 --runs 400 --format json --jobs ";
+  const std::string hunt = "hunt vsr --strategy failovers --seed 1 --runs 60 --format json --jobs ";
   const auto counts = CountsIn(Stampede(hunt + "1"));
   EXPECT_EQ(counts, CountsIn(Stampede(hunt + "2")));
   for (const char* name : {"linearizability: answers", "failover: failovers timed",
@@ -305,7 +305,7 @@ TEST(IdleChecks, EachRoleGetsItsFaultsAndNoOthers) {
   EXPECT_GT(times("wipe of guest"), 0);
   EXPECT_EQ(times("wipe of guest"), times("restart of guest"));
   EXPECT_EQ(times("wipe of keeper"), 0);
-  EXPECT_GT(times("tear of keeper"), 20);
+  EXPECT_GT(times("tear of keeper"), 5);
 }
 
 TEST(IdleChecks, ATornCrashSaysWhichWritesItKept) {

@@ -11,18 +11,18 @@ stampede_library(posix APART
     internal/kernel.h
   SOURCES
     client.cc
-    internal/arena.cc internal/composed_calls.cc
-    internal/console.cc internal/datagram_socket.cc internal/descriptor_calls.cc internal/devices.cc
-    internal/event_calls.cc internal/excuses.cc internal/fiber.cc internal/file_calls.cc internal/image.cc
-    internal/kernel.cc internal/library_calls.cc internal/library_heap.cc internal/library_state.cc internal/loader.cc
-    internal/machine_calls.cc
-    internal/open_file.cc internal/overrides.cc internal/paths.cc internal/pipe.cc internal/poll_calls.cc
-    internal/process.cc internal/process_calls.cc internal/socket.cc internal/socket_calls.cc internal/stdio_calls.cc
-    internal/stream_socket.cc internal/time_calls.cc
+    internal/arena.cc internal/console.cc internal/datagram_socket.cc internal/devices.cc internal/excuses.cc
+    internal/fiber.cc internal/image.cc internal/kernel.cc internal/library_heap.cc internal/library_state.cc
+    internal/loader.cc internal/open_file.cc internal/overrides.cc internal/paths.cc internal/pipe.cc
+    internal/process.cc internal/socket.cc internal/stream_socket.cc
+    internal/calls/composed_calls.cc internal/calls/descriptor_calls.cc internal/calls/event_calls.cc
+    internal/calls/file_calls.cc internal/calls/library_calls.cc internal/calls/machine_calls.cc
+    internal/calls/poll_calls.cc internal/calls/process_calls.cc internal/calls/socket_calls.cc
+    internal/calls/stdio_calls.cc internal/calls/time_calls.cc
   DEPENDS
     stampede::hosted stampede::kv
   PRIVATE_DEPENDS
     $<BUILD_INTERFACE:Boost::context> $<INSTALL_INTERFACE:boost_context>)
 # They define functions that the other sources call as the headers of the C library declare them.
-set_source_files_properties(internal/composed_calls.cc internal/overrides.cc
+set_source_files_properties(internal/calls/composed_calls.cc internal/overrides.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -fno-builtin)

@@ -349,6 +349,7 @@ TEST(Report, IsMadeOfSeedsTracesAndScenariosAndOfTwo) {
 TEST(Report, WhatIsNotUsualComesFirstAmongTheFacts) {
   const RecordedRun run = RunOf("vsr", R"({"version": 2, "title": "t", "protocol": "vsr",
     "cluster": {"replicas": 3, "clients": 1}, "options": {"view_timeout": 18246},
+    "bounds_on_leaders": true,
     "defect": "start-view-when-normal", "steps": [{"run": "1ms"}], "expect": "pass"})");
   ASSERT_GE(run.facts.size(), 3u);
   EXPECT_FALSE(run.facts[0].usual);
