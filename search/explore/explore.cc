@@ -156,6 +156,8 @@ std::string WhyNotRepeated(const ExploreReport& report, const internal::Nodes& n
       : !findings.hand_written.empty()
           ? "The AddTo of " + absl::StrJoin(findings.hand_written, " or ") +
                 " may leave out a member: list the members in STAMPEDE_FIELDS instead"
+      : findings.checks_read_clocks
+          ? "An invariant reads clocks, which all show 0 in a search: disable it there"
       : findings.reads_clock
           ? "Steps read their clock, which always shows 0 in a search: declare NeedsDurations"
           : "A step or an invariant may depend on time, on the number of the step, on the order of "

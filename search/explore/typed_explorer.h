@@ -48,12 +48,13 @@ class TypedExplorer final : public Explorer {
     const std::string name(ProtocolName<P>());
     if constexpr (!Forkable<P>) {
       return absl::InvalidArgumentError(name + " cannot be explored: its nodes cannot be copied");
-    } else if constexpr (kHasTimerValues<P>) {
-      return absl::InvalidArgumentError(name + " cannot be explored: " +
-                                        (kHasParts<P> ? "it has parts" : "its timers have values"));
     } else {
       const Cluster<P>& cluster = static_cast<const RunOptions<P>&>(options).cluster;
-      if (const std::string_view needs = NeedsDurations<P>(cluster); !needs.empty()) {
+      std::string_view needs = NeedsDurations<P>(cluster);
+      internal::ForEachGroupOfPart(cluster, [&]<class>(const ReplicaGroup&, const auto& inner) {
+        if (needs.empty()) needs = NeedsDurations(inner);
+      });
+      if (!needs.empty()) {
         return absl::InvalidArgumentError(
             name + " cannot be explored with " + std::string(needs) +
             ": they rely on clocks, and an exhaustive search has no time");

@@ -67,13 +67,15 @@ AnyWorld::Did AnyWorld::DoNow(const FireTimer& command) {
   if (!slots_.Exists(command.node)) return Did::kNothing;
   Node& node = states_[slots_.SlotOf(command.node)];
   if (!node.up || faults_.node(node.slot).paused) return Did::kNothing;
-  for (const std::uint32_t place : timers_.AllSet(node.slot, command.timer)) {
-    if (!command.value.empty() && command.value != nodes().ShowTimerValue(place)) continue;
-    observer().OnCommand(command, now_);
-    TakeTimer(node, place);
-    return Did::kItByAStep;
-  }
-  return Did::kNothing;
+  // A member's timer shows no value, and a session of its node may have set the same kind.
+  const std::vector<std::uint32_t> set = timers_.AllSet(node.slot, command.timer);
+  auto found = std::ranges::find(
+      set, command.value, [&](std::uint32_t place) { return nodes().ShowTimerValue(place); });
+  if (found == set.end() && command.value.empty()) found = set.begin();
+  if (found == set.end()) return Did::kNothing;
+  observer().OnCommand(command, now_);
+  TakeTimer(node, *found);
+  return Did::kItByAStep;
 }
 
 AnyWorld::Did AnyWorld::DoNow(const DeliverMessage& command) {

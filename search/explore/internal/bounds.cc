@@ -74,11 +74,26 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
   return "";
 }
 
+// The kinds of timers that had a budget, or were given none by name, and never ran out.
+std::vector<std::string> IdleTimers(const ExploreBudget& budget, const Vocabulary& vocabulary,
+                                    const Nodes::Findings& findings) {
+  std::vector<std::string> idle;
+  for (std::size_t kind = 0; kind < vocabulary.timers.size(); ++kind) {
+    const std::string name(vocabulary.timers[kind]);
+    const bool is_named =
+        std::ranges::any_of(budget.timers, [&](const auto& one) { return one.first == name; });
+    if ((is_named || budget.timer > 0) && !findings.fired[kind]) idle.push_back(name);
+  }
+  return idle;
+}
+
 }  // namespace
 
 ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& protocol,
                        const RunSpec& spec, const Nodes& nodes) {
   ExploreBounds bounds{spec.replicas, spec.clients, options.budget};
+  const ClusterLayout layout = spec.layout(protocol.vocabulary());
+  if (layout.is_declared()) bounds.choices.push_back(layout.ToString());
   if (!options.defect.empty()) bounds.choices.push_back("defect " + options.defect);
   for (const auto& [name, value] : options.settings) bounds.choices.push_back(name + "=" + value);
   for (const std::string& knob : spec.knobs) bounds.choices.push_back("knob " + knob);
@@ -101,6 +116,8 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
   if (nodes.findings().reads_clock)
     missed.emplace_back(
         "what steps do at other times: some read their clock, which always shows 0");
+  if (nodes.findings().checks_read_clocks)
+    missed.emplace_back("what invariants see at other times: some read clocks, which all show 0");
   if (nodes.findings().edits_disks && options.budget.crash > 0)
     missed.emplace_back("a torn crash that keeps a later write and loses an earlier one");
   const bool has_timers = !protocol.vocabulary().timers.empty();
@@ -108,7 +125,13 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
     missed.emplace_back(options.budget.timers.empty() ? "timers that run out"
                                                       : "other timers that run out");
   }
+  const auto idle = IdleTimers(options.budget, protocol.vocabulary(), nodes.findings());
+  if (!idle.empty())
+    missed.push_back("timers that never ran out (" + absl::StrJoin(idle, ", ") + ")");
   if (options.entropy > 1) {
+    // Composed hashes the bits for each further handler, so the values lose their remainders.
+    if (nodes.findings().has_parts)
+      missed.emplace_back("random choices of any handler or part but the first in a step");
     missed.emplace_back(protocol.has_disks()
                             ? "two random choices in one step, or in a step and the end of its sync"
                             : "two random choices in one step");
@@ -117,7 +140,7 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
                           ? "what invariants see in other orders of first starts, or of a crash at "
                             "the very end of a step"
                           : "what invariants see in other orders of first starts");
-  if (spec.clients > 1)
+  if (spec.clients > 1 || nodes.findings().has_parts)
     missed.emplace_back(
         "what ghost.history shows of the order among invocations in a row, or answers in a row");
   if (!nodes.findings().at_end.empty())

@@ -32,7 +32,7 @@ absl::StatusOr<Budgets> Budgets::Of(const ExploreBudget& budget, const Vocabular
 
 Budgets::Spent Budgets::SpentBy(Event event, const Nodes& nodes) const {
   Spent spent;
-  if (event.kind == Event::Kind::kFire) spent.push_back(of_timer_[event.timer()]);
+  if (event.kind == Event::Kind::kFire) spent.push_back(of_timer_[nodes.KindOfTimerIn(event)]);
   if (event.crashes())
     spent.push_back(nodes.TakerOf(event) < nodes.slots().replicas ? kCrash : kClientCrash);
   if (event.stalls()) spent.push_back(kSlowDisk);

@@ -69,17 +69,18 @@ class Memories<P, InvariantSet<P, Is...>> {
     return parts;
   }
 
-  // Notes the invariants that are checked, and what a search may miss of them.
-  void Inspect(const Checks& checks, Nodes::Findings& findings) {
+  // Notes the invariants that are checked, and what a search may miss of them. `prefix` goes
+  // before their names.
+  void Inspect(const Checks& checks, const std::string& prefix, Nodes::Findings& findings) {
     is_checked_ = {checks.IsChecked(Is::kInfo.name)...};
     [[maybe_unused]] const auto inspect = [&]<class I>(const I*) {
       if (!checks.IsChecked(I::kInfo.name)) return;
       // One that has undecided() says so while it puts something off.
       if constexpr (kActsAtEnd<I> && !requires(const I& invariant) { invariant.undecided(); }) {
-        findings.at_end.emplace_back(I::kInfo.name);
+        findings.at_end.insert(prefix + std::string(I::kInfo.name));
       }
       if constexpr (kHashesItself<I>) {
-        findings.hand_written.emplace_back(I::kInfo.name);
+        findings.hand_written.insert(prefix + std::string(I::kInfo.name));
       } else if constexpr (HasFields<I>) {
         SlipFinder finder;
         finder.Search<I>();
@@ -105,6 +106,19 @@ class Memories<P, InvariantSet<P, Is...>> {
     if (held[kGhostState] != parts[kGhostState]) memory.ghost = ghosts_[parts[kGhostState]];
     LoadAll(parts, held, memory.invariants, kEach);
     held = parts;
+  }
+
+  // Sets the state that the invariants last observed of a replica. It is null before the first
+  // start.
+  static void Observe([[maybe_unused]] const Cluster<P>& cluster, [[maybe_unused]] NodeId replica,
+                      [[maybe_unused]] const typename P::Replica* state,
+                      [[maybe_unused]] Checks& checks) {
+    if constexpr (kObserves) {
+      auto& observed = checks.memory().observed;
+      observed.resize(cluster.replicas);
+      observed[replica.index()].reset();
+      if (state != nullptr) observed[replica.index()] = P::Observe(*state);
+    }
   }
 
   // Returns whether all invariants hold after the step. If so, updates `held` to the new state of

@@ -26,7 +26,7 @@ namespace stampede::internal {
 
 // Holds one situation at a time. Loading another copies only the parts that differ.
 template <class P, class Checks>
-class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
+class TypedNodes<P, Checks>::NodeStepper final : public Stepper, private WorldView {
  public:
   explicit NodeStepper(TypedNodes& nodes)
       : nodes_(nodes),
@@ -41,6 +41,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     Clear(outcome, {});
     Reset();
     nodes_.memories_.Begin(checks_, memory_held_);
+    for (const auto& group : groups()) group->Begin();
     for (std::size_t slot = 0; slot < slots_.nodes() && !choices().starts_are_events(); ++slot) {
       event_print_ = Part(3, Print{slot});
       Start(slot);
@@ -73,7 +74,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   }
 
   const Violation& violation() const override {
-    return death_.has_value() ? *death_ : checks_.violation();
+    return violation_.has_value() ? *violation_ : checks_.violation();
   }
   const std::vector<bool>& marks() const override { return marks_; }
 
@@ -84,7 +85,20 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
 
   using Happening = Outcome::Happening;
 
+  static constexpr bool kHasTwoSummaries = requires { requires P::kHasTwoSummaries; };
+
   const Nodes::Choices& choices() const { return nodes_.choices(); }
+  const auto& groups() const { return nodes_.parts_.groups(); }
+
+  // Both follow from the situation, so a step that was checked once needs no second check.
+  LocalTime ClockOf(NodeId) const override {
+    nodes_.findings_.checks_read_clocks = true;
+    return input_.now;
+  }
+  bool WaitsForDisk(NodeId replica) const override {
+    const std::size_t slot = replica.index();
+    return slot < slots_.replicas && rests_[slot].up && extras_[slot].syncing.has_value();
+  }
 
   void Clear(Outcome& outcome, Event event) {
     outcome.possible = true;
@@ -96,7 +110,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     next_stall_ = Event::kFirstStall;
     has_varied_ = false;
     steps_ = 0;
-    death_.reset();
+    violation_.reset();
   }
 
   // Resets all nodes to their state before the first start.
@@ -117,6 +131,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   void Forget() {
     nodes_held_.assign(slots_.nodes(), ~std::uint32_t{0});
     memory_held_ = Memory::NoParts();
+    summaries_held_ = ~std::uint32_t{0};
+    for (const auto& group : groups()) group->Forget();
   }
 
   // --- Events ------------------------------------------------------------------------------------
@@ -136,7 +152,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     switch (event.kind) {
       case Event::Kind::kDeliver:
       case Event::Kind::kRepeat: return rest.up;
-      case Event::Kind::kFire: return (rest.timers >> event.timer() & 1) != 0;
+      case Event::Kind::kFire: return rest.timers.Contains(TimerIn(event));
       case Event::Kind::kInvoke: return CanInvoke(slot);
       case Event::Kind::kCrash: return rest.up && CanCrash(slot);
       case Event::Kind::kRestart: return !rest.up;
@@ -156,8 +172,11 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
       receive.from = nodes_.message(event.what).name.from;
       receive.message = nodes_.messages_[event.what];
     } else if (event.kind == Event::Kind::kFire) {
-      rest.timers &= ~(std::uint64_t{1} << event.timer());
-      input_.event = Expire<P>{static_cast<TimerOf<P>>(event.timer())};
+      if (kNumbersTimers<P>) event_print_ = nodes_.timers_.print(event.what);
+      rest.timers.Remove(TimerIn(event));
+      input_.event = Expire<P>{TimerIn(event)};
+      outcome.new_mark = !nodes_.findings_.fired[nodes_.KindOfTimerIn(event)];
+      nodes_.findings_.fired.set(nodes_.KindOfTimerIn(event));
     } else if (event.kind == Event::Kind::kInvoke) {
       const OperationNumber number(++rest.invoked);
       rest.open.push_back(number);
@@ -168,6 +187,27 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     } else {
       Renew(slot);
     }
+  }
+
+  TimerOf<P> TimerIn(Event fire) const {
+    if constexpr (kNumbersTimers<P>) {
+      return nodes_.timers_[fire.what];
+    } else {
+      return static_cast<TimerOf<P>>(fire.timer());
+    }
+  }
+  Event Firing(std::size_t slot, const TimerOf<P>& timer) {
+    if constexpr (!kNumbersTimers<P>)
+      return Event::Of(Event::Kind::kFire, slot, KindOfTimer(timer));
+    const std::uint32_t found =
+        nodes_.timers_.Find(PrintOf(slot, timer), [&](std::uint32_t number) {
+          STAMPEDE_CHECK(number >> Event::kWhatBits == 0, "a search has fewer than 2^25 timers");
+          nodes_.timer_infos_.Make(number) = {static_cast<std::uint16_t>(slot),
+                                              static_cast<std::uint8_t>(KindOfTimer(timer))};
+          return timer;
+        });
+    if (!(nodes_.timers_[found] == timer)) NoteMerged("timers");
+    return {Event::Kind::kFire, false, found};
   }
 
   // An answer that waits for a sync does not make room for the next operation yet.
@@ -266,7 +306,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     }
     if (cut.loss == DiskLoss::kEverything) disks_[slot] = {};
     rest.up = false;
-    rest.timers = 0;
+    rest.timers = {};
     rest.written.reset();
     rest.open.clear();
     extras_[slot] = {};
@@ -309,12 +349,12 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     const ReplicaSummary before = slot < slots_.replicas ? summaries_[slot] : ReplicaSummary();
     if (const auto death = DeathIn([&] { CallProtocol(slot, outcome); })) {
       const NodeId id = slots_.IdOf(slot);
-      death_ = {std::string(kCrashName),
-                "the step of " + id.ToString() + " ended its process: " + *death,
-                {},
-                0,
-                {},
-                id};
+      violation_ = {std::string(kCrashName),
+                    "the step of " + id.ToString() + " ended its process: " + *death,
+                    {},
+                    0,
+                    {},
+                    id};
       outcome.violated = true;
       Forget();
       return false;
@@ -332,6 +372,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
       return false;
     }
     outcome.undecided |= checks_.undecided();
+    for (const auto& group : groups()) outcome.undecided |= group->undecided();
     for (const Item& item : effects_.items()) Emit(slot, item, outcome);
     if (cut.has_value()) Crash(slot, *cut, outcome);
     return true;
@@ -363,8 +404,10 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   // `cut` is 0, or one more than the effects that left before a crash.
   bool Holds(std::size_t slot, const ReplicaSummary& before, std::uint64_t cut) {
     ReplicaSet up;
+    ReplicaSet started;
     for (const NodeId replica : ReplicaSet::First(slots_.replicas)) {
       if (rests_[replica.index()].up) up.Add(replica);
+      if (rests_[replica.index()].starts > 0) started.Add(replica);
     }
     const Observation<P> seen{.cluster = cluster_,
                               .step = 1,
@@ -379,9 +422,16 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
                               .clients = clients_,
                               .crashed = cut > 0,
                               .disks = std::span<const Durable>(disks_).first(slots_.replicas),
-                              .connectivity = &connectivity_};
+                              .connectivity = &connectivity_,
+                              .world = this};
     const Print step = event_print_ + Part(4, Print{cut << 8 | event_.draw} << 64 | ++steps_) +
                        Part(5, situation_print_);
+    for (const auto& group : groups()) {
+      violation_ = group->Check(seen, started, step);
+      if (violation_.has_value()) return false;
+    }
+    // Otherwise checks_ would show these steps to its own sets for the parts, which follow a run.
+    if constexpr (kHasParts<P>) effects_.part_steps().Clear();
     return nodes_.memories_.Check(seen, step, checks_, memory_held_);
   }
 
@@ -406,13 +456,12 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   void Emit(std::size_t slot, const Item& item, Outcome& outcome) {
     const Message* message = item.kind == EffectKind::kSend ? &effects_.message(item) : nullptr;
     const Durable* record = item.kind == EffectKind::kWrite ? &RecordOf(slot, item) : nullptr;
-    const std::uint64_t timer = std::uint64_t{1} << static_cast<unsigned>(item.timer);
     if (item.kind == EffectKind::kSetTimer) {
-      rests_[slot].timers |= timer;
+      rests_[slot].timers.Add(item.timer);
       outcome.happenings.push_back(
-          {Happening::Kind::kTimerSet, slots_.IdOf(slot), static_cast<std::uint8_t>(item.timer)});
+          {Happening::Kind::kTimerSet, slots_.IdOf(slot), Firing(slot, item.timer).what});
     } else if (item.kind == EffectKind::kCancelTimer) {
-      rests_[slot].timers &= ~timer;
+      rests_[slot].timers.Remove(item.timer);
     } else if (extras_[slot].syncing.has_value() && WaitsForSync(item)) {
       HeldEffect<P>& held =
           extras_[slot].held.emplace_back(HeldEffect<P>{item.kind, item.to, item.token, {}, {}});
@@ -506,8 +555,26 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
         Take(slot, nodes_.clients_[number], clients_[slot - slots_.replicas]);
       }
     }
-    nodes_.memories_.Load(nodes_.memories_[nodes_.cells_[first + slots_.nodes()]], checks_,
-                          memory_held_);
+    if constexpr (kHasTwoSummaries) {
+      const std::uint32_t number = ChecksWithOwnSummaries();
+      if (std::exchange(summaries_held_, number) != number) {
+        checks_ = nodes_.by_own_summaries_[number];
+        memory_held_ = Memory::NoParts();
+      }
+    }
+    const std::uint32_t memory = nodes_.parts_.Load(nodes_.cells_[first + slots_.nodes()]);
+    nodes_.memories_.Load(nodes_.memories_[memory], checks_, memory_held_);
+  }
+  // If a part has summaries too, a set of invariants keeps the protocol's own from step to step.
+  // Returns the number of a set that has those of the loaded replicas. If none has, checks_ is one.
+  std::uint32_t ChecksWithOwnSummaries() {
+    Print print{};
+    for (const NodeId id : ReplicaSet::First(slots_.replicas)) {
+      if (rests_[id.index()].starts == 0) continue;
+      print += Part(id.index(),
+                    PrintOf(P::SummarizeOwn(Context<P>(cluster_, id), replicas_[id.index()])));
+    }
+    return nodes_.by_own_summaries_.Find(print, [&](std::uint32_t) { return checks_; });
   }
   template <class State>
   void Take(std::size_t slot, const NodeState<P, State>& from, State& state) {
@@ -517,14 +584,11 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
     extras_[slot] = from.extras;
   }
   // Sets the state that the invariants last observed for the replica to its state before the event.
-  void Observe([[maybe_unused]] std::size_t slot) {
-    if constexpr (requires { typename P::ObservableState; }) {
-      auto& observed = checks_.memory().observed;
-      observed.resize(slots_.replicas);
-      if (slot >= slots_.replicas) return;
-      observed[slot].reset();
-      if (rests_[slot].starts > 0) observed[slot] = P::Observe(replicas_[slot]);
-    }
+  void Observe(std::size_t slot) {
+    if (slot >= slots_.replicas) return;
+    const Replica* state = rests_[slot].starts > 0 ? &replicas_[slot] : nullptr;
+    Memory::Observe(cluster_, slots_.IdOf(slot), state, checks_);
+    for (const auto& group : groups()) group->Observe(slots_.IdOf(slot), state);
   }
 
   void Save(std::size_t slot) {
@@ -548,8 +612,10 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
 
   // The number of the loaded situation. Stores the situation if it is new.
   std::uint32_t Number() {
-    const std::uint32_t memory = nodes_.memories_.Find(memory_held_);
-    Print print = Part(slots_.nodes(), nodes_.memories_.print(memory));
+    if constexpr (kHasTwoSummaries) summaries_held_ = ChecksWithOwnSummaries();
+    const std::uint32_t own = nodes_.memories_.Find(memory_held_);
+    const auto memory = nodes_.parts_.Find({own, nodes_.memories_.print(own)});
+    Print print = Part(slots_.nodes(), memory.print);
     for (std::size_t slot = 0; slot < slots_.nodes(); ++slot) {
       const std::uint32_t number = nodes_held_[slot];
       print += Part(slot, slot < slots_.replicas ? nodes_.replicas_.print(number)
@@ -561,14 +627,16 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
       for (std::size_t slot = 0; slot < slots_.nodes(); ++slot) {
         nodes_.cells_.Make(first + slot) = nodes_held_[slot];
       }
-      nodes_.cells_.Make(first + slots_.nodes()) = memory;
+      nodes_.cells_.Make(first + slots_.nodes()) = memory.number;
       nodes_.situation_infos_.Make(situation) = {print, NumberOfEvents(), Score(), IsDone()};
     });
   }
 
   std::int32_t Score() const {
-    if constexpr (requires { P::Score(replicas_); }) return P::Score(replicas_);
-    return 0;
+    std::int32_t score = 0;
+    if constexpr (requires { P::Score(replicas_); }) score = P::Score(replicas_);
+    for (const auto& group : groups()) score += group->Score(replicas_);
+    return score;
   }
   bool IsDone() const {
     for (std::size_t client = 0; client < slots_.clients; ++client) {
@@ -581,12 +649,11 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   // Stores the list of possible events that need no message, and returns the list's number.
   std::uint32_t NumberOfEvents() {
     std::vector<std::uint32_t> events;
-    const auto add = [&](Event::Kind kind, std::size_t slot, std::size_t timer = 0) {
-      const std::uint8_t draws = kind == Event::Kind::kCrash ? 1 : nodes_.draws();
-      for (Event event = Event::Of(kind, slot, timer); event.draw < draws; ++event.draw) {
-        events.push_back(event.Packed());
-      }
+    const auto add_draws = [&](Event event) {
+      const std::uint8_t draws = event.kind == Event::Kind::kCrash ? 1 : nodes_.draws();
+      for (; event.draw < draws; ++event.draw) events.push_back(event.Packed());
     };
+    const auto add = [&](Event::Kind kind, std::size_t slot) { add_draws(Event::Of(kind, slot)); };
     const std::size_t next = NextToStart();
     if (next < slots_.nodes()) add(Event::Kind::kRestart, next);
     for (std::size_t slot = 0; slot < slots_.nodes() && next == slots_.nodes(); ++slot) {
@@ -596,9 +663,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
         continue;
       }
       if (CanInvoke(slot)) add(Event::Kind::kInvoke, slot);
-      for (std::size_t timer = 0; timer < EnumCount<TimerOf<P>>(); ++timer) {
-        if ((rest.timers >> timer & 1) != 0) add(Event::Kind::kFire, slot, timer);
-      }
+      rest.timers.ForEach([&](const TimerOf<P>& timer) { add_draws(Firing(slot, timer)); });
       if (extras_[slot].syncing.has_value()) add(Event::Kind::kSync, slot);
       if (CanCrash(slot)) add(Event::Kind::kCrash, slot);
     }
@@ -622,6 +687,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   // The numbers of the loaded situation's parts.
   std::vector<std::uint32_t> nodes_held_;
   typename Memory::Parts memory_held_ = Memory::NoParts();
+  std::uint32_t summaries_held_ = ~std::uint32_t{0};
 
   // The current event.
   Print event_print_{};
@@ -633,7 +699,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper {
   Input<P> input_;
   Effects<P> effects_;
   Probe<P> probe_;
-  std::optional<Violation> death_;
+  std::optional<Violation> violation_;  // if it is not that of checks_
 
   std::vector<bool> marks_;
 };

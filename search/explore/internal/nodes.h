@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_EXPLORE_INTERNAL_NODES_H_
 #define STAMPEDE_EXPLORE_INTERNAL_NODES_H_
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -25,7 +26,7 @@ struct Event {
     kDeliver,  // `what` is the message's number, also for kRepeat and kLose
     kRepeat,   // delivers the message, and a copy of it stays in flight
     kLose,
-    kFire,  // `what` is the node's slot, and the timer
+    kFire,  // `what` is the node's slot and the timer, or a number: see Nodes::KindOfTimerIn()
     kInvoke,
     kCrash,
     kRestart,  // or the first start
@@ -88,13 +89,13 @@ struct Outcome {
   bool varies = false;              // the event has variants
   std::uint32_t situation = 0;      // the situation after the event
   std::vector<std::uint32_t> sent;  // numbers of messages, in the order in which they left
-  bool new_mark = false;            // a step reached a mark that no earlier step had reached
+  bool new_mark = false;  // the first event to reach some mark, or to fire its kind of timer
   // What happened, in order, for WriteSchedule(), which names inputs by counting them.
   struct Happening {
     enum class Kind : std::uint8_t { kStep, kTimerSet, kSyncBegins, kSyncEnds, kCrash, kStall };
     Kind kind{};
     NodeId node;
-    std::uint64_t number = 0;  // the step's random bits; the timer; the effects before the crash
+    std::uint64_t number = 0;  // the step's random bits; `what` of kFire; effects before the crash
     DiskLoss loss{};
   };
   std::vector<Happening> happenings = {};
@@ -134,10 +135,13 @@ class Nodes {
   virtual std::unique_ptr<Stepper> NewStepper() = 0;
   // The `index`-th operation of a client, from 1, as JSON.
   virtual std::string Operation(std::uint16_t client, std::uint64_t index) const = 0;
-  // How many situations, states of single nodes and messages there are so far.
+  // The value of the timer that the event fires, as FireTimer::value.
+  virtual std::string ValueOfTimerIn(Event fire) const = 0;
+  // How many situations, states of single nodes, messages and numbered timers there are so far.
   virtual std::uint64_t situations() const = 0;
   virtual std::uint64_t node_states() const = 0;
   virtual std::uint64_t messages() const = 0;
+  virtual std::uint64_t timers() const = 0;
   // The sum of the fingerprints of all states of single nodes. Equal sets give equal sums.
   virtual Print NodeStates() const = 0;
 
@@ -158,16 +162,25 @@ class Nodes {
   // What the steps so far have shown about the protocol.
   struct Findings {
     bool reads_clock = false;
+    bool checks_read_clocks = false;  // an invariant called ClockOf
     bool edits_disks = false;
-    std::set<std::string> merged;           // why different states may share a fingerprint
-    std::vector<std::string> hand_written;  // invariants with an AddTo of their own
-    std::vector<std::string> at_end;        // invariants with an AtEnd, which a search never calls
+    bool has_parts = false;
+    std::bitset<256> fired;              // by kind of timer
+    std::set<std::string> merged;        // why different states may share a fingerprint
+    std::set<std::string> hand_written;  // invariants with an AddTo of their own
+    std::set<std::string> at_end;        // invariants with an AtEnd, which a search never calls
   };
   const Findings& findings() const { return findings_; }
 
   // The slot of the node that takes the event.
   std::size_t TakerOf(Event event) const {
-    return event.is_of_message() ? slots_.SlotOf(message(event.what).name.to) : event.slot();
+    if (event.is_of_message()) return slots_.SlotOf(message(event.what).name.to);
+    const bool is_numbered = event.kind == Event::Kind::kFire && numbers_timers_;
+    return is_numbered ? timer_infos_[event.what].slot : event.slot();
+  }
+  // Timers with values are numbered like messages, each with its node.
+  std::uint8_t KindOfTimerIn(Event fire) const {
+    return numbers_timers_ ? timer_infos_[fire.what].kind : static_cast<std::uint8_t>(fire.timer());
   }
   // The number of the node's state.
   std::uint32_t NodeIn(std::uint32_t situation, std::size_t slot) const {
@@ -179,15 +192,23 @@ class Nodes {
   const std::vector<std::uint32_t>& events(std::uint32_t list) const { return lists_[list]; }
 
  protected:
-  explicit Nodes(const NodeSlots& slots) : slots_(slots) {}
+  struct TimerInfo {
+    std::uint16_t slot;
+    std::uint8_t kind;
+  };
+
+  Nodes(const NodeSlots& slots, bool numbers_timers)
+      : slots_(slots), numbers_timers_(numbers_timers) {}
 
   const NodeSlots slots_;
+  const bool numbers_timers_;
   Choices choices_;
   Findings findings_;
   // For each situation: the numbers of its node states, by slot, then of the invariants' memory.
   StableList<std::uint32_t> cells_;
   StableList<Situation> situation_infos_;
   StableList<Message> message_infos_;
+  StableList<TimerInfo> timer_infos_;
   Values<std::vector<std::uint32_t>> lists_;  // lists of packed events
 };
 

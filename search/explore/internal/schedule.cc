@@ -107,7 +107,13 @@ class ScheduleWriter {
           input = 0;
           AddAhead(scenario::Entropy{stepped, one.number});
           break;
-        case Happening::Kind::kTimerSet: ++CountOf(NameKind::kTimer, one.node, one.number); break;
+        case Happening::Kind::kTimerSet: {
+          const Event fire{Kind::kFire, false, static_cast<std::uint32_t>(one.number)};
+          const std::uint8_t kind = nodes_.KindOfTimerIn(fire);
+          timers_[fire.what] = PackedName(NameKind::kTimer, one.node, kind,
+                                          ++CountOf(NameKind::kTimer, one.node, kind));
+          break;
+        }
         case Happening::Kind::kSyncBegins: ++CountOf(NameKind::kSync, one.node); break;
         case Happening::Kind::kSyncEnds:
           input = PackedName(NameKind::kSync, one.node, 0, CountOf(NameKind::kSync, one.node));
@@ -179,11 +185,9 @@ class ScheduleWriter {
         input = name.Packed();
         return scenario::OnMessages{Verb::kDeliver, {PatternOf(name)}, {}, {}};
       }
-      case Kind::kFire: {
-        const auto timer = static_cast<std::uint8_t>(event.timer());
-        input = PackedName(NameKind::kTimer, node, timer, CountOf(NameKind::kTimer, node, timer));
-        return scenario::Fire{node, timer};
-      }
+      case Kind::kFire:
+        input = timers_[event.what];
+        return scenario::Fire{node, nodes_.KindOfTimerIn(event), nodes_.ValueOfTimerIn(event)};
       case Kind::kInvoke: {
         const std::uint64_t number = ++CountOf(NameKind::kInvoke, node);
         input = PackedName(NameKind::kInvoke, node, 0, number);
@@ -227,6 +231,7 @@ class ScheduleWriter {
   std::map<std::uint64_t, std::uint64_t>
       counts_;                                   // of timers, syncs, boots and operations, by name
   std::map<std::uint64_t, std::uint32_t> sent_;  // messages sent, by type and link
+  std::map<std::uint32_t, std::uint64_t> timers_;  // the name of each timer's latest setting
   struct NewStall {
     NodeId node;
     std::uint64_t after = 0;    // the input of the node's latest step

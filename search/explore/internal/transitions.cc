@@ -27,7 +27,7 @@ Transition Transitions::After(std::uint32_t situation, Event event) {
 }
 
 std::uint64_t Transitions::Discovered() const {
-  return nodes_.situations() + nodes_.messages() + std::uint64_t{undecided_};
+  return nodes_.situations() + nodes_.messages() + nodes_.timers() + std::uint64_t{undecided_};
 }
 
 bool Transitions::Knows(std::uint32_t situation, Event event) const {

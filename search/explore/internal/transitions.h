@@ -80,7 +80,7 @@ class Transitions {
   bool Knows(std::uint32_t situation, Event event) const;
 
  private:
-  // A number that grows with each new situation or message, and when a check first gives up.
+  // A number that grows with each new situation, message or timer, and when a check first gives up.
   std::uint64_t Discovered() const;
   void Keep(Transition& transition);
 

@@ -11,9 +11,12 @@
 
 #include "stampede/core/internal/value_reader.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/show.h"
 #include "stampede/explore/internal/memories.h"
 #include "stampede/explore/internal/nodes.h"
+#include "stampede/explore/internal/part_memories.h"
 #include "stampede/explore/internal/tables.h"
+#include "stampede/explore/internal/timer_set.h"
 
 namespace stampede::internal {
 
@@ -33,7 +36,7 @@ template <class P>
 struct NodeRest {
   bool up = true;
   std::uint32_t starts = 0;
-  std::uint64_t timers = 0;             // one bit for each timer that is set
+  TimerSet<P> timers;
   std::optional<DurableOf<P>> written;  // the latest record that is not synced
   std::uint64_t invoked = 0;            // clients only: number of operations invoked
   std::vector<OperationNumber> open;    // clients only: the outstanding operations
@@ -65,11 +68,13 @@ class TypedNodes final : public Nodes {
   using Operations = std::vector<std::vector<OperationOf<P>>>;
 
   TypedNodes(const Cluster<P>& cluster, Checks checks, Operations operations)
-      : Nodes(NodeSlots{cluster.replicas, cluster.clients}),
+      : Nodes(NodeSlots{cluster.replicas, cluster.clients}, kNumbersTimers<P>),
         cluster_(cluster),
         checks_(std::move(checks)),
-        operations_(std::move(operations)) {
-    memories_.Inspect(checks_, findings_);
+        operations_(std::move(operations)),
+        parts_(cluster_, checks_.disabled(), findings_) {
+    memories_.Inspect(checks_, "", findings_);
+    findings_.has_parts = kHasParts<P>;
   }
 
   std::unique_ptr<Stepper> NewStepper() override { return std::make_unique<NodeStepper>(*this); }
@@ -77,9 +82,15 @@ class TypedNodes final : public Nodes {
     return WrittenAsText(
         [&](ValueWriter& out) { WriteValue(out, operations_[client][index - 1]); });
   }
+  std::string ValueOfTimerIn([[maybe_unused]] Event fire) const override {
+    if constexpr (kHasTimerValues<P>)
+      return TimerValueText(kTimerNames<P>[KindOfTimerIn(fire)], Show(timers_[fire.what]));
+    return "";
+  }
   std::uint64_t situations() const override { return situations_.size(); }
   std::uint64_t node_states() const override { return replicas_.size() + clients_.size(); }
   std::uint64_t messages() const override { return messages_.size(); }
+  std::uint64_t timers() const override { return timers_.size(); }
   Print NodeStates() const override {
     Print sum{};
     for (std::uint32_t i = 0; i < replicas_.size(); ++i) sum += Part(0, replicas_.print(i));
@@ -99,7 +110,10 @@ class TypedNodes final : public Nodes {
   Values<NodeState<P, Replica>> replicas_;
   Values<NodeState<P, Client>> clients_;
   Memories<P, Checks> memories_;
+  PartMemories<P> parts_;
+  Values<Checks> by_own_summaries_;  // see NodeStepper::ChecksWithOwnSummaries()
   Values<Message> messages_;
+  Values<TimerOf<P>> timers_;
   Numbering situations_;
 };
 
