@@ -52,7 +52,8 @@ stampede_test(complete_test LONG SOURCES ../search/explore/complete_test.cc ../s
 # One of its protocols lacks a field on purpose, and the linker would warn of that.
 target_link_options(complete_test PRIVATE
   LINKER:--wrap=StampedeUnlistedMember)
-stampede_test(explore_test SOURCES ../search/explore/explore_test.cc
+stampede_test(explore_test
+  SOURCES ../search/explore/explore_test.cc ../search/explore/parts_and_timers_test.cc ../invariants/whole_run_test.cc
   DEPENDS stampede::abd_driver stampede::raft_driver stampede::vsr_driver stampede::testing
   LONG_CASES Explore.BestFirstFindsFigure8AndTheMembershipBugOf2015)
 # It replaces operator new, as sanitizers do.

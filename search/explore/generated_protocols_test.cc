@@ -6,7 +6,9 @@
 #include <iterator>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -25,10 +27,10 @@ struct Seen {
 
   template <class F>
   void During(const F& f) {
-    Table::sights = &sights;
-    Table::reactions = &reactions;
+    TableLog::sights = &sights;
+    TableLog::reactions = &reactions;
     f();
-    Table::sights = Table::reactions = nullptr;
+    TableLog::sights = TableLog::reactions = nullptr;
   }
 };
 
@@ -46,10 +48,14 @@ class Spending final : public WholeRunObserver {
     step_.During([&] { runs.Record(seed, outputs); });
   }
 
-  void OnBegin(const ProtocolDriver&, const RunSpec&) override {}
+  void OnBegin(const ProtocolDriver& protocol, const RunSpec&) override {
+    timers_ = protocol.vocabulary().timers;
+  }
   void OnEnd(const RunOutcome&) override {}
   void OnCrash(const CrashPoint& crash) override {
     ++(crash.node.is_client() ? spent_.client_crash : spent_.crash);
+    // The writes of parts are edits, and a search says that it does not tear those in every way.
+    is_torn_ |= crash.loss == DiskLoss::kTorn && crash.tear != 0 && bounds_.replicas > 2;
     story_ += ToJson(crash).dump() + "\n";
   }
 
@@ -63,8 +69,10 @@ class Spending final : public WholeRunObserver {
     for (const EffectView& effect : step.effects)
       disk.syncs += effect.kind == EffectKind::kSync ? 1 : 0;
     if (step.crashed) disk = {};
-    if (step.input == InputKind::kExpire)
-      ++(step.timer == 0 && !bounds_.budget.timers.empty() ? red_ : spent_.timer);
+    if (step.input == InputKind::kExpire) {
+      const auto& named = bounds_.budget.timers;
+      ++(!named.empty() && named[0].first == timers_[step.timer] ? red_ : spent_.timer);
+    }
     if (step.input == InputKind::kInvoke) ++operations_;
     if (step.input == InputKind::kReceive) {
       MessageName name = MessageName::Unpack(step.cause.packed_name);
@@ -91,12 +99,15 @@ class Spending final : public WholeRunObserver {
     const ExploreBudget& most = bounds_.budget;
     return spent_.timer <= most.timer && spent_.crash <= most.crash &&
            spent_.repeat <= most.repeat && spent_.client_crash <= most.client_crash &&
-           spent_.slow_disk <= most.slow_disk && red_ <= 1 && operations_ <= bounds_.operations;
+           spent_.slow_disk <= most.slow_disk && red_ <= 1 && operations_ <= bounds_.operations &&
+           !is_torn_;
   }
 
   const ExploreOptions& bounds_;
   const Seen& searched_;
   Seen& all_;
+  std::span<const std::string_view> timers_;
+  bool is_torn_ = false;
   std::string story_;
   Seen step_;
   ExploreBudget spent_;
@@ -106,21 +117,37 @@ class Spending final : public WholeRunObserver {
   std::set<std::uint64_t> received_;
 };
 
-class GeneratedTest : public testing::Test {
- protected:
-  static ExploreOptions BoundsOf(std::uint64_t table) {
+// Holds the search against hunts, on the protocols that the tables make of one type.
+class Comparison {
+ public:
+  template <class P>
+  static Comparison Of() {
+    return Comparison(NewProtocolDriver<P>(), NewExplorer<P>(), kHasParts<P>);
+  }
+
+  void Run(std::uint64_t protocols) const;
+
+ private:
+  Comparison(std::unique_ptr<ProtocolDriver> protocol, std::unique_ptr<Explorer> explorer,
+             bool is_nested)
+      : protocol_(std::move(protocol)),
+        explorer_(std::move(explorer)),
+        is_nested_(is_nested),
+        prefix_(is_nested ? "part." : "") {}
+
+  ExploreOptions BoundsOf(std::uint64_t table) const {
     const auto draw = [table](std::uint64_t name, std::uint64_t below) {
       return static_cast<std::uint32_t>(Below(Draw(table, name), below));
     };
-    ExploreOptions options{.replicas = 2,
+    ExploreOptions options{.replicas = static_cast<std::uint16_t>(is_nested_ ? 3 : 2),
                            .operations = static_cast<std::uint16_t>(1 + draw(1, 4) / 3)};
     options.budget = {.repeat = draw(2, 2),
                       .crash = (draw(3, 5) + 2) / 3,
                       .client_crash = draw(4, 5) / 4,
-                      .timer = draw(5, 2),
+                      .timer = draw(5, 2) + (is_nested_ ? 1 : 0),
                       .slow_disk = draw(6, 3)};
-    if (draw(7, 6) == 0) options.budget.timers = {{"red", 1}};
-    options.settings = {{"table", std::to_string(table)}};
+    if (draw(7, 6) == 0) options.budget.timers = {{prefix_ + "red", 1}};
+    options.settings = {{prefix_ + "table", std::to_string(table)}};
     options.most_states = 4'000;
     return options;
   }
@@ -133,7 +160,7 @@ class GeneratedTest : public testing::Test {
   }
 
   Seen Hunt(const ExploreOptions& bounds, const Seen& searched) const {
-    RunChoices choices{.replicas = {2}, .clients = {1}, .settings = bounds.settings};
+    RunChoices choices{.replicas = {bounds.replicas}, .clients = {1}, .settings = bounds.settings};
     // Runs are short, so faults are frequent. Messages are as fast as disks, so they race.
     choices.profile.latency = {Microseconds(20), Microseconds(400)};
     choices.workload.per_second = 2'000;
@@ -156,7 +183,7 @@ class GeneratedTest : public testing::Test {
                    std::uint64_t key) const {
     const auto chosen =
         std::next(what.begin(), static_cast<std::ptrdiff_t>(Below(key, what.size())));
-    options.settings.emplace_back(setting, std::to_string(*chosen));
+    options.settings.emplace_back(prefix_ + setting, std::to_string(*chosen));
     options.most_states = 50'000;
     for (const bool one_by_one : {false, true}) {
       options.one_by_one = one_by_one;
@@ -168,19 +195,20 @@ class GeneratedTest : public testing::Test {
     }
   }
 
-  const std::unique_ptr<ProtocolDriver> protocol_ = NewProtocolDriver<Table>();
-  const std::unique_ptr<Explorer> explorer_ = NewExplorer<Table>();
+  const std::unique_ptr<ProtocolDriver> protocol_;
+  const std::unique_ptr<Explorer> explorer_;
+  const bool is_nested_;
+  const std::string prefix_;  // of the table's settings and timers
 };
 
-TEST_F(GeneratedTest, TheSearchReachesWhatHuntsReachAndTheWorldFollowsItsSchedules) {
-  const char* asked = std::getenv("STAMPEDE_GENERATED_PROTOCOLS");
-  const std::uint64_t protocols = asked == nullptr ? 150 : std::strtoull(asked, nullptr, 10);
+void Comparison::Run(std::uint64_t protocols) const {
   std::uint64_t hunted = 0;
   std::uint64_t searched = 0;
   std::uint64_t compared = 0;
   // A protocol whose search is too large does not count.
-  for (std::uint64_t table = 1, complete = 0; complete < protocols && !HasFailure(); ++table) {
-    ASSERT_LT(table, 3 * protocols);
+  for (std::uint64_t table = 1, complete = 0; complete < protocols && !testing::Test::HasFailure();
+       ++table) {
+    ASSERT_LT(table, 4 * protocols);
     ExploreOptions bounds = BoundsOf(table);
     SCOPED_TRACE("table " + std::to_string(table) + ", " + ShowExploreBudget(bounds.budget));
     Seen by_sets;
@@ -201,7 +229,21 @@ TEST_F(GeneratedTest, TheSearchReachesWhatHuntsReachAndTheWorldFollowsItsSchedul
   }
   EXPECT_GT(hunted * 10, searched) << "hunts reach too little to check the search";
   EXPECT_GT(compared * 2, protocols);
-  RecordProperty("hunted", std::to_string(hunted) + " of " + std::to_string(searched) + " sights");
+  testing::Test::RecordProperty(
+      "hunted", std::to_string(hunted) + " of " + std::to_string(searched) + " sights");
+}
+
+std::uint64_t CountOfProtocols() {
+  const char* asked = std::getenv("STAMPEDE_GENERATED_PROTOCOLS");
+  return asked == nullptr ? 150 : std::strtoull(asked, nullptr, 10);
+}
+
+TEST(GeneratedTest, TheSearchReachesWhatHuntsReachAndTheWorldFollowsItsSchedules) {
+  Comparison::Of<Table>().Run(CountOfProtocols());
+}
+
+TEST(GeneratedTest, TheSameHoldsWithAPartAndTimersWithValues) {
+  Comparison::Of<Nested>().Run(CountOfProtocols() / 10);
 }
 
 }  // namespace

@@ -44,7 +44,8 @@ struct TimerSet<P, true> {
   bool Contains(const Timer& timer) const { return std::ranges::count(timers, timer) > 0; }
   void Add(const Timer& timer) {
     Remove(timer);
-    timers.insert(std::ranges::lower_bound(timers, PrintOf(timer), {}, PrintOf<Timer>), timer);
+    const auto is_before = [print = PrintOf(timer)](const Timer& t) { return PrintOf(t) < print; };
+    timers.insert(std::ranges::partition_point(timers, is_before), timer);
   }
   void Remove(const Timer& timer) {
     std::erase_if(timers, [print = PrintOf(timer)](const Timer& t) { return PrintOf(t) == print; });
