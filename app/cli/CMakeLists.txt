@@ -3,7 +3,8 @@ set(template_files
   common/.github/workflows/test.yml common/.gitignore common/CMakeLists.txt common/README.md
   common/main.cc common/protocol_name_driver.h
   common/protocol_name_test.cc)
-foreach(kind request-reply:executes-twice replicated-log:appends-over-gap gossip:tells-before-sync)
+foreach(kind request-reply:executes-twice replicated-log:appends-over-gap gossip:tells-before-sync
+             sharded-store:forgets-versions)
   string(REPLACE ":" ";" kind ${kind})
   list(GET kind 0 folder)
   list(GET kind 1 scenario)
@@ -13,7 +14,7 @@ endforeach()
 list(APPEND template_files
   raft/CMakeLists.txt raft/README.md raft/main.cc raft/protocol_name.cc raft/protocol_name.h
   raft/protocol_name_driver.h raft/protocol_name_test.cc
-  raft/scenarios/heartbeat-truncates.json
+  raft/scenarios/heartbeat-truncates.json sharded-store/README.md
   python/.gitignore python/README.md python/node.py python/pyproject.toml python/test_node.py
   go/.gitignore go/README.md go/go.mod go/node.go go/node_test.go)
 list(TRANSFORM template_files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/templates/

@@ -52,7 +52,7 @@ set_tests_properties(package.Install package.FindPackage package.AddSubdirectory
                      package.FetchContent package.PkgConfig PROPERTIES TIMEOUT 900)
 
 foreach(project RequestReply:executes-twice ReplicatedLog:appends-over-gap Gossip:tells-before-sync
-                Raft:heartbeat-truncates)
+                Raft:heartbeat-truncates ShardedStore:forgets-versions)
   string(REGEX MATCH "^([^:]+):(.+)$" project ${project})
   set(test package.New${CMAKE_MATCH_1})
   set(defect ${CMAKE_MATCH_2})

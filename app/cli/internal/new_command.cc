@@ -168,6 +168,8 @@ std::span<const ProjectKind> ProjectKinds() {
        "appends-over-gap"},
       {"gossip", "nodes without clients tell each other what they know", "tells-before-sync"},
       {"raft", "a state machine of yours, replicated by Raft", "heartbeat-truncates"},
+      {"sharded-store", "nodes with roles: clients, a coordinator and groups that store keys",
+       "forgets-versions"},
   };
   return kKinds;
 }
