@@ -1,0 +1,257 @@
+// The invariants of a protocol that has a workload of the harness:
+//
+//   template <> struct stampede::InvariantsOf<P> {
+//     using Type = harness::Checks<P, YourOwn, ...>;
+//   };
+//
+// P's Operation and Result are the harness's, and P::Harness() names the workload (workload.h). The
+// checks read two members of P::Client if it has them, as WorkloadClient (final_reads.h) does:
+// `failed` and `final_reads`.
+#ifndef STAMPEDE_HARNESS_CHECKS_H_
+#define STAMPEDE_HARNESS_CHECKS_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <type_traits>
+#include <variant>
+#include <vector>
+
+#include "stampede/core/fields.h"
+#include "stampede/core/hash.h"
+#include "stampede/core/progress.h"
+#include "stampede/harness/judge.h"
+#include "stampede/invariants/invariant_set.h"
+#include "stampede/invariants/linearizability/history_of.h"
+
+namespace stampede {
+namespace harness {
+
+inline constexpr std::string_view kUnitOfFinalReads = "final reads";
+
+// One check as an invariant. Use it through Checks, which lets the run wait for final reads.
+template <class P, Check kCheck>
+class Judged {
+  struct AsksIfApplies {
+    operator bool() const { return Applies(P::Harness(), kCheck); }  // NOLINT(*-explicit-*)
+  };
+  static constexpr bool kConverges = kCheck == Check::kConvergence;
+  static constexpr bool kReadsClients =
+      kConverges || kCheck == Check::kFailedOperations || kCheck == Check::kEventualConsistency;
+
+ public:
+  static constexpr InvariantInfo kInfo = kInfoOfChecks[static_cast<std::size_t>(kCheck)];
+  static constexpr Scope kScope = Scope::kAll;
+  static constexpr bool kIsShipped = true;
+  static constexpr bool kFollowsGhostState = true;
+  static constexpr bool kJudgesAnswers = !kConverges && kCheck != Check::kFailedOperations;
+  static constexpr AsksIfApplies kAsks = {};
+
+  void Start(const Cluster<P>&) {
+    judge_.Start(P::Harness(), kCheck);
+    applies_ = kAsks;
+    taken_ = 0;
+    beside_history_ = 0;
+    is_promised_.reset();
+  }
+  void SetDemand(const LivenessDemand& demand) { bound_ = demand.bound; }
+
+  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
+    return applies_ && (seen.node.is_client() || (kConverges && seen.healed));
+  }
+  std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
+    const Moment at = MomentOf(seen);
+    for (; taken_ < ghost.history.size(); ++taken_) {
+      if (auto violation = Take(seen, ghost.history.at(taken_))) return violation;
+    }
+    if constexpr (kConverges) {
+      if (seen.healed) judge_.Heal(at, HealedOf(seen));
+    }
+    if constexpr (kReadsClients && requires { seen.client().final_reads; }) {
+      if (!seen.node.is_client() || !HasFinalReads(P::Harness())) return std::nullopt;
+      return judge_.Follow(seen.node, at, seen.client().final_reads);
+    }
+    return std::nullopt;
+  }
+  std::optional<Violation> AtEnd(const Observation<P>& seen, const GhostState<P>&) {
+    return judge_.Conclude(MomentOf(seen));
+  }
+
+  bool undecided() const { return judge_.undecided(); }
+  std::uint64_t judged() const requires kJudgesAnswers { return judge_.judged(); }
+  bool has_observed() const requires kJudgesAnswers { return judge_.has_observed(); }
+  const Judge& judge() const { return judge_; }
+
+ private:
+  using History = ClientHistory<P>;
+
+  static Moment MomentOf(const Observation<P>& seen) {
+    return {seen.step, seen.now, seen.world != nullptr};
+  }
+
+  std::optional<Violation> Take(const Observation<P>& seen, const typename History::Event& event) {
+    const Call call{event.client, event.operation};
+    const Moment at = MomentOf(seen);
+    if (const auto* asked = std::get_if<typename History::Invocation>(&event.what))
+      return judge_.Invoke(call, at, asked->operation);
+    if (const auto* answer = std::get_if<typename History::Answer>(&event.what))
+      return judge_.Answer(call, at, answer->result);
+    if constexpr (kReadsClients && requires { seen.client().failed; }) {
+      if (seen.client().failed) {
+        beside_history_ = Mix(beside_history_, taken_);
+        return judge_.Fail(call, at);
+      }
+    }
+    return judge_.Abandon(call, at);
+  }
+
+  // What a node has acknowledged cannot cross a lasting cut, and gossip need not outlast a loss
+  // that never ends.
+  Healed HealedOf(const Observation<P>& seen) {
+    const Connectivity& links = *seen.connectivity;
+    if (!is_promised_.has_value() || seen.node.is_client()) {
+      is_promised_ = links.whole() && !links.loses() &&
+                     PromisesProgress<P>(seen.cluster, seen.replicas, links.running(),
+                                         Recovering(seen.summaries, seen.up), links);
+    }
+    return {.bound = bound_,
+            .is_promised = *is_promised_,
+            .is_calm = seen.clients_done && (links.running() - seen.up).empty(),
+            .lost = seen.all_replicas() - links.running()};
+  }
+
+  Judge judge_;
+  bool applies_ = false;
+  std::size_t taken_ = 0;             // events of the clients' history that the judge has
+  std::uint64_t beside_history_ = 0;  // a hash of which operations have failed for certain
+  Duration bound_ = kLeastLivenessBound;
+  std::optional<bool> is_promised_;
+
+ public:
+  STAMPEDE_FIELDS(Judged, beside_history_)
+  STAMPEDE_LEFT_OUT(judge_, applies_, taken_, bound_, is_promised_)
+};
+
+template <class P, class... Is>
+using SetWithJudges =
+    InvariantSet<P, Is..., Judged<P, Check::kFailedOperations>, Judged<P, Check::kLinearizability>,
+                 Judged<P, Check::kConsistency>, Judged<P, Check::kUniqueIds>,
+                 Judged<P, Check::kEventualConsistency>, Judged<P, Check::kConvergence>>;
+
+// The invariants `Is`, and then the checks that the workload's promise takes.
+template <class P, class... Is>
+class Checks : public SetWithJudges<P, Is...> {
+  using Set = SetWithJudges<P, Is...>;
+
+ public:
+  static std::vector<InvariantInfo> List() {
+    std::vector<InvariantInfo> list;
+    for (const InvariantInfo& info : Set::List()) {
+      if (std::ranges::count(list, info.name, &InvariantInfo::name) == 0) list.push_back(info);
+    }
+    return list;
+  }
+  static std::vector<std::string_view> Judges() {
+    std::vector<std::string_view> names = Set::Judges();
+    std::erase_if(names, [](std::string_view name) { return !IsListed(name); });
+    return names;
+  }
+  bool Disable(std::string_view name) { return !IsOmitted(name) && Set::Disable(name); }
+  std::vector<std::string> disabled() const {
+    std::vector<std::string> names;
+    for (const std::string& name : Set::disabled()) {
+      if (std::ranges::count(names, name) == 0) names.push_back(name);
+    }
+    return names;
+  }
+  // Tools ask this before they hold a run against HistoryOf<P>.
+  bool IsChecked(std::string_view name) const {
+    if (name == kLinearizabilityName && JudgeOf<Check::kLinearizability>().is_beyond_history())
+      return false;
+    return !IsOmitted(name) && Set::IsChecked(name);
+  }
+
+  void Start(const Cluster<P>& cluster, const LivenessDemand& demand) {
+    std::get<Judged<P, Check::kConvergence>>(this->memory().invariants).SetDemand(demand);
+    Set::Start(cluster, demand);
+    is_quiet_ = false;
+  }
+  bool settled() const { return Set::settled() && !waits_for_reads(); }
+  bool at_rest() const { return Set::at_rest() && !waits_for_reads(); }
+  // No event is left, so no final read will come.
+  std::optional<Violation> CheckQuiet(const Observation<P>& seen, std::optional<NodeId> waiting) {
+    is_quiet_ = true;
+    return Set::CheckQuiet(seen, waiting);
+  }
+  void Disturb(Time now) {
+    is_quiet_ = false;
+    Set::Disturb(now);
+  }
+
+  void Count(internal::JudgedSink sink) const {
+    // Set counts the steps of an invariant that has no unit of its own.
+    Set::Count([&](internal::Judged judged) {
+      if (judged.check == kConvergenceName && judged.unit == "steps" && judged.part.empty()) {
+        judged.unit = kUnitOfFinalReads;
+        judged.count = JudgeOf<Check::kConvergence>().judged();
+      }
+      sink(judged);
+    });
+  }
+
+ private:
+  static bool IsListed(std::string_view name) {
+    return std::ranges::count(Set::List(), name, &InvariantInfo::name) > 0;
+  }
+  // Whether the name is that of a check which the promise does not take.
+  static bool IsOmitted(std::string_view name) {
+    return std::ranges::count(kInfoOfChecks, name, &InvariantInfo::name) > 0 && !IsListed(name);
+  }
+
+  template <Check kCheck>
+  const Judge& JudgeOf() const {
+    // Set shows its invariants only to those who may change them.
+    return std::get<Judged<P, kCheck>>(const_cast<Checks*>(this)->memory().invariants).judge();
+  }
+  bool waits_for_reads() const {
+    return JudgeOf<Check::kConvergence>().waits() && !is_quiet_ && !this->halted();
+  }
+
+  bool is_quiet_ = false;
+};
+
+// Whether P has the workload register or kv, and says so at compile time.
+template <class P>
+concept KeepsCells = requires {
+  requires std::bool_constant<HasCells(P::Harness().kind)>::value;
+};
+
+}  // namespace harness
+
+// Gives hunts their second opinion, and --history.
+template <harness::KeepsCells P>
+struct HistoryOf<P> {
+  static linearizability::ModelKind Model(const Cluster<P>&) {
+    return linearizability::ModelKind::kCasRegister;
+  }
+  static constexpr auto Asked = harness::AskedOfCell;        // NOLINT(*-naming)
+  static constexpr auto Answered = harness::AnsweredOfCell;  // NOLINT(*-naming)
+};
+
+namespace internal {
+
+// An exhaustive search has no final reads to wait for, and treats Checks as the set that it is.
+template <class P, class Checks>
+class Memories;
+template <class P, class... Is>
+class Memories<P, harness::Checks<P, Is...>>
+    : public Memories<P, harness::SetWithJudges<P, Is...>> {};
+
+}  // namespace internal
+}  // namespace stampede
+
+#endif  // STAMPEDE_HARNESS_CHECKS_H_

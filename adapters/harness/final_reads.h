@@ -1,0 +1,115 @@
+// Final reads show whether an eventually consistent system has converged.
+//
+// A client does not know that the run has healed, but it notices that no more operations come. An
+// idle client therefore reads all that each server holds, round after round, with growing pauses.
+// The judge ends the run after the first round that is complete and agrees. These reads are no
+// operations of the workload, so a scenario needs no step for them.
+#ifndef STAMPEDE_HARNESS_FINAL_READS_H_
+#define STAMPEDE_HARNESS_FINAL_READS_H_
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+
+#include "stampede/core/fields.h"
+#include "stampede/core/node_id.h"
+#include "stampede/core/time.h"
+#include "stampede/harness/client.h"
+#include "stampede/harness/operation.h"
+#include "stampede/harness/workload.h"
+
+namespace stampede::harness {
+
+constexpr bool HasFinalReads(const WorkloadSpec& workload) {
+  return workload.promise == Promise::kEventual && workload.kind != WorkloadKind::kNone &&
+         workload.kind != WorkloadKind::kUniqueIds && workload.kind != WorkloadKind::kOwn;
+}
+
+// A part of a client's state. It says which request is next; the client sends it. At most one
+// request ends in a step, and at most one begins.
+struct FinalReads {
+  struct Request {
+    NodeId node;
+    Operation operation;
+    STAMPEDE_FIELDS(Request, node, operation)
+  };
+
+  // The client is invoked. That ends a round that is under way.
+  void Interrupt(const Operation& invoked);
+  // The client has been idle for Patience(). Opens the first request of a round.
+  void Begin(WorkloadKind workload, ReplicaSet servers);
+  // Closes the open request with the node's reply, or with kTimeout. Opens the next one, unless the
+  // round is over.
+  void End(WorkloadKind workload, ReplicaSet servers, const Result& result);
+  // How long the client waits for a reply, or before a round. `usual` is that for an operation.
+  Duration Patience(Duration usual) const;
+
+  std::optional<Request> open;
+  std::uint64_t asked = 0;     // requests so far, with the open one
+  Result latest;               // of the request that was closed last
+  std::uint32_t rounds = 0;    // begun since the client's latest operation
+  std::uint32_t dequeues = 0;  // at this node in this round
+  std::set<std::string> keys;  // the drawn ones, and those of the client's operations
+  STAMPEDE_FIELDS(FinalReads, open, asked, latest, rounds, dequeues, keys)
+};
+
+// The Client of a protocol that has a workload of the harness.
+struct WorkloadClient : Client<Operation> {
+  FinalReads final_reads;
+  STAMPEDE_FIELDS(WorkloadClient, number, waits, operation, reads, pauses, failed, timeouts, asked,
+                  refused, answered, built_in, final_reads)
+};
+
+// StepClient of client.h, with final reads if the workload has them.
+template <class P, class Carrier>
+void StepClient(const WorkloadSpec& workload, const ClientSettings& settings,
+                const Carrier& carrier, const Context<P>& context, WorkloadClient& self,
+                const Input<P>& input, Effects<P>& out) {
+  if (!HasFinalReads(workload)) return StepClient(settings, carrier, context, self, input, out);
+  FinalReads& reads = self.final_reads;
+  const auto wait_for = [&](Wait wait) {
+    out.SetTimer(carrier.TimerOf(wait), reads.Patience(settings.patience));
+  };
+  if (std::holds_alternative<Invoke<P>>(input.event)) {
+    // Final reads have used up some numbers of requests.
+    Input<P> renumbered = input;
+    auto& invoke = std::get<Invoke<P>>(renumbered.event);
+    invoke.number = OperationNumber(invoke.number.value() + reads.asked);
+    if (self.number > 0) out.CancelTimer(carrier.TimerOf(reads.open ? Wait::kReply : Wait::kPause));
+    reads.Interrupt(invoke.operation);
+    return StepClient(settings, carrier, context, self, renumbered, out);
+  }
+  if (self.waits || std::holds_alternative<Boot<P>>(input.event)) {
+    const bool waited = self.waits;
+    StepClient(settings, carrier, context, self, input, out);
+    if (waited && !self.waits) wait_for(Wait::kPause);
+    return;
+  }
+
+  self.failed = false;
+  const Result silence{Outcome::kTimeout};
+  if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
+    const std::optional<Heard<Result>> heard = carrier.ReplyIn(receive->message);
+    if (!heard.has_value() || !reads.open.has_value() || heard->number != self.number) return;
+    const Result refusal{heard->is_in_doubt ? Outcome::kTimeout : Outcome::kAbort};
+    reads.End(workload.kind, settings.servers, heard->answer != nullptr ? *heard->answer : refusal);
+    if (!reads.open.has_value()) out.CancelTimer(carrier.TimerOf(Wait::kReply));
+  } else if (!std::holds_alternative<Expire<P>>(input.event)) {
+    return;
+  } else if (reads.open.has_value()) {
+    reads.End(workload.kind, settings.servers, silence);
+  } else {
+    reads.Begin(workload.kind, settings.servers);
+  }
+  if (!reads.open.has_value()) return wait_for(Wait::kPause);
+  ++self.number;
+  self.operation = reads.open->operation;
+  out.Send(reads.open->node, carrier.RequestOf(self));
+  wait_for(Wait::kReply);
+}
+
+}  // namespace stampede::harness
+
+#endif  // STAMPEDE_HARNESS_FINAL_READS_H_

@@ -1,0 +1,169 @@
+// The workloads: which operations clients draw, what they aim them at, and what the system promises
+// about the answers. docs/workloads.md describes each.
+#ifndef STAMPEDE_HARNESS_WORKLOAD_H_
+#define STAMPEDE_HARNESS_WORKLOAD_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "stampede/core/cluster.h"
+#include "stampede/core/effects.h"
+#include "stampede/core/enum_names.h"
+#include "stampede/core/input.h"
+#include "stampede/core/time.h"
+#include "stampede/harness/operation.h"
+
+namespace stampede::harness {
+
+enum class WorkloadKind : std::uint8_t {
+  kNone,
+  kRegister,
+  kKv,
+  kCounter,
+  kSet,
+  kBroadcast,
+  kUniqueIds,
+  kQueue,
+  kKafka,
+  kLock,
+  kOwn,  // the user draws the operations, and judges the answers
+};
+constexpr auto EnumNames(WorkloadKind) {
+  return Names("none", "register", "kv", "counter", "set", "broadcast", "unique-ids", "queue",
+               "kafka", "lock", "own");
+}
+constexpr bool HasCells(WorkloadKind workload) {
+  return workload == WorkloadKind::kRegister || workload == WorkloadKind::kKv;
+}
+
+// The first five are the levels of `check` (histories/consistency.h).
+enum class Promise : std::uint8_t {
+  kLinearizable,
+  kSequential,
+  kCausal,
+  kReadYourWrites,
+  kMonotonic,
+  // Nothing acknowledged is lost, nothing is invented, and after healing all readers agree.
+  kEventual,
+  kUnchecked,
+};
+constexpr auto EnumNames(Promise) {
+  return Names("linearizable", "sequential", "causal", "read-your-writes", "monotonic", "eventual",
+               "unchecked");
+}
+constexpr Promise DefaultPromise(WorkloadKind workload) {
+  return workload == WorkloadKind::kBroadcast || workload == WorkloadKind::kKafka
+             ? Promise::kEventual
+             : Promise::kLinearizable;
+}
+bool Supports(WorkloadKind workload, Promise promise);
+
+// A protocol P names its workload with `static constexpr WorkloadSpec Harness()`. The function need
+// not be constexpr if the workload is known only at run time.
+struct WorkloadSpec {
+  WorkloadKind kind = WorkloadKind::kNone;
+  Promise promise = DefaultPromise(kind);
+  // Clients send a request again although a node may have executed it, so none fails for certain.
+  bool repeats = false;
+  // Of a lock: for how long in true time a grant excludes others, counted from the invocation of
+  // its acquire. With 0 a lease may end at any moment, and only the tokens are judged.
+  Duration lease = {};
+};
+// Reads a name of WorkloadKind, or Maelstrom's lin-kv, g-counter or g-set. The last two promise
+// eventual consistency. An error lists the names.
+absl::StatusOr<WorkloadSpec> ParseWorkload(std::string_view name);
+// An error says which promises the workload has.
+absl::Status Validate(const WorkloadSpec& workload);
+
+// --- Operations and answers ----------------------------------------------------------------------
+
+// The types that a workload draws; none for kOwn.
+std::span<const OperationType> TypesOf(WorkloadKind workload);
+
+// The index-th operation of a client. No two drawn operations of a run write the same value.
+Operation DrawOperationOf(WorkloadKind workload, OperationType type, std::uint64_t salt,
+                          std::uint16_t clients, std::uint16_t client, std::uint64_t index);
+// Draws the type too.
+Operation DrawOperationOf(WorkloadKind workload, std::uint64_t salt, std::uint16_t clients,
+                          std::uint16_t client, std::uint64_t index);
+// The keys that drawn operations may have.
+inline constexpr auto kDrawnKeys = Names("k0", "k1", "k2");
+
+// Returns an error unless the operation has exactly the fields of its type in this workload.
+absl::Status CheckFields(WorkloadKind workload, const Operation& operation);
+
+// What the answers to a type of operation look like.
+struct AnswerForm {
+  // The field of Result that goes with kOk.
+  enum class Holds : std::uint8_t { kNothing, kValue, kElements, kMsgs, kOffsets, kValueOrJson };
+  Holds holds = Holds::kNothing;
+  std::optional<Outcome> if_absent = {};  // the answer if there is no such key or element
+  bool may_be_refused = false;            // whether kPreconditionFailed is an answer
+};
+AnswerForm FormOfAnswer(WorkloadKind workload, OperationType type);
+// Whether the result has that form. Any result fits an own operation.
+bool HasItsForm(WorkloadKind workload, const Operation& operation, const Result& result);
+
+// --- Aiming --------------------------------------------------------------------------------------
+
+// Makes operations conflict. It points them at the keys, values, offsets and tokens that any client
+// has lately read or written. A written value stays as it was drawn.
+class Aim {
+ public:
+  // Unless `aims`, operations of kv stay as they were drawn. Those of kafka and lock are always
+  // aimed, because they mean nothing without an offset or token that the system has given.
+  void Start(WorkloadKind workload, std::uint64_t key, bool aims);
+  void Point(std::uint16_t client, std::uint64_t index, Operation& operation) const;
+  void Invoked(std::uint16_t client, const Operation& operation);
+  // The client's latest invocation is answered.
+  void Answered(std::uint16_t client, const Result& result);
+
+ private:
+  using Recent = std::vector<std::int64_t>;  // a few; the latest is last
+
+  void PointAtCell(std::uint64_t draw, Operation& operation) const;
+  void PointAtLog(std::uint64_t draw, Operation& operation) const;
+  void PointAtLock(std::uint64_t draw, std::uint16_t client, Operation& operation) const;
+
+  WorkloadKind workload_ = WorkloadKind::kNone;  // kNone if it does not aim
+  std::uint64_t key_ = 0;
+  std::map<std::uint16_t, Operation> latest_;      // by client
+  std::optional<std::string> hot_key_;             // of the latest invocation
+  std::map<std::string, Recent> seen_;             // by key: values, offsets or tokens in answers
+  std::map<std::string, std::int64_t> under_way_;  // by key: the value of the latest invocation
+  std::map<std::uint16_t, std::int64_t> tokens_;   // by client: its latest
+};
+
+// P::Aim (core/protocol.h) for a protocol whose Operation and Result are the harness's.
+template <class P>
+class AimOf {
+ public:
+  void Start(const Cluster<P>&, std::uint64_t key, bool aims) {
+    aim_.Start(P::Harness().kind, key, aims);
+  }
+  void Point(std::uint16_t client, std::uint64_t index, Operation& operation) {
+    aim_.Point(client, index, operation);
+  }
+  void Learn(std::uint16_t client, const Input<P>& input, const Effects<P>& effects) {
+    if (const auto* invoke = std::get_if<Invoke<P>>(&input.event))
+      aim_.Invoked(client, invoke->operation);
+    for (const auto& item : effects.items()) {
+      if (item.kind == EffectKind::kReturn) aim_.Answered(client, effects.result(item));
+    }
+  }
+
+ private:
+  Aim aim_;
+};
+
+}  // namespace stampede::harness
+
+#endif  // STAMPEDE_HARNESS_WORKLOAD_H_
