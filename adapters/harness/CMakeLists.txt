@@ -5,6 +5,7 @@ stampede_library(harness
     final_reads.h
     judge.h
     operation.h
+    protocol.h
     same_commands.h
     workload.h
   SOURCES

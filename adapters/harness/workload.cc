@@ -69,31 +69,6 @@ absl::Status Validate(const WorkloadSpec& workload) {
 
 // --- Operations and answers ----------------------------------------------------------------------
 
-std::span<const OperationType> TypesOf(WorkloadKind workload) {
-  using enum OperationType;
-  static constexpr std::array kOfCells = {kRead, kWrite, kCas};
-  static constexpr std::array kOfSums = {kRead, kAdd};
-  static constexpr std::array kOfBroadcast = {kRead, kBroadcast};
-  static constexpr std::array kOfIds = {kGenerate};
-  static constexpr std::array kOfQueue = {kEnqueue, kDequeue};
-  static constexpr std::array kOfKafka = {kSend, kPoll, kCommitOffsets, kListCommittedOffsets};
-  static constexpr std::array kOfLock = {kAcquire, kRelease, kWrite};
-  switch (workload) {
-    case WorkloadKind::kNone:
-    case WorkloadKind::kOwn: break;
-    case WorkloadKind::kRegister: return std::span(kOfCells).first(2);
-    case WorkloadKind::kKv: return kOfCells;
-    case WorkloadKind::kCounter:
-    case WorkloadKind::kSet: return kOfSums;
-    case WorkloadKind::kBroadcast: return kOfBroadcast;
-    case WorkloadKind::kUniqueIds: return kOfIds;
-    case WorkloadKind::kQueue: return kOfQueue;
-    case WorkloadKind::kKafka: return kOfKafka;
-    case WorkloadKind::kLock: return kOfLock;
-  }
-  return {};
-}
-
 Operation DrawOperationOf(WorkloadKind workload, OperationType type, std::uint64_t salt,
                           std::uint16_t clients, std::uint16_t client, std::uint64_t index) {
   using enum OperationType;

@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_HARNESS_WORKLOAD_H_
 #define STAMPEDE_HARNESS_WORKLOAD_H_
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -85,8 +86,34 @@ absl::Status Validate(const WorkloadSpec& workload);
 
 // --- Operations and answers ----------------------------------------------------------------------
 
+struct TypesOfWorkloads {
+  using enum OperationType;
+  static constexpr std::array kOfCells = {kRead, kWrite, kCas};
+  static constexpr std::array kOfSums = {kRead, kAdd};
+  static constexpr std::array kOfBroadcast = {kRead, kBroadcast};
+  static constexpr std::array kOfIds = {kGenerate};
+  static constexpr std::array kOfQueue = {kEnqueue, kDequeue};
+  static constexpr std::array kOfKafka = {kSend, kPoll, kCommitOffsets, kListCommittedOffsets};
+  static constexpr std::array kOfLock = {kAcquire, kRelease, kWrite};
+};
 // The types that a workload draws; none for kOwn.
-std::span<const OperationType> TypesOf(WorkloadKind workload);
+constexpr std::span<const OperationType> TypesOf(WorkloadKind workload) {
+  using Types = TypesOfWorkloads;
+  switch (workload) {
+    case WorkloadKind::kNone:
+    case WorkloadKind::kOwn: break;
+    case WorkloadKind::kRegister: return std::span(Types::kOfCells).first(2);
+    case WorkloadKind::kKv: return Types::kOfCells;
+    case WorkloadKind::kCounter:
+    case WorkloadKind::kSet: return Types::kOfSums;
+    case WorkloadKind::kBroadcast: return Types::kOfBroadcast;
+    case WorkloadKind::kUniqueIds: return Types::kOfIds;
+    case WorkloadKind::kQueue: return Types::kOfQueue;
+    case WorkloadKind::kKafka: return Types::kOfKafka;
+    case WorkloadKind::kLock: return Types::kOfLock;
+  }
+  return {};
+}
 
 // The index-th operation of a client. No two drawn operations of a run write the same value.
 Operation DrawOperationOf(WorkloadKind workload, OperationType type, std::uint64_t salt,

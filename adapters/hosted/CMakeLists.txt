@@ -10,7 +10,7 @@ stampede_library(hosted
     internal/calls.cc internal/crash.cc internal/disk.cc internal/host.cc internal/journal.cc internal/sanitizers.cc
     internal/system_calls.cc internal/transport.cc internal/volume.cc
   DEPENDS
-    stampede::invariants absl::flat_hash_map absl::statusor)
+    stampede::harness stampede::invariants absl::flat_hash_map absl::statusor)
 # A sanitizer calls them before it is set up, or while it holds its locks. They also read a seventh argument that the
 # caller may not have passed.
 set_source_files_properties(real_world.cc internal/calls.cc internal/sanitizers.cc internal/system_calls.cc

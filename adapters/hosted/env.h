@@ -46,8 +46,8 @@ struct Message {
 // empty. The answer is the register's value after the operation.
 using Operation = std::optional<std::uint64_t>;
 
-// Identifies a client's request, for Env::Answer. A client repeats a request until it is answered.
-// Its next request has a greater number.
+// Identifies a client's request, for Env::Answer. A client repeats a request until it is answered,
+// unless the node has a kWorkload without `repeats`. Its next request has a greater number.
 struct Request {
   std::uint16_t client = 0;
   std::uint64_t number = 0;

@@ -19,6 +19,9 @@
 //   State()                          returns a struct with a field list, which reports, scenarios
 //                                    and your own invariants see as replica.state
 //   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
+//   static constexpr harness::WorkloadSpec kWorkload
+//                                    a workload and its promise (docs/workloads.md). OnRequest then
+//                                    takes a harness::Operation, and answers with a harness::Result
 //   Operation, Result, and static Operation DrawOperation(key, client, index): your own operations
 //                                    instead of the default register operations
 //   void OnStream(Stream), void OnDatagram(const Datagram&)
@@ -32,9 +35,9 @@
 //   kName, kNetwork                  as in core/protocol.h
 //
 // The default checks are: no term has two leaders; no two nodes execute different commands at one
-// position (Env::Execute); the clients' history is linearizable; and liveness after healing. To add
-// other members of core/protocol.h, such as Budget or CanProgress, or your own invariants, derive a
-// struct:
+// position (Env::Execute); the clients' history is linearizable, or keeps kWorkload's promise; and
+// liveness after healing. To add other members of core/protocol.h, such as Budget or CanProgress,
+// or your own invariants, derive a struct:
 //
 //   struct CounterCluster : stampede::Hosted<Counter, CounterCluster> {
 //     static stampede::FaultBudget Budget(const stampede::Cluster<CounterCluster>&);
@@ -62,10 +65,11 @@
 #include <variant>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/run_position.h"
+#include "stampede/harness/protocol.h"
+#include "stampede/harness/same_commands.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/host.h"
 #include "stampede/hosted/internal/node_traits.h"
@@ -79,7 +83,8 @@ namespace stampede {
 
 // `Self` is the derived struct, if there is one.
 template <class Node, class Self = void>
-struct Hosted : hosted::internal::ClientsOf<Node>,
+struct Hosted : hosted::internal::ClientsOf<
+                    std::conditional_t<std::is_void_v<Self>, Hosted<Node, Self>, Self>, Node>,
                 hosted::internal::KnobOf<Node>,
                 hosted::internal::DefectOf<Node>,
                 hosted::internal::MarkOf<Node>,
@@ -164,34 +169,14 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
     out.Assert(watch.failed_claim().empty(), watch.failed_claim());
   }
 
-  // The step of a client; see hosted::internal::Asking.
   template <hosted::internal::IsClientOf<Node> C>
   static void Step(const Context<P>& context, C& self, const Input<P>& input, Effects<P>& out) {
-    using Asking = hosted::internal::Asking<Node>;
-    const auto ask = [&] {
-      for (const NodeId node : context.all_replicas()) {
-        if (self.answered.value_or(node) != node) continue;
-        out.Send(node, typename Asking::Ask{self.number, self.operation});
-      }
-      out.SetTimer(kAskAgain, Milliseconds(40));
-    };
-    if (const auto* boot = std::get_if<Boot<P>>(&input.event)) {
-      self.number = std::uint64_t{boot->incarnation} << 32;  // above all numbers used before
-    } else if (const auto* invoke = std::get_if<Invoke<P>>(&input.event)) {
-      ++self.number;
-      self.waits = true;
-      self.operation = invoke->operation;
-      ask();
-    } else if (std::holds_alternative<Expire<P>>(input.event)) {
-      self.answered.reset();
-      ask();
-    } else if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
-      const auto* answer = std::get_if<typename Asking::Answer>(&receive->message);
-      if (answer == nullptr || !self.waits || answer->number != self.number) return;
-      self.waits = false;
-      self.answered = receive->from;
-      out.CancelTimer(kAskAgain);
-      out.Return(answer->result);
+    const typename hosted::internal::Asking<Node>::template Carrier<Timer> carrier{kAskAgain};
+    if constexpr (harness::ChoosesWorkload<Node>) {
+      harness::StepWorkloadClient(carrier, context, self, input, out);
+    } else {
+      harness::StepClient(harness::ClientSettings::LastOrAll(context.all_replicas()), carrier,
+                          context, self, input, out);
     }
   }
 
@@ -329,6 +314,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
             node.OnMessage(hosted::Message{receive.from.index(), type, kMessageNames[type],
                                            message.bytes.view()});
           } else if constexpr (requires { message.operation; }) {
+            if (message.is_taken != nullptr && std::exchange(*message.is_taken, true)) return;
             node.OnRequest(hosted::Request{receive.from.index(), message.number},
                            message.operation);
           }
@@ -364,47 +350,7 @@ struct Hosted : hosted::internal::ClientsOf<Node>,
 
 namespace hosted {
 
-// No two nodes execute different commands at the same position, even if one has since crashed.
-template <class P>
-class SameCommands {
- public:
-  static constexpr InvariantInfo kInfo = {
-      "same-commands", "nodes execute the same command at each place of their log"};
-  static constexpr Scope kScope = Scope::kState;
-  static constexpr bool kIsShipped = true;
-
-  void Start(const Cluster<P>&) {
-    first_.clear();
-    compared_ = 0;
-  }
-  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
-    return !seen.replica().executed.empty();
-  }
-  std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
-    for (const Execution& execution : seen.replica().executed) {
-      const auto [at, is_new] =
-          first_.try_emplace(execution.index, std::pair(seen.node, execution.command));
-      if (at->second.first != seen.node) ++compared_;
-      if (is_new || at->second.second == execution.command) continue;
-      return Violated(kInfo, seen,
-                      seen.node.ToString() + " executes another command at place " +
-                          std::to_string(execution.index) + " than " + at->second.first.ToString(),
-                      {at->second.first.ToString() + ": " + at->second.second.ToString(),
-                       seen.node.ToString() + ": " + execution.command.ToString()});
-    }
-    return std::nullopt;
-  }
-  std::string Describe(const GhostState<P>&) const {
-    return std::to_string(first_.size()) + " commands were executed";
-  }
-  // How often in this run a command was held against that of another node.
-  std::uint64_t compared() const { return compared_; }
-
- private:
-  // The first node and command that were seen at each position. Never iterated.
-  absl::flat_hash_map<std::uint64_t, std::pair<NodeId, Bytes>> first_;
-  std::uint64_t compared_ = 0;
-};
+using harness::SameCommands;  // NOLINT(misc-unused-using-decls)
 
 }  // namespace hosted
 
@@ -414,7 +360,9 @@ struct InvariantsOf<P> {
   template <class... More>
   using Set = InvariantSet<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>;
   static auto Choose() {
-    if constexpr (requires(const Cluster<P>& cluster) { HistoryOf<P>::Model(cluster); }) {
+    if constexpr (harness::ChoosesWorkload<typename P::HostedNode>) {
+      return std::type_identity<harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>>>();
+    } else if constexpr (requires(const Cluster<P>& cluster) { HistoryOf<P>::Model(cluster); }) {
       return std::type_identity<Set<Linearizability<P>>>();
     } else {
       return std::type_identity<Set<>>();

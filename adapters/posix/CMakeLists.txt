@@ -8,17 +8,17 @@ endif()
 stampede_library(posix APART
   HEADERS
     client.h command.h posix.h
-    internal/kernel.h
+    internal/carrier.h internal/kernel.h internal/verbs.h
   SOURCES
     client.cc
-    internal/arena.cc internal/composed_calls.cc
+    internal/arena.cc internal/carrier.cc internal/composed_calls.cc
     internal/console.cc internal/datagram_socket.cc internal/descriptor_calls.cc internal/devices.cc
     internal/event_calls.cc internal/excuses.cc internal/fiber.cc internal/file_calls.cc internal/image.cc
     internal/kernel.cc internal/library_calls.cc internal/library_heap.cc internal/library_state.cc internal/loader.cc
     internal/machine_calls.cc
     internal/open_file.cc internal/overrides.cc internal/paths.cc internal/pipe.cc internal/poll_calls.cc
     internal/process.cc internal/process_calls.cc internal/socket.cc internal/socket_calls.cc internal/stdio_calls.cc
-    internal/stream_socket.cc internal/time_calls.cc
+    internal/stream_socket.cc internal/time_calls.cc internal/verbs.cc
   DEPENDS
     stampede::hosted stampede::kv
   PRIVATE_DEPENDS

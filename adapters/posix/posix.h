@@ -14,10 +14,17 @@
 //
 // Optional members of such a struct:
 //
-//   kVerbs = Names(...)     of "get", "put", "append" and "cas"; default: the first two
-//   kRepeats = true         the program executes a repeated request once, so clients ask again.
-//                           Default: a client gives up a write that may have been executed.
-//                           After three in a row it skips reads until a write is answered
+//   harness::WorkloadSpec kWorkload
+//                           a workload and its promise (docs/workloads.md). Encode and Decode then
+//                           take a harness::Request, and Decode gives answers by Reply::Answer
+//   kVerbs = Names(...)     without kWorkload: of "get", "put", "append" and "cas"; default: the
+//                           first two
+//   kRepeats = true         or `repeats` in kWorkload: the program executes a repeated request
+//                           once, so clients ask again. Default: a client gives up a write that may
+//                           have been executed
+//   static Greeting Greet(const Handshake&, std::string& received)
+//                           the handshake of each new connection. A client calls it when the
+//                           connection opens, after each Send and when bytes come, until it is Done
 //   kPatience               how long a client waits at first for an answer; default: 200 ms
 //   kReplicas               the only number of replicas that runs have
 //   kSyncsFail = false      hunts make no fsync fail
@@ -26,9 +33,10 @@
 //   Config                  settings for --set and CommandOf; default: `file_system`, and `defect`
 //   kName, enum class Defect, enum class Knob: as in core/protocol.h
 //
-// The checks are: the clients' history is linearizable; the program keeps running and makes only
-// simulated calls; clients are answered after healing. To add other members of core/protocol.h,
-// such as Budget, derive a struct: `struct Stores : stampede::Posix<Store, Stores> {...};`.
+// The checks are: the clients' history is linearizable, or keeps kWorkload's promise; the program
+// keeps running and makes only simulated calls; clients are answered after healing. To add other
+// members of core/protocol.h, such as Budget, derive a struct: `struct Stores :
+// stampede::Posix<Store, Stores> {...};`.
 #ifndef STAMPEDE_POSIX_POSIX_H_
 #define STAMPEDE_POSIX_POSIX_H_
 
@@ -42,13 +50,19 @@
 #include <variant>
 
 #include "absl/status/status.h"
+#include "stampede/harness/protocol.h"
 #include "stampede/hosted/hosted.h"
 #include "stampede/invariants/key_value_invariants.h"
 #include "stampede/posix/client.h"
 #include "stampede/posix/command.h"
+#include "stampede/posix/internal/carrier.h"
 #include "stampede/posix/internal/kernel.h"
+#include "stampede/posix/internal/verbs.h"
 
 namespace stampede {
+
+template <class Program, class Self = void>
+struct Posix;
 
 namespace posix::internal {
 
@@ -96,23 +110,21 @@ constexpr auto VerbsOf() {
   }
 }
 
-}  // namespace posix::internal
-
-// `Self` is the derived struct, if there is one.
-template <class Program, class Self = void>
-struct Posix : Hosted<posix::internal::KernelOf<Program>,
-                      std::conditional_t<std::is_void_v<Self>, Posix<Program, Self>, Self>> {
-  using P = std::conditional_t<std::is_void_v<Self>, Posix, Self>;
-  using Base = Hosted<posix::internal::KernelOf<Program>, P>;
-  using PosixProgram = Program;
-
-  using Config = decltype(posix::internal::ChooseConfig<Program>());
-  using Client = posix::internal::Client;
+// The members of a protocol P that follow from the program's operations.
+template <class P, class Program>
+struct OperationsOf {
   using Operation = Payload;
   using Result = std::string;
+  using Aim = CasAim;
   using Invariants = InvariantSet<P, Linearizability<P>>;
 
-  static constexpr auto kVerbs = posix::internal::VerbsOf<Program>();
+  struct Client : harness::Client<Payload> {
+    Carrier carrier;
+    STAMPEDE_FIELDS(Client, number, waits, operation, reads, pauses, failed, timeouts, asked,
+                    refused, answered, built_in, carrier)
+  };
+
+  static constexpr auto kVerbs = VerbsOf<Program>();
   static_assert(std::ranges::all_of(kVerbs,
                                     [](std::string_view verb) {
                                       return verb == "get" || verb == "put" || verb == "append" ||
@@ -122,11 +134,43 @@ struct Posix : Hosted<posix::internal::KernelOf<Program>,
 
   static Operation DrawOperation(const Cluster<P>&, std::uint64_t key, std::uint16_t client,
                                  std::uint64_t index) {
-    return posix::internal::DrawOperation(kVerbs, key, client, index);
+    return internal::DrawOperation(kVerbs, key, client, index);
   }
   static bool ReadsOnly(const Operation& operation) {
-    return posix::internal::ReadsOnly(operation);
+    return operation.bytes().starts_with("get ");
   }
+};
+template <class P, harness::ChoosesWorkload Program>
+struct OperationsOf<P, Program> : harness::WorkloadMembers<P, Program> {
+  static_assert(
+      !requires { Program::kVerbs; } && !requires { Program::kRepeats; },
+      "kWorkload replaces kVerbs, and its field `repeats` replaces kRepeats");
+  using Invariants = harness::Checks<P>;
+
+  struct Client : harness::WorkloadClient {
+    Carrier carrier;
+    STAMPEDE_FIELDS(Client, number, waits, operation, reads, pauses, failed, timeouts, asked,
+                    refused, answered, built_in, final_reads, carrier)
+  };
+};
+
+template <class Program, class Self>
+using ProtocolOf = std::conditional_t<std::is_void_v<Self>, Posix<Program, Self>, Self>;
+
+}  // namespace posix::internal
+
+// `Self` is the derived struct, if there is one.
+template <class Program, class Self>
+struct Posix
+    : Hosted<posix::internal::KernelOf<Program>, posix::internal::ProtocolOf<Program, Self>>,
+      posix::internal::OperationsOf<posix::internal::ProtocolOf<Program, Self>, Program> {
+  using P = posix::internal::ProtocolOf<Program, Self>;
+  using Base = Hosted<posix::internal::KernelOf<Program>, P>;
+  using PosixProgram = Program;
+
+  using Config = decltype(posix::internal::ChooseConfig<Program>());
+  using Client = typename posix::internal::OperationsOf<P, Program>::Client;
+
   static void Vary(std::uint64_t, [[maybe_unused]] Cluster<P>& cluster,
                    [[maybe_unused]] const FixedSettings& fixed) {
     if constexpr (requires { Program::kReplicas; }) {
@@ -144,16 +188,17 @@ struct Posix : Hosted<posix::internal::KernelOf<Program>,
         return absl::InvalidArgumentError("the program has " + std::to_string(Program::kReplicas) +
                                           " replicas: its kReplicas");
     }
+    if constexpr (kHasWorkload) return harness::Validate(P::Harness());
     return absl::OkStatus();
   }
 
   using Base::Step;
   static void Step(const Context<P>& context, Client& self, const Input<P>& input,
                    Effects<P>& out) {
-    hosted::internal::Transport& transport = self.transport();
+    hosted::internal::Transport& transport = self.carrier.transport();
     const std::optional<LocalTime> resend_at = transport.deadline();
     transport.BeginStep(input.now, input.entropy, {});
-    Client::Done done = TakeInput(DialectOf(context), self, input);
+    Carrier::Done done = TakeInput(context, self, input, out);
     transport.Flush();
     for (hosted::internal::Transport::Outgoing& segment : transport.outgoing())
       hosted::internal::WithMessageOf(
@@ -162,49 +207,92 @@ struct Posix : Hosted<posix::internal::KernelOf<Program>,
     if (const auto at = transport.deadline();
         at != resend_at || std::holds_alternative<Expire<P>>(input.event))
       at.has_value() ? out.SetTimer(kResend, *at - input.now) : out.CancelTimer(kResend);
+    if (done.answer.has_value() || done.gives_up) out.CancelTimer(kAskAgain);
     if (done.ask_again.has_value()) out.SetTimer(kAskAgain, *done.ask_again);
-    if (done.result.has_value() || done.gives_up) out.CancelTimer(kAskAgain);
-    if (done.result.has_value()) out.Return(*std::move(done.result));
     if (done.gives_up) out.GiveUp();
+    if (!done.answer.has_value()) return;
+    if constexpr (kHasWorkload) {
+      out.Return(done.answer->answer.value_or(harness::Result()));
+    } else {
+      out.Return(std::move(done.answer->result));
+    }
   }
 
  private:
+  using Carrier = posix::internal::Carrier;
+
+  static constexpr bool kHasWorkload = harness::ChoosesWorkload<Program>;
   static constexpr auto kAskAgain = static_cast<typename Base::Timer>(Base::kTimerNames.size());
   static constexpr auto kResend = static_cast<typename Base::Timer>(Base::kTimerNames.size() + 1);
 
-  static posix::internal::Dialect DialectOf(const Context<P>& context) {
-    posix::internal::Dialect dialect{
-        &Program::Encode,  &Program::Decode,     Program::kPort,  false,
-        Milliseconds(200), context.self.index(), context.replicas};
-    if constexpr (requires { Program::kRepeats; }) dialect.repeats = Program::kRepeats;
-    if constexpr (requires { Program::kPatience; }) dialect.patience = Program::kPatience;
-    return dialect;
+  static harness::ClientSettings SettingsOf(const Context<P>& context) {
+    Duration patience = Milliseconds(200);
+    bool repeats = false;
+    if constexpr (requires { Program::kPatience; }) patience = Program::kPatience;
+    if constexpr (requires { Program::kRepeats; }) repeats = Program::kRepeats;
+    if constexpr (kHasWorkload) repeats = P::Harness().repeats;
+    return harness::ClientSettings::OneByOne(context.all_replicas(), patience, repeats);
   }
 
-  static Client::Done TakeInput(const posix::internal::Dialect& dialect, Client& self,
-                                const Input<P>& input) {
+  static auto RequestOf(const Context<P>& context, const Client& self) {
+    if constexpr (kHasWorkload) {
+      return harness::Request{context.self.index(), self.number, self.operation};
+    } else {
+      return posix::internal::RequestOf(context.self.index(), self.number, self.operation);
+    }
+  }
+
+  static posix::Reply DecodeFor(const Context<P>& context, const Client& self,
+                                std::string& received, Effects<P>& out) {
+    posix::Reply reply = Program::Decode(RequestOf(context, self), received);
+    if (reply.kind != posix::Reply::Kind::kResult) return reply;
+    out.Assert(reply.answer.has_value() == kHasWorkload,
+               "Decode gives Reply::Answer with a kWorkload, and Reply::Result without");
+    if constexpr (kHasWorkload) {
+      out.Assert(!reply.answer || HasItsForm(P::Harness().kind, self.operation, *reply.answer),
+                 harness::kClaimOfForm);
+    }
+    return reply;
+  }
+
+  static Carrier::Done TakeInput(const Context<P>& context, Client& self, const Input<P>& input,
+                                 Effects<P>& out) {
+    const auto encode = [&]() -> std::string { return Program::Encode(RequestOf(context, self)); };
+    const auto decode = [&](std::string& bytes) { return DecodeFor(context, self, bytes, out); };
+    posix::internal::Caller caller{
+        self, SettingsOf(context), context.self.index(), Program::kPort, encode, decode};
+    if constexpr (requires { &Program::Greet; }) caller.greet = &Program::Greet;
+    if constexpr (kHasWorkload) {
+      if (HasFinalReads(P::Harness())) caller.reader = &self;
+      caller.workload = P::Harness().kind;
+    }
+
+    hosted::internal::Transport& transport = self.carrier.transport();
     if (const auto* boot = std::get_if<Boot<P>>(&input.event)) {
-      self.Boot(dialect, boot->incarnation);
+      self.Boot(caller.settings, harness::FirstToAsk(context), boot->incarnation);
+      transport = hosted::internal::Transport(context.self, boot->incarnation);
     } else if (const auto* invoke = std::get_if<Invoke<P>>(&input.event)) {
-      return self.Invoke(dialect, invoke->operation);
+      self.operation = invoke->operation;
+      return self.carrier.Invoke(caller, Posix::ReadsOnly(self.operation));
     } else if (const auto* expire = std::get_if<Expire<P>>(&input.event)) {
-      if (expire->timer == kAskAgain) return self.AskAgain(dialect);
-      self.transport().Expire();
+      if (expire->timer == kAskAgain) return self.carrier.AskAgain(caller);
+      transport.Expire();
     } else if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
       ::stampede::internal::Visit(
           [&](const auto& message) {
-            self.transport().Take(receive->from, message.kKind, message.segment);
+            transport.Take(receive->from, message.kKind, message.segment);
           },
           receive->message);
     }
-    return self.Look(dialect);
+    return self.carrier.Look(caller);
   }
 };
 
-// The operations are texts of the key-value store. A derived struct may specialize this itself.
+// Without a workload the operations are strings of the key-value store. A derived struct may
+// specialize this itself.
 template <class P>
 requires requires {
-  typename P::PosixProgram;
+  requires !harness::ChoosesWorkload<typename P::PosixProgram>;
 }
 struct HistoryOf<P> : ServiceHistory {
   static linearizability::ModelKind Model(const Cluster<P>&) {

@@ -5,6 +5,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <tuple>
@@ -19,6 +20,7 @@
 #include "stampede/core/node_id.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/harness/protocol.h"
 #include "stampede/hosted/env.h"
 
 namespace stampede::hosted::internal {
@@ -36,9 +38,15 @@ struct OperationsOf {
     return stampede::Draw(key, value) % 2 == 0 ? Operation(value) : std::nullopt;
   }
 };
+template <harness::ChoosesWorkload Node>
+struct OperationsOf<Node> {
+  using Operation = harness::Operation;
+  using Result = harness::Result;
+};
 template <class Node>
 requires requires {
   typename Node::Operation;
+  requires !harness::ChoosesWorkload<Node>;
 }
 struct OperationsOf<Node> {
   using Operation = typename Node::Operation;
@@ -150,20 +158,41 @@ struct Asking {
   struct Ask {
     std::uint64_t number = 0;
     Operation operation;
+    // The network's copies share it, so that a node takes only one. Null if requests may repeat.
+    std::shared_ptr<bool> is_taken = {};
     STAMPEDE_FIELDS(Ask, number, operation)
+    STAMPEDE_LEFT_OUT(is_taken)
   };
   struct Answer {
     std::uint64_t number = 0;
     Result result{};
     STAMPEDE_FIELDS(Answer, number, result)
   };
-  // The client asks the node that answered last. If there is none, or it is silent, it asks all.
-  struct Client {
-    std::uint64_t number = 0;  // the number of the latest request
-    bool waits = false;
-    Operation operation;
-    std::optional<NodeId> answered;
-    STAMPEDE_FIELDS(Client, number, waits, operation, answered)
+  using Client = std::conditional_t<harness::ChoosesWorkload<Node>, harness::WorkloadClient,
+                                    harness::Client<Operation>>;
+
+  // See harness::StepClient.
+  template <class Timer>
+  struct Carrier {
+    Timer timer;
+
+    static Ask RequestOf(const harness::Client<Operation>& client) {
+      Ask ask{client.number, client.operation};
+      if constexpr (harness::ChoosesWorkload<Node>) {
+        if (!Node::kWorkload.repeats) ask.is_taken = std::make_shared<bool>();
+      }
+      return ask;
+    }
+    static std::optional<harness::Heard<Result>> ReplyIn(const auto& message) {
+      const auto* answer = std::get_if<Answer>(&message);
+      if (answer == nullptr) return std::nullopt;
+      if constexpr (harness::ChoosesWorkload<Node>) {
+        return harness::HeardOf(answer->number, answer->result);
+      } else {
+        return harness::Heard<Result>{answer->number, &answer->result};
+      }
+    }
+    Timer TimerOf(harness::Wait) const { return timer; }
   };
 };
 
@@ -171,10 +200,19 @@ template <class C, class Node>
 concept IsClientOf = TakesRequests<Node> && std::same_as<C, typename Asking<Node>::Client>;
 
 // The members of a protocol whose nodes take requests.
-template <class Node>
-struct ClientsOf {};
-template <TakesRequests Node>
-struct ClientsOf<Node> {
+template <class P, class Node>
+struct ClientsOf {
+  static_assert(!harness::ChoosesWorkload<Node>,
+                "a node with a kWorkload needs void OnRequest(const hosted::Request&, const "
+                "harness::Operation&)");
+};
+template <class P, TakesRequests Node>
+requires harness::ChoosesWorkload<Node>
+struct ClientsOf<P, Node> : harness::WorkloadMembers<P, Node> {
+  using Client = typename Asking<Node>::Client;
+};
+template <class P, TakesRequests Node>
+struct ClientsOf<P, Node> {
   using Operation = typename Asking<Node>::Operation;
   using Result = typename Asking<Node>::Result;
   using Client = typename Asking<Node>::Client;

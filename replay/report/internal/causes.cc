@@ -178,6 +178,12 @@ std::string ShowDifference(const std::string& key, const Json& first, const Json
          Clipped(places[0].second, kLineWidth / 2);
 }
 
+// The user has not written the harness's client, whose state has this field.
+bool IsBuiltInClient(NodeId node, const std::string& state) {
+  if (!node.is_client()) return false;
+  return ParseJson(state).value_or(Json()).contains("built_in");
+}
+
 // A second pass, which tells the chosen steps.
 class Teller {
  public:
@@ -205,7 +211,7 @@ class Teller {
     if (!is_chosen) return;
     told_.lines.push_back(view.Show());
     const bool is_last = step_ == run_.outcome.violation->step;
-    if (!before.empty()) {
+    if (!before.empty() && !IsBuiltInClient(view.node, before)) {
       const std::vector<std::string> changes = stampede::StateChanges(before, states_[view.node]);
       if (!changes.empty()) AddAside(std::string(kUnderStep) + "> " + ChangesInOneLine(changes));
     }
