@@ -7,11 +7,21 @@ stampede_library(harness
     operation.h
     same_commands.h
     workload.h
+    internal/convergence.h
+    internal/growing_set.h
+    internal/rule.h
   SOURCES
     client.cc
     final_reads.cc
+    judge.cc
     operation.cc
     workload.cc
+    internal/convergence.cc
+    internal/growing_set.cc
+    internal/offline_rules.cc
+    internal/online_rules.cc
+    internal/origin_rules.cc
+    internal/searchless_rules.cc
   DEPENDS
     stampede::histories stampede::invariants absl::statusor
   PRIVATE_DEPENDS

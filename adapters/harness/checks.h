@@ -40,8 +40,11 @@ class Judged {
     operator bool() const { return Applies(P::Harness(), kCheck); }  // NOLINT(*-explicit-*)
   };
   static constexpr bool kConverges = kCheck == Check::kConvergence;
-  static constexpr bool kReadsClients =
+  static constexpr bool kTakesFinalReads =
       kConverges || kCheck == Check::kFailedOperations || kCheck == Check::kEventualConsistency;
+  static constexpr bool kHasFinalReads = requires(const ClientOf<P>& client) {
+    client.final_reads;
+  };
 
  public:
   static constexpr InvariantInfo kInfo = kInfoOfChecks[static_cast<std::size_t>(kCheck)];
@@ -68,17 +71,19 @@ class Judged {
     for (; taken_ < ghost.history.size(); ++taken_) {
       if (auto violation = Take(seen, ghost.history.at(taken_))) return violation;
     }
-    if constexpr (kConverges) {
+    if constexpr (kConverges && kHasFinalReads) {
       if (seen.healed) judge_.Heal(at, HealedOf(seen));
     }
-    if constexpr (kReadsClients && requires { seen.client().final_reads; }) {
+    if constexpr (kTakesFinalReads && kHasFinalReads) {
       if (!seen.node.is_client() || !HasFinalReads(P::Harness())) return std::nullopt;
       return judge_.Follow(seen.node, at, seen.client().final_reads);
     }
     return std::nullopt;
   }
   std::optional<Violation> AtEnd(const Observation<P>& seen, const GhostState<P>&) {
-    return judge_.Conclude(MomentOf(seen));
+    std::optional<Violation> violation = judge_.Conclude(MomentOf(seen));
+    if (violation.has_value()) violation->node = seen.node;
+    return violation;
   }
 
   bool undecided() const { return judge_.undecided(); }
@@ -100,7 +105,7 @@ class Judged {
       return judge_.Invoke(call, at, asked->operation);
     if (const auto* answer = std::get_if<typename History::Answer>(&event.what))
       return judge_.Answer(call, at, answer->result);
-    if constexpr (kReadsClients && requires { seen.client().failed; }) {
+    if constexpr (requires { seen.client().failed; }) {
       if (seen.client().failed) {
         beside_history_ = Mix(beside_history_, taken_);
         return judge_.Fail(call, at);
@@ -180,6 +185,11 @@ class Checks : public SetWithJudges<P, Is...> {
     Set::Start(cluster, demand);
     is_quiet_ = false;
   }
+  // A final read gives the nodes something to do, for which their liveness must grant time.
+  bool CheckAfterStep(const Observation<P>& seen) {
+    if (seen.healed && seen.node.is_client() && waits_for_reads()) Set::Disturb(seen.now);
+    return Set::CheckAfterStep(seen);
+  }
   bool settled() const { return Set::settled() && !waits_for_reads(); }
   bool at_rest() const { return Set::at_rest() && !waits_for_reads(); }
   // No event is left, so no final read will come.
@@ -192,6 +202,11 @@ class Checks : public SetWithJudges<P, Is...> {
     Set::Disturb(now);
   }
 
+  bool SawOnlyWrites() const {
+    const WorkloadSpec workload = P::Harness();
+    return workload.kind != WorkloadKind::kOwn && workload.promise != Promise::kUnchecked &&
+           Set::SawOnlyWrites();
+  }
   void Count(internal::JudgedSink sink) const {
     // Set counts the steps of an invariant that has no unit of its own.
     Set::Count([&](internal::Judged judged) {
@@ -234,13 +249,7 @@ concept KeepsCells = requires {
 
 // Gives hunts their second opinion, and --history.
 template <harness::KeepsCells P>
-struct HistoryOf<P> {
-  static linearizability::ModelKind Model(const Cluster<P>&) {
-    return linearizability::ModelKind::kCasRegister;
-  }
-  static constexpr auto Asked = harness::AskedOfCell;        // NOLINT(*-naming)
-  static constexpr auto Answered = harness::AnsweredOfCell;  // NOLINT(*-naming)
-};
+struct HistoryOf<P> : harness::HistoryOfCells {};
 
 namespace internal {
 

@@ -72,18 +72,17 @@ void StepClient(const WorkloadSpec& workload, const ClientSettings& settings,
   const auto wait_for = [&](Wait wait) {
     out.SetTimer(carrier.TimerOf(wait), reads.Patience(settings.patience));
   };
-  if (std::holds_alternative<Invoke<P>>(input.event)) {
-    // Final reads have used up some numbers of requests.
-    Input<P> renumbered = input;
-    auto& invoke = std::get<Invoke<P>>(renumbered.event);
-    invoke.number = OperationNumber(invoke.number.value() + reads.asked);
-    if (self.number > 0) out.CancelTimer(carrier.TimerOf(reads.open ? Wait::kReply : Wait::kPause));
-    reads.Interrupt(invoke.operation);
-    return StepClient(settings, carrier, context, self, renumbered, out);
+  const auto* invoke = std::get_if<Invoke<P>>(&input.event);
+  if (invoke != nullptr) {
+    out.CancelTimer(carrier.TimerOf(reads.open.has_value() ? Wait::kReply : Wait::kPause));
+    reads.Interrupt(invoke->operation);
   }
-  if (self.waits || std::holds_alternative<Boot<P>>(input.event)) {
+  if (invoke != nullptr || self.waits || std::holds_alternative<Boot<P>>(input.event)) {
+    // Final reads use up numbers of requests, so those of operations will not do.
+    ClientSettings counting = settings;
+    counting.numbers_restarts = true;
     const bool waited = self.waits;
-    StepClient(settings, carrier, context, self, input, out);
+    StepClient(counting, carrier, context, self, input, out);
     if (waited && !self.waits) wait_for(Wait::kPause);
     return;
   }

@@ -16,7 +16,7 @@
 #include "stampede/harness/operation.h"
 #include "stampede/harness/workload.h"
 #include "stampede/invariants/invariant.h"
-#include "stampede/invariants/linearizability/history.h"
+#include "stampede/invariants/linearizability/history_checker.h"
 
 namespace stampede::harness {
 
@@ -81,7 +81,8 @@ class Judge {
   void Heal(const Moment& at, const Healed& healed);
   // Call it last in each step of a client that has final reads.
   std::optional<Violation> Follow(NodeId client, const Moment& at, const FinalReads& reads);
-  // Decides what was put off. Call it when the run ends without a violation.
+  // Decides what was put off. Call it when the run ends without a violation. The violation names no
+  // node.
   std::optional<Violation> Conclude(const Moment& at);
 
   // Whether the healed run has to go on for more final reads.
@@ -107,6 +108,14 @@ bool AskedOfCell(const Operation& operation, linearizability::History& history,
                  linearizability::Event& asked);
 void AnsweredOfCell(const Result& result, linearizability::History& history,
                     linearizability::Event& answered);
+struct HistoryOfCells {
+  template <class Cluster>
+  static linearizability::ModelKind Model(const Cluster&) {
+    return linearizability::ModelKind::kCasRegister;
+  }
+  static constexpr auto Asked = AskedOfCell;        // NOLINT(*-naming)
+  static constexpr auto Answered = AnsweredOfCell;  // NOLINT(*-naming)
+};
 // That model knows only that such a cas has failed. As a read of nil it says all that it has seen.
 inline bool FindsNoKey(const Operation& operation, const Result& answer) {
   return operation.type == OperationType::kCas && answer.outcome == Outcome::kKeyDoesNotExist;

@@ -4,17 +4,18 @@ stampede_library(histories
     offline_checker.h origins.h own_model.h shipped_types.h
     internal/operation_text.h
     levels/level_checks.h levels/order_graph.h levels/sessions.h
-    models/object_models.h models/own_calls.h models/unique_containers.h
-    read/elements.h read/history_builder.h read/line_order.h read/notation.h read/readers.h read/record.h
+    models/direct_calls.h models/direct_rules.h models/object_models.h models/own_calls.h models/unique_containers.h
+    read/direct_types.h read/elements.h read/history_builder.h read/line_order.h read/notation.h read/readers.h read/record.h
     read/record_interpreter.h read/recorded_call.h read/transactions.h
   SOURCES
     consistency.cc datum.cc explanation.cc guesses.cc history_check.cc history_reader.cc history_text.cc
     model_description.cc offline_checker.cc origins.cc shipped_types.cc
     internal/operation_text.cc
     levels/causal.cc levels/order_graph.cc levels/sequential.cc levels/session_guarantees.cc levels/sessions.cc
-    models/object_models.cc models/own_calls.cc models/queue_and_stack_models.cc models/set_model.cc
+    models/direct_rules.cc models/object_models.cc models/own_calls.cc models/queue_and_stack_models.cc models/set_model.cc
     models/store_model.cc models/unique_containers.cc
-    read/csv.cc read/elements.cc read/history_builder.cc read/jepsen.cc read/json_history.cc read/line_order.cc
+    read/csv.cc read/direct_types.cc read/elements.cc read/history_builder.cc read/jepsen.cc read/json_history.cc
+    read/line_order.cc
     read/notation.cc read/object_interpreter.cc read/operations_json.cc read/own_interpreter.cc read/readers.cc
     read/record.cc read/record_interpreter.cc read/recorded_call.cc read/tipocket.cc read/transactions.cc
   DEPENDS
@@ -35,7 +36,7 @@ stampede_test(histories_test
   SOURCES
     cases_test.cc levels/consistency_levels_test.cc read/every_model_test.cc read/formats_test.cc history_check_test.cc
     history_reader_test.cc own_model_test.cc read/json_record_test.cc recorded_histories_test.cc
-    transactions_test.cc
+    models/direct_rules_test.cc transactions_test.cc
   DEPENDS
     stampede::histories)
 

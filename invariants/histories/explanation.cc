@@ -7,6 +7,7 @@
 
 #include "stampede/core/internal/message_text.h"
 #include "stampede/histories/internal/operation_text.h"
+#include "stampede/histories/models/direct_calls.h"
 #include "stampede/histories/read/history_builder.h"
 
 namespace stampede {
@@ -153,11 +154,14 @@ std::string AtLine(const ExplainedOperation& operation) {
   return operation.end_line == 0 ? "" : " of line " + std::to_string(operation.end_line);
 }
 
-void AddSentences(const ObjectFinding& finding, Explanation& explanation) {
+// `rule` is the rule that the answer breaks, or "" if a search has decided.
+void AddSentences(const ObjectFinding& finding, const std::string& rule, Explanation& explanation) {
   const ExplainedOperation& misfit = explanation.operations[explanation.misfit];
   std::string sentence = "The answer" + AtLine(misfit) + ", " + Begun(misfit.text) + " -> " +
                          Begun(misfit.answer) + ", has no place: ";
-  if (explanation.conflict.size() == 1) {
+  if (!rule.empty()) {
+    sentence += Begun(rule);
+  } else if (explanation.conflict.size() == 1) {
     sentence += "no order gives it, whatever the other answers were";
   } else {
     sentence += "in every order that explains the answers before it, ";
@@ -226,7 +230,10 @@ Explanation Explain(const RecordedHistory& recorded,
     explanation.conflict.push_back(places[history.events[event].operation]);
   }
   FindWhatItCouldBe(recorded, events_of_key, violation, chosen, spans, must_stop, explanation);
-  AddSentences(finding, explanation);
+  const auto* direct = linearizability::DirectCalls::Of(history);
+  const std::string rule =
+      direct == nullptr ? "" : direct->Decide(linearizability::CallsOf(history, events_of_key)).why;
+  AddSentences(finding, rule, explanation);
   return explanation;
 }
 

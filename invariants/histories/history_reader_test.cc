@@ -151,7 +151,8 @@ INSTANTIATE_TEST_SUITE_P(
         BrokenCase{"UnknownModel", "{\"stampede_history\": 1, \"model\": \"registr\"}\n",
                    "line 1: /model: there is no 'registr', did you mean 'register'?; one of "
                    "register, cas-register, kv, accumulator, counter, set, queue, "
-                   "unordered-queue, stack, list, mutex, lease, bank, versioned-kv"},
+                   "unordered-queue, stack, list, mutex, lease, bank, versioned-kv, "
+                   "unique-ids, kafka, fenced-lock"},
         BrokenCase{"NotJson", kJsonHeader + "{\"process\": 0,\n",
                    "line 2: not JSON: expected a key in quotes, found the end"},
         BrokenCase{"NotAnObject", kJsonHeader + "[]\n",

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "stampede/histories/models/direct_calls.h"
 #include "stampede/histories/models/object_models.h"
 #include "stampede/histories/models/unique_containers.h"
 #include "stampede/invariants/linearizability/internal/conflict_search.h"
@@ -245,6 +246,20 @@ ObjectFinding CheckFrom(ModelKind model, const History& history,
   return searched.verdict != Verdict::kUnknown && same ? searched : *container;
 }
 
+ObjectFinding FindingOf(const DirectFinding& direct) {
+  ObjectFinding finding;
+  finding.finals.complete = false;
+  finding.violation = direct.violation;
+  finding.is_first = direct.is_exact;
+  if (direct.violation.has_value()) {
+    finding.verdict = Verdict::kViolation;
+  } else if (!direct.is_exact) {
+    finding.verdict = Verdict::kUnknown;
+    finding.limit = HitLimit::kUnsupported;
+  }
+  return finding;
+}
+
 // The elements of a set are independent as long as it is not read as a whole.
 std::vector<std::vector<std::uint32_t>> EventsByElement(const History& history,
                                                         const std::vector<std::uint32_t>& events) {
@@ -281,6 +296,7 @@ ObjectFinding CheckObject(ModelKind model, const History& history,
                           const std::vector<std::uint32_t>& events, const OfflineLimits& limits,
                           bool with_finals) {
   const std::vector<ObjectCall> calls = CallsOf(history, events);
+  if (const DirectCalls* direct = DirectCalls::Of(history)) return FindingOf(direct->Decide(calls));
   const auto reads = [](const ObjectCall& call) { return call.function == Function::kRead; };
   if (model == ModelKind::kSet && std::none_of(calls.begin(), calls.end(), reads)) {
     auto parts = EventsByElement(history, events);

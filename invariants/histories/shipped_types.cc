@@ -5,6 +5,7 @@
 #include <string>
 
 #include "stampede/core/hash.h"
+#include "stampede/histories/read/direct_types.h"
 #include "stampede/histories/read/notation.h"
 
 namespace stampede {
@@ -124,7 +125,12 @@ struct VersionedStore {
 const std::vector<ShippedType>& ShippedTypes() {
   static const auto& types = *new std::vector<ShippedType>{
       {OwnType::Of(VersionedStore()),
-       "a key of a store whose puts name the version that they replace, 0 at first"}};
+       "a key of a store whose puts name the version that they replace, 0 at first"},
+      {linearizability::UniqueIdsType(), "a source of ids, of which no two are equal"},
+      {linearizability::OffsetLogType(),
+       "a log whose offsets may have gaps, and its committed offset"},
+      {linearizability::FencedLockType(),
+       "a lock whose leases may end at any time, and what its tokens protect"}};
   return types;
 }
 

@@ -55,22 +55,6 @@ const std::vector<FunctionNameRow>& FunctionNames() {
 
 }  // namespace
 
-std::optional<Function> ParseFunction(std::string_view name) {
-  for (const FunctionNameRow& row : FunctionNames()) {
-    for (const std::string_view known : row.names) {
-      if (SameWord(known, name)) return row.function;
-    }
-  }
-  return std::nullopt;
-}
-
-std::string_view FunctionName(Function function) {
-  return FunctionNames()[static_cast<std::size_t>(function)].names.front();
-}
-
-namespace {
-
-// A canonical text of the value: the keys of maps and the elements of sets are sorted.
 std::string SortedText(const Datum& datum) {
   if (!datum.is_list() && !datum.is_map()) return ShowDatum(datum);
   std::vector<std::string> items;
@@ -85,7 +69,18 @@ std::string SortedText(const Datum& datum) {
   return text + (datum.is_map() ? "}" : "]");
 }
 
-}  // namespace
+std::optional<Function> ParseFunction(std::string_view name) {
+  for (const FunctionNameRow& row : FunctionNames()) {
+    for (const std::string_view known : row.names) {
+      if (SameWord(known, name)) return row.function;
+    }
+  }
+  return std::nullopt;
+}
+
+std::string_view FunctionName(Function function) {
+  return FunctionNames()[static_cast<std::size_t>(function)].names.front();
+}
 
 absl::Status ToValue(const Datum& datum, ValueId nil, std::string_view where, ValueTable& values,
                      ValueId& value) {

@@ -24,6 +24,9 @@
 
 namespace stampede {
 
+// A canonical text of the value: the keys of maps and the elements of sets are sorted.
+std::string SortedText(const Datum& datum);
+
 // A transparent hash, so that a lookup by string_view makes no copy.
 struct NameHash {
   using is_transparent = void;

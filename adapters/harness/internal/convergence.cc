@@ -1,0 +1,284 @@
+#include "stampede/harness/internal/convergence.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "stampede/core/internal/time_text.h"
+#include "stampede/core/liveness_bound.h"
+#include "stampede/core/show.h"
+
+namespace stampede::harness {
+namespace {
+
+void Complain(Debts::Shortfall& shortfall, absl::int128 size, bool is_loss, std::string detail) {
+  constexpr std::size_t kMostDetails = 6;
+  shortfall.size += size;
+  shortfall.has_lost = shortfall.has_lost || is_loss;
+  if (shortfall.details.size() < kMostDetails) shortfall.details.push_back(std::move(detail));
+}
+
+std::string AndMore(std::size_t all) {
+  return all > 1 ? absl::StrCat("; and ", all - 1, " more") : "";
+}
+
+// "r1", or "k0 of r1"
+std::string PlaceOf(const std::string& key, NodeId node) {
+  return (key.empty() ? "" : key + " of ") + node.ToString();
+}
+
+}  // namespace
+
+// --- Debts ---------------------------------------------------------------------------------------
+
+void Debts::Invoke(const Operation& operation) {
+  const std::int64_t delta = operation.delta.value_or(0);
+  (delta < 0 ? least_ : most_) += delta;
+  if (operation.type == OperationType::kDequeue) {
+    ++unanswered_dequeues_;
+  } else if (operation.type == OperationType::kCommitOffsets) {
+    for (const auto& [key, offset] : operation.offsets.value_or(Offsets())) keys_[key];
+  } else if (!operation.ReadsOnly()) {
+    keys_[operation.key.value_or("")];
+  }
+}
+
+void Debts::Answer(const Asked& asked, const Moment& at, const Result& result) {
+  const Operation& operation = asked.operation;
+  if (operation.type == OperationType::kDequeue) {
+    --unanswered_dequeues_;
+    if (result.value.has_value()) dequeued_.insert(*result.value);
+    return;
+  }
+  if (result.outcome != Outcome::kOk || operation.ReadsOnly()) return;
+  const std::int64_t delta = operation.delta.value_or(0);
+  (delta < 0 ? most_ : least_) += delta;
+  const std::string how = absl::StrCat(asked.Name(), " was acknowledged in step ", at.step);
+  for (const auto& [key, offset] : operation.offsets.value_or(Offsets())) {
+    if (keys_[key].value >= offset) continue;
+    keys_[key].value = offset;
+    keys_[key].how = how;
+  }
+  const std::optional<std::int64_t> written = operation.Written();
+  if (!written.has_value()) return;
+  OfKey& owed = keys_[operation.key.value_or("")];
+  if (HasCells(workload_)) {
+    owed.value = written;
+    owed.how = how;
+  } else {
+    owed.elements.try_emplace(*written, how);
+  }
+}
+
+void Debts::Fail(const Operation& operation) {
+  if (operation.type == OperationType::kDequeue) --unanswered_dequeues_;
+}
+
+std::set<std::string> Debts::keys() const {
+  std::set<std::string> all;
+  for (const auto& [key, owed] : keys_) all.insert(key);
+  return all;
+}
+
+Debts::Shortfall Debts::Compare(const Views& views) const {
+  if (workload_ == WorkloadKind::kQueue) return OfQueue();
+  Shortfall shortfall;
+  for (const auto& [key, holding] : views.begin()->second) {
+    if (!keys_.contains(key)) continue;
+    CompareElements(key, views, shortfall);
+    CompareValues(key, views, shortfall);
+  }
+  return shortfall;
+}
+
+// Any write to a cell may win, since clocks can order writes otherwise than true time does.
+void Debts::CompareValues(const std::string& key, const Views& views, Shortfall& shortfall) const {
+  const OfKey& owed = keys_.at(key);
+  const bool is_log = workload_ == WorkloadKind::kKafka;
+  const auto describe = [&](NodeId node) {
+    const std::optional<std::int64_t> value = views.at(node).at(key).value;
+    if (!value.has_value())
+      return PlaceOf(key, node) + (is_log ? " has no committed offset" : " has no value");
+    return absl::StrCat(PlaceOf(key, node), is_log ? " has the committed offset " : " has ",
+                        *value);
+  };
+  const auto distance = [&](absl::int128 a, absl::int128 b) {
+    return HasCells(workload_) ? 1 : 1 + std::max(a, b) - std::min(a, b);
+  };
+  const auto& [first, first_view] = *views.begin();
+  const std::optional<std::int64_t> first_value = first_view.at(key).value;
+  for (const auto& [node, view] : views) {
+    const std::optional<std::int64_t> value = view.at(key).value;
+    const absl::int128 number = value.value_or(0);
+    if (workload_ == WorkloadKind::kCounter && (number < least_ || number > most_)) {
+      Complain(shortfall, distance(number, std::clamp(number, least_, most_)), true,
+               absl::StrCat(describe(node), ", but the additions give a sum from ",
+                            static_cast<std::int64_t>(least_), " to ",
+                            static_cast<std::int64_t>(most_)));
+    } else if (owed.value.has_value() && (is_log ? value < owed.value : !value.has_value())) {
+      Complain(shortfall, distance(number, *owed.value), true, describe(node) + ": " + owed.how);
+    }
+    if (value == first_value) continue;
+    Complain(shortfall, distance(number, first_value.value_or(0)), false,
+             describe(node) + ", but " + describe(first));
+  }
+}
+
+void Debts::CompareElements(const std::string& key, const Views& views,
+                            Shortfall& shortfall) const {
+  const auto& owed = keys_.at(key).elements;
+  std::map<std::int64_t, NodeId> others;  // never acknowledged, and a node that has it
+  for (const auto& [node, view] : views) {
+    for (const std::int64_t element : view.at(key).elements) {
+      if (!owed.contains(element)) others.try_emplace(element, node);
+    }
+  }
+  for (const auto& [node, view] : views) {
+    const auto lacks = [&held = view.at(key).elements](const auto& one) {
+      return !held.contains(one.first);
+    };
+    if (const auto lost = std::ranges::find_if(owed, lacks); lost != owed.end()) {
+      const auto all = static_cast<std::size_t>(std::ranges::count_if(owed, lacks));
+      Complain(shortfall, all, true,
+               absl::StrCat(PlaceOf(key, node), " lacks ", lost->first, ": ", lost->second,
+                            AndMore(all)));
+    }
+    if (const auto other = std::ranges::find_if(others, lacks); other != others.end()) {
+      const auto all = static_cast<std::size_t>(std::ranges::count_if(others, lacks));
+      Complain(shortfall, all, false,
+               absl::StrCat(PlaceOf(key, node), " lacks ", other->first, ", which ",
+                            other->second.ToString(), " has", AndMore(all)));
+    }
+  }
+}
+
+// The rounds drain the queue, so each acknowledged element must have come out.
+Debts::Shortfall Debts::OfQueue() const {
+  std::vector<std::string> missing;
+  for (const auto& [key, owed] : keys_) {
+    for (const auto& [element, how] : owed.elements) {
+      if (!dequeued_.contains(element))
+        missing.push_back(absl::StrCat("nobody has dequeued ", element, ": ", how));
+    }
+  }
+  Shortfall shortfall;
+  if (missing.size() <= unanswered_dequeues_) return shortfall;
+  Complain(shortfall, missing.size(), true, missing.front() + AndMore(missing.size()));
+  if (unanswered_dequeues_ > 0) {
+    shortfall.details.push_back(absl::StrCat("dequeues without an answer can have taken only ",
+                                             unanswered_dequeues_, " of them"));
+  }
+  return shortfall;
+}
+
+// --- Rounds --------------------------------------------------------------------------------------
+
+Convergence::Round* Convergence::RoundOf(const Asked& asked) {
+  if (!asked.node_read.has_value()) return nullptr;
+  std::optional<Round>& round = readers_[asked.call.client].round;
+  return round.has_value() ? &*round : nullptr;
+}
+
+void Convergence::BeginAgain(Time now) {
+  readers_.clear();
+  closest_.reset();
+  unsettled_ = debts_.keys();
+  calm_since_ = latest_round_ = now;
+  if (healed_.has_value()) deadline_ = now + healed_->bound;
+}
+
+Found Convergence::Invoke(const Asked& asked) {
+  debts_.Invoke(asked.operation);
+  if (!asked.node_read.has_value()) BeginAgain(asked.at.now);
+  return std::nullopt;
+}
+
+Found Convergence::Answer(const Asked& asked, const Moment& at, const Result& result) {
+  debts_.Answer(asked, at, result);
+  Round* round = RoundOf(asked);
+  if (round == nullptr || round->missed.Contains(*asked.node_read)) return std::nullopt;
+  ++round->reads;
+  const Operation& read = asked.operation;
+  const std::string key = read.offsets.has_value() ? read.offsets->begin()->first
+                          : read.keys.has_value()  ? read.keys->front()
+                                                   : read.key.value_or("");
+  Debts::Holding& holding = round->views[*asked.node_read][key];
+  holding.value = result.value;
+  if (result.offsets.has_value() && result.offsets->contains(key))
+    holding.value = result.offsets->at(key);
+  if (result.elements.has_value())
+    holding.elements.insert(result.elements->begin(), result.elements->end());
+  if (result.msgs.has_value() && result.msgs->contains(key)) {
+    for (const auto& [offset, msg] : result.msgs->at(key)) holding.elements.insert(msg);
+  }
+  return std::nullopt;
+}
+
+Found Convergence::Abandon(const Asked& asked, const Moment&, bool has_failed) {
+  if (has_failed) debts_.Fail(asked.operation);
+  if (Round* round = RoundOf(asked)) {
+    round->missed.Add(*asked.node_read);
+    round->views.erase(*asked.node_read);
+  }
+  return std::nullopt;
+}
+
+void Convergence::Heal(const Moment& at, const Healed& healed) {
+  const bool begins = !healed_.has_value() || healed_->is_calm != healed.is_calm;
+  healed_ = healed;
+  if (begins) BeginAgain(at.now);
+  // No round may ever end: the clients that read may have crashed.
+  const Duration patience = std::max(healed.bound, kLeastLivenessBound);
+  waits_ = healed.is_promised && at.now <= std::max(deadline_, latest_round_) + patience;
+}
+
+void Convergence::BeginRound(NodeId client, const Moment& at) {
+  std::optional<Round>& round = readers_[client].round;
+  round.reset();
+  if (waits() && healed_.has_value() && healed_->is_calm) round = {at.now};
+}
+
+Found Convergence::EndRound(NodeId client, const Moment& at) {
+  Reader& reader = readers_[client];
+  const std::optional<Round> round = std::exchange(reader.round, std::nullopt);
+  if (!round.has_value() || !waits() || !healed_.has_value()) return std::nullopt;
+  const bool is_late = round->began >= deadline_;
+  if (round->views.empty()) {
+    if (is_late) unsettled_.clear();  // no node serves reads, so there is nothing to judge
+    return std::nullopt;
+  }
+  const ReplicaSet missed = round->missed - healed_->lost;
+  reader.alike = std::exchange(reader.missed, missed) == missed ? reader.alike + 1 : 1;
+
+  Debts::Shortfall shortfall = debts_.Compare(round->views);
+  if (shortfall.size == 0) {
+    // A backup may never serve reads, but a node that has just restarted will.
+    constexpr int kRoundsUntilNoReader = 4;
+    if (!missed.empty() && reader.alike < kRoundsUntilNoReader && !is_late) return std::nullopt;
+    std::size_t settled = 0;
+    for (const auto& [key, holding] : round->views.begin()->second)
+      settled += unsettled_.erase(key);
+    if (settled > 0) judged_ += round->reads;
+    return std::nullopt;
+  }
+  latest_round_ = at.now;
+  if (shortfall.size < closest_.value_or(shortfall.size))
+    deadline_ = std::max(deadline_, at.now + healed_->bound);
+  closest_ = std::min(shortfall.size, closest_.value_or(shortfall.size));
+  if (round->began < deadline_) return std::nullopt;
+
+  judged_ += round->reads;
+  shortfall.details.push_back(
+      absl::StrCat(client.ToString(), " read that ", ShowDuration(round->began - calm_since_),
+                   " of virtual time after healing and the last operation"));
+  if (shortfall.has_lost && !healed_->lost.empty()) {
+    shortfall.details.push_back(
+        Show(healed_->lost) +
+        " will never run again. The system's faults say that it survives that");
+  }
+  return Finding(shortfall.has_lost ? "final reads lack something that was acknowledged"
+                                    : "final reads of different nodes still disagree",
+                 std::move(shortfall.details));
+}
+
+}  // namespace stampede::harness

@@ -1,0 +1,115 @@
+// Judges the rounds of final reads (final_reads.h).
+//
+// A round counts if it lies wholly in a time when the run has healed and all operations are done.
+// The first such round in which the nodes agree and lack nothing ends the wait. A round in which
+// they do not is a violation only after the deadline. The deadline moves whenever the nodes come
+// closer than ever, so a system may be as slow as it likes while it makes progress.
+#ifndef STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
+#define STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/numeric/int128.h"
+#include "stampede/harness/internal/rule.h"
+
+namespace stampede::harness {
+
+// What clients were promised, and so what every node must come to hold.
+class Debts {
+ public:
+  // What one node holds under one key.
+  struct Holding {
+    std::optional<std::int64_t> value;  // of a cell or counter; the committed offset of a log
+    std::set<std::int64_t> elements;    // of a set; the messages of a log
+  };
+  using Views = std::map<NodeId, std::map<std::string, Holding>>;  // by node and key
+  struct Shortfall {
+    absl::int128 size = 0;  // shrinks while the nodes converge
+    bool has_lost = false;
+    std::vector<std::string> details;
+  };
+
+  explicit Debts(WorkloadKind workload) : workload_(workload) {}
+
+  void Invoke(const Operation& operation);
+  void Answer(const Asked& asked, const Moment& at, const Result& result);
+  void Fail(const Operation& operation);
+
+  // The keys that operations may have changed; "" if the workload has no keys.
+  std::set<std::string> keys() const;
+  // REQUIRES: there is a view, and all have the same keys.
+  Shortfall Compare(const Views& views) const;
+
+ private:
+  struct OfKey {
+    std::map<std::int64_t, std::string> elements;  // acknowledged, and how
+    std::optional<std::int64_t> value;             // a written one, or the highest committed offset
+    std::string how;                               // of that value
+  };
+
+  void CompareValues(const std::string& key, const Views& views, Shortfall& shortfall) const;
+  void CompareElements(const std::string& key, const Views& views, Shortfall& shortfall) const;
+  Shortfall OfQueue() const;
+
+  WorkloadKind workload_;
+  std::map<std::string, OfKey> keys_;
+  // Of a counter. An addition without an answer widens the range.
+  absl::int128 least_ = 0;
+  absl::int128 most_ = 0;
+  // Of a queue. Each dequeue without an answer may have taken an element.
+  std::set<std::int64_t> dequeued_;
+  std::uint64_t unanswered_dequeues_ = 0;
+};
+
+class Convergence final : public Cloneable<Convergence> {
+ public:
+  explicit Convergence(WorkloadKind workload) : debts_(workload) {}
+
+  // These get operations and final reads alike.
+  Found Invoke(const Asked& asked) override;
+  Found Answer(const Asked& asked, const Moment& at, const Result& result) override;
+  Found Abandon(const Asked& asked, const Moment& at, bool has_failed) override;
+
+  void Heal(const Moment& at, const Healed& healed);
+  void BeginRound(NodeId client, const Moment& at);
+  Found EndRound(NodeId client, const Moment& at);
+
+  bool waits() const { return waits_ && !unsettled_.empty(); }
+  std::uint64_t Judged(std::uint64_t) const override { return judged_; }
+
+ private:
+  struct Round {
+    Time began;
+    Debts::Views views = {};
+    ReplicaSet missed = {};  // nodes that have refused a request, or not answered it
+    std::uint64_t reads = 0;
+  };
+  struct Reader {
+    std::optional<Round> round;  // under way, if it counts
+    ReplicaSet missed;           // in its latest round
+    int alike = 0;               // rounds in a row that missed just those
+  };
+
+  Round* RoundOf(const Asked& asked);
+  void BeginAgain(Time now);
+
+  Debts debts_;
+  std::optional<Healed> healed_;
+  std::map<NodeId, Reader> readers_;     // by client
+  std::set<std::string> unsettled_;      // keys on which no round has agreed yet
+  std::optional<absl::int128> closest_;  // the smallest shortfall
+  Time calm_since_;
+  Time deadline_;
+  Time latest_round_;
+  bool waits_ = false;
+  std::uint64_t judged_ = 0;
+};
+
+}  // namespace stampede::harness
+
+#endif  // STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
