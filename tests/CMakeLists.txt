@@ -44,7 +44,8 @@ stampede_test(corpus_test SOURCES ../scenarios/shipped_scenarios_test.cc DEPENDS
 target_include_directories(corpus_test SYSTEM PRIVATE ${VALIJSON_INCLUDE_DIR})
 stampede_test(determinism_test SOURCES ../search/hunt/runs/determinism_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
-stampede_test(verdicts_test SOURCES verdicts_test.cc
+stampede_test(verdicts_test SOURCES verdicts_test.cc ../adapters/harness/final_reads_test.cc
+    ../adapters/harness/judge_test.cc
   DEPENDS stampede::cli stampede::hosted stampede::shipped_protocols)
 stampede_test(parts_test SOURCES idle_checks_test.cc parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(complete_test LONG SOURCES ../search/explore/complete_test.cc ../search/explore/generated_protocols_test.cc

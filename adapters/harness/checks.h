@@ -123,7 +123,8 @@ class Judged {
                      PromisesProgress<P>(seen.cluster, seen.replicas, links.running(),
                                          Recovering(seen.summaries, seen.up), links);
     }
-    return {.bound = bound_,
+    // A clock may go on at half its speed. Liveness doubles its bound too.
+    return {.bound = links.anything_lasts() ? bound_ * 2 : bound_,
             .is_promised = *is_promised_,
             .is_calm = seen.clients_done && (links.running() - seen.up).empty(),
             .lost = seen.all_replicas() - links.running()};

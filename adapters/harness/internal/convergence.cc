@@ -39,7 +39,8 @@ void Debts::Invoke(const Operation& operation) {
   } else if (operation.type == OperationType::kCommitOffsets) {
     for (const auto& [key, offset] : operation.offsets.value_or(Offsets())) keys_[key];
   } else if (!operation.ReadsOnly()) {
-    keys_[operation.key.value_or("")];
+    OfKey& owed = keys_[operation.key.value_or("")];
+    if (HasCells(workload_)) owed.written.insert(operation.Written().value_or(0));
   }
 }
 
@@ -110,6 +111,8 @@ void Debts::CompareValues(const std::string& key, const Views& views, Shortfall&
   for (const auto& [node, view] : views) {
     const std::optional<std::int64_t> value = view.at(key).value;
     const absl::int128 number = value.value_or(0);
+    if (value.has_value() && owed.written.contains(*value))
+      shortfall.values.emplace(node, key, *value);
     if (workload_ == WorkloadKind::kCounter && (number < least_ || number > most_)) {
       Complain(shortfall, distance(number, std::clamp(number, least_, most_)), true,
                absl::StrCat(describe(node), ", but the additions give a sum from ",
@@ -182,6 +185,7 @@ Convergence::Round* Convergence::RoundOf(const Asked& asked) {
 void Convergence::BeginAgain(Time now) {
   readers_.clear();
   closest_.reset();
+  values_.clear();
   unsettled_ = debts_.keys();
   calm_since_ = latest_round_ = now;
   if (healed_.has_value()) deadline_ = now + healed_->bound;
@@ -262,7 +266,9 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     return std::nullopt;
   }
   latest_round_ = at.now;
-  if (shortfall.size < closest_.value_or(shortfall.size))
+  const std::size_t known = values_.size();
+  values_.merge(shortfall.values);
+  if (closest_.has_value() && (shortfall.size < *closest_ || values_.size() > known))
     deadline_ = std::max(deadline_, at.now + healed_->bound);
   closest_ = std::min(shortfall.size, closest_.value_or(shortfall.size));
   if (round->began < deadline_) return std::nullopt;
