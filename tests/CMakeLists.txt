@@ -63,7 +63,7 @@ endif()
 stampede_test(misbehaving_test LONG SOURCES ../search/hunt/process/misbehaving_test.cc DEPENDS stampede::cli
     stampede::shipped_protocols)
 stampede_test(hosted_test SOURCES ../adapters/hosted/faults_hunt_test.cc ../adapters/hosted/hosted_hunt_test.cc ../adapters/hosted/hosted_test.cc
-  shrinking_test.cc
+  ../adapters/hosted/workload_test.cc shrinking_test.cc
   DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
   add_library(probe_library SHARED ../adapters/posix/tests/probe_library.cc)
@@ -73,7 +73,7 @@ if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
     LIBRARIES probe_library stampede_build_flags stampede_test_flags)
   target_include_directories(probe_program PRIVATE ${PROJECT_SOURCE_DIR}/include)
   stampede_test(posix_test SOURCES ../adapters/posix/tests/posix_test.cc ../adapters/posix/tests/random_calls.cc
-    DEPENDS probe_program stampede::cli)
+    ../adapters/posix/tests/workload_test.cc DEPENDS probe_program stampede::cli stampede::testing)
 endif()
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(option_swarm_test LONG SOURCES ../app/cli/option_swarm_test.cc DEPENDS stampede::json stampede::sim)
@@ -103,6 +103,7 @@ endif()
 add_subdirectory(contract)
 add_subdirectory(package)
 add_subdirectory(read_index)
+add_subdirectory(ways)
 add_subdirectory(wrapped)
 
 if(TARGET stampede::node)

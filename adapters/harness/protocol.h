@@ -104,8 +104,6 @@ struct WorkloadMembers {
   static bool ReadsOnly(const Operation& operation) { return operation.ReadsOnly(); }
 };
 
-inline constexpr std::string_view kClaimOfForm = "an answer has the form that its operation needs";
-
 inline Heard<Result> HeardOf(std::uint64_t number, const Result& result) {
   return {number, IsAnswer(result.outcome) ? &result : nullptr, IsUnknown(result.outcome)};
 }
@@ -122,17 +120,10 @@ void StepWorkloadClient(const Carrier& carrier, const Context<P>& context, Workl
   if (std::holds_alternative<Boot<P>>(input.event))
     out.Assert(Validate(kChosen).ok(), "the workload has the promise that kWorkload names");
 
-  if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
-    const std::optional<Heard<Result>> heard = carrier.ReplyIn(receive->message);
-    if (heard.has_value() && heard->number == self.number && heard->answer != nullptr &&
-        !HasItsForm(kChosen.kind, self.operation, *heard->answer))
-      return out.Assert(false, kClaimOfForm);
-  }
   const Duration timeout = TimeoutOf<P>(
       {context.config, context.replicas, context.clients, context.knobs, context.group_sizes});
-  ClientSettings settings = ClientSettings::InRounds(servers, timeout, kChosen.repeats);
-  settings.numbers_restarts = HasFinalReads(kChosen);  // a restart forgets how many those took
-  StepClient(kChosen, settings, carrier, context, self, input, out);
+  StepClient(kChosen, ClientSettings::InRounds(servers, timeout, kChosen.repeats), carrier, context,
+             self, input, out);
 }
 
 // --- For pure protocols ---

@@ -248,10 +248,6 @@ struct Posix
     if (reply.kind != posix::Reply::Kind::kResult) return reply;
     out.Assert(reply.answer.has_value() == kHasWorkload,
                "Decode gives Reply::Answer with a kWorkload, and Reply::Result without");
-    if constexpr (kHasWorkload) {
-      out.Assert(!reply.answer || HasItsForm(P::Harness().kind, self.operation, *reply.answer),
-                 harness::kClaimOfForm);
-    }
     return reply;
   }
 

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <deque>
 #include <dirent.h>
 #include <err.h>
 #include <fcntl.h>
@@ -19,6 +20,7 @@
 #include <map>
 #include <memory_resource>
 #include <netdb.h>
+#include <poll.h>
 #include <random>
 #include <regex.h>
 #include <search.h>
@@ -35,6 +37,8 @@
 #include <sys/utsname.h>
 #include <thread>
 #include <unistd.h>
+#include <utility>
+#include <vector>
 
 #include "stampede/posix/tests/folder_changes.h"
 #include "stampede/posix/tests/notes.h"
@@ -152,6 +156,55 @@ void IgnoresWrites() {
     while (read(client, request.data(), request.size()) > 0 && request[0] == 'g')
       send(client, "\n", 1, MSG_NOSIGNAL);
     close(client);
+  }
+}
+
+// It greets with a number, and demands its successor. With seed 1 it drops some elements. With seed
+// 2 it is busy for every second connection.
+void ServesAQueue() {
+  const int listener = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  const sockaddr_in address = {AF_INET, htons(7000), {}, {}};
+  if (bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) return;
+  listen(listener, 16);
+  struct Peer {
+    std::string password;  // empty once it has come
+    std::string received;
+  };
+  std::vector<pollfd> sockets = {{listener, POLLIN, 0}};
+  std::map<int, Peer> peers;
+  std::deque<std::string> queue;
+  const auto say = [](int peer, const std::string& line) {
+    send(peer, (line + "\n").data(), line.size() + 1, MSG_NOSIGNAL);
+  };
+  const auto answer = [&](Peer& peer, const std::string& line) -> std::string {
+    if (!peer.password.empty()) {
+      if (std::exchange(peer.password, "") != line) std::abort();
+    } else if (line.starts_with("enqueue ")) {
+      if (seed != 1 || line[8] != '2') queue.push_back(line.substr(8));
+    } else {
+      if (queue.empty()) return "empty";
+      const std::string first = queue.front();
+      queue.pop_front();
+      return first;
+    }
+    return "ok";
+  };
+  for (int accepted = 0; poll(sockets.data(), sockets.size(), -1) > 0;) {
+    std::erase_if(sockets, [&](const pollfd& one) {
+      if (one.fd == listener || one.revents == 0) return false;
+      char letter = 0;
+      if (read(one.fd, &letter, 1) != 1) return close(one.fd) == 0;
+      Peer& peer = peers[one.fd];
+      letter == '\n' ? say(one.fd, answer(peer, std::exchange(peer.received, "")))
+                     : peer.received.push_back(letter);
+      return false;
+    });
+    const int peer = sockets[0].revents == 0 ? -1 : accept(listener, nullptr, nullptr);
+    if (peer < 0) continue;
+    sockets.push_back({peer, POLLIN, 0});
+    const bool is_busy = ++accepted % 2 == 1 && seed == 2;
+    peers[peer] = {is_busy ? "none" : std::to_string(accepted + 1), ""};
+    say(peer, is_busy ? "busy" : std::to_string(accepted));
   }
 }
 
@@ -483,6 +536,7 @@ int main(int, char** argv) {
        }},
       {"daemon", MovesItsStandardStreams},
       {"ignores-writes", IgnoresWrites},
+      {"queue", ServesAQueue},
       {"errx", [] { errx(4, "by errx"); }},
       {"frees-twice",
        [] {

@@ -1,0 +1,19 @@
+# The three ways in C++ share a program, which compiles faster than three.
+add_executable(ways main.cc)
+target_link_libraries(ways PRIVATE stampede_build_flags stampede_test_flags stampede::main stampede::hosted)
+target_include_directories(ways PRIVATE ${PROJECT_SOURCE_DIR})
+
+set(ways pure hosted)
+if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
+  enable_language(C)
+  stampede_add_program(ways_store SOURCES store.c)
+  target_link_libraries(ways PRIVATE ways_store_program)
+  target_compile_definitions(ways PRIVATE STAMPEDE_WAYS_HAS_POSIX)
+  list(APPEND ways unchanged)
+endif()
+
+foreach(way IN LISTS ways ITEMS python go)
+  add_test(NAME ways.${way}
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/table_test.sh ${way} $<TARGET_FILE:ways> $<TARGET_FILE:stampede>)
+  set_tests_properties(ways.${way} PROPERTIES LABELS long SKIP_RETURN_CODE 77 TIMEOUT ${STAMPEDE_TEST_TIMEOUT})
+endforeach()
