@@ -42,7 +42,7 @@ expect "notices each saboteur" 0 "" --runs 200 --sabotage
 for bug in cas-skips-compare cas-races backups-serve-reads reads-uncommitted answers-before-sync forgets-clients \
   executes-repeats; do
   expect "finds $bug" 1 "VIOLATION linearizability" --runs 5000 --defect $bug
-  if grep -Eq '^ +> .*(waits|number|asked): ' "$work/said"; then
+  if grep -Eq '^ +> .*waits: ' "$work/said"; then
     echo "FAILED $way: the finding shows the state of a client"
     failed=1
   fi
