@@ -18,7 +18,7 @@ type step struct {
 	now      int64
 	verbose  bool
 	node     *Env   // that takes the step
-	checking bool   // the invariants are asked instead
+	checking bool   // an invariant, a draw or the model is asked instead
 	checks   uint64 // how often they were
 	state    uint64 // of SplitMix64: seeding Go's own generator takes as long as a step
 	rand     *rand.Rand
@@ -35,6 +35,11 @@ func (r refusal) Error() string { return string(r) }
 func (s *step) refuse(what, advice string) {
 	s.begin("exception").text("what", "panic: "+what).text("details", advice+"\n"+stack())
 	panic(refusal(what))
+}
+
+func (s *step) beginChecking() {
+	s.checking = true
+	s.checks++
 }
 
 func (s *step) Uint64() uint64 {
@@ -55,6 +60,15 @@ func (s *step) begin(verb string) effect {
 	}
 	s.effects = append(append(append(s.effects, `{"do":"`...), verb...), '"')
 	return effect{s}
+}
+
+// closeList ends the latest effect, and the list.
+func (s *step) closeList() []byte {
+	if len(s.effects) > 1 {
+		s.effects = append(s.effects, '}')
+	}
+	s.effects = append(s.effects, ']')
+	return s.effects
 }
 
 func (e effect) raw(key string, text []byte) effect {
@@ -216,11 +230,17 @@ func (e *Env) CancelKeyedTimer(name string, key any) {
 	e.begin("cancel-timer").text("name", name).raw("key", text)
 }
 
-// Reply answers ok. Only a read has a value: a number, or nil if nothing was written. That of a set
-// is a slice of numbers, or a map from numbers to struct{} or bool. Either may be nil.
+// Reply answers ok, with the value that the workload asks for. nil says that a key was never written,
+// or that a queue is empty. A set is a slice of numbers, or a map from numbers to struct{} or bool. A
+// poll is answered with a map[string][][2]int64. Any slice or map of a workload may be nil.
 func (e *Env) Reply(request Request, value any) {
-	if e.workload == Set && request.Type != "add" {
-		value = elements(value)
+	switch e.workload {
+	case Set, Broadcast, "g-set":
+		if request.Type == "read" {
+			value = elements(value)
+		}
+	case Kafka:
+		value = withoutNil(value)
 	}
 	text := encode(value)
 	e.reply(request).raw("value", text)
@@ -250,6 +270,23 @@ func elements(value any) any {
 		return value
 	}
 	return list
+}
+
+// withoutNil returns a map in which nothing is nil, and any other value as it is.
+func withoutNil(value any) any {
+	logs := reflect.ValueOf(value)
+	if logs.Kind() != reflect.Map || logs.Type().Key().Kind() != reflect.String {
+		return value
+	}
+	all := map[string]any{}
+	for entry := logs.MapRange(); entry.Next(); {
+		log := entry.Value().Interface()
+		if list := reflect.ValueOf(log); list.Kind() == reflect.Slice && list.IsNil() {
+			log = []int{}
+		}
+		all[entry.Key().String()] = log
+	}
+	return all
 }
 
 // ReplyError answers that the operation had no effect, or with Timeout and Crash perhaps.
@@ -337,6 +374,7 @@ type Disk struct {
 	records map[string]JSON
 	log     []JSON
 	dropped int
+	batch   *[]func() // the writes of the open batch
 }
 
 // Get decodes the record into value, and says whether there is one.
@@ -368,33 +406,74 @@ func (d *Disk) Put(key string, value any) {
 	if !utf8.ValidString(key) {
 		current.refuse("the key of a record is not UTF-8, so a restart would find another", "Encode it, as with hex.EncodeToString.")
 	}
-	d.records[key] = encode(value)
-	d.env.begin("put").text("key", key).raw("value", d.records[key])
+	text := encode(value)
+	d.write(func() {
+		d.env.begin("put").text("key", key).raw("value", text)
+		d.records[key] = text
+	})
 }
 
 // Erase removes a record.
 func (d *Disk) Erase(key string) {
-	delete(d.records, key)
-	d.env.begin("erase").text("key", key)
+	d.write(func() {
+		d.env.begin("erase").text("key", key)
+		delete(d.records, key)
+	})
 }
 
 // Append adds an entry to the log.
 func (d *Disk) Append(entry any) {
-	d.log = append(d.log, encode(entry))
-	d.env.begin("append").raw("value", d.log[len(d.log)-1])
+	text := encode(entry)
+	d.write(func() {
+		d.env.begin("append").raw("value", text)
+		d.log = append(d.log, text)
+	})
 }
 
 // Truncate keeps the first size entries of the log. Dropped entries count.
 func (d *Disk) Truncate(size int) {
-	d.log = d.log[:d.held(size)]
-	d.env.begin("truncate").number("size", int64(size))
+	d.write(func() {
+		d.env.begin("truncate").number("size", int64(size))
+		d.log = d.log[:d.held(size)]
+	})
 }
 
 // Drop lets go of the first count entries of the log. Dropped entries count.
 func (d *Disk) Drop(count int) {
-	more := d.held(count)
-	d.log, d.dropped = d.log[more:], d.dropped+more
-	d.env.begin("drop").number("count", int64(count))
+	d.write(func() {
+		d.env.begin("drop").number("count", int64(count))
+		more := d.held(count)
+		d.log, d.dropped = d.log[more:], d.dropped+more
+	})
+}
+
+func (d *Disk) write(do func()) {
+	if d.batch == nil {
+		do()
+	} else {
+		*d.batch = append(*d.batch, do)
+	}
+}
+
+// Batch makes one write of all that write does to the disk. A crash keeps the whole of it, or nothing.
+// As with a WriteBatch of RocksDB, reads see the writes only afterwards, and a panic discards them.
+func (d *Disk) Batch(write func()) {
+	outer, writes := d.batch, []func(){}
+	d.batch = &writes
+	defer func() { d.batch = outer }()
+	write()
+	if outer != nil {
+		*outer = append(*outer, writes...)
+		return
+	}
+	before := d.env.begin("batch").effects
+	current.effects = []byte("[")
+	for _, do := range writes {
+		do()
+	}
+	list := current.closeList()
+	current.effects = before
+	effect{&current}.raw("writes", list)
 }
 
 // held returns how many of the first count entries are in d.log.
@@ -408,10 +487,17 @@ func (d *Disk) held(count int) int {
 }
 
 // Sync makes all writes so far durable. Later messages and replies wait for that.
-func (d *Disk) Sync() { d.env.begin("sync") }
+func (d *Disk) Sync() { d.sync() }
 
 // SyncThen is like Sync. The node, which must be a [Syncer], gets the token when the sync is done.
 func (d *Disk) SyncThen(token any) {
 	text := encode(token)
-	d.env.begin("sync").raw("token", text)
+	d.sync().raw("token", text)
+}
+
+func (d *Disk) sync() effect {
+	if d.batch != nil {
+		current.refuse("a sync would not cover its batch", "Call it after Batch.")
+	}
+	return d.env.begin("sync")
 }

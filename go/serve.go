@@ -33,6 +33,19 @@ type input struct {
 	Waiting []int   `json:"waiting"`
 	Clocks  []int64 `json:"clocks"`
 
+	Names  []string `json:"names"`
+	Down   []int    `json:"down"`
+	Time   int64    `json:"time"`
+	Healed bool     `json:"healed"`
+	Events []event  `json:"events"`
+
+	Client    int        `json:"client"`
+	Unique    int64      `json:"unique"`
+	Recent    []*Call    `json:"recent"`
+	State     int        `json:"state"`
+	Operation *Operation `json:"operation"`
+	Answer    JSON       `json:"answer"`
+
 	Incarnation int              `json:"incarnation"`
 	Groups      map[string][]int `json:"groups"`
 	Knobs       []string         `json:"knobs"`
@@ -49,6 +62,8 @@ type run[N Node] struct {
 	nodes    []N
 	envs     []*Env
 	compared comparisons
+	record   record
+	states   states
 }
 
 type server[N Node] struct {
@@ -73,6 +88,9 @@ func Serve[N Node](protocol Protocol[N]) {
 }
 
 func serve[N Node](protocol Protocol[N], build string, in io.Reader, out io.Writer) error {
+	if err := protocol.validate(); err != nil {
+		return err
+	}
 	s := &server[N]{protocol: protocol, runs: map[int64]*run[N]{}}
 	current.rand = rand.New(&current)
 	lines := bufio.NewScanner(in)
@@ -84,10 +102,7 @@ func serve[N Node](protocol Protocol[N], build string, in io.Reader, out io.Writ
 			return err
 		}
 		s.take(&given)
-		if len(current.effects) > 1 {
-			current.effects = append(current.effects, '}')
-		}
-		current.effects = append(current.effects, "]\n"...)
+		current.effects = append(current.closeList(), '\n')
 		_, err = out.Write(current.effects)
 		current.effects = current.effects[:1]
 	}
@@ -106,9 +121,17 @@ func (s *server[N]) take(given *input) {
 		}
 		current.node, current.checking = nil, false
 	}()
-	if given.Input == "check" {
+	switch given.Input {
+	case "check", "eventually":
+		current.beginChecking()
 		s.check(given)
-	} else {
+	case "draw":
+		current.beginChecking()
+		s.protocol.Operations.draw(given)
+	case "model":
+		current.beginChecking()
+		s.protocol.Operations.step(given, &s.runs[given.Run].states)
+	default:
 		s.step(given)
 	}
 	returned = true
@@ -142,7 +165,7 @@ func (s *server[N]) start(given *input) {
 	env := &Env{ID: given.Node, Groups: given.Groups, Incarnation: given.Incarnation, workload: s.protocol.Workload,
 		knobs: map[string]bool{}, defects: map[string]bool{}}
 	given.Nodes.Decode(&env.Nodes)
-	env.Disk = Disk{env, given.Disk.Records, given.Disk.Log, given.Disk.Dropped}
+	env.Disk = Disk{env: env, records: given.Disk.Records, log: given.Disk.Log, dropped: given.Disk.Dropped}
 	for name, members := range given.Groups {
 		for i, member := range members {
 			if member == env.ID {
@@ -162,7 +185,7 @@ func (s *server[N]) start(given *input) {
 	r := s.runs[given.Run]
 	if r == nil {
 		r = &run[N]{make([]N, env.Nodes), make([]*Env, env.Nodes),
-			comparisons{make([]*compared, env.Nodes), map[place][]*compared{}}}
+			comparisons{make([]*compared, env.Nodes), map[place][]*compared{}}, newRecord(), states{}}
 		s.runs[given.Run] = r
 	}
 	env.compared, r.compared.data[env.ID] = &r.compared, nil
@@ -172,31 +195,6 @@ func (s *server[N]) start(given *input) {
 	node := s.protocol.New()
 	r.nodes[env.ID], r.envs[env.ID] = node, env
 	node.OnStart(env)
-}
-
-func (s *server[N]) check(given *input) {
-	var ids []int
-	given.Nodes.Decode(&ids)
-	r := s.runs[given.Run]
-	current.checking = true
-	current.checks++
-	nodes := make([]N, len(r.nodes))
-	for _, id := range ids {
-		nodes[id] = r.nodes[id]
-	}
-	for i, clock := range given.Clocks {
-		env := r.envs[ids[i]]
-		env.check, env.clock, env.syncing = current.checks, clock, false
-	}
-	for _, id := range given.Waiting {
-		r.envs[id].syncing = true
-	}
-	for _, invariant := range s.protocol.Invariants {
-		if err := invariant.Check(nodes); err != nil {
-			what := err.Error()
-			current.begin("violate").text("name", invariant.Name).text("what", what)
-		}
-	}
 }
 
 // build returns a checksum of this program, or "" if that cannot be read.

@@ -63,6 +63,21 @@ func (j *JSON) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
+// Encoded is JSON in a string, so that a [Request] can be compared with ==.
+type Encoded string
+
+// Decode fills in value as json.Unmarshal does. It panics if the value does not fit.
+func (e Encoded) Decode(value any) { JSON(e).Decode(value) }
+
+// MarshalJSON writes the JSON that e holds.
+func (e Encoded) MarshalJSON() ([]byte, error) { return JSON(e).MarshalJSON() }
+
+// UnmarshalJSON keeps a copy of data.
+func (e *Encoded) UnmarshalJSON(data []byte) error {
+	*e = Encoded(data)
+	return nil
+}
+
 // A Message comes from another node. It has Bytes if it was sent with [Env.SendBytes].
 type Message struct {
 	From  int
@@ -81,22 +96,30 @@ type Timer struct {
 type Request struct {
 	Client  int    `json:"client"`
 	ID      int64  `json:"id"`   // grows with each operation of the client
-	Type    string `json:"type"` // "read", "write", "cas" or "add"
+	Type    string `json:"type"` // docs/node-protocol.md lists those of each workload
 	Key     string `json:"key,omitempty"`
 	Value   int64  `json:"value,omitempty"`
 	From    int64  `json:"from,omitempty"`
 	To      int64  `json:"to,omitempty"`
 	Delta   int64  `json:"delta,omitempty"`
 	Element int64  `json:"element,omitempty"`
+	Message int64  `json:"message,omitempty"`
+	Msg     int64  `json:"msg,omitempty"`
+	Token   int64  `json:"token,omitempty"`
+
+	Offsets  Encoded `json:"offsets,omitempty"`  // a map[string]int64
+	Keys     Encoded `json:"keys,omitempty"`     // a []string
+	Operands Encoded `json:"operands,omitempty"` // of an own operation
 }
 
 // An Error is an answer other than ok.
 type Error string
 
-// After the first five, the operation certainly had no effect.
+// After the first six, the operation certainly had no effect.
 const (
 	KeyDoesNotExist        Error = "key-does-not-exist"
 	PreconditionFailed     Error = "precondition-failed"
+	Empty                  Error = "empty"
 	TemporarilyUnavailable Error = "temporarily-unavailable"
 	Abort                  Error = "abort"
 	TxnConflict            Error = "txn-conflict"
@@ -109,10 +132,29 @@ type Workload string
 
 // The workloads. Without one there are no clients.
 const (
-	Register Workload = "register"
-	KV       Workload = "kv"
-	Counter  Workload = "counter"
-	Set      Workload = "set"
+	Register  Workload = "register"
+	KV        Workload = "kv"
+	Counter   Workload = "counter"
+	Set       Workload = "set"
+	Broadcast Workload = "broadcast"
+	UniqueIDs Workload = "unique-ids"
+	Queue     Workload = "queue"
+	Kafka     Workload = "kafka"
+	Lock      Workload = "lock"
+)
+
+// A Consistency is what a workload promises of the answers.
+type Consistency string
+
+// Without one, a workload has its own default.
+const (
+	Linearizable   Consistency = "linearizable"
+	Sequential     Consistency = "sequential"
+	Causal         Consistency = "causal"
+	ReadYourWrites Consistency = "read-your-writes"
+	Monotonic      Consistency = "monotonic"
+	Eventual       Consistency = "eventual"
+	Unchecked      Consistency = "unchecked"
 )
 
 // A Check rests on what nodes report.
@@ -141,12 +183,11 @@ type Defect struct {
 	What string `json:"what"`
 }
 
-// An Invariant is asked after each step. Check gets the running nodes by number, with nil for the
-// others, and returns an error if it does not hold. Some may wait for a sync: see [Env.Syncing].
-type Invariant[N Node] struct {
-	Name  string                `json:"name"`
-	What  string                `json:"what"`
-	Check func(nodes []N) error `json:"-"`
+// Leaders says what the protocol promises while no fault strikes, in timeouts. 0 promises nothing.
+type Leaders struct {
+	Failover   int  `json:"failover"`   // from the loss of a leader that had settled in, until another one leads
+	Leaderless int  `json:"leaderless"` // the longest time without a leader after any faults
+	Stays      bool `json:"stays"`      // a leader that has settled in stays
 }
 
 // AnyMinority is a value of Faults.Crashes.
@@ -197,10 +238,15 @@ type Protocol[N Node] struct {
 	Knobs           []string       `json:"knobs,omitempty"`
 	Defects         []Defect       `json:"defects,omitempty"`
 	Workload        Workload       `json:"workload,omitempty"`
+	Operations      *Operations    `json:"-"` // in place of a Workload
+	Promise         Consistency    `json:"promise,omitempty"`
+	Lease           time.Duration  `json:"-"`
 	Repeats         bool           `json:"repeats"`
-	NotLinearizable bool           `json:"-"`
+	NotLinearizable bool           `json:"-"` // the same as the promise Eventual
 	Checks          []Check        `json:"checks,omitempty"`
 	Invariants      []Invariant[N] `json:"invariants,omitempty"`
+	Eventually      []Condition[N] `json:"eventually,omitempty"`
+	Leaders         *Leaders       `json:"leaders,omitempty"`
 	Layout          []Role         `json:"layout,omitempty"`
 	Faults          *Faults        `json:"faults,omitempty"` // nil: any minority, and restarts
 	Clocks          *Clocks        `json:"-"`
@@ -218,6 +264,12 @@ func (p Protocol[N]) hello(build string) []byte {
 	all["linearizable"] = !p.NotLinearizable
 	if unguarded != "" {
 		all["unguarded"] = unguarded
+	}
+	if p.Operations != nil {
+		p.Operations.declare(all)
+	}
+	if p.Lease != 0 {
+		all["lease"] = p.Lease.Microseconds()
 	}
 	if p.Ordered {
 		all["network"] = "ordered"

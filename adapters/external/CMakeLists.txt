@@ -1,9 +1,10 @@
 # Only the command `stampede` links it. It is no part of the package, so no project of a user compiles it.
 add_library(stampede_external STATIC
-  checks.cc client.cc driver.cc growing_set.cc hello.cc operations.cc program.cc protocol.cc
-  reader.cc replica.cc value.cc)
+  checks.cc client.cc driver.cc eventually.cc hello.cc own_invariants.cc own_operations.cc program.cc
+  protocol.cc reader.cc replica.cc value.cc whole_run.cc)
 set_target_properties(stampede_external PROPERTIES CXX_EXTENSIONS OFF)
-target_link_libraries(stampede_external PUBLIC stampede::hunt PRIVATE stampede_build_flags)
+target_link_libraries(stampede_external PUBLIC stampede::harness stampede::hunt
+                      PRIVATE stampede_build_flags)
 
 # The command finds the packages below ../share/stampede, in the build folder as when installed.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/stampede)

@@ -4,21 +4,28 @@ Derive a class from `Node`, and give it to `serve`. `stampede hunt --node "pytho
 hunts it, and so does `hunt` in a test.
 """
 
-from stampede._declarations import Clocks, Faults, Role
+from stampede._declarations import Clocks, Faults, Leaders, Role
 from stampede._env import Disk, Env, Error, Message, Request, Timer
+from stampede._run import LOST, Call, Draw, Operations, Run
 from stampede._serve import Node, serve
 from stampede._testing import find, hunt, run
 
 __all__ = [
+    "LOST",
+    "Call",
     "Clocks",
     "Disk",
+    "Draw",
     "Env",
     "Error",
     "Faults",
+    "Leaders",
     "Message",
     "Node",
+    "Operations",
     "Request",
     "Role",
+    "Run",
     "Timer",
     "find",
     "hunt",

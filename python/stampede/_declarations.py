@@ -22,6 +22,15 @@ class Clocks:
 
 
 @dataclass(frozen=True)
+class Leaders:
+    """What the protocol promises while no fault strikes, in timeouts. 0 promises nothing."""
+
+    failover: int = 0  # from the loss of a leader that had settled in, until another one leads
+    leaderless: int = 0  # the longest time without a leader after any faults
+    stays: bool = False  # a leader that has settled in stays
+
+
+@dataclass(frozen=True)
 class Role:
     """Groups of nodes with one task, such as shards."""
 

@@ -1,8 +1,9 @@
 """What a node gets, and what it can do."""
 
 import base64
+import contextlib
 import json
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Iterator
 from typing import Any, Literal, NamedTuple, TypedDict
 
 from stampede._step import Process, step
@@ -49,7 +50,20 @@ class Timer(NamedTuple):
 # `from` is a keyword, so the class syntax cannot name it.
 _Operands = TypedDict(
     "_Operands",
-    {"key": str, "value": int, "from": int, "to": int, "delta": int, "element": int},
+    {
+        "key": str,
+        "value": int,
+        "from": int,
+        "to": int,
+        "delta": int,
+        "element": int,
+        "message": int,
+        "msg": int,
+        "token": int,
+        "offsets": dict[str, int],
+        "keys": list[str],
+        "operands": Any,
+    },
     total=False,
 )
 
@@ -59,12 +73,13 @@ class Request(_Operands):
 
     client: int
     id: int  # grows with each operation of the client
-    type: Literal["read", "write", "cas", "add"]
+    type: str  # docs/node-protocol.md lists those of each workload
 
 
 Error = Literal[
     "key-does-not-exist",
     "precondition-failed",
+    "empty",
     "temporarily-unavailable",
     "abort",
     "txn-conflict",
@@ -81,6 +96,7 @@ class Disk:
         self._records = {key: _encode(value) for key, value in content["records"].items()}
         self._log = [_encode(entry) for entry in content["log"]]
         self.dropped: int = content["dropped"]  # entries before those of `entries()`
+        self._batch: list[tuple[str, Callable[[], object]]] | None = None
 
     def get(self, key: str, default: Any = None) -> Any:
         return json.loads(self._records[key]) if key in self._records else default
@@ -92,35 +108,69 @@ class Disk:
         """Returns a copy of the log."""
         return [json.loads(entry) for entry in self._log]
 
+    def _write(self, effect: str, apply: Callable[[], object]) -> None:
+        if self._batch is None:
+            self._emit(effect)
+            apply()
+        else:
+            self._batch.append((effect, apply))
+
     def put(self, key: str, value: Any) -> None:
-        text = self._records[key] = _encode(value)
-        self._emit(f'{{"do":"put","key":{_encode(key)},"value":{text}}}')
+        text = _encode(value)
+        effect = f'{{"do":"put","key":{_encode(key)},"value":{text}}}'
+        self._write(effect, lambda: self._records.update({key: text}))
 
     def erase(self, key: str) -> None:
-        self._records.pop(key, None)
-        self._emit(f'{{"do":"erase","key":{_encode(key)}}}')
+        self._write(f'{{"do":"erase","key":{_encode(key)}}}', lambda: self._records.pop(key, None))
 
     def append(self, entry: Any) -> None:
-        self._log.append(_encode(entry))
-        self._emit(f'{{"do":"append","value":{self._log[-1]}}}')
+        text = _encode(entry)
+        self._write(f'{{"do":"append","value":{text}}}', lambda: self._log.append(text))
 
     def truncate(self, size: int) -> None:
         """Keeps the first `size` entries of the log. Dropped entries count."""
-        del self._log[max(0, size - self.dropped) :]
-        self._emit(f'{{"do":"truncate","size":{size:d}}}')
+
+        def apply() -> None:
+            del self._log[max(0, size - self.dropped) :]
+
+        self._write(f'{{"do":"truncate","size":{size:d}}}', apply)
 
     def drop(self, count: int) -> None:
         """Lets go of the first `count` entries of the log. Dropped entries count."""
-        more = max(0, min(count - self.dropped, len(self._log)))
-        del self._log[:more]
-        self.dropped += more
-        self._emit(f'{{"do":"drop","count":{count:d}}}')
+
+        def apply() -> None:
+            more = max(0, min(count - self.dropped, len(self._log)))
+            del self._log[:more]
+            self.dropped += more
+
+        self._write(f'{{"do":"drop","count":{count:d}}}', apply)
+
+    @contextlib.contextmanager
+    def batch(self) -> Iterator[None]:
+        """Makes one write of all in the block. A crash keeps the whole of it, or nothing.
+
+        As with a WriteBatch of RocksDB, reads see the writes only after the block, and an exception
+        discards them.
+        """
+        outer, writes = self._batch, list[tuple[str, Callable[[], object]]]()
+        self._batch = writes
+        try:
+            yield
+        finally:
+            self._batch = outer
+        if outer is not None:
+            return outer.extend(writes)
+        self._emit(f'{{"do":"batch","writes":[{",".join(effect for effect, _ in writes)}]}}')
+        for _, apply in writes:
+            apply()
 
     def sync(self, token: Any = None) -> None:
         """Makes all writes so far durable. Later messages and replies wait for that.
 
         With a token, `on_synced` gets it when the sync is done.
         """
+        if self._batch is not None:
+            step.refuse(RuntimeError("a sync would not cover its batch: call it after the block"))
         self._emit(_encode({"do": "sync", "token": token}))
 
 
@@ -218,10 +268,13 @@ class Env:
     def cancel_timer(self, name: str, key: Any = None) -> None:
         self._emit(_encode({"do": "cancel-timer", "name": name, "key": key}))
 
-    def reply(self, request: Request, value: int | Collection[int] | None = None) -> None:
-        """Answers ok. A read has a value: None if nothing was written."""
-        if not (value is None or isinstance(value, int)):
-            value = sorted(value) if isinstance(value, (set, frozenset)) else value
+    def reply(self, request: Request, value: Any = None) -> None:
+        """Answers ok, with the value that the workload asks for. A set is sent as a sorted list.
+
+        None says that a key was never written, or that a queue is empty.
+        """
+        if isinstance(value, (set, frozenset)):
+            value = sorted(value)
         self._emit(
             _encode(
                 {"do": "reply", "client": request["client"], "id": request["id"], "value": value}

@@ -10,8 +10,10 @@ import zlib
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, TypeVar
 
-from stampede._declarations import Clocks, Faults, Role
+from stampede._declarations import Clocks, Faults, Leaders, Role
 from stampede._env import Env, Message, Request, Timer
+from stampede._questions import Questions, sees_whole_run
+from stampede._run import Operations, Run
 from stampede._step import PACKAGE, step
 
 _STARTUP = os.path.join(PACKAGE, "_startup")
@@ -44,11 +46,45 @@ class Node:
 
 
 N = TypeVar("N", bound=Node)
+Check = Callable[[dict[int, N]], object] | Callable[[dict[int, N], Run], object]
+Workload = Literal[
+    "none",
+    "register",
+    "kv",
+    "counter",
+    "set",
+    "broadcast",
+    "unique-ids",
+    "queue",
+    "kafka",
+    "lock",
+    "lin-kv",
+    "g-counter",
+    "g-set",
+]
+Promise = Literal[
+    "linearizable", "sequential", "causal", "read-your-writes", "monotonic", "eventual", "unchecked"
+]
 
 
 def _is_deferred(function: Callable[..., object]) -> bool:
     kinds = (inspect.iscoroutinefunction, inspect.isgeneratorfunction, inspect.isasyncgenfunction)
     return any(kind(one) for kind in kinds for one in (function, inspect.unwrap(function)))
+
+
+def _name_of(check: Callable[..., object]) -> str:
+    return check.__name__.strip("_").replace("_", "-")
+
+
+def _described(check: Callable[..., object]) -> dict[str, Any]:
+    return {"name": _name_of(check), "what": (inspect.getdoc(check) or "").partition("\n")[0]}
+
+
+def _keys_of_own(operations: Operations) -> dict[str, Any]:
+    types = [{"name": name} for name in operations.writes]
+    reads = [{"name": name, "reads": True} for name in operations.reads]
+    unchecked = {"promise": "unchecked"} if operations.step is None else {}
+    return {"workload": "own", "operations": [*types, *reads], **unchecked}
 
 
 def _build() -> str:
@@ -89,11 +125,15 @@ def serve(
     marks: Sequence[str] = (),
     knobs: Sequence[str] = (),
     defects: Mapping[str, str] | None = None,
-    workload: Literal["none", "register", "kv", "counter", "set"] = "none",
+    workload: Workload | Operations = "none",
+    promise: Promise | None = None,
+    lease: float = 0.0,
     repeats: bool = False,
     linearizable: bool = True,
     checks: Sequence[Literal["election-safety", "same-commands", "convergence"]] = (),
-    invariants: Sequence[Callable[[dict[int, N]], object]] = (),
+    invariants: Sequence[Check[N]] = (),
+    eventually: Mapping[Check[N], int] | None = None,
+    leaders: Leaders | None = None,
     layout: Sequence[Role] = (),
     faults: Faults = Faults(),  # noqa: B008
     clocks: Clocks = Clocks(),  # noqa: B008
@@ -110,14 +150,21 @@ def serve(
     steps may change although all nodes share them, such as caches.
 
     An invariant gets the running nodes by number after each step. It raises AssertionError, or
-    returns False or a sentence, if it does not hold. Its name and docstring describe it.
+    returns False or a sentence, if it does not hold. Its name and docstring describe it. If it
+    takes a second argument, that is the `Run`.
+
+    `eventually` maps functions of the same kind to numbers of timeouts. Each must come true within
+    that time after healing.
     """
     if "STAMPEDE_NODE" not in os.environ:
         sys.exit(f'This is a node. Hunt it: stampede hunt --node "python3 {sys.argv[0]}"')
     if not __debug__:
         sys.exit("stampede: Python's -O would switch off the assertions of the node")
     handlers = ("on_start", "on_message", "on_timer", "on_request", "on_synced")
-    for function in (*(getattr(node_class, handler) for handler in handlers), *invariants):
+    own = workload if isinstance(workload, Operations) else None
+    all_checks = [*invariants, *(eventually or {})]
+    questions = Questions({_name_of(check): check for check in all_checks}, own)
+    for function in (*(getattr(node_class, name) for name in handlers), *questions.functions):
         if _is_deferred(function):
             sys.exit(
                 f"stampede: {function.__name__} is async or yields, so a call would not run it."
@@ -126,10 +173,9 @@ def serve(
     _start_again()
     from stampede._server import Server  # the first start is spared its imports
 
-    by_name = {function.__name__.strip("_").replace("_", "-"): function for function in invariants}
-    if len(by_name) < len(invariants):
+    if len(set(map(_name_of, all_checks))) < len(all_checks):
         sys.exit("stampede: two invariants have the same name")
-    hello = {
+    hello: dict[str, Any] = {
         "version": 1,
         "name": name,
         "messages": messages,
@@ -142,8 +188,8 @@ def serve(
         "linearizable": linearizable,
         "checks": checks,
         "invariants": [
-            {"name": key, "what": (inspect.getdoc(function) or "").partition("\n")[0]}
-            for key, function in by_name.items()
+            _described(check) | ({"whole_run": True} if sees_whole_run(check) else {})
+            for check in invariants
         ],
         "layout": [dataclasses.asdict(role) for role in layout],
         "faults": dataclasses.asdict(faults),
@@ -158,7 +204,17 @@ def serve(
         "behaviour": behaviour,
         "build": _build(),
     }
+    # An older command refuses these keys, so they stand only where they are needed.
+    newer = {
+        "promise": promise,
+        "lease": round(lease * 1e6),
+        "eventually": [_described(one) | {"within": n} for one, n in (eventually or {}).items()],
+        "leaders": leaders and dataclasses.asdict(leaders),
+    }
+    hello |= {key: value for key, value in newer.items() if value}
+    if own is not None:
+        hello |= _keys_of_own(own)
     # Stampede shows each printed line with its step.
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(line_buffering=True)
-    Server(node_class, hello, by_name, [shared] if isinstance(shared, str) else shared).loop()
+    Server(node_class, hello, questions, [shared] if isinstance(shared, str) else shared).loop()

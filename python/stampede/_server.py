@@ -6,15 +6,16 @@ import gc
 import json
 import random
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Any, Generic
 
 from stampede import _world
 from stampede._env import Env, Message, Timer
 from stampede._guard import Guard
+from stampede._questions import Questions, Record
 from stampede._serve import N
 from stampede._shared import SharedState
-from stampede._step import Process, step, thrown
+from stampede._step import Process, step
 from stampede._swallowed import Swallowed
 from stampede._values import encode
 
@@ -22,6 +23,7 @@ from stampede._values import encode
 @dataclasses.dataclass
 class _Run(Generic[N]):
     nodes: dict[int, N] = dataclasses.field(default_factory=dict)
+    record: Record = dataclasses.field(default_factory=Record)
     inputs: int = 0
 
 
@@ -30,19 +32,19 @@ class Server(Generic[N]):
         self,
         node_class: type[N],
         hello: dict[str, Any],
-        invariants: dict[str, Callable[[dict[int, N]], object]],
+        questions: Questions,
         shared: Sequence[str],
     ) -> None:
         self.node_class = node_class
         self.hello = hello
-        self.invariants = invariants
+        self.questions = questions
         self.runs: dict[int, _Run[N]] = {}
         self.run = _Run[N]()  # of the latest input
         self.generator = step.process.generator  # as the program's start has seeded it
         self.guard = Guard()  # first, as it changes globals
         if self.guard.gap:
             hello["unguarded"] = self.guard.gap
-        self.shared = SharedState((node_class, Env), [node_class, *invariants.values()], shared)
+        self.shared = SharedState((node_class, Env), [node_class, *questions.functions], shared)
         self.swallowed = Swallowed()
         step.is_serving = True
 
@@ -62,15 +64,18 @@ class Server(Generic[N]):
     def answer(self, given: dict[str, Any]) -> None:
         step.node = step.clocks = step.waiting = None
         step.verbose = "verbose" in given
-        if given["input"] == "start" or self.runs.get(given["run"]) is not self.run:
+        is_of_other_run = "run" in given and self.runs.get(given["run"]) is not self.run
+        if given["input"] == "start" or is_of_other_run:
             self.let_go(given)
         try:
-            if given["input"] == "check":
-                self.check(given)
-            else:
-                step.now = given["now"]
+            if "random" in given:
                 _world.chance.state, _world.chance.gauss_next = given["random"], None
+            if "node" in given:
+                step.now = given["now"]
                 self.take(given)
+            else:
+                step.process = Process()
+                self.questions.answer(given, self.run.nodes, self.run.record)
         except BaseException as error:
             step.fail(error)
         self.run.inputs += 1
@@ -119,20 +124,3 @@ class Server(Generic[N]):
         step.node = node.env = Env(step.process, self.hello, given)
         self.node_class.__init__(node)
         node.on_start()
-
-    def check(self, given: dict[str, Any]) -> None:
-        run = self.run.nodes
-        step.process = Process()
-        step.clocks = dict(zip(given["nodes"], given.get("clocks", []), strict=False))
-        step.waiting = given.get("waiting", [])
-        for name, invariant in self.invariants.items():
-            try:
-                verdict = invariant({node: run[node] for node in given["nodes"]})
-            except AssertionError as error:
-                found = thrown(error)
-                found["what"] = found["what"].removeprefix("AssertionError: ")
-            else:
-                if verdict is None or verdict is True:
-                    continue
-                found = {"what": verdict if isinstance(verdict, str) else f"it returned {verdict}"}
-            step.effects.append(encode({"do": "violate", "name": name, **found}))
