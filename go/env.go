@@ -236,7 +236,7 @@ func (e *Env) CancelKeyedTimer(name string, key any) {
 func (e *Env) Reply(request Request, value any) {
 	switch e.workload {
 	case Set, Broadcast, "g-set":
-		if request.Type == "read" {
+		if request.Type != "add" && request.Type != "broadcast" {
 			value = elements(value)
 		}
 	case Kafka:

@@ -27,11 +27,13 @@ mapfile -t python < <(git ls-files '*.py')
 typed() { MYPYPATH=python mypy --strict --ignore-missing-imports --no-error-summary --cache-dir build/mypy "$@"; }
 typed python/stampede tools/bench/nodes/*.py examples/pysyncobj/*.py
 typed app/cli/templates/python/node.py
-typed examples/cluster/*.py
+typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py
 
 unformatted=$(git ls-files '*.go' | xargs gofmt -l)
 [[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }
 (cd go && go vet ./... && go test .)
 (cd tools/bench/nodes && go vet .)
+(cd tests/ways/go && go vet .)
+(cd tests/nodes/go && go vet .)
 examples/etcd-raft/build.sh vet
 GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/cluster/etcd_load.go

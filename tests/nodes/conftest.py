@@ -106,3 +106,18 @@ def python_project(tmp_path_factory):
 @pytest.fixture(scope="session")
 def go_project(tmp_path_factory):
     return new_project(tmp_path_factory.mktemp("go"), "go")
+
+
+@pytest.fixture(scope="session")
+def go_nodes(tmp_path_factory):
+    program = tmp_path_factory.mktemp("nodes") / "nodes"
+    subprocess.run(["go", "build", "-o", program, "."], cwd=HERE / "go", check=True)
+    return str(program)
+
+
+@pytest.fixture(params=["python", "go"])
+def either(request):
+    """Gives the command of a script in this folder, or of its twin in go/."""
+    if request.param == "python":
+        return lambda name, *words: python(f"{name}.py", *words)
+    return lambda *words: shlex.join([request.getfixturevalue("go_nodes"), *words])

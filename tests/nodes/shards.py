@@ -50,7 +50,7 @@ stampede.serve(
     timers=["beat"],
     marks=["recovers", "hears a", "hears b"],
     workload="counter",
-    linearizable=False,
+    promise="unchecked",
     checks=["election-safety", "convergence"],
     layout=[
         stampede.Role("front"),

@@ -144,4 +144,4 @@ def test_python_without_assertions_is_refused():
 
 def test_roles_bytes_keyed_timers_and_disks():
     code, said = hunt(python("shards.py"), "--require", "recovers,hears a,hears b", runs=15)
-    assert code == 0 and "Not checked: linearizability" in said, said
+    assert code == 0 and "No invariant checks the answers" in said, said

@@ -1,0 +1,7 @@
+module nodes
+
+go 1.19
+
+require stampede v0.0.0
+
+replace stampede => ../../../go

@@ -1,0 +1,35 @@
+"""examples/five-systems does what its README says."""
+
+import pytest
+
+from conftest import ROOT, hunt, python
+
+DEFECTS = [
+    ("broadcast", "sends-once", "convergence"),
+    ("broadcast", "acknowledges-from-memory", "convergence"),
+    ("unique_ids", "reserves-without-sync", "unique-ids"),
+    ("unique_ids", "resumes-its-block", "unique-ids"),
+    ("kafka", "ships-before-sync", "eventual-consistency"),
+    ("kafka", "commits-go-back", "convergence"),
+    ("lease", "forgets-the-lease", "linearizability"),
+    ("lease", "trusts-its-clock", "linearizability"),
+    ("swim", "ignores-the-dead", "knows-the-dead"),
+    ("swim", "refutes-in-vain", "knows-the-dead"),
+]
+
+
+def system(name):
+    return python(ROOT / f"examples/five-systems/{name}.py")
+
+
+@pytest.mark.parametrize("runs", [10, pytest.param(3_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", sorted({name for name, _, _ in DEFECTS}))
+def test_the_correct_system_passes(name, runs):
+    code, said = hunt(system(name), runs=runs)
+    assert code == 0 and "judged nothing" not in said, said
+
+
+@pytest.mark.parametrize(("name", "defect", "violation"), DEFECTS)
+def test_a_default_hunt_finds_the_defect(name, defect, violation):
+    code, said = hunt(system(name), "--defect", defect, "--no-shrink", runs=1_000)
+    assert code == 1 and f"VIOLATION {violation}\n" in said, said

@@ -1,0 +1,55 @@
+"""Invariants that see the whole run, conditions that must come true, and bounds on leaders."""
+
+import json
+
+import pytest
+
+from conftest import hunt, python, stampede
+
+SHORT = ["--events", 150, "--replicas", 3]
+
+
+@pytest.mark.parametrize("case", ["ids", "counts", "turns", "ready", "ready by-clock", "leaders"])
+def test_correct_nodes_pass(either, case):
+    code, said = hunt(either("whole_run", *case.split()), *SHORT, runs=15)
+    assert code == 0, said
+
+
+@pytest.mark.parametrize(
+    ("case", "violation", "text"),
+    [
+        ("ids never-syncs", "never-twice", "is given twice"),
+        ("counts never-syncs", "count-grows", "a count has gone back"),
+        ("counts remembers-too-much", "count-grows", "remember nothing of a node while it waits"),
+        ("sees", "sees-all", "it has seen all"),
+        ("turns drifts", "one-holder", "two hold the lock"),
+        ("leaders late", "leaderless", ""),
+    ],
+)
+def test_the_check_fires(either, case, violation, text):
+    code, said = hunt(either("whole_run", *case.split()), *SHORT, "--no-shrink", runs=500)
+    assert code == 1 and f"VIOLATION {violation}\n" in said and text in said, said
+
+
+@pytest.mark.parametrize("quirk", ["late", "never"])
+def test_the_finding_of_a_condition_repeats(either, quirk, tmp_path):
+    node = either("whole_run", "ready", quirk)
+    code, said = hunt(node, *SHORT, "--out", tmp_path, runs=500)
+    assert code == 1 and "VIOLATION all-ready" in said and "within 10 timeouts" in said, said
+    [file] = tmp_path.rglob("*shrunk*.json")
+    assert json.loads(file.read_text())["expect"] == {"violation": "all-ready"}
+    assert stampede("run", file, node=node)[0] == 0
+
+
+def test_a_condition_that_is_never_asked_is_no_success():
+    node = python("whole_run.py", "ready", "never")
+    code, said = hunt(node, *SHORT, "--latency", "20ms..30ms", runs=3)
+    assert code == 5 and "all-ready was never asked" in said, said
+
+
+@pytest.mark.parametrize(
+    ("case", "name"), [("ready never", "all-ready"), ("ids never-syncs", "never-twice")]
+)
+def test_a_check_can_be_disabled(go_nodes, case, name):
+    code, said = hunt(f"{go_nodes} whole_run {case}", *SHORT, "--disable", name, runs=30)
+    assert code == 0 and f"Not checked: {name}" in said, said
