@@ -58,7 +58,7 @@ class _Lost:
 
 
 LOST: Any = _Lost()
-"""The answer that a model gets for an operation whose client has heard none. It equals any value."""
+"""What a model gets as the answer if the client has heard none. It equals any value."""
 
 
 @dataclass(frozen=True)
