@@ -16,7 +16,7 @@ type Operations struct {
 	Writes  []string            // the types of operation that may change the state
 	Reads   []string            // and those that never do
 	Draw    func(draw Draw) any // returns the operands
-	Initial any
+	Initial func() any
 	Step    func(state any, operation Operation, answer Answer) (possible bool, next any)
 }
 
@@ -88,8 +88,11 @@ func (s *states) placeOf(state any) int {
 }
 
 func (o *Operations) step(given *input, known *states) {
-	possible, next := true, o.Initial
-	if given.Operation != nil {
+	var possible bool
+	var next any
+	if given.Operation == nil {
+		possible, next = true, o.Initial()
+	} else {
 		state := known.all[given.State]
 		possible, next = o.Step(state, *given.Operation, Answer{len(given.Answer) == 0, given.Answer})
 		if textOf(state) != known.texts[given.State] {

@@ -170,5 +170,8 @@ func (p Protocol[N]) validate() error {
 	if p.Operations != nil && (p.Operations.Draw == nil || p.Workload != "") {
 		return fmt.Errorf("Operations need a Draw, and stand in place of a Workload")
 	}
+	if p.Operations != nil && (p.Operations.Initial == nil) != (p.Operations.Step == nil) {
+		return fmt.Errorf("a model has both Initial and Step")
+	}
 	return nil
 }

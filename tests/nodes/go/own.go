@@ -98,7 +98,7 @@ func serveBank() {
 		Name: "bank",
 		Operations: &stampede.Operations{
 			Writes: []string{"transfer"}, Reads: []string{"audit"}, Draw: drawOperands,
-			Initial: balances{"ann": 5, "bob": 5}, Step: stepBank,
+			Initial: func() any { return balances{"ann": 5, "bob": 5} }, Step: stepBank,
 		},
 		Faults:   oneServer,
 		Progress: stampede.WholeNetwork,
