@@ -95,8 +95,10 @@ struct Gossip {
       const bool one_by_one = flaw == Flaw::kIsSlow && !HasCells(chosen.kind);
       News news;
       for (const auto& change : self.changes) {
-        if (!known->stamps.contains(change.first) && (!one_by_one || news.changes.empty()))
-          news.changes.insert(change);
+        if (known->stamps.contains(change.first)) continue;
+        news.changes.insert(change);
+        // No read can show a commit of an older offset.
+        if (one_by_one && change.second.type != OperationType::kCommitOffsets) break;
       }
       if (!news.changes.empty()) out.Send(receive->from, news);
     } else {
@@ -172,7 +174,7 @@ Hunted Hunt(const WorkloadSpec& workload, Flaw planted, std::uint64_t runs,
   HuntSettings<Gossip> settings;
   settings.replicas = {3};
   settings.clients = {2, 3};
-  settings.fault_events = 150;
+  settings.fault_events = planted == Flaw::kIsSlow ? 60 : 150;
   settings.sabotage = sabotage;
   SwarmWorker<Gossip, Checks<Gossip>> worker(settings, {});
   Hunted hunted;

@@ -37,7 +37,8 @@ void Debts::Invoke(const Operation& operation) {
   if (operation.type == OperationType::kDequeue) {
     ++unanswered_dequeues_;
   } else if (operation.type == OperationType::kCommitOffsets) {
-    for (const auto& [key, offset] : operation.offsets.value_or(Offsets())) keys_[key];
+    for (const auto& [key, offset] : operation.offsets.value_or(Offsets()))
+      keys_[key].written.insert(offset);
   } else if (!operation.ReadsOnly()) {
     OfKey& owed = keys_[operation.key.value_or("")];
     if (HasCells(workload_)) owed.written.insert(operation.Written().value_or(0));
@@ -111,7 +112,9 @@ void Debts::CompareValues(const std::string& key, const Views& views, Shortfall&
   for (const auto& [node, view] : views) {
     const std::optional<std::int64_t> value = view.at(key).value;
     const absl::int128 number = value.value_or(0);
-    if (value.has_value() && owed.written.contains(*value))
+    const bool is_part_of_sum =
+        workload_ == WorkloadKind::kCounter && number >= 0 && number <= most_;
+    if (value.has_value() && (is_part_of_sum || owed.written.contains(*value)))
       shortfall.values.emplace(node, key, *value);
     if (workload_ == WorkloadKind::kCounter && (number < least_ || number > most_)) {
       Complain(shortfall, distance(number, std::clamp(number, least_, most_)), true,

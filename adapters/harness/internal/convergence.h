@@ -3,7 +3,7 @@
 // A round counts if it lies wholly in a time when the run has healed and all operations are done.
 // The first such round in which the nodes agree and lack nothing ends the wait. A round in which
 // they do not is a violation only after the deadline. The deadline moves whenever the nodes come
-// closer than ever or a cell takes another value, so a system may be as slow as it likes while it
+// closer than ever or a node shows a new value, so a system may be as slow as it likes while it
 // makes progress.
 #ifndef STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
 #define STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
@@ -30,11 +30,11 @@ class Debts {
     std::set<std::int64_t> elements;    // of a set; the messages of a log
   };
   using Views = std::map<NodeId, std::map<std::string, Holding>>;  // by node and key
-  using CellValue = std::tuple<NodeId, std::string, std::int64_t>;
+  using HeldValue = std::tuple<NodeId, std::string, std::int64_t>;
   struct Shortfall {
     absl::int128 size = 0;  // shrinks while the nodes converge
-    // Cells come no closer until the last write arrives, but their values change on the way.
-    std::set<CellValue> values;
+    // Values may move apart on their way to the last one. Only those that operations explain.
+    std::set<HeldValue> values;
     bool has_lost = false;
     std::vector<std::string> details;
   };
@@ -55,7 +55,7 @@ class Debts {
     std::map<std::int64_t, std::string> elements;  // acknowledged, and how
     std::optional<std::int64_t> value;             // a written one, or the highest committed offset
     std::string how;                               // of that value
-    std::set<std::int64_t> written;                // to a cell, with or without an answer
+    std::set<std::int64_t> written;                // or committed, with or without an answer
   };
 
   void CompareValues(const std::string& key, const Views& views, Shortfall& shortfall) const;
@@ -109,7 +109,7 @@ class Convergence final : public Cloneable<Convergence> {
   std::map<NodeId, Reader> readers_;     // by client
   std::set<std::string> unsettled_;      // keys on which no round has agreed yet
   std::optional<absl::int128> closest_;  // the smallest shortfall
-  std::set<Debts::CellValue> values_;    // of all rounds
+  std::set<Debts::HeldValue> values_;    // of all rounds
   Time calm_since_;
   Time deadline_;
   Time latest_round_;
