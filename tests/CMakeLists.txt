@@ -57,7 +57,8 @@ stampede_test(corpus_test SOURCES ../scenarios/shipped_scenarios_test.cc DEPENDS
 target_include_directories(corpus_test SYSTEM PRIVATE ${VALIJSON_INCLUDE_DIR})
 stampede_test(determinism_test SOURCES ../search/hunt/runs/determinism_test.cc
   DEPENDS stampede::cli stampede::shipped_protocols)
-stampede_test(verdicts_test SOURCES verdicts_test.cc
+stampede_test(verdicts_test SOURCES verdicts_test.cc ../adapters/harness/final_reads_test.cc
+    ../adapters/harness/judge_test.cc
   DEPENDS stampede::cli stampede::hosted stampede::shipped_protocols
   LONG_CASES Verdicts.ClocksJumpAsFarAsOptionAndBudgetAllow)
 stampede_test(parts_test SOURCES idle_checks_test.cc parts_test.cc DEPENDS stampede::cli stampede::shipped_protocols
@@ -81,7 +82,7 @@ endif()
 stampede_test(misbehaving_test LONG SOURCES ../search/hunt/process/misbehaving_test.cc DEPENDS stampede::cli
     stampede::shipped_protocols)
 stampede_test(hosted_test SOURCES ../adapters/hosted/faults_hunt_test.cc ../adapters/hosted/hosted_hunt_test.cc ../adapters/hosted/hosted_test.cc
-  shrinking_test.cc
+  ../adapters/hosted/workload_test.cc shrinking_test.cc
   DEPENDS stampede::testing stampede::hosted stampede::cli stampede::shipped_protocols)
 if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
   add_library(probe_library SHARED ../adapters/posix/tests/probe_library.cc)
@@ -91,7 +92,7 @@ if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
     LIBRARIES probe_library stampede_build_flags stampede_test_flags)
   target_include_directories(probe_program PRIVATE ${PROJECT_SOURCE_DIR}/include)
   stampede_test(posix_test SOURCES ../adapters/posix/tests/posix_test.cc ../adapters/posix/tests/random_calls.cc
-    DEPENDS probe_program stampede::cli)
+    ../adapters/posix/tests/workload_test.cc DEPENDS probe_program stampede::cli stampede::testing)
 endif()
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(option_swarm_test LONG SOURCES ../app/cli/option_swarm_test.cc DEPENDS stampede::json stampede::sim)
@@ -121,6 +122,7 @@ endif()
 add_subdirectory(contract)
 add_subdirectory(package)
 add_subdirectory(read_index)
+add_subdirectory(ways)
 add_subdirectory(wrapped)
 
 if(TARGET stampede::node)

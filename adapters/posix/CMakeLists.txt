@@ -8,13 +8,13 @@ endif()
 stampede_library(posix APART
   HEADERS
     client.h command.h posix.h
-    internal/kernel.h
+    internal/carrier.h internal/kernel.h internal/verbs.h
   SOURCES
     client.cc
-    internal/arena.cc internal/console.cc internal/datagram_socket.cc internal/devices.cc internal/excuses.cc
-    internal/fiber.cc internal/image.cc internal/kernel.cc internal/library_heap.cc internal/library_state.cc
+    internal/arena.cc internal/carrier.cc internal/console.cc internal/datagram_socket.cc internal/devices.cc
+    internal/excuses.cc internal/fiber.cc internal/image.cc internal/kernel.cc internal/library_heap.cc internal/library_state.cc
     internal/loader.cc internal/open_file.cc internal/overrides.cc internal/paths.cc internal/pipe.cc
-    internal/process.cc internal/socket.cc internal/stream_socket.cc
+    internal/process.cc internal/socket.cc internal/stream_socket.cc internal/verbs.cc
     internal/calls/composed_calls.cc internal/calls/descriptor_calls.cc internal/calls/event_calls.cc
     internal/calls/file_calls.cc internal/calls/library_calls.cc internal/calls/machine_calls.cc
     internal/calls/poll_calls.cc internal/calls/process_calls.cc internal/calls/socket_calls.cc

@@ -1,7 +1,7 @@
-// Decides whether the history of a grow-only set is linearizable. A general search would try every
-// subset of the additions that were never answered. This takes time linear in the set for a read.
-#ifndef STAMPEDE_EXTERNAL_GROWING_SET_H_
-#define STAMPEDE_EXTERNAL_GROWING_SET_H_
+// Decides after each read whether the history of a grow-only set is linearizable, in time linear in
+// the set. `check` would begin again with the whole history each time.
+#ifndef STAMPEDE_HARNESS_INTERNAL_GROWING_SET_H_
+#define STAMPEDE_HARNESS_INTERNAL_GROWING_SET_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace stampede::external {
+namespace stampede::harness {
 
 // Call its functions in the order of their steps.
 class GrowingSet {
@@ -34,6 +34,6 @@ class GrowingSet {
   std::map<std::size_t, Elements> reads_;  // by size; each contains the one before
 };
 
-}  // namespace stampede::external
+}  // namespace stampede::harness
 
-#endif  // STAMPEDE_EXTERNAL_GROWING_SET_H_
+#endif  // STAMPEDE_HARNESS_INTERNAL_GROWING_SET_H_

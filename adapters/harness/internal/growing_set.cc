@@ -1,4 +1,4 @@
-#include "stampede/external/growing_set.h"
+#include "stampede/harness/internal/growing_set.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/show.h"
 
-namespace stampede::external {
+namespace stampede::harness {
 
 void GrowingSet::Adding(std::int64_t element, std::uint64_t step) {
   windows_.try_emplace(element, Window{step});
@@ -47,4 +47,4 @@ std::string GrowingSet::Read(const Elements& seen, std::uint64_t invoked_in, std
   return "";
 }
 
-}  // namespace stampede::external
+}  // namespace stampede::harness
