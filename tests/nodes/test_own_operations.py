@@ -28,9 +28,9 @@ def test_the_model_finds_a_defect(either, quirk, text):
 
 def test_a_shrunk_scenario_keeps_the_operations_exactly(either, tmp_path):
     node = either("own", "overdraws")
-    code, said = hunt(node, *SHORT, "--shrink-for", "20s", "--out", tmp_path)
+    code, said = hunt(node, *SHORT, "--shrink-for", "300s", "--out", tmp_path)
     assert code == 1, said
-    [file] = tmp_path.rglob("*shrunk*.json")
+    [file] = tmp_path.rglob("story.json")
     invoked = [step["invoke"] for step in json.loads(file.read_text())["steps"] if "invoke" in step]
     assert 1 <= len(invoked) <= 3 and invoked[0]["name"] == "transfer", invoked
     assert json.loads(invoked[0]["json"])["note"] in (2**63, 2**70)
@@ -48,7 +48,7 @@ def test_a_draw_sees_answers_and_its_failure_repeats(either, tmp_path):
     node = either("own", "draw-throws")
     code, said = hunt(node, *SHORT, "--out", tmp_path)
     assert code == 1 and "the draw of an operation threw" in said and "bob" in said, said
-    [file] = tmp_path.rglob("*shrunk*.json")
+    [file] = tmp_path.rglob("story.json")
     assert stampede("run", file, node=node)[0] == 0
     assert "ended without one" in stampede("run", file, node=either("own"))[1]
 

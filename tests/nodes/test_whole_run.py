@@ -36,7 +36,7 @@ def test_the_finding_of_a_condition_repeats(either, quirk, tmp_path):
     node = either("whole_run", "ready", quirk)
     code, said = hunt(node, *SHORT, "--out", tmp_path, runs=500)
     assert code == 1 and "VIOLATION all-ready" in said and "within 10 timeouts" in said, said
-    [file] = tmp_path.rglob("*shrunk*.json")
+    [file] = tmp_path.rglob("story.json")
     assert json.loads(file.read_text())["expect"] == {"violation": "all-ready"}
     assert stampede("run", file, node=node)[0] == 0
 
