@@ -32,7 +32,7 @@ def stampede(*words, node=None, cwd=None, stdin="", env=None):
 
 def hunt(node, *options, runs=10, cwd=None):
     usual = ["--runs", runs, "--seed", 1, "--jobs", 1]
-    if "--shrink-for" not in options:
+    if "--shrink-for" not in options and "--no-shrink" not in options:
         usual += ["--shrink-for", "100ms"]
     return stampede("hunt", *usual, *options, node=node, cwd=cwd)
 
@@ -115,9 +115,19 @@ def go_nodes(tmp_path_factory):
     return str(program)
 
 
-@pytest.fixture(params=["python", "go"])
-def either(request):
-    """Gives the command of a script in this folder, or of its twin in go/."""
+def _nodes_in(request):
     if request.param == "python":
         return lambda name, *words: python(f"{name}.py", *words)
     return lambda *words: shlex.join([request.getfixturevalue("go_nodes"), *words])
+
+
+@pytest.fixture(params=["python", "go"])
+def either(request):
+    """Gives the command of a script in this folder, or of its twin in go/."""
+    return _nodes_in(request)
+
+
+@pytest.fixture(params=[pytest.param("python", marks=pytest.mark.slow), "go"])
+def mostly_go(request):
+    """The same, but Python waits for the night: each hunt starts it several times."""
+    return _nodes_in(request)

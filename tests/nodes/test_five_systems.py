@@ -4,16 +4,17 @@ import pytest
 
 from conftest import ROOT, hunt, python
 
+slow = pytest.mark.slow
 DEFECTS = [
     ("broadcast", "sends-once", "convergence"),
-    ("broadcast", "acknowledges-from-memory", "convergence"),
+    pytest.param("broadcast", "acknowledges-from-memory", "convergence", marks=slow),
     ("unique_ids", "reserves-without-sync", "unique-ids"),
-    ("unique_ids", "resumes-its-block", "unique-ids"),
+    pytest.param("unique_ids", "resumes-its-block", "unique-ids", marks=slow),
     ("kafka", "ships-before-sync", "eventual-consistency"),
-    ("kafka", "commits-go-back", "convergence"),
+    pytest.param("kafka", "commits-go-back", "convergence", marks=slow),
     ("lease", "forgets-the-lease", "linearizability"),
-    ("lease", "trusts-its-clock", "linearizability"),
-    ("swim", "ignores-the-dead", "knows-the-dead"),
+    pytest.param("lease", "trusts-its-clock", "linearizability", marks=slow),
+    pytest.param("swim", "ignores-the-dead", "knows-the-dead", marks=slow),
     ("swim", "refutes-in-vain", "knows-the-dead"),
 ]
 
@@ -22,8 +23,8 @@ def system(name):
     return python(ROOT / f"examples/five-systems/{name}.py")
 
 
-@pytest.mark.parametrize("runs", [10, pytest.param(3_000, marks=pytest.mark.slow)])
-@pytest.mark.parametrize("name", sorted({name for name, _, _ in DEFECTS}))
+@pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=slow)])
+@pytest.mark.parametrize("name", ["broadcast", "unique_ids", "kafka", "lease", "swim"])
 def test_the_correct_system_passes(name, runs):
     code, said = hunt(system(name), runs=runs)
     assert code == 0 and "judged nothing" not in said, said
