@@ -98,7 +98,7 @@ def test_a_line_that_breaks_the_protocol(answer, expected):
     ("kind", "keys", "expected"),
     [
         ("write", '"error":"precondition-failed"', "'write' is never answered with"),
-        ("write", '"value":3', "only the answer to a read has a value"),
+        ("write", '"value":3', "the answer to 'write' has no value"),
         ("read", '"value":"3"', "'value' is a whole number"),
     ],
 )
