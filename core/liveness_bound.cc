@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 
 namespace stampede {
@@ -21,9 +22,8 @@ absl::Status IsNotTooFrequent(std::string_view what, Duration period) {
 }
 
 absl::StatusOr<Duration> UsualLivenessBound(Duration timeout, Duration latency) {
-  if (auto status = OutlastsLatency("the protocol's Timeout", timeout, latency); !status.ok()) {
-    return status;
-  }
+  const std::string what = internal::Hint("the protocol's Timeout", "{timeout}");
+  if (auto status = OutlastsLatency(what, timeout, latency); !status.ok()) return status;
   return timeout * 128;
 }
 

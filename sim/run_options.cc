@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/suggest.h"
 
 namespace stampede {
@@ -63,11 +64,11 @@ absl::Status ValidateMix(const std::vector<OperationWeight>& mix,
 
 absl::Status ValidateOutstanding(std::uint16_t outstanding, std::uint16_t most) {
   if (1 <= outstanding && outstanding <= most) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat("a client of this protocol has ",
-                   most == 1 ? "one operation" : absl::StrCat("1 to ", most, " operations"),
-                   " outstanding, not ", outstanding,
-                   most == 1 ? "; the protocol declares no kMostOutstanding" : ""));
+  return absl::InvalidArgumentError(absl::StrCat(
+      "a client of this protocol has ",
+      most == 1 ? "one operation" : absl::StrCat("1 to ", most, " operations"),
+      " outstanding, not ", outstanding,
+      most == 1 ? internal::Hint("; the protocol declares no kMostOutstanding", "") : ""));
 }
 
 }  // namespace stampede

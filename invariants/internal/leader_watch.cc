@@ -141,7 +141,7 @@ LeaderWatch::Miss LeaderWatch::Late(const Wait& wait, Time now) const {
                      : "the group is too long without a leader",
           {"it has had none, and no fault has struck, for " + ShowDuration(now - wait.since) +
                ", since " + ShowMilliseconds(wait.since),
-           "the protocol's BoundsOfLeaders allow " + std::to_string(wait.timeouts) +
+           "the protocol's bounds on leaders allow " + std::to_string(wait.timeouts) +
                " timeouts of " + ShowDuration(timeout_)}};
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "stampede/core/check.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
@@ -116,8 +117,8 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
   spec.disabled = scenario.disable;
   const std::vector<std::string> bounds = BoundsOnLeadersOf(protocol);
   if (scenario.bounds_on_leaders && bounds.empty()) {
-    return absl::InvalidArgumentError(
-        "/bounds_on_leaders: the protocol declares no BoundsOfLeaders");
+    return absl::InvalidArgumentError("/bounds_on_leaders: the protocol declares no " +
+                                      internal::Hint("BoundsOfLeaders", "bounds on leaders"));
   }
   if (!scenario.bounds_on_leaders && std::ranges::count(bounds, scenario.expect.violation) == 0) {
     for (const std::string& name : bounds) {

@@ -47,10 +47,16 @@ Gap AnswersUnchecked(const ProtocolDriver& protocol) {
           "No invariant checks the answers that clients get."};
   if (!protocol.judges().empty()) return gap;  // the user has disabled them
   gap.brief = "no invariant checks the answers";
+  if (LanguageOfNodes() != NodeLanguage::kCpp) {
+    gap.advice = {
+        Hint("", "Hold the workload to a promise, such as linearizable: see {workload}.")};
+    return gap;
+  }
   gap.advice = {
       ("For reads and writes of keys, these lines do. P is your protocol; put them in the header "
        "of its invariants, or before its driver or Main:"),
       R"(  #include "stampede/invariants/key_value_history.h")",
+#include "stampede/core/internal/node_language.h"
       "  template <> struct stampede::HistoryOf<P> : stampede::KeyValueHistory<P> {",
       ("    static Access AccessOf(const auto& op) { return op.put ? Write(op.key, op.value) : "
        "Read(op.key); }"),
@@ -107,10 +113,9 @@ std::vector<Gap> BlindSpots(const ProtocolDriver& protocol, std::span<const std:
     gaps.push_back({kNothingFound,
                     "no invariants",
                     "The protocol names no invariant, so only its assertions are checked.",
-                    {"If a header has its InvariantsOf, name that header as INVARIANTS of "
-                     "stampede_add_protocol.",
-                     "A node in another process declares a workload, checks or invariants in its "
-                     "hello."}});
+                    {Hint("If a header has its InvariantsOf, name that header as INVARIANTS of "
+                          "stampede_add_protocol.",
+                          "Declare {workload}, {checks} or {invariants}.")}});
   }
   if (!disabled.empty()) {
     gaps.push_back(

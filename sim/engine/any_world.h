@@ -38,14 +38,14 @@ namespace stampede {
 
 class AnyChecks;
 
-class AnyWorld final : public internal::WorldView {
+class AnyWorld : public internal::WorldView {
  public:
   explicit AnyWorld(std::unique_ptr<AnyNodes> nodes);
   // A fork of `other`. `nodes` are a copy of its nodes. A fork must stay on the same thread.
   AnyWorld(const AnyWorld& other, std::unique_ptr<AnyNodes> nodes);
   AnyWorld(AnyWorld&&) noexcept;
   AnyWorld& operator=(AnyWorld&&) noexcept;
-  ~AnyWorld();
+  virtual ~AnyWorld();
 
   // The adversary and the observer can be set before Start() or during a run.
   AnyAdversary& adversary() { return adversary_; }

@@ -6,6 +6,8 @@
 #include <variant>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
 #include "stampede/sim/engine/waits.h"
@@ -220,6 +222,9 @@ void CheckedRun::Violate(Violation violation) {
 
 // Adds to a violation of liveness what only the World knows.
 void CheckedRun::SayWhatWaits(Violation& violation) const {
+  const std::string promise = internal::Hint("its CanProgress", "{progress}");
+  for (std::string& detail : violation.details)
+    absl::StrReplaceAll({{"its CanProgress", promise}}, &detail);
   constexpr std::size_t kMostWaits = 3;
   std::vector<std::string> lines;
   for (std::uint16_t c = 0; c < world_->slots().clients && lines.size() < kMostWaits; ++c) {

@@ -10,6 +10,7 @@
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hunt/files/files.h"
@@ -401,8 +402,9 @@ absl::StatusOr<std::vector<std::string>> DefectsOf(const ProtocolDriver& protoco
   if (known.empty()) {
     return absl::InvalidArgumentError(
         std::string(protocol.name()) +
-        " has no planted defects, and so there is nothing to hunt: a protocol names its own by an "
-        "enumeration Defect, see core/protocol.h");
+        " has no planted defects, and so there is nothing to hunt: " +
+        internal::Hint("a protocol names its own by an enumeration Defect, see core/protocol.h",
+                       "name them in {defects}"));
   }
   if (options.defects.empty()) return chosen;
   harmless.clear();

@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
@@ -186,8 +187,10 @@ absl::Status WriteHistory(const std::string& history, const ProtocolDriver& prot
   if (!history.empty()) return WriteFile(path, history);
   return absl::InvalidArgumentError(
       "--history: " + std::string(protocol.name()) +
-      " does not say how its operations are written in a history: it needs a HistoryOf, see "
-      "invariants/linearizability/history_of.h");
+      internal::Hint(
+          " does not say how its operations are written in a history: it needs a HistoryOf, see "
+          "invariants/linearizability/history_of.h",
+          " has no history that `check` could read: see {workload}"));
 }
 
 void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
@@ -333,7 +336,7 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
                std::string(kPortfolio) + ", a mix of all")
       .Offers(strategies);
   command.AddFlag("--guess-roles", choices_.guess_roles,
-                  "Strategies guess who leads, as they do for a protocol without Summarize");
+                  "Strategies guess who leads, as they do if the nodes do not say it");
 }
 
 void ChoiceOptions::AddLoad(Subcommand& command) {

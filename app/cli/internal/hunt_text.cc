@@ -5,11 +5,28 @@
 #include <cstdio>
 
 #include "absl/strings/str_join.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/sim/engine/draw_options.h"
 
 namespace stampede {
 namespace {
+
+// The packages for Python and Go replace the clocks and random numbers of their libraries.
+const char* UsualSourcesOfChance() {
+  switch (internal::LanguageOfNodes()) {
+    case internal::NodeLanguage::kCpp:
+      return "no static variables,\nno clock, no std::rand(), no addresses, no order of a hash map";
+    case internal::NodeLanguage::kPython:
+      return "no state of a library,\nno id(), no order of a set of objects, no clock or chance "
+             "from an extension module";
+    case internal::NodeLanguage::kGo:
+      return "no global variables,\nno order of a map, no goroutines, no select, no addresses";
+    case internal::NodeLanguage::kOther: break;
+  }
+  return "no global variables,\nno threads, no real clock or chance, no addresses, no order of a "
+         "hash map";
+}
 
 std::string ShowTally(std::string_view name, const Tally& tally, std::uint64_t runs,
                       const Style& style) {
@@ -315,15 +332,17 @@ std::string ShowNondeterminism(const HuntResult& result,
   const Nondeterminism& first = result.nondeterministic.front();
   if (first.where == RepeatedIn::kSecondOpinion) {
     return Colored(style.red, "Two checkers disagree.", style) + "\nRun seed " +
-           std::to_string(first.run_seed) + ": " + first.what +
-           ".\nThis is a defect of Stampede, or HistoryOf depends on more than its "
-           "arguments.\n`replay` with --history writes the history, for `check`.\n";
+           std::to_string(first.run_seed) + ": " + first.what + ".\nThis is a defect of Stampede" +
+           internal::Hint(", or HistoryOf depends on more than its arguments", "") +
+           ".\n`replay` with --history writes the history, for `check`.\n";
   }
   if (first.where == RepeatedIn::kAlone) {
     return Colored(style.red, "State left by one run changes another.", style) + "\nRun seed " +
            std::to_string(first.run_seed) + ": " + first.what +
-           ".\nA step may depend on its state and its input, and on nothing else: no static "
-           "variables. Or it\nhas damaged memory: build with -fsanitize=address.\n";
+           ".\nA step may depend on its state and its input, and on nothing else: " +
+           internal::Hint(
+               "no static variables. Or it\nhas damaged memory: build with -fsanitize=address.\n",
+               "no global variables,\nalso in the libraries that it calls.\n");
   }
   std::string text = Colored(style.red,
                              "The protocol is not deterministic: " +
@@ -335,8 +354,8 @@ std::string ShowNondeterminism(const HuntResult& result,
   const std::string where =
       difference.has_value() ? Show(*difference) : "further repetitions came out the same";
   return text + ": " + where +
-         "\nA step may depend on its state and its input, and on nothing else: no static variables,"
-         "\nno clock, no std::rand(), no addresses, no order of a hash map.\n";
+         "\nA step may depend on its state and its input, and on nothing else: " +
+         UsualSourcesOfChance() + ".\n";
 }
 
 }  // namespace stampede

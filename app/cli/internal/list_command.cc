@@ -4,6 +4,7 @@
 
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/enum_names.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/histories/model_description.h"
 #include "stampede/histories/shipped_types.h"
@@ -81,8 +82,10 @@ void ListModels() {
   for (const ShippedType& shipped : ShippedTypes()) {
     ListModel(shipped.type.name, shipped.what, shipped.type.operations);
   }
-  std::cout << "A model of your own is a struct in C++, checked by stampede::CheckMain: "
-               "docs/checking.md\n";
+  std::cout << internal::Hint(
+      "A model of your own is a struct in C++, checked by stampede::CheckMain: "
+      "docs/checking.md\n",
+      "Nodes can bring a model of their own: docs/python-and-go.md\n");
 }
 
 constexpr std::pair<std::string_view, std::string_view> kLists[] = {

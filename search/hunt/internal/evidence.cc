@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "stampede/core/internal/judged.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/runs/hunt_summary.h"
@@ -68,8 +69,11 @@ class HuntGaps {
            "answers left out",
            WithCommas(counts.answered - counts.judged) + " of " + WithCommas(counts.answered) +
                " answers were not checked.",
-           {"Linearizability leaves out an operation for which HistoryOf::Asked returns false.",
-            "In a hunt it knows the models register, cas-register, kv and accumulator."},
+           {Hint(
+                "Linearizability leaves out an operation for which HistoryOf::Asked returns false.",
+                "The model of {workload} leaves out their operations."),
+            Hint("In a hunt it knows the models register, cas-register, kv and accumulator.",
+                 "An invariant of yours can check them.")},
            "not every answer was checked"});
     } else if (counts.without_reads == counts.answered) {
       gaps_.push_back(
@@ -105,7 +109,9 @@ class HuntGaps {
         {kUndecided,
          "halted runs",
          "Every run halted, so liveness was never checked.",
-         {"The protocol's WithinFaultModel or CanProgress promises no progress in any of them."},
+         {Hint(
+             "The protocol's WithinFaultModel or CanProgress promises no progress in any of them.",
+             "{faults} or {progress} promises no progress in any of them.")},
          "every run halted"});
   }
 

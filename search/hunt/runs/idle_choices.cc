@@ -3,13 +3,20 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 
 namespace stampede::internal {
 namespace {
 
-std::string_view WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver& protocol) {
-  const auto unless = [](bool possible, std::string_view why) { return possible ? "" : why; };
+std::string BudgetAllows(const std::string& what) {
+  return internal::Hint("the protocol's Budget", "{faults}") + " allows " + what;
+}
+
+std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver& protocol) {
+  const auto unless = [](bool possible, std::string_view why) {
+    return std::string(possible ? "" : why);
+  };
   const ClockBounds clocks = Narrower(shape.faults.clocks, shape.budget.clocks);
   if (!shape.faults.Allows(kind)) return "it is switched off";
   if (IsCut(kind)) return unless(shape.replicas + shape.clients > 1, "there is only one node");
@@ -23,11 +30,12 @@ std::string_view WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolD
       return unless(clocks.jump > Duration(), "the bound on jumps of clocks is 0");
     case FaultKind::kRestart:
     case FaultKind::kTargetedCrash:
-      return unless(shape.budget.restarts, "the protocol's Budget allows no restart");
+      return unless(shape.budget.restarts, BudgetAllows("no restart"));
     case FaultKind::kClientCrash:
       if (shape.clients == 0) return "there are no clients";
       return unless(shape.budget.client_crashes,
-                    "the protocol's Budget allows no crash of a client");
+                    internal::Hint("the protocol's Budget allows no crash of a client",
+                                   "the clients of this protocol do not crash"));
     case FaultKind::kSlowLink: return unless(shape.replicas > 1, "there is only one replica");
     case FaultKind::kSlowDisk:
     case FaultKind::kFullDisk:
@@ -38,17 +46,18 @@ std::string_view WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolD
     case FaultKind::kGarbage:
     case FaultKind::kRot:
       if (!shape.files) return "only hosted nodes have file systems";
-      if (!shape.budget.restarts) return "the protocol's Budget allows no restart";
-      return unless(kind != FaultKind::kRot || shape.budget.rots > 0,
-                    "the protocol's Budget allows no rot");
+      if (!shape.budget.restarts) return BudgetAllows("no restart");
+      return unless(kind != FaultKind::kRot || shape.budget.rots > 0, BudgetAllows("no rot"));
     case FaultKind::kSyncErrors:
-      return unless(shape.syncs_fail, "the nodes have no files, or do not declare kSyncsFail");
+      return unless(shape.syncs_fail,
+                    internal::Hint("the nodes have no files, or do not declare kSyncsFail",
+                                   "the nodes have no files"));
     case FaultKind::kResets:
     case FaultKind::kFragments:
     case FaultKind::kFullBuffers: return unless(shape.sockets, "the nodes have no sockets");
     default:
       return unless((kind != FaultKind::kCrash && !IsLasting(kind)) || shape.budget.crashes > 0,
-                    "the protocol's Budget allows the loss of no replica");
+                    BudgetAllows("the loss of no replica"));
   }
 }
 
@@ -122,7 +131,8 @@ class IdleFinder {
         Note(option, "that fault is switched off");
       } else if (asked > most) {
         idle_.notes.push_back(option + " has no effect beyond " + show(most) + ": " + name_ +
-                              " promises to survive no more (`clocks` in its Budget)");
+                              " promises to survive no more" +
+                              internal::Hint(" (`clocks` in its Budget)", ": see {clocks}"));
       }
     };
     look("--clock-drift", &ClockBounds::drift_per_million, ShowDrift,
@@ -193,12 +203,12 @@ std::vector<SwarmShape> SampleShapes(const SeededRuns& runs) {
 
 std::string WhyImpossible(FaultKind kind, std::span<const SwarmShape> shapes,
                           const ProtocolDriver& protocol) {
-  std::string_view why;
+  std::string why;
   for (const SwarmShape& shape : shapes) {
     why = WhyNot(kind, shape, protocol);
     if (why.empty()) break;
   }
-  return std::string(why);
+  return why;
 }
 
 }  // namespace stampede::internal
