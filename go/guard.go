@@ -29,16 +29,20 @@ var (
 	}
 	// All timers and tickers begin in one of these, in one version of Go or another.
 	refused = map[string]any{
-		"time.Sleep":      refusedWait,
+		"time.Sleep":      refusedSleep,
 		"time.startTimer": refusedWait,
 		"time.newTimer":   refusedWait,
 		"time.resetTimer": refusedWait,
 		"time.modTimer":   refusedWait,
 	}
-	entries       map[uintptr]string // of those functions
-	unguarded     string             // for the hello
-	hasBackground bool               // goroutines that are older than all nodes
+	entries       map[uintptr]string     // of those functions
+	realCode      = map[uintptr]uint64{} // what the jumps have replaced
+	unguarded     string                 // for the hello
+	hasBackground bool                   // goroutines that are older than all nodes
 )
+
+// ourPrefix begins the names of this package's functions, under whichever path it was imported.
+var ourPrefix = reflect.TypeOf(Env{}).PkgPath() + "."
 
 // This runs before the variables of package main get their values.
 func init() {
@@ -67,6 +71,13 @@ func refuseWaiting() {
 	redirect(refused)
 }
 
+// leaveSimulation lets what follows Serve wait, as a profiler does when it stops.
+func leaveSimulation() {
+	for entry, code := range realCode {
+		rewrite(entry, func(uint64) uint64 { return code })
+	}
+}
+
 func simulatedNow() time.Time {
 	if current.checking && !isLogging() {
 		current.refuse("an invariant calls time.Now, but each node has a clock of its own",
@@ -88,6 +99,19 @@ func simulatedRead(_ unsafe.Pointer, buffer []byte) (int, error) {
 		copy(buffer[at:], word[:])
 	}
 	return len(buffer), nil
+}
+
+// Up to Go 1.20, the goroutine that collects a CPU profile sleeps between its reads.
+func refusedSleep(duration time.Duration) {
+	frames, _ := callers()
+	for _, frame := range frames {
+		if frame.Function == "runtime/pprof.profileWriter" {
+			span := syscall.NsecToTimeval(int64(duration))
+			syscall.Select(0, nil, nil, nil, &span)
+			return
+		}
+	}
+	refusedWait()
 }
 
 func refusedWait() {
@@ -131,23 +155,30 @@ func findEntries() map[uintptr]string {
 	return found
 }
 
-// redirect leaves a function as it is where the system forbids writing to code.
 func redirect(replacements map[string]any) {
-	const jump, size, runnable = 0xE9, 5, syscall.PROT_READ | syscall.PROT_EXEC
+	const jump, size = 0xE9, 5
 	for entry, name := range entries {
 		if replacements[name] == nil {
 			continue
 		}
-		begin := entry &^ uintptr(os.Getpagesize()-1)
-		page := unsafe.Slice(*(**byte)(unsafe.Pointer(&begin)), os.Getpagesize())
-		if syscall.Mprotect(page, runnable|syscall.PROT_WRITE) != nil {
-			continue
-		}
-		code := page[entry-begin:]
 		target := reflect.ValueOf(replacements[name]).Pointer()
-		// One store, in case another thread is calling the function.
-		binary.LittleEndian.PutUint64(code,
-			binary.LittleEndian.Uint64(code)>>(8*size)<<(8*size)|uint64(uint32(target-entry-size))<<8|jump)
-		_ = syscall.Mprotect(page, runnable)
+		rewrite(entry, func(code uint64) uint64 {
+			realCode[entry] = code
+			return code>>(8*size)<<(8*size) | uint64(uint32(target-entry-size))<<8 | jump
+		})
 	}
+}
+
+// rewrite changes the first bytes of a function, unless the system forbids writing to code.
+func rewrite(entry uintptr, change func(code uint64) uint64) {
+	const runnable = syscall.PROT_READ | syscall.PROT_EXEC
+	begin := entry &^ uintptr(os.Getpagesize()-1)
+	page := unsafe.Slice(*(**byte)(unsafe.Pointer(&begin)), os.Getpagesize())
+	if syscall.Mprotect(page, runnable|syscall.PROT_WRITE) != nil {
+		return
+	}
+	code := page[entry-begin:]
+	// One store, in case another thread is calling the function.
+	binary.LittleEndian.PutUint64(code, change(binary.LittleEndian.Uint64(code)))
+	_ = syscall.Mprotect(page, runnable)
 }

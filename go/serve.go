@@ -66,6 +66,7 @@ func Serve[N Node](protocol Protocol[N]) {
 	// Steps come one at a time. Idle threads would only spin.
 	runtime.GOMAXPROCS(1)
 	refuseWaiting()
+	defer leaveSimulation()
 	if err := serve(protocol, build(), pipe(3), pipe(4)); err != nil {
 		fmt.Fprintln(os.Stderr, "stampede:", err)
 		os.Exit(2)
@@ -220,7 +221,7 @@ func callers() (all []runtime.Frame, inStep bool) {
 	frames := runtime.CallersFrames(counters[:count])
 	for more := true; more; {
 		var frame runtime.Frame
-		if frame, more = frames.Next(); strings.HasPrefix(frame.Function, "stampede.serve") {
+		if frame, more = frames.Next(); strings.HasPrefix(frame.Function, ourPrefix+"serve") {
 			return all, true
 		}
 		all = append(all, frame)
@@ -233,7 +234,7 @@ func stack() string {
 	frames, _ := callers()
 	var lines []string
 	for _, frame := range frames {
-		isOurs := strings.HasPrefix(frame.Function, "stampede.") && !strings.HasSuffix(frame.File, "_test.go")
+		isOurs := strings.HasPrefix(frame.Function, ourPrefix) && !strings.HasSuffix(frame.File, "_test.go")
 		if !strings.HasPrefix(frame.Function, "runtime.") && !isOurs && len(lines) < 40 {
 			lines = append(lines, fmt.Sprintf("%s:%d in %s", frame.File, frame.Line, frame.Function))
 		}

@@ -19,6 +19,8 @@
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/standard_output.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/core/internal/node_language.h"
+#include "stampede/hunt/process/debuggers.h"
 
 namespace stampede {
 namespace {
@@ -63,6 +65,13 @@ int DoWithOutput(const CommandWork& work, const Arguments& arguments) {
   return WithFileAsOutput(*files.front(), [&] { return Do(work, arguments); });
 }
 
+// Only --log can stand before the command.
+bool ShowsSingleRuns(const std::vector<std::string>& words) {
+  std::size_t at = 1;
+  while (at < words.size() && words[at].starts_with("--log")) at += words[at] == "--log" ? 2U : 1U;
+  return at < words.size() && (words[at] == "replay" || words[at] == "run" || words[at] == "debug");
+}
+
 int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocols,
              const Explorers& explorers, NodeLoader* load_node) {
   // Accept "help" and "help COMMAND", as other tools do.
@@ -79,7 +88,9 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
   ProtocolRegistry of_node;
   std::vector<std::string> required;
   std::string node_build;
+  internal::SetLanguageOfNodes(internal::NodeLanguage::kCpp);
   if (!node.empty()) {
+    if (ShowsSingleRuns(others)) internal::AllowDebuggers(node);
     const bool explores = others.size() > 1 && others[1] == "explore";
     auto loaded = !explores ? load_node(node)
                             : absl::InvalidArgumentError(
@@ -88,6 +99,7 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
       StartLog("info", program.name()).IgnoreError();
       return RefuseInput(loaded.status(), "--node " + ShellWord(node));
     }
+    internal::SetLanguageOfNodes(internal::LanguageOfBuild(loaded->build));
     of_node.Add(std::move(loaded->driver));
     required = std::move(loaded->required);
     node_build = std::move(loaded->build);

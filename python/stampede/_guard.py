@@ -1,7 +1,7 @@
 """Keeps nodes from real files, sockets, processes and threads, until the program has ended.
 
 An audit hook refuses what Python itself does, and names the place. Descriptors from the program's
-start get stand-ins. The kernel refuses what code in C does to files.
+start get stand-ins. The kernel refuses what code in C does to files. _exit.py has the exceptions.
 """
 
 import contextlib
@@ -21,7 +21,8 @@ import tempfile
 from collections.abc import Callable
 from typing import Any
 
-from stampede import _world
+from stampede import _terminal, _world
+from stampede._exit import Exit
 from stampede._step import is_called_by, step
 
 _FILES = "change real files", "use env.disk, and for its log print or logging"
@@ -57,6 +58,7 @@ _WRITES = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _TOOLS = ("coverage", "cProfile", "profile", "profiling", "debugpy", "pydevd")
 
 _libc = ctypes.CDLL(None)
+_exit: Exit | None = None
 
 
 def _is_harmless(event: str, arguments: tuple[Any, ...]) -> bool:
@@ -80,7 +82,11 @@ def _error(refusal: tuple[str, str]) -> RuntimeError:
 
 
 def _audit(event: str, arguments: tuple[Any, ...]) -> None:
+    if event in _terminal.EVENTS:
+        _terminal.attend(event)
     if event in _REFUSED and not _is_harmless(event, arguments) and not is_called_by(_TOOLS):
+        if _REFUSED[event] is _FILES and _exit is not None and _exit.allows(event, arguments):
+            return
         names = [repr(one) for one in arguments[:2] if isinstance(one, (str, bytes, os.PathLike))]
         step.refuse(_error(_REFUSED[event]), f"refused: {event} {' '.join(names)}")
 
@@ -119,10 +125,14 @@ def _keep_logging() -> set[int]:
     return descriptors
 
 
-def _ask_the_kernel() -> bool:
-    """Denies this thread all changes of files and all TCP, if the kernel has landlock(7)."""
+def _ask_the_kernel(but_new_files: bool = False) -> bool:
+    """Denies this thread all changes of files and all TCP, if the kernel has landlock(7).
+
+    The kernel cannot tell a new file from an old one, so `but_new_files` allows writes to both.
+    """
     create_ruleset, add_rule, restrict_self, no_new_privileges = 444, 445, 446, 38
     write_file, remove_and_make, refer, truncate = 1 << 1, 0x1FF << 4, 1 << 13, 1 << 14
+    make_file = 1 << 8
 
     def call(function: Any, *arguments: int | bytes) -> int:
         return int(function(*(ctypes.c_long(a) if isinstance(a, int) else a for a in arguments)))
@@ -131,11 +141,13 @@ def _ask_the_kernel() -> bool:
     if version < 1:
         return False
     of_files = write_file | remove_and_make | refer * (version >= 2) | truncate * (version >= 3)
+    if but_new_files:
+        of_files &= ~(write_file | make_file)
     denied = struct.pack("=QQ", of_files, 0b11 * (version >= 4))
     rules = call(_libc.syscall, create_ruleset, denied, len(denied), 0)
     if rules < 0:
         return False
-    for device in _DEVICES:
+    for device in () if but_new_files else _DEVICES:
         with contextlib.suppress(OSError):
             path = os.open(device, os.O_PATH)
             call(_libc.syscall, add_rule, rules, 1, struct.pack("=Qi", write_file, path), 0)
@@ -157,6 +169,7 @@ class Guard:
     """Making it turns the guard on, for good."""
 
     def __init__(self) -> None:
+        global _exit
         self._files: list[tuple[int, str]] = []  # stand-ins, and the paths of the real ones
         self._buffers: list[io.IOBase] = []
         self._listeners: list[socket.socket] = []  # the far ends of stand-ins for sockets
@@ -167,9 +180,11 @@ class Guard:
         self.gap = ""  # what is not guarded, for the hello
         if tool is not None:
             self.gap = f"code in C, and files and sockets that are open, since {tool} is loaded"
+            _exit = Exit(None)
         else:
             _refuse_mapped_files()
             self._replace_descriptors(logs)
+            _exit = Exit(lambda: _ask_the_kernel(but_new_files=True))
             if not _ask_the_kernel():
                 self.gap = "code in C can change real files, since the kernel has no Landlock"
         _world.replace(_unaudited())

@@ -58,6 +58,9 @@ class Server(Generic[N]):
                 output.flush()
         step.node, step.is_muted = None, True
         sys.unraisablehook = sys.__unraisablehook__
+        # The nodes go while the guard is whole: the functions of atexit may do more.
+        self.runs, self.run, step.process = {}, _Run(), Process()
+        gc.collect()
 
     def answer(self, given: dict[str, Any]) -> None:
         step.node = step.clocks = step.waiting = None

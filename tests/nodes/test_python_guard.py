@@ -120,7 +120,7 @@ def test_a_hunt_leaves_the_folder_untouched(folder, place):
 
 
 def run_to_its_end(folder, *options):
-    """The command kills a program. This gives it two steps, and then the end of its input."""
+    """Gives the program two steps and the end of its input. Returns what it printed."""
     common = {"run": 1, "node": 0, "now": 10**9, "random": 1}
     start = {"input": "start", "nodes": 1, "incarnation": 0, "groups": {"all": [0]}, "defect": "a"}
     start |= {"knobs": [], "forget": [], "disk": {"records": {}, "dropped": 0, "log": []}}

@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "stampede/cli/internal/log.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/hunt/process/debuggers.h"
 #include "stampede/hunt/process/usable_machine.h"
 
 namespace stampede {
@@ -50,6 +51,8 @@ void ChildOptions::AddTo(Subcommand& command) {
 }
 
 absl::Status ChildOptions::Parse() {
+  // A debugger is started once, so one process makes all runs.
+  if (internal::NodeIsDebugger()) in_process_ = true;
   OptionErrors errors;
   limits_.step_timeout = errors.Take(ParseSpan(step_timeout_), "--step-timeout");
   limits_.memory = errors.Take(ParseBytes(memory_), "--memory");

@@ -7,10 +7,12 @@
 #include <map>
 
 #include "stampede/cli/internal/inputs.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_report.h"
+#include "stampede/hunt/process/debuggers.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/report/internal/causes.h"
@@ -48,6 +50,19 @@ bool IsTraced() {
     if (line.starts_with(kTracer)) return line.find_first_of("123456789") != std::string::npos;
   }
   return false;
+}
+
+std::string HowToBreak(const ReplayOptions& options) {
+  const std::string instead = "it stops Stampede, not the node. ";
+  switch (internal::LanguageOfNodes()) {
+    case internal::NodeLanguage::kPython: return instead + "Call breakpoint() in the node";
+    case internal::NodeLanguage::kGo: return instead + "Replay with --node \"dlv debug\"";
+    case internal::NodeLanguage::kOther: return instead + "Attach a debugger to the program";
+    case internal::NodeLanguage::kCpp: break;
+  }
+  return "no debugger is attached to this process; start it as `gdb --args " +
+         options.context.program.Typed("replay " + ShellWord(options.runs.front())) +
+         " ... --break " + std::to_string(options.stop_before.value_or(0)) + "`, and `run`";
 }
 
 // Rejects options that do not work with several runs.
@@ -99,10 +114,7 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
   errors.RefuseIf(options.at == 0, "--at: the first step of a run is step 1");
   errors.RefuseIf(options.stop_before == 0, "--break: the first step of a run is step 1");
   if (options.stop_before.has_value()) {
-    errors.RefuseIf(!IsTraced(),
-                    "--break: no debugger is attached to this process; start it as `gdb --args " +
-                        options.context.program.Typed("replay " + ShellWord(options.runs.front())) +
-                        " ... --break " + std::to_string(*options.stop_before) + "`, and `run`");
+    errors.RefuseIf(!IsTraced(), "--break: " + HowToBreak(options));
   }
   for (const std::string& word : Words({options.state})) {
     errors.RefuseIf(!CanBeNode(word, options.context.protocols),
@@ -251,8 +263,9 @@ class ReplayOutput {
   void Show(const RunOutcome& outcome, const ProtocolDriver& protocol,
             const std::function<void(const RunOutputs&)>& again) {
     report_.outcome = outcome;
+    // The run that tells the causes would stop at each breakpoint once more.
     if (outcome.violation.has_value() && !IsFatal(outcome.violation->invariant) &&
-        !options_.stop_before.has_value()) {
+        !options_.stop_before.has_value() && internal::TimeInDebuggers().count() == 0) {
       report_.SetCauses(report::TellCauses(outcome, again));
     }
     std::cout << states_.text();
@@ -454,8 +467,11 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
               "Print what each step of these nodes, such as r0,r1, changes in their states");
   command.Add("--at", options->at,
               "With --state: print the states after this step, and end the run there");
-  command.Add("--break", options->stop_before,
-              "Stop before this step where the command runs under a debugger such as gdb");
+  command.Add(
+      "--break", options->stop_before,
+      internal::Hint("Stop before this step where the command runs under a debugger such as gdb",
+                     "Stop Stampede before this step, if it runs under a debugger. It does not "
+                     "stop the node"));
   options->children.AddTo(command);
   command.Usual({"--until", "--trace", "--scenario", "--state", "--tolerant"});
   command.AddExample(

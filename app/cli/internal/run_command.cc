@@ -8,6 +8,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
 #include "stampede/hunt/internal/evidence.h"
+#include "stampede/hunt/process/debuggers.h"
 #include "stampede/hunt/process/usable_machine.h"
 
 namespace stampede {
@@ -32,6 +33,7 @@ absl::Status CheckScenarioOptions(ScenarioOptions& options) {
   errors.Note(CheckInputs(options.paths));
   errors.Note(options.children.Parse());
   options.run.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
+  if (internal::NodeIsDebugger()) options.run.jobs = 1;
   options.run.limits = options.children.limits();
   options.run.timeout = errors.Take(ParseSpan(options.timeout), "--timeout");
   return errors.first();

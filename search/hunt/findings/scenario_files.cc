@@ -14,6 +14,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/files/output_file.h"
+#include "stampede/hunt/process/debuggers.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/trace_check.h"
@@ -166,7 +167,7 @@ class FileInChild {
   bool Watch() {
     if (child_ == nullptr) return false;
     const auto taken = std::chrono::steady_clock::now() - start_;
-    if (taken > options_.timeout) {
+    if (taken - (internal::TimeInDebuggers() - debugged_before_) > options_.timeout) {
       const std::string step = std::to_string(child_->step());
       child_ = nullptr;
       return Fail("it did not end within " + std::to_string(options_.timeout.count()) +
@@ -226,6 +227,7 @@ class FileInChild {
   const ScenarioRunOptions& options_;
   ScenarioFileResult& result_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  const std::chrono::nanoseconds debugged_before_ = internal::TimeInDebuggers();
   std::vector<FatalStep> fatal_steps_;
   std::unique_ptr<ChildProcess> child_;
 };

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/process/run_executor.h"
@@ -139,8 +140,10 @@ class ProcessHunt {
       shared_->stop = true;
       stopped_at_ = Clock::now();
     }
-    // Give runs that are nearly done a moment to finish.
-    const std::chrono::milliseconds patience(stop_.load() ? 50 : 100);
+    // Give runs that are nearly done a moment to finish. The program of a node dies with its job,
+    // and a tool that measures it would write nothing.
+    const bool has_programs = internal::LanguageOfNodes() != internal::NodeLanguage::kCpp;
+    const std::chrono::milliseconds patience(stop_.load() ? 50 : has_programs ? 10'000 : 100);
     const bool out_of_patience = stopped_at_.has_value() && Clock::now() - *stopped_at_ > patience;
     bool some = false;
     for (Job& job : jobs_) {
