@@ -14,7 +14,8 @@ list(APPEND template_files
   raft/CMakeLists.txt raft/README.md raft/main.cc raft/protocol_name.cc raft/protocol_name.h
   raft/protocol_name_driver.h raft/protocol_name_test.cc
   raft/scenarios/heartbeat-truncates.json
-  python/.gitignore python/README.md python/node.py python/pyproject.toml python/test_node.py
+  python/.gitignore python/README.md python/conftest.py python/node.py python/pyproject.toml
+  python/test_node.py
   go/.gitignore go/README.md go/go.mod go/node.go go/node_test.go)
 list(TRANSFORM template_files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/templates/
      OUTPUT_VARIABLE template_paths)

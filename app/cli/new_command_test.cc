@@ -81,7 +81,7 @@ TEST(WriteNewProject, GivesOtherLanguagesNoFileOfCpp) {
     EXPECT_THAT(project->files, testing::AllOf(testing::Contains("README.md"),
                                                Not(testing::Contains("CMakeLists.txt"))));
     for (const std::string& file : project->files) {
-      for (const std::string word : {"ProtocolName", "protocol_name", "planted-", "PACKAGE_FOLDER"})
+      for (const std::string word : {"ProtocolName", "protocol_name", "planted-"})
         EXPECT_THAT(ReadFile(project->folder + "/" + file).value(), Not(HasSubstr(word))) << file;
     }
   }

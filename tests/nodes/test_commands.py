@@ -209,8 +209,8 @@ def test_go_gets_the_module_from_git(repository, go_project, tmp_path):
     }
     for words in (
         "mod init example.com/mine",
-        "mod edit -replace stampede=git.invalid/stampede.git/go@main",
-        "get stampede",
+        "mod edit -replace stampede.invalid/stampede=git.invalid/stampede.git/go@main",
+        "get stampede.invalid/stampede",
         "build .",
     ):
         run("go", *words.split(), cwd=tmp_path, **offline)

@@ -137,10 +137,32 @@ void SayHowToHuntNode(const NewProject& project, const Program& program) {
       << "The first hunt finds the defect, the second nothing. README.md says how to go on.\n";
 }
 
+// Go finds a module only by its path or on a server. With a copy, the project works on any machine.
+absl::Status CopyGoModule(const std::filesystem::path& package, const std::filesystem::path& copy) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(package)) {
+    const std::string path = entry.path().lexically_relative(package);
+    if (path != "go.mod" && (!path.ends_with(".go") || path.ends_with("_test.go"))) continue;
+    const auto text = ReadFile(entry.path());
+    if (!text.ok()) return text.status();
+    if (auto status = WriteFile(copy / path, *text); !status.ok()) return status;
+  }
+  return absl::OkStatus();
+}
+
 int MakeProject(const NewOptions& options, const Program& stampede) {
+  const bool is_go = options.language == "go" || options.kind == "go";
+  const std::string package = internal::PackageFolder("go");
+  if (is_go && !std::filesystem::exists(package + "/go.mod")) {
+    return RefuseInput(
+        absl::NotFoundError("the module for Go is not in " + package + ": install Stampede again"));
+  }
   const auto project =
       WriteNewProject(".", options.name, options.kind.empty() ? options.language : options.kind);
   if (!project.ok()) return RefuseInput(project.status());
+  if (is_go) {
+    const absl::Status copied = CopyGoModule(package, project->folder + "/third_party/stampede");
+    if (!copied.ok()) return RefuseInput(copied);
+  }
   const std::string program = "build/" + project->names.program;
   std::cout << "Made " << options.name << "/, a project of " << project->files.size()
             << " files with the defect " << project->kind.defect << " planted. Next:\n\n"
@@ -217,14 +239,10 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   if (auto status = CheckIsFree(project.folder); !status.ok()) return status;
 
   const std::string guard = absl::AsciiStrToUpper(names->program);
-  // It stands between double quotes, in TOML or go.mod.
-  const std::string package =
-      Replaced(internal::PackageFolder(kind->name), {{"\\", "\\\\"}, {"\"", "\\\""}});
   const auto fill = [&](std::string_view text) {
     return Replaced(text, {{"ProtocolName", names->type},
                            {"protocol_name", names->program},
                            {"PROTOCOL_NAME", guard},
-                           {"PACKAGE_FOLDER", package},
                            {"planted-defect", {kind->defect.data(), kind->defect.size()}}});
   };
   for (const ProjectTemplate& file : files) {

@@ -2,7 +2,7 @@
 //
 // A template is a real source file with these placeholders: ProtocolName for the protocol's type;
 // protocol_name and PROTOCOL_NAME for files, targets and include guards; planted-defect for the
-// name of the planted defect; PACKAGE_FOLDER for the place of the package for Python or Go.
+// name of the planted defect.
 #ifndef STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 #define STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 

@@ -2,7 +2,7 @@ module example.com/protocol_name
 
 go 1.19
 
-require stampede v0.0.0
+require stampede.invalid/stampede v0.0.0
 
-// The module that came with the command.
-replace stampede => "PACKAGE_FOLDER"
+// A copy of the module that came with the command.
+replace stampede.invalid/stampede => ./third_party/stampede

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"stampede"
+	"stampede.invalid/stampede"
 )
 
 const primary = 0

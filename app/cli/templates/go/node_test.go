@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"stampede/stampedetest"
+	"stampede.invalid/stampede/stampedetest"
 )
 
 func TestSurvivesFaults(t *testing.T) {
