@@ -1,7 +1,7 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
 .PHONY: train-pgo train-package test-old-programs self-test bench-compile
 .PHONY: configure-cluster cluster test-cluster test-cluster-all bench-cluster
-.PHONY: check-nodes test-nodes test-nodes-all
+.PHONY: check-nodes test-nodes test-nodes-all wheel test-wheel
 .PHONY: help chaos large hunt test test-all configure build install bench bench-check pgo scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
         format-check lint tidy develop-tools clean report-page check-report-page test-browser
 
@@ -53,6 +53,8 @@ help:
 	@echo 'make large                     files as large as the limits allow, under 4 GB of memory'
 	@echo 'make deb                       Debian packages, in build/package'
 	@echo 'make test-deb                  installs them in a bare chroot and uses them there; as root'
+	@echo 'make wheel                     the command and the package for Python, for pip, in build/wheel'
+	@echo 'make test-wheel                installs it in a chroot that has only Python, and uses it there; as root'
 	@echo 'make test-old-programs         builds and tests the examples and new projects of earlier commits'
 	@echo 'make test-slurm                hunts on a Slurm of one host that the test starts; as root'
 	@echo 'make nightly                   all that does not fit into CI: campaign, other builds, clang-tidy,'
@@ -218,7 +220,7 @@ self-test: build
 nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt self-test campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check bench-compile scoreboard \
-         pgo install deb test-old-programs test-nodes-all test-browser test-deb test-slurm
+         pgo install deb test-old-programs test-nodes-all test-browser test-deb test-wheel test-slurm
 nightly: test-all test-cluster-all
 
 deb: train-package
@@ -227,6 +229,15 @@ deb: train-package
 	@cpack --preset package
 test-deb:
 	tests/package/debian_package.sh
+
+wheel: configure
+	@tools/install-dependencies.sh wheel
+	@cmake --build --preset release -j $(JOBS) --target stampede
+	@rm -rf build/wheel
+	@/usr/bin/python3 tools/make_wheel.py build/release/cli/stampede build/wheel
+test-wheel: wheel
+	@tools/install-dependencies.sh package
+	tests/package/wheel.sh build/wheel/*.whl
 
 # With sizes of its own: SLURM_TEST_ARGS="--tasks 6 --runs 24000".
 test-slurm: configure

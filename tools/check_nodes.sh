@@ -27,7 +27,7 @@ mapfile -t python < <(git ls-files '*.py')
 typed() { MYPYPATH=python mypy --strict --ignore-missing-imports --no-error-summary --cache-dir build/mypy "$@"; }
 typed python/stampede tools/bench/nodes/*.py examples/pysyncobj/*.py
 typed app/cli/templates/python/node.py
-typed examples/cluster/*.py
+typed examples/cluster/*.py tools/make_wheel.py
 
 unformatted=$(git ls-files '*.go' | xargs gofmt -l)
 [[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }

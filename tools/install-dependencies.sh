@@ -3,6 +3,7 @@
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
 # `nodes` installs what the packages for Python and Go and their examples are tested with.
+# `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
 # `examples` installs what examples/sqlite needs.
 # `bench` installs what counts instructions. The one place that names what a build needs.
@@ -15,8 +16,9 @@ develop=(clang clang-format clang-tidy)
 package=(debootstrap dpkg-dev)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
-nodes=(git golang-go golang-etcd-server-dev mypy python3-pip python3-pysyncobj python3-pytest
-       python3-setuptools python3-venv python3-wheel)
+wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
+nodes=(delve git golang-go golang-etcd-server-dev mypy python3-coverage python3-pysyncobj python3-pytest
+       python3-venv "${wheel[@]}")
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)
@@ -29,13 +31,14 @@ case "${1:-build}" in
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
   bench) wanted=(valgrind golang-go python3) ;;
   nodes) wanted=("${nodes[@]}") ;;
+  wheel) wanted=("${wheel[@]}") ;;
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
   etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
   examples) wanted=(libsqlite3-dev) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|bench|cluster|etcd]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|wheel|bench|cluster|etcd]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

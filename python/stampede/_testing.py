@@ -1,6 +1,7 @@
 """Hunts and scenarios as tests, for pytest or unittest."""
 
 import os
+import pathlib
 import re
 import shlex
 import shutil
@@ -13,9 +14,20 @@ Path = str | os.PathLike[str]
 _FOUND = 1  # the exit code of a violation
 
 
+def _command() -> str | None:
+    """The command that was installed with this package need not be on the PATH, as in a venv."""
+    if "STAMPEDE" in os.environ:
+        return shutil.which(os.environ["STAMPEDE"])
+    for prefix in pathlib.Path(__file__).parents[:5]:
+        command = prefix / "bin/stampede"
+        if command.is_file() and (prefix / "share/stampede/python").is_dir():
+            return str(command)
+    return shutil.which("stampede")
+
+
 def _stampede(node: Path, arguments: list[str], expected: int) -> str:
     __tracebackhide__ = True
-    program = shutil.which(os.environ.get("STAMPEDE", "stampede"))
+    program = _command()
     if program is None:
         raise FileNotFoundError("the command stampede is not on the PATH, nor named by STAMPEDE")
     command = [program, *arguments, "--node", shlex.join([sys.executable, os.fspath(node)])]

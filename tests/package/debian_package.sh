@@ -5,33 +5,10 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-not_tried() {
-  echo "make test-deb: NOT TRIED, $1"
-  exit 0
-}
-
-[[ -r /etc/debian_version ]] || not_tried "this is not a Debian system"
-[[ $(id -u) -eq 0 ]] || not_tried "a chroot needs root"
+target=test-deb
+. tests/package/bare_system.sh
 make --no-print-directory deb
-
-codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
-# As apt of this machine has it: one mirror has the base system, others have updates.
-mirror=$(apt-get indextargets --format '$(REPO_URI)' \
-           'Created-By: Packages' "Codename: $codename" 'Component: main' | head -n 1)
-[[ -n $mirror ]] || not_tried "apt knows no mirror of $codename"
-
-root=$(mktemp -d)
-chmod 755 "$root"  # as the root of any system: apt reads as another user
-clean_up() { rm -rf --one-file-system "$root"; }
-trap clean_up EXIT
-debootstrap --variant=minbase "$codename" "$root" "$mirror" >"$root.log" 2>&1 || {
-  tail -n 20 "$root.log"
-  not_tried "debootstrap failed with $mirror"
-}
-rm "$root.log"
-
-in_chroot() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive "$@"; }
-add_packages() { in_chroot apt-get install -y -qq --no-install-recommends "$@" >/dev/null; }
+make_bare_system
 
 mkdir "$root/packages"
 cp build/package/stampede_*.deb build/package/stampede-dev_*.deb "$root/packages"

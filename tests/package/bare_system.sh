@@ -1,0 +1,32 @@
+# Sourced by the tests that need a bare Debian, with `target` set to their target of make. It ends the test with a
+# note where there can be none.
+
+not_tried() {
+  echo "make $target: NOT TRIED, $1"
+  exit 0
+}
+
+[[ -r /etc/debian_version ]] || not_tried "this is not a Debian system"
+[[ $(id -u) -eq 0 ]] || not_tried "a chroot needs root"
+
+# Installs the system in $root, which goes when the test ends.
+make_bare_system() {
+  codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
+  # As apt of this machine has it: one mirror has the base system, others have updates.
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' \
+             'Created-By: Packages' "Codename: $codename" 'Component: main' | head -n 1)
+  [[ -n $mirror ]] || not_tried "apt knows no mirror of $codename"
+
+  root=$(mktemp -d)
+  chmod 755 "$root"  # as the root of any system: apt reads as another user
+  clean_up() { rm -rf --one-file-system "$root"; }
+  trap clean_up EXIT
+  debootstrap --variant=minbase "$codename" "$root" "$mirror" >"$root.log" 2>&1 || {
+    tail -n 20 "$root.log"
+    not_tried "debootstrap failed with $mirror"
+  }
+  rm "$root.log"
+}
+
+in_chroot() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive "$@"; }
+add_packages() { in_chroot apt-get install -y -qq --no-install-recommends "$@" >/dev/null; }
