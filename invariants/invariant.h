@@ -13,6 +13,8 @@
 // - `bool undecided() const`: whether the invariant gave up checking in this run.
 // - `std::optional<Violation> AtEnd(seen, ghost)`: finishes a check that was put off. The run calls
 //   it once, unless a violation has ended it. `seen` shows its last step.
+// - `bool waits_for_reads() const`: a healed run goes on while this is true. `SetDemand(const
+//   LivenessDemand&)` tells the invariant before Start() how long healing may take.
 // - `static constexpr bool kJudgesAnswers = true`: the invariant holds the answers that clients get
 //   against what they asked. A hunt says so if none does. If it leaves some answers out,
 //   `std::uint64_t judged() const` counts the others.

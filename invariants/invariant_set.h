@@ -88,6 +88,10 @@ class InvariantSet {
     return ((!off_[i++] && Is::kInfo.name == name) || ...);
   }
 
+  // Whether `Is` has an invariant of this name that applies to P.
+  static bool Has([[maybe_unused]] std::string_view name) {
+    return ((Is::kInfo.name == name && Applies<Is>()) || ...);
+  }
   static bool IsOfLiveness(std::string_view name) { return stampede::IsOfLiveness(name); }
   // Whether a run has to come to an end by itself.
   bool demands_liveness() const { return liveness_.DemandsAnything(); }
@@ -111,7 +115,11 @@ class InvariantSet {
     counts_ = {};
     started_ = true;
     if constexpr (kHasTwoSummaries) own_summaries_.assign(cluster.replicas, {});
-    ForEachPart(*this, [&](auto& part) { part.Start(cluster, brief_); });
+    ForEachPart(*this, [&](auto& part) { part.Start(cluster, demand, brief_); });
+    ForEachWithPlace(*this, [&]([[maybe_unused]] auto& invariant, std::size_t) {
+      if constexpr (requires { invariant.SetDemand(demand); }) invariant.SetDemand(demand);
+    });
+    is_quiet_ = false;
     std::apply([&](auto&... invariant) { (invariant.Start(cluster), ...); }, invariants_);
     liveness_.Start(demand);
     if constexpr (kBoundsLeaders<P>) timeliness_.Start(cluster);
@@ -119,6 +127,8 @@ class InvariantSet {
 
   // Whether all invariants hold after the step. If not, violation() describes the failure.
   bool CheckAfterStep(const Observation<P>& seen) {
+    // A final read gives the nodes something to do, for which their liveness must grant time.
+    if (kMayWaitForReads && seen.healed && waits_for_reads() && IsOfReader(seen)) Disturb(seen.now);
     const Scope scope = ScopeOf(seen);
     if constexpr (kHasLog<P>) {
       if (scope == Scope::kState) ghost_.decided.Learn(seen);
@@ -156,13 +166,24 @@ class InvariantSet {
   // REQUIRES: CheckAfterStep() was false.
   const Violation& violation() const { return *violation_; }
 
-  bool settled() const { return liveness_.settled() && (halted() || !waits_for_leader()); }
+  bool settled() const {
+    return liveness_.settled() && (halted() || !waits_for_leader()) && !waits_for_reads();
+  }
+  // Whether an invariant, also one of a part, needs the run to go on for its final reads.
+  bool waits_for_reads() const {
+    if (!kMayWaitForReads || is_quiet_ || halted()) return false;
+    bool waits = InAnyPart([](const auto& checks) { return checks.waits_for_reads(); });
+    ForEachEnabled(*this, [&]([[maybe_unused]] const auto& invariant) {
+      if constexpr (requires { invariant.waits_for_reads(); }) waits |= invariant.waits_for_reads();
+    });
+    return waits;
+  }
   bool waits_for_leader() const {
     return timeliness_.waits() ||
            InAnyPart([](const auto& checks) { return checks.waits_for_leader(); });
   }
   bool halted() const { return liveness_.halted(); }
-  bool at_rest() const { return liveness_.at_rest(); }
+  bool at_rest() const { return liveness_.at_rest() && !waits_for_reads(); }
 
   // Whether some invariant gave up in this run without a verdict.
   bool undecided() const {
@@ -187,6 +208,7 @@ class InvariantSet {
   }
   // Call when the run has healed and has no events left. Afterwards it is settled, or violated.
   std::optional<Violation> CheckQuiet(const Observation<P>& seen, std::optional<NodeId> waiting) {
+    is_quiet_ = true;
     std::optional<Violation> violation = liveness_.WhenQuiet(seen);
     if (!violation.has_value()) violation = ConcludeLeaders(seen, /*for_ever=*/true);
     if (!violation.has_value() || violation->invariant != kProgressName || !waiting.has_value()) {
@@ -195,7 +217,10 @@ class InvariantSet {
     return CheckStuck(*waiting, seen.step, seen.now);
   }
   // Call before a command. The run is not settled until its next step shows that it is.
-  void Disturb(Time now) { liveness_.Disturb(now); }
+  void Disturb(Time now) {
+    is_quiet_ = false;
+    liveness_.Disturb(now);
+  }
   // Call when the run ends without a violation.
   std::optional<Violation> Conclude(const Observation<P>& seen) {
     std::optional<Violation> violation;
@@ -302,6 +327,18 @@ class InvariantSet {
     bool any = false;
     ForEachPart(*this, [&](const auto& part) { any = any || part.Any(test); });
     return any;
+  }
+
+  template <class I>
+  static constexpr bool kWaitsForReads = requires(const I& invariant) {
+    invariant.waits_for_reads();
+  };
+  static constexpr bool kMayWaitForReads = (kHasParts<P> || ... || kWaitsForReads<Is>);
+  // Whether a client took the step, or the session of a part.
+  bool IsOfReader(const Observation<P>& seen) const {
+    bool is = seen.node.is_client();
+    ForEachPart(*this, [&](const auto& part) { is = is || part.HasStepOfSession(seen); });
+    return is;
   }
 
   // The run follows the summaries of a part. The protocol's invariants judge its own.
@@ -496,6 +533,7 @@ class InvariantSet {
   ReplicaSummary own_before_;
   bool started_ = false;
   bool is_of_part_ = false;
+  bool is_quiet_ = false;  // no event is left, so no final read will come
   bool brief_ = false;
   bool assertions_off_ = false;
   std::vector<std::string> claims_off_;

@@ -16,9 +16,10 @@ struct InvariantsOf {
   static constexpr bool kIsDefault = true;
 };
 template <class P>
-requires requires {
+concept NamesInvariants = requires {
   typename P::Invariants;
-}
+};
+template <NamesInvariants P>
 struct InvariantsOf<P> {
   using Type = typename P::Invariants;
 };

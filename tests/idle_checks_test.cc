@@ -308,6 +308,11 @@ TEST(IdleChecks, EachRoleGetsItsFaultsAndNoOthers) {
   EXPECT_GT(times("tear of keeper"), 5);
 }
 
+TEST(IdleChecks, DisksThatNoRestartHasReadAreNamed) {
+  EXPECT_THAT(Hunt("--faults drop"), Says(0, "No replica was restarted"));
+  EXPECT_THAT(Hunt("").out, Not(HasSubstr("No replica was restarted")));
+}
+
 TEST(IdleChecks, ATornCrashSaysWhichWritesItKept) {
   EXPECT_THAT(Hunt("--set diary_is_short=true --no-shrink"),
               Says(1, "the torn crash kept write 1 (own), and lost write 2 (own)"));

@@ -26,6 +26,7 @@
 #include "stampede/core/progress.h"
 #include "stampede/harness/judge.h"
 #include "stampede/invariants/invariant_set.h"
+#include "stampede/invariants/invariants_of.h"
 #include "stampede/invariants/linearizability/history_of.h"
 
 namespace stampede {
@@ -33,7 +34,7 @@ namespace harness {
 
 inline constexpr std::string_view kUnitOfFinalReads = "final reads";
 
-// One check as an invariant. Use it through Checks, which lets the run wait for final reads.
+// One check as an invariant. Use it through Checks.
 template <class P, Check kCheck>
 class Judged {
   struct AsksIfApplies {
@@ -86,6 +87,7 @@ class Judged {
     return violation;
   }
 
+  bool waits_for_reads() const requires kConverges { return judge_.waits(); }
   bool undecided() const { return judge_.undecided(); }
   std::uint64_t judged() const requires kJudgesAnswers { return judge_.judged(); }
   bool has_observed() const requires kJudgesAnswers { return judge_.has_observed(); }
@@ -181,28 +183,6 @@ class Checks : public SetWithJudges<P, Is...> {
     return !IsOmitted(name) && Set::IsChecked(name);
   }
 
-  void Start(const Cluster<P>& cluster, const LivenessDemand& demand) {
-    std::get<Judged<P, Check::kConvergence>>(this->memory().invariants).SetDemand(demand);
-    Set::Start(cluster, demand);
-    is_quiet_ = false;
-  }
-  // A final read gives the nodes something to do, for which their liveness must grant time.
-  bool CheckAfterStep(const Observation<P>& seen) {
-    if (seen.healed && seen.node.is_client() && waits_for_reads()) Set::Disturb(seen.now);
-    return Set::CheckAfterStep(seen);
-  }
-  bool settled() const { return Set::settled() && !waits_for_reads(); }
-  bool at_rest() const { return Set::at_rest() && !waits_for_reads(); }
-  // No event is left, so no final read will come.
-  std::optional<Violation> CheckQuiet(const Observation<P>& seen, std::optional<NodeId> waiting) {
-    is_quiet_ = true;
-    return Set::CheckQuiet(seen, waiting);
-  }
-  void Disturb(Time now) {
-    is_quiet_ = false;
-    Set::Disturb(now);
-  }
-
   bool SawOnlyWrites() const {
     const WorkloadSpec workload = P::Harness();
     return workload.kind != WorkloadKind::kOwn && workload.promise != Promise::kUnchecked &&
@@ -233,11 +213,6 @@ class Checks : public SetWithJudges<P, Is...> {
     // Set shows its invariants only to those who may change them.
     return std::get<Judged<P, kCheck>>(const_cast<Checks*>(this)->memory().invariants).judge();
   }
-  bool waits_for_reads() const {
-    return JudgeOf<Check::kConvergence>().waits() && !is_quiet_ && !this->halted();
-  }
-
-  bool is_quiet_ = false;
 };
 
 // Whether P has the workload register or kv, and says so at compile time.
@@ -246,7 +221,19 @@ concept KeepsCells = requires {
   requires std::bool_constant<HasCells(P::Harness().kind)>::value;
 };
 
+template <class Set>
+inline constexpr bool kHasOnlyJudges = false;
+template <class P>
+inline constexpr bool kHasOnlyJudges<Checks<P>> = true;
+
 }  // namespace harness
+
+// A protocol with parts inherits Checks<Own> from the struct that it composes.
+template <NamesInvariants P>
+requires harness::kHasOnlyJudges<typename P::Invariants>
+struct InvariantsOf<P> {
+  using Type = harness::Checks<P>;
+};
 
 // Gives hunts their second opinion, and --history.
 template <harness::KeepsCells P>

@@ -8,6 +8,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "stampede/core/parts/composed.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/harness/test_system.h"
 #include "stampede/sim/swarm_worker.h"
@@ -54,6 +55,7 @@ struct Gossip {
   using Operation = harness::Operation;
   using Result = harness::Result;
   using Aim = AimOf<Gossip>;
+  using Invariants = Checks<Gossip>;
 
   static WorkloadSpec Harness() { return chosen; }
   static Operation DrawOperation(const Cluster<Gossip>& cluster, std::uint64_t key,
@@ -161,22 +163,54 @@ struct Gossip {
   }
 };
 
+// Each replica has Gossip as a part, and r0 passes the requests of clients on to it.
+struct Gateway : WithWorkload<Gateway> {
+  static constexpr WorkloadSpec kWorkload = {Kind::kBroadcast, Promise::kUnchecked};
+  using Inner = Part<Gossip, "gossip">;
+  using Message = std::variant<Request, Reply>;
+  struct Replica {
+    Inner::Member member;
+    Inner::Sessions sessions;
+    std::optional<Request> open;
+    STAMPEDE_FIELDS(Replica, member, sessions, open)
+  };
+
+  static ReplicaSet Servers(const Context<Gateway>&) { return ReplicaSet::First(1); }
+  static void OnMessage(const StepContext<Gateway>& context, Replica& self, NodeId,
+                        const Request& request, Effects<Gateway>&) {
+    if (self.open.has_value()) return;
+    self.open = request;
+    self.sessions.Ask(context.group(), request.operation);
+  }
+  static void OnAnswer(const StepContext<Gateway>&, Replica& self, const Inner::Answer& answer,
+                       Effects<Gateway>& out) {
+    out.Send(NodeId::Client(self.open->client), Reply{self.open->number, answer.result});
+    self.open.reset();
+  }
+  static void OnGiveUp(const StepContext<Gateway>&, Replica& self, const Inner::Answer&,
+                       Effects<Gateway>&) {
+    self.open.reset();
+  }
+};
+struct GossipAsPart : Composed<Gateway, Gateway::Inner> {};
+
 struct Hunted {
   std::string violation;  // the first: "name: summary"
   std::uint64_t final_reads = 0;
   AnswerCounts answers;
 };
 
+template <class P = Gossip>
 Hunted Hunt(const WorkloadSpec& workload, Flaw planted, std::uint64_t runs,
             Sabotage sabotage = Sabotage::kNone) {
   chosen = workload;
   flaw = planted;
-  HuntSettings<Gossip> settings;
+  HuntSettings<P> settings;
   settings.replicas = {3};
   settings.clients = {2, 3};
   settings.fault_events = planted == Flaw::kIsSlow ? 60 : 150;
   settings.sabotage = sabotage;
-  SwarmWorker<Gossip, Checks<Gossip>> worker(settings, {});
+  SwarmWorker<P, typename InvariantsOf<P>::Type> worker(settings, {});
   Hunted hunted;
   for (std::uint64_t seed = 1; seed <= runs && hunted.violation.empty(); ++seed) {
     const RunOutcome outcome = worker.Run(seed);
@@ -230,6 +264,15 @@ TEST(FinalReads, AreCountedOnlyIfTheyHappen) {
   const Hunted hunted = Hunt({Kind::kBroadcast}, Flaw::kHasNoFinalReads, 3);
   EXPECT_EQ(hunted.violation, "");
   EXPECT_EQ(hunted.final_reads, 0);
+}
+
+TEST(FinalReads, OfAPartGetTheirTimeAndAreCounted) {
+  const Hunted correct = Hunt<GossipAsPart>({Kind::kBroadcast}, Flaw::kNone, 60);
+  EXPECT_EQ(correct.violation, "");
+  EXPECT_GT(correct.final_reads, 0);
+  EXPECT_THAT(Hunt<GossipAsPart>({Kind::kBroadcast}, Flaw::kDropsOdd, 60).violation,
+              StartsWith("gossip.convergence"));
+  EXPECT_TRUE(InvariantsOf<GossipAsPart>::Type().Disable("gossip.convergence"));
 }
 
 TEST(Checks, AreThoseOfThePromise) {

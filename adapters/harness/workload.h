@@ -169,18 +169,22 @@ class Aim {
   std::map<std::uint16_t, std::int64_t> tokens_;   // by client: its latest
 };
 
-// P::Aim (core/protocol.h) for a protocol whose Operation and Result are the harness's.
+// P::Aim (core/protocol.h) for a protocol whose Operation and Result are the harness's. A protocol
+// with parts inherits it from P, so it takes the inputs of any protocol.
 template <class P>
 class AimOf {
  public:
-  void Start(const Cluster<P>&, std::uint64_t key, bool aims) {
+  void Start(const auto& /*cluster*/, std::uint64_t key, bool aims) {
     aim_.Start(P::Harness().kind, key, aims);
+    aims_ = aims;
   }
+  bool AreAlike(const Operation& a, const Operation& b) const { return !aims_ || a.type == b.type; }
   void Point(std::uint16_t client, std::uint64_t index, Operation& operation) {
     aim_.Point(client, index, operation);
   }
-  void Learn(std::uint16_t client, const Input<P>& input, const Effects<P>& effects) {
-    if (const auto* invoke = std::get_if<Invoke<P>>(&input.event))
+  template <class Whole>
+  void Learn(std::uint16_t client, const Input<Whole>& input, const Effects<Whole>& effects) {
+    if (const auto* invoke = std::get_if<Invoke<Whole>>(&input.event))
       aim_.Invoked(client, invoke->operation);
     for (const auto& item : effects.items()) {
       if (item.kind == EffectKind::kReturn) aim_.Answered(client, effects.result(item));
@@ -189,6 +193,7 @@ class AimOf {
 
  private:
   Aim aim_;
+  bool aims_ = false;
 };
 
 }  // namespace stampede::harness

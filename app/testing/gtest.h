@@ -77,7 +77,7 @@
 
 namespace stampede::internal {
 
-inline testing::AssertionResult ResultOf(const TestVerdict& verdict) {
+inline testing::AssertionResult AsAssertion(const TestVerdict& verdict) {
   return (verdict.passed ? testing::AssertionSuccess() : testing::AssertionFailure())
          << verdict.message;
 }
@@ -91,7 +91,7 @@ inline std::string CurrentTestName() {
 
 template <class P>
 testing::AssertionResult FindsNothing(const HuntOptions& options = {}) {
-  return ResultOf(HuntInTest(*NewProtocolDriver<P>(), options, CurrentTestName()));
+  return AsAssertion(HuntInTest(*NewProtocolDriver<P>(), options, CurrentTestName()));
 }
 
 template <class P>
@@ -103,35 +103,35 @@ testing::AssertionResult Reaches(const std::string& names, HuntOptions options =
 template <class P>
 testing::AssertionResult Finds(const std::string& defect, HuntOptions options = {}) {
   options.choices.defect = defect;
-  return ResultOf(HuntForDefectInTest(*NewProtocolDriver<P>(), options));
+  return AsAssertion(HuntForDefectInTest(*NewProtocolDriver<P>(), options));
 }
 
 template <class P>
 testing::AssertionResult FindsEveryDefect(const HuntOptions& options = {}) {
-  return ResultOf(HuntForEveryDefectInTest(*NewProtocolDriver<P>(), options));
+  return AsAssertion(HuntForEveryDefectInTest(*NewProtocolDriver<P>(), options));
 }
 
 template <class P>
 testing::AssertionResult NoticesSabotage(const HuntOptions& options = {}) {
-  return ResultOf(SabotageInTest(*NewProtocolDriver<P>(), options));
+  return AsAssertion(SabotageInTest(*NewProtocolDriver<P>(), options));
 }
 
 template <class P>
 testing::AssertionResult HoldsEverywhere(const ExploreOptions& options = {}) {
   const auto protocol = NewProtocolDriver<P>();
-  return ResultOf(
+  return AsAssertion(
       JudgeSearchInTest(*protocol, options, Explore(*protocol, *NewExplorer<P>(), options)));
 }
 
 template <class P>
 testing::AssertionResult EndsAsExpected(const std::string& path, const std::string& source_file) {
-  return ResultOf(RunScenarioInTest(NewProtocolDriver<P>(), PathFromTest(path, source_file)));
+  return AsAssertion(RunScenarioInTest(NewProtocolDriver<P>(), PathFromTest(path, source_file)));
 }
 
 class ScenarioTest : public testing::Test {
  public:
   explicit ScenarioTest(std::function<TestVerdict()> run) : run_(std::move(run)) {}
-  void TestBody() override { EXPECT_TRUE(ResultOf(run_())); }
+  void TestBody() override { EXPECT_TRUE(AsAssertion(run_())); }
 
  private:
   std::function<TestVerdict()> run_;

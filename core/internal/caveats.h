@@ -9,8 +9,8 @@
 namespace stampede::internal {
 
 struct Caveat {
-  std::string text;   // whole sentences
-  std::string brief;  // completes "Nothing found, but"
+  std::string text;           // whole sentences
+  std::string brief;          // completes "Nothing found, but"
   bool is_of_hosting = true;  // it concerns only hosted nodes
 };
 using SourceOfCaveats = void (*)(std::vector<Caveat>& caveats);

@@ -16,6 +16,7 @@
 #include "stampede/core/parts/part_names.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/invariant.h"
+#include "stampede/invariants/liveness.h"
 
 namespace stampede {
 
@@ -47,11 +48,11 @@ class ChecksOfPart {
     }());
     for (const auto& [name, claim] : named) list.push_back({name, claim});
   }
-  // Without the name of a part, a bound on leaders means that of every part.
+  // Without the name of a part, a bound on leaders or convergence means that of every part.
   bool Disable(std::string_view name) {
     if (name.starts_with(Prefixed(""))) {
       name.remove_prefix(Part::kName.size() + 1);
-    } else if (!IsOwnBound(name)) {
+    } else if (!IsOwnBound(name) && !Checks::IsOfLiveness(name)) {
       return false;
     }
     groups_.clear();
@@ -63,7 +64,7 @@ class ChecksOfPart {
     }
   }
 
-  void Start(const Cluster<P>& cluster, bool brief) {
+  void Start(const Cluster<P>& cluster, const LivenessDemand& demand, bool brief) {
     const ClusterLayout layout = cluster.layout();
     up_ = {};
     healed_ = false;
@@ -81,7 +82,7 @@ class ChecksOfPart {
       of.clients.assign(of.cluster.clients, {});
       of.connectivity.Reset(of.cluster.replicas, of.cluster.clients);
       of.checks.SetBriefHistory(brief);
-      of.checks.Start(of.cluster, {});
+      of.checks.Start(of.cluster, demand);
     }
   }
 
@@ -97,6 +98,14 @@ class ChecksOfPart {
     if (!changed) return std::nullopt;
     return AskAboutLeaders(
         seen, [](auto& timeliness, const auto& group) { return timeliness.Look(group); });
+  }
+
+  static bool HasStepOfSession(const Observation<P>& seen) {
+    const auto& steps = P::TypesOfParts::template StepsOf<Part>(seen.effects.part_steps());
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+      if (steps[i].node.is_client()) return true;
+    }
+    return false;
   }
 
   std::optional<Violation> Conclude(const Observation<P>& seen) {
@@ -169,7 +178,7 @@ class ChecksOfPart {
     return std::string(Part::kName) + "." + std::string(name);
   }
   static bool IsOwn(std::string_view name) {
-    return name != Checks::kAssertions.name && !Checks::IsOfLiveness(name);
+    return name != Checks::kAssertions.name && (!Checks::IsOfLiveness(name) || Checks::Has(name));
   }
 
   // Returns whether the run has healed, or other replicas are up, since the last call.

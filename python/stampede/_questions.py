@@ -3,6 +3,7 @@
 import inspect
 import json
 import pickle
+import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -14,12 +15,19 @@ Check = Callable[..., object]
 
 
 def sees_whole_run(function: Check) -> bool:
-    """Whether the function needs a second argument."""
+    """Whether the function needs a second argument, or has an optional one for a Run."""
+    signature = inspect.signature(function)
     try:
-        inspect.signature(function).bind(None)
+        signature.bind(None)
     except TypeError:
         return True
-    return False
+    second = list(signature.parameters.values())[1:2]
+    return any(one.name == "run" or re.search(r"\bRun\b", str(one.annotation)) for one in second)
+
+
+def _shown(value: object) -> str:
+    """Its text without addresses, which differ when the run is made again."""
+    return re.sub(r" at 0x[0-9a-f]+", "", str(value))
 
 
 class Record:
@@ -98,9 +106,14 @@ class Questions:
                 found = thrown(error)
                 found["what"] = found["what"].removeprefix("AssertionError: ")
             else:
-                if verdict is None or verdict is True:
+                # None is what next(), get() and `and` give for a condition that does not hold.
+                is_condition = given["input"] == "eventually"
+                if verdict is True or (verdict is None and not is_condition):
                     continue
-                found = {"what": verdict if isinstance(verdict, str) else f"it returned {verdict}"}
+                what = verdict if isinstance(verdict, str) else f"it returned {_shown(verdict)}"
+                if is_condition and not isinstance(verdict, bool | str):
+                    what += ", and a condition holds only if it returns True"
+                found = {"what": what}
             step.effects.append(encode({"do": "violate", "name": name, **found}))
 
     def _draw(self, given: dict[str, Any]) -> None:

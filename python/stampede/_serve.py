@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import functools
 import inspect
 import io
 import os
@@ -73,7 +74,12 @@ def _is_deferred(function: Callable[..., object]) -> bool:
 
 
 def _name_of(check: Callable[..., object]) -> str:
-    return check.__name__.strip("_").replace("_", "-")
+    while isinstance(check, functools.partial):
+        check = check.func
+    name: str = getattr(check, "__name__", type(check).__name__.lower())
+    if name == "<lambda>":
+        sys.exit("stampede: a check needs a name, so write the lambda with def")
+    return name.strip("_").replace("_", "-")
 
 
 def _described(check: Callable[..., object]) -> dict[str, Any]:

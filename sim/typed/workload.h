@@ -116,10 +116,15 @@ class Workload : public AnyWorkload {
     const std::optional<std::size_t> kind = KindOf(client, first);
     if constexpr (requires(const OperationOf<P>& operation) { P::ReadsOnly(operation); }) {
       constexpr std::uint64_t kMostDraws = 256;
-      const bool reads = P::ReadsOnly(DrawOperation(client, first));
+      const OperationOf<P> given_up = DrawOperation(client, first);
       for (std::uint64_t i = 0; i < kMostDraws; ++i) {
         OperationOf<P> operation = DrawWith(i == 0 ? salt() : Mix(salt(), i), client, index, kind);
-        if (P::ReadsOnly(operation) == reads) return operation;
+        if (P::ReadsOnly(operation) != P::ReadsOnly(given_up)) continue;
+        // Else an answered enqueue would stand in for a dequeue that never gets an answer.
+        if constexpr (requires { aim_.AreAlike(operation, given_up); }) {
+          if (!aim_.AreAlike(operation, given_up)) continue;
+        }
+        return operation;
       }
     }
     return DrawWith(salt(), client, index, kind);

@@ -58,3 +58,43 @@ def test_a_condition_that_is_never_asked_is_no_success():
 def test_a_check_can_be_disabled(go_nodes, case, name):
     code, said = hunt(f"{go_nodes} whole_run {case}", *SHORT, "--disable", name, runs=30)
     assert code == 0 and f"Not checked: {name}" in said, said
+
+
+IDIOMS = """
+import functools, sys, stampede
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.env.set_timer("tick", 0.1)
+    def on_timer(self, *_):
+        self.env.set_timer("tick", 0.1)
+
+def finds_none(nodes):
+    return next((node for node in nodes.values() if node is None), None)
+def never_heals(nodes, run=None):
+    assert not (run and run.healed)
+def forgets_all(nodes):
+    return (node is None for node in nodes.values())
+def fewer_than(nodes, limit=9):
+    return len(nodes) < limit
+
+stampede.serve(Node, name="idioms", timers=["tick"], **eval(sys.argv[1]))
+"""
+
+
+@pytest.mark.parametrize(
+    ("declared", "code", "text"),
+    [
+        ("dict(eventually={finds_none:5})", 1, "holds only if it returns True"),
+        ("dict(invariants=[never_heals])", 1, "VIOLATION never-heals"),
+        ("dict(invariants=[forgets_all])", 1, "it returned <generator object"),
+        ("dict(invariants=[functools.partial(fewer_than,limit=2)])", 1, "VIOLATION fewer-than"),
+        ("dict(invariants=[fewer_than])", 0, "Nothing found"),
+        ("dict(invariants=[lambda nodes:True])", 2, "write the lambda with def"),
+    ],
+)
+def test_a_check_means_what_python_suggests(tmp_path, declared, code, text):
+    (tmp_path / "idioms.py").write_text(IDIOMS)
+    node = f"{python(tmp_path / 'idioms.py')} '{declared}'"
+    ended, said = hunt(node, *SHORT, "--no-shrink", runs=10)
+    assert ended == code and text in said, said

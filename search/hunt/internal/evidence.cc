@@ -135,12 +135,21 @@ class HuntGaps {
     }
   }
 
+  // A Budget that leaves out `restarts` switches them off. A few runs may have none by chance.
+  void AddUnreadDisks() {
+    constexpr std::uint64_t kFew = 100;
+    if (totals_.runs < kFew || HasRestarted()) return;
+    gaps_.push_back({kNothingFound,
+                     "restarts",
+                     "No replica was restarted, so nothing checked what the disks keep.",
+                     {Hint("Hunts restart replicas if their faults allow it, and Budget returns "
+                           ".restarts = true.",
+                           "Hunts restart nodes if their faults and {faults} allow it.")}});
+  }
+
   // A role that declares wipes is hunted for them.
   void AddUnwiped(std::span<const LayoutRole> roles) {
-    const auto times = [this](FaultKind kind) {
-      return totals_.faults[static_cast<std::size_t>(kind)].times;
-    };
-    if (times(FaultKind::kRestart) + times(FaultKind::kTargetedCrash) == 0) return;
+    if (!HasRestarted()) return;
     for (const LayoutRole& role : roles) {
       const auto row = std::ranges::find(roles, role.name, &LayoutRole::name) - roles.begin();
       const std::size_t wipes = static_cast<std::size_t>(row) * kFaultsOfRole + kWipesOfRole;
@@ -157,6 +166,12 @@ class HuntGaps {
   }
 
  private:
+  bool HasRestarted() const {
+    const auto times = [this](FaultKind kind) {
+      return totals_.faults[static_cast<std::size_t>(kind)].times;
+    };
+    return times(FaultKind::kRestart) + times(FaultKind::kTargetedCrash) > 0;
+  }
   // Whether another gap says why the check judged nothing.
   bool IsExplained(const CheckTally& count) const {
     if (count.required) return false;
@@ -198,6 +213,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     gaps.AddUnjudged();
     gaps.AddHalted();
     gaps.AddIdle();
+    if (protocol.has_disks()) gaps.AddUnreadDisks();
     gaps.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :
