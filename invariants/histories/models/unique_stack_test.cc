@@ -127,8 +127,8 @@ TEST(UniqueStack, AgreesWithTheDefinitionOnEveryPrefix) {
       }
     }
   }
-  EXPECT_GT(fit, 10'000);
-  EXPECT_GT(broken, 3'000);
+  EXPECT_GT(static_cast<std::uint64_t>(fit), histories * 10 / 3);
+  EXPECT_GT(static_cast<std::uint64_t>(broken), histories);
   EXPECT_LT(open, (fit + broken) / 20);
 }
 
