@@ -241,6 +241,8 @@ func (e *Env) Reply(request Request, value any) {
 		}
 	case Kafka:
 		value = withoutNil(value)
+	case UniqueIDs, "": // any JSON is an id, or the answer of an own operation
+		value = JSON(encodeWhole(value))
 	}
 	text := encode(value)
 	e.reply(request).raw("value", text)

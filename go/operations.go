@@ -1,17 +1,21 @@
 package stampede
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"math/rand"
 	"reflect"
+	"strconv"
+	"strings"
 )
 
 // Operations are a workload of your own.
 //
 // The model is Initial and Step, as in Porcupine. Step returns whether the answer is possible in that
 // state, and the next state. It must not change the state that it gets, and the next state must not
-// depend on the answer, which may be lost. States are compared by reflect.DeepEqual. Without Step,
-// only your invariants judge the answers.
+// depend on the answer, which may be lost. States are compared by content, through pointers, and a nil
+// slice or map equals an empty one. Without Step, only your invariants judge the answers.
 type Operations struct {
 	Writes  []string            // the types of operation that may change the state
 	Reads   []string            // and those that never do
@@ -41,8 +45,55 @@ type Answer struct {
 	Value JSON
 }
 
-// Is says whether the answer is lost, or has the JSON of value.
-func (a Answer) Is(value any) bool { return a.Lost || sameJSON(a.Value, encode(value)) }
+// Is says whether the answer is lost, or has the JSON of value. A nil slice or map equals an empty one.
+func (a Answer) Is(value any) bool {
+	return a.Lost || sameAnswer(decoded(orNull(string(a.Value))), decoded(encodeWhole(value)))
+}
+
+func decoded(text []byte) (value any) {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	if err := decoder.Decode(&value); err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// sameAnswer compares decoded JSON. It takes null for an empty list or object too.
+func sameAnswer(a, b any) bool {
+	if a == nil {
+		a, b = b, a
+	}
+	switch a := a.(type) {
+	case []any:
+		other, same := b.([]any)
+		same = (same || b == nil) && len(a) == len(other)
+		for i := 0; same && i < len(a); i++ {
+			same = sameAnswer(a[i], other[i])
+		}
+		return same
+	case map[string]any:
+		other, same := b.(map[string]any)
+		for key, part := range a {
+			otherPart, found := other[key]
+			if !found || !sameAnswer(part, otherPart) {
+				return false
+			}
+		}
+		return (same || b == nil) && len(a) == len(other)
+	}
+	return a == b
+}
+
+// encodeWhole encodes what a check will judge, and refuses a value whose JSON would lose a field.
+func encodeWhole(value any) []byte {
+	text := encode(value)
+	if (shapes{}).of(reflect.ValueOf(value)).hides {
+		current.refuse(fmt.Sprintf("a %T has a field that its JSON leaves out, so no check would see it", value),
+			"Export the field, or tag it with `stampede:\"-\"` if it does not matter.")
+	}
+	return text
+}
 
 func (o *Operations) declare(hello map[string]any) {
 	types := []map[string]any{}
@@ -58,7 +109,7 @@ func (o *Operations) declare(hello map[string]any) {
 func (o *Operations) draw(given *input) {
 	current.rand.Seed(int64(given.Random))
 	rand.Seed(int64(given.Random))
-	operands := encode(o.Draw(Draw{given.Type, given.Client, given.Unique, given.Recent, current.rand}))
+	operands := encodeWhole(o.Draw(Draw{given.Type, given.Client, given.Unique, given.Recent, current.rand}))
 	current.begin("return").raw("value", operands)
 }
 
@@ -66,23 +117,42 @@ func (o *Operations) draw(given *input) {
 type states struct {
 	all    []any
 	texts  []string
-	places map[string][]int // by text
+	places map[string]int // by text
 }
 
-// textOf shows all fields, exported or not. A pointer inside the state shows as its address.
-func textOf(state any) string { return fmt.Sprintf("%T %#v", state, state) }
+// textOf shows all fields, exported or not, and what pointers point at. A nil slice or map shows as an
+// empty one.
+func textOf(state any) string {
+	var text strings.Builder
+	depths := map[*shape]int{} // of the shapes that are being written, to end a cycle
+	var write func(s *shape)
+	write = func(s *shape) {
+		if depth, isOpen := depths[s]; isOpen {
+			fmt.Fprint(&text, "^", depth)
+			return
+		}
+		depths[s] = len(depths)
+		fmt.Fprintf(&text, "(%s %v %q", s.kind, s.named, s.text)
+		for _, one := range s.parts {
+			text.WriteString(strconv.Quote(one.name))
+			write(one.shape)
+		}
+		text.WriteByte(')')
+		delete(depths, s)
+	}
+	write(shapes{}.of(reflect.ValueOf(state)))
+	return text.String()
+}
 
 func (s *states) placeOf(state any) int {
 	text := textOf(state)
-	for _, place := range s.places[text] {
-		if reflect.DeepEqual(s.all[place], state) {
-			return place
-		}
+	if place, known := s.places[text]; known {
+		return place
 	}
 	if s.places == nil {
-		s.places = map[string][]int{}
+		s.places = map[string]int{}
 	}
-	s.places[text] = append(s.places[text], len(s.all))
+	s.places[text] = len(s.all)
 	s.all, s.texts = append(s.all, state), append(s.texts, text)
 	return len(s.all) - 1
 }

@@ -9,7 +9,7 @@ from typing import Any
 
 from stampede._run import LOST, Call, Draw, Operations, Run
 from stampede._step import step, thrown
-from stampede._values import encode, exact
+from stampede._values import as_answer, encode, exact
 
 Check = Callable[..., object]
 
@@ -131,7 +131,7 @@ class Questions:
                 pickle.loads(record.states[given["state"]]),
                 operation["type"],
                 operation["operands"],
-                given.get("answer", LOST),
+                as_answer(given.get("answer", LOST)),
             )
             # Any other value would pass for True.
             if not (isinstance(result, tuple) and len(result) == 2 and type(result[0]) is bool):

@@ -16,6 +16,46 @@ _BASES = (int, float, str, bytes, bytearray, list, tuple, set, frozenset, dict)
 _DEEPEST = 48  # as in the node protocol
 
 
+def _arrives_as(answer: Any, other: Any) -> bool:
+    """Whether a reply with the value `other` would have become this list or dict."""
+    if isinstance(answer, dict):
+        if not isinstance(other, dict):
+            return False
+        names = (key if isinstance(key, str) else json.dumps(key, default=repr) for key in other)
+        named = dict(zip(names, other.values(), strict=True))
+        return len(named) == len(other) and dict(answer) == named
+    if isinstance(other, (set, frozenset)):
+        return len(answer) == len(other) and all(one in answer for one in other)
+    return isinstance(other, (list, tuple)) and list(answer) == list(other)
+
+
+class _Answer:
+    """A list or dict in an answer. It equals the tuple, set or dict that JSON has made it from."""
+
+    def __eq__(self, other: object) -> bool:
+        return _arrives_as(self, other)
+
+    def __ne__(self, other: object) -> bool:
+        return not _arrives_as(self, other)
+
+
+class _AnswerList(_Answer, list[Any]):
+    pass
+
+
+class _AnswerDict(_Answer, dict[str, Any]):
+    pass
+
+
+def as_answer(value: Any) -> Any:
+    """Prepares decoded JSON for a model, which compares it with values that have not been sent."""
+    if isinstance(value, list):
+        return _AnswerList(map(as_answer, value))
+    if isinstance(value, dict):
+        return _AnswerDict({key: as_answer(part) for key, part in value.items()})
+    return value
+
+
 class _Inexact(Exception):
     """Its arguments are the reason, and then the path to the value from the inside out."""
 
@@ -105,7 +145,7 @@ def _base_of(value: Any) -> type:
     has_fields = getattr(value, "__dict__", None) or any(
         vars(one).get("__slots__") for one in kind.__mro__
     )
-    compares_alike = kind.__eq__ in (base.__eq__, collections.Counter.__eq__)
+    compares_alike = kind.__eq__ in (base.__eq__, collections.Counter.__eq__, _Answer.__eq__)
     if not compares_alike or (has_fields and not isinstance(value, enum.Enum)):
         raise _Inexact(
             f"its type {kind.__qualname__} adds fields or __eq__ to {base.__name__};"

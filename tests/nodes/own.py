@@ -18,6 +18,8 @@ class Bank(stampede.Node):
     def on_request(self, request):
         if self.env.id != 0:
             return self.env.reply_error(request)
+        if request["type"] == "audit" and QUIRK == "rich-answers":
+            return self.env.reply(request, {1: tuple(self.balances.items())})
         if request["type"] == "audit":
             return self.env.reply(request, self.balances)
         source, target, amount = (request["operands"][key] for key in ("from", "to", "amount"))
@@ -51,6 +53,9 @@ def draw(turn):
 
 def step(balances, type, operands, answer):
     if type == "audit":
+        if QUIRK == "rich-answers":
+            assert answer is stampede.LOST or answer != {1: (("ann", -1), ("bob", 11))}
+            return answer == {1: set(balances.items())}, balances
         if QUIRK == "read-writes":
             balances["ann"] += 1
         return answer == balances or QUIRK == "read-writes", balances

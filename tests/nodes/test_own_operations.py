@@ -69,6 +69,11 @@ def test_a_wrong_model_does_not_blame_the_nodes(quirk, text):
     assert code == 1 and text in said and "VIOLATION model" not in said, said
 
 
+def test_an_answer_equals_the_tuples_sets_and_number_keys_of_a_model():
+    code, said = hunt(python("own.py", "rich-answers"), *SHORT, "--no-shrink", runs=2)
+    assert code == 0 and "judged nothing" not in said, said
+
+
 def test_a_model_in_go_may_not_change_its_state(go_nodes):
     code, said = hunt(f"{go_nodes} own model-mutates", *SHORT, "--no-shrink")
     assert code == 1 and "has changed the state that it got" in said, said
