@@ -1,8 +1,8 @@
 package stampede
 
-// The clocks and random numbers of Go's library follow the simulation, however a node reaches them.
-// The library has no hook for most of them. So on linux/amd64 the first instruction of such a
-// function becomes a jump to one of this file.
+// The clocks and random numbers of Go's library follow the simulation, however a node reaches them,
+// and the library changes no real file for a node. It has no hook for most of this. So on linux/amd64
+// the first instruction of such a function becomes a jump to one of this file.
 
 import (
 	crypto "crypto/rand"
@@ -27,9 +27,18 @@ var (
 		"crypto/rand.(*reader).Read":          simulatedRead,
 		"crypto/internal/rand.(*reader).Read": simulatedRead,
 	}
-	// All timers and tickers begin in one of these, in one version of Go or another.
 	refused = map[string]any{
-		"time.Sleep":      refusedSleep,
+		"syscall.openat":               guardedOpen,
+		"internal/syscall/unix.Openat": guardedOpen,
+		// Not syscall.socket: package net probes the kernel with it, once for all runs.
+		"net.socket":       refusedSocket,
+		"syscall.connect":  refusedSocket,
+		"syscall.Listen":   refusedSocket,
+		"syscall.sendto":   refusedSocket,
+		"syscall.forkExec": refusedProcess,
+		"syscall.Exec":     refusedProcess,
+		"time.Sleep":       refusedSleep,
+		// All timers and tickers begin in one of these, in one version of Go or another.
 		"time.startTimer": refusedWait,
 		"time.newTimer":   refusedWait,
 		"time.resetTimer": refusedWait,
@@ -40,6 +49,9 @@ var (
 	unguarded     string                 // for the hello
 	hasBackground bool                   // goroutines that are older than all nodes
 )
+
+// Packages os and syscall change files through these, if they do not open them.
+const changesFiles = "unlinkat Mkdirat Mknodat Renameat linkat symlinkat Truncate fchmodat fchmodat2 Fchownat utimensat"
 
 // ourPrefix begins the names of this package's functions, under whichever path it was imported.
 var ourPrefix = reflect.TypeOf(Env{}).PkgPath() + "."
@@ -58,20 +70,24 @@ func init() {
 	}
 	rand.Seed(1)
 	crypto.Reader = simulatedReader{}
+	for _, name := range strings.Fields(changesFiles) {
+		refused["syscall."+name] = refusedChange
+		refused["internal/syscall/unix."+strings.ToUpper(name[:1])+name[1:]] = refusedChange
+	}
 	entries = findEntries()
 	redirect(simulated)
 	if !time.Now().Equal(timeOf(current.now)) {
-		unguarded = "time.Now, time.Sleep, timers and math/rand/v2 stay real: the guard needs linux/amd64, and a system that lets a program change its code"
+		unguarded = "time.Now, time.Sleep, timers, math/rand/v2, files and sockets stay real: the guard needs linux/amd64, and a system that lets a program change its code"
 	}
 }
 
-// refuseWaiting comes later than init, because main may wait for something before it serves.
-func refuseWaiting() {
+// enterSimulation comes later than init, because main may wait or write before it serves.
+func enterSimulation() {
 	hasBackground = runtime.NumGoroutine() > 1
 	redirect(refused)
 }
 
-// leaveSimulation lets what follows Serve wait, as a profiler does when it stops.
+// leaveSimulation lets what follows Serve wait and write, as a profiler does when it stops.
 func leaveSimulation() {
 	for entry, code := range realCode {
 		rewrite(entry, func(uint64) uint64 { return code })
@@ -115,10 +131,35 @@ func refusedSleep(duration time.Duration) {
 }
 
 func refusedWait() {
+	refuseOrStop("a node does not sleep, and starts no timer of package time", "Call Env.SetTimer.")
+}
+
+func refusedChange()  { refuseOrStop("a node does not change real files", "Use Env.Disk.") }
+func refusedSocket()  { refuseOrStop("a node does not use real sockets", "Call Env.Send.") }
+func refusedProcess() { refuseOrStop("a node does not start processes", "Its steps must repeat.") }
+
+func guardedOpen(folder int, path string, flags int, mode uint32) (int, error) {
+	const writes = syscall.O_WRONLY | syscall.O_RDWR | syscall.O_CREAT | syscall.O_TRUNC
+	if flags&writes != 0 && path != os.DevNull && path != "/dev/stdout" && path != "/dev/stderr" {
+		refusedChange()
+	}
+	name, err := syscall.BytePtrFromString(path)
+	if err != nil {
+		return -1, err
+	}
+	descriptor, _, errno := syscall.Syscall6(syscall.SYS_OPENAT,
+		uintptr(folder), uintptr(unsafe.Pointer(name)), uintptr(flags), uintptr(mode), 0, 0)
+	if errno != 0 {
+		return -1, errno
+	}
+	return int(descriptor), nil
+}
+
+func refuseOrStop(what, advice string) {
 	if _, inStep := callers(); !inStep && hasBackground {
 		select {} // a library's housekeeping is no part of a run
 	}
-	current.refuse("a node does not sleep, and starts no timer of package time", "Call Env.SetTimer.")
+	current.refuse(what, advice)
 }
 
 // isLogging says whether the time is wanted for a line of package log, or outside of the step.

@@ -80,7 +80,7 @@ func Serve[N Node](protocol Protocol[N]) {
 	}
 	// Steps come one at a time. Idle threads would only spin.
 	runtime.GOMAXPROCS(1)
-	refuseWaiting()
+	enterSimulation()
 	defer leaveSimulation()
 	if err := serve(protocol, build(), pipe(3), pipe(4)); err != nil {
 		fmt.Fprintln(os.Stderr, "stampede:", err)

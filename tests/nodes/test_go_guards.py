@@ -1,4 +1,4 @@
-"""The Go package keeps real clocks and chance from a node, and its checks see exact values."""
+"""The Go package keeps real clocks, chance and files from a node, and compares exact values."""
 
 import platform
 import re
@@ -18,7 +18,9 @@ import (
 	"errors"
 	"log"
 	"math/rand"
+	"net"
 	"os"
+	"os/exec"
 	"time"
 
 	"stampede"
@@ -30,6 +32,21 @@ var (
 	drawNewer          = func() int { return 0 }
 	quirk              = os.Args[1]
 )
+
+var changes = map[string]func(){
+	"write":      func() { os.WriteFile("kept/file", nil, 0o600) },
+	"create":     func() { os.CreateTemp("kept", "") },
+	"remove":     func() { os.Remove("kept/file") },
+	"remove-all": func() { os.RemoveAll("kept") },
+	"rename":     func() { os.Rename("kept/file", "kept/other") },
+	"truncate":   func() { os.Truncate("kept/file", 1) },
+	"folder":     func() { os.MkdirAll("kept/a/b", 0o700) },
+	"link":       func() { os.Link("kept/file", "kept/other") },
+	"symlink":    func() { os.Symlink("file", "kept/other") },
+	"mode":       func() { os.Chmod("kept/file", 0) },
+	"owner":      func() { os.Chown("kept/file", os.Getuid(), -1) },
+	"times":      func() { os.Chtimes("kept/file", began, began) },
+}
 
 type node struct {
 	env     *stampede.Env
@@ -68,6 +85,16 @@ func (n *node) OnTimer(stampede.Timer) {
 		time.AfterFunc(time.Hour, func() {}) // after-func
 	case "ticker":
 		time.NewTicker(time.Hour).Stop() // ticker
+	case "reads":
+		_, missing := os.ReadFile("missing")
+		text, _ := os.ReadFile("kept/file")
+		n.env.Assert(os.IsNotExist(missing) && string(text) == "old", "files can be read")
+	case "changes":
+		changes[os.Args[2]]()
+	case "listens":
+		net.Listen("tcp", "127.0.0.1:0") // listens
+	case "starts":
+		exec.Command("true").Run() // starts
 	case "knob":
 		n.env.IsOn("undeclared") // knob
 	}
@@ -145,9 +172,10 @@ def hunt_quirk(tmp_path_factory):
     (folder / "newer.go").write_text(NEWER)
     subprocess.run(["go", "build", "-o", "node", "."], cwd=folder, check=True)
 
-    def hunt_quirk(quirk, *options):
-        node = shlex.join([str(folder / "node"), quirk])
-        return hunt(node, "--events", 200, "--replicas", 3, "--no-shrink", *options, runs=6)
+    def hunt_quirk(quirk, *options, **where):
+        node = f"{shlex.quote(str(folder / 'node'))} {quirk}"
+        brief = ["--events", 200, "--replicas", 3, "--no-shrink"]
+        return hunt(node, *brief, *options, runs=6, **where)
 
     return hunt_quirk
 
@@ -166,6 +194,8 @@ def test_clocks_and_chance_repeat_however_they_are_reached(hunt_quirk):
         pytest.param("after-func", "starts no timer", marks=needs_jumps),
         pytest.param("ticker", "starts no timer", marks=needs_jumps),
         pytest.param("whose-clock", "each node has a clock of its own", marks=needs_jumps),
+        pytest.param("listens", "does not use real sockets", marks=needs_jumps),
+        pytest.param("starts", "does not start processes", marks=needs_jumps),
         ("knob", "declares no knob"),
     ],
 )
@@ -173,6 +203,20 @@ def test_a_refusal_names_its_place_and_survives_a_recover(hunt_quirk, quirk, wha
     line = 1 + NODE[: NODE.index(f"// {quirk}")].count("\n")
     code, said = hunt_quirk(quirk)
     assert code == 1 and what in said and f"node.go:{line} in main." in said, said
+
+
+@needs_jumps
+def test_a_node_reads_a_folder_and_leaves_it_untouched(hunt_quirk, tmp_path):
+    (tmp_path / "kept").mkdir()
+    file = tmp_path / "kept/file"
+    file.write_text("old")
+    changed_at = file.stat().st_ctime_ns
+    for change in re.findall(r'"([a-z-]+)": +func', NODE):
+        code, said = hunt_quirk(f"changes {change}", cwd=tmp_path)
+        assert code == 1 and "does not change real files" in said, (change, said)
+    code, said = hunt_quirk("reads", cwd=tmp_path)
+    assert code == 0, said
+    assert list(file.parent.iterdir()) == [file] and file.stat().st_ctime_ns == changed_at
 
 
 @pytest.mark.parametrize("quirk", ["none", "nil-and-empty", "logs", "housekeeping"])
