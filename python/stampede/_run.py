@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NoReturn
 
 from stampede._env import Request
 
@@ -50,8 +50,10 @@ class _Lost:
     def __hash__(self) -> int:
         return 0
 
-    def __bool__(self) -> bool:
+    def _refuse(self, *_: object) -> NoReturn:
         raise TypeError("the answer is lost: compare it with ==, or ask `answer is stampede.LOST`")
+
+    __bool__ = __getitem__ = __iter__ = __len__ = __lt__ = __le__ = __gt__ = __ge__ = _refuse
 
     def __repr__(self) -> str:
         return "stampede.LOST"

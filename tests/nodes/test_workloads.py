@@ -37,6 +37,12 @@ def test_an_eventual_set_in_python_may_lose_nothing():
     assert code == 1 and "VIOLATION convergence" in said, said
 
 
+def test_an_id_is_the_same_however_it_is_written():
+    node = python("workloads.py", "unique-ids", "default", "respells")
+    code, said = hunt(node, *SHORT, "--faults", "partition", runs=3)
+    assert code == 1 and "VIOLATION unique-ids" in said, said
+
+
 def test_two_clients_swap_from_one_value():
     code, said = hunt(python("workloads.py", "kv", "default", "compares-early"), *SHORT, runs=400)
     assert code == 1 and "VIOLATION linearizability" in said, said

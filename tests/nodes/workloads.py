@@ -59,6 +59,11 @@ class Server(stampede.Node):
             self.env.reply_error(request)
         elif QUIRK == "misshapes":
             self.env.reply(request, {"k0": [[1]]})
+        elif QUIRK == "respells":  # each id twice
+            self.count += 1
+            n = self.count // 2
+            spellings = {"a": [n], "b": 0}, {"b": 0, "a": [float(n)]}
+            self.env.reply(request, spellings[self.count % 2])
         elif QUIRK == "compares-early" and request["type"] != "read":
             self.compare_early(request)
         else:
