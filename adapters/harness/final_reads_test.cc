@@ -140,7 +140,7 @@ struct Gossip {
     for (const auto& [stamp, change] : self.changes) {
       if (change.type == OperationType::kDequeue) {
         std::erase(system.elements, change.value);
-      } else {
+      } else if (std::ranges::count(system.elements, change.message) == 0) {  // a gateway repeats
         system.Execute(change, 3);
       }
     }
