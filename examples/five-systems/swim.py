@@ -73,10 +73,11 @@ class Member(stampede.Node):
             self.target = None
 
 
-def knows_the_dead(nodes: dict[int, Member], run: stampede.Run) -> None:
+def knows_the_dead(nodes: dict[int, Member], run: stampede.Run) -> bool:
     """All living nodes take exactly the dead ones for dead."""
     for number, node in nodes.items():
         assert node.dead() == run.down, f"r{number} takes {sorted(node.dead())} for dead"
+    return True
 
 
 stampede.serve(
