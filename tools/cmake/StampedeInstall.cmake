@@ -26,11 +26,13 @@ foreach(room core scenarios)
           PATTERN CMakeLists.txt EXCLUDE PATTERN *_test.cc EXCLUDE PATTERN test_* EXCLUDE)
 endforeach()
 foreach(linked tools/bench/README.md tools/bench/scoreboard.md tools/bench/stateright/README.md core/connectivity.h
-               core/kv/service.h core/log/shared_log.h core/protocol.h scenarios/README.md
-               scenarios/scenario.schema.json)
+               core/kv/service.h core/log/shared_log.h core/observation.h core/protocol.h scenarios/README.md
+               scenarios/scenario.schema.json tests/desk.h)
   cmake_path(GET linked PARENT_PATH folder)
   install(FILES ${linked} COMPONENT stampede DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder})
 endforeach()
+install(DIRECTORY tests/ways COMPONENT stampede DESTINATION ${CMAKE_INSTALL_DOCDIR}/tests
+        PATTERN CMakeLists.txt EXCLUDE)
 install(DIRECTORY scenarios COMPONENT stampede DESTINATION ${CMAKE_INSTALL_DATADIR}/stampede
         FILES_MATCHING PATTERN *.json PATTERN README.md PATTERN internal EXCLUDE)
 # The command looks for them at ../share/stampede from its own folder.
