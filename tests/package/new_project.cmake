@@ -12,7 +12,8 @@ set(program ${project}/build/my_store)
 run(${CMAKE_COMMAND} -S ${project} -B ${project}/build -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX}
     -DCMAKE_CXX_COMPILER=${COMPILER} "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Werror")
 run(${CMAKE_COMMAND} --build ${project}/build -j 2)
-run(${program} hunt --runs 300 --seed 1)
+# One run in 500 times a failover, and a hunt in which none did says so.
+run(${program} hunt --runs 3000 --seed 1)
 if(NOT output MATCHES "\nNothing found\\.")
   message(FATAL_ERROR "a hunt of a new project: ${output}")
 endif()
