@@ -165,7 +165,7 @@ class Probe final : public ValueWriter {
       return;
     }
     const Place place = Arrive(value);
-    if (place == Place::kInField) Keep(std::move(value));
+    if (place == Place::kInField) return Keep(std::move(value));
     if (place != Place::kOnTheWay) return;
     if (value.kind == PartKind::kString && AsksForSizeAt(at_)) return KeepSize(value.text.size());
     // A null may become a value, unless the type was asked for one.

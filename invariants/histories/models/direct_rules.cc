@@ -19,6 +19,7 @@ std::string SentTooEarly(const OffsetLog::Entry& entry, std::int64_t behind) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): try_emplace moves it
 std::string UniqueIds::Given(const std::string& id, std::string to) {
   const auto [first, is_new] = given_.try_emplace(id, std::move(to));
   if (is_new) return "";

@@ -66,8 +66,9 @@ class DirectCallsOf final : public DirectCalls {
     return !failed && Keep(Type::ReadAnswer(operation(asked).function, value), seen_);
   }
   static bool Keep(std::optional<DirectValue> read, std::vector<DirectValue>& all) {
-    if (read.has_value()) all.push_back(*std::move(read));
-    return read.has_value();
+    if (!read.has_value()) return false;
+    all.push_back(*std::move(read));
+    return true;
   }
 
   std::vector<DirectValue> asked_;

@@ -121,9 +121,9 @@ Result NextOption(Process& process, int count, char** words, std::int64_t letter
 // The result is a string if kSize is 0.
 template <Call kCall, std::size_t kSize = 0>
 Result KeepResult(Process& process, std::int64_t argument) {
+  const std::int64_t address = hosted::internal::CallLibrary(kCall, {argument});
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
-  const auto* const result =
-      reinterpret_cast<const char*>(hosted::internal::CallLibrary(kCall, {argument}));
+  const auto* const result = reinterpret_cast<const char*>(address);
   if (result == nullptr) return 0;
   auto& kept = process.library.small_results[kCall];
   return ResultOf(std::memcpy(kept.data(), result,

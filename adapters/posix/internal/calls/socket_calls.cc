@@ -285,11 +285,11 @@ Result FindProtocol(absl::FunctionRef<bool(const protoent&)> is_wanted) {
   const auto line = [](const char* name, int number) {
     return protoent{const_cast<char*>(name), const_cast<char**>(kNoAliases.data()), number};
   };
-  static const std::array kProtocols = {line("ip", IPPROTO_IP), line("icmp", IPPROTO_ICMP),
-                                        line("tcp", IPPROTO_TCP), line("udp", IPPROTO_UDP),
-                                        line("ipv6", IPPROTO_IPV6)};
-  const auto* const found = std::ranges::find_if(kProtocols, is_wanted);
-  return found == kProtocols.end() ? 0 : ResultOf(found);
+  static const std::array protocols = {line("ip", IPPROTO_IP), line("icmp", IPPROTO_ICMP),
+                                       line("tcp", IPPROTO_TCP), line("udp", IPPROTO_UDP),
+                                       line("ipv6", IPPROTO_IPV6)};
+  const auto* const found = std::ranges::find_if(protocols, is_wanted);
+  return found == protocols.end() ? 0 : ResultOf(found);
 }
 Result ProtocolNamed(Process&, const char* name) {
   return FindProtocol([name](const protoent& one) { return strcasecmp(one.p_name, name) == 0; });
