@@ -35,6 +35,7 @@ std::vector<const char*> whole_command = {
   }
 STAMPEDE_COMMANDS(STAMPEDE_HAND_OVER)
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the real one keeps it
 absl::StatusOr<std::unique_ptr<HuntFolder>> OpenForPlan(FolderRequest, HuntPlan&) {
   HandOver();
 }
