@@ -306,7 +306,7 @@ void KeepsStateInTheLibraries() {
   std::strtok(words.data(), " ");
   std::array<std::string, 3> texts = {"probe", "file", number == 0 ? "-ab" : "-bca"};
   std::array<char*, 4> arguments = {texts[0].data(), texts[1].data(), texts[2].data()};
-  getopt(3, arguments.data(), "abc");
+  static_cast<void>(getopt(3, arguments.data(), "abc"));
   const char* const address = inet_ntoa({htonl(static_cast<std::uint32_t>(number))});
   const time_t time = number;
   const char* const date = std::ctime(&time);
@@ -334,7 +334,7 @@ void LetsTheLibraryAllocate() {
   regcomp(&pattern, "[a-z]{100}", REG_EXTENDED);
   const std::string zone = "<Z" + std::to_string(getpid() + 100) + ">3";
   setenv("TZ", zone.c_str(), 1);
-  newlocale(LC_ALL_MASK, "C.UTF-8", nullptr);
+  static_cast<void>(newlocale(LC_ALL_MASK, "C.UTF-8", nullptr));
   std::array<char, 16> name = {};
   const tm date = {};
   std::strftime(name.data(), name.size(), "%Z", &date);
