@@ -31,6 +31,9 @@ enum class Flaw : std::uint8_t {
 WorkloadSpec chosen;
 Flaw flaw = Flaw::kNone;
 
+// The gateway of a part repeats requests. Elsewhere a repetition must show, for the saboteur.
+bool skips_repeats = false;
+
 // Each replica executes all changes that it knows in the order of their stamps.
 struct Gossip {
   using Changes = std::map<std::pair<std::uint64_t, std::uint16_t>, harness::Operation>;
@@ -140,7 +143,7 @@ struct Gossip {
     for (const auto& [stamp, change] : self.changes) {
       if (change.type == OperationType::kDequeue) {
         std::erase(system.elements, change.value);
-      } else if (std::ranges::count(system.elements, change.message) == 0) {  // a gateway repeats
+      } else if (!skips_repeats || std::ranges::count(system.elements, change.message) == 0) {
         system.Execute(change, 3);
       }
     }
@@ -267,12 +270,14 @@ TEST(FinalReads, AreCountedOnlyIfTheyHappen) {
 }
 
 TEST(FinalReads, OfAPartGetTheirTimeAndAreCounted) {
+  skips_repeats = true;
   const Hunted correct = Hunt<GossipAsPart>({Kind::kBroadcast}, Flaw::kNone, 60);
   EXPECT_EQ(correct.violation, "");
   EXPECT_GT(correct.final_reads, 0);
   EXPECT_THAT(Hunt<GossipAsPart>({Kind::kBroadcast}, Flaw::kDropsOdd, 60).violation,
               StartsWith("gossip.convergence"));
   EXPECT_TRUE(InvariantsOf<GossipAsPart>::Type().Disable("gossip.convergence"));
+  skips_repeats = false;
 }
 
 TEST(Checks, AreThoseOfThePromise) {
