@@ -176,6 +176,8 @@ namespace stampede {
 //       void Point(std::uint16_t client, std::uint64_t index, Operation&)
 //       void Learn(std::uint16_t client, const Input<P>&, const Effects<P>&)
 //           Follows each step of a client.
+//       bool AreAlike(const Operation&, const Operation&) const
+//           Optional. After healing, a client that gives up asks again with an operation like it.
 
 // Whether P has clients.
 template <class P>

@@ -4,6 +4,7 @@ stampede_library(sim
     run_totals.h sabotage.h swarm_worker.h workload_choice.h world.h
     adversaries/adversary.h adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
     adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
+    adversaries/paced_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walk.h adversaries/walk_adversary.h
@@ -21,6 +22,7 @@ stampede_library(sim
     names.cc run_options.cc run_totals.cc workload_choice.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
+    adversaries/paced_adversary.cc
     adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walk.cc

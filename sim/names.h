@@ -73,6 +73,10 @@ struct Vocabulary {
   bool summarizes = true;  // the protocol has Summarize, so terms and leaders are known
   std::span<const LayoutRole> roles = {};  // its layout, if it has one
   std::uint16_t only_replicas = 0;         // of an unchanged program that has one size
+  // Of binaries: a hash of them and of the processor. A seed holds only while it stays the same.
+  std::string_view programs = {};
+
+  bool is_of_binaries() const { return !programs.empty(); }
 };
 
 template <class P>

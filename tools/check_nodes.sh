@@ -27,6 +27,8 @@ mapfile -t python < <(git ls-files '*.py')
 typed() { MYPYPATH=python mypy --strict --ignore-missing-imports --no-error-summary --cache-dir build/mypy "$@"; }
 typed python/stampede tools/bench/nodes/*.py examples/pysyncobj/*.py
 typed app/cli/templates/python/node.py
+# Debian's redis-py has no annotations.
+for client in app/cli/templates/binary examples/redis; do typed --disable-error-code import $client/client.py; done
 typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/make_wheel.py
 
 unformatted=$(git ls-files '*.go' | xargs gofmt -l)
@@ -35,5 +37,6 @@ unformatted=$(git ls-files '*.go' | xargs gofmt -l)
 (cd tools/bench/nodes && go vet .)
 (cd tests/ways/go && go vet .)
 (cd tests/nodes/go && go vet .)
+(cd tests/nodes/binaries/go && go vet .)
 examples/etcd-raft/build.sh vet
 GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/cluster/etcd_load.go

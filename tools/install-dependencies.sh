@@ -2,7 +2,7 @@
 # Installs what is missing to build Stampede (`build`, the default), to work on it (`develop`), to
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
-# `nodes` installs what the packages for Python and Go and their examples are tested with.
+# `nodes` installs what the packages for Python and Go, binaries and their examples are tested with.
 # `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
 # `examples` installs what examples/sqlite needs.
@@ -18,7 +18,7 @@ slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
 nodes=(delve git golang-go golang-etcd-server-dev mypy python3-coverage python3-pysyncobj python3-pytest
-       python3-venv "${wheel[@]}")
+       python3-venv python3-jsonschema python3-redis procps redis-server "${wheel[@]}")
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)

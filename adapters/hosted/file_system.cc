@@ -45,8 +45,7 @@ absl::StatusOr<std::string> FileSystem::Read(std::string_view path, std::uint64_
     volume_.TellFailure("read", *inode, "input/output error");
     return absl::UnavailableError(std::string(path) + ": input/output error");
   }
-  const std::string& content = volume_.image().contents.at(*inode);
-  return offset < content.size() ? content.substr(offset, size) : std::string();
+  return volume_.image().contents.at(*inode).Read(offset, size);
 }
 
 absl::StatusOr<std::size_t> FileSystem::Write(std::string_view path, std::uint64_t offset,

@@ -106,10 +106,11 @@ void AddGuardsThatAreOff(std::vector<stampede::internal::Caveat>& caveats) {
   }
 }
 
-[[maybe_unused]] const bool kTellsOfGuards =
-    stampede::internal::AddSourceOfCaveats(AddGuardsThatAreOff);
-
 }  // namespace
+
+bool TellOfGuards() {
+  return stampede::internal::AddSourceOfCaveats(AddGuardsThatAreOff);
+}
 
 RealCallWatch::RealCallWatch() : outer_(current_) {
   current_ = this;

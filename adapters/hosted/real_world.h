@@ -50,6 +50,9 @@ class RealCallWatch {
   std::string_view failed_claim_;
 };
 
+// Makes hunts say which guards are off. A program without hosted nodes needs no guard.
+bool TellOfGuards();
+
 }  // namespace internal
 
 // Allows such calls during its lifetime. For code that does not affect the run, such as a logger.

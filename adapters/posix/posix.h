@@ -76,8 +76,20 @@ class KernelOf : public Kernel,
 
   static constexpr bool kMayExit = requires { requires Program::kMayExit; };
 
-  KernelOf(hosted::internal::Host& host, const auto& context)
-      : Kernel(host, {Program::kMain, kName, Program::CommandOf(context), kMayExit}) {}
+  template <class P>
+  KernelOf(hosted::internal::Host& host, const Context<P>& context)
+      : Kernel(host, LinkedService(Program::kMain, kName, CommandOf(context), kMayExit)) {}
+
+ private:
+  template <class P>
+  static Command CommandOf(const Context<P>& context) {
+    Command command = Program::CommandOf(context);
+    const Cluster<P> cluster = {context.config, context.replicas, context.clients, context.knobs,
+                                context.group_sizes};
+    Duration& set_back = command.hazards.clock_set_back;
+    set_back = std::min(set_back, BudgetAt<P>(cluster, context.self).clocks.jump);
+    return command;
+  }
 };
 
 struct PlainConfig {
@@ -178,7 +190,7 @@ struct Posix
     }
   }
   static absl::Status Validate([[maybe_unused]] const Cluster<P>& cluster) {
-    if (!posix::internal::Kernel::CanRun(Program::kMain)) {
+    if (!posix::internal::IsLinkedProgram(Program::kMain)) {
       return absl::InvalidArgumentError(
           "kMain is not the main function of a stampede_add_program, or this executable is not "
           "position-independent");

@@ -16,7 +16,7 @@ list(APPEND template_files
   raft/protocol_name_driver.h raft/protocol_name_test.cc
   raft/scenarios/heartbeat-truncates.json sharded-store/README.md
   python/.gitignore python/README.md python/conftest.py python/node.py python/pyproject.toml
-  python/test_node.py
+  python/test_node.py binary/README.md binary/client.py binary/cluster.json binary/cluster.schema.json
   go/.gitignore go/README.md go/go.mod go/node.go go/node_test.go)
 list(TRANSFORM template_files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/templates/
      OUTPUT_VARIABLE template_paths)
@@ -62,7 +62,7 @@ stampede_first_hunt(cli EXCLUDE
 # A project that adds Stampede as a subdirectory has a target of this name itself, perhaps.
 if(stampede_IS_TOP_LEVEL OR STAMPEDE_INSTALL)
   stampede_executable(stampede SOURCES main.cc DEPENDS stampede::main stampede::shipped_protocols
-                      stampede_external)
+                      stampede_external $<TARGET_NAME_IF_EXISTS:stampede_binaries>)
 endif()
 
 # What is installed beside the program. It is made by the program, so that it cannot be out of date.

@@ -73,36 +73,40 @@ bool ShowsSingleRuns(const std::vector<std::string>& words) {
 }
 
 int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocols,
-             const Explorers& explorers, NodeLoader* load_node) {
+             const Explorers& explorers, NodeLoader* load_node, NodeLoader* load_cluster) {
   // Accept "help" and "help COMMAND", as other tools do.
   if (argc >= 2 && std::string_view(argv[1]) == "help") {
     std::vector<const char*> asked = {argv[0]};
     if (argc >= 3) asked.push_back(argv[2]);
     asked.push_back(argc >= 3 ? "--help-all" : "--help");
-    return Dispatch(static_cast<int>(asked.size()), asked.data(), protocols, explorers, load_node);
+    return Dispatch(static_cast<int>(asked.size()), asked.data(), protocols, explorers, load_node,
+                    load_cluster);
   }
   // The options of commands depend on the protocol, so the node is asked before they are parsed.
   std::vector<std::string> others(argv, argv + argc);
-  const std::string node = load_node == nullptr ? "" : TakeNodeOption(others);
-  const Program program(argc > 0 ? argv[0] : "stampede", node);
+  const std::string command = load_node == nullptr ? "" : TakeNodeOption(others);
+  const std::string file = load_cluster == nullptr ? "" : TakeNodeOption(others, "--cluster");
+  const std::string option = file.empty() ? "--node" : "--cluster";
+  const std::string& node = file.empty() ? command : file;
+  const Program program(argc > 0 ? argv[0] : "stampede", node, option);
   ProtocolRegistry of_node;
-  std::vector<std::string> required;
-  std::string node_build;
+  NodeProtocol nodes;
   internal::SetLanguageOfNodes(internal::NodeLanguage::kCpp);
   if (!node.empty()) {
-    if (ShowsSingleRuns(others)) internal::AllowDebuggers(node);
+    if (file.empty() && ShowsSingleRuns(others)) internal::AllowDebuggers(node);
     const bool explores = others.size() > 1 && others[1] == "explore";
-    auto loaded = !explores ? load_node(node)
-                            : absl::InvalidArgumentError(
-                                  "explore copies states, which it cannot do in another process");
+    absl::StatusOr<NodeProtocol> loaded = absl::InvalidArgumentError(
+        explores ? "explore copies states, which it cannot do in another process"
+                 : "it cannot be combined with --node");
+    if (!explores && (file.empty() || command.empty()))
+      loaded = (file.empty() ? load_node : load_cluster)(node);
     if (!loaded.ok()) {
       StartLog("info", program.name()).IgnoreError();
-      return RefuseInput(loaded.status(), "--node " + ShellWord(node));
+      return RefuseInput(loaded.status(), option + " " + ShellWord(node));
     }
     internal::SetLanguageOfNodes(internal::LanguageOfBuild(loaded->build));
-    of_node.Add(std::move(loaded->driver));
-    required = std::move(loaded->required);
-    node_build = std::move(loaded->build);
+    nodes = *std::move(loaded);
+    of_node.Add(std::move(nodes.driver));
   }
   const CommandContext context{program,
                                node.empty() ? protocols : of_node,
@@ -110,8 +114,9 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
                                nullptr,
                                &explorers,
                                load_node != nullptr,
-                               std::move(required),
-                               std::move(node_build)};
+                               std::move(nodes.required),
+                               std::move(nodes.build),
+                               nodes.write_disks};
   Commands commands(context, others.size() > 1 ? others[1] : "");
   if (const char* level = std::getenv("STAMPEDE_LOG")) commands.level = level;
   const auto refused =
@@ -230,8 +235,9 @@ int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& pr
 }
 
 int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
-                   const Explorers& explorers, NodeLoader* load_node) {
-  return Printing([&] { return Dispatch(argc, argv, protocols, explorers, load_node); });
+                   const Explorers& explorers, NodeLoader* load_node, NodeLoader* load_cluster) {
+  return Printing(
+      [&] { return Dispatch(argc, argv, protocols, explorers, load_node, load_cluster); });
 }
 
 int RunCheckCommandLine(int argc, const char* const* argv, const OwnType& type) {

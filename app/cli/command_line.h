@@ -28,17 +28,20 @@ namespace stampede {
 int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
                    const Explorers& explorers = {});
 
-// What the option --node makes of its command.
+// What the option --node makes of its command, or --cluster of its file.
 struct NodeProtocol {
   std::unique_ptr<ProtocolDriver> driver;
   std::vector<std::string> required;  // marks without which a check has seen nothing
   std::string build = {};             // changes with the code of the nodes; "" if unknown
+  // Writes the files and logs of the current run's nodes below a folder; null if they have none.
+  absl::Status (*write_disks)(const std::string& folder) = nullptr;
 };
 using NodeLoader = absl::StatusOr<NodeProtocol>(const std::string& command);
 
-// The same, with the option --node. Its protocol then replaces `protocols`.
+// The same, with the options --node and --cluster. Their protocol then replaces `protocols`.
 int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& protocols,
-                   const Explorers& explorers, NodeLoader* load_node);
+                   const Explorers& explorers, NodeLoader* load_node,
+                   NodeLoader* load_cluster = nullptr);
 
 // Runs only the `check` command, on histories of `type`. The arguments omit the word "check".
 int RunCheckCommandLine(int argc, const char* const* argv, const OwnType& type);

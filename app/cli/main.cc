@@ -1,6 +1,7 @@
 #include <string>
 #include <utility>
 
+#include "stampede/binaries/driver.h"
 #include "stampede/cli/command_line.h"
 #include "stampede/external/driver.h"
 #include "stampede/protocols/shipped.h"
@@ -14,9 +15,23 @@ absl::StatusOr<stampede::NodeProtocol> LoadNode(const std::string& command) {
                                 stampede::external::BuildOfProgram()};
 }
 
+#ifdef STAMPEDE_HAS_BINARIES
+absl::StatusOr<stampede::NodeProtocol> LoadCluster(const std::string& file) {
+  auto driver = stampede::binaries::NewDriver(file);
+  if (!driver.ok()) return driver.status();
+  const std::string build = "binaries-" + std::string((*driver)->vocabulary().programs);
+  return stampede::NodeProtocol{*std::move(driver), {}, build, &stampede::binaries::WriteDisks};
+}
+#else
+absl::StatusOr<stampede::NodeProtocol> LoadCluster(const std::string&) {
+  return absl::UnimplementedError(
+      "it needs a Stampede that was built on x86-64, with Boost.Context");
+}
+#endif
+
 }  // namespace
 
 int main(int argc, char** argv) {
   return stampede::RunCommandLine(argc, argv, stampede::ShippedProtocols(),
-                                  stampede::ShippedExplorers(), &LoadNode);
+                                  stampede::ShippedExplorers(), &LoadNode, &LoadCluster);
 }

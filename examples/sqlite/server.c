@@ -88,6 +88,7 @@ int main(int argc, char** argv) {
   for (int i = 0; i <= kMostClients; ++i) sockets[i] = (struct pollfd){-1, POLLIN, 0};
   const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};
   sockets[0].fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  setsockopt(sockets[0].fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   if (bind(sockets[0].fd, (const struct sockaddr*)&address, sizeof(address)) != 0 ||
       listen(sockets[0].fd, kMostClients) != 0)
     return kFailed;

@@ -8,6 +8,7 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/protocol_run.h"
 #include "stampede/scenarios/internal/layout_json.h"
+#include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/adversaries/strategy.h"
 
 namespace stampede::internal {
@@ -398,7 +399,7 @@ RunSpec DescribedRuns::SpecOf(std::uint64_t seed) const {
 }
 
 std::unique_ptr<Adversary> DescribedRuns::AdversaryOf(std::uint64_t seed) const {
-  auto adversary = NewAdversary(StrategyOf(seed), settings_.base->facts().vocabulary.roles);
+  auto adversary = NewAdversary(StrategyOf(seed), settings_.base->facts());
   adversary->Start(seed, ShapeOf(*OptionsOf(seed), settings_));
   return adversary;
 }

@@ -45,7 +45,7 @@ class Shrinker {
   Shrunk Work() {
     if (signature_.empty()) return {std::move(best_), runs_, false};
     Try(WithoutIdle());
-    SaltForEntropy();
+    options_.coarse.has_value() ? RemoveKinds() : SaltForEntropy();
     bool better = true;
     while (better && !stopped_) {
       better = false;
@@ -57,7 +57,7 @@ class Shrinker {
       better |= WeakenSteps();
       better |= CloseGaps();
       better |= RoundTimes();
-      if (!better) better = RemoveWithOtherSalt();
+      if (!better && !options_.coarse.has_value()) better = RemoveWithOtherSalt();
       if (!better) better = RemovePairs();
     }
     const Scenario before = best_;
@@ -152,6 +152,34 @@ class Shrinker {
     }
   }
 
+  // A fault that names a message hits another one as soon as any step before it is gone. Without
+  // such faults the other steps can go one by one.
+  void RemoveKinds() {
+    const auto remove = [this](const auto& is_of_kind) {
+      TryWith([&](Scenario& candidate) { std::erase_if(candidate.steps, is_of_kind); });
+    };
+    const auto names_messages = [](const Step& step) {
+      return std::holds_alternative<OnMessages>(step.action);
+    };
+    remove(names_messages);
+    remove([](const Step& step) { return std::holds_alternative<Crash>(step.action); });
+    for (std::size_t kind = std::variant_size_v<TimedFault>; kind-- > 0;) {
+      remove([kind](const Step& step) {
+        const auto* inject = std::get_if<Inject>(&step.action);
+        return inject != nullptr && inject->fault.index() == kind;
+      });
+    }
+    // The failure may need some order of threads or segments, but not this one.
+    constexpr std::uint64_t kSalts = 12;
+    for (std::uint64_t salt = 0; salt < kSalts; ++salt) {
+      TryWith([&](Scenario& candidate) {
+        if (std::erase_if(candidate.steps, names_messages) > 0) candidate.entropy_salt += salt;
+      });
+    }
+    for (std::uint16_t client = best_.clients; client-- > 0 && best_.clients > 1;)
+      Try(WithoutNodes(best_, NodeId::Client(client), 1));
+  }
+
   // The last step is never removed.
   bool Removable(std::size_t i) const { return i + 1 < best_.steps.size(); }
 
@@ -227,6 +255,10 @@ class Shrinker {
     const auto reset = [this](auto... fields) {
       return TryWith([&](Scenario& plain) { ((plain.*fields = Scenario().*fields), ...); });
     };
+    if (options_.coarse.has_value()) {
+      return reset(&Scenario::network_salt, &Scenario::latency_min, &Scenario::latency_max,
+                   &Scenario::entropy_salt, &Scenario::clock_offset_max);
+    }
     if (reset(&Scenario::options, &Scenario::knobs, &Scenario::network_salt, &Scenario::latency_min,
               &Scenario::latency_max, &Scenario::entropy_salt, &Scenario::clock_offset_max)) {
       return true;
@@ -398,7 +430,8 @@ class Shrinker {
     }
     std::sort(times.begin(), times.end());
     for (std::size_t i = times.size(); i-- > 1;) {
-      for (Duration gap = times[i] - times[i - 1]; gap > Milliseconds(1) && !stopped_;) {
+      for (Duration gap = times[i] - times[i - 1];
+           gap > options_.coarse.value_or(Milliseconds(1)) && !stopped_;) {
         Scenario candidate = best_;
         for (Step& step : candidate.steps) {
           auto* at = std::get_if<AtTime>(&step.trigger);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "stampede/core/violation.h"
@@ -22,6 +23,9 @@ struct ShrinkOptions {
   // Polled before every run. If it returns true, Shrink() returns the best scenario so far.
   std::function<bool()> stop = [] { return false; };
   std::function<void(const ShrinkProgress&)> progress = [](const ShrinkProgress&) {};
+  // For runs that take seconds: whole kinds of steps go first, no salts are searched, the
+  // protocol's options stay, and no gap of this length is closed.
+  std::optional<Duration> coarse;
 };
 
 struct Shrunk {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "stampede/core/hash.h"
+#include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/faults/fault_kinds.h"
 
 namespace stampede {
@@ -21,7 +22,7 @@ void AddCounts(std::span<const std::uint64_t> counts, std::vector<Tally>& totals
 AnySwarmWorker::AnySwarmWorker(AnyHuntSettings settings)
     : settings_(std::move(settings)), options_(settings_.base->Clone()) {
   for (std::size_t i = 0; i < kStrategyCount; ++i) {
-    auto adversary = NewAdversary(static_cast<Strategy>(i), options_->facts().vocabulary.roles);
+    auto adversary = NewAdversary(static_cast<Strategy>(i), options_->facts());
     adversaries_[i] = adversary.get();
     idle_[i] = AnyAdversary(std::move(adversary));
   }

@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/sim/adversaries/paced_adversary.h"
 
 namespace stampede {
 namespace {
@@ -114,6 +115,31 @@ FaultBudget WithRestartsForWipes(FaultBudget budget) {
   return budget;
 }
 
+// The faults that hunts choose from. A rate that the user gives wins over the cluster file.
+FaultChoice FaultsOf(const AnyHuntSettings& settings) {
+  FaultChoice faults = settings.profile.faults;
+  const FaultChoice* const declared = settings.base->facts().faults;
+  if (declared == nullptr) return faults;
+  for (const FaultKind kind : declared->off) {
+    if (!faults.RateOf(kind).has_value()) faults.SwitchOff({kind});
+  }
+  // A rate of kills says how nodes crash, and so holds even if the user has not listed them.
+  for (const FaultRate& rate : declared->rates) {
+    if (!faults.RateOf(rate.kind).has_value()) faults.SetRate(rate);
+  }
+  return faults;
+}
+
+// Counts the times of a run in timeouts. PacedAdversary heals it.
+void Pace(std::uint64_t key, const AnyHuntSettings& settings, Duration timeout, RunSettings& run) {
+  const std::int64_t tenth = timeout.microseconds() / 10;
+  run.window = Duration(tenth << Below(Draw(key, 15), 4));
+  run.workload.think_max = Duration(LogBetween(Draw(key, 4), tenth, 16 * tenth));
+  run.faults = FaultsOf(settings);
+  run.calm_events = 0;
+  if (!settings.exact_events) run.fault_events = 1'000'000;
+}
+
 // Of the numbers that the user allows, the one that is nearest to `wanted`.
 std::uint16_t NearestTo(int wanted, const std::vector<std::uint16_t>& allowed) {
   return std::ranges::min(allowed, {}, [wanted](int number) { return std::abs(number - wanted); });
@@ -127,7 +153,11 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
       settings.profile.latency.has_value() || settings.workload.interval() != Duration();
   const bool possible =
       !MissingFor(named, settings.profile.faults).has_value() && !(timed && IsTimeless(named));
-  return possible ? named : Strategy::kSprints;
+  if (settings.base == nullptr || !settings.base->facts().vocabulary.is_of_binaries())
+    return possible ? named : Strategy::kSprints;
+  return PacedAdversary::Supports(named) && !MissingFor(named, FaultsOf(settings)).has_value()
+             ? named
+             : Strategy::kSprints;
 }
 
 std::vector<OperationWeight> DrawMixOf(std::uint64_t key, ProtocolFacts::Names kinds) {
@@ -234,6 +264,7 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   run.network.ordered = facts.network == Network::kOrdered || shape.ordered;
   run.sabotage = settings.sabotage;
   settings.profile.ApplyTo(run);
+  if (facts.vocabulary.is_of_binaries()) Pace(key, settings, options.Timeout(), run);
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {

@@ -13,6 +13,8 @@
 
 namespace stampede {
 
+struct FaultChoice;
+
 struct ProtocolFacts {
   using Names = std::span<const std::string_view>;
 
@@ -31,6 +33,7 @@ struct ProtocolFacts {
   bool bounds_leaders = false;  // it or a part has BoundsOfLeaders
   bool syncs_fail = false;
   bool has_sockets = false;
+  const FaultChoice* faults = nullptr;  // of binaries: what their cluster file chooses
 };
 
 namespace internal {

@@ -262,6 +262,7 @@ static void Accept(void) {
 static int Bound(int type, unsigned short port) {
   const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port)};
   const int bound = socket(AF_INET, type | SOCK_NONBLOCK, 0);
+  setsockopt(bound, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   if (bind(bound, (const struct sockaddr*)&address, sizeof(address)) != 0) exit(1);
   return bound;
 }

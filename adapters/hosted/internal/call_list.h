@@ -64,7 +64,8 @@
   X(fstatvfs64, kDescriptor) X(__readlink_chk, kFile) X(eaccess, kFile) X(euidaccess, kFile) \
   X(canonicalize_file_name, kFilePointer) X(__xstat, kFile) X(__xstat64, kFile) \
   X(__lxstat, kFile) X(__lxstat64, kFile) X(__fxstat, kDescriptor) X(__fxstat64, kDescriptor) \
-  X(__fxstatat, kFile) X(__fxstatat64, kFile) X(thrd_sleep, kSleep) \
+  X(__fxstatat, kFile) X(__fxstatat64, kFile) X(thrd_sleep, kSleep) X(statfs, kFile) \
+  X(statfs64, kFile) X(fstatfs, kDescriptor) X(fstatfs64, kDescriptor) \
   STAMPEDE_CHANGING_CALLS(X) STAMPEDE_LOOKUP_CALLS(X) STAMPEDE_LEAVING_CALLS(X)
 
 // The other calls that change files or the machine. The kernel would report them, but not under a

@@ -28,8 +28,15 @@ Journal JournalOf(const Image& image) {
   Journal journal;
   for (const auto& [name, inode] : image.inodes) {
     if (!image.Reaches(name)) continue;
-    journal.Append({.kind = Does::kName, .inode = inode, .path = Bytes(name)});
-    journal.Append({.kind = Does::kWrite, .inode = inode, .data = Bytes(image.contents.at(inode))});
+    const auto mode = image.modes.find(inode);
+    journal.Append({.kind = Does::kName,
+                    .inode = inode,
+                    .path = Bytes(name),
+                    .mode = mode == image.modes.end() ? 0 : mode->second});
+    const Content& content = image.contents.at(inode);
+    journal.Append({.kind = Does::kWrite, .inode = inode, .data = Bytes(content.stored())});
+    if (content.size() > content.stored().size())
+      journal.Append({Does::kResize, inode, content.size()});
   }
   if (!journal.empty()) journal.Append({Does::kSyncAll});
   return journal;
@@ -217,6 +224,16 @@ class Crasher {
     for (std::size_t i = 0; i < kept; ++i) {
       if (rows_[i].replaces) flushed[rows_[i].change->inode] = i;
     }
+    // So do those of a file that was replaced by truncation, from its close on.
+    std::map<std::uint64_t, std::size_t> cut_at;
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      const Change& change = *rows_[i].change;
+      if (change.kind == Does::kResize) cut_at[change.inode] = i;
+      if (change.kind == Does::kReplaced && cut_at[change.inode] < kept) {
+        flushed[change.inode] = std::max(flushed[change.inode], i);
+        kept = std::max(kept, i);
+      }
+    }
     std::set<std::uint64_t> cut;        // an append is lost, and so are later ones
     std::set<std::uint64_t> elsewhere;  // a truncation is lost, and later writes went to new blocks
     for (std::size_t i = 0; i < rows_.size(); ++i) {
@@ -243,12 +260,12 @@ class Crasher {
   }
 
   // Only what the write added to the file can be garbage: the other bytes have their old values.
-  void Fill(const Row& row, std::string& content) const {
+  void Fill(const Row& row, Content& content) const {
     const Change& write = *row.change;
-    if (content.size() < EndOf(write)) content.resize(EndOf(write));
+    if (content.size() < EndOf(write)) content.Resize(EndOf(write));
     if (row.fate != Fate::kGarbage) return;
     for (std::uint64_t at = std::max(row.size, write.offset); at < EndOf(write); ++at)
-      content[at] = static_cast<char>(Draw(crash_.key, ~at));
+      content.Write(at, std::string(1, static_cast<char>(Draw(crash_.key, ~at))));
   }
 
   // Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018,
@@ -256,26 +273,27 @@ class Crasher {
   void Damage(Image& image, std::vector<std::string>& lines) const {
     std::vector<std::pair<std::uint64_t, std::uint64_t>> sectors;  // inode and offset
     for (const auto& [name, inode] : image.inodes) {
-      for (std::uint64_t at = 0; at < image.contents[inode].size(); at += kSectorSize)
+      for (std::uint64_t at = 0; at < image.contents[inode].stored().size(); at += kSectorSize)
         sectors.emplace_back(inode, at);
     }
     if (sectors.empty()) return;
     const std::size_t struck = Below(Draw(crash_.key, 1), sectors.size());
     const auto [inode, at] = sectors[struck];
-    std::string& content = image.contents[inode];
+    Content& content = image.contents[inode];
     const std::uint64_t size = std::min(kSectorSize, content.size() - at);
     if (crash_.loss == DiskLoss::kRotten || sectors.size() == 1) {
       const std::uint64_t bit = Below(Draw(crash_.key, 2), 8 * size);
-      content[at + bit / 8] = static_cast<char>(content[at + bit / 8] ^ (1 << bit % 8));
+      const auto flipped = static_cast<char>(content.stored()[at + bit / 8] ^ (1 << bit % 8));
+      content.Write(at + bit / 8, {&flipped, 1});
       lines.push_back("the crash flipped a bit in byte " + std::to_string(at + bit / 8) + " of " +
                       image.Show(inode));
       return;
     }
     const auto [source, from] =
         sectors[(struck + 1 + Below(Draw(crash_.key, 2), sectors.size() - 1)) % sectors.size()];
-    std::string sector = image.contents[source].substr(from, size);
+    std::string sector = image.contents[source].Read(from, size);
     sector.resize(size);
-    content.replace(at, size, sector);
+    content.Write(at, sector);
     lines.push_back("the crash put the sector at " + std::to_string(from) + " of " +
                     image.Show(source) + " at " + std::to_string(at) + " of " + image.Show(inode));
   }

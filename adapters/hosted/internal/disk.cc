@@ -19,6 +19,7 @@ Disk Disk::ChangedTo(const std::map<std::string, File>& files, Journal journal,
   changed.body_ = body_ && Holds(files) ? body_ : Disk(files, {}).body_;
   changed.journal_ = std::move(journal);
   changed.kind_ = kind;
+  changed.uptime_origin = uptime_origin;
   return changed;
 }
 
@@ -37,6 +38,7 @@ void Disk::KeepParts(const Disk& synced, const Disk& latest, DiskLoss loss, std:
   const bool keeps_synced =
       loss != DiskLoss::kEverything && loss != DiskLoss::kStale && loss != DiskLoss::kCorrupted;
   kind_ = latest.kind_;
+  uptime_origin = loss == DiskLoss::kKilled ? latest.uptime_origin : std::nullopt;
   const Crash crash{keeps_synced ? latest.journal_ : journal_,
                     (keeps_synced ? synced.journal_ : journal_).size(), loss, key, kind_};
   journal_ = AfterCrash(crash);
@@ -67,7 +69,7 @@ std::string Disk::ToString() const {
   for (const auto& [name, inode] : image.inodes) {
     if (IsFolder(inode)) continue;
     text += (text.empty() ? "" : "; ") + image.PathOf(name) + ": " +
-            Bytes(image.contents.at(inode)).ToString();
+            Bytes(image.contents.at(inode).stored()).ToString();
   }
   return text.empty() ? "no files" : text;
 }

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "stampede/core/disk_faults.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/ref.h"
+#include "stampede/core/time.h"
 #include "stampede/hosted/file.h"
 #include "stampede/hosted/file_system_kind.h"
 #include "stampede/hosted/internal/crash.h"
@@ -42,6 +44,10 @@ class Disk {
   friend bool operator==(const Disk& a, const Disk& b) { return a.digest() == b.digest(); }
   void AddTo(Hasher& hasher) const { hasher.Add(digest()); }
   std::string ToString() const;
+
+  // What the clock since boot reads when the node's own reads 0, if the node has said it. It is no
+  // content, but like unsynced pages it outlasts a kill and no power failure.
+  std::optional<Duration> uptime_origin;
 
  private:
   struct Body {

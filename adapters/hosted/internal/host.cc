@@ -5,7 +5,11 @@
 
 namespace stampede::hosted::internal {
 
-Host::Host(const Start& start) : kind_(start.file_system), written_(start.disk) {
+Host::Host(const Start& start)
+    : kind_(start.file_system),
+      node_(start.is_client ? NodeId::Client(start.self) : NodeId::Replica(start.self)),
+      socket_clients_(start.socket_clients),
+      written_(start.disk) {
   env_.host_ = this;
   env_.self_ = start.self;
   env_.nodes_ = start.nodes;
@@ -18,7 +22,7 @@ Host::Host(const Start& start) : kind_(start.file_system), written_(start.disk) 
   env_.files_.insert(start.disk.files().begin(), start.disk.files().end());
   env_.volume_.Mount(start.disk.journal());
   env_.has_sockets_ = start.has_sockets;
-  env_.transport_ = Transport(NodeId::Replica(start.self), start.incarnation);
+  env_.transport_ = Transport(node_, start.incarnation);
   if (!start.has_sockets || !start.disk.was_killed()) return;
   for (std::uint16_t node = 0; node < start.nodes; ++node) {
     if (node != start.self) env_.transport_.TellOfKill(NodeId::Replica(node));

@@ -38,6 +38,7 @@ class Outlet {
   virtual void Log(const std::string& line) = 0;
   // A line that tells of the next Write or Sync. A crash that cuts that off takes the line too.
   virtual void LogOf(EffectKind next, const std::string& line) = 0;
+  virtual void LogSynced(const std::string& line) { Log(line); }
 
  protected:
   ~Outlet() = default;
@@ -46,6 +47,7 @@ class Outlet {
 // The values that are fixed for one incarnation of a node.
 struct Start {
   std::uint16_t self = 0;
+  bool is_client = false;  // only binaries run on a client
   std::uint16_t nodes = 0;
   std::uint32_t incarnation = 0;
   std::uint64_t knobs = 0;
@@ -67,6 +69,13 @@ class Host {
   explicit Host(const Start& start);
 
   Env& env() { return env_; }
+  NodeId node() const { return node_; }
+  std::uint16_t socket_clients() const { return socket_clients_; }
+  // Whether only the process has ended since the node ran last. Call it before any change of a
+  // file.
+  bool was_killed() const { return written_.was_killed(); }
+  std::optional<Duration>& uptime_origin() { return written_.uptime_origin; }
+  FileSystemKind file_system() const { return kind_; }
   Volume& volume() { return env_.volume_; }
   Transport& transport() { return env_.transport_; }
   // The kind of the transport's timer. It follows the node's timers and the client's.
@@ -102,6 +111,8 @@ class Host {
   Heap heap_;
   Env env_;
   FileSystemKind kind_;
+  NodeId node_;
+  std::uint16_t socket_clients_;
   bool has_begun_ = false;
   std::optional<LocalTime> resend_at_;  // the deadline that was last given to the World
   Disk written_;                        // the latest disk content that was given to the World

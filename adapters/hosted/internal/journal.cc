@@ -33,14 +33,40 @@ std::string_view FolderOf(std::string_view path) {
   return path.substr(0, slash == std::string_view::npos ? 0 : slash);
 }
 
+std::size_t Content::Read(std::uint64_t offset, std::span<char> bytes) const {
+  if (offset >= size()) return 0;
+  bytes = bytes.first(std::min<std::uint64_t>(bytes.size(), size() - offset));
+  const std::size_t copied =
+      offset < stored_.size() ? stored_.copy(bytes.data(), bytes.size(), offset) : 0;
+  std::ranges::fill(bytes.subspan(copied), 0);
+  return bytes.size();
+}
+std::string Content::Read(std::uint64_t offset, std::uint64_t most) const {
+  std::string bytes(std::min(most, size() - std::min(offset, size())), 0);
+  Read(offset, bytes);
+  return bytes;
+}
+
+void Content::Write(std::uint64_t offset, std::string_view bytes) {
+  if (stored_.size() < offset) stored_.resize(offset);
+  stored_.replace(offset, bytes.size(), bytes);
+}
+
+void Content::Resize(std::uint64_t size) {
+  constexpr std::uint64_t kLeastHole = 1 << 20;
+  const bool has_hole = size > stored_.size() + kLeastHole;
+  end_of_hole_ = has_hole ? size : 0;
+  if (!has_hole) stored_.resize(size);
+}
+
 void Image::Apply(const Change& change) {
   const std::string_view data = change.data.view();
+  if (change.kind == Kind::kMode || (change.kind == Kind::kName && change.mode != 0))
+    modes[change.inode] = change.mode;
   if (change.kind == Kind::kWrite) {
-    std::string& content = contents[change.inode];
-    if (content.size() < change.offset) content.resize(change.offset);
-    content.replace(change.offset, data.size(), data);
+    contents[change.inode].Write(change.offset, data);
   } else if (change.kind == Kind::kResize) {
-    contents[change.inode].resize(change.offset);
+    contents[change.inode].Resize(change.offset);
   } else if (change.kind == Kind::kName) {
     // After a crash the inode may have an older name than `data`. A file never has two names.
     if (!data.empty()) {

@@ -2,9 +2,11 @@
 #ifndef STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 #define STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -28,13 +30,17 @@ struct Change {
     kBlock,       // the node waits here until the syncs before it are done
     kSyncFailed,  // the inode's dirty pages count as clean, and are never written
     kGiven,       // all that precedes was on the disk before the run
+    kMode,        // gives the inode its `mode`, durably
+    kReplaced,    // a file that was cut to nothing and written anew is closed
   };
   Kind kind = Kind::kWrite;
   std::uint64_t inode = 0;
   std::uint64_t offset = 0;
   Bytes data = {};
   Bytes path = {};
+  std::uint32_t mode = 0;  // as in stat(2), also of a new inode; 0: the usual one
   STAMPEDE_FIELDS(Change, kind, inode, offset, data, path)
+  STAMPEDE_LEFT_OUT(mode)
 };
 // Copying takes constant time, so every step can hand the journal to the World.
 using Journal = SharedLog<Change>;
@@ -53,10 +59,28 @@ std::uint64_t ParentOf(std::string_view name);
 // Returns "a/b" for "a/b/c", and "" for "c".
 std::string_view FolderOf(std::string_view path);
 
+// The bytes of a file. Servers reserve large files, so a long hole at the end takes no memory.
+class Content {
+ public:
+  std::uint64_t size() const { return std::max<std::uint64_t>(stored_.size(), end_of_hole_); }
+  // What precedes the hole.
+  const std::string& stored() const { return stored_; }
+  std::string Read(std::uint64_t offset, std::uint64_t most) const;
+  // Returns the number of bytes that there were.
+  std::size_t Read(std::uint64_t offset, std::span<char> bytes) const;
+  void Write(std::uint64_t offset, std::string_view bytes);
+  void Resize(std::uint64_t size);
+
+ private:
+  std::string stored_;
+  std::uint64_t end_of_hole_ = 0;
+};
+
 // The files that result from applying changes.
 struct Image {
   std::map<std::string, std::uint64_t, std::less<>> inodes;  // by name
-  std::map<std::uint64_t, std::string> contents;             // by inode
+  std::map<std::uint64_t, Content> contents;                 // by inode
+  std::map<std::uint64_t, std::uint32_t> modes;              // by inode; see Change::mode
 
   void Apply(const Change& change);
   // The name of the inode; empty if it has none. Linear in the number of files.

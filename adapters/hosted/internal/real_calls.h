@@ -9,6 +9,12 @@
 #include "stampede/hosted/internal/call_list.h"
 #include "stampede/hosted/real_world.h"
 
+namespace stampede::hosted::internal {
+
+inline const bool kTellsOfGuards = TellOfGuards();
+
+}  // namespace stampede::hosted::internal
+
 // A statically linked program must define the macro below: it has no definition to forward to.
 #if defined(__GLIBC__) && defined(STAMPEDE_JUMP) && !defined(STAMPEDE_NO_REAL_CALL_WATCH)
 

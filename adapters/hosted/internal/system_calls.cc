@@ -46,7 +46,9 @@ std::string NameOfSystemCall(std::int64_t number) {
   X(clone3) X(copy_file_range) X(renameat2) X(prctl) X(preadv2) X(pwritev2) X(close_range) \
   X(setgid) X(setgroups) X(setpgid) X(setpriority) X(sched_setaffinity) X(mlock) X(mlockall) \
   X(msync) X(fchmod) X(fchown) X(fsetxattr) X(fgetxattr) X(inotify_add_watch) X(signalfd4) \
-  X(sendmmsg) X(recvmmsg) X(getcpu) X(getpgrp) X(getsid) X(getgroups) X(umask) X(faccessat2)
+  X(sendmmsg) X(recvmmsg) X(getcpu) X(getpgrp) X(getsid) X(getgroups) X(umask) X(faccessat2) \
+  X(ptrace) X(unshare) X(setns) X(shmat) X(semop) X(splice) X(inotify_init1) X(pidfd_open) X(bpf) \
+  X(perf_event_open) X(seccomp) X(userfaultfd) X(execveat) X(mincore) X(personality) X(capset)
     // clang-format on
 #define STAMPEDE_NAME_IT(name) \
   if (number == SYS_##name) return #name;

@@ -199,7 +199,7 @@ Duration Transport::PatienceWith(const Connection& connection) const {
   constexpr int kMostDoublings = 3;
   const int doublings =
       timeouts == timeouts_.end() ? 0 : std::min(timeouts->second, kMostDoublings);
-  return kFirstResend * (std::int64_t{1} << (connection.tries + doublings));
+  return kFirstResend * (pace_ << (connection.tries + doublings));
 }
 
 void Transport::FlushOne(Connection& connection) {
@@ -218,7 +218,8 @@ void Transport::FlushOne(Connection& connection) {
     const LocalTime at = now_ + PatienceWith(connection);
     connection.resend_at = std::min(connection.resend_at.value_or(at), at);
   } else if (connection.keeps_alive && !connection.resend_at.has_value()) {
-    connection.resend_at = now_ + (connection.tries == 0 ? kKeepAlive : PatienceWith(connection));
+    connection.resend_at =
+        now_ + (connection.tries == 0 ? kKeepAlive * pace_ : PatienceWith(connection));
   }
 }
 
@@ -333,7 +334,7 @@ Transport::Id Transport::Open(NodeId from, const Segment& segment) {
   connection.head = {segment.port,   segment.caller_port, false,
                      segment.number, segment.caller_boot, incarnation_};
   connection.state = StreamState::kOpen;
-  connection.ack_at = now_ + kAckDelay;
+  connection.ack_at = now_ + kAckDelay * pace_;
   if (listener->queues) listener->waiting.push_back(id);
   ++listener->arrivals;
   Note(id);
@@ -413,7 +414,7 @@ void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
 }
 
 void Transport::TakeBytes(Id id, Connection& connection, const Segment& segment, bool ends) {
-  if (!connection.ack_at.has_value()) connection.ack_at = now_ + kAckDelay;
+  if (!connection.ack_at.has_value()) connection.ack_at = now_ + kAckDelay * pace_;
   const std::size_t size = segment.bytes.view().size();
   if (connection.end == connection.received()) return;
   if (ends) connection.end = segment.offset + size;

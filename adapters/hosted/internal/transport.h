@@ -99,6 +99,8 @@ class Transport {
   Transport(NodeId self, std::uint32_t incarnation) : self_(self), incarnation_(incarnation) {}
   // Sets the address that other nodes call.
   void SetAddress(Address address) { address_ = address; }
+  // Makes all waits this many times as long, for programs whose timeouts are above 100 ms.
+  void SetPace(std::int64_t pace) { pace_ = pace; }
   void BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults& faults);
 
   // For the owner of the sockets. What a node sends to itself arrives before the call returns.
@@ -170,6 +172,7 @@ class Transport {
   NodeId self_;
   Address address_ = kAnyAddress;
   std::uint32_t incarnation_ = 0;
+  std::int64_t pace_ = 1;
   LocalTime now_;
   std::uint64_t entropy_ = 0;
   FileFaults faults_;

@@ -32,8 +32,9 @@ Change Volume::NewName(std::string_view name, bool is_folder) const {
   return {.kind = Change::Kind::kName, .inode = inode, .path = Bytes(std::string(name))};
 }
 
-std::uint64_t Volume::Create(std::string_view name, bool is_folder) {
-  const Change change = NewName(name, is_folder);
+std::uint64_t Volume::Create(std::string_view name, bool is_folder, std::uint32_t mode) {
+  Change change = NewName(name, is_folder);
+  change.mode = mode;
   DoAlone(change);
   return change.inode;
 }
@@ -107,8 +108,9 @@ void Volume::Sync(const Change& change, Done done) {
 }
 
 void Volume::Synced(std::uint64_t number) {
-  for (; !syncing_.empty() && syncing_.front().first <= number; syncing_.pop_front())
-    env_.Log("{} is done", syncing_.front().second);
+  for (; !syncing_.empty() && syncing_.front().first <= number; syncing_.pop_front()) {
+    if (env_.Logs()) env_.outlet_->LogSynced(syncing_.front().second + " is done");
+  }
 }
 
 void Volume::TellFailure(std::string_view call, std::uint64_t inode, std::string_view why) {

@@ -34,9 +34,11 @@ class Volume {
   void SetFaults(const FileFaults& faults) { faults_ = faults; }
 
   // Returns the new inode. REQUIRES: no inode has this name.
-  std::uint64_t Create(std::string_view name, bool is_folder = false);
+  std::uint64_t Create(std::string_view name, bool is_folder = false, std::uint32_t mode = 0);
   void Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes);
   void Resize(std::uint64_t inode, std::uint64_t size);
+  // For a change of the kind kMode or kReplaced.
+  void Note(const Change& change) { Do(change); }
   // Removes the name if `to` is empty.
   void Rename(std::uint64_t inode, std::string_view from, std::string_view to);
   // Like Create and Write, for what the disk held before the run. REQUIRES: nothing else was done.

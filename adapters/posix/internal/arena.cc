@@ -20,6 +20,9 @@ constexpr std::size_t kGuard = 1 << 20;  // below the stack, and never mapped
 constexpr std::size_t kHeapBegin = kGuard + Arena::kStackSize;
 constexpr std::size_t kKeptHeap = 1 << 20;  // stays mapped between processes
 constexpr std::uint16_t kInUse = 0xA110;
+// As glibc has them with MALLOC_PERTURB_=165.
+constexpr int kNewJunk = 0x5A;
+constexpr int kFreedJunk = 0xA5;
 
 // Only what is used is mapped, because hunts limit their address space.
 struct Slot {
@@ -146,6 +149,11 @@ char* Arena::Carve(std::size_t size) {
   return std::memset(block, 0, size);
 }
 
+void* Arena::AllocateRaw(std::size_t size, std::size_t alignment) {
+  void* const block = Allocate(size, alignment);
+  return block != nullptr && has_junk ? std::memset(block, kNewJunk, size) : block;
+}
+
 [[gnu::no_sanitize_address]] std::size_t Arena::SizeOf(const void* block) {
   return (static_cast<const Header*>(block) - 1)->size;
 }
@@ -161,6 +169,7 @@ char* Arena::Carve(std::size_t size) {
   Header* const header = static_cast<Header*>(block) - 1;
   if (header->state != kInUse) return false;
   header->state = 0;
+  if (has_junk) std::memset(block, kFreedJunk, header->size);
   if (!HasAddressSanitizer()) {
     Recycle(header);
     return true;

@@ -25,6 +25,9 @@ class Arena {
 
   // Returns zeroed memory, or null if the heap would exceed about 1 GiB.
   void* Allocate(std::size_t size, std::size_t alignment = 16);
+  // Like Allocate, for malloc: the memory holds junk if `has_junk`, as does freed memory.
+  void* AllocateRaw(std::size_t size, std::size_t alignment);
+  bool has_junk = false;
   // Returns false if the block is not in use. REQUIRES: Holds(block).
   bool Free(void* block);
   bool Holds(const void* block) const;

@@ -15,10 +15,10 @@ namespace stampede::posix::internal {
 
 // Valid until the next call.
 inline std::string_view Gather(Process& process, std::span<const iovec> parts) {
-  process.gathered.clear();
+  process.gathered().clear();
   for (const iovec& part : parts)
-    process.gathered.append(static_cast<const char*>(part.iov_base), part.iov_len);
-  return process.gathered;
+    process.gathered().append(static_cast<const char*>(part.iov_base), part.iov_len);
+  return process.gathered();
 }
 
 // Spreads what `read` gives over the parts.
@@ -27,9 +27,9 @@ inline Result Scatter(Process& process, std::span<const iovec> parts,
   if (parts.size() == 1) return read({static_cast<char*>(parts[0].iov_base), parts[0].iov_len});
   std::size_t size = 0;
   for (const iovec& part : parts) size += part.iov_len;
-  process.gathered.resize(size);
-  const Result result = read(process.gathered);
-  std::string_view left = std::string_view(process.gathered)
+  process.gathered().resize(size);
+  const Result result = read(process.gathered());
+  std::string_view left = std::string_view(process.gathered())
                               .substr(0, static_cast<std::size_t>(std::max<Result>(result, 0)));
   for (const iovec& part : parts)
     left.remove_prefix(left.copy(static_cast<char*>(part.iov_base), part.iov_len));

@@ -28,22 +28,21 @@ class CallTable {
  public:
   using Handler = Result (*)(Process&, const hosted::internal::Arguments&);
 
-  static const CallTable& Get();
+  // The calls that need only the kernel.
+  static const CallTable& OfKernel();
+
   // Null if the call is not simulated.
   Handler HandlerOf(Call call) const { return handlers_[static_cast<std::size_t>(call)]; }
+  Fails FailureOf(Call call) const { return failures_[static_cast<std::size_t>(call)]; }
 
   // kFunction may leave out the last arguments of the calls.
   template <auto kFunction, Fails kFails = Fails::kWithMinusOne, class... Calls>
   void Add(Calls... calls) {
     const Handler handler = [](Process& process, const hosted::internal::Arguments& arguments) {
-      const int before = errno;  // other nodes may run before the call returns
-      const Result result = Invoke(+kFunction, process, arguments);
-      constexpr Result kMostError = 4'095;
-      const bool fails = kFails != Fails::kNever && -kMostError <= result && result < 0;
-      errno = fails ? static_cast<int>(-result) : before;
-      return !fails ? result : kFails == Fails::kWithNull ? 0 : -1;
+      return Invoke(+kFunction, process, arguments);
     };
     ((handlers_[static_cast<std::size_t>(calls)] = handler), ...);
+    ((failures_[static_cast<std::size_t>(calls)] = kFails), ...);
   }
 
  private:
@@ -55,16 +54,17 @@ class CallTable {
       return static_cast<T>(argument);
     }
   }
-  template <class... Types>
-  static Result Invoke(Result (*function)(Process&, Types...), Process& process,
+  template <class Caller, class... Types>
+  static Result Invoke(Result (*function)(Caller&, Types...), Process& process,
                        const hosted::internal::Arguments& arguments) {
     return [&]<std::size_t... kPlaces>(std::index_sequence<kPlaces...>) {
-      return function(process, As<Types>(arguments[kPlaces])...);
+      return function(static_cast<Caller&>(process), As<Types>(arguments[kPlaces])...);
     }
     (std::index_sequence_for<Types...>());
   }
 
   std::array<Handler, hosted::internal::kCallCount> handlers_{};
+  std::array<Fails, hosted::internal::kCallCount> failures_{};
 };
 
 inline Result ResultOf(const void* pointer) {
@@ -80,6 +80,7 @@ void AddDescriptorCalls(CallTable& table);
 void AddEventCalls(CallTable& table);
 void AddFileCalls(CallTable& table);
 void AddLibraryCalls(CallTable& table);
+void AddLookupCalls(CallTable& table);
 void AddMachineCalls(CallTable& table);
 void AddPollCalls(CallTable& table);
 void AddProcessCalls(CallTable& table);
@@ -87,12 +88,11 @@ void AddSocketCalls(CallTable& table);
 void AddStdioCalls(CallTable& table);
 void AddTimeCalls(CallTable& table);
 
-inline const CallTable& CallTable::Get() {
+inline const CallTable& CallTable::OfKernel() {
   static const CallTable table = [] {
     CallTable all;
-    for (const auto add :
-         {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddLibraryCalls, AddMachineCalls,
-          AddPollCalls, AddProcessCalls, AddSocketCalls, AddStdioCalls, AddTimeCalls}) {
+    for (const auto add : {AddDescriptorCalls, AddEventCalls, AddFileCalls, AddMachineCalls,
+                           AddPollCalls, AddSocketCalls, AddTimeCalls}) {
       add(all);
     }
     return all;

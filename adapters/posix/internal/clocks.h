@@ -11,22 +11,8 @@
 
 namespace stampede::posix::internal {
 
-// What the clock reads when the node's own reads 0; nothing if there is no such clock. A node's
-// clock may start an hour before 0.
-inline std::optional<Duration> OriginOf(clockid_t clock) {
-  switch (clock) {
-    case CLOCK_REALTIME:
-    case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI: return Seconds(1'700'000'000);
-    case CLOCK_MONOTONIC:
-    case CLOCK_MONOTONIC_COARSE:
-    case CLOCK_MONOTONIC_RAW:
-    case CLOCK_BOOTTIME:
-    case CLOCK_PROCESS_CPUTIME_ID:
-    case CLOCK_THREAD_CPUTIME_ID: return Seconds(100'000);
-    default: return std::nullopt;
-  }
-}
+// A timer that comes this late shows that the node was paused, or that its clock has jumped.
+inline constexpr Duration kLeastStall = Milliseconds(50);
 
 inline bool IsValid(const timespec& time) {
   return time.tv_sec >= 0 && 0 <= time.tv_nsec && time.tv_nsec < 1'000'000'000;
@@ -40,10 +26,35 @@ inline Duration SpanOf(const timespec& time) {
 inline timespec TimespecOf(Duration span) {
   return {span.microseconds() / 1'000'000, span.microseconds() % 1'000'000 * 1'000};
 }
-// When the clock reads `time`. REQUIRES: it exists.
-inline LocalTime TimeOn(clockid_t clock, const timespec& time) {
-  return LocalTime() + (SpanOf(time) - *OriginOf(clock));
-}
+// What each clock reads when the node's own reads 0. A node's clock may start an hour before 0.
+struct Clocks {
+  static constexpr Duration kDate = Seconds(1'700'000'000);
+
+  // Nothing if there is no such clock.
+  std::optional<Duration> OriginOf(clockid_t clock) const {
+    switch (clock) {
+      case CLOCK_REALTIME:
+      case CLOCK_REALTIME_COARSE:
+      case CLOCK_TAI: return wall;
+      case CLOCK_MONOTONIC:
+      case CLOCK_MONOTONIC_COARSE:
+      case CLOCK_MONOTONIC_RAW:
+      case CLOCK_BOOTTIME:
+      case CLOCK_PROCESS_CPUTIME_ID:
+      case CLOCK_THREAD_CPUTIME_ID: return uptime;
+      default: return std::nullopt;
+    }
+  }
+  // When the clock reads `time`. REQUIRES: it exists.
+  LocalTime TimeOn(clockid_t clock, const timespec& time) const {
+    return LocalTime() + (SpanOf(time) - *OriginOf(clock));
+  }
+  // The wall clock never lags by more than `most`. If it would, it is put right instead.
+  void SetBack(Duration by, Duration most) { wall = kDate - wall + by > most ? kDate : wall - by; }
+
+  Duration wall = kDate;
+  Duration uptime = Seconds(100'000);
+};
 
 }  // namespace stampede::posix::internal
 

@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/posix/internal/process.h"
+#include "stampede/posix/internal/linked_process.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -19,9 +19,9 @@ namespace {
 // Makes the call as the program. Another thread of the hunt may print while a program runs.
 template <class Function>
 ssize_t AsItsOwner(const Function& call) {
-  if (!Process::AnyRuns()) return call();
+  if (!LinkedProcess::AnyRuns()) return call();
   ssize_t result = -1;
-  Process::Running().CallBack([&] { result = call(); });
+  LinkedProcess::Running().CallBack([&] { result = call(); });
   return result;
 }
 
@@ -150,7 +150,7 @@ struct Console::Streams {
   StoredStreams<wchar_t> wide{std::wcin, std::wcout, std::wcerr, std::wclog};
 };
 
-Console::Console(hosted::Env& env) : env_(env) {}
+Console::Console() = default;
 Console::~Console() = default;
 
 void Console::Enter() {
@@ -174,21 +174,6 @@ void Console::Exchange() {
 int Console::DescriptorOf(const std::FILE* file) {
   const auto files = ConsoleFiles();
   return std::ranges::find(files, file) == files.end() ? -1 : file->_fileno;
-}
-
-void Console::Print(std::string_view text) {
-  if (!env_.Logs()) return;
-  for (const char letter : text) {
-    if (letter == '\n') {
-      EndLine();
-    } else {
-      line_ += letter;
-    }
-  }
-}
-
-void Console::EndLine() {
-  if (!line_.empty()) env_.Log("prints: {}", hosted::Bytes(std::exchange(line_, {})).AsData());
 }
 
 }  // namespace stampede::posix::internal

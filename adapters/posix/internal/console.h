@@ -1,5 +1,4 @@
-// The standard streams of a process. They lead to its descriptors 0, 1 and 2, without a buffer. The
-// lines that reach its console go into the story of the run.
+// The standard streams of a process. They lead to its descriptors 0, 1 and 2, without a buffer.
 #ifndef STAMPEDE_POSIX_INTERNAL_CONSOLE_H_
 #define STAMPEDE_POSIX_INTERNAL_CONSOLE_H_
 
@@ -8,13 +7,11 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/hosted/env.h"
-
 namespace stampede::posix::internal {
 
 class Console {
  public:
-  explicit Console(hosted::Env& env);
+  Console();
   Console(const Console&) = delete;
   Console& operator=(const Console&) = delete;
   ~Console();
@@ -26,15 +23,10 @@ class Console {
   // The descriptor of a standard stream; -1 for any other file.
   static int DescriptorOf(const std::FILE* file);
 
-  void Print(std::string_view text);
-  void EndLine();
-
  private:
   struct Streams;
   void Exchange();
 
-  hosted::Env& env_;
-  std::string line_;
   std::unique_ptr<Streams> streams_;  // those of the side that does not run
 };
 

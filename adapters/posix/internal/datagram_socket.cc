@@ -14,12 +14,11 @@ void DatagramSocket::Deliver(Process& process, const Endpoint& from, const Endpo
     return std::pair(socket->own.host != INADDR_ANY, socket->peer_.has_value());
   };
   DatagramSocket* best = nullptr;
-  for (int number = 0; number < process.descriptors(); ++number) {
-    auto* const socket = process.Find<DatagramSocket>(number);
-    if (socket == nullptr || !socket->own.Overlaps(to) || socket->peer_.value_or(from) != from)
-      continue;
-    if (best == nullptr || rank(socket) >= rank(best)) best = socket;
-  }
+  process.FindAny<DatagramSocket>([&](DatagramSocket& socket) {
+    const bool fits = socket.own.Overlaps(to) && socket.peer_.value_or(from) == from;
+    if (fits && (best == nullptr || rank(&socket) > rank(best))) best = &socket;
+    return false;
+  });
   if (best == nullptr) return;
   if (best->queue_.size() < kMostQueued) best->queue_.emplace_back(from, bytes);
   ++best->edges_.in;
@@ -53,7 +52,7 @@ Result DatagramSocket::Send(std::string_view bytes, int, const Endpoint* to) {
   const Route route = RouteTo(receiver);
   if (route.error != 0) return route.error;
   if (bytes.size() > hosted::internal::Transport::kLargestDatagram) return -EMSGSIZE;
-  if (route.node == NodeId::Replica(process_.env().self())) {
+  if (route.node == process_.node()) {
     Deliver(process_, route.from, route.to, bytes);
   } else {
     process_.transport().SendDatagram(route.node, receiver.port, own.port, bytes);

@@ -29,10 +29,10 @@ class Description {
     std::uint64_t out = 0;
   };
 
-  Description(Process& process, int initial_flags) : flags(initial_flags), process_(process) {}
+  Description(Process& process, int initial_flags);
   Description(const Description&) = delete;
   Description& operator=(const Description&) = delete;
-  virtual ~Description() = default;
+  virtual ~Description();
 
   virtual Result Read(std::span<char>) { return -EINVAL; }
   virtual Result Write(std::string_view) { return -EINVAL; }

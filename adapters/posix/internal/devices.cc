@@ -19,7 +19,7 @@ class OpenDevice final : public Description {
     return device_ == Device::kNull ? 0 : std::ssize(bytes);
   }
   Result Write(std::string_view bytes) override {
-    if (device_ == Device::kConsole) process_.console().Print(bytes);
+    if (device_ == Device::kConsole) process_.Print(bytes);
     return std::ssize(bytes);
   }
   bool can_be_polled() const override { return false; }

@@ -1,7 +1,9 @@
 #include "stampede/posix/internal/kernel.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "stampede/core/keyed_random.h"
 #include "stampede/posix/internal/datagram_socket.h"
 #include "stampede/posix/internal/paths.h"
 #include "stampede/posix/internal/process.h"
@@ -9,35 +11,44 @@
 namespace stampede::posix::internal {
 
 Kernel::Kernel(hosted::internal::Host& host, Service program)
-    : host_(host), program_(std::move(program)) {
-  host_.transport().SetAddress(HostOf(NodeId::Replica(host_.env().self())));
+    : host_(host),
+      program_(std::move(program)),
+      system_(new System{host, program_.command.hazards}) {
+  system_->resume = [this] { Resume(); };
+  if (host_.was_killed()) {
+    TakePorts();
+  } else if (host_.env().incarnation() > 0 && system_->hazards.uptime_restarts) {
+    const auto booting = static_cast<std::int64_t>(Mix(host_.env().incarnation(), 1) % 30);
+    host_.uptime_origin() = Seconds(5 + booting) - (host_.env().Now() - LocalTime());
+  }
+  system_->clocks.uptime = host_.uptime_origin().value_or(system_->clocks.uptime);
+  host_.transport().SetAddress(HostOf(host_.node()));
   if (host_.volume().journal().empty()) GiveFiles(host_.volume(), program_.command);
   Start();
 }
 
 Kernel::~Kernel() = default;
 
-bool Kernel::CanRun(MainFunction main) {
-  return Image::Of(main) != nullptr;
+// Linux keeps closed connections in TIME_WAIT for a minute. Runs are shorter, so this is too.
+void Kernel::TakePorts() {
+  if (system_->hazards.ports_linger) system_->ports_taken_until = host_.env().Now() + Seconds(1);
 }
 
 void Kernel::Start() {
-  process_ = std::make_unique<Process>(host_, program_.main, program_.name, program_.command,
-                                       [this] { Resume(); });
+  process_.reset();
+  process_ = program_.start(*system_, program_.command);
   Resume();
 }
 
 void Kernel::TakeDatagram(NodeId from, const hosted::internal::Segment& datagram) {
   if (process_ == nullptr) return;
   DatagramSocket::Deliver(*process_, {HostOf(from), datagram.caller_port},
-                          {HostOf(NodeId::Replica(host_.env().self())), datagram.port},
-                          datagram.bytes.view());
+                          {HostOf(host_.node()), datagram.port}, datagram.bytes.view());
   Resume();
 }
 
 // To stop when the disk fails is what careful programs do. A supervisor then starts them again.
 void Kernel::Resume() {
-  constexpr Duration kUntilRestart = Milliseconds(10);
   if (process_ == nullptr) return;
   process_->Resume();
   if (!process_->end().has_value()) return WakeAt(process_->wake_at());
@@ -49,7 +60,8 @@ void Kernel::Resume() {
   env.Log("{}, and will be started again", end.how);
   WakeAt(std::nullopt);
   process_.reset();
-  env.SetTimer(kUntilRestart, [this] { Start(); });
+  TakePorts();
+  env.SetTimer(program_.until_restart, [this] { Start(); });
 }
 
 void Kernel::WakeAt(std::optional<LocalTime> at) {
@@ -58,7 +70,13 @@ void Kernel::WakeAt(std::optional<LocalTime> at) {
   env.CancelTimer(std::exchange(timer_, {}));
   if (!at.has_value()) return;
   timer_ = env.SetTimer(*at - env.Now(), [this] {
-    timer_ = {};
+    // The node was paused, or its clock has jumped. A time daemon may then correct the wall clock.
+    const Duration late = host_.env().Now() - std::exchange(timer_, {}).at;
+    Clocks& clocks = system_->clocks;
+    const auto now = static_cast<std::uint64_t>((host_.env().Now() - LocalTime()).microseconds());
+    if (late >= kLeastStall && Chance(Draw(1, now), kMillion / 4))
+      clocks.SetBack(std::min(late * 2, system_->hazards.clock_set_back),
+                     system_->hazards.clock_set_back);
     Resume();
   });
 }

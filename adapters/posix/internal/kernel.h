@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_POSIX_INTERNAL_KERNEL_H_
 #define STAMPEDE_POSIX_INTERNAL_KERNEL_H_
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,7 @@
 namespace stampede::posix::internal {
 
 class Process;
+struct System;
 
 class Kernel {
  public:
@@ -22,10 +24,10 @@ class Kernel {
   static constexpr auto kTimers = Names("wake");
 
   struct Service {
-    MainFunction main = nullptr;
-    std::string_view name;
+    std::function<std::unique_ptr<Process>(System&, const Command&)> start;
     Command command;
     bool may_exit = false;
+    Duration until_restart = Milliseconds(10);
   };
   // What reports and the debugger show of a node.
   class View {
@@ -45,23 +47,31 @@ class Kernel {
   Kernel& operator=(const Kernel&) = delete;
   ~Kernel();
 
-  // Whether stampede_add_program has made the program of this function.
-  static bool CanRun(MainFunction main);
-
   void OnConnection(hosted::internal::Transport::Id) { Resume(); }
   void TakeDatagram(NodeId from, const hosted::internal::Segment& datagram);
   View State() const { return View(this); }
 
- private:
+  Process* process() const { return process_.get(); }
+  // Kills the program if it runs, and starts it.
   void Start();
   void Resume();
+
+ private:
   void WakeAt(std::optional<LocalTime> at);
+  void TakePorts();
 
   hosted::internal::Host& host_;
   const Service program_;
+  const std::unique_ptr<System> system_;
   std::unique_ptr<Process> process_;  // null until the program is started again
   hosted::Env::TimerId timer_;
 };
+
+// Of the library stampede::posix: whether stampede_add_program has made the program of this
+// function, and how a kernel starts it.
+bool IsLinkedProgram(MainFunction main);
+Kernel::Service LinkedService(MainFunction main, std::string_view name, Command command,
+                              bool may_exit);
 
 }  // namespace stampede::posix::internal
 

@@ -41,8 +41,17 @@ std::optional<Device> DeviceOf(std::string_view path) {
 
 }  // namespace
 
-Result OpenAt(Process& process, int folder, const char* path, int flags) {
-  if ((flags & O_TMPFILE) == O_TMPFILE) process.Lacks("with O_TMPFILE");
+bool IsDevice(const char* path) {
+  return path != nullptr && DeviceOf(path).has_value();
+}
+
+Result CheckRoomForName(Process& process, std::string_view call, std::string_view name) {
+  if (!process.volume().faults().full || !process.system().hazards.failing_calls) return 0;
+  return Struck(process, call, hosted::internal::ParentOf(name), ENOSPC);
+}
+
+Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode) {
+  if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;  // as on NFS: open(2)
   const int kept = flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_CLOEXEC | O_NOCTTY);
   const bool closes_on_exec = (flags & O_CLOEXEC) != 0;
   const bool creates = (flags & O_CREAT) != 0;
@@ -52,8 +61,12 @@ Result OpenAt(Process& process, int folder, const char* path, int flags) {
   if (place.error != 0) return place.error;
   if (creates && place.wants_folder && !place.name.empty()) return -EISDIR;
   if (creates && (flags & O_EXCL) != 0 && place.inode != 0) return -EEXIST;
+  bool replaces = false;
   if (creates && place.inode == 0) {
-    place.inode = process.volume().Create(place.name);
+    if (const Result full = CheckRoomForName(process, "creation in a folder", place.name))
+      return full;
+    place.inode =
+        process.volume().Create(place.name, false, S_IFREG | (mode & 07777 & ~process.own().mask));
   } else if (const Result missing = place.Missing(); missing != 0) {
     return missing;
   } else if (place.is_folder()) {
@@ -61,9 +74,17 @@ Result OpenAt(Process& process, int folder, const char* path, int flags) {
   } else if ((flags & O_DIRECTORY) != 0) {
     return -ENOTDIR;
   } else if ((flags & O_TRUNC) != 0) {
+    replaces = process.volume().image().contents.at(place.inode).size() > 0;
     OpenFile::Resize(process, place.inode, 0);
   }
-  return process.Open(std::make_shared<OpenFile>(process, kept, place.inode), closes_on_exec);
+  auto file = std::make_shared<OpenFile>(process, kept, place.inode);
+  file->replaces = replaces;
+  return process.Open(std::move(file), closes_on_exec);
+}
+
+OpenFile::~OpenFile() {
+  if (replaces && process_.system().host.file_system() == hosted::FileSystemKind::kExt4)
+    process_.volume().Note({hosted::internal::Change::Kind::kReplaced, inode_});
 }
 
 std::int64_t OpenFile::size() const {
@@ -75,9 +96,9 @@ Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
   if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   if (offset >= size() || bytes.empty()) return 0;
   if (process_.volume().faults().read_errors) return Struck(process_, "read", inode_, EIO);
-  const std::string& content = process_.volume().image().contents.at(inode_);
-  return static_cast<Result>(
-      content.copy(bytes.data(), bytes.size(), static_cast<std::size_t>(offset)));
+  process_.BeforeUseOf(inode_);
+  const hosted::internal::Content& content = process_.volume().image().contents.at(inode_);
+  return static_cast<Result>(content.Read(static_cast<std::uint64_t>(offset), bytes));
 }
 
 // With O_APPEND, Linux appends even in pwrite.
@@ -92,7 +113,9 @@ Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes) {
   const std::size_t taken = bytes.size() - (volume.faults().short_writes ? bytes.size() / 2 : 0);
   process_.excuses.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
   bytes = bytes.substr(0, taken);
+  process_.BeforeUseOf(inode_);
   volume.Write(inode_, static_cast<std::uint64_t>(offset), bytes);
+  process_.AfterChangeOf(inode_, offset, bytes);
   const Result synced = (flags & O_DSYNC) != 0 ? Sync() : 0;
   return synced != 0 ? synced : std::ssize(bytes);
 }
@@ -121,6 +144,7 @@ Result OpenFile::Seek(std::int64_t offset, int whence) {
 }
 
 Result OpenFile::Sync() {
+  process_.BeforeUseOf(inode_);
   const bool synced = process_.WaitForDisk([this](std::function<void()> done) {
     if (!is_folder()) return process_.volume().SyncFile(inode_, std::move(done));
     process_.volume().SyncFolder(hosted::internal::FolderOf(hosted::internal::PrefixOf(inode_)),
@@ -134,11 +158,14 @@ Result OpenFile::Sync() {
 }
 
 Result OpenFile::Resize(Process& process, std::uint64_t inode, std::int64_t size, bool allocates) {
-  CheckSize(process, size, 0);
+  constexpr std::int64_t kLargestWithHole = std::int64_t{1} << 44;  // as on ext4
+  if (size > kLargestWithHole) return -EFBIG;
   hosted::internal::Volume& volume = process.volume();
   if (size == std::ssize(volume.image().contents.at(inode))) return 0;
   if (allocates && volume.faults().full) return Struck(process, "fallocate", inode, ENOSPC);
+  process.BeforeUseOf(inode);
   volume.Resize(inode, static_cast<std::uint64_t>(size));
+  process.AfterChangeOf(inode, 0, {});
   return 0;
 }
 
@@ -147,7 +174,11 @@ void OpenFile::StatInode(Process& process, std::uint64_t inode, struct stat& sta
   const bool is_folder = hosted::internal::IsFolder(inode);
   status.st_dev = 1;
   status.st_ino = inode;
-  status.st_mode = is_folder ? S_IFDIR | 0755 : S_IFREG | 0644;
+  const auto mode = image.modes.find(inode);
+  status.st_mode = mode != image.modes.end() ? mode->second
+                   : is_folder               ? S_IFDIR | 0755
+                                             : S_IFREG | 0644;
+  status.st_uid = status.st_gid = Process::kUser;
   status.st_nlink = inode != hosted::internal::kRootFolder && image.NameOf(inode).empty() ? 0
                     : is_folder                                                           ? 2
                                                                                           : 1;

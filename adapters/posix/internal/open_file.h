@@ -17,6 +17,8 @@ class OpenFile final : public Description {
   OpenFile(Process& process, int initial_flags, std::uint64_t inode)
       : Description(process, initial_flags), inode_(inode) {}
 
+  ~OpenFile() override;
+
   std::uint64_t inode() const { return inode_; }
   bool is_folder() const { return hosted::internal::IsFolder(inode_); }
   std::int64_t size() const;
@@ -37,7 +39,8 @@ class OpenFile final : public Description {
   static Result Resize(Process& process, std::uint64_t inode, std::int64_t size,
                        bool allocates = false);
 
-  int lock = LOCK_UN;  // of flock
+  int lock = LOCK_UN;     // of flock
+  bool replaces = false;  // opening has cut the file to nothing
 
  private:
   const std::uint64_t inode_;
@@ -45,7 +48,11 @@ class OpenFile final : public Description {
 };
 
 // openat(2).
-Result OpenAt(Process& process, int folder, const char* path, int flags);
+Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode = 0666);
+// Whether the path is that of a device, such as /dev/null.
+bool IsDevice(const char* path);
+// The error of a call that would add a name to a folder, or 0.
+Result CheckRoomForName(Process& process, std::string_view call, std::string_view name);
 
 }  // namespace stampede::posix::internal
 

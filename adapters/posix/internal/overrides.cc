@@ -11,7 +11,7 @@
 #include "stampede/hosted/internal/call_list.h"
 #include "stampede/posix/internal/arena.h"
 #include "stampede/posix/internal/library_heap.h"
-#include "stampede/posix/internal/process.h"
+#include "stampede/posix/internal/linked_process.h"
 #include "stampede/posix/internal/sanitizer.h"
 
 // They are strong, unlike those of hosted/, so that they win over a sanitizer that is linked in.
@@ -74,7 +74,7 @@ STAMPEDE_EARLY void FreeReal(void* block) {
 void* AllocateInside(std::size_t size, std::size_t alignment, const void* caller) {
   const WithoutArena arena;
   if (!IsInTheCLibrary(caller)) {
-    void* const block = arena->Allocate(size, alignment);
+    void* const block = arena->AllocateRaw(size, alignment);
     if (block == nullptr) errno = ENOMEM;
     return block;
   }
@@ -91,7 +91,7 @@ void FreeInside(void* block, const void* caller) {
   if (arena->Holds(block)) {
     if (arena->Free(block)) return;
     const Outside outside;
-    Process::Running().Fail("the program frees only memory that is in use");
+    LinkedProcess::Running().Fail("the program frees only memory that is in use");
   } else if (!Arena::IsOfSome(block) &&
              (IsInTheCLibrary(caller) || IsLibraryBlockOf(block, *arena))) {
     FreeReal(block);
@@ -139,7 +139,7 @@ void* NewOrNull(std::size_t size, std::size_t alignment) noexcept {
 
 }  // namespace
 
-// Process refers to it, so that the linker takes this file wherever it takes that one.
+// LinkedProcess refers to it, so that the linker takes this file wherever it takes that one.
 void LinkOverrides() {}
 
 }  // namespace stampede::posix::internal
@@ -159,9 +159,9 @@ STAMPEDE_EARLY void* calloc(std::size_t count, std::size_t size) noexcept {
   if (overrides::current_arena == nullptr)
     return overrides::Noted(STAMPEDE_REAL(calloc)(count, size), count * size, STAMPEDE_CALLER);
   std::size_t all = 0;
-  return __builtin_mul_overflow(count, size, &all)
-             ? nullptr
-             : overrides::AllocateInside(all, 16, STAMPEDE_CALLER);
+  if (__builtin_mul_overflow(count, size, &all)) return nullptr;
+  void* const block = overrides::AllocateInside(all, 16, STAMPEDE_CALLER);
+  return block == nullptr ? nullptr : std::memset(block, 0, all);
 }
 STAMPEDE_EARLY void* realloc(void* block, std::size_t size) noexcept {
   const bool is_inside = overrides::current_arena != nullptr;

@@ -49,7 +49,7 @@ Place Resolve(const hosted::internal::Image& image, std::uint64_t from, std::str
 
 Place Resolve(Process& process, int folder, const char* path) {
   if (path == nullptr) return {-EFAULT, {}};
-  std::uint64_t from = process.folder;
+  std::uint64_t from = process.own().folder;
   if (folder != AT_FDCWD && *path != '/') {
     const auto* const open = process.Find<OpenFile>(folder);
     if (open == nullptr || !open->is_folder())

@@ -8,8 +8,7 @@
 namespace stampede::posix::internal {
 
 PipeEnd::~PipeEnd() {
-  if (is_socket()) out_->was_reset = !in_->bytes.empty();
-  if (is_socket()) in_->bytes.clear();
+  if (PipeEnd::is_socket()) out_->was_reset = !std::exchange(in_->bytes, {}).empty();
   PipeEnd::Shutdown(SHUT_RDWR);
 }
 
@@ -37,8 +36,9 @@ Result PipeEnd::Send(std::string_view bytes, int how, const Endpoint*) {
   if (is_socket() && (!out_->is_read || !out_->is_written)) return Broken(how);
   while (done < bytes.size()) {
     if (!out_->is_read || !out_->is_written) return Broken(how);
-    if (!Await([&] { return Pipe::kCapacity - out_->bytes.size() >= least; }, how, SO_SNDTIMEO))
-      break;
+    const auto has_room = [&] { return Pipe::kCapacity - out_->bytes.size() >= least; };
+    if (!Await([&] { return has_room() || !out_->is_read; }, how, SO_SNDTIMEO)) break;
+    if (!out_->is_read) continue;
     const std::string_view part = bytes.substr(done, Pipe::kCapacity - out_->bytes.size());
     out_->bytes += part;
     ++out_->edges.in;

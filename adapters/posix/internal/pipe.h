@@ -21,19 +21,22 @@ struct Pipe {
 };
 
 // With `in` and `out` it is a socket of socketpair(2). The end of a pipe has only one of them.
-class PipeEnd final : public Socket {
+class PipeEnd : public Socket {
  public:
   PipeEnd(Process& process, int initial_flags, std::shared_ptr<Pipe> in, std::shared_ptr<Pipe> out)
       : Socket(process, initial_flags, SOCK_STREAM), in_(std::move(in)), out_(std::move(out)) {}
   ~PipeEnd() override;
 
-  bool is_socket() const { return in_ != nullptr && out_ != nullptr; }
+  virtual bool is_socket() const { return in_ != nullptr && out_ != nullptr; }
+  int family() const override { return AF_UNIX; }
 
   Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
   Result Send(std::string_view bytes, int how, const Endpoint* to) override;
   Result Shutdown(int how) override;
   int TakeError() override;
-  std::optional<Endpoint> peer() const override { return Endpoint(); }
+  std::optional<Endpoint> peer() const override {
+    return in_ == nullptr ? std::nullopt : std::optional(Endpoint());
+  }
   std::uint32_t Events(std::uint32_t wanted) override;
   Edges edges() override {
     return {in_ == nullptr ? 0 : in_->edges.in, out_ == nullptr ? 0 : out_->edges.out};
@@ -43,9 +46,11 @@ class PipeEnd final : public Socket {
     status.st_mode = (is_socket() ? S_IFSOCK : S_IFIFO) | 0600;
   }
 
- private:
-  const std::shared_ptr<Pipe> in_;
-  const std::shared_ptr<Pipe> out_;
+  std::string name;  // of a socket that is bound
+
+ protected:
+  std::shared_ptr<Pipe> in_;
+  std::shared_ptr<Pipe> out_;
 };
 
 // Gives both descriptions a descriptor, or neither.

@@ -1,43 +1,33 @@
-// Process: one start of a program, from its constructors to its exit or the node's crash. It runs
-// inside the steps of its node, until a call has to wait.
+// Process: what the handlers of calls know of the program that makes the current call. It runs
+// inside the steps of its node, until a call has to wait. linked_process.h runs a program that is
+// linked into the hunt; stampede/binaries runs binaries, with all their processes and threads.
 #ifndef STAMPEDE_POSIX_INTERNAL_PROCESS_H_
 #define STAMPEDE_POSIX_INTERNAL_PROCESS_H_
 
-#include <array>
-#include <csignal>
 #include <cstdint>
-#include <cstdio>
-#include <cstdlib>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/hosted/internal/calls.h"
 #include "stampede/hosted/internal/host.h"
 #include "stampede/posix/command.h"
-#include "stampede/posix/internal/arena.h"
-#include "stampede/posix/internal/console.h"
+#include "stampede/posix/internal/clocks.h"
 #include "stampede/posix/internal/description.h"
 #include "stampede/posix/internal/excuses.h"
-#include "stampede/posix/internal/fiber.h"
-#include "stampede/posix/internal/image.h"
-#include "stampede/posix/internal/library_state.h"
 
 namespace stampede::posix::internal {
 
-// Something of the C library that a process has open and that is no descriptor: a FILE, a DIR.
-class Resource {
- public:
-  virtual ~Resource() = default;
-  virtual void Flush() {}
-
-  std::uint64_t age = 0;  // how many the process had opened before
+// What the kernel of a node keeps from one start of the program to the next.
+struct System {
+  hosted::internal::Host& host;
+  Hazards hazards;
+  Clocks clocks = {};
+  std::optional<LocalTime> ports_taken_until = {};
+  std::function<void()> resume = {};  // call it when a sync that the program waits for is done
 };
 
 class Process {
@@ -51,63 +41,67 @@ class Process {
     std::shared_ptr<Description> description;
     bool closes_on_exec = false;
   };
-  // As exit, quick_exit and _exit do.
-  enum class Exits : std::uint8_t { kNormally, kQuickly, kAtOnce };
-  struct ExitHandler {
-    void (*plain)(void*) = nullptr;
-    void (*with_status)(int, void*) = nullptr;
-    void* argument = nullptr;
+  // What a fork copies.
+  struct Own {
+    std::vector<Descriptor> descriptors;
+    int most_descriptors = 0;
+    std::uint64_t folder = hosted::internal::kRootFolder;  // the current one
+    mode_t mask = 022;
   };
-  using ExitHandlers = std::vector<ExitHandler>;  // the last runs first
-  static constexpr int kMostDescriptors = 1'024;
+  static constexpr uid_t kUser = 1'000;  // also its group
 
-  // It calls `resume` when a sync that it waits for is done.
-  Process(hosted::internal::Host& host, MainFunction main, std::string_view name,
-          const Command& command, std::function<void()> resume);
+  explicit Process(System& system) : system_(system) {}
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
-  ~Process();
+  // REQUIRES: all descriptions are gone.
+  virtual ~Process() = default;
 
   // --- For the kernel.
 
   // Runs the program until it waits or ends.
-  void Resume();
+  virtual void Resume() = 0;
   const std::optional<End>& end() const { return end_; }
   // When it wants to be resumed, if nothing else happens.
   std::optional<LocalTime> wake_at() const { return wake_at_; }
-  const char* latest_call() const { return hosted::internal::NameOf(latest_call_); }
+  virtual const char* latest_call() const = 0;
 
   // --- For calls. A crash abandons their frames, so they own no memory while they wait.
 
-  // REQUIRES: a program runs on this thread.
-  static Process& Running();
-  static bool AnyRuns();
-  bool is_running() const;
-  hosted::Env& env() const { return host_.env(); }
-  hosted::internal::Volume& volume() const { return host_.volume(); }
-  hosted::internal::Transport& transport() const { return host_.transport(); }
-  Arena& arena() { return arena_; }
-  Console& console() { return console_; }
+  System& system() const { return system_; }
+  hosted::Env& env() const { return system_.host.env(); }
+  NodeId node() const { return system_.host.node(); }
+  hosted::internal::Volume& volume() const { return system_.host.volume(); }
+  hosted::internal::Transport& transport() const { return system_.host.transport(); }
+  Own& own() const { return *own_; }
+  // Room for the bytes of a call with several buffers.
+  std::string& gathered() const { return *gathered_; }
 
-  // Returns false if the deadline comes first.
-  bool WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime> deadline = std::nullopt);
+  // Returns false if the deadline comes first, or a signal.
+  virtual bool WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime> deadline) = 0;
   // Like WaitUntil if `waits`, else it only looks.
   bool Await(absl::FunctionRef<bool()> holds, bool waits,
              std::optional<LocalTime> deadline = std::nullopt);
   // Starts a sync, which calls its argument when it is done. Waits for that if it returns true.
-  bool WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync);
+  virtual bool WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync) = 0;
   // The program has looked for something without waiting. Time passes if it does nothing else.
-  void NotePolling();
-  // Runs code of the program.
-  void CallBack(absl::FunctionRef<void()> code);
+  virtual void NotePolling() = 0;
+  // Whether no other thread or process can end a wait.
+  virtual bool is_alone() const = 0;
 
-  [[noreturn]] void Exit(int status, Exits how);
-  [[noreturn]] void Die(std::string how);
-  [[noreturn]] void Fail(std::string claim);
-  // The simulated libc lacks this use of the current call.
+  [[noreturn]] void Die(std::string how) { Stop({std::move(how), false}); }
+  [[noreturn]] void Fail(std::string claim) { Stop({std::move(claim), true}); }
+  // The simulated kernel lacks this use of the current call.
   [[noreturn]] void Lacks(std::string_view what);
   // Raises SIGPIPE, and returns the error of the write if the program survives it.
-  Result BrokenPipe();
+  virtual Result BrokenPipe() = 0;
+
+  // The lines that reach the console go into the story of the run.
+  virtual void Print(std::string_view text);
+  // Zeroed memory that the program will free. Only functions of the C library need it.
+  virtual void* Allocate(std::size_t /*size*/) { return nullptr; }
+  // For files that are mapped. A change of size has no bytes.
+  virtual void BeforeUseOf(std::uint64_t /*inode*/) {}
+  virtual void AfterChangeOf(std::uint64_t /*inode*/, std::int64_t /*offset*/, std::string_view) {}
 
   // Returns the lowest free descriptor from `least` on.
   Result Open(std::shared_ptr<Description> description, bool closes_on_exec, int least = 0);
@@ -119,84 +113,46 @@ class Process {
   bool IsOpen(int number) {
     return 0 <= number && number < descriptors() && descriptor(number).description != nullptr;
   }
-  int descriptors() const { return static_cast<int>(descriptors_.size()); }
-  // REQUIRES: 0 <= number < kMostDescriptors.
+  int descriptors() const { return static_cast<int>(own_->descriptors.size()); }
+  // REQUIRES: 0 <= number.
   Descriptor& descriptor(int number);
-  void Keep(const void* held, std::unique_ptr<Resource> resource);
-  // Flushes all of them, the newest first, as glibc does.
-  void FlushResources();
-  void SetVariable(std::string_view entry, bool overwrites);
-
-  // The rest of its state, which only calls use.
-  std::uint64_t folder = hosted::internal::kRootFolder;  // the current one
-  int id = 0;
-  int ports = 0;  // that it was given
-  mode_t mask = 022;
-  std::string gathered;  // the bytes of a call with several buffers
-  std::map<const void*, std::unique_ptr<Resource>> resources;  // by what the program holds
-  ExitHandlers at_exit;
-  ExitHandlers at_exit_of_thread;
-  ExitHandlers at_quick_exit;
-  Excuses excuses;
-  LibraryState library;
-  std::map<int, struct sigaction> signal_actions;
-  sigset_t blocked_signals{};
-  std::map<unsigned, void*> keys;   // of pthread_setspecific
-  std::map<char*, char*> mappings;  // begin and end
-  random_data random{};
-  std::array<std::int32_t, 32> random_state{};
-  drand48_data random48{};
-
- private:
-  static void Run(void* process);
-  static Result Simulate(hosted::internal::Call call, const hosted::internal::Arguments& arguments);
-  char* Copy(std::string_view text);
-  void RunHandlers(ExitHandlers& handlers, int status);
-  [[noreturn]] void Stop(End end);
-
-  hosted::internal::Host& host_;
-  const std::function<void()> resume_;
-  const MainFunction main_;
-  const Image* const image_;
-  Arena arena_;
-  Globals globals_;
-  Console console_;
-  Fiber fiber_;
-  std::vector<char*> arguments_;
-  std::vector<char*> environment_;  // unless the program has set `environ` to a list of its own
-  std::vector<Descriptor> descriptors_;
-
-  hosted::internal::Call latest_call_{};
-  std::optional<LocalTime> wake_at_;
-  bool syncs_ = false;
-  int polls_ = 0;
-  std::uint64_t resources_kept_ = 0;
-  std::optional<End> end_;
-};
-
-// During its lifetime calls and allocations are the real ones. The simulation's own code needs one
-// wherever the program calls it.
-class Outside {
- public:
-  Outside() = default;
-  Outside(const Outside&) = delete;
-  Outside& operator=(const Outside&) = delete;
-  ~Outside() {
-    hosted::internal::current_simulator = simulator_;
-    current_arena = arena_;
+  // The newest description of this type that fits, in any process of the node; or null.
+  template <class T>
+  T* FindAny(absl::FunctionRef<bool(T&)> fits) const {
+    for (auto each = descriptions_.rbegin(); each != descriptions_.rend(); ++each) {
+      if (auto* const typed = dynamic_cast<T*>(*each); typed != nullptr && fits(*typed))
+        return typed;
+    }
+    return nullptr;
   }
 
+  int id = 0;     // of the first process
+  int ports = 0;  // that it was given
+  Excuses excuses;
+
+ protected:
+  // Leaves the current call for good.
+  virtual void Abandon() = 0;
+  // Opens the descriptors 0 to 2. Without `input`, 0 is /dev/null.
+  void OpenStandardStreams(std::shared_ptr<Description> input = nullptr);
+  // The earliest of `deadline` and the times at which descriptions change by themselves.
+  std::optional<LocalTime> EarliestOf(std::optional<LocalTime> deadline) const;
+  virtual void OnLine(const std::string& line);
+
+  Own* own_ = nullptr;
+  std::string* gathered_ = nullptr;
+  std::optional<LocalTime> wake_at_;
+  std::optional<End> end_;
+
  private:
-  const hosted::internal::Simulator simulator_ =
-      std::exchange(hosted::internal::current_simulator, nullptr);
-  Arena* const arena_ = std::exchange(current_arena, nullptr);
+  friend class Description;
+
+  [[noreturn]] void Stop(End end);
+
+  System& system_;
+  std::vector<Description*> descriptions_;  // the oldest first
+  std::string line_;
 };
-
-// Takes over a FILE of fopencookie or fmemopen, which the hunt would flush otherwise.
-void KeepOwnFile(Process& process, std::FILE* file);
-
-void LinkComposedCalls();
-void LinkOverrides();
 
 }  // namespace stampede::posix::internal
 

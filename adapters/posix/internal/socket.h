@@ -33,6 +33,8 @@ struct Endpoint {
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 std::uint32_t HostOf(NodeId node);
+Result ReadAddress(const void* address, socklen_t size, Endpoint& endpoint);
+sockaddr_in SocketAddressOf(const Endpoint& endpoint);
 
 // read and write are Receive and Send without flags.
 class Socket : public Description {
@@ -56,6 +58,7 @@ class Socket : public Description {
   virtual std::optional<Endpoint> peer() const { return std::nullopt; }
   virtual bool is_listening() const { return false; }
   virtual void OnOption() {}
+  virtual int family() const { return AF_INET; }
 
   // Port 0 stands for a free one.
   Result Bind(Endpoint endpoint);

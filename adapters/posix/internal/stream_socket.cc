@@ -47,11 +47,10 @@ int StreamSocket::TakeError() {
 Result StreamSocket::Listen() {
   if (id_ != 0) return -EINVAL;
   if (own.port == 0) Bind({});
-  for (int number = 0; number < process_.descriptors(); ++number) {
-    const auto* const other = process_.Find<StreamSocket>(number);
-    if (other != nullptr && other != this && other->listens_ && other->own.Overlaps(own))
-      return -EADDRINUSE;
-  }
+  const auto is_in_the_way = [this](const StreamSocket& other) {
+    return &other != this && other.listens_ && other.own.Overlaps(own);
+  };
+  if (process_.FindAny<StreamSocket>(is_in_the_way) != nullptr) return -EADDRINUSE;
   listens_ = true;
   process_.transport().Listen(place(), /*queues=*/true);
   if (own.is_loopback())
@@ -64,10 +63,15 @@ Result StreamSocket::Accept(int how, Endpoint& from) {
   Transport& transport = process_.transport();
   if (!Await([&] { return !transport.ListenerOf(place()).waiting.empty(); }, 0, SO_RCVTIMEO))
     return -EAGAIN;
+  if (process_.system().hazards.failing_calls && process_.volume().faults().resets) {
+    transport.Close(transport.Accept(place()), /*resets=*/true);
+    process_.env().Log("accept fails: the connection was reset");
+    return -ECONNABORTED;
+  }
   auto accepted = std::make_shared<StreamSocket>(process_, O_RDWR | (how & SOCK_NONBLOCK));
   accepted->id_ = transport.Accept(place());
   const Transport::Connection& opened = *accepted->connection();
-  const bool is_own = opened.peer == NodeId::Replica(process_.env().self());
+  const bool is_own = opened.peer == process_.node();
   from = accepted->peer_ = {is_own ? opened.caller_address : HostOf(opened.peer),
                             opened.head.caller_port};
   accepted->own = {opened.called_address, own.port};

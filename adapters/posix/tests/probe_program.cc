@@ -465,6 +465,8 @@ int Connection() {
   if (getaddrinfo("r0", "7000", &hints, &found) != 0) std::abort();
   const int number = socket(AF_INET, SOCK_STREAM, 0);
   if (node == "r0") {
+    const int yes = 1;
+    setsockopt(number, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
     if (bind(number, found->ai_addr, found->ai_addrlen) != 0 || listen(number, 1) != 0)
       std::abort();
     return accept(number, nullptr, nullptr);
@@ -590,7 +592,7 @@ int main(int, char** argv) {
          const int file = open("/etc/probe.conf", O_RDONLY);
          Note(mmap(nullptr, 1, PROT_READ, MAP_SHARED, file, 0) == MAP_FAILED ? "fails" : "maps");
        }},
-      {"raw", [] { Note(Said(syscall(SYS_fsync, -1))); }}};
+      {"raw", [] { Note(Said(syscall(SYS_acct, nullptr))); }}};
   node = argv[2];
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
   notes = reinterpret_cast<stampede::posix::Notes*>(std::stoull(argv[3]));

@@ -39,6 +39,9 @@ Commands::Commands(const CommandContext& context, std::string_view first)
     arguments.shared().Add("--node", node,
                            "The shell command that starts your node in Python, Go or another "
                            "language. Its protocol replaces the built-in ones");
+    arguments.shared().Add("--cluster", node,
+                           "The file that describes a cluster of servers that run as they are. Its "
+                           "protocol replaces the built-in ones");
   }
   arguments.RenameOption("--without", "--disable");
   arguments.RenameOption("--beyond-promise", "--beyond-fault-model");

@@ -30,10 +30,13 @@ struct CommandContext {
   const OwnType* own_type = nullptr;
   // The explorers that `explore` can use.
   const Explorers* explorers = nullptr;
-  bool takes_node = false;  // the program has the option --node
+  bool takes_node = false;  // the program has the options --node and --cluster
   // The marks that every hunt requires.
   std::vector<std::string> required = {};
-  std::string node_build = {};  // see NodeProtocol::build
+  std::string node_build = {};  // see NodeProtocol for these two
+  absl::Status (*write_disks)(const std::string& folder) = nullptr;
+
+  bool runs_binaries() const { return write_disks != nullptr; }
 };
 
 // What a command does once its options are parsed.

@@ -108,8 +108,9 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   }
   errors.Note(options.children.Parse());
   if (!options.shrink_for.empty() || options.out.empty()) {
+    const char* const usual = options.context.runs_binaries() ? "5m" : "20s";
     options.shrink_time =
-        errors.Take(ParseSpan(options.shrink_for.empty() ? "20s" : options.shrink_for));
+        errors.Take(ParseSpan(options.shrink_for.empty() ? usual : options.shrink_for));
   }
   options.allowance = errors.Take(ParseAllowance(options.allow_undecided), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);
@@ -353,8 +354,9 @@ class OneHunt {
               << (result.totals.runs == 0 ? "" : ShowNeverCameUp(never, style_))
               << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n"
                                     : ShowCoverage(result.totals, protocol))
-              << ShowStrategies(chosen_.choices) << ShowVerdict(result, verdict, elapsed, style_)
-              << ShowCost(state) << ShowRepetitions(result, elapsed * plan_.jobs) << std::flush;
+              << (options_.context.runs_binaries() ? "" : ShowStrategies(chosen_.choices))
+              << ShowVerdict(result, verdict, elapsed, style_) << ShowCost(state)
+              << ShowRepetitions(result, elapsed * plan_.jobs) << std::flush;
   }
 
   // Writes to --history the history of the first finding's run, or else of the hunt's first run.
@@ -572,9 +574,10 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
   command.AddFlag("--no-shrink", options.no_shrink, "Do not shrink findings");
   command.Add("--shrink-runs", options.shrink_runs,
               "Shrink each kind of finding in at most N runs");
-  command.Add(
-      "--shrink-for", options.shrink_for,
-      "Shrink each kind of finding for at most this time. Default: 20s, and with --out no limit");
+  command.Add("--shrink-for", options.shrink_for,
+              "Shrink each kind of finding for at most this time. Default: 20s, with --cluster 5m, "
+              "and with "
+              "--out no limit");
 }
 
 void AddVerdict(Subcommand& command, HuntOptions& options) {
@@ -644,6 +647,7 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   if (context.takes_node) {
     command.AddExample(R"(--node "python3 node.py")",
                        "Hunt your own nodes in Python or Go. Every command takes --node");
+    command.AddExample("--cluster cluster.json", "Hunt real servers as they are");
   }
   AddHowLong(command, *options);
   options->choices.AddTo(

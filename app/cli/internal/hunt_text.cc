@@ -64,8 +64,15 @@ std::string ShowStruck(const StruckTable& table, const Style& style) {
   return text.empty() ? "" : "  Replicas struck by a fault, by their status then:\n" + text;
 }
 
+// A run of binaries can take seconds.
+std::string RunsASecond(double rate) {
+  char text[16];
+  std::snprintf(text, sizeof(text), "%.2f", rate);
+  return (rate < 10 ? text : Rounded(rate)) + " runs/s";
+}
+
 std::string Speed(std::uint64_t runs, std::uint64_t events, double seconds) {
-  return Rounded(static_cast<double>(runs) / seconds) + " runs/s, " +
+  return RunsASecond(static_cast<double>(runs) / seconds) + ", " +
          Rounded(static_cast<double>(events) / seconds) + " events/s";
 }
 
@@ -273,7 +280,7 @@ std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint
   const auto events = static_cast<double>(measured.totals.events);
   std::string text = "Measured: " + WithCommas(measured.totals.runs) + " runs in " +
                      ShowSpan(static_cast<std::int64_t>(seconds * 1e6)) +
-                     " of processor time: on one core " + Rounded(runs / seconds) + " runs/s, " +
+                     " of processor time: on one core " + RunsASecond(runs / seconds) + ", " +
                      Rounded(events / seconds) + " events/s, " + Rounded(events / runs) +
                      " events a run\n";
   std::vector<std::uint64_t> hours = {1, 100, 10'000};

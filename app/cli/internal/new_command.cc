@@ -120,10 +120,10 @@ struct NewOptions {
 
 absl::Status CheckChoice(const NewOptions& options) {
   if (IsLanguage(options.language) == options.kind.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError(options.kind.empty()
-                                        ? "--protocol is required, or --language python or go"
-                                        : "--protocol is for C++: in " + options.language +
-                                              " there is one kind of project");
+  return absl::InvalidArgumentError(
+      options.kind.empty()
+          ? "--protocol is required, or --language python, go or binary"
+          : "--protocol is for C++: in " + options.language + " there is one kind of project");
 }
 
 void SayHowToHuntNode(const NewProject& project, const Program& program) {
@@ -163,6 +163,12 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
     const absl::Status copied = CopyGoModule(package, project->folder + "/third_party/stampede");
     if (!copied.ok()) return RefuseInput(copied);
   }
+  if (project->kind.name == "binary") {
+    std::cout << "Made " << options.name << "/, which hunts Debian's Redis. Next:\n\n  cd "
+              << options.name << "\n  " << stampede.Typed("hunt --cluster cluster.json")
+              << "\n\nThe hunt finds a lost write. README.md says how to go on.\n";
+    return kNothingFound;
+  }
   const std::string program = "build/" + project->names.program;
   std::cout << "Made " << options.name << "/, a project of " << project->files.size()
             << " files with the defect " << project->kind.defect << " planted. Next:\n\n"
@@ -200,6 +206,7 @@ std::span<const ProjectKind> ProjectLanguages() {
   static constexpr ProjectKind kLanguages[] = {
       {"python", "a primary and its backups", "answers-before-sync"},
       {"go", "a primary and its backups", "answers-before-sync"},
+      {"binary", "a server as it is, with its client", ""},
   };
   return kLanguages;
 }
@@ -264,8 +271,10 @@ CommandWork NewCommand(Subcommand& command, const CommandContext& context) {
     kinds += (kinds.empty() ? "" : "; ") + std::string(kind.name) + ": " + std::string(kind.what);
   }
   command.Add("--protocol", options->kind, "For C++. " + kinds);
-  command.Add("--language", options->language, "The language of the nodes")
-      .OneOf({"c++", "python", "go"});
+  command
+      .Add("--language", options->language,
+           "The language of the nodes. binary: a server in any language, as it is")
+      .OneOf({"c++", "python", "go", "binary"});
   return {.run = [options, &context] { return MakeProject(*options, context.program); },
           .check = [options] { return CheckChoice(*options); }};
 }

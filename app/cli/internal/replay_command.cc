@@ -34,6 +34,7 @@ struct ReplayOptions : RunsOptions {
   bool states = false;
   std::string state;
   std::optional<std::uint64_t> at;
+  std::string disks;
   std::optional<std::uint64_t> stop_before;  // --break
   std::string then;
   std::optional<std::uint64_t> then_seed;
@@ -109,8 +110,16 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
                   "--states needs --out or --trace: a trace is to hold them");
   errors.RefuseIf(!options.out.empty() && !options.trace.empty(),
                   "--out and --trace: only one of them");
-  errors.RefuseIf(options.at.has_value() && options.state.empty(),
+  errors.RefuseIf(options.at.has_value() && options.state.empty() && options.disks.empty(),
                   "--at needs --state: whose states are to be printed");
+  errors.RefuseIf(
+      !options.disks.empty() && (options.context.write_disks == nullptr ||
+                                 !options.at.has_value() || options.runs.size() > 1),
+      "--disks needs --cluster, one run, and --at: the step after which they are written");
+  std::error_code error;
+  errors.RefuseIf(std::filesystem::exists(options.disks, error) &&
+                      !std::filesystem::is_empty(options.disks, error),
+                  "--disks: " + options.disks + " is there already: take another name");
   errors.RefuseIf(options.at == 0, "--at: the first step of a run is step 1");
   errors.RefuseIf(options.stop_before == 0, "--break: the first step of a run is step 1");
   if (options.stop_before.has_value()) {
@@ -210,9 +219,11 @@ class ReplayOutput {
         LogDebug(line);
       };
     }
-    if (options.shown.empty() && !options.stop_before.has_value()) return;
+    if (options.shown.empty() && !options.stop_before.has_value() && options.disks.empty()) return;
     outputs_.on_step = [this](const StepView& step, const RunControl& run) {
       states_.Note(step, run);
+      if (!options_.disks.empty() && step.step == options_.at)
+        disks_ = options_.context.write_disks(options_.disks);
       StopBefore(step.step + 1);
     };
     StopBefore(1);
@@ -239,6 +250,7 @@ class ReplayOutput {
   // Closes the trace and writes the scenario and history files. Call after the run has ended.
   absl::Status WriteFiles(const ProtocolDriver& protocol) {
     if (const auto status = trace_.Close(); !status.ok()) return status;
+    if (!disks_.ok()) return disks_;
     if (!options_.scenario.empty()) {
       const auto status =
           WriteFile(options_.scenario, WriteScenario(scenario_, protocol.vocabulary(), ""));
@@ -266,7 +278,7 @@ class ReplayOutput {
     // The run that tells the causes would stop at each breakpoint once more.
     if (outcome.violation.has_value() && !IsFatal(outcome.violation->invariant) &&
         !options_.stop_before.has_value() && internal::TimeInDebuggers().count() == 0) {
-      report_.SetCauses(report::TellCauses(outcome, again));
+      report_.SetCauses(report::TellCauses(outcome, protocol.vocabulary(), again));
     }
     std::cout << states_.text();
     if (outcome.violation.has_value()) {
@@ -298,6 +310,7 @@ class ReplayOutput {
   const ReplayOptions& options_;
   FindingReport report_;
   ShownStates states_;
+  absl::Status disks_;
   RunOutputs outputs_;
   OutputFile trace_{OutputFile::Unclosed::kIsDropped};  // an interrupt leaves no partial trace
   std::optional<internal::TraceCheck> trace_check_;
@@ -466,7 +479,10 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--state", options->state,
               "Print what each step of these nodes, such as r0,r1, changes in their states");
   command.Add("--at", options->at,
-              "With --state: print the states after this step, and end the run there");
+              "With --state or --disks: show them after this step, and end the run there");
+  if (options->context.takes_node)
+    command.Add("--disks", options->disks,
+                "With --cluster and --at: write the files and logs of all nodes into this folder");
   command.Add(
       "--break", options->stop_before,
       internal::Hint("Stop before this step where the command runs under a debugger such as gdb",

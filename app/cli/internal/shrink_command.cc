@@ -211,7 +211,8 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   command.Add("-o,--out", options->out,
               "The scenario file to write, or a folder for NAME.shrunk.json. Default: print the "
               "scenario; of several runs, write each beside its file");
-  command.Add("--for,--timeout", options->time,
+  if (context.runs_binaries()) options->time = "10m";
+  command.Add("--for,--timeout,--shrink-for", options->time,
               "Stop after this time for each run and keep the shortest scenario");
   command.AddFlag("--any-setup", options->any_setup,
                   "Also try default settings, knobs and latencies, and fewer nodes, than a file "

@@ -155,17 +155,17 @@ std::string ShellWord(std::string_view text) {
   return "'" + Replaced(text, {{"'", "'\\''"}}) + "'";
 }
 
-std::string TakeNodeOption(std::vector<std::string>& words) {
-  constexpr std::string_view kJoined = "--node=";
+std::string TakeNodeOption(std::vector<std::string>& words, const std::string& option) {
+  const std::string joined = option + "=";
   std::string command;
   for (auto word = words.begin(); word != words.end() && *word != "--";) {
-    const bool is_joined = word->starts_with(kJoined);
-    if (!is_joined && *word != "--node") {
+    const bool is_joined = word->starts_with(joined);
+    if (!is_joined && *word != option) {
       ++word;
       continue;
     }
     const bool has_next = !is_joined && word + 1 != words.end();
-    command = is_joined ? word->substr(kJoined.size()) : has_next ? word[1] : "";
+    command = is_joined ? word->substr(joined.size()) : has_next ? word[1] : "";
     word = words.erase(word, word + (has_next ? 2 : 1));
   }
   return command;
@@ -197,6 +197,7 @@ std::string ShellWords(std::string_view line) {
   }
   end_word();
   TakeNodeOption(words);
+  TakeNodeOption(words, "--cluster");
   std::string quoted_again;
   for (const std::string& one : words)
     quoted_again += (quoted_again.empty() ? "" : " ") + ShellWord(one);

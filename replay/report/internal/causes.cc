@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
@@ -184,6 +185,10 @@ bool IsBuiltInClient(NodeId node, const std::string& state) {
   return ParseJson(state).value_or(Json()).contains("built_in");
 }
 
+bool IsLoss(const std::string& line) {
+  return line.find(" is lost: ") != std::string::npos;
+}
+
 // A second pass, which tells the chosen steps.
 class Teller {
  public:
@@ -197,7 +202,7 @@ class Teller {
   }
 
   void OnLine(const std::string& line) {
-    const bool is_loss = line.find(" is lost: ") != std::string::npos;
+    const bool is_loss = IsLoss(line);
     if (is_loss && !chosen_.contains(step_) && !line.ends_with("dropped")) return;
     if (is_loss ? ++losses_ <= kMostToldLosses : ++faults_ <= kMostToldFaults)
       AddAside(Clipped(line, 2 * kLineWidth));
@@ -259,9 +264,57 @@ class Teller {
   std::vector<std::string> differences_;
 };
 
+// Segments and wake-ups say nothing to a reader. The steps that have something to tell have a mark,
+// and their indented lines are details.
+Causes TellLines(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make) {
+  constexpr std::size_t kFirstLines = 100;
+  constexpr std::size_t kLastLines = 40;
+  constexpr std::size_t kHead = sizeof("    123      0.000 ms  r0  ") - 1;
+  std::vector<std::pair<std::string, bool>> lines;  // and whether it is of a fault
+  std::optional<std::size_t> first;                 // of the first fault or operation
+  RunOutputs outputs;
+  outputs.on_step = [&](const StepView& step, const RunControl&) {
+    if (step.marks.empty() && !step.crashed && step.step != outcome.violation->step) return;
+    if (step.crashed || step.node.is_client()) first = first.value_or(lines.size());
+    const std::vector<std::string> shown = absl::StrSplit(step.Show(), '\n');
+    const std::string head =
+        shown[0].substr(0, std::max(kHead, shown[0].find(step.node.ToString()) + 4));
+    for (const std::string& line : std::span(shown).subspan(1)) {
+      const std::string text = line.substr(std::min(line.find('|') + 2, line.size()));
+      if (!text.starts_with(' ')) lines.emplace_back(head + Clipped(text, 2 * kLineWidth), false);
+    }
+    if (step.crashed) lines.emplace_back(head + "crashes", true);
+  };
+  outputs.between_steps = [&](const std::string& line) {
+    if (IsLoss(line)) return;
+    first = first.value_or(lines.size());
+    lines.emplace_back(Clipped(line, 2 * kLineWidth), true);
+  };
+  make(outputs);
+  Causes told;
+  std::size_t left_out = 0;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const bool is_early = i >= first.value_or(0) && i < first.value_or(0) + kFirstLines;
+    const bool is_fault = lines[i].second;
+    if (!is_early && i + kLastLines < lines.size() &&
+        (!is_fault || told.asides.size() >= kMostToldFaults)) {
+      ++left_out;
+      continue;
+    }
+    if (left_out > 0)
+      told.lines.push_back("... " + std::to_string(left_out) + " more; `--log debug` shows all");
+    left_out = 0;
+    if (is_fault) told.asides.push_back(told.lines.size());
+    told.lines.push_back(std::move(lines[i].first));
+  }
+  return told;
+}
+
 }  // namespace
 
-Causes TellCauses(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make) {
+Causes TellCauses(const RunOutcome& outcome, const Vocabulary& vocabulary,
+                  const std::function<void(const RunOutputs&)>& make) {
+  if (vocabulary.is_of_binaries()) return TellLines(outcome, make);
   // An outline takes memory for each step, and a run may have any number.
   constexpr std::uint64_t kMostOutlined = 1'000'000;
   if (outcome.steps > kMostOutlined) {

@@ -20,9 +20,12 @@ struct Causes {
 // what it changed in its node, and the faults between them. Last come the fields in which the
 // replicas that the violation names differ.
 //
+// Of binaries it tells faults, operations and what the programs have printed instead.
+//
 // `make` makes the run with the given outputs, and is called twice. `outcome` is how it ends.
 // REQUIRES: it has a violation, and no step ends the process.
-Causes TellCauses(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make);
+Causes TellCauses(const RunOutcome& outcome, const Vocabulary& vocabulary,
+                  const std::function<void(const RunOutputs&)>& make);
 
 }  // namespace stampede::report
 

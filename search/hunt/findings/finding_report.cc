@@ -130,7 +130,8 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   }
   if (report.scenario.empty() && !is_fatal && again.violation.has_value()) {
     report.SetCauses(
-        report::TellCauses(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); }));
+        report::TellCauses(again, protocol.vocabulary(),
+                           [&](const RunOutputs& wanted) { runs.Record(seed, wanted); }));
   }
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";

@@ -53,6 +53,29 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
   return texts;
 }
 
+// With other binaries or another processor the random bits lead elsewhere. The scenario then gets
+// the first of a few salts under which its faults still bring a violation about, if any does.
+std::string FitToOtherPrograms(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
+  constexpr std::uint64_t kSalts = 5;
+  const Json stored =
+      ParseJson(scenario.options).value_or(Json::object()).value("programs", Json());
+  const std::string programs(protocol.vocabulary().programs);
+  if (programs.empty() || !stored.is_string() || stored == programs) return "";
+  const std::string said =
+      "It was recorded with other programs or another processor, so its faults were tried under ";
+  for (std::uint64_t tried = 0; tried < kSalts; ++tried) {
+    scenario::Scenario other = scenario;
+    other.entropy_salt += tried;
+    const auto ran = protocol.RunScenario(other, false, {});
+    if (!ran.ok() || !ran->run.violation.has_value()) continue;
+    const std::string& expected = scenario.expect.violation;
+    if (!expected.empty() && ran->run.violation->invariant != expected) continue;
+    scenario = std::move(other);
+    return said + std::to_string(tried + 1) + " of " + std::to_string(kSalts) + " seeds.";
+  }
+  return said + std::to_string(kSalts) + " seeds.";
+}
+
 // Runs the scenario in `text` and fills in `result`.
 absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
                      const ScenarioTrace& trace, ScenarioFileResult& result) {
@@ -60,9 +83,10 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   if (!named.ok()) return named.status();
   const auto protocol = protocols.Find(*named);
   if (!protocol.ok()) return WithLine(protocol.status(), text);
-  const auto scenario = ParseScenario(text, (*protocol)->vocabulary());
+  auto scenario = ParseScenario(text, (*protocol)->vocabulary());
   if (!scenario.ok()) return scenario.status();
   result.title = scenario->title;
+  const std::string of_other_programs = FitToOtherPrograms(**protocol, *scenario);
 
   absl::Status traced;
   for (const bool without_defect : {false, true}) {
@@ -113,6 +137,10 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     for (const std::size_t step : ran->idle) result.idle.push_back(shown(step));
     for (const std::size_t step : ran->not_reached) result.not_reached.push_back(shown(step));
   }
+  if (!of_other_programs.empty() && result.passed())
+    result.not_checked.push_back(of_other_programs);
+  if (!of_other_programs.empty() && !result.failure.empty())
+    result.failure += ". " + of_other_programs;
   return traced;
 }
 

@@ -53,6 +53,26 @@ class LimitedShrinker {
     guard_.emplace(protocol_, original_, limits_.choices, executor_.in_process());
     const Scenario whole = WithCuts(original_);
     ShortenPatience(whole);
+    if (is_of_binaries()) {
+      report_.shrunk = ShrinkFurther(whole);
+    } else {
+      ShrinkInEveryWay(whole);
+    }
+    report_.shrunk.finished &= !reached_limit_;
+    report_.shrunk.runs = runs_;
+    MakeLastRun();
+    SignKind();
+    report_.seconds = Clock::now() - start_;
+    return std::move(report_);
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  // Their runs take seconds, and a schedule of their segments would tell a reader nothing.
+  bool is_of_binaries() const { return protocol_.vocabulary().is_of_binaries(); }
+
+  void ShrinkInEveryWay(const Scenario& whole) {
     // Shrink the whole run's schedule first: its runs are the shortest, so there is a readable
     // result when time is up. A schedule of the shrunk scenario may be shorter still, since its
     // failure can have other causes.
@@ -72,16 +92,7 @@ class LimitedShrinker {
     SearchShorter(whole);
     if (!report_.shrunk.finished && report_.shrunk.scenario == timed)
       report_.shrunk = ShrinkFurther(timed);
-    report_.shrunk.finished &= !reached_limit_;
-    report_.shrunk.runs = runs_;
-    MakeLastRun();
-    SignKind();
-    report_.seconds = Clock::now() - start_;
-    return std::move(report_);
   }
-
- private:
-  using Clock = std::chrono::steady_clock;
 
   absl::Status MakeFirstRun() {
     if (limits_.progress) limits_.progress(scenario_.steps.size(), {0, scenario_.steps.size()});
@@ -135,9 +146,8 @@ class LimitedShrinker {
   // A run that violates liveness spends nearly all of its steps waiting for the liveness bound.
   // Variants use a fraction of the bound. The result must still fail with the whole bound.
   void ShortenPatience(const Scenario& whole) {
-    constexpr std::int64_t kFraction = 15;
     if (!waits_ || IsStopped()) return;
-    patience_ = Duration(whole.liveness_bound.microseconds() / kFraction);
+    patience_ = Duration(whole.liveness_bound.microseconds() / (is_of_binaries() ? 4 : 15));
     const auto violation = run_(WithBound(whole, *patience_)).run.violation;
     if (!violation.has_value() || !IsOfLiveness(violation->invariant)) patience_.reset();
   }
@@ -217,6 +227,7 @@ class LimitedShrinker {
   Shrunk ShrinkAsItIs(const Scenario& from) {
     ShrinkOptions options;
     options.stop = [this] { return IsOver(); };
+    if (is_of_binaries()) options.coarse = Milliseconds(500);
     options.progress = [this](const ShrinkProgress& now) {
       fewest_steps_ = std::min(fewest_steps_, now.steps);
       if (!limits_.progress) return;
@@ -272,9 +283,10 @@ class LimitedShrinker {
       report_.steps = last.outcome.steps;
       report_.last_events = std::move(last.events);
       if (executor_.in_process()) {
-        report::Causes causes = report::TellCauses(last.outcome, [&](const RunOutputs& wanted) {
-          executor_.RunScenario(protocol_, best, wanted).status().IgnoreError();
-        });
+        report::Causes causes =
+            report::TellCauses(last.outcome, protocol_.vocabulary(), [&](const RunOutputs& wanted) {
+              executor_.RunScenario(protocol_, best, wanted).status().IgnoreError();
+            });
         report_.causes = std::move(causes.lines);
         report_.asides = std::move(causes.asides);
       }

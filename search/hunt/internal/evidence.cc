@@ -213,6 +213,11 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     gaps.AddUnjudged();
     gaps.AddHalted();
     gaps.AddIdle();
+    if (protocol.vocabulary().is_of_binaries()) {  // they tell of no leaders that could rest
+      std::erase_if(evidence.gaps, [](const Gap& gap) {
+        return gap.name == std::string(kIdle).append(kStabilityName);
+      });
+    }
     if (protocol.has_disks()) gaps.AddUnreadDisks();
     gaps.AddUnwiped(protocol.vocabulary().roles);
   }

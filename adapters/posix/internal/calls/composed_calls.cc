@@ -12,7 +12,7 @@
 #include <sys/timeb.h>
 #include <unistd.h>
 
-#include "stampede/posix/internal/process.h"
+#include "stampede/posix/internal/linked_process.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -34,7 +34,7 @@ Function* PastSanitizers(const char* name) {
 
 }  // namespace
 
-// Process refers to it, so that the linker takes this file wherever it takes that one.
+// LinkedProcess refers to it, so that the linker takes this file wherever it takes that one.
 void LinkComposedCalls() {}
 
 // The labels give them their names, whatever the headers declare under those.
@@ -145,7 +145,7 @@ std::FILE* OpenCookie(void* cookie, const char* mode, cookie_io_functions_t func
   std::FILE* const file = real(cookie, mode, functions);
   if (file == nullptr || current_arena == nullptr) return file;
   const Outside outside;
-  KeepOwnFile(Process::Running(), file);
+  KeepOwnFile(LinkedProcess::Running(), file);
   return file;
 }
 

@@ -9,6 +9,7 @@
 #include "stampede/posix/internal/buffers.h"
 #include "stampede/posix/internal/call_table.h"
 #include "stampede/posix/internal/open_file.h"
+#include "stampede/posix/internal/pipe.h"
 #include "stampede/posix/internal/process.h"
 
 namespace stampede::posix::internal {
@@ -76,10 +77,10 @@ Result SendFile(Process& process, int to, int from, std::int64_t* offset, std::s
   auto* const file = process.Find<OpenFile>(from);
   if (file == nullptr) return process.IsOpen(from) ? -EINVAL : -EBADF;
   const std::int64_t at = offset != nullptr ? *offset : file->Seek(0, SEEK_CUR);
-  process.gathered.resize(std::min(size, static_cast<std::size_t>(file->size())));
-  Result moved = ReadAt(process, from, process.gathered.data(), process.gathered.size(), at);
+  process.gathered().resize(std::min(size, static_cast<std::size_t>(file->size())));
+  Result moved = ReadAt(process, from, process.gathered().data(), process.gathered().size(), at);
   if (moved > 0)
-    moved = Write(process, to, process.gathered.data(), static_cast<std::size_t>(moved));
+    moved = Write(process, to, process.gathered().data(), static_cast<std::size_t>(moved));
   if (moved > 0 && offset != nullptr) *offset += moved;
   if (moved > 0 && offset == nullptr) file->Seek(moved, SEEK_CUR);
   return moved;
@@ -91,9 +92,19 @@ Result Close(Process& process, int number) {
   return 0;
 }
 
+Result CloseRange(Process& process, unsigned first, unsigned last, unsigned flags) {
+  if (first > last) return -EINVAL;
+  for (int number = 0; number < process.descriptors(); ++number) {
+    if (static_cast<unsigned>(number) < first || static_cast<unsigned>(number) > last) continue;
+    process.descriptor(number).closes_on_exec = true;
+    if ((flags & CLOSE_RANGE_CLOEXEC) == 0) Close(process, number);
+  }
+  return 0;
+}
+
 Result DuplicateFrom(Process& process, int number, int least, bool closes_on_exec) {
   if (!process.IsOpen(number)) return -EBADF;
-  if (least < 0 || least >= Process::kMostDescriptors) return -EINVAL;
+  if (least < 0 || least >= process.own().most_descriptors) return -EINVAL;
   return process.Open(process.descriptor(number).description, closes_on_exec, least);
 }
 Result Duplicate(Process& process, int number) {
@@ -101,7 +112,7 @@ Result Duplicate(Process& process, int number) {
 }
 Result DuplicateWith(Process& process, int number, int to, int flags) {
   if (number == to || (flags & ~O_CLOEXEC) != 0) return -EINVAL;
-  if (!process.IsOpen(number) || to < 0 || to >= Process::kMostDescriptors) return -EBADF;
+  if (!process.IsOpen(number) || to < 0 || to >= process.own().most_descriptors) return -EBADF;
   Close(process, to);
   return DuplicateFrom(process, number, to, flags != 0);
 }
@@ -110,7 +121,7 @@ Result DuplicateTo(Process& process, int number, int to) {
   return DuplicateWith(process, number, to, 0);
 }
 
-// The locks of fcntl belong to a process, and a node has only one.
+// The locks of fcntl are always granted: a node runs one server.
 Result Control(Process& process, int number, int command, std::int64_t argument) {
   Description* const description = process.Find(number);
   if (description == nullptr) return -EBADF;
@@ -133,7 +144,10 @@ Result Control(Process& process, int number, int command, std::int64_t argument)
     case F_SETLK:
     case F_SETLKW:
     case F_OFD_SETLK:
-    case F_OFD_SETLKW: return 0;
+    case F_OFD_SETLKW:
+    case F_SETOWN: return 0;
+    case F_GETPIPE_SZ:
+    case F_SETPIPE_SZ: return Pipe::kCapacity;
     default: process.Lacks("with the command " + std::to_string(command));
   }
 }
@@ -153,6 +167,7 @@ Result ControlDevice(Process& process, int number, unsigned request, int* argume
     case FIOCLEX:
     case FIONCLEX: process.descriptor(number).closes_on_exec = request == FIOCLEX; return 0;
     case TCGETS:
+    case TIOCGPGRP:
     case TIOCGWINSZ: return -ENOTTY;
     default: process.Lacks("with the request " + std::to_string(request));
   }
@@ -176,6 +191,7 @@ void AddDescriptorCalls(CallTable& table) {
   table.Add<Seek>(k_lseek, k_lseek64);
   table.Add<SendFile>(k_sendfile, k_sendfile64);
   table.Add<Close>(k_close);
+  table.Add<CloseRange>(k_close_range);
   table.Add<Duplicate>(k_dup);
   table.Add<DuplicateTo>(k_dup2);
   table.Add<DuplicateWith>(k_dup3);

@@ -104,7 +104,7 @@ class Ticker final : public Description {
   }
   void Set(const itimerspec& setting, bool is_absolute) {
     interval_ = SpanOf(setting.it_interval);
-    at_ = is_absolute ? TimeOn(clock_, setting.it_value)
+    at_ = is_absolute ? process_.system().clocks.TimeOn(clock_, setting.it_value)
                       : process_.env().Now() + SpanOf(setting.it_value);
     if (SpanOf(setting.it_value) == Duration()) at_.reset();
     ++rounds_;

@@ -3,8 +3,10 @@
 #include <climits>
 #include <cstdio>
 #include <cstring>
+#include <linux/magic.h>
 #include <string_view>
 #include <sys/file.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -18,22 +20,25 @@ namespace {
 
 // --- Names ---------------------------------------------------------------------------------------
 
-Result OpenPath(Process& process, const char* path, int flags) {
-  return OpenAt(process, AT_FDCWD, path, flags);
+Result OpenPath(Process& process, const char* path, int flags, mode_t mode) {
+  return OpenAt(process, AT_FDCWD, path, flags, mode);
 }
-Result Creat(Process& process, const char* path) {
-  return OpenPath(process, path, O_CREAT | O_WRONLY | O_TRUNC);
+Result Creat(Process& process, const char* path, mode_t mode) {
+  return OpenPath(process, path, O_CREAT | O_WRONLY | O_TRUNC, mode);
 }
 
-Result MakeFolderAt(Process& process, int folder, const char* path) {
+Result MakeFolderAt(Process& process, int folder, const char* path, mode_t mode) {
   const Place place = Resolve(process, folder, path);
   if (place.error != 0) return place.error;
   if (place.inode != 0) return -EEXIST;
-  process.volume().Create(place.name, /*is_folder=*/true);
+  if (const Result full = CheckRoomForName(process, "creation in a folder", place.name))
+    return full;
+  process.volume().Create(place.name, /*is_folder=*/true,
+                          S_IFDIR | (mode & 01777 & ~process.own().mask));
   return 0;
 }
-Result MakeFolder(Process& process, const char* path) {
-  return MakeFolderAt(process, AT_FDCWD, path);
+Result MakeFolder(Process& process, const char* path, mode_t mode) {
+  return MakeFolderAt(process, AT_FDCWD, path, mode);
 }
 
 Result UnlinkAt(Process& process, int folder, const char* path, int flags) {
@@ -88,6 +93,9 @@ Result RenameAtWith(Process& process, int from_folder, const char* from_path, in
   if (to.inode != 0 && from.is_folder() != to.is_folder())
     return to.is_folder() ? -EISDIR : -ENOTDIR;
   if (to.is_folder() && !List(image, to.inode).empty()) return -ENOTEMPTY;
+  if (const Result full =
+          to.inode != 0 ? 0 : CheckRoomForName(process, "rename into a folder", to.name))
+    return full;
   process.volume().Rename(from.inode, from.name, to.name);
   return 0;
 }
@@ -111,7 +119,7 @@ bool NameTemporary(Process& process, char* path, int suffix = 0) {
 }
 Result MakeSuffixedWith(Process& process, char* path, int suffix, int flags) {
   return NameTemporary(process, path, suffix)
-             ? OpenPath(process, path, flags | O_RDWR | O_CREAT | O_EXCL)
+             ? OpenPath(process, path, flags | O_RDWR | O_CREAT | O_EXCL, 0600)
              : -EINVAL;
 }
 Result MakeSuffixed(Process& process, char* path, int suffix) {
@@ -124,15 +132,15 @@ Result MakeTemporary(Process& process, char* path) {
   return MakeTemporaryWith(process, path, 0);
 }
 Result MakeTemporaryFolder(Process& process, char* path) {
-  const Result made = NameTemporary(process, path) ? MakeFolder(process, path) : -EINVAL;
+  const Result made = NameTemporary(process, path) ? MakeFolder(process, path, 0700) : -EINVAL;
   return made != 0 ? made : ResultOf(path);
 }
 
 // --- Looking -------------------------------------------------------------------------------------
 
-// All is allowed to the program, and files have no owners, modes or times of their own.
+// All files belong to the program's user, who may do all with them. They have no times.
 Result ExistsAt(Process& process, int folder, const char* path) {
-  return Resolve(process, folder, path).Missing();
+  return IsDevice(path) ? 0 : Resolve(process, folder, path).Missing();
 }
 Result Exists(Process& process, const char* path) {
   return ExistsAt(process, AT_FDCWD, path);
@@ -145,6 +153,31 @@ Result IsOpen(Process& process, int number) {
   return process.IsOpen(number) ? 0 : -EBADF;
 }
 
+Result TouchAt(Process& process, int folder, const char* path) {
+  return path == nullptr ? IsOpen(process, folder) : ExistsAt(process, folder, path);
+}
+
+Result SetMode(Process& process, std::uint64_t inode, mode_t mode) {
+  struct stat status = {};
+  OpenFile::StatInode(process, inode, status);
+  mode = (status.st_mode & S_IFMT) | (mode & 07777);
+  if (mode != status.st_mode)
+    process.volume().Note(
+        {.kind = hosted::internal::Change::Kind::kMode, .inode = inode, .mode = mode});
+  return 0;
+}
+Result SetModeAt(Process& process, int folder, const char* path, mode_t mode) {
+  const Place place = Resolve(process, folder, path);
+  return place.Missing() != 0 ? place.Missing() : SetMode(process, place.inode, mode);
+}
+Result SetModeOfPath(Process& process, const char* path, mode_t mode) {
+  return SetModeAt(process, AT_FDCWD, path, mode);
+}
+Result SetModeOfOpen(Process& process, int number, mode_t mode) {
+  const auto* const file = process.Find<OpenFile>(number);
+  return file == nullptr ? IsOpen(process, number) : SetMode(process, file->inode(), mode);
+}
+
 Result StatOpen(Process& process, int number, struct stat* status) {
   if (!process.IsOpen(number)) return -EBADF;
   *status = {};
@@ -153,6 +186,11 @@ Result StatOpen(Process& process, int number, struct stat* status) {
 }
 Result StatAt(Process& process, int folder, const char* path, struct stat* status, int flags) {
   if ((flags & AT_EMPTY_PATH) != 0 && *path == 0) return StatOpen(process, folder, status);
+  if (IsDevice(path)) {
+    *status = {};
+    status->st_mode = S_IFCHR | 0666;
+    return 0;
+  }
   const Place place = Resolve(process, folder, path);
   if (const Result missing = place.Missing(); missing != 0) return missing;
   *status = {};
@@ -174,20 +212,29 @@ Result OldStatPath(Process& process, int, const char* path, struct stat* status)
   return StatPath(process, path, status);
 }
 
-Result DescribeVolume(Process& process, struct statvfs* status) {
+// `Status` is statfs or statvfs.
+template <class Status>
+Result DescribeVolume(Process& process, Status* status) {
   process.excuses.NoteLookAtDisk(process.env().Now(), process.volume().faults().full);
   *status = {};
   status->f_bsize = status->f_frsize = 4'096;
-  status->f_blocks = 1 << 24;
+  status->f_blocks = status->f_files = status->f_ffree = 1 << 24;
   status->f_bfree = status->f_bavail = process.volume().faults().full ? 0 : status->f_blocks;
-  status->f_namemax = NAME_MAX;
+  if constexpr (std::is_same_v<Status, struct statfs>) {
+    status->f_type = EXT4_SUPER_MAGIC;
+    status->f_namelen = NAME_MAX;
+  } else {
+    status->f_namemax = NAME_MAX;
+  }
   return 0;
 }
-Result StatVolume(Process& process, const char* path, struct statvfs* status) {
+template <class Status>
+Result StatVolume(Process& process, const char* path, Status* status) {
   const Result missing = Exists(process, path);
   return missing != 0 ? missing : DescribeVolume(process, status);
 }
-Result StatVolumeOf(Process& process, int number, struct statvfs* status) {
+template <class Status>
+Result StatVolumeOf(Process& process, int number, Status* status) {
   return process.IsOpen(number) ? DescribeVolume(process, status) : -EBADF;
 }
 
@@ -197,11 +244,11 @@ Result CopyPath(Process& process, std::uint64_t inode, char* buffer, std::size_t
   if (path.empty()) return -ENOENT;
   if ((buffer != nullptr || size != 0) && path.size() >= size) return -ERANGE;
   if (buffer == nullptr)
-    buffer = static_cast<char*>(process.arena().Allocate(std::max(size, path.size() + 1)));
+    buffer = static_cast<char*>(process.Allocate(std::max(size, path.size() + 1)));
   return buffer == nullptr ? -ENOMEM : ResultOf(std::memcpy(buffer, path.c_str(), path.size() + 1));
 }
 Result CurrentFolder(Process& process, char* buffer, std::size_t size) {
-  return CopyPath(process, process.folder, buffer, size);
+  return CopyPath(process, process.own().folder, buffer, size);
 }
 Result RealPath(Process& process, const char* path, char* buffer) {
   const Place place = Resolve(process, AT_FDCWD, path);
@@ -215,11 +262,17 @@ Result ChangeFolder(Process& process, const char* path) {
   const Place place = Resolve(process, AT_FDCWD, path);
   if (const Result missing = place.Missing(); missing != 0) return missing;
   if (!place.is_folder()) return -ENOTDIR;
-  process.folder = place.inode;
+  process.own().folder = place.inode;
+  return 0;
+}
+Result ChangeToOpenFolder(Process& process, int number) {
+  const auto* const file = process.Find<OpenFile>(number);
+  if (file == nullptr || !file->is_folder()) return process.IsOpen(number) ? -ENOTDIR : -EBADF;
+  process.own().folder = file->inode();
   return 0;
 }
 Result SetMask(Process& process, mode_t mask) {
-  return std::exchange(process.mask, mask & 0777);
+  return std::exchange(process.own().mask, mask & 0777);
 }
 
 // --- Contents ------------------------------------------------------------------------------------
@@ -264,7 +317,6 @@ Result SyncAll(Process& process) {
   return 0;
 }
 
-// A node has one process, so only its own descriptions can stand in the way.
 Result Lock(Process& process, int number, int operation) {
   if (!process.IsOpen(number)) return -EBADF;
   const int lock = operation & ~LOCK_NB;
@@ -272,14 +324,17 @@ Result Lock(Process& process, int number, int operation) {
   auto* const file = process.Find<OpenFile>(number);
   if (file == nullptr) return 0;
   file->lock = LOCK_UN;
-  for (int other = 0; other < process.descriptors() && lock != LOCK_UN; ++other) {
-    const auto* const held = process.Find<OpenFile>(other);
-    if (held == nullptr || held->inode() != file->inode() || held->lock == LOCK_UN) continue;
-    if (lock == LOCK_SH && held->lock == LOCK_SH) continue;
-    if ((operation & LOCK_NB) == 0)
-      process.Fail("the program does not wait for a lock that it holds itself");
-    return -EWOULDBLOCK;
-  }
+  const auto is_in_the_way = [&](const OpenFile& held) {
+    return held.inode() == file->inode() && held.lock != LOCK_UN &&
+           (lock == LOCK_EX || held.lock == LOCK_EX);
+  };
+  const auto is_free = [&] {
+    return lock == LOCK_UN || process.FindAny<OpenFile>(is_in_the_way) == nullptr;
+  };
+  const bool waits = (operation & LOCK_NB) == 0;
+  if (waits && process.is_alone() && !is_free())
+    process.Fail("the program does not wait for a lock that it holds itself");
+  if (!process.Await(is_free, waits)) return -EWOULDBLOCK;
   file->lock = lock;
   return 0;
 }
@@ -305,19 +360,24 @@ void AddFileCalls(CallTable& table) {
   table.Add<MakeSuffixed>(k_mkstemps, k_mkstemps64);
   table.Add<MakeSuffixedWith>(k_mkostemps, k_mkostemps64);
   table.Add<MakeTemporaryFolder, Fails::kWithNull>(k_mkdtemp);
-  table.Add<Exists>(k_access, k_eaccess, k_euidaccess, k_chmod, k_lchmod, k_chown, k_lchown,
-                    k_utime, k_utimes, k_lutimes);
-  table.Add<ExistsAt>(k_faccessat, k_fchmodat, k_fchownat, k_utimensat);
+  table.Add<Exists>(k_access, k_eaccess, k_euidaccess, k_chown, k_lchown, k_utime, k_utimes,
+                    k_lutimes);
+  table.Add<ExistsAt>(k_faccessat, k_fchownat);
+  table.Add<TouchAt>(k_utimensat);
+  table.Add<SetModeOfPath>(k_chmod, k_lchmod);
+  table.Add<SetModeAt>(k_fchmodat);
+  table.Add<SetModeOfOpen>(k_fchmod);
   table.Add<ReadLink>(k_readlink, k___readlink_chk);
   // The manual of sync_file_range warns that it makes nothing durable.
-  table.Add<IsOpen>(k_fchmod, k_fchown, k_futimes, k_futimens, k_lockf, k_lockf64,
-                    k_sync_file_range);
+  table.Add<IsOpen>(k_fchown, k_futimes, k_futimens, k_lockf, k_lockf64, k_sync_file_range);
   table.Add<Succeed>(k_posix_fadvise, k_posix_fadvise64);
   table.Add<StatOpen>(k_fstat, k_fstat64);
   table.Add<StatAt>(k_fstatat, k_fstatat64);
   table.Add<StatPath>(k_stat, k_stat64, k_lstat, k_lstat64);
-  table.Add<StatVolume>(k_statvfs, k_statvfs64);
-  table.Add<StatVolumeOf>(k_fstatvfs, k_fstatvfs64);
+  table.Add<StatVolume<struct statvfs>>(k_statvfs, k_statvfs64);
+  table.Add<StatVolumeOf<struct statvfs>>(k_fstatvfs, k_fstatvfs64);
+  table.Add<StatVolume<struct statfs>>(k_statfs, k_statfs64);
+  table.Add<StatVolumeOf<struct statfs>>(k_fstatfs, k_fstatfs64);
   table.Add<OldStatOpen>(k___fxstat, k___fxstat64);
   table.Add<OldStatAt>(k___fxstatat, k___fxstatat64);
   table.Add<OldStatPath>(k___xstat, k___xstat64, k___lxstat, k___lxstat64);
@@ -325,6 +385,7 @@ void AddFileCalls(CallTable& table) {
   table.Add<CurrentFolder, Fails::kWithNull>(k_getcwd, k___getcwd_chk);
   table.Add<RealPath, Fails::kWithNull>(k_realpath, k___realpath_chk);
   table.Add<ChangeFolder>(k_chdir);
+  table.Add<ChangeToOpenFolder>(k_fchdir);
   table.Add<SetMask>(k_umask);
   table.Add<Truncate>(k_truncate, k_truncate64);
   table.Add<TruncateOpen>(k_ftruncate, k_ftruncate64);

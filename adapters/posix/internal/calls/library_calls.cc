@@ -1,8 +1,10 @@
 // The calls that keep something in the C or C++ library. Here they keep it in the LibraryState.
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <clocale>
 #include <cstring>
+#include <ctime>
 #include <langinfo.h>
 #include <net/ethernet.h>
 #include <search.h>
@@ -11,7 +13,7 @@
 #include <utility>
 
 #include "stampede/posix/internal/call_table.h"
-#include "stampede/posix/internal/process.h"
+#include "stampede/posix/internal/linked_process.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -44,7 +46,7 @@ std::string NameOfLocale(locale_t locale, int category) {
   return are_equal ? first : all.substr(1);
 }
 
-Result SetLocale(Process& process, int category, const char* name) {
+Result SetLocale(LinkedProcess& process, int category, const char* name) {
   if (category < 0 || category > LC_IDENTIFICATION) return -EINVAL;
   LibraryState& library = process.library;
   if (name != nullptr) {
@@ -58,11 +60,11 @@ Result SetLocale(Process& process, int category, const char* name) {
   return ResultOf(
       library.locale_names.insert(NameOfLocale(library.locale, category)).first->c_str());
 }
-Result UseLocale(Process& process, locale_t locale) {
+Result UseLocale(LinkedProcess& process, locale_t locale) {
   const locale_t old = uselocale(locale == LC_GLOBAL_LOCALE ? process.library.locale : locale);
   return ResultOf(old == process.library.locale ? LC_GLOBAL_LOCALE : old);
 }
-Result CopyLocale(Process& process, locale_t locale) {
+Result CopyLocale(LinkedProcess& process, locale_t locale) {
   if (locale == LC_GLOBAL_LOCALE) locale = process.library.locale;
   Result copy = 0;
   process.CallBack(
@@ -70,14 +72,14 @@ Result CopyLocale(Process& process, locale_t locale) {
   return copy;
 }
 // NOLINTEND(performance-no-int-to-ptr)
-Result Conventions(Process& process) {
+Result Conventions(LinkedProcess& process) {
   process.library.conventions = *localeconv();  // NOLINT(concurrency-mt-unsafe)
   return ResultOf(&process.library.conventions);
 }
 
 // --- Parsing -------------------------------------------------------------------------------------
 
-Result NextToken(Process& process, char* text, const char* separators) {
+Result NextToken(LinkedProcess& process, char* text, const char* separators) {
   char*& next = process.library.next_token;
   return text == nullptr && next == nullptr ? 0 : ResultOf(strtok_r(text, separators, &next));
 }
@@ -86,7 +88,7 @@ std::uint64_t calls_of_getopt = 0;
 
 // If another process has called getopt meanwhile, the calls of this one are repeated in silence.
 template <Call kCall>
-Result NextOption(Process& process, int count, char** words, std::int64_t letters,
+Result NextOption(LinkedProcess& process, int count, char** words, std::int64_t letters,
                   std::int64_t long_options, std::int64_t index) {
   const auto call = [&](int of_words) {
     return static_cast<int>(hosted::internal::CallLibrary(
@@ -120,7 +122,7 @@ Result NextOption(Process& process, int count, char** words, std::int64_t letter
 
 // The result is a string if kSize is 0.
 template <Call kCall, std::size_t kSize = 0>
-Result KeepResult(Process& process, std::int64_t argument) {
+Result KeepResult(LinkedProcess& process, std::int64_t argument) {
   const std::int64_t address = hosted::internal::CallLibrary(kCall, {argument});
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
   const auto* const result = reinterpret_cast<const char*>(address);
@@ -132,36 +134,78 @@ Result KeepResult(Process& process, std::int64_t argument) {
 
 // --- The one hash table of <search.h>. Its memory is the program's. ------------------------------
 
-Result CreateTable(Process& process, std::size_t size) {
+Result CreateTable(LinkedProcess& process, std::size_t size) {
   int made = 0;
   process.CallBack([&] { made = hcreate_r(size, &process.library.table); });
   return made;
 }
-Result SearchTable(Process& process, char* key, void* data, unsigned action) {
+Result SearchTable(LinkedProcess& process, char* key, void* data, unsigned action) {
   ENTRY* found = nullptr;
   return hsearch_r({key, data}, static_cast<ACTION>(action), &found, &process.library.table) == 0
              ? -errno
              : ResultOf(found);
 }
-Result DestroyTable(Process& process) {
+Result DestroyTable(LinkedProcess& process) {
   hdestroy_r(&process.library.table);
   return 0;
 }
 
+// --- Dates and random numbers --------------------------------------------------------------------
+
+// The time zone is UTC, whatever that of the hunt.
+Result LocalDateInto(LinkedProcess&, const time_t* time, tm* date) {
+  return ResultOf(gmtime_r(time, date));
+}
+Result LocalDate(LinkedProcess& process, const time_t* time) {
+  return LocalDateInto(process, time, &process.library.date);
+}
+Result ShowDate(LinkedProcess& process, const tm* date) {
+  return ResultOf(date == nullptr ? nullptr : asctime_r(date, process.library.text_of_date.data()));
+}
+Result ShowTimeIn(LinkedProcess&, const time_t* time, char* text) {
+  tm date{};
+  return ResultOf(gmtime_r(time, &date) == nullptr ? nullptr : asctime_r(&date, text));
+}
+Result ShowTime(LinkedProcess& process, const time_t* time) {
+  return ShowDate(process, gmtime_r(time, &process.library.date));
+}
+Result TimeOfDate(LinkedProcess&, tm* date) {
+  return timegm(date);
+}
+
+// These follow from their seed, as the real ones do. Nodes that set none draw the same numbers.
+Result Random(LinkedProcess& process) {
+  std::int32_t number = 0;
+  random_r(&process.random, &number);
+  return number;
+}
+Result SeedRandom(LinkedProcess& process, unsigned seed) {
+  return srandom_r(seed, &process.random);
+}
+template <class Number, int (*kDraw)(drand48_data*, Number*)>
+Result Random48(LinkedProcess& process) {
+  Number number = 0;
+  kDraw(&process.random48, &number);
+  return std::bit_cast<Result>(number);
+}
+Result Seed48(LinkedProcess& process, std::int64_t seed) {
+  return srand48_r(seed, &process.random48);
+}
+
 // --- Others --------------------------------------------------------------------------------------
 
-Result Accede(Process&) {
+Result Accede(LinkedProcess&) {
   return 1;
 }
 // The constructors of shared libraries have taken the first numbers.
-Result NewStreamWord(Process& process) {
+Result NewStreamWord(LinkedProcess& process) {
   constexpr int kFirst = 64;
   return kFirst + process.library.stream_words++;
 }
-Result SetNewHandler(Process& process, std::new_handler handler) {
+Result SetNewHandler(LinkedProcess& process, std::new_handler handler) {
   return reinterpret_cast<Result>(std::exchange(process.library.new_handler, handler));
 }
-Result NewHandler(Process& process) {
+Result NewHandler(LinkedProcess& process) {
   return reinterpret_cast<Result>(process.library.new_handler);
 }
 
@@ -185,6 +229,19 @@ void AddLibraryCalls(CallTable& table) {
   table.Add<CreateTable>(k_hcreate);
   table.Add<SearchTable, Fails::kWithNull>(k_hsearch);
   table.Add<DestroyTable>(k_hdestroy);
+  table.Add<LocalDateInto>(k_localtime_r);
+  table.Add<LocalDate>(k_localtime, k_gmtime);
+  table.Add<ShowDate>(k_asctime);
+  table.Add<ShowTime>(k_ctime);
+  table.Add<ShowTimeIn>(k_ctime_r);
+  table.Add<TimeOfDate, Fails::kNever>(k_mktime);
+  table.Add<Succeed>(k_tzset);
+  table.Add<Random>(k_rand, k_random);
+  table.Add<SeedRandom>(k_srand, k_srandom);
+  table.Add<Random48<std::int64_t, lrand48_r>, Fails::kNever>(k_lrand48);
+  table.Add<Random48<std::int64_t, mrand48_r>, Fails::kNever>(k_mrand48);
+  table.Add<Random48<double, drand48_r>, Fails::kNever>(k_drand48);
+  table.Add<Seed48>(k_srand48);
   table.Add<Accede>(k_mallopt);
   table.Add<NewStreamWord>(k__ZNSt8ios_base6xallocEv);
   table.Add<SetNewHandler>(k__ZSt15set_new_handlerPFvvE);

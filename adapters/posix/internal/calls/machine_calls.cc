@@ -17,7 +17,7 @@ namespace {
 constexpr Result kMemory = Result{1} << 30;
 
 std::string NameOfHost(Process& process) {
-  return NodeId::Replica(process.env().self()).ToString();
+  return process.node().ToString();
 }
 Result HostName(Process& process, char* name, std::size_t size) {
   const std::string own = NameOfHost(process);
@@ -33,12 +33,12 @@ Result SystemName(Process& process, utsname* name) {
   set(name->nodename, NameOfHost(process));
   set(name->release, "6.1.0");
   set(name->version, "#1");
-  set(name->machine, "simulated");
+  set(name->machine, process.is_alone() ? "simulated" : "x86_64");
   return 0;
 }
 
 Result User(Process&) {
-  return 1'000;
+  return Process::kUser;
 }
 Result Processors(Process&) {
   return 1;
@@ -67,7 +67,7 @@ Result Configuration(Process& process, int name) {
     case _SC_NPROCESSORS_ONLN: return Processors(process);
     case _SC_PHYS_PAGES:
     case _SC_AVPHYS_PAGES: return Pages(process);
-    case _SC_OPEN_MAX: return 1'024;
+    case _SC_OPEN_MAX: return process.own().most_descriptors;
     case _SC_ARG_MAX: return 2 << 20;
     case _SC_CHILD_MAX:
     case _SC_SIGQUEUE_MAX: return 4'096;

@@ -32,7 +32,9 @@ std::uint32_t EventsOf(Description& description, std::uint32_t wanted) {
 
 // --- poll and select -----------------------------------------------------------------------------
 
-Result PollFor(Process& process, std::span<pollfd> entries, Duration timeout) {
+// To select, a descriptor that is hung up is only readable.
+Result PollFor(Process& process, std::span<pollfd> entries, Duration timeout,
+               bool selects = false) {
   Result ready = 0;
   const auto look = [&] {
     ready = 0;
@@ -43,7 +45,8 @@ Result PollFor(Process& process, std::span<pollfd> entries, Duration timeout) {
           : entry.fd < 0         ? 0
                                  : POLLNVAL;
       entry.revents = static_cast<std::int16_t>(events);
-      ready += events != 0 ? 1 : 0;
+      ready +=
+          events != 0 && (!selects || events != POLLHUP || (entry.events & POLLIN) != 0) ? 1 : 0;
     }
     return ready > 0;
   };
@@ -72,7 +75,7 @@ Result SelectPrecisely(Process& process, int count, fd_set* to_read, fd_set* to_
     if ((events != 0 || has(urgent, number)) && !process.IsOpen(number)) return -EBADF;
     if (events != 0) entries[size++] = {number, static_cast<std::int16_t>(events), 0};
   }
-  PollFor(process, {entries, size}, timeout == nullptr ? Seconds(-1) : SpanOf(*timeout));
+  PollFor(process, {entries, size}, timeout == nullptr ? Seconds(-1) : SpanOf(*timeout), true);
   for (int number = 0; urgent != nullptr && number < std::min(count, FD_SETSIZE); ++number)
     FD_CLR(number, urgent);
   Result ready = 0;
@@ -198,13 +201,15 @@ Result WaitOnEpoll(Process& process, int poller, epoll_event* events, int most, 
   if (epoll == nullptr || most <= 0) return -EINVAL;
   Result ready = 0;
   process.NotePolling();  // a descriptor that is always ready makes a busy loop too
+  const LocalTime stalled = process.env().Now() + Milliseconds(milliseconds) + kLeastStall;
   AwaitFor(
       process,
       [&] {
         return (ready = epoll->Take({events, static_cast<std::size_t>(most)})) > 0;
       },
       Milliseconds(milliseconds));
-  return ready;
+  const bool was_paused = ready == 0 && milliseconds > 0 && process.env().Now() >= stalled;
+  return was_paused && process.system().hazards.interrupts ? -EINTR : ready;
 }
 
 }  // namespace

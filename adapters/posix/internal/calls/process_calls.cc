@@ -7,48 +7,51 @@
 #include <string>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "stampede/hosted/internal/system_calls.h"
 #include "stampede/posix/internal/call_table.h"
-#include "stampede/posix/internal/process.h"
+#include "stampede/posix/internal/linked_process.h"
+#include "stampede/posix/internal/shared_calls.h"
 
 namespace stampede::posix::internal {
 namespace {
 
 // --- Ending --------------------------------------------------------------------------------------
 
-template <Process::Exits kHow>
-Result Exit(Process& process, int status) {
+template <LinkedProcess::Exits kHow>
+Result Exit(LinkedProcess& process, int status) {
   process.Exit(status, kHow);
 }
-Result Abort(Process& process) {
+Result Abort(LinkedProcess& process) {
   process.Die("it aborts");
 }
-Result FailAssertion(Process& process, const char* assertion, const char* file, unsigned line) {
+Result FailAssertion(LinkedProcess& process, const char* assertion, const char* file,
+                     unsigned line) {
   process.env().Log("the assertion in {}:{} fails", std::string(file), line);
   process.Die("its assertion fails: " + std::string(assertion));
 }
-template <Process::ExitHandlers Process::*kList>
-Result AtExit(Process& process, void (*handler)(void*), void* argument) {
+template <LinkedProcess::ExitHandlers LinkedProcess::*kList>
+Result AtExit(LinkedProcess& process, void (*handler)(void*), void* argument) {
   (process.*kList).push_back({handler, nullptr, argument});
   return 0;
 }
-Result OnExit(Process& process, void (*handler)(int, void*), void* argument) {
+Result OnExit(LinkedProcess& process, void (*handler)(int, void*), void* argument) {
   process.at_exit.push_back({nullptr, handler, argument});
   return 0;
 }
 
 // --- Signals. Only SIGPIPE is ever raised. -------------------------------------------------------
 
-Result Raise(Process& process, int signal) {
+Result Raise(LinkedProcess& process, int signal) {
   if (signal == SIGABRT) return Abort(process);
   process.Lacks("with the signal " + std::to_string(signal));
 }
-Result RaiseInThread(Process& process, pthread_t, int signal) {
+Result RaiseInThread(LinkedProcess& process, pthread_t, int signal) {
   return signal == 0 ? 0 : Raise(process, signal);
 }
-Result SetAction(Process& process, int signal, const struct sigaction* action,
+Result SetAction(LinkedProcess& process, int signal, const struct sigaction* action,
                  struct sigaction* old) {
   if (signal < 1 || signal >= NSIG ||
       (action != nullptr && (signal == SIGKILL || signal == SIGSTOP)))
@@ -59,14 +62,14 @@ Result SetAction(Process& process, int signal, const struct sigaction* action,
   return 0;
 }
 template <unsigned kFlags = 0>
-Result SetHandler(Process& process, int signal, void (*handler)(int)) {
+Result SetHandler(LinkedProcess& process, int signal, void (*handler)(int)) {
   struct sigaction action {};
   action.sa_flags = static_cast<int>(kFlags);
   action.sa_handler = handler;
   const Result error = SetAction(process, signal, &action, &action);
   return error != 0 ? error : reinterpret_cast<Result>(action.sa_handler);
 }
-Result SetSignalMask(Process& process, int how, const sigset_t* given, sigset_t* old) {
+Result SetSignalMask(LinkedProcess& process, int how, const sigset_t* given, sigset_t* old) {
   const sigset_t before = process.blocked_signals;
   for (int signal = 1; given != nullptr && signal < NSIG; ++signal) {
     const bool is_named = sigismember(given, signal) == 1;
@@ -79,15 +82,15 @@ Result SetSignalMask(Process& process, int how, const sigset_t* given, sigset_t*
 }
 
 // The older calls, of System V and of BSD.
-Result Ignore(Process& process, int signal) {
+Result Ignore(LinkedProcess& process, int signal) {
   return std::min<Result>(SetHandler(process, signal, SIG_IGN), 0);
 }
 template <int kHow>
-Result MaskOne(Process& process, int signal) {
+Result MaskOne(LinkedProcess& process, int signal) {
   sigset_t one{};
   return sigaddset(&one, signal) != 0 ? -EINVAL : SetSignalMask(process, kHow, &one, nullptr);
 }
-Result SetDisposition(Process& process, int signal, void (*handler)(int)) {
+Result SetDisposition(LinkedProcess& process, int signal, void (*handler)(int)) {
   const bool was_held = sigismember(&process.blocked_signals, signal) == 1;
   const bool holds = handler == SIG_HOLD;
   const Result old =
@@ -97,7 +100,7 @@ Result SetDisposition(Process& process, int signal, void (*handler)(int)) {
   return was_held ? reinterpret_cast<Result>(SIG_HOLD) : old;
 }
 template <int kHow>
-Result MaskByBits(Process& process, unsigned bits) {
+Result MaskByBits(LinkedProcess& process, unsigned bits) {
   sigset_t given{};
   Result old = 0;
   for (int signal = 1; signal < 32; ++signal) {
@@ -110,42 +113,42 @@ Result MaskByBits(Process& process, unsigned bits) {
 
 // --- What a process knows of itself --------------------------------------------------------------
 
-Result ProcessId(Process& process) {
+Result ProcessId(LinkedProcess& process) {
   return process.id;
 }
-Result SetVariable(Process& process, const char* name, const char* value, int overwrites) {
+Result SetVariable(LinkedProcess& process, const char* name, const char* value, int overwrites) {
   if (*name == 0 || std::strchr(name, '=') != nullptr) return -EINVAL;
   process.SetVariable(std::string(name) + "=" + value, overwrites != 0);
   return 0;
 }
-Result PutVariable(Process& process, const char* entry) {
+Result PutVariable(LinkedProcess& process, const char* entry) {
   if (std::strchr(entry, '=') == nullptr) return unsetenv(entry);
   process.SetVariable(entry, /*overwrites=*/true);
   return 0;
 }
 
 // A constructor of a shared library may have made a real key before the process began.
-Result CreateKey(Process& process, pthread_key_t* key) {
+Result CreateKey(LinkedProcess& process, pthread_key_t* key) {
   *key = static_cast<pthread_key_t>(PTHREAD_KEYS_MAX + process.keys.size());
   process.keys[*key] = nullptr;
   return 0;
 }
-Result GetOfKey(Process& process, pthread_key_t key) {
+Result GetOfKey(LinkedProcess& process, pthread_key_t key) {
   return ResultOf(process.keys[key]);
 }
-Result SetOfKey(Process& process, pthread_key_t key, void* value) {
+Result SetOfKey(LinkedProcess& process, pthread_key_t key, void* value) {
   process.keys[key] = value;
   return 0;
 }
 
 // --- Memory --------------------------------------------------------------------------------------
 
-Result CopyAtMost(Process& process, const char* text, std::size_t most) {
+Result CopyAtMost(LinkedProcess& process, const char* text, std::size_t most) {
   const std::size_t size = strnlen(text, most);
   void* const copy = process.arena().Allocate(size + 1);
   return copy == nullptr ? -ENOMEM : ResultOf(std::memcpy(copy, text, size));
 }
-Result CopyText(Process& process, const char* text) {
+Result CopyText(LinkedProcess& process, const char* text) {
   return CopyAtMost(process, text, std::strlen(text));
 }
 
@@ -153,31 +156,31 @@ char* EndOfPages(char* begin, std::size_t size) {
   const auto page = static_cast<std::size_t>(getpagesize());
   return begin + (size + page - 1) / page * page;
 }
-void ForgetPages(Process& process, char* begin, std::size_t size) {
+void ForgetPages(LinkedProcess& process, char* begin, std::size_t size) {
   char* const end = EndOfPages(begin, size);
   for (const auto& [first, last] : std::exchange(process.mappings, {})) {
     if (first < begin) process.mappings[first] = std::min(last, begin);
     if (last > end) process.mappings[std::max(first, end)] = last;
   }
 }
-Result NotePages(Process& process, void* mapped, std::size_t size) {
+Result NotePages(LinkedProcess& process, void* mapped, std::size_t size) {
   if (mapped == MAP_FAILED) return -errno;
   char* const begin = static_cast<char*>(mapped);
   ForgetPages(process, begin, size);
   process.mappings[begin] = EndOfPages(begin, size);
   return ResultOf(mapped);
 }
-Result MapPages(Process& process, void* at, std::size_t size, int protection, int flags) {
+Result MapPages(LinkedProcess& process, void* at, std::size_t size, int protection, int flags) {
   if ((flags & MAP_ANONYMOUS) == 0) process.Lacks("of a file");
   return NotePages(process, mmap(at, size, protection, flags, -1, 0), size);
 }
-Result UnmapPages(Process& process, char* begin, std::size_t size) {
+Result UnmapPages(LinkedProcess& process, char* begin, std::size_t size) {
   if (munmap(begin, size) != 0) return -errno;
   ForgetPages(process, begin, size);
   return 0;
 }
-Result RemapPages(Process& process, char* begin, std::size_t size, std::size_t new_size, int flags,
-                  void* to) {
+Result RemapPages(LinkedProcess& process, char* begin, std::size_t size, std::size_t new_size,
+                  int flags, void* to) {
   void* const moved = mremap(begin, size, new_size, flags, to);
   if (moved != MAP_FAILED) ForgetPages(process, begin, size);
   return NotePages(process, moved, new_size);
@@ -185,32 +188,42 @@ Result RemapPages(Process& process, char* begin, std::size_t size, std::size_t n
 
 // --- syscall() -----------------------------------------------------------------------------------
 
-Result SystemCall(Process& process, std::int64_t number, std::int64_t a, std::int64_t b,
-                  std::int64_t c) {
-  const auto as = [&](Call call) {
-    const Result result = CallTable::Get().HandlerOf(call)(process, {a, b, c});
-    return result == -1 ? -errno : result;
-  };
+Result SystemCall(LinkedProcess& process, std::int64_t number, std::int64_t a, std::int64_t b,
+                  std::int64_t c, std::int64_t d, std::int64_t e, std::int64_t f) {
+  if (const SharedCall* const shared = FindSharedCall(number))
+    return CallTable::OfKernel().HandlerOf(shared->call)(process, {a, b, c, d, e, f});
   if (number == SYS_gettid || number == SYS_getpid) return process.id;
-  if (number == SYS_getrandom) return as(Call::k_getrandom);
-  if (number == SYS_clock_gettime) return as(Call::k_clock_gettime);
   if (number == SYS_futex && (b & FUTEX_CMD_MASK) == FUTEX_WAKE) return 0;
+  // Libraries try these, and fall back on older calls.
+  if (number == SYS_statx || number == SYS_io_uring_setup || number == SYS_copy_file_range)
+    return -ENOSYS;
   process.Lacks("for " + hosted::internal::NameOfSystemCall(number));
+}
+
+// No signal ever comes, so a timer can only be switched off.
+Result SetIntervalTimer(LinkedProcess& process, int, const itimerval* setting, itimerval* old) {
+  if (setting != nullptr && timerisset(&setting->it_value)) process.Lacks("to start a timer");
+  if (old != nullptr) *old = {};
+  return 0;
+}
+Result SetAlarm(LinkedProcess& process, unsigned seconds) {
+  if (seconds != 0) process.Lacks("to start a timer");
+  return 0;
 }
 
 }  // namespace
 
 void AddProcessCalls(CallTable& table) {
   using enum Call;
-  table.Add<Exit<Process::Exits::kNormally>>(k_exit);
-  table.Add<Exit<Process::Exits::kQuickly>>(k_quick_exit);
-  table.Add<Exit<Process::Exits::kAtOnce>>(k__exit, k__Exit);
+  table.Add<Exit<LinkedProcess::Exits::kNormally>>(k_exit);
+  table.Add<Exit<LinkedProcess::Exits::kQuickly>>(k_quick_exit);
+  table.Add<Exit<LinkedProcess::Exits::kAtOnce>>(k__exit, k__Exit);
   table.Add<Succeed>(k_openlog, k_closelog, k___register_atfork, k_siginterrupt, k_tss_delete);
   table.Add<Abort>(k_abort);
   table.Add<FailAssertion>(k___assert_fail);
-  table.Add<AtExit<&Process::at_exit>>(k___cxa_atexit);
-  table.Add<AtExit<&Process::at_exit_of_thread>>(k___cxa_thread_atexit_impl);
-  table.Add<AtExit<&Process::at_quick_exit>>(k___cxa_at_quick_exit);
+  table.Add<AtExit<&LinkedProcess::at_exit>>(k___cxa_atexit);
+  table.Add<AtExit<&LinkedProcess::at_exit_of_thread>>(k___cxa_thread_atexit_impl);
+  table.Add<AtExit<&LinkedProcess::at_quick_exit>>(k___cxa_at_quick_exit);
   table.Add<OnExit>(k_on_exit);
   table.Add<RaiseInThread>(k_pthread_kill);
   table.Add<Raise>(k_raise);
@@ -237,6 +250,8 @@ void AddProcessCalls(CallTable& table) {
   table.Add<UnmapPages>(k_munmap);
   table.Add<RemapPages>(k_mremap);
   table.Add<SystemCall>(k_syscall);
+  table.Add<SetIntervalTimer>(k_setitimer);
+  table.Add<SetAlarm>(k_alarm);
 }
 
 }  // namespace stampede::posix::internal

@@ -1,13 +1,10 @@
 // The calls about sockets and their addresses.
 #include <algorithm>
 #include <arpa/inet.h>
-#include <array>
-#include <charconv>
 #include <cstring>
 #include <memory>
-#include <netdb.h>
 #include <netinet/tcp.h>
-#include <strings.h>
+#include <sys/un.h>
 
 #include "stampede/posix/internal/buffers.h"
 #include "stampede/posix/internal/call_table.h"
@@ -15,6 +12,7 @@
 #include "stampede/posix/internal/pipe.h"
 #include "stampede/posix/internal/process.h"
 #include "stampede/posix/internal/stream_socket.h"
+#include "stampede/posix/internal/unix_socket.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -27,35 +25,43 @@ Result WithSocket(Process& process, int number, absl::FunctionRef<Result(Socket&
   return process.IsOpen(number) ? -ENOTSOCK : -EBADF;
 }
 
-Result ReadAddress(const void* address, socklen_t size, Endpoint& endpoint) {
-  sockaddr_in given{};
-  if (address == nullptr || size < sizeof(given)) return -EINVAL;
-  std::memcpy(&given, address, sizeof(given));
-  endpoint = {ntohl(given.sin_addr.s_addr), ntohs(given.sin_port)};
-  return given.sin_family == AF_INET ? 0 : -EAFNOSUPPORT;
-}
-sockaddr_in AddressOf(const Endpoint& endpoint) {
-  return {AF_INET, htons(endpoint.port), {htonl(endpoint.host)}, {}};
+Result WriteBytes(const void* whole, std::size_t whole_size, void* address, socklen_t* size) {
+  if (address == nullptr || size == nullptr) return 0;
+  std::memcpy(address, whole, std::min<std::size_t>(*size, whole_size));
+  *size = static_cast<socklen_t>(whole_size);
+  return 0;
 }
 Result WriteAddress(const Endpoint& endpoint, void* address, socklen_t* size) {
-  if (address == nullptr || size == nullptr) return 0;
-  const sockaddr_in whole = AddressOf(endpoint);
-  std::memcpy(address, &whole, std::min<std::size_t>(*size, sizeof(whole)));
-  *size = sizeof(whole);
-  return 0;
+  const sockaddr_in whole = SocketAddressOf(endpoint);
+  return WriteBytes(&whole, sizeof(whole), address, size);
+}
+
+Result WriteName(std::string_view name, void* address, socklen_t* size) {
+  sockaddr_un whole = {AF_UNIX, {}};
+  const std::size_t letters = name.copy(whole.sun_path, sizeof(whole.sun_path) - 1);
+  const std::size_t end = letters > 0 && name[0] != 0 ? 1 : 0;
+  return WriteBytes(&whole, sizeof(whole.sun_family) + letters + end, address, size);
+}
+std::string NameIn(const void* address, socklen_t size) {
+  if (address == nullptr || size <= sizeof(sa_family_t) || size > sizeof(sockaddr_un)) return "";
+  const std::string name(static_cast<const sockaddr_un*>(address)->sun_path,
+                         size - sizeof(sa_family_t));
+  return name[0] == 0 ? name : name.substr(0, name.find('\0'));
 }
 
 // --- Opening -------------------------------------------------------------------------------------
 
-// The simulated kernel is one without IPv6.
+// The simulated kernel is one without IPv6 and netlink.
 Result OpenSocket(Process& process, int family, int type, int protocol) {
-  if (family == AF_INET6) {
+  if (family == AF_INET6 && process.is_alone())
     process.env().Log("a socket of IPv6 is refused: the simulated network has only IPv4");
-    return -EAFNOSUPPORT;
-  }
-  if (family != AF_INET) process.Lacks("of another family than AF_INET");
   const int flags = O_RDWR | (type & SOCK_NONBLOCK);
   const int kind = type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
+  if (family == AF_UNIX) {
+    if (kind != SOCK_STREAM) return -ESOCKTNOSUPPORT;
+    return process.Open(std::make_shared<UnixSocket>(process, flags), (type & SOCK_CLOEXEC) != 0);
+  }
+  if (family != AF_INET) return -EAFNOSUPPORT;
   if (kind != SOCK_STREAM && kind != SOCK_DGRAM)
     process.Lacks("of another type than SOCK_STREAM and SOCK_DGRAM");
   if (protocol != 0 && protocol != (kind == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
@@ -79,6 +85,8 @@ Result OpenPair(Process& process, int family, int type, int, int* numbers) {
 }
 
 Result Bind(Process& process, int number, const void* address, socklen_t size) {
+  if (auto* const local = process.Find<UnixSocket>(number))
+    return local->BindTo(NameIn(address, size));
   return WithSocket(process, number, [&](Socket& socket) {
     Endpoint endpoint;
     const Result error = ReadAddress(address, size, endpoint);
@@ -86,6 +94,8 @@ Result Bind(Process& process, int number, const void* address, socklen_t size) {
   });
 }
 Result Connect(Process& process, int number, const void* address, socklen_t size) {
+  if (auto* const local = process.Find<UnixSocket>(number))
+    return local->ConnectTo(NameIn(address, size));
   return WithSocket(process, number, [&](Socket& socket) {
     Endpoint endpoint;
     const Result error = ReadAddress(address, size, endpoint);
@@ -93,12 +103,17 @@ Result Connect(Process& process, int number, const void* address, socklen_t size
   });
 }
 Result Listen(Process& process, int number) {
+  if (auto* const local = process.Find<UnixSocket>(number)) return local->Listen();
   if (auto* const stream = process.Find<StreamSocket>(number)) return stream->Listen();
   return WithSocket(process, number, [](const Socket& socket) -> Result {
     return socket.type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
   });
 }
 Result AcceptWith(Process& process, int number, void* address, socklen_t* size, int flags) {
+  if (auto* const local = process.Find<UnixSocket>(number)) {
+    WriteName("", address, size);
+    return local->Accept(flags);
+  }
   auto* const stream = process.Find<StreamSocket>(number);
   if (stream == nullptr) return Listen(process, number);
   Endpoint from;
@@ -179,6 +194,7 @@ Result SetOption(Process& process, int number, int level, int name, const char* 
                  socklen_t size) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {
     if (level == SOL_SOCKET && size < sizeof(int)) return -EINVAL;
+    if (level == IPPROTO_TCP && socket.family() == AF_UNIX) return -EOPNOTSUPP;
     if (level == IPPROTO_TCP && socket.type != SOCK_STREAM) return -ENOPROTOOPT;
     socket.options[{level, name}].assign(value, size);
     socket.OnOption();
@@ -190,6 +206,15 @@ Result GetOption(Process& process, int number, int level, int name, char* value,
     int usual = 0;
     if (level == SOL_SOCKET && name == SO_ERROR) usual = socket.TakeError();
     if (level == SOL_SOCKET && name == SO_TYPE) usual = socket.type;
+    if (level == SOL_SOCKET && name == SO_DOMAIN) usual = socket.family();
+    if (level == IPPROTO_TCP && name == TCP_MAXSEG) usual = 1'448;
+    // The first byte of tcp_info is the state.
+    if (level == IPPROTO_TCP && name == TCP_INFO)
+      usual = socket.is_listening() ? TCP_LISTEN : socket.peer() ? TCP_ESTABLISHED : TCP_CLOSE;
+    if (level == SOL_SOCKET && name == SO_PEERCRED) {
+      const ucred peer = {process.id, Process::kUser, Process::kUser};
+      return WriteBytes(&peer, sizeof(peer), value, size);
+    }
     if (level == SOL_SOCKET && name == SO_ACCEPTCONN) usual = socket.is_listening() ? 1 : 0;
     if (level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF))
       usual = hosted::internal::Transport::kBuffer / 2;
@@ -204,98 +229,18 @@ Result GetOption(Process& process, int number, int level, int name, char* value,
   });
 }
 Result OwnAddress(Process& process, int number, void* address, socklen_t* size) {
-  return WithSocket(process, number,
-                    [&](Socket& socket) { return WriteAddress(socket.own, address, size); });
+  return WithSocket(process, number, [&](Socket& socket) {
+    const auto* const local = dynamic_cast<PipeEnd*>(&socket);
+    return local != nullptr ? WriteName(local->name, address, size)
+                            : WriteAddress(socket.own, address, size);
+  });
 }
 Result PeerAddress(Process& process, int number, void* address, socklen_t* size) {
   return WithSocket(process, number, [&](Socket& socket) {
-    return socket.peer().has_value() ? WriteAddress(*socket.peer(), address, size) : -ENOTCONN;
+    if (!socket.peer().has_value()) return Result{-ENOTCONN};
+    return socket.family() == AF_UNIX ? WriteName("", address, size)
+                                      : WriteAddress(*socket.peer(), address, size);
   });
-}
-
-std::optional<std::uint32_t> HostNamed(Process& process, const char* name, int flags) {
-  if (name == nullptr) return (flags & AI_PASSIVE) != 0 ? INADDR_ANY : INADDR_LOOPBACK;
-  if (in_addr number{}; inet_aton(name, &number) != 0) return ntohl(number.s_addr);
-  if ((flags & AI_NUMERICHOST) != 0) return std::nullopt;
-  if (std::string_view(name) == "localhost") return INADDR_LOOPBACK;
-  const auto node = NodeId::Parse(name);
-  if (node.has_value() && !node->is_client() && node->index() < process.env().nodes())
-    return HostOf(*node);
-  process.env().Log("no node has the name {}", hosted::Bytes(name));
-  return std::nullopt;
-}
-
-Result LookUp(Process& process, const char* name, const char* service, const addrinfo* given,
-              addrinfo** found) {
-  const addrinfo hints = given != nullptr ? *given : addrinfo();
-  const auto host = HostNamed(process, name, hints.ai_flags);
-  if (!host.has_value() || (name == nullptr && service == nullptr)) return EAI_NONAME;
-  if (hints.ai_family != AF_UNSPEC && hints.ai_family != AF_INET) return EAI_ADDRFAMILY;
-  Endpoint endpoint{*host, 0};
-  if (const std::string_view digits = service == nullptr ? "" : service; !digits.empty()) {
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), endpoint.port);
-    if (error != std::errc() || *end != 0) return EAI_SERVICE;
-  }
-  struct Entry {
-    addrinfo info;
-    sockaddr_in address;
-  };
-  *found = nullptr;
-  for (const int type : {SOCK_DGRAM, SOCK_STREAM}) {
-    if (hints.ai_socktype != 0 && hints.ai_socktype != type) continue;
-    auto* const entry = static_cast<Entry*>(process.arena().Allocate(sizeof(Entry)));
-    if (entry == nullptr) return EAI_MEMORY;
-    entry->address = AddressOf(endpoint);
-    entry->info = {hints.ai_flags,
-                   AF_INET,
-                   type,
-                   type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP,
-                   sizeof(sockaddr_in),
-                   reinterpret_cast<sockaddr*>(&entry->address),
-                   nullptr,
-                   *found};
-    *found = &entry->info;
-  }
-  return *found == nullptr ? EAI_SOCKTYPE : 0;
-}
-Result FreeFound(Process& process, addrinfo* found) {
-  while (found != nullptr) process.arena().Free(std::exchange(found, found->ai_next));
-  return 0;
-}
-Result NameOfAddress(Process&, const void* address, socklen_t size, char* host, socklen_t host_size,
-                     char* service, socklen_t service_size) {
-  Endpoint endpoint;
-  if (ReadAddress(address, size, endpoint) != 0) return EAI_FAMILY;
-  const std::string text = endpoint.ToString();
-  const auto put = [](const std::string& part, char* to, socklen_t room) {
-    if (to != nullptr && part.size() < room) std::memcpy(to, part.c_str(), part.size() + 1);
-    return to == nullptr || room == 0 || part.size() < room;
-  };
-  const std::size_t colon = text.find(':');
-  return put(text.substr(0, colon), host, host_size) &&
-                 put(text.substr(colon + 1), service, service_size)
-             ? 0
-             : EAI_OVERFLOW;
-}
-
-// The lines of /etc/protocols that matter here. A program must not change what it gets.
-constexpr std::array<const char*, 1> kNoAliases = {nullptr};
-Result FindProtocol(absl::FunctionRef<bool(const protoent&)> is_wanted) {
-  const auto line = [](const char* name, int number) {
-    return protoent{const_cast<char*>(name), const_cast<char**>(kNoAliases.data()), number};
-  };
-  static const std::array protocols = {line("ip", IPPROTO_IP), line("icmp", IPPROTO_ICMP),
-                                       line("tcp", IPPROTO_TCP), line("udp", IPPROTO_UDP),
-                                       line("ipv6", IPPROTO_IPV6)};
-  const auto* const found = std::ranges::find_if(protocols, is_wanted);
-  return found == protocols.end() ? 0 : ResultOf(found);
-}
-Result ProtocolNamed(Process&, const char* name) {
-  return FindProtocol([name](const protoent& one) { return strcasecmp(one.p_name, name) == 0; });
-}
-Result ProtocolNumbered(Process&, int number) {
-  return FindProtocol([number](const protoent& one) { return one.p_proto == number; });
 }
 
 }  // namespace
@@ -322,11 +267,6 @@ void AddSocketCalls(CallTable& table) {
   table.Add<GetOption>(k_getsockopt);
   table.Add<OwnAddress>(k_getsockname);
   table.Add<PeerAddress>(k_getpeername);
-  table.Add<LookUp, Fails::kNever>(k_getaddrinfo);
-  table.Add<ProtocolNamed>(k_getprotobyname);
-  table.Add<ProtocolNumbered>(k_getprotobynumber);
-  table.Add<FreeFound>(k_freeaddrinfo);
-  table.Add<NameOfAddress, Fails::kNever>(k_getnameinfo);
 }
 
 }  // namespace stampede::posix::internal

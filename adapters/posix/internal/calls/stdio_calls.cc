@@ -11,9 +11,9 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/posix/internal/call_table.h"
+#include "stampede/posix/internal/linked_process.h"
 #include "stampede/posix/internal/open_file.h"
 #include "stampede/posix/internal/paths.h"
-#include "stampede/posix/internal/process.h"
 
 // Takes a FILE from the list that fflush(NULL) and exit() go through.
 extern "C" void _IO_un_link(std::FILE* file);  // NOLINT
@@ -23,7 +23,8 @@ namespace {
 
 // The C library may call functions of the program's own FILE, and allocate for it.
 template <class Returned = int>
-Returned CallAsProgram(Process& process, Call call, const hosted::internal::Arguments& arguments) {
+Returned CallAsProgram(LinkedProcess& process, Call call,
+                       const hosted::internal::Arguments& arguments) {
   Result result = 0;
   process.CallBack([&] { result = hosted::internal::CallLibrary(call, arguments); });
   return static_cast<Returned>(result);
@@ -32,7 +33,7 @@ Returned CallAsProgram(Process& process, Call call, const hosted::internal::Argu
 // Its functions make the same calls as the program would.
 class StdioFile final : public Resource {
  public:
-  StdioFile(Process& process, int number, const char* mode)
+  StdioFile(LinkedProcess& process, int number, const char* mode)
       : process_(process),
         number_(number),
         file_(fopencookie(this, mode, {Read, Write, Seek, Close})) {
@@ -83,7 +84,7 @@ class StdioFile final : public Resource {
     return AsProgram(cookie, [](int number) { return close(number); });
   }
 
-  Process& process_;
+  LinkedProcess& process_;
   int number_;
   std::FILE* file_;
   std::array<char, 4'096> buffer_{};  // as glibc chooses for a file of ext4
@@ -92,15 +93,15 @@ class StdioFile final : public Resource {
 // A FILE without a descriptor. It is never closed for the program, because that would run its code.
 class OwnFile final : public Resource {
  public:
-  OwnFile(Process& process, std::FILE* file) : process_(process), file_(file) {}
+  OwnFile(LinkedProcess& process, std::FILE* file) : process_(process), file_(file) {}
   void Flush() override { CallAsProgram(process_, Call::k_fflush, {ResultOf(file_)}); }
 
  private:
-  Process& process_;
+  LinkedProcess& process_;
   std::FILE* const file_;
 };
 
-Result OpenMemory(Process& process, void* bytes, std::int64_t size, const char* mode) {
+Result OpenMemory(LinkedProcess& process, void* bytes, std::int64_t size, const char* mode) {
   const auto file =
       CallAsProgram<Result>(process, Call::k_fmemopen, {ResultOf(bytes), size, ResultOf(mode)});
   if (file == 0) return -errno;
@@ -108,7 +109,7 @@ Result OpenMemory(Process& process, void* bytes, std::int64_t size, const char* 
   return file;
 }
 
-Result OpenStdioOn(Process& process, int number, const char* mode) {
+Result OpenStdioOn(LinkedProcess& process, int number, const char* mode) {
   if (!process.IsOpen(number)) return -EBADF;
   // fopencookie looks for the + only in the second and third place.
   const char plain[] = {mode[0], std::strchr(mode, '+') != nullptr ? '+' : '\0', '\0'};
@@ -123,7 +124,7 @@ Result OpenStdioOn(Process& process, int number, const char* mode) {
   return ResultOf(file);
 }
 
-Result OpenInMode(Process& process, const char* path, const char* mode) {
+Result OpenInMode(LinkedProcess& process, const char* path, const char* mode) {
   if (mode[0] != 'r' && mode[0] != 'w' && mode[0] != 'a') return -EINVAL;
   const auto has = [mode](char letter) { return std::strchr(mode, letter) != nullptr; };
   int flags = has('+') ? O_RDWR : mode[0] == 'r' ? O_RDONLY : O_WRONLY;
@@ -131,22 +132,23 @@ Result OpenInMode(Process& process, const char* path, const char* mode) {
   flags |= (has('x') ? O_EXCL : 0) | (has('e') ? O_CLOEXEC : 0);
   return OpenAt(process, AT_FDCWD, path, flags);
 }
-Result OpenStdio(Process& process, const char* path, const char* mode) {
+Result OpenStdio(LinkedProcess& process, const char* path, const char* mode) {
   const Result number = OpenInMode(process, path, mode);
   return number < 0 ? number : OpenStdioOn(process, static_cast<int>(number), mode);
 }
 
-Result Reopen(Process& process, const char* path, const char* mode, std::FILE* file) {
+Result Reopen(LinkedProcess& process, const char* path, const char* mode, std::FILE* file) {
   const int own = Console::DescriptorOf(file);
   if (own < 0 || path == nullptr) process.Lacks("of another file than stdin, stdout and stderr");
   const Result number = OpenInMode(process, path, mode);
   if (number < 0) return number;
-  Process::Descriptor opened = std::exchange(process.descriptor(static_cast<int>(number)), {});
+  LinkedProcess::Descriptor opened =
+      std::exchange(process.descriptor(static_cast<int>(number)), {});
   process.descriptor(own) = std::move(opened);
   return ResultOf(file);
 }
 
-Result CloseStdio(Process& process, std::FILE* file) {
+Result CloseStdio(LinkedProcess& process, std::FILE* file) {
   if (const int own = Console::DescriptorOf(file); own >= 0) {
     process.descriptor(own) = {};
     return 0;
@@ -158,28 +160,30 @@ Result CloseStdio(Process& process, std::FILE* file) {
 }
 
 template <Call kCall>
-Result SetBuffer(Process& process, std::FILE* file, std::int64_t a, std::int64_t b,
+Result SetBuffer(LinkedProcess& process, std::FILE* file, std::int64_t a, std::int64_t b,
                  std::int64_t c) {
   return Console::DescriptorOf(file) >= 0
              ? 0
              : CallAsProgram(process, kCall, {ResultOf(file), a, b, c});
 }
 
-Result FlushStdio(Process& process, std::FILE* file) {
+Result FlushStdio(LinkedProcess& process, std::FILE* file) {
   if (file == nullptr) {
     process.FlushResources();
     return 0;
   }
   return CallAsProgram(process, Call::k_fflush, {ResultOf(file)}) == 0 ? 0 : -errno;
 }
-Result FlushAll(Process& process) {
+Result FlushAll(LinkedProcess& process) {
   return FlushStdio(process, nullptr);
 }
 
 // POSIX promises no order of the names, so they come in none that a program could rely on.
 class Listing final : public Resource {
  public:
-  Listing(Process& process, int descriptor) : number(descriptor), process_(process) { Rewind(); }
+  Listing(LinkedProcess& process, int descriptor) : number(descriptor), process_(process) {
+    Rewind();
+  }
 
   void Rewind() {
     const std::uint64_t folder = process_.Find<OpenFile>(number)->inode();
@@ -204,12 +208,12 @@ class Listing final : public Resource {
   const int number;
 
  private:
-  Process& process_;
+  LinkedProcess& process_;
   std::vector<std::pair<std::string, std::uint64_t>> names_;
   dirent entry_{};
 };
 
-Result OpenListingOn(Process& process, int number) {
+Result OpenListingOn(LinkedProcess& process, int number) {
   const auto* const folder = process.Find<OpenFile>(number);
   if (folder == nullptr || !folder->is_folder()) return process.IsOpen(number) ? -ENOTDIR : -EBADF;
   auto listing = std::make_unique<Listing>(process, number);
@@ -217,41 +221,41 @@ Result OpenListingOn(Process& process, int number) {
   process.Keep(held, std::move(listing));
   return ResultOf(held);
 }
-Result OpenListing(Process& process, const char* path) {
+Result OpenListing(LinkedProcess& process, const char* path) {
   const Result number = OpenAt(process, AT_FDCWD, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   return number < 0 ? number : OpenListingOn(process, static_cast<int>(number));
 }
-Result ReadListing(Process&, Listing* listing) {
+Result ReadListing(LinkedProcess&, Listing* listing) {
   return ResultOf(listing->Next());
 }
-Result ReadListingInto(Process&, Listing* listing, dirent* entry, dirent** found) {
+Result ReadListingInto(LinkedProcess&, Listing* listing, dirent* entry, dirent** found) {
   const dirent* const next = listing->Next();
   if (next != nullptr)
     std::memcpy(entry, next, offsetof(dirent, d_name) + std::strlen(next->d_name) + 1);
   *found = next == nullptr ? nullptr : entry;
   return 0;
 }
-Result RewindListing(Process&, Listing* listing) {
+Result RewindListing(LinkedProcess&, Listing* listing) {
   listing->Rewind();
   return 0;
 }
-Result DescriptorOfListing(Process&, Listing* listing) {
+Result DescriptorOfListing(LinkedProcess&, Listing* listing) {
   return listing->number;
 }
-Result CloseListing(Process& process, Listing* listing) {
+Result CloseListing(LinkedProcess& process, Listing* listing) {
   if (!process.resources.contains(listing)) return -EINVAL;
   process.descriptor(listing->number) = {};
   process.resources.erase(listing);
   return 0;
 }
 
-Result KeepInStep(Process&) {
+Result KeepInStep(LinkedProcess&) {
   return 1;
 }
 
 }  // namespace
 
-void KeepOwnFile(Process& process, std::FILE* file) {
+void KeepOwnFile(LinkedProcess& process, std::FILE* file) {
   _IO_un_link(file);
   process.Keep(file, std::make_unique<OwnFile>(process, file));
 }

@@ -1,0 +1,137 @@
+// Carries the requests of the harness's client to a program, as lines of JSON, and its answers
+// back. That program talks to the servers.
+#include "absl/strings/str_cat.h"
+#include "stampede/binaries/node.h"
+#include "stampede/external/reader.h"
+
+namespace stampede::binaries {
+namespace {
+
+// One step of a client.
+class Asker {
+ public:
+  Asker(const Context<Binaries>& context, Binaries::Client& self, const Input<Binaries>& input,
+        Effects<Binaries>& out)
+      : context_(context), self_(self), input_(input), out_(out) {
+    // The program's library has timeouts and retries of its own, and gets the time for them.
+    const Duration timeout = ThePlan().timeout;
+    settings_ = harness::ClientSettings::InRounds(ThePlan().serving_clients, timeout * 5, false);
+    settings_.pause = timeout;
+    settings_.numbers_restarts = true;
+  }
+
+  void Step() {
+    self_.failed = false;
+    const auto* const expire = std::get_if<Expire<Binaries>>(&input_.event);
+    if (const auto* boot = std::get_if<Boot<Binaries>>(&input_.event)) {
+      self_.node.reset(new Node(context_, *boot));
+      self_.Boot(settings_, harness::FirstToAsk(context_), boot->incarnation);
+    } else if (const auto* invoke = std::get_if<Invoke<Binaries>>(&input_.event)) {
+      self_.final_reads.Interrupt(self_.operation = invoke->operation);
+      Follow(self_.Invoke(settings_, invoke->number, /*reads_only=*/false, input_.entropy));
+    } else if (expire != nullptr && expire->timer == Binaries::Timer::kAskAgain) {
+      AskAgain();
+    } else {
+      Run([this] { self_.node->Take(input_); });
+    }
+    while (const std::optional<std::string> line = self_.node->TakeLine()) Hear(*line);
+    self_.calls = self_.node->calls();
+  }
+
+ private:
+  void Run(absl::FunctionRef<void()> act) {
+    Node& node = *self_.node;
+    node.Run(input_, {}, out_, act);
+    while (node.DrainOutput()) node.Run(input_, {}, out_, [&node] { node.Feed(""); });
+  }
+  void Wait(Duration span) { out_.SetTimer(Binaries::Timer::kAskAgain, span); }
+
+  void Follow(const harness::Move& move) {
+    move.sets.has_value() ? Wait(move.delay) : out_.CancelTimer(Binaries::Timer::kAskAgain);
+    for (const NodeId node : move.asks) Ask(node);
+    if (move.end == harness::Move::End::kGivenUp) out_.GiveUp();
+    if (!self_.waits) ReadOn();
+  }
+
+  // A program that owes an answer is replaced, or that answer would pass for the next one.
+  void Ask(NodeId server) {
+    Node& node = *self_.node;
+    self_.is_held = !node.startup().is_set_up;
+    if (self_.is_held) return Wait(Duration(ThePlan().timeout.microseconds() / 4));
+    std::string line = external::RequestText(context_.self.index(), self_.number, self_.operation);
+    line.pop_back();
+    absl::StrAppend(&line, R"(,"host":")", ThePlan().servers[server.index()].host, "\"}\n");
+    Node::Tell(out_, "asks " + self_.operation.ToString());
+    Run([&] {
+      if (std::exchange(self_.is_busy, true) || !node.has_program()) node.StartProgram();
+      node.Feed(line);
+    });
+  }
+
+  void AskAgain() {
+    const harness::WorkloadKind workload = Binaries::Harness().kind;
+    if (self_.is_held) {
+      Wait(settings_.patience);
+      return Ask(self_.asked);
+    }
+    if (self_.is_busy) Node::Tell(out_, "its program has not answered in time");
+    if (self_.waits) return Follow(self_.Expire(settings_));
+    harness::FinalReads& reads = self_.final_reads;
+    if (reads.open.has_value()) {
+      reads.End(workload, settings_.servers, {harness::Outcome::kTimeout});
+    } else {
+      reads.Begin(workload, settings_.servers);
+    }
+    ReadOn();
+  }
+
+  // Sends the final read that is open, or else waits for the next round.
+  void ReadOn() {
+    const harness::FinalReads& reads = self_.final_reads;
+    if (!HasFinalReads(Binaries::Harness())) return;
+    Wait(reads.open.has_value() ? settings_.patience : reads.Patience(ThePlan().timeout));
+    if (!reads.open.has_value()) return;
+    ++self_.number;
+    self_.operation = reads.open->operation;
+    Ask(reads.open->node);
+  }
+
+  // Libraries print too.
+  void Hear(const std::string& line) {
+    if (!line.starts_with('{')) return Node::Tell(out_, "prints: " + external::Excerpt(line));
+    const auto result = std::exchange(self_.is_busy, false)
+                            ? external::ReadAnswer(line, Binaries::Harness().kind,
+                                                   self_.operation.type, self_.number)
+                            : absl::InvalidArgumentError("no request is open");
+    if (!result.ok()) {
+      Node::Tell(out_, external::Excerpt(line) +
+                           " is no answer: " + std::string(result.status().message()));
+      return out_.Assert(false, "the client prints one answer for each request");
+    }
+    Node::Tell(out_, self_.operation.ToString() + ": " + result->ToString());
+    if (self_.final_reads.open.has_value()) {
+      self_.final_reads.End(Binaries::Harness().kind, settings_.servers, *result);
+      ReadOn();
+    } else if (self_.waits && IsAnswer(result->outcome)) {
+      Follow(self_.Answered(self_.asked));
+      out_.Return(*result);
+    } else if (self_.waits) {
+      Follow(self_.Missed(settings_, self_.asked, IsUnknown(result->outcome)));
+    }
+  }
+
+  const Context<Binaries>& context_;
+  Binaries::Client& self_;
+  const Input<Binaries>& input_;
+  Effects<Binaries>& out_;
+  harness::ClientSettings settings_;
+};
+
+}  // namespace
+
+void Binaries::Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
+                    Effects<Binaries>& out) {
+  Asker(context, self, input, out).Step();
+}
+
+}  // namespace stampede::binaries

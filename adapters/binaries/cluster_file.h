@@ -1,0 +1,61 @@
+// The cluster file: which programs run on which nodes, and what they promise. docs/binaries.md
+// describes each key.
+#ifndef STAMPEDE_BINARIES_CLUSTER_FILE_H_
+#define STAMPEDE_BINARIES_CLUSTER_FILE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "stampede/binaries/host_files.h"
+#include "stampede/binaries/machine.h"
+#include "stampede/core/replica_summary.h"
+#include "stampede/harness/workload.h"
+#include "stampede/hosted/file_system_kind.h"
+#include "stampede/posix/command.h"
+#include "stampede/sim/faults/fault_choice.h"
+
+namespace stampede::binaries {
+
+// When a node has started. All that is given must hold.
+struct Readiness {
+  std::uint16_t port = 0;  // it listens there
+  std::string line;        // it has printed a line that contains this
+  STAMPEDE_FIELDS(Readiness, port, line)
+};
+
+// A node, with all placeholders filled in.
+struct NodePlan {
+  std::string host;  // "primary-0"
+  Launch launch;
+  posix::Command command;  // its files, folders and hazards
+  HostFiles files;
+  Readiness ready;
+  bool may_exit = false;
+};
+
+inline constexpr std::uint16_t kMostClientPrograms = 16;
+
+struct ClusterPlan {
+  std::string name;
+  Duration timeout;
+  std::vector<NodePlan> servers;
+  std::vector<NodePlan> clients;  // kMostClientPrograms, or none
+  std::vector<Launch> setup;      // on the first server
+  ReplicaSet serving_clients;
+  harness::WorkloadSpec workload;
+  hosted::FileSystemKind file_system{};
+  FaultBudget budget;
+  FaultChoice faults;
+  bool majority_progresses = false;
+  std::string programs;  // a hash of the file, of those that it names, and of the processor
+};
+
+// An error names the key, and says what was expected.
+absl::StatusOr<ClusterPlan> ReadClusterFile(const std::string& path);
+
+}  // namespace stampede::binaries
+
+#endif  // STAMPEDE_BINARIES_CLUSTER_FILE_H_

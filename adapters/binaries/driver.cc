@@ -1,0 +1,97 @@
+#include "stampede/binaries/driver.h"
+
+#include <filesystem>
+
+#include "absl/strings/str_join.h"
+#include "stampede/binaries/marshal.h"
+#include "stampede/binaries/protocol.h"
+#include "stampede/core/internal/caveats.h"
+#include "stampede/hunt/files/files.h"
+#include "stampede/replay/driver/define_checks.h"
+#include "stampede/replay/driver/define_driver.h"
+
+namespace stampede::binaries {
+namespace {
+
+bool hides_processor = true;
+
+void AddCaveats(std::vector<internal::Caveat>& caveats) {
+  if (!hides_processor) {
+    caveats.push_back(
+        {"This processor does not let cpuid fault, so programs can find rdrand. Repeated runs show "
+         "whether they use it.",
+         "the processor was not hidden", false});
+  }
+  if (const std::vector<std::string> refused = RefusedCalls(); !refused.empty()) {
+    caveats.push_back(
+        {"These calls got ENOSYS, as on an older kernel: " + absl::StrJoin(refused, ", ") + ".",
+         "some calls got ENOSYS", false});
+  }
+}
+
+// Strategies guess who leads.
+ProtocolFacts FactsOf(const ClusterPlan& plan) {
+  const bool has_clients = !plan.clients.empty();
+  Vocabulary vocabulary = VocabularyOf<Binaries>();
+  vocabulary.summarizes = false;
+  vocabulary.only_replicas = static_cast<std::uint16_t>(plan.servers.size());
+  vocabulary.programs = plan.programs;
+  return {.vocabulary = vocabulary,
+          .marks = vocabulary.marks,
+          .statuses = {},
+          .knobs = {},
+          .operation_kinds = {},
+          .has_clients = has_clients,
+          .has_files = true,
+          .draws_operations = has_clients,
+          .syncs_fail = true,
+          .has_sockets = true,
+          .faults = &plan.faults};
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& cluster_file) {
+  auto plan = ReadClusterFile(cluster_file);
+  if (!plan.ok()) return plan.status();
+  if (const auto guest = Guest::Blank(*std::make_unique<Registers>()); !guest.ok())
+    return guest.status();
+  hides_processor = Guest::HidesProcessor();
+  RefusedCalls();
+  [[maybe_unused]] static const bool has_caveats = internal::AddSourceOfCaveats(AddCaveats);
+  kFactsOf<Binaries> = FactsOf(ThePlan() = *std::move(plan));
+
+  internal::ProtocolTable table;
+  table.name = table.title = ThePlan().name;
+  table.has_disks = true;
+  table.behaviour = static_cast<std::uint32_t>(SubKey(0, ThePlan().programs) >> 33);
+  table.slips = [] { return std::vector<std::string>(); };
+  table.options = std::make_unique<ProtocolOptions<Binaries>>();
+  table.values = std::make_unique<internal::ProtocolValues<Binaries>>();
+  table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Binaries>()); };
+  table.checks = std::make_unique<internal::DriverChecks<Binaries, Binaries::Invariants>>();
+  return internal::NewDriver(std::move(table));
+}
+
+absl::Status WriteDisks(const std::string& folder) {
+  const std::shared_ptr<const Startup> run = LatestStartup();
+  if (run == nullptr) return absl::FailedPreconditionError("--disks: no node has started");
+  absl::Status status;
+  const std::filesystem::path top = folder;
+  for (const auto& [replica, disk] : run->disks) {
+    const std::string& host = ThePlan().servers[replica].host;
+    status.Update(
+        WriteFile(top / (host + ".log"), run->logs.contains(replica) ? run->logs.at(replica) : ""));
+    const hosted::internal::Image image = ImageOf(disk.journal());
+    for (const auto& [name, inode] : image.inodes) {
+      if (hosted::internal::IsFolder(inode) || !image.Reaches(name)) continue;
+      const std::filesystem::path path = top / host / image.PathOf(name);
+      status.Update(WriteFile(path, image.contents.at(inode).stored()));
+      std::error_code error;
+      std::filesystem::resize_file(path, image.contents.at(inode).size(), error);
+    }
+  }
+  return status;
+}
+
+}  // namespace stampede::binaries

@@ -1,0 +1,116 @@
+#include "stampede/sim/adversaries/paced_adversary.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "stampede/core/keyed_random.h"
+#include "stampede/sim/engine/checked_run.h"
+
+namespace stampede {
+namespace {
+
+constexpr Duration kNominalTimeout = Milliseconds(100);
+// Each start of a real server takes as long as a thousand steps.
+constexpr int kCrashesOfAReplica = 8;
+
+}  // namespace
+
+std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy, const ProtocolFacts& facts) {
+  if (!facts.vocabulary.is_of_binaries()) return NewAdversary(strategy, facts.vocabulary.roles);
+  return std::make_unique<PacedAdversary>(PacedAdversary::Supports(strategy) ? strategy
+                                                                             : Strategy::kSprints);
+}
+
+void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
+  Reset(shape);
+  seed_ = seed;
+  windows_ = static_cast<std::uint64_t>(LogBetween(SubKey(seed, "timeouts of faults"), 4, 31) *
+                                        shape.timeout.microseconds() / shape.window.microseconds());
+  crashes_left_ = kCrashesOfAReplica * shape.replicas;
+  all_serve_ = is_over_ = false;
+  first_.reset();
+  directs_from_ = 0;
+  watches_replicas_ = true;
+}
+
+void PacedAdversary::Direct(CheckedRun& run) {
+  if (is_over_) return static_cast<void>(run.Do(HealAll{}));
+  run.Wait(AnyWorld::kForever);
+  all_serve_ |= run.any_world().steps() >= shape().replicas &&
+                std::ranges::all_of(run.any_world().summaries(), &ReplicaSummary::serving);
+}
+
+Duration PacedAdversary::Stretched(Duration span) const {
+  const std::int64_t by = shape().timeout.microseconds();
+  constexpr std::int64_t kOver = kNominalTimeout.microseconds();
+  return Duration((span.microseconds() * by + kOver - 1) / kOver);
+}
+
+void PacedAdversary::Stretch(FaultState& faults) const {
+  for (std::size_t slot = 0; slot < faults.nodes(); ++slot) {
+    NodeFaults& node = faults.node(slot);
+    node.slow = Stretched(node.slow);
+    node.disk_slow = Stretched(node.disk_slow);
+  }
+  for (const auto& link : std::vector(faults.slow_links()))
+    faults.SlowLink(link.from, link.to, Stretched(link.by));
+}
+
+WindowStart PacedAdversary::Shifted(WindowStart start) const {
+  if (!first_.has_value()) return start;
+  return {start.window - first_->window, start.step - first_->step, start.node_steps};
+}
+ReleasePoint PacedAdversary::Shifted(ReleasePoint point) const {
+  if (first_.has_value()) point.window -= first_->window;
+  return point;
+}
+
+void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
+  if (all_serve_ && !first_.has_value()) {
+    first_ = start;
+    SwarmShape nominal = shape();
+    nominal.timeout = kNominalTimeout;
+    nominal.window = Duration(shape().window.microseconds() * kNominalTimeout.microseconds() /
+                              shape().timeout.microseconds());
+    nominal.fault_events = SwarmShape().fault_events;
+    SetInner(NewAdversary(strategy_, std::span<const LayoutRole>()));
+    StartInner(seed_, nominal);
+  }
+  WrappingAdversary::OnWindow(Shifted(start), faults);
+  Stretch(faults);
+  is_over_ = first_.has_value() && Shifted(start).window >= windows_ && !shape().exact_events;
+}
+
+MessageFault PacedAdversary::OnSend(const MessageName& message) {
+  MessageFault fault = WrappingAdversary::OnSend(message);
+  fault.delay = Stretched(fault.delay);
+  fault.copy_delay = Stretched(fault.copy_delay);
+  return fault;
+}
+
+bool PacedAdversary::NextCrash(const WindowStart& start, CrashPoint& crash) {
+  return crashes_left_ > 0 && WrappingAdversary::NextCrash(Shifted(start), crash) && Take(crash);
+}
+
+bool PacedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t node_step,
+                                       CrashPoint& crash) {
+  return crashes_left_ > 0 &&
+         WrappingAdversary::CrashAtRoleChange(Shifted(point), node_step, crash) && Take(crash);
+}
+
+bool PacedAdversary::Take(CrashPoint& crash) {
+  crash.down = Stretched(crash.down);
+  --crashes_left_;
+  return true;
+}
+
+bool PacedAdversary::Releases(const MessageName& message, const ReleasePoint& point) {
+  return WrappingAdversary::Releases(message, Shifted(point));
+}
+
+void PacedAdversary::OnHeal(const Healing& healing, FaultState& faults) {
+  WrappingAdversary::OnHeal(healing, faults);
+  Stretch(faults);
+}
+
+}  // namespace stampede

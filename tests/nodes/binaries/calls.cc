@@ -1,0 +1,155 @@
+// Prints what calls do, for a comparison of the simulated kernel with the real one. It works in the
+// current folder. The arguments are the number of seeds of random calls, and their pause.
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <fcntl.h>
+#include <pthread.h>
+#include <random>
+#include <string>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/time.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "stampede/posix/tests/random_calls.h"
+
+namespace {
+
+void Tell(const char* call, std::int64_t result) {
+  std::printf("%s -> %s\n", call,
+              result < 0 ? strerrorname_np(errno) : std::to_string(result).c_str());
+}
+#define TELL(call) Tell(#call, call)
+
+template <class Body>
+int StatusOf(Body body) {
+  const pid_t child = fork();
+  if (child == 0) _exit(body());
+  int status = 0;
+  return waitpid(child, &status, 0) == child ? status & ~WCOREFLAG : -1;
+}
+
+void Processes() {
+  TELL(StatusOf([] { return 3; }));
+  TELL(StatusOf([] { return raise(SIGTERM); }));
+  TELL(StatusOf([] { return execl("/bin/sh", "sh", "-c", "exit $(echo 7 | cat)", nullptr); }));
+  TELL(execl("/usr/bin/missing", "missing", nullptr));
+  TELL(execl("/usr/bin", "folder", nullptr));
+  TELL(wait(nullptr));
+  int ends[2];
+  TELL(pipe(ends));
+  TELL(StatusOf([&] { return write(ends[1], "abc", 3); }));
+  char bytes[8];
+  TELL(read(ends[0], bytes, sizeof(bytes)));
+  TELL(close(ends[0]));
+  TELL(StatusOf([&] { return write(ends[1], "abc", 3); }));
+}
+
+volatile std::sig_atomic_t caught = 0;
+int to_wake = -1;
+
+void Signals() {
+  int ends[2];
+  TELL(pipe(ends));
+  to_wake = ends[1];
+  struct sigaction action = {};
+  action.sa_handler = [](int) { caught = caught + static_cast<int>(write(to_wake, "x", 1)); };
+  char byte = 0;
+  for (const int flags : {0, SA_RESTART}) {
+    action.sa_flags = flags;
+    TELL(sigaction(SIGALRM, &action, nullptr));
+    TELL(ualarm(200'000, 0));
+    const ssize_t size = read(ends[0], &byte, 1);
+    TELL(size);
+    if (size < 0) TELL(read(ends[0], &byte, 1));
+  }
+  TELL(ualarm(200'000, 0));
+  TELL(usleep(900'000));
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGALRM);
+  TELL(pthread_sigmask(SIG_BLOCK, &set, nullptr));
+  TELL(raise(SIGALRM) + raise(SIGALRM) + caught);
+  TELL(pthread_sigmask(SIG_UNBLOCK, &set, nullptr));
+  TELL(caught);
+  TELL(sigaction(SIGKILL, &action, nullptr));
+}
+
+void Files() {
+  const int file = open("mapped", O_RDWR | O_CREAT, 0600);
+  TELL(ftruncate(file, 64 << 20));
+  auto* const page = static_cast<char*>(mmap(nullptr, 8'192, PROT_WRITE, MAP_SHARED, file, 0));
+  page[5] = 'a';
+  char byte = 0;
+  TELL(pread(file, &byte, 1, 5) + byte);
+  TELL(pwrite(file, "b", 1, 4'100));
+  TELL(page[4'100]);
+  TELL(StatusOf([page] { return page[7] = 'c'; }));
+  TELL(page[7]);
+  TELL(msync(page, 8'192, MS_SYNC));
+  TELL(pread(file, &byte, 1, 60 << 20) + byte);
+  TELL(lseek(file, 0, SEEK_END));
+  TELL(fchmod(file, 0640));
+  struct stat status = {};
+  TELL(stat("mapped", &status));
+  TELL(status.st_mode);
+}
+
+// A child looks at each byte after each random change of the parent's locks.
+void Locks() {
+  const int file = open("locked", O_RDWR | O_CREAT, 0600);
+  std::minstd_rand random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp): both kernels get the same
+  for (int i = 0; i < 40; ++i) {
+    struct flock lock = {static_cast<std::int16_t>(random() % 3), SEEK_SET,
+                         static_cast<off_t>(random() % 4), static_cast<off_t>(random() % 3), 0};
+    TELL(fcntl(file, F_SETLK, &lock));
+    TELL(StatusOf([file] {
+      int refused = 0;
+      for (int j = 0; j < 8; ++j) {
+        struct flock own = {static_cast<std::int16_t>(j % 2), SEEK_SET, j / 2, 1, 0};
+        refused = 2 * refused - fcntl(file, F_SETLK, &own);
+      }
+      return refused;
+    }));
+  }
+  TELL(close(file));
+  TELL(StatusOf([] { return lockf(open("locked", O_RDWR), F_TLOCK, 0); }));
+}
+
+void UnixSockets() {
+  const sockaddr_un name = {AF_UNIX, "socket"};
+  const auto* const address = reinterpret_cast<const sockaddr*>(&name);
+  const int server = socket(AF_UNIX, SOCK_STREAM, 0);
+  const int client = socket(AF_UNIX, SOCK_STREAM, 0);
+  TELL(connect(client, address, sizeof(name)));
+  TELL(bind(server, address, sizeof(name)));
+  TELL(connect(client, address, sizeof(name)));
+  TELL(bind(client, address, sizeof(name)));
+  TELL(listen(server, 1));
+  TELL(connect(client, address, sizeof(name)));
+  TELL(write(client, "abc", 3));
+  char bytes[8];
+  TELL(read(accept(server, nullptr, nullptr), bytes, sizeof(bytes)));
+  TELL(unlink("socket"));
+}
+
+}  // namespace
+
+int main(int, char** argv) {
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  for (const auto part : {Processes, Signals, Files, Locks, UnixSockets}) part();
+  std::signal(SIGPIPE, SIG_IGN);
+  for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {
+    const std::string folder = std::to_string(seed);
+    mkdir(folder.c_str(), 0700);
+    const auto pause = static_cast<unsigned>(std::stoul(argv[2]));
+    std::printf("%s", stampede::posix::MakeRandomCalls(seed, folder, pause).c_str());
+  }
+  std::printf("done\n");
+}

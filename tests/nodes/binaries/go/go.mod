@@ -1,0 +1,3 @@
+module binaries
+
+go 1.19
