@@ -29,6 +29,7 @@ typed python/stampede tools/bench/nodes/*.py examples/pysyncobj/*.py
 typed app/cli/templates/python/node.py
 # Debian's redis-py has no annotations.
 for client in app/cli/templates/binary examples/redis; do typed --disable-error-code import $client/client.py; done
+for client in examples/{etcd,nats,trophies/*}/client.py; do typed "$client"; done
 typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/make_wheel.py
 
 unformatted=$(git ls-files '*.go' | xargs gofmt -l)

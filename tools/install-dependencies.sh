@@ -17,8 +17,8 @@ package=(debootstrap dpkg-dev)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
-nodes=(delve git golang-go golang-etcd-server-dev mypy python3-coverage python3-pysyncobj python3-pytest
-       python3-venv python3-jsonschema python3-redis procps redis-server "${wheel[@]}")
+nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev mosquitto mypy nats-server python3-coverage
+       python3-pysyncobj python3-pytest python3-venv python3-jsonschema python3-redis procps redis-server "${wheel[@]}")
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)

@@ -30,7 +30,7 @@ def call(host: str, subject: str, body: Any) -> Any:
 
 
 def messages(host: str, subject: str, offset: int) -> list[tuple[int, int]]:
-    found = []
+    found: list[tuple[int, int]] = []
     while True:
         query = {"seq": max(offset, 1), "next_by_subj": subject}
         message = call(host, "$JS.API.STREAM.MSG.GET.logs", query).get("message")

@@ -1,0 +1,67 @@
+"""What examples/ finds in Debian's etcd, NATS, Redis, beanstalkd and Mosquitto."""
+
+import pytest
+
+from conftest import ROOT, stampede
+
+EXAMPLES = ROOT / "examples"
+# By cluster file: its scenarios, and words that show that each fails for its own reason.
+SCENARIOS = {
+    "etcd/serializable.json": {"scenarios/stale-read.json": "read k0: 10"},
+    "etcd/cluster.json": {"scenarios/torn-first-start.json": "(invalid database)"},
+    "nats/cluster.json": {"scenarios/lost-messages.json": "send k0 20: 1"},
+    "trophies/beanstalkd/cluster.json": {
+        "killed-in-compaction.json": "read: [20",
+        "closed-unsynced.json": "the crash lost the write of",
+        "failed-sync.json": "fsync: Input/output error",
+        "failed-write.json": "in filewrite: write",
+    },
+    "trophies/beanstalkd/posix.json": {"lost-binlog.json": 'lost the creation of "data/binlog.1"'},
+    "trophies/redis/kill.json": {
+        "read-then-lost.json": "read k0: 10",
+        "unread-config.json": "DENIED",
+    },
+    "trophies/redis/posix.json": {"lost-folder.json": 'lost the creation of "data/appendonlydir"'},
+    "trophies/mosquitto/cluster.json": {
+        "failed-sync.json": "Unable to restore persistent database",
+        "unread-config.json": "Starting in local only mode",
+    },
+}
+
+
+def hunt(cluster, *options, seed=1):
+    usual = ["--seed", seed, "--jobs=1", "--no-shrink"]
+    return stampede("hunt", "--cluster", EXAMPLES / cluster, *usual, *options)
+
+
+@pytest.mark.parametrize(
+    ("cluster", "scenario"), [(file, name) for file, names in SCENARIOS.items() for name in names]
+)
+def test_a_scenario_keeps_its_outcome(cluster, scenario):
+    file = EXAMPLES / cluster
+    code, said = stampede("run", "--cluster", file, file.parent / scenario, "--log=debug")
+    assert code == 0, said
+    assert SCENARIOS[cluster][scenario] in said
+
+
+@pytest.mark.parametrize("runs", [4, pytest.param(500, marks=pytest.mark.slow)])
+def test_etcd_is_clean_with_linearizable_reads(runs):
+    code, said = hunt("etcd/cluster.json", "--runs", runs)
+    assert code == 0, said
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(1, 6))
+def test_a_hunt_finds_a_stale_serializable_read(seed):
+    code, said = hunt("etcd/serializable.json", "--for=5m", seed=seed)
+    assert code == 1
+    assert "VIOLATION linearizability" in said
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(1, 6))
+def test_a_hunt_finds_that_nats_loses_messages(seed):
+    """A stream that is made twice can stop for good, which would end the hunt first."""
+    code, said = hunt("nats/cluster.json", "--for=5m", "--disable=progress", seed=seed)
+    assert code == 1
+    assert "VIOLATION eventual-consistency" in said or "VIOLATION convergence" in said
