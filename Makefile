@@ -179,6 +179,8 @@ bench: build
 	build/release/bench/stateright/stateright_compare
 	@tools/install-dependencies.sh bench
 	tools/bench_nodes.sh build/release/cli/stampede
+	@tools/install-dependencies.sh nodes
+	tools/bench_binaries.sh build/release/cli/stampede
 	tools/bench_speed.sh build/release/cli/stampede
 	@$(MAKE) --no-print-directory bench-cluster
 
