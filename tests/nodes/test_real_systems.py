@@ -8,7 +8,10 @@ EXAMPLES = ROOT / "examples"
 # By cluster file: its scenarios, and words that show that each fails for its own reason.
 SCENARIOS = {
     "etcd/serializable.json": {"scenarios/stale-read.json": "read k0: 10"},
-    "etcd/cluster.json": {"scenarios/torn-first-start.json": "(invalid database)"},
+    "etcd/cluster.json": {
+        "scenarios/torn-first-start.json": "(invalid database)",
+        "scenarios/hole-in-log.json": "is out of range [lastIndex",
+    },
     "nats/cluster.json": {"scenarios/lost-messages.json": "send k0 20: 1"},
     "trophies/beanstalkd/cluster.json": {
         "killed-in-compaction.json": "read: [20",
@@ -20,6 +23,7 @@ SCENARIOS = {
     "trophies/redis/kill.json": {
         "read-then-lost.json": "read k0: 10",
         "unread-config.json": "DENIED",
+        "failed-sync.json": "Bad file format reading the append only file",
     },
     "trophies/redis/posix.json": {"lost-folder.json": 'lost the creation of "data/appendonlydir"'},
     "trophies/mosquitto/cluster.json": {
