@@ -17,6 +17,7 @@ SCENARIOS = {
         "killed-in-compaction.json": "read: [20",
         "closed-unsynced.json": "the crash lost the write of",
         "failed-sync.json": "fsync: Input/output error",
+        "failed-read.json": "You may be missing data",
         "failed-write.json": "in filewrite: write",
     },
     "trophies/beanstalkd/posix.json": {"lost-binlog.json": 'lost the creation of "data/binlog.1"'},
