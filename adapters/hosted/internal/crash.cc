@@ -57,6 +57,7 @@ class Crasher {
     }
     FindAppends();
     FindSynced();
+    FindRewritten();
     if (crash.loss == DiskLoss::kKilled) {
       Kill();
     } else {
@@ -103,7 +104,7 @@ class Crasher {
     std::uint64_t size = 0;  // of the file before a write
     bool replaces = false;   // a rename onto a file that exists
     bool synced = false;     // a completed sync covers it
-    bool dropped = false;    // a sync of it has failed, whatever later ones say
+    bool dropped = false;    // a sync of it has failed, and nothing has written its page since
     Fate fate = Fate::kDurable;
 
     bool changes() const { return change->kind <= Does::kName; }
@@ -155,6 +156,24 @@ class Crasher {
         failed.erase(change.inode);
       } else if (change.kind == Does::kSyncFolder && place <= crash_.done) {
         folders.insert(change.path.view());
+      }
+    }
+  }
+
+  // A later write makes its whole page dirty again. The bytes that a failed sync has dropped from
+  // that page are still in the cache, and reach the disk with it.
+  void FindRewritten() {
+    constexpr std::uint64_t kPageSize = 4'096;
+    std::map<std::pair<std::uint64_t, std::uint64_t>, bool> is_synced;  // by inode and page
+    for (std::size_t place = rows_.size(); place > 0; --place) {
+      Row& row = rows_[place - 1];
+      if (!row.writes()) continue;
+      const std::pair page(row.change->inode, row.change->offset / kPageSize);
+      if (!row.dropped) {
+        is_synced[page] |= row.synced;
+      } else if (const auto later = is_synced.find(page); later != is_synced.end()) {
+        row.dropped = false;
+        row.synced = later->second;
       }
     }
   }
