@@ -110,6 +110,7 @@ type Request struct {
 	Offsets  Encoded `json:"offsets,omitempty"`  // a map[string]int64
 	Keys     Encoded `json:"keys,omitempty"`     // a []string
 	Operands Encoded `json:"operands,omitempty"` // of an own operation
+	Txn      Encoded `json:"txn,omitempty"`      // a [][3]any: ["append", "k0", 12], ["r", "k0", null]
 }
 
 // An Error is an answer other than ok.
@@ -141,6 +142,9 @@ const (
 	Queue     Workload = "queue"
 	Kafka     Workload = "kafka"
 	Lock      Workload = "lock"
+
+	TxnListAppend Workload = "txn-list-append"
+	TxnRWRegister Workload = "txn-rw-register"
 )
 
 // A Consistency is what a workload promises of the answers.
@@ -155,6 +159,17 @@ const (
 	Monotonic      Consistency = "monotonic"
 	Eventual       Consistency = "eventual"
 	Unchecked      Consistency = "unchecked"
+
+	// Of transactions.
+	ReadUncommitted                Consistency = "read-uncommitted"
+	ReadCommitted                  Consistency = "read-committed"
+	RepeatableRead                 Consistency = "repeatable-read"
+	SnapshotIsolation              Consistency = "snapshot-isolation"
+	Serializable                   Consistency = "serializable"
+	StrongSessionSnapshotIsolation Consistency = "strong-session-snapshot-isolation"
+	StrongSessionSerializable      Consistency = "strong-session-serializable"
+	StrongSnapshotIsolation        Consistency = "strong-snapshot-isolation"
+	StrictSerializable             Consistency = "strict-serializable"
 )
 
 // A Check rests on what nodes report.

@@ -19,20 +19,24 @@ enum class Sabotage : std::uint8_t {
   kForgets,
   kStale,
   kSilent,
+  kSplits,  // only for the transactions of the harness
 };
 constexpr auto EnumNames(Sabotage) {
-  return Names("none", "wrong-answer", "wrong-operation", "twice", "forgets", "stale", "silent");
+  return Names("none", "wrong-answer", "wrong-operation", "twice", "forgets", "stale", "silent",
+               "splits");
 }
 
+// Those that serve every protocol.
 inline constexpr std::array kSabotages = {Sabotage::kWrongAnswer, Sabotage::kWrongOperation,
                                           Sabotage::kTwice,       Sabotage::kForgets,
                                           Sabotage::kStale,       Sabotage::kSilent};
 
 // What the saboteur does, for lists.
 constexpr std::string_view Describe(Sabotage sabotage) {
-  constexpr auto kText = Names("nothing", "changes an answer", "executes another operation",
-                               "executes an operation twice", "acknowledges and forgets",
-                               "answers from an old state", "stops answering");
+  constexpr auto kText =
+      Names("nothing", "changes an answer", "executes another operation",
+            "executes an operation twice", "acknowledges and forgets", "answers from an old state",
+            "stops answering", "executes the steps of a transaction one by one");
   return kText[static_cast<std::size_t>(sabotage)];
 }
 

@@ -32,6 +32,7 @@ void AddCaveats(std::vector<internal::Caveat>& caveats) {
 // Strategies guess who leads.
 ProtocolFacts FactsOf(const ClusterPlan& plan) {
   const bool has_clients = !plan.clients.empty();
+  static constexpr auto kTransactions = Names("txn");
   Vocabulary vocabulary = VocabularyOf<Binaries>();
   vocabulary.summarizes = false;
   vocabulary.only_replicas = static_cast<std::uint16_t>(plan.servers.size());
@@ -40,7 +41,8 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
           .marks = vocabulary.marks,
           .statuses = {},
           .knobs = {},
-          .operation_kinds = {},
+          .operation_kinds =
+              std::span(kTransactions).first(HasTransactions(plan.workload.kind) ? 1 : 0),
           .has_clients = has_clients,
           .has_files = true,
           .draws_operations = has_clients,

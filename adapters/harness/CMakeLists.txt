@@ -19,11 +19,12 @@ stampede_library(harness
     workload.cc
     internal/convergence.cc
     internal/growing_set.cc
+    internal/isolation_rule.cc
     internal/offline_rules.cc
     internal/online_rules.cc
     internal/origin_rules.cc
     internal/searchless_rules.cc
   DEPENDS
-    stampede::histories stampede::invariants absl::statusor
+    stampede::histories stampede::invariants stampede::isolation absl::statusor
   PRIVATE_DEPENDS
     stampede::json)

@@ -34,6 +34,17 @@ namespace harness {
 
 inline constexpr std::string_view kUnitOfFinalReads = "final reads";
 
+// With transactions, a setting `Promise isolation` in P::Config replaces the promise of the
+// workload, so that a hunt can ask for another level.
+template <class P>
+WorkloadSpec WorkloadOf([[maybe_unused]] const Cluster<P>& cluster) {
+  WorkloadSpec workload = P::Harness();
+  if constexpr (requires { workload.promise = cluster.config.isolation; }) {
+    if (HasTransactions(workload.kind)) workload.promise = cluster.config.isolation;
+  }
+  return workload;
+}
+
 // One check as an invariant. Use it through Checks.
 template <class P, Check kCheck>
 class Judged {
@@ -55,8 +66,8 @@ class Judged {
   static constexpr bool kJudgesAnswers = !kConverges && kCheck != Check::kFailedOperations;
   static constexpr AsksIfApplies kAsks = {};
 
-  void Start(const Cluster<P>&) {
-    judge_.Start(P::Harness(), kCheck);
+  void Start(const Cluster<P>& cluster) {
+    judge_.Start(WorkloadOf(cluster), kCheck);
     applies_ = kAsks;
     taken_ = 0;
     beside_history_ = 0;

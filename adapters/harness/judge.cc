@@ -1,5 +1,6 @@
 #include "stampede/harness/judge.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -27,7 +28,9 @@ std::unique_ptr<Rule> NewRule(const WorkloadSpec& workload, Check check) {
   switch (check) {
     case Check::kFailedOperations: return NewFailuresRule(workload.kind);
     case Check::kLinearizability: return NewLinearizableRule(workload);
-    case Check::kConsistency: return NewLevelRule(workload.promise);
+    case Check::kConsistency:
+      return HasTransactions(workload.kind) ? NewIsolationRule(workload)
+                                            : NewLevelRule(workload.promise);
     case Check::kUniqueIds: return NewIdsRule();
     case Check::kEventualConsistency:
       return workload.kind == WorkloadKind::kKafka ? NewLogRule(/*real_time=*/false)
@@ -40,6 +43,7 @@ std::unique_ptr<Rule> NewRule(const WorkloadSpec& workload, Check check) {
 // Whether the answer depends on what the system holds.
 bool TellsOfState(WorkloadKind workload, const Operation& operation, const Result& result) {
   if (workload == WorkloadKind::kLock) return result.value.has_value();
+  if (operation.txn.has_value()) return std::ranges::any_of(*operation.txn, &TxnStep::reads);
   return FormOfAnswer(workload, operation.type).holds != AnswerForm::Holds::kNothing ||
          operation.type == OperationType::kCas;
 }
@@ -52,6 +56,7 @@ bool Applies(const WorkloadSpec& workload, Check check) {
   const Promise promise = workload.promise;
   if (kind == kNone || kind == kOwn || promise == Promise::kUnchecked) return false;
   if (kind == kUniqueIds) return check == Check::kUniqueIds;
+  if (HasTransactions(kind)) return check == Check::kConsistency;
   switch (check) {
     case Check::kFailedOperations: return !workload.repeats && kind != kLock;
     case Check::kLinearizability: return promise == Promise::kLinearizable;
@@ -88,6 +93,7 @@ class Judge::State {
   Found Answer(const Call& call, const Moment& at, const Result& result) {
     if (!IsAnswer(result.outcome)) {
       is_beyond_history_ = true;  // the clients' history has it as an answer
+      aborts_ += HasTransactions(workload_) && !IsUnknown(result.outcome) ? 1U : 0;
       return Abandon(call, at, !IsUnknown(result.outcome));
     }
     const auto open = open_.extract(NameOf(call));
@@ -144,7 +150,9 @@ class Judge::State {
   Convergence* convergence() {
     return check_ == Check::kConvergence ? static_cast<Convergence*>(&rule()) : nullptr;
   }
-  std::uint64_t answers() const { return answers_; }
+  std::uint64_t judged() const {
+    return rule_->Judged(answers_) + (rule_->undecided() ? 0 : aborts_);
+  }
   bool has_observed() const { return has_observed_; }
   bool is_beyond_history() const { return is_beyond_history_ || rule_->is_beyond_history(); }
 
@@ -168,6 +176,7 @@ class Judge::State {
   std::map<NodeId, std::uint64_t> reading_;  // by client: the number of its open final read, or 0
   std::uint32_t invoked_ = 0;
   std::uint64_t answers_ = 0;
+  std::uint64_t aborts_ = 0;  // that clients have returned. Nobody may see their writes
   bool has_observed_ = false;
   bool is_beyond_history_ = false;
 };
@@ -229,7 +238,7 @@ bool Judge::undecided() const {
   return state_ != nullptr && state_->rule().undecided();
 }
 std::uint64_t Judge::judged() const {
-  return state_ == nullptr ? 0 : state_->rule().Judged(state_->answers());
+  return state_ == nullptr ? 0 : state_->judged();
 }
 bool Judge::has_observed() const {
   return state_ != nullptr && state_->has_observed();

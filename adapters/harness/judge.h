@@ -24,7 +24,7 @@ namespace stampede::harness {
 enum class Check : std::uint8_t {
   kFailedOperations,
   kLinearizability,
-  kConsistency,  // the levels below linearizability
+  kConsistency,  // the levels below linearizability, and those of isolation
   kUniqueIds,
   kEventualConsistency,
   kConvergence,  // of final reads. It shares its name with that of states, and is of liveness too

@@ -1,5 +1,6 @@
 #include "stampede/harness/operation.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <string_view>
 
@@ -75,7 +76,27 @@ void SpoilDatum(Datum& datum) {
   }
 }
 
+std::string ShowSteps(const Txn& txn, bool is_answer) {
+  std::string text;
+  for (const TxnStep& step : txn) {
+    const bool finds_nothing = is_answer && !step.value.has_value() && step.list.empty();
+    absl::StrAppend(&text, text.empty() ? "" : ", ", step.ToString(), finds_nothing ? " null" : "");
+  }
+  return text;
+}
+
 }  // namespace
+
+std::string TxnStep::ToString() const {
+  const std::string text = std::string(EnumName(type)) + " " + key;
+  if (value.has_value()) return text + " " + Show(*value);
+  return list.empty() ? text : text + " " + Show(list);
+}
+
+void TxnStep::WriteData(internal::ValueWriter& out) const {
+  list.empty() ? internal::WriteValue(out, std::tuple(type, key, value))
+               : internal::WriteValue(out, std::tuple(type, key, list));
+}
 
 std::optional<std::int64_t> Operation::Written() const {
   for (const auto& number : {value, to, element, message, msg}) {
@@ -86,6 +107,7 @@ std::optional<std::int64_t> Operation::Written() const {
 
 bool Operation::ReadsOnly() const {
   using enum OperationType;
+  if (txn.has_value()) return std::ranges::all_of(*txn, &TxnStep::reads);
   return type == kRead || type == kPoll || type == kListCommittedOffsets || name == "read";
 }
 
@@ -99,6 +121,7 @@ std::string Operation::ToString() const {
     absl::StrAppend(&text, " ", log, " ", offset);
   for (const std::string& log : keys.value_or(std::vector<std::string>())) text += " " + log;
   if (json.has_value()) text += " " + *json;
+  if (txn.has_value()) text += " " + ShowSteps(*txn, /*is_answer=*/false);
   return text;
 }
 
@@ -121,7 +144,7 @@ void Operation::AddTo(Hasher& hasher) const {
   AddFingerprint(hasher, type);
   AddFingerprint(hasher, key);
   for (const auto& number : {value, from, to, delta, element}) AddFingerprint(hasher, number);
-  AddPresent(hasher, message, msg, token, offsets, keys, name, json);
+  AddPresent(hasher, message, msg, token, offsets, keys, name, json, txn);
 }
 
 std::string Result::ToString() const {
@@ -129,6 +152,7 @@ std::string Result::ToString() const {
   if (value.has_value()) return Show(*value);
   if (elements.has_value()) return Show(*elements);
   if (msgs.has_value()) return Show(*msgs);
+  if (txn.has_value()) return ShowSteps(*txn, /*is_answer=*/true);
   return offsets.has_value() ? Show(*offsets) : json.value_or("ok");
 }
 
@@ -138,6 +162,7 @@ void Result::WriteData(internal::ValueWriter& out) const {
   if (elements.has_value()) return internal::WriteValue(out, *elements);
   if (msgs.has_value()) return internal::WriteValue(out, *msgs);
   if (offsets.has_value()) return internal::WriteValue(out, *offsets);
+  if (txn.has_value()) return internal::WriteValue(out, *txn);
   if (!json.has_value()) return out.String(EnumName(outcome));
   const auto parsed = ParseJsonDatum(*json);
   parsed.has_value() ? WriteDatum(*parsed, out) : out.String(*json);
@@ -147,7 +172,7 @@ void Result::AddTo(Hasher& hasher) const {
   AddFingerprint(hasher, outcome);
   AddFingerprint(hasher, value);
   AddFingerprint(hasher, elements);
-  AddPresent(hasher, msgs, offsets, json);
+  AddPresent(hasher, msgs, offsets, json, txn);
 }
 
 void Spoil(Result& result) {
@@ -163,6 +188,12 @@ void Spoil(Result& result) {
   }
   if (result.offsets.has_value()) {
     for (auto& [key, offset] : *result.offsets) SpoilNumber(offset);
+  }
+  if (result.txn.has_value()) {
+    for (TxnStep& step : *result.txn) {
+      if (step.reads() && step.value.has_value()) SpoilNumber(*step.value);
+      if (!step.list.empty()) SpoilNumber(step.list.back());
+    }
   }
   if (result.json.has_value()) {
     Datum datum = ParseJsonDatum(*result.json).value_or(Datum());

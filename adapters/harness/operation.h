@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -34,15 +35,39 @@ enum class OperationType : std::uint8_t {
   kAcquire,
   kRelease,
   kOwn,  // the user's: see Operation::name
+  kTxn,
 };
 constexpr auto EnumNames(OperationType) {
   return Names("read", "write", "cas", "add", "broadcast", "generate", "enqueue", "dequeue", "send",
-               "poll", "commit_offsets", "list_committed_offsets", "acquire", "release", "own");
+               "poll", "commit_offsets", "list_committed_offsets", "acquire", "release", "own",
+               "txn");
 }
 
 using Offsets = std::map<std::string, std::int64_t>;  // by the key of a log
 // Pairs of an offset and its message, by the key of a log.
 using LogMessages = std::map<std::string, std::vector<std::pair<std::int64_t, std::int64_t>>>;
+
+// One step of a transaction. In JSON it is ["append", "k0", 12] or ["r", "k0", [12, 31]].
+struct TxnStep {
+  enum class Type : std::uint8_t { kRead, kWrite, kAppend };
+  friend constexpr auto EnumNames(Type) { return Names("r", "w", "append"); }
+
+  Type type = Type::kRead;
+  std::string key = {};
+  // What is written or appended. In an answer, also what a read has found in a register.
+  std::optional<std::int64_t> value = {};
+  std::vector<std::int64_t> list = {};  // in an answer, what a read has found in a list
+  STAMPEDE_FIELDS(TxnStep, type, key, value, list)
+
+  bool reads() const { return type == Type::kRead; }
+  // "append k0 12", "r k0 [12, 31]"
+  std::string ToString() const;
+  void WriteData(internal::ValueWriter& out) const;
+  // Scenarios have only the steps of invocations.
+  using ReadFrom = std::tuple<Type, std::string, std::optional<std::int64_t>>;
+  void Assign(const ReadFrom& data) { std::tie(type, key, value) = data; }
+};
+using Txn = std::vector<TxnStep>;
 
 struct Operation {
   OperationType type = OperationType::kRead;
@@ -60,8 +85,9 @@ struct Operation {
   // Of an own operation: the name of its type, and all else as JSON text.
   std::optional<std::string> name = {};
   std::optional<std::string> json = {};
+  std::optional<Txn> txn = {};
   STAMPEDE_FIELDS(Operation, type, key, value, from, to, delta, element, message, msg, token,
-                  offsets, keys, name, json)
+                  offsets, keys, name, json, txn)
 
   // What another operation can see of it, unless it adds to a counter.
   std::optional<std::int64_t> Written() const;
@@ -108,7 +134,8 @@ struct Result {
   // JSON text: the answer to an own operation, or an id that is no integer. Equal values must have
   // equal text.
   std::optional<std::string> json = {};
-  STAMPEDE_FIELDS(Result, outcome, value, elements, msgs, offsets, json)
+  std::optional<Txn> txn = {};  // the steps of the operation, with what its reads have found
+  STAMPEDE_FIELDS(Result, outcome, value, elements, msgs, offsets, json, txn)
 
   // "ok", "12", "[3, 5]", "precondition-failed"
   std::string ToString() const;

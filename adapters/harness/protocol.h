@@ -97,7 +97,9 @@ struct WorkloadMembers {
     return DrawOperationOf(Harness().kind, TypesOf(Harness().kind)[static_cast<std::size_t>(kind)],
                            key, cluster.clients, client, index);
   }
-  static absl::Status Validate(const Cluster<P>&) { return harness::Validate(Harness()); }
+  static absl::Status Validate(const Cluster<P>& cluster) {
+    return harness::Validate(WorkloadOf(cluster));
+  }
   static absl::Status ValidateOperation(const Cluster<P>&, const Operation& operation) {
     return CheckFields(Harness().kind, operation);
   }

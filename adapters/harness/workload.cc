@@ -32,11 +32,39 @@ std::int64_t PickRecent(std::uint64_t draw, const std::vector<std::int64_t>& rec
   return recent[Below(SubKey(draw, "recent"), recent.size())];
 }
 
+TxnStep::Type WriteOf(WorkloadKind workload) {
+  return workload == WorkloadKind::kTxnListAppend ? TxnStep::Type::kAppend : TxnStep::Type::kWrite;
+}
+
+// Up to four steps. Each run has its own share of reads, and two or three keys.
+Txn DrawTxn(WorkloadKind workload, std::uint64_t salt, std::uint64_t draw) {
+  const std::uint64_t keys = 2 + Below(SubKey(salt, "keys"), kDrawnKeys.size() - 1);
+  const std::uint64_t reads_in_six = 2 + Below(SubKey(salt, "reads"), 3);
+  Txn txn(1 + Below(draw, 4));
+  for (TxnStep& step : txn) {
+    draw = Draw(draw, 1);
+    step.key = kDrawnKeys[Below(SubKey(draw, "key"), keys)];
+    if (Below(SubKey(draw, "type"), 6) >= reads_in_six) step.type = WriteOf(workload);
+  }
+  return txn;
+}
+
+// Whether the answer repeats the steps, and its reads have what the workload holds.
+bool Answers(WorkloadKind workload, const Txn& asked, const Txn& answer) {
+  return std::ranges::equal(asked, answer, [workload](const TxnStep& step, const TxnStep& done) {
+    if (!step.reads()) return step == done;
+    return done.reads() && done.key == step.key &&
+           (workload == WorkloadKind::kTxnListAppend ? !done.value.has_value() : done.list.empty());
+  });
+}
+
 }  // namespace
 
 bool Supports(WorkloadKind workload, Promise promise) {
   if (promise == Promise::kLinearizable || promise == Promise::kUnchecked) return true;
-  if (HasCells(workload) || workload == WorkloadKind::kNone) return true;
+  if (HasTransactions(workload) != (promise > Promise::kUnchecked)) return false;
+  if (HasCells(workload) || HasTransactions(workload) || workload == WorkloadKind::kNone)
+    return true;
   return promise == Promise::kEventual && workload != WorkloadKind::kLock &&
          workload != WorkloadKind::kOwn;
 }
@@ -115,6 +143,13 @@ Operation DrawOperationOf(WorkloadKind workload, OperationType type, std::uint64
       operation.keys.emplace();
       for (const auto& [key, offset] : logs()) operation.keys->push_back(key);
       break;
+    case kTxn: {
+      std::uint64_t number = 10 * index;
+      for (TxnStep& step : operation.txn.emplace(DrawTxn(workload, salt, Draw(own, index)))) {
+        if (!step.reads()) step.value = value_of(++number);
+      }
+      break;
+    }
     default: break;
   }
   return operation;
@@ -137,6 +172,14 @@ absl::Status CheckFields(WorkloadKind workload, const Operation& operation) {
   }
   const Operation usual = is_own ? Operation{.type = operation.type, .name = "push", .json = "{}"}
                                  : DrawOperationOf(workload, operation.type, 0, 1, 0, 1);
+  for (const TxnStep& step : operation.txn.value_or(Txn())) {
+    const bool fits = step.reads() ? !step.value.has_value()
+                                   : step.value.has_value() && step.type == WriteOf(workload);
+    if (fits) continue;
+    return absl::InvalidArgumentError(
+        "in the workload " + name + R"( a step is ["r", KEY, null] or [")" +
+        std::string(EnumName(WriteOf(workload))) + R"(", KEY, NUMBER])");
+  }
   if (PresentFields(operation) == PresentFields(usual)) return absl::OkStatus();
   return absl::InvalidArgumentError(
       "in the workload " + name + " this operation has the keys of " +
@@ -158,6 +201,7 @@ AnswerForm FormOfAnswer(WorkloadKind workload, OperationType type) {
     case kSend: return {Holds::kValue};
     case kPoll: return {Holds::kMsgs};
     case kListCommittedOffsets: return {Holds::kOffsets};
+    case kTxn: return {Holds::kTxn};
     case kGenerate:
     case kOwn: return {Holds::kValueOrJson};
     default: return {};
@@ -179,6 +223,9 @@ bool HasItsForm(WorkloadKind workload, const Operation& operation, const Result&
     case AnswerForm::Holds::kElements: return result.elements.has_value();
     case AnswerForm::Holds::kMsgs: return result.msgs.has_value();
     case AnswerForm::Holds::kOffsets: return result.offsets.has_value();
+    case AnswerForm::Holds::kTxn:
+      return result.txn.has_value() &&
+             Answers(workload, operation.txn.value_or(Txn()), *result.txn);
     case AnswerForm::Holds::kValueOrJson: break;
   }
   return result.value.has_value() || result.json.has_value();
@@ -190,7 +237,7 @@ void Aim::Start(WorkloadKind workload, std::uint64_t key, bool aims) {
   *this = Aim();
   key_ = key;
   if (workload == WorkloadKind::kKafka || workload == WorkloadKind::kLock ||
-      (workload == WorkloadKind::kKv && aims))
+      workload == WorkloadKind::kTxnListAppend || (workload == WorkloadKind::kKv && aims))
     workload_ = workload;
 }
 
@@ -199,6 +246,13 @@ void Aim::Point(std::uint16_t client, std::uint64_t index, Operation& operation)
   if (workload_ == WorkloadKind::kKv) PointAtCell(draw, operation);
   if (workload_ == WorkloadKind::kKafka) PointAtLog(draw, operation);
   if (workload_ == WorkloadKind::kLock) PointAtLock(draw, client, operation);
+  if (workload_ != WorkloadKind::kTxnListAppend || !operation.txn.has_value()) return;
+  constexpr std::uint64_t kInvocationsOfAKey = 40;
+  for (TxnStep& step : *operation.txn) {
+    const auto place = std::ranges::find(kDrawnKeys, step.key) - kDrawnKeys.begin();
+    step.key = "k" + std::to_string(invocations_ / kInvocationsOfAKey * kDrawnKeys.size() +
+                                    static_cast<std::uint64_t>(place));
+  }
 }
 
 void Aim::PointAtCell(std::uint64_t draw, Operation& operation) const {
@@ -258,6 +312,7 @@ void Aim::PointAtLock(std::uint64_t draw, std::uint16_t client, Operation& opera
 
 void Aim::Invoked(std::uint16_t client, const Operation& operation) {
   if (workload_ == WorkloadKind::kNone) return;
+  ++invocations_;
   latest_[client] = operation;
   hot_key_ = operation.key;
   if (const auto written = operation.Written()) under_way_[operation.key.value_or("")] = *written;

@@ -36,10 +36,15 @@ enum class WorkloadKind : std::uint8_t {
   kKafka,
   kLock,
   kOwn,  // the user draws the operations, and judges the answers
+  kTxnListAppend,
+  kTxnRwRegister,
 };
 constexpr auto EnumNames(WorkloadKind) {
   return Names("none", "register", "kv", "counter", "set", "broadcast", "unique-ids", "queue",
-               "kafka", "lock", "own");
+               "kafka", "lock", "own", "txn-list-append", "txn-rw-register");
+}
+constexpr bool HasTransactions(WorkloadKind workload) {
+  return workload == WorkloadKind::kTxnListAppend || workload == WorkloadKind::kTxnRwRegister;
 }
 constexpr bool HasCells(WorkloadKind workload) {
   return workload == WorkloadKind::kRegister || workload == WorkloadKind::kKv;
@@ -55,10 +60,22 @@ enum class Promise : std::uint8_t {
   // Nothing acknowledged is lost, nothing is invented, and after healing all readers agree.
   kEventual,
   kUnchecked,
+  // The levels of isolation/levels.h, for transactions. For them kLinearizable means the last.
+  kReadUncommitted,
+  kReadCommitted,
+  kRepeatableRead,
+  kSnapshotIsolation,
+  kSerializable,
+  kSessionSnapshotIsolation,
+  kSessionSerializable,
+  kStrongSnapshotIsolation,
+  kStrictSerializable,
 };
 constexpr auto EnumNames(Promise) {
   return Names("linearizable", "sequential", "causal", "read-your-writes", "monotonic", "eventual",
-               "unchecked");
+               "unchecked", "read-uncommitted", "read-committed", "repeatable-read",
+               "snapshot-isolation", "serializable", "strong-session-snapshot-isolation",
+               "strong-session-serializable", "strong-snapshot-isolation", "strict-serializable");
 }
 constexpr Promise DefaultPromise(WorkloadKind workload) {
   return workload == WorkloadKind::kBroadcast || workload == WorkloadKind::kKafka
@@ -95,6 +112,7 @@ struct TypesOfWorkloads {
   static constexpr std::array kOfQueue = {kEnqueue, kDequeue};
   static constexpr std::array kOfKafka = {kSend, kPoll, kCommitOffsets, kListCommittedOffsets};
   static constexpr std::array kOfLock = {kAcquire, kRelease, kWrite};
+  static constexpr std::array kOfTransactions = {kTxn};
 };
 // The types that a workload draws; none for kOwn.
 constexpr std::span<const OperationType> TypesOf(WorkloadKind workload) {
@@ -111,6 +129,8 @@ constexpr std::span<const OperationType> TypesOf(WorkloadKind workload) {
     case WorkloadKind::kQueue: return Types::kOfQueue;
     case WorkloadKind::kKafka: return Types::kOfKafka;
     case WorkloadKind::kLock: return Types::kOfLock;
+    case WorkloadKind::kTxnListAppend:
+    case WorkloadKind::kTxnRwRegister: return Types::kOfTransactions;
   }
   return {};
 }
@@ -130,7 +150,15 @@ absl::Status CheckFields(WorkloadKind workload, const Operation& operation);
 // What the answers to a type of operation look like.
 struct AnswerForm {
   // The field of Result that goes with kOk.
-  enum class Holds : std::uint8_t { kNothing, kValue, kElements, kMsgs, kOffsets, kValueOrJson };
+  enum class Holds : std::uint8_t {
+    kNothing,
+    kValue,
+    kElements,
+    kMsgs,
+    kOffsets,
+    kValueOrJson,
+    kTxn
+  };
   Holds holds = Holds::kNothing;
   std::optional<Outcome> if_absent = {};  // the answer if there is no such key or element
   bool may_be_refused = false;            // whether kPreconditionFailed is an answer
@@ -146,7 +174,8 @@ bool HasItsForm(WorkloadKind workload, const Operation& operation, const Result&
 class Aim {
  public:
   // Unless `aims`, operations of kv stay as they were drawn. Those of kafka and lock are always
-  // aimed, because they mean nothing without an offset or token that the system has given.
+  // aimed, because they mean nothing without an offset or token that the system has given. So are
+  // transactions on lists, which move on to new keys before the lists grow long.
   void Start(WorkloadKind workload, std::uint64_t key, bool aims);
   void Point(std::uint16_t client, std::uint64_t index, Operation& operation) const;
   void Invoked(std::uint16_t client, const Operation& operation);
@@ -167,6 +196,7 @@ class Aim {
   std::map<std::string, Recent> seen_;             // by key: values, offsets or tokens in answers
   std::map<std::string, std::int64_t> under_way_;  // by key: the value of the latest invocation
   std::map<std::uint16_t, std::int64_t> tokens_;   // by client: its latest
+  std::uint64_t invocations_ = 0;
 };
 
 // P::Aim (core/protocol.h) for a protocol whose Operation and Result are the harness's. A protocol

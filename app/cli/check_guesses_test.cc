@@ -156,7 +156,7 @@ TEST(CheckGuesses, ReadsCountersAsPeopleRecordThem) {
       {twice("add") + "0 :invoke :add 1\n0 :ok :add 3\n", "", 1, "violation"},
       {"0 :invoke :txn [[:append 1 1]]\n0 :ok :txn [[:append 1 1]]\n0 :invoke :txn [[:r 1 nil] "
        "[:append 2 1]]\n",
-       "", 2, "transactions on lists"},
+       "", 0, "list-append, strict-serializable"},
   });
 }
 

@@ -13,7 +13,8 @@
 namespace stampede {
 
 bool SameWord(std::string_view a, std::string_view b) {
-  return absl::EqualsIgnoreCase({a.data(), a.size()}, {b.data(), b.size()});
+  return a.size() == b.size() &&
+         (a == b || absl::EqualsIgnoreCase({a.data(), a.size()}, {b.data(), b.size()}));
 }
 
 std::string LowerCase(std::string_view text) {

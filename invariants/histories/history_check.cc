@@ -138,17 +138,7 @@ class ObjectChecks {
 };
 
 void AddWarnings(const RecordedHistory& recorded, CheckReport& report) {
-  if (recorded.out_of_order > 0) {
-    const std::string order(EnumName(recorded.order));
-    report.warnings.push_back(std::to_string(recorded.out_of_order) +
-                              " lines came after a line with a later " + order +
-                              ": the history was sorted by its " +
-                              (recorded.order == HistoryOrder::kTime ? "times" : "indexes"));
-  }
-  for (const std::string& note : recorded.notes) report.warnings.push_back(note);
-  for (const auto& [what, times] : recorded.passed_over) {
-    report.warnings.push_back("skipped: " + what + " (" + std::to_string(times) + ")");
-  }
+  for (std::string& warning : WarningsOf(recorded)) report.warnings.push_back(std::move(warning));
   if (!report.observed) {
     report.warnings.emplace_back(
         "nothing was observed: no answer in it could contradict another one");

@@ -306,7 +306,7 @@ class Reading {
 using MakeInterpreter = absl::FunctionRef<std::unique_ptr<RecordInterpreter>(const Dialect&)>;
 
 // Reads the file again, sorts its records by `order`, and interprets them.
-absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordInterpreter& interpreter) {
+absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordTaker take) {
   PackedRecords records;
   std::vector<PlacedRecord> places;
   ByName<std::uint32_t> processes;
@@ -335,23 +335,25 @@ absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordInterpret
   for (const PlacedRecord& place : places) {
     records.Read(place.record, record);
     record.call = place.call;
-    if (auto added = interpreter.Add(record, reading.passed_over()); !added.ok()) {
+    if (auto added = take(record, reading.passed_over()); !added.ok()) {
       return InLine(record.line, added);
     }
   }
   return absl::OkStatus();
 }
 
-// Builds `recorded.history` from the records. `make` creates the interpreter.
-absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dialect,
-                       MakeInterpreter make, RecordedHistory& recorded) {
+// Gives `take` the records in the order of their events. Calls `begin` before the first, and again
+// if the file turns out to need sorting. Adds what it has to say about that order to `recorded`.
+absl::Status TakeInOrder(Reading& reading, const ReadOptions& options,
+                         absl::FunctionRef<void()> begin, RecordTaker take,
+                         RecordedHistory& recorded) {
   LineOrder order(options.order, HasTimes(recorded.format));
-  auto interpreter = make(dialect);
+  begin();
   absl::Status refused;  // the first error in line order; sorting may resolve it
   auto status = reading.Records([&](Record& record) {
     order.Add(record);
     if (refused.ok()) {
-      auto added = interpreter->Add(record, reading.passed_over());
+      auto added = take(record, reading.passed_over());
       if (!added.ok()) refused = InLine(record.line, added);
     }
     // Keep reading after an error: a later line may show that the file needs sorting.
@@ -370,11 +372,26 @@ absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dia
                                              " is before that of a line above it"));
   }
   if (order.late() > 0) {
-    interpreter = make(dialect);
-    status = InterpretSorted(reading, order, *interpreter);
+    begin();
+    status = InterpretSorted(reading, order, take);
   } else {
     status = refused;
   }
+  recorded.order = order.order();
+  recorded.out_of_order = order.late();
+  recorded.notes = order.Notes();
+  return status;
+}
+
+// Builds `recorded.history` from the records. `make` creates the interpreter.
+absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dialect,
+                       MakeInterpreter make, RecordedHistory& recorded) {
+  std::unique_ptr<RecordInterpreter> interpreter;
+  const auto take = [&](const Record& record, PassedOver& passed_over) {
+    return interpreter->Add(record, passed_over);
+  };
+  absl::Status status = TakeInOrder(
+      reading, options, [&] { interpreter = make(dialect); }, take, recorded);
   if (!status.ok()) return status;
   if (interpreter->mixes_keys() && dialect.values_name_keys) {
     dialect.values_name_keys = false;
@@ -386,11 +403,8 @@ absl::Status Interpret(Reading& reading, const ReadOptions& options, Dialect dia
   if (!history.ok()) return history.status();
   recorded.history = *std::move(history);
   recorded.failed = interpreter->TakeFailed();
-  recorded.order = order.order();
-  recorded.out_of_order = order.late();
-  recorded.notes = std::move(reading.notes());
-  for (const std::string& note : interpreter->notes()) recorded.notes.push_back(note);
-  for (std::string& note : order.Notes()) recorded.notes.push_back(std::move(note));
+  for (const std::string& note : interpreter->notes()) reading.notes().push_back(note);
+  recorded.notes.insert(recorded.notes.begin(), reading.notes().begin(), reading.notes().end());
   return absl::OkStatus();
 }
 
@@ -497,15 +511,10 @@ absl::Status WithGuesses(const absl::Status& error, const RecordedHistory& recor
                             " is a guess from the operations; --model names another)"};
 }
 
-absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, const ReadOptions& options) {
+absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat format,
+                                          const ReadOptions& options) {
   RecordedHistory recorded;
-  if (options.format.has_value()) {
-    recorded.format = *options.format;
-  } else {
-    const auto format = GuessFormat(text, options);
-    if (!format.ok()) return format.status();
-    recorded.format = *format;
-  }
+  recorded.format = format;
   Reading reading(text, recorded.format, options);
   Header& header = reading.header();
   if (MayHaveHeader(recorded.format)) {
@@ -549,21 +558,72 @@ absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, const ReadOptio
   return recorded;
 }
 
-}  // namespace
+using LinesReader =
+    absl::FunctionRef<absl::StatusOr<RecordedHistory>(std::string_view, HistoryFormat)>;
 
-absl::StatusOr<RecordedHistory> ReadHistory(std::string_view text, const ReadOptions& options) {
+// Calls `read` with the text in UTF-8, with one event on each line.
+absl::StatusOr<RecordedHistory> ReadAsLines(std::string_view text, const ReadOptions& options,
+                                            LinesReader read) {
+  const auto read_lines = [&](std::string_view lines) -> absl::StatusOr<RecordedHistory> {
+    const auto format = options.format.has_value() ? *options.format : GuessFormat(lines, options);
+    return format.ok() ? read(lines, *format) : format.status();
+  };
   std::string copy;
   const auto plain = PlainText(text, copy);
   if (!plain.ok()) return plain.status();
   const std::optional<std::string> elements = WithElementsAsLines(*plain);
-  if (!elements.has_value()) return ReadLines(*plain, options);
-  auto recorded = ReadLines(*elements, options);
+  if (!elements.has_value()) return read_lines(*plain);
+  auto recorded = read_lines(*elements);
   if (!recorded.ok())
     return absl::Status(recorded.status().code(),
                         AboutElements(std::string(recorded.status().message())));
   recorded->counts_elements = true;
   for (std::string& note : recorded->notes) note = AboutElements(note);
   return recorded;
+}
+
+}  // namespace
+
+absl::StatusOr<RecordedHistory> ReadRecords(std::string_view text, const ReadOptions& options,
+                                            absl::FunctionRef<void(const InitialValue&)> begin,
+                                            RecordTaker take) {
+  const auto read = [&](std::string_view lines,
+                        HistoryFormat format) -> absl::StatusOr<RecordedHistory> {
+    Reading reading(lines, format, options);
+    Header& header = reading.header();
+    absl::Status status =
+        MayHaveHeader(format) ? ReadHeader(lines, nullptr, header) : absl::OkStatus();
+    const InitialValue initial = options.initial.value_or(header.initial.value_or(InitialValue()));
+    RecordedHistory recorded;
+    recorded.format = format;
+    if (status.ok())
+      status = TakeInOrder(
+          reading, options, [&] { begin(initial); }, take, recorded);
+    if (!status.ok()) return status;
+    recorded.passed_over = reading.passed_over();
+    return recorded;
+  };
+  return ReadAsLines(text, options, read);
+}
+
+std::vector<std::string> WarningsOf(const RecordedHistory& recorded) {
+  std::vector<std::string> warnings;
+  if (recorded.out_of_order > 0) {
+    warnings.push_back(std::to_string(recorded.out_of_order) +
+                       " lines came after a line with a later " +
+                       std::string(EnumName(recorded.order)) + ": the history was sorted by its " +
+                       (recorded.order == HistoryOrder::kTime ? "times" : "indexes"));
+  }
+  for (const std::string& note : recorded.notes) warnings.push_back(note);
+  for (const auto& [what, times] : recorded.passed_over)
+    warnings.push_back("skipped: " + what + " (" + std::to_string(times) + ")");
+  return warnings;
+}
+
+absl::StatusOr<RecordedHistory> ReadHistory(std::string_view text, const ReadOptions& options) {
+  return ReadAsLines(text, options, [&](std::string_view lines, HistoryFormat format) {
+    return ReadLines(lines, format, options);
+  });
 }
 
 absl::StatusOr<RecordedHistory> ReadHistory(std::string_view text,

@@ -141,6 +141,9 @@ struct RecordedHistory {
 
 std::string_view ModelName(const RecordedHistory& recorded);
 
+// Sentences about input that was skipped, sorted or ambiguous.
+std::vector<std::string> WarningsOf(const RecordedHistory& recorded);
+
 // "line", or "element" if the history counts those.
 constexpr std::string_view PlaceWord(bool counts_elements) {
   return counts_elements ? "element" : "line";

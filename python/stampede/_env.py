@@ -62,6 +62,7 @@ _Operands = TypedDict(
         "token": int,
         "offsets": dict[str, int],
         "keys": list[str],
+        "txn": list[list[Any]],
         "operands": Any,
     },
     total=False,

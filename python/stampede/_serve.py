@@ -59,12 +59,29 @@ Workload = Literal[
     "queue",
     "kafka",
     "lock",
+    "txn-list-append",
+    "txn-rw-register",
     "lin-kv",
     "g-counter",
     "g-set",
 ]
 Promise = Literal[
-    "linearizable", "sequential", "causal", "read-your-writes", "monotonic", "eventual", "unchecked"
+    "linearizable",
+    "sequential",
+    "causal",
+    "read-your-writes",
+    "monotonic",
+    "eventual",
+    "unchecked",
+    "read-uncommitted",
+    "read-committed",
+    "repeatable-read",
+    "snapshot-isolation",
+    "serializable",
+    "strong-session-snapshot-isolation",
+    "strong-session-serializable",
+    "strong-snapshot-isolation",
+    "strict-serializable",
 ]
 
 

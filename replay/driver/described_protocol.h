@@ -38,6 +38,9 @@ class DescribedProtocol : public ProtocolDriver {
   Network network() const override { return facts().network; }
   bool has_files() const override { return facts().has_files; }
   bool has_clients() const override { return facts().has_clients; }
+  bool has_transactions() const override {
+    return facts().operation_kinds.size() == 1 && facts().operation_kinds[0] == "txn";
+  }
   bool has_disks() const override { return table_->has_disks; }
   bool is_optimized() const override { return table_->nodes.optimized; }
   std::vector<std::string_view> judges() const override;

@@ -173,6 +173,8 @@ class ProtocolDriver {
   // Whether its replicas have file systems.
   virtual bool has_files() const { return false; }
   virtual bool has_clients() const { return true; }
+  // Whether its only kind of operation is `txn`.
+  virtual bool has_transactions() const { return false; }
   // Whether its nodes write anything to their disks.
   virtual bool has_disks() const { return true; }
   // Whether the compiler has optimized its steps.

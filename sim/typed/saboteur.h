@@ -22,6 +22,11 @@ namespace stampede::internal {
 // the choice. A copy continues like the original.
 template <class P>
 class Saboteur {
+  static constexpr bool kHasTransactions = requires(OperationOf<P> operation, ResultOf<P> result) {
+    operation.txn->front().reads();
+    result.txn = operation.txn;
+  };
+
  public:
   void Start(Sabotage kind) {
     kind_ = kind;
@@ -68,6 +73,7 @@ class Saboteur {
     OperationNumber passed;  // as the client knows it
     OperationOf<P> operation;
     bool struck = false;
+    ResultOf<P> parts = {};  // of a split transaction: the steps that are done
   };
   struct Answered {
     OperationOf<P> operation;
@@ -88,6 +94,9 @@ class Saboteur {
       }
     }
     open_.push_back({client, invoke.number, invoke.number, invoke.operation, struck});
+    if constexpr (kHasTransactions) {
+      if (Splits(open_.back())) invoke.operation = NextPart(open_.back());
+    }
     if (!struck || kind_ != Sabotage::kWrongOperation) return true;
     // A drawn operation is one that the protocol accepts. No client comes to so high an index.
     constexpr std::uint64_t kFar = 1'000'000;
@@ -118,6 +127,12 @@ class Saboteur {
         return Invoke<P>{open->operation, open->passed};
       }
       ResultOf<P>& result = out.result(item);
+      if constexpr (kHasTransactions) {
+        if (Splits(*open) && !JoinPart(*open, result)) {
+          open->passed = workload.NextNumber(client.index());
+          return Invoke<P>{NextPart(*open), open->passed};
+        }
+      }
       Answered truth{open->operation, result};
       if (open->struck) ChangeAnswer(open->operation, result);
       if (!(result == truth.result)) ++strikes_;
@@ -127,6 +142,28 @@ class Saboteur {
     out.NameOperation(item, open->asked);
     open_.erase(open);
     return std::nullopt;
+  }
+
+  // Other transactions get between the steps, which breaks every level of isolation.
+  bool Splits(const Open& open) const requires kHasTransactions {
+    return kind_ == Sabotage::kSplits && open.struck && open.operation.txn.has_value() &&
+           open.operation.txn->size() > 1;
+  }
+  static OperationOf<P> NextPart(const Open& open) requires kHasTransactions {
+    OperationOf<P> part = open.operation;
+    const std::size_t done = open.parts.txn.has_value() ? open.parts.txn->size() : 0;
+    part.txn.emplace(1, (*open.operation.txn)[done]);
+    return part;
+  }
+  // Returns whether `result` is now the answer to the whole. A part that fails fails the whole.
+  bool JoinPart(Open& open, ResultOf<P>& result) requires kHasTransactions {
+    if (!result.txn.has_value() || result.txn->size() != 1) return true;
+    ++strikes_;
+    if (!open.parts.txn.has_value()) open.parts.txn.emplace();
+    open.parts.txn->push_back(result.txn->front());
+    if (open.parts.txn->size() < open.operation.txn->size()) return false;
+    result = open.parts;
+    return true;
   }
 
   void ChangeAnswer(const OperationOf<P>& operation, ResultOf<P>& result) const {

@@ -16,6 +16,8 @@ NEWER = [
     ("counter", "eventual", "convergence"),
     ("register", "sequential", "consistency"),
     ("kv", "read-your-writes", "consistency"),
+    ("txn-list-append", "read-committed", "consistency"),
+    ("txn-rw-register", "default", "consistency"),
 ]
 
 

@@ -48,11 +48,18 @@ class Server(stampede.Node):
                 return len(log) - 1
             case _, "poll":
                 return {k: self.logs.get(k, [])[at:][:9] for k, at in request["offsets"].items()}
+            case _, "txn":
+                return [self.execute_step(*step) for step in request["txn"]]
             case _, "commit_offsets":
                 for k, at in request["offsets"].items():
                     self.cells[k] = max(at, self.cells.get(k, 0))
             case _, "list_committed_offsets":
                 return {k: self.cells[k] for k in request["keys"] if k in self.cells}
+
+    def execute_step(self, f, key, value):
+        if f != "r":
+            self.cells[key] = value if f == "w" else [*self.cells.get(key, []), value]
+        return [f, key, self.cells.get(key) if f == "r" else value]
 
     def on_request(self, request):
         if self.env.id != 0:

@@ -68,6 +68,8 @@ std::unique_ptr<Rule> NewCounterRule();
 // offline_rules.cc: by the checker of recorded histories.
 std::unique_ptr<Rule> NewQueueRule();
 std::unique_ptr<Rule> NewLevelRule(Promise promise);
+// isolation_rule.cc
+std::unique_ptr<Rule> NewIsolationRule(const WorkloadSpec& workload);
 // searchless_rules.cc
 std::unique_ptr<Rule> NewSetRule();
 std::unique_ptr<Rule> NewIdsRule();

@@ -1,4 +1,4 @@
-// `stampede check`: checks recorded histories for linearizability or a weaker consistency level.
+// `stampede check`: checks recorded histories for linearizability, a weaker level, or isolation.
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -9,6 +9,7 @@
 
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/inputs.h"
+#include "stampede/cli/internal/isolation_report.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/number_text.h"
@@ -57,6 +58,7 @@ struct CheckOptions {
   // Parsed from the options above. Some options write here directly.
   ReadOptions read;
   CheckSettings check;
+  std::optional<isolation::Level> isolation;           // instead of `check.level`
   std::optional<std::chrono::milliseconds> most_time;  // for one file
 };
 
@@ -69,6 +71,12 @@ std::vector<std::string> FormatNames() {
   std::vector<std::string> formats = AsStrings(EnumNames(HistoryFormat{}));
   formats.insert(formats.begin(), "auto");
   return formats;
+}
+
+std::vector<std::string> LevelNames() {
+  std::vector<std::string> names = AsStrings(EnumNames(consistency::Level{}));
+  for (const std::string_view name : EnumNames(isolation::Level{})) names.emplace_back(name);
+  return names;
 }
 
 // `--format json` names a format of files, too, and keeps that meaning for files that have it.
@@ -86,7 +94,10 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
   OptionErrors errors;
   errors.Note(CheckInputs(options.paths));
   ReadOptions& read = options.read;
-  if (!options.model.empty()) {
+  // Elle's and Maelstrom's names. The steps tell which of the two a history has.
+  const std::string kind = options.model.substr(options.model.starts_with("txn-") ? 4 : 0);
+  const bool has_transactions = kind == "list-append" || kind == "rw-register";
+  if (!options.model.empty() && !has_transactions) {
     read.model = ParseEnum<ModelKind>(options.model);
     read.own = FindShippedType(options.model);
     errors.RefuseIf(
@@ -136,7 +147,18 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
     if (check.limits.bytes == 0) check.limits.bytes = kNoLimit;
   }
   check.jobs = static_cast<std::size_t>(options.jobs);
-  check.level = *ParseEnum<consistency::Level>(options.consistency);
+  const auto level = ParseEnum<consistency::Level>(options.consistency);
+  check.level = level.value_or(consistency::Level::kLinearizable);
+  options.isolation = has_transactions && level == consistency::Level::kLinearizable
+                          ? isolation::Level::kStrictSerializable
+                          : isolation::ParseLevel(options.consistency);
+  errors.RefuseIf(!level.has_value() && !options.isolation.has_value(),
+                  "--consistency: there is no level '" + options.consistency + "'" +
+                      Suggestion(options.consistency, LevelNames()));
+  errors.RefuseIf(
+      options.isolation.has_value() ? !options.model.empty() && !has_transactions
+                                    : has_transactions,
+      "--consistency " + options.consistency + " is no level of --model " + options.model);
   errors.RefuseIf(!options.page.empty() && check.level != consistency::Level::kLinearizable,
                   "--report: the page shows why a history is linearizable or not; there is none "
                   "for --consistency " +
@@ -463,6 +485,27 @@ int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
   return status.ok() ? kNothingFound : RefuseInput(status, name);
 }
 
+absl::StatusOr<int> CheckIsolation(const std::string& name, std::string_view text,
+                                   const CheckOptions& options, bool brief) {
+  if (!options.convert.empty())
+    return absl::InvalidArgumentError("--convert takes no history whose isolation is checked");
+  const auto recorded = isolation::ReadTransactions(text, options.read);
+  if (!recorded.ok()) return recorded.status();
+  const IsolationReport report = {name, *recorded, isolation::Check(recorded->history),
+                                  options.isolation.value_or(isolation::Level::kStrictSerializable),
+                                  options.check.verdict_only};
+  std::cout << (options.json() ? report.Json() + "\n"
+                               : report.Text(ColorOf(report.verdict(), StyleOfOutput()),
+                                             StyleOfOutput().plain, brief));
+  const int exit_code = ExitCodeOfVerdict(report.verdict());
+  if (!options.page.empty()) {
+    const auto status = WriteFile(options.page, report.Page());
+    if (!status.ok()) return FirstOf(exit_code, RefuseInput(status));
+  }
+  const bool unobserved = options.require_observations && !report.found.has_observed;
+  return unobserved && exit_code == kNothingFound ? kUndecided : exit_code;
+}
+
 // Checks one input and returns an exit code. Adds the input to `passed_over` if it is no history.
 int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brief,
                std::vector<std::string>& passed_over) {
@@ -481,7 +524,16 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
     passed_over.push_back(input.name);
     return kNothingFound;
   }
+  const auto check_isolation = [&] {
+    const auto exit_code = CheckIsolation(input.name, *text, options, brief);
+    return exit_code.ok() ? *exit_code : unreadable(exit_code.status());
+  };
+  if (options.isolation.has_value()) return check_isolation();
   auto recorded = ReadHistory(*text, options.read);
+  // Linearizable transactions are strictly serializable ones.
+  if (absl::IsUnimplemented(recorded.status()) &&
+      options.check.level == consistency::Level::kLinearizable)
+    return check_isolation();
   if (!recorded.ok()) return unreadable(recorded.status());
   if (!options.convert.empty()) return ConvertHistory(input.name, *recorded, options.convert);
   if (const auto can = CanCheck(options.check.level, *recorded); !can.ok()) return unreadable(can);
@@ -541,7 +593,10 @@ int CheckHistories(const CheckOptions& options) {
     const std::size_t read = inputs.size() - no_histories.size() - unreadable;
     if (read > 0) {
       std::cout << well - no_histories.size() << " of " << read << " files "
-                << PhraseOf(options.check.level) << ".\n";
+                << (options.isolation.has_value()
+                        ? "show no anomaly that " + options.consistency + " forbids"
+                        : std::string(PhraseOf(options.check.level)))
+                << ".\n";
     }
     if (unreadable > 0)
       std::cout << Counted(unreadable, "file", "files") << " could not be read.\n";
@@ -608,9 +663,9 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
   if (own_type == nullptr) {
     command
         .Add("--consistency", options->consistency,
-             "The level to check. All but linearizable are for register, cas-register and kv, and "
-             "use the order of each client's operations instead of times")
-        .OneOf(AsStrings(EnumNames(consistency::Level{})));
+             "The level to check. From sequential to monotonic they are for register, cas-register "
+             "and kv. Those after them are for transactions")
+        .Offers(LevelNames());
   }
   command
       .Add("-o,--report,--out", options->page, "Write an HTML page about one history to this file")
@@ -629,6 +684,8 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
   if (own_type == nullptr) command.Usual({"--model", "--initial", "--consistency"});
   command.AddExample("history.edn --report why.html",
                      "Check one history, and draw why it is linearizable or not");
+  command.AddExample("history.edn --consistency snapshot-isolation",
+                     "Check the isolation of transactions");
   command.AddExample("store/ --format json", "Check all histories below a folder");
   return {.run = [options] { return CheckHistories(*options); },
           .check = [options, own_type] { return ParseCheckOptions(*options, own_type); }};

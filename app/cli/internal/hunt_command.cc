@@ -583,7 +583,7 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
 void AddVerdict(Subcommand& command, HuntOptions& options) {
   command.Group("The verdict");
   command.AddFlag("--sabotage", options.sabotage,
-                  "Test the invariants: spoil the protocol from outside in six ways, and hunt "
+                  "Test the invariants: spoil the protocol from outside in several ways, and hunt "
                   "each. Exit code 1 if one goes unnoticed");
   command.Add("--require", options.require,
               "Fail if one of these marks or faults never came up, such as a,b, or all; see `" +

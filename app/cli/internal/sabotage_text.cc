@@ -22,7 +22,7 @@ std::string ReplayOf(const SabotageHunt& hunt, const ChosenRuns& chosen, const P
 }
 
 std::string Padded(std::string_view text, std::size_t width) {
-  return std::string(text) + std::string(width - std::min(width, text.size()), ' ');
+  return std::string(text) + std::string(width - std::min(width - 1, text.size()), ' ');
 }
 
 Json AuditToJson(const std::vector<SabotageHunt>& hunts, const ChosenRuns& chosen,

@@ -66,6 +66,7 @@ class RecordReader {
     } while (Peek() == ',');
     if (Peek() != '}') return Expects(", or }");
     Skip();
+    CompleteTransaction(had, record);
     if (!IsOperation(had)) {
       Count(kNoOperation, passed_over_);
       return false;

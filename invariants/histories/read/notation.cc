@@ -1,5 +1,6 @@
 #include "stampede/histories/read/notation.h"
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -113,10 +114,15 @@ std::string Decimal::text() const {
 }
 
 bool SetNumber(std::string_view text, Datum& datum) {
-  const auto integer = ParseInteger(text);
-  const auto decimal = integer.has_value() ? std::nullopt : ParseDecimal(text);
-  if (!integer.has_value() && !decimal.has_value()) return false;
-  const auto whole = integer.has_value() ? integer : decimal->whole();
+  if (const auto integer = ParseInteger(text)) {
+    datum.kind = Datum::Kind::kNumber;
+    datum.number = *integer;
+    datum.text.clear();
+    return true;
+  }
+  const auto decimal = ParseDecimal(text);
+  if (!decimal.has_value()) return false;
+  const auto whole = decimal->whole();
   datum.kind = whole.has_value() ? Datum::Kind::kNumber : Datum::Kind::kOther;
   datum.number = whole.value_or(0);
   datum.text = whole.has_value() ? "" : decimal->text();
@@ -129,6 +135,30 @@ namespace {
 
 // The nesting limit for lists and maps. Files are untrusted.
 constexpr int kDeepest = 64;
+
+// Most lists and maps are this short, and would grow several times. In a long record the
+// spare room could add up to gigabytes.
+Datum& NewItem(const TextScanner& scanner, Datum& list) {
+  constexpr std::size_t kShortRecord = 4'096;
+  if (list.items.empty() && scanner.taken_of_record() < kShortRecord) list.items.reserve(12);
+  return list.items.emplace_back();
+}
+
+// A fast path for most elements of lists: plain digits, and then a separator of both notations.
+bool TakePlainNumber(TextScanner& scanner, Datum& datum) {
+  constexpr std::size_t kMostDigits = 18;
+  std::size_t digits = 0;
+  std::int64_t number = 0;
+  char next = scanner.peek();
+  for (; next >= '0' && next <= '9' && digits < kMostDigits; next = scanner.peek(++digits))
+    number = number * 10 + (next - '0');
+  if (digits == 0 || (digits > 1 && scanner.peek() == '0')) return false;
+  if (next != ' ' && next != ',' && next != ']' && next != '}') return false;
+  scanner.Skip(digits);
+  datum.kind = Datum::Kind::kNumber;
+  datum.number = number;
+  return true;
+}
 
 std::optional<std::uint32_t> TakeFourDigits(TextScanner& scanner) {
   std::uint32_t number = 0;
@@ -250,7 +280,7 @@ absl::Status ReadJsonItems(TextScanner& scanner, Datum& datum, int depth) {
       if (scanner.peek() != ':') return NotJson(": after a key", scanner);
       scanner.Skip();
     }
-    auto status = ReadJsonValue(scanner, datum.items.emplace_back(), depth + 1);
+    auto status = ReadJsonValue(scanner, NewItem(scanner, datum), depth + 1);
     if (!status.ok()) return status;
     SkipJsonBlanks(scanner);
     if (scanner.peek() != ',' && scanner.peek() != close) {
@@ -268,7 +298,8 @@ absl::Status ReadJsonValue(TextScanner& scanner, Datum& datum, int depth) {
     case '"': datum.kind = Datum::Kind::kText; return ReadJsonText(scanner, datum.text);
     case '{':
     case '[': return ReadJsonItems(scanner, datum, depth);
-    default: return ReadJsonWord(scanner, datum);
+    default:
+      return TakePlainNumber(scanner, datum) ? absl::OkStatus() : ReadJsonWord(scanner, datum);
   }
 }
 
@@ -313,7 +344,13 @@ bool IsBlank(char letter) {
          letter == '\f';
 }
 bool EndsWord(char letter) {
-  return IsBlank(letter) || std::string_view("()[]{}\";").find(letter) != std::string_view::npos;
+  static constexpr std::array<bool, 256> kEnds = [] {
+    std::array<bool, 256> ends{};
+    for (const char one : std::string_view(" \t\r\n,\f()[]{}\";"))
+      ends[static_cast<unsigned char>(one)] = true;
+    return ends;
+  }();
+  return kEnds[static_cast<unsigned char>(letter)];
 }
 
 absl::Status Read(TextScanner& scanner, Datum& datum, int depth);
@@ -353,7 +390,10 @@ absl::Status ReadItems(TextScanner& scanner, char close, Datum& datum, int depth
     if (scanner.peek() == ')' || scanner.peek() == ']' || scanner.peek() == '}') {
       return Expected(std::string(1, close), scanner.rest());
     }
-    if (auto status = Read(scanner, datum.items.emplace_back(), depth + 1); !status.ok()) {
+    Datum& item = NewItem(scanner, datum);
+    if (TakePlainNumber(scanner, item)) {
+      if (scanner.peek() == ' ') scanner.Skip(1);
+    } else if (auto status = Read(scanner, item, depth + 1); !status.ok()) {
       return status;
     }
   }
@@ -372,7 +412,7 @@ absl::Status ReadWord(TextScanner& scanner, Datum& datum) {
     datum.truth = word == "true";
   } else if (word.front() == ':') {
     datum.kind = Datum::Kind::kKeyword;
-    datum.text = word.substr(1);
+    datum.text.append(word.data() + 1, word.size() - 1);
   } else {
     std::string_view digits = word;
     if (digits.size() > 1 && (digits.back() == 'N' || digits.back() == 'M')) {

@@ -93,13 +93,16 @@ class TextScanner {
   // `more` allows for a terminator that is read with the record. If parsing fails, is_cut tells
   // whether this limit was the cause.
   void BeginRecord(std::size_t more = 0) {
+    begin_ = at_;
     end_ = std::min(text_.size(), at_ + kLongestRecord + more);
   }
   void EndRecord() { end_ = text_.size(); }
+  std::size_t taken_of_record() const { return at_ - begin_; }
   bool is_cut() const { return done() && end_ < text_.size(); }
 
  private:
   std::string_view text_;
+  std::size_t begin_ = 0;  // of the record
   std::size_t end_;
   std::size_t at_ = 0;
   std::uint32_t line_;

@@ -42,6 +42,14 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
 absl::Status ReadTipocket(std::string_view text, RecordSink sink, PassedOver& passed_over,
                           std::optional<InitialValue>& initial);
 
+// Reads a file of any format for a caller who knows what its records mean. `take` gets them in the
+// order of their events. `begin` comes before the first, and again if the file turns out to need
+// sorting. The result has no operations. history_reader.cc has this.
+using RecordTaker = absl::FunctionRef<absl::Status(const Record&, PassedOver&)>;
+absl::StatusOr<RecordedHistory> ReadRecords(std::string_view text, const ReadOptions& options,
+                                            absl::FunctionRef<void(const InitialValue&)> begin,
+                                            RecordTaker take);
+
 // Whether `line` contains "PROCESS :TYPE :F". If `whole`, it must have no prefix (history.txt).
 bool TellsOfOperation(std::string_view line, bool whole);
 // Whether one of the first lines of `text` names columns of a history, perhaps not all that ReadCsv

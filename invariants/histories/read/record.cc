@@ -300,31 +300,43 @@ absl::Status SetField(RecordField field, std::string_view name, Datum& datum, Re
   return absl::OkStatus();
 }
 
+void CompleteTransaction(unsigned& had, Record& record) {
+  if ((had & kTypeField) == 0 || !record.value.is_list()) return;
+  if ((had & kProcessField) != 0 && !(record.function.empty() && SameWord(record.type, "invoke")))
+    return;
+  const auto is_step = [](const Datum& step) {
+    return step.is_list() && step.items.size() == 3 && step.items[0].is_word();
+  };
+  if (record.value.items.empty() || !std::ranges::all_of(record.value.items, is_step)) return;
+
+  if (record.function.empty()) record.function = "txn";
+  had |= kProcessField;
+}
+
 std::string_view MissingField(unsigned had) {
   if ((had & kProcessField) == 0) return "process";
   return (had & kTypeField) == 0 ? "type" : "";
 }
 
-absl::StatusOr<bool> RecordFromMap(const Datum& map, Record& record, PassedOver& passed_over) {
-  Datum value;
+absl::StatusOr<bool> RecordFromMap(Datum& map, Record& record, PassedOver& passed_over) {
   unsigned had = 0;
   for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
     if (!map.items[i].is_word()) continue;
     const std::string& name = map.items[i].text;
     const RecordField field = RecordFieldOf(name);
-    value = map.items[i + 1];
-    if (auto status = SetField(field, name, value, record, passed_over); !status.ok()) {
+    if (auto status = SetField(field, name, map.items[i + 1], record, passed_over); !status.ok()) {
       return status;
     }
     had |= field;
   }
+  CompleteTransaction(had, record);
   if (!IsOperation(had)) {
     Count(kNoOperation, passed_over);
     return false;
   }
   const std::string_view missing = MissingField(had);
   if (missing.empty()) return true;
-  return Expected("\"" + std::string(missing) + "\"", ShowDatum(map));
+  return absl::InvalidArgumentError("expected \"" + std::string(missing) + "\" among the keys");
 }
 
 absl::Status RecordFromList(const Datum& list, Record& record) {

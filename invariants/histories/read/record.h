@@ -124,11 +124,14 @@ constexpr bool IsOperation(unsigned had) {
   return (had & (kProcessField | kFunctionField)) != 0;
 }
 inline constexpr std::string_view kNoOperation = "lines with neither a process nor an operation";
+// Elle takes transactions without a process or a function. This lets them pass. The process is "".
+void CompleteTransaction(unsigned& had, Record& record);
 // The name of a required field that `had` lacks, or "".
 std::string_view MissingField(unsigned had);
 
 // Fills `record` from a map {process, type, f, value, ...}. False if the map is not an operation.
-absl::StatusOr<bool> RecordFromMap(const Datum& map, Record& record, PassedOver& passed_over);
+// It takes the values out of the map.
+absl::StatusOr<bool> RecordFromMap(Datum& map, Record& record, PassedOver& passed_over);
 // Fills `record` from a list [process type f value], in the order of Jepsen's history.txt.
 absl::Status RecordFromList(const Datum& list, Record& record);
 

@@ -90,7 +90,7 @@ std::string ListOf(std::vector<std::string> names) {
 }  // namespace
 
 absl::Status NoListTransactions() {
-  return absl::InvalidArgumentError("transactions on lists (Elle's list-append) are not checked");
+  return absl::UnimplementedError("transactions on lists have levels of isolation, and no others");
 }
 
 std::optional<Record> WithoutSteps(const Record& record) {

@@ -17,7 +17,8 @@ namespace stampede {
 // on its key; several steps become a `txn`. Returns nullopt if no change is needed.
 std::optional<Record> WithoutSteps(const Record& record);
 
-// The error for Elle's list-append transactions, which are not supported.
+// The error for Elle's list-append transactions, which isolation/reader.h reads. Only
+// it has the code kUnimplemented.
 absl::Status NoListTransactions();
 
 // Whether the record accesses several keys: it is a `txn`, or a read or write without a key whose

@@ -11,6 +11,7 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
     const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Executor& executor,
     const std::atomic<bool>& stop, const std::function<void(const SabotageHunt&)>& on_hunt) {
   std::vector<Sabotage> kinds(kSabotages.begin(), kSabotages.end());
+  if (protocol.has_transactions()) kinds.push_back(Sabotage::kSplits);
   if (choices.sabotage != Sabotage::kNone) kinds = {choices.sabotage};
   if (plan.time.has_value()) *plan.time /= static_cast<int>(kinds.size());
   plan.keep_going = false;
@@ -25,6 +26,9 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
     if (!runs.ok()) return runs.status();
     const auto result = executor.Hunt(plan, **runs, stop, {}, std::chrono::milliseconds(100));
     if (!result.ok()) return result.status();
+    // An operation of the user's may be called `txn` too.
+    const bool is_idle = result->findings.empty() && result->totals.answers.sabotaged == 0;
+    if (kind == Sabotage::kSplits && kinds.size() > 1 && is_idle) break;
     SabotageHunt& hunt = hunts.emplace_back(
         SabotageHunt{kind, result->totals.runs, result->totals.answers.sabotaged});
     hunt.interrupted = result->interrupted;

@@ -12,12 +12,14 @@ type server struct {
 	env          *stampede.Env
 	cells        map[string]int64
 	logs         map[string][][2]int64
+	stored       map[string]any
 	items        []int64
 	count, fence int64
 }
 
 func (s *server) OnStart(env *stampede.Env) {
 	s.env, s.cells, s.logs = env, map[string]int64{}, map[string][][2]int64{}
+	s.stored = map[string]any{}
 	entries, _ := env.Disk.Entries()
 	for _, entry := range entries {
 		var request stampede.Request
@@ -49,6 +51,8 @@ func (s *server) execute(r stampede.Request) any {
 	switch hasCells := workload == stampede.Register || workload == stampede.KV; {
 	case workload == stampede.Kafka:
 		return s.executeOnLogs(r)
+	case r.Type == "txn":
+		return s.executeSteps(r)
 	case hasCells && r.Type == "read" && !found:
 		return stampede.KeyDoesNotExist
 	case hasCells && r.Type == "read":
@@ -77,6 +81,23 @@ func (s *server) execute(r stampede.Request) any {
 		s.items = append(s.items, r.Element+r.Message+r.Value)
 	}
 	return nil
+}
+
+func (s *server) executeSteps(r stampede.Request) any {
+	var steps [][3]any
+	r.Txn.Decode(&steps)
+	for i, step := range steps {
+		switch key := step[1].(string); step[0] {
+		case "r":
+			steps[i][2] = s.stored[key]
+		case "w":
+			s.stored[key] = step[2]
+		default:
+			list, _ := s.stored[key].([]any)
+			s.stored[key] = append(list, step[2])
+		}
+	}
+	return steps
 }
 
 func (s *server) executeOnLogs(r stampede.Request) any {

@@ -1,0 +1,29 @@
+// What `stampede check` says about the isolation of a history: as text, as JSON and as a page.
+#ifndef STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
+#define STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
+
+#include <string>
+#include <string_view>
+
+#include "stampede/isolation/checker.h"
+#include "stampede/isolation/reader.h"
+
+namespace stampede {
+
+struct IsolationReport {
+  isolation::Verdict verdict() const { return found.VerdictFor(level); }
+  // The verdict stands between `color` and `plain`. With `brief`, a clean history takes one line.
+  std::string Text(std::string_view color, std::string_view plain, bool brief) const;
+  std::string Json() const;
+  std::string Page() const;
+
+  std::string file;
+  const isolation::Recorded& recorded;
+  isolation::Report found;
+  isolation::Level level;
+  bool verdict_only = false;
+};
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_

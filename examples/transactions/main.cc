@@ -1,0 +1,6 @@
+#include "percolator.h"
+#include "stampede/testing/declared_main.h"
+
+int main(int argc, char** argv) {
+  return stampede::Main<Percolator>(argc, argv);
+}

@@ -1,0 +1,211 @@
+"""Isolation as users meet it: in files, in hunts of nodes and binaries, and in PostgreSQL."""
+
+import contextlib
+import json
+import os
+import random
+import shutil
+import socket
+import subprocess
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+import pytest
+
+from conftest import ROOT, hunt, python, stampede
+
+PUBLIC = ROOT.parent / "shared/transactions"
+SHORT = ["--events", 300, "--replicas", 1, "--no-shrink"]
+
+
+def check(file, *options):
+    """Returns the exit code, the report, and the names of the anomalies that the level forbids."""
+    code, said = stampede("check", file, "--output=json", *options)
+    report = json.loads(said.splitlines()[0])
+    return code, report, {one["name"] for one in report.get("anomalies", []) if one["forbidden"]}
+
+
+def write_skew(folder, key="x"):
+    steps = [[["r", key, []], ["append", "y", 1]], [["r", "y", []], ["append", key, 2]]]
+    lines = [
+        json.dumps({"process": process, "type": kind, "f": "txn", "value": value})
+        for kind in ("invoke", "ok")
+        for process, value in enumerate(steps)
+    ]
+    (folder / "skew.jsonl").write_text("\n".join(lines))
+    return folder / "skew.jsonl"
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ([], 1),
+        (["--model=list-append"], 1),
+        (["--consistency=PL-3"], 1),
+        (["--consistency=strong-snapshot-isolation"], 0),
+    ],
+)
+def test_the_level_decides_the_exit_code(tmp_path, options, expected):
+    code, report, _ = check(write_skew(tmp_path), *options)
+    assert code == expected
+    assert report["rules_out"][:2] == ["repeatable-read", "serializable"]
+    assert [one["line"] for one in report["anomalies"][0]["transactions"]] == [3, 4]
+
+
+@pytest.mark.parametrize("option", ["--consistency=serialisable", "--consistency=causal"])
+def test_a_level_that_does_not_fit_is_refused(tmp_path, option):
+    assert stampede("check", write_skew(tmp_path), option)[0] == 2
+
+
+def test_the_page_draws_the_cycle_and_keys_stay_text(tmp_path):
+    stampede("check", write_skew(tmp_path, "<b>"), "--report", tmp_path / "why.html")
+    page = (tmp_path / "why.html").read_text()
+    assert page.count('<path class="rw"') == 2
+    assert "T1 read &lt;b&gt; = [] before T2 appended 2." in page and "<b>" not in page
+
+
+@pytest.mark.skipif(not PUBLIC.exists(), reason="the public histories are missing")
+@pytest.mark.parametrize(
+    ("file", "level", "anomaly"),
+    [
+        ("paper-example.edn", "serializable", "G-single"),
+        ("si-without-g-single.edn", "snapshot-isolation", None),
+        ("si-without-g-single.edn", "repeatable-read", "G2-item"),
+        ("huge-scc.edn.gz", "strong-snapshot-isolation", "G-single-realtime"),
+        ("neo4j-190128.edn.gz", "snapshot-isolation", "internal"),
+        ("rw-register-anomaly-g1a-aborted-read.json", "read-committed", "G1a"),
+        ("rw-register-anomaly-g2-item.json", "serializable", "G2-item"),
+        ("rw-register-anomaly-lost-update.json", "snapshot-isolation", "lost-update"),
+        ("rw-register-valid-repeat-read.json", "strict-serializable", None),
+    ],
+)
+def test_public_histories_get_the_verdicts_of_their_sources(file, level, anomaly):
+    code, _, forbidden = check(PUBLIC / file, "--consistency", level)
+    assert (code == 1 and anomaly in forbidden) if anomaly else code == 0
+
+
+@pytest.mark.parametrize("level", ["read-uncommitted", "read-committed", "snapshot-isolation"])
+def test_split_transactions_break_even_a_weak_level(go_nodes, level):
+    node = f"{go_nodes} workloads txn-list-append {level}"
+    code, said = hunt(node, *SHORT, "--saboteur=splits", runs=500)
+    assert code == 1 and f"break the promise {level}" in said, said
+
+
+def test_every_way_of_the_saboteur_is_noticed(go_nodes):
+    code, said = hunt(f"{go_nodes} workloads txn-list-append default", "--sabotage", runs=200)
+    assert code == 0 and "splits" in said, said
+
+
+def test_an_answer_without_the_steps_is_a_finding():
+    code, said = hunt(python("workloads.py", "txn-list-append", "default", "misshapes"), *SHORT)
+    assert code == 1 and "the steps with their reads" in said, said
+
+
+FORGETS = """import json, sys
+for line in sys.stdin: print(json.dumps({"value": json.loads(line)["txn"]}), flush=True)"""
+
+
+def test_a_binary_that_forgets_its_own_appends_is_found(tmp_path):
+    cluster = {
+        "name": "t",
+        "timeout": "100ms",
+        "roles": [{"name": "node", "command": ["sleep", "1000"]}],
+        "client": {"command": ["python3", "-c", FORGETS]},
+        "workload": "txn-list-append",
+        "promise": "read-committed",
+    }
+    (tmp_path / "c.json").write_text(json.dumps(cluster))
+    code, said = stampede(
+        "hunt", f"--cluster={tmp_path}/c.json", "--runs=9", "--seed=1", "--no-shrink"
+    )
+    assert code == 1 and "internal: a read contradicts" in said, said
+
+
+# --- PostgreSQL
+
+
+@pytest.fixture(scope="module")
+def connect():
+    """Starts Debian's server on loopback, and gives a function that connects to it."""
+    psycopg2 = pytest.importorskip("psycopg2")
+    programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
+    nobody = {"user": 65534, "group": 65534} if os.getuid() == 0 else {}
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+    with tempfile.TemporaryDirectory() as folder:
+        if nobody:
+            shutil.chown(folder, **nobody)
+        subprocess.run([programs / "initdb", "-NU", "test", folder], cwd="/", check=True, **nobody)
+        words = [programs / "postgres", "-FD", folder, "-h127.0.0.1", f"-p{port}", "-k", folder]
+        with subprocess.Popen([*words, "-cdeadlock_timeout=10ms"], cwd="/", **nobody) as server:
+            ready = [programs / "pg_isready", "-h127.0.0.1", f"-p{port}"]
+            try:
+                assert any(subprocess.call(ready) == 0 or time.sleep(0.2) for _ in range(150))
+                yield lambda: psycopg2.connect(f"postgresql://test@127.0.0.1:{port}/postgres")
+            finally:
+                server.terminate()
+
+
+def run_transactions(connect, level, table, process, lines):
+    def note(kind, steps):
+        lines.append(json.dumps({"process": process, "type": kind, "f": "txn", "value": steps}))
+
+    append = f"INSERT INTO {table} VALUES (%s, %s) ON CONFLICT (k) "
+    append += f"DO UPDATE SET v = {table}.v || excluded.v"
+    draw = random.Random(process)
+    with contextlib.closing(connect()) as link:
+        link.set_session(isolation_level=level)
+        for _ in range(500):
+            first, keys = (
+                len(lines) // 100 * 3,
+                [draw.randrange(3) for _ in range(draw.randint(1, 4))],
+            )
+            steps = [
+                draw.choice(
+                    [["r", first + key, None], ["append", first + key, draw.getrandbits(60)]]
+                )
+                for key in keys
+            ]
+            note("invoke", steps)
+            try:
+                with link, link.cursor() as cursor:
+                    for step in steps:
+                        if step[0] == "append":
+                            cursor.execute(append, (step[1], [step[2]]))
+                        else:
+                            cursor.execute(f"SELECT v FROM {table} WHERE k = %s", step[1:2])
+                            step[2] = (cursor.fetchone() or [[]])[0]
+                note("ok", steps)
+            except link.OperationalError as error:
+                note("fail" if (error.pgcode or "").startswith("40") else "info", steps)
+
+
+# https://www.postgresql.org/docs/15/transaction-iso.html
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("level", "documented", "allowed"),
+    [
+        ("READ COMMITTED", "read-committed", {"G-single", "internal", "lost-update"}),
+        ("REPEATABLE READ", "snapshot-isolation", {"G2-item"}),
+        ("SERIALIZABLE", "serializable", set()),
+    ],
+)
+def test_postgresql_keeps_its_level_and_no_more(connect, tmp_path, level, documented, allowed):
+    table, lines = documented.replace("-", "_") + "_lists", []
+    with contextlib.closing(connect()) as link, link, link.cursor() as cursor:
+        cursor.execute(f"CREATE TABLE {table} (k int PRIMARY KEY, v bigint[])")
+    clients = [
+        threading.Thread(target=run_transactions, args=(connect, level, table, process, lines))
+        for process in range(6)
+    ]
+    for client in clients:
+        client.start()
+    for client in clients:
+        client.join()
+    assert sum('"ok"' in line for line in lines) > 1000
+    (tmp_path / "history.jsonl").write_text("\n".join(lines))
+    code, report, _ = check(tmp_path / "history.jsonl", "--consistency", documented)
+    assert code == 0, report
+    assert allowed <= {one["name"] for one in report["anomalies"]}
