@@ -15,12 +15,13 @@ JOBS ?= $(shell nproc 2>/dev/null || echo 2)
 SOURCES = $(shell git ls-files '*.h' '*.cc')
 # Where `make install` installs.
 PREFIX ?= /usr/local
-# What lint compares with, and for how long it may start on further sources.
+# What lint compares with, and for how long it may read sources.
 BASE ?= main
 LINT_SECONDS ?= 36000
 # Seconds for each fuzzer.
 FUZZ_SECONDS ?= 3600
 CHAOS_SECONDS ?= 600
+RANDOM_HISTORIES ?= 100000
 # How long `make cluster` runs; 0: until Ctrl-C.
 CLUSTER_SECONDS ?= 0
 # Where `make scoreboard` writes its tables.
@@ -41,7 +42,7 @@ help:
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
 	@echo 'make pgo                       build/pgo/cli/stampede: a faster command, trained on hunts; needs gcc'
 	@echo 'make bench                     benchmarks'
-	@echo 'make bench-check               how long recorded histories take: the table of docs/checking.md'
+	@echo 'make bench-check               how long recorded histories take: the tables of docs/checking.md and transactions.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
@@ -105,9 +106,10 @@ check-nodes:
 test-nodes: NODE_TESTS = not slow
 test-nodes test-nodes-all: configure
 	@tools/install-dependencies.sh nodes
+	@[[ $@ == test-nodes ]] || tools/install-dependencies.sh postgresql
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 \
-	  /usr/bin/python3 -m pytest -q -p no:cacheprovider -m '$(NODE_TESTS)' tests/nodes
+	  /usr/bin/python3 -m pytest -q -p no:cacheprovider -n $(JOBS) --dist loadfile -m '$(NODE_TESTS)' tests/nodes
 
 configure:
 	@tools/install-dependencies.sh build
@@ -191,6 +193,7 @@ bench-compile:
 bench-check: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	@tools/bench_check.sh build/release/cli/stampede
+	@tools/bench_transactions.sh build/release/cli/stampede
 
 scoreboard: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
@@ -204,9 +207,10 @@ campaign: configure
 
 # Random histories of every type and level of consistency against the definitions.
 random-histories: build
-	STAMPEDE_RANDOM_HISTORIES=100000 build/$(PRESET)/histories/offline_checker_test \
+	STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES) build/$(PRESET)/histories/offline_checker_test \
 	  --gtest_filter='*DefinitionTest*'
-	STAMPEDE_RANDOM_HISTORIES=100000 build/$(PRESET)/histories/consistency_test
+	STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES) build/$(PRESET)/histories/consistency_test
+	STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES) build/$(PRESET)/isolation/isolation_test
 
 # The tests of docs/verdicts.md, at length.
 self-test: build
@@ -224,7 +228,7 @@ nightly: SCOREBOARD_DOC = build/scoreboard.md
 nightly: PREFIX = $(CURDIR)/build/installed
 nightly: hunt self-test campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check bench-compile scoreboard \
          pgo install deb test-old-programs test-nodes-all test-browser test-deb test-wheel test-slurm
-nightly: test-all test-cluster-all
+nightly: test-all test-cluster-all random-histories
 
 deb: train-package
 	@tools/install-dependencies.sh package

@@ -175,7 +175,7 @@ void Chaos::OnADisk(bool read_only) {
 void Chaos::WithoutOutput() {
   const CommandProcess list(folder_, "list", "list invariants", true);
   EXPECT_EQ(list.Wait(), 2) << list.err();
-  const CommandProcess hunt(folder_, "hunt", Hunt("--runs 50 --no-shrink"), true);
+  const CommandProcess hunt(folder_, "hunt", Hunt("--runs 200 --no-shrink"), true);
   const auto code = hunt.Wait();
   EXPECT_TRUE(code == 1 || code == 2) << code.value_or(-1);
 }

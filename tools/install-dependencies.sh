@@ -5,6 +5,7 @@
 # `nodes` installs what the packages for Python and Go, binaries and their examples are tested with.
 # `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
+# `postgresql` installs the database whose histories a test of `make test-nodes-all` checks.
 # `examples` installs what examples/sqlite needs.
 # `bench` installs what counts instructions. The one place that names what a build needs.
 set -euo pipefail
@@ -17,8 +18,9 @@ package=(debootstrap dpkg-dev)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
-nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev mosquitto mypy nats-server python3-coverage
-       python3-pysyncobj python3-pytest python3-venv python3-jsonschema python3-redis procps redis-server "${wheel[@]}")
+nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev iproute2 mosquitto mypy nats-server procps
+       python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
+       python3-venv redis-server "${wheel[@]}")
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)
@@ -35,10 +37,11 @@ case "${1:-build}" in
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
   etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
   examples) wanted=(libsqlite3-dev) ;;
+  postgresql) wanted=(postgresql python3-psycopg2) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|wheel|bench|cluster|etcd]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|wheel|bench|cluster|etcd|postgresql]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
