@@ -47,6 +47,10 @@ bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
 }
 
 bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, RunControl& run) {
+  if (action.to.has_value() && vocabulary_.is_of_binaries()) {
+    why_ = "a client that is a binary makes its own connections, so `invoke` takes no `to`";
+    return false;
+  }
   if (!run.Do(InvokeOperation{action.client, action.operation, action.to})) {
     why_ = "a scenario with a workload cannot invoke operations";
     return false;

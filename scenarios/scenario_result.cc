@@ -30,7 +30,8 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
     return expected + " by a step of " + expect.node->ToString() + ", but it was one of " +
            violation.node.ToString() + ": " + violation.summary;
   }
-  if (violation.summary.find(expect.says) == std::string::npos) {
+  const auto says_it = [&](const std::string& line) { return line.find(expect.says) != line.npos; };
+  if (!says_it(violation.summary) && std::ranges::none_of(violation.details, says_it)) {
     return expected + " that says \"" + expect.says + "\", but it says: " + violation.summary;
   }
   return "";

@@ -316,6 +316,8 @@ void PlanFaults(const ClusterKeys& keys, ClusterPlan& plan) {
   plan.budget = {faults.crashes, faults.restarts, faults.wipes, /*client_crashes=*/false,
                  faults.clocks};
   plan.faults.SwitchOff(faults.off);
+  // A slow leader keeps its followers, and may answer later than the client's library ever waits.
+  plan.faults.SwitchOff({FaultKind::kLastingSlowNode});
   if (!faults.power_failures) plan.faults.SetRate({FaultKind::kKill, kMillion});
   plan.majority_progresses = keys.progress == ProgressKey::kConnectedMajority;
   if (!plan.majority_progresses)

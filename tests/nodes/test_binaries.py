@@ -121,6 +121,18 @@ def test_calls_do_what_they_do_on_the_real_kernel(folder, tmp_path):
     assert real.decode().splitlines() == ours
 
 
+def test_two_addresses_do_what_they_do_on_the_real_kernel(folder):
+    """The real calls stay in a network namespace of their own."""
+    prepare = "ip link set lo up && ip address add 10.0.0.1/32 dev lo"
+    if subprocess.call(f"unshare -rn sh -c '{prepare}'", shell=True) != 0:
+        pytest.skip("this machine gives no network namespace")
+    words = ["unshare", "-rn", "sh", "-c", f"{prepare} && ./calls 60 addresses"]
+    real = subprocess.check_output(words, cwd=folder, text=True).splitlines()
+    option = cluster(folder, "/project/calls 60 addresses; exec sleep 1000")
+    assert play(folder, option, {"run": "60s"})[2] == real
+    assert {"10.0.0.1", "127.0.0.1", "127.0.0.5", "nothing"} <= set(real)
+
+
 def test_a_program_changes_nothing_on_the_host_and_sees_only_what_is_named(folder, tmp_path):
     for name in ("named", "secret"):
         (tmp_path / name).write_text(name + "\n")
@@ -149,6 +161,16 @@ def test_a_power_failure_loses_what_a_kill_keeps(folder, loss, left):
     option = cluster(folder, "cat f 2>&-; echo a >f; sync f; echo b >>f; exec sleep 1000")
     crash = {"at": "1s", "crash": "r0", "loss": loss, "for": "1s"}
     assert play(folder, option, crash, {"run": "3s"})[2] == left
+
+
+@pytest.mark.parametrize(("gap", "left"), [(1, "ab"), (4096, "b")])
+def test_a_page_that_is_written_again_keeps_what_a_failed_sync_dropped(folder, gap, left):
+    script = f"""tr -dc ab <f; echo; sleep 1; printf a >>f; sync f 2>&-; sleep 1
+        truncate -s {gap} f; printf b >>f; sync f; exec sleep 1000"""
+    option = cluster(folder, script, {"files": {"f": ""}})
+    fails = {"at": "0.5s", "sync-errors": "r0", "for": "1s"}
+    crash = {"at": "3s", "crash": "r0", "for": "100ms"}
+    assert play(folder, option, fails, crash, {"run": "3.5s"})[2][-1] == left
 
 
 RESTART = {"at": "100s", "crash": "r0", "for": "1ms"}

@@ -1,5 +1,7 @@
 // Prints what calls do, for a comparison of the simulated kernel with the real one. It works in the
-// current folder. The arguments are the number of seeds of random calls, and their pause.
+// current folder. The arguments are the number of seeds of random calls, and their pause or the
+// word `addresses`.
+#include <arpa/inet.h>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -16,6 +18,7 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <vector>
 
 #include "stampede/posix/tests/random_calls.h"
 
@@ -139,10 +142,58 @@ void UnixSockets() {
   TELL(unlink("socket"));
 }
 
+// Sockets on a machine that has the address 10.0.0.1 beside loopback: which binds succeed, who gets
+// what is sent to each address, and from where it seems to come.
+void Addresses(unsigned seed) {
+  std::mt19937 random(seed);
+  const int type = seed % 2 == 0 ? SOCK_STREAM : SOCK_DGRAM;
+  sockaddr_in address = {};
+  auto* const untyped = reinterpret_cast<sockaddr*>(&address);
+  // A port of TCP stays taken for a minute, so each seed has its own.
+  const auto choose = [&](unsigned port) {
+    constexpr const char* kHosts[] = {"0.0.0.0", "127.0.0.1", "127.0.0.5", "10.0.0.1", "10.0.0.1"};
+    const char* const host = kHosts[random() % std::size(kHosts)];
+    address = {AF_INET, htons(static_cast<std::uint16_t>(port)), {inet_addr(host)}, {}};
+    std::printf("%s ", host);
+  };
+  std::vector<int> receivers;
+  for (int i = 0; i < 3; ++i) {
+    choose(7000 + seed);
+    receivers.push_back(socket(AF_INET, type | SOCK_NONBLOCK, 0));
+    const int bound = bind(receivers.back(), untyped, sizeof(address));
+    TELL(bound == 0 && type == SOCK_STREAM ? listen(receivers.back(), 8) : bound);
+  }
+  for (int i = 0; i < 6; ++i) {
+    const int sender = socket(AF_INET, type, 0);
+    choose(0);
+    TELL(bind(sender, untyped, sizeof(address)));
+    choose(7000 + seed);
+    TELL(connect(sender, untyped, sizeof(address)));
+    if (type == SOCK_DGRAM) TELL(send(sender, "x", 1, 0));
+    usleep(3'000);
+    for (const int receiver : receivers) {
+      socklen_t size = sizeof(address);
+      char byte = 0;
+      const auto got = type == SOCK_STREAM ? accept(receiver, untyped, &size)
+                                           : recvfrom(receiver, &byte, 1, 0, untyped, &size);
+      std::printf("%s\n",
+                  got < 0 ? "nothing" : inet_ntoa(address.sin_addr));  // NOLINT(*-mt-unsafe)
+      if (type == SOCK_STREAM && got >= 0) close(static_cast<int>(got));
+    }
+    close(sender);
+  }
+  for (const int receiver : receivers) close(receiver);
+}
+
 }  // namespace
 
 int main(int, char** argv) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  if (std::strcmp(argv[2], "addresses") == 0) {
+    for (unsigned seed = 0; seed < std::stoul(argv[1]); ++seed) Addresses(seed);
+    std::printf("done\n");
+    return 0;
+  }
   for (const auto part : {Processes, Signals, Files, Locks, UnixSockets}) part();
   std::signal(SIGPIPE, SIG_IGN);
   for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {
