@@ -14,7 +14,7 @@ build=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlo
        zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
        libboost-context-dev pkg-config jq)
 develop=(clang clang-format clang-tidy)
-package=(debootstrap dpkg-dev)
+package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
