@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Builds this example and hunts; arguments are those of `hunt`. STAMPEDE_PREFIX is where Stampede is installed; without
-# it, this tree is built and installed into its build folder.
+# Builds this example and hunts; arguments are those of `hunt`. STAMPEDE_PREFIX is where Stampede is installed. Without
+# it, Stampede's source tree installs into its build folder, and a copy of this folder finds Stampede by the PATH.
 set -euo pipefail
 cd "$(dirname "$0")"
-if [[ -z ${STAMPEDE_PREFIX:-} ]]; then
+if [[ -z ${STAMPEDE_PREFIX:-} && -f ../../tools/cmake/StampedeInstall.cmake ]]; then
   STAMPEDE_PREFIX=$(cd ../.. && pwd)/build/installed
   make -C ../.. install PREFIX="$STAMPEDE_PREFIX"
 fi
-cmake -S . -B build -G Ninja -DCMAKE_PREFIX_PATH="$STAMPEDE_PREFIX" >/dev/null
+cmake -S . -B build -G Ninja -DCMAKE_PREFIX_PATH="${STAMPEDE_PREFIX:-}" >/dev/null
 cmake --build build --target asio store
 exec build/asio hunt "$@"

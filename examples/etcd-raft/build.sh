@@ -8,7 +8,11 @@ if ! command -v go >/dev/null || [[ ! -d /usr/share/gocode/src/go.etcd.io/etcd/r
   exit 2
 fi
 package=$here/../../go
-[[ -d $package ]] || package=$here/../../../../stampede/go  # as installed
+[[ -f $package/guard.go ]] || package=$here/../../../../stampede/go  # as installed
+if [[ ! -f $package/guard.go ]]; then  # in a copy of this folder
+  command=$(command -v "${STAMPEDE:-stampede}") || { echo "This example needs stampede on the PATH" >&2; exit 2; }
+  package=$(dirname "$(realpath "$command")")/../share/stampede/go
+fi
 path=${XDG_CACHE_HOME:-$HOME/.cache}/stampede-gopath/$(cksum <<<"$package" | cut -d' ' -f1)
 mkdir -p "$path/src"
 ln -sfn "$package" "$path/src/stampede"

@@ -1,6 +1,7 @@
 """examples/etcd-raft and examples/pysyncobj do what their READMEs say."""
 
 import shlex
+import shutil
 import subprocess
 import sys
 
@@ -16,7 +17,8 @@ slow = pytest.mark.slow
 @pytest.fixture(scope="module")
 def etcd(tmp_path_factory):
     program = tmp_path_factory.mktemp("etcd") / "node"
-    subprocess.run([ETCD / "build.sh", program], check=True)
+    copy = shutil.copytree(ETCD, program.with_name("copy"))  # as users begin
+    subprocess.run([copy / "build.sh", program], check=True)
     return shlex.quote(str(program))
 
 
