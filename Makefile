@@ -26,8 +26,8 @@ RANDOM_HISTORIES ?= 100000
 CLUSTER_SECONDS ?= 0
 # Where `make scoreboard` writes its tables.
 SCOREBOARD_DOC ?= tools/bench/scoreboard.md
-# What those of tools/bench/scoreboard.md were made with.
-SCOREBOARD_ARGS ?= --repeats 7 --cap 30000000
+# What those of tools/bench/scoreboard.md were made with, beside the caps of tools/scoreboard.sh.
+SCOREBOARD_ARGS ?= --repeats 3
 
 help:
 	@echo 'make hunt [ARGS="--for 60s --defect NAME ..."]   hunt Viewstamped Replication'

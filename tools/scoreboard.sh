@@ -11,22 +11,40 @@ kept=$(dirname "$program")
 tables=$(mktemp)
 trap 'rm -f "$tables"' EXIT
 
-printf '# Scoreboard\n\n`make scoreboard` writes this file. [Its page](../docs/scoreboard.md) explains it.\n' >"$tables"
-for protocol in vsr abd raft; do
+# The defects of the protocol $2 in the program $1, with commas, without the harmless and the hard ones.
+defects_of() {
+  "$1" list defects "$2" | awk -v protocol="$2" '
+    NR == FNR { if ($2 == protocol) hard[$3]; hard[$2 "." $3]; next }
+    /^  [^ ]/ { names[++count] = $1; next }
+    /harmless(:| to clients)/ { --count }
+    END { for (i = 1; i <= count; ++i) if (!(names[i] in hard)) print names[i] }' tools/bench/hard-defects.txt - |
+    paste -s -d ,
+}
+
+# table PROGRAM PROTOCOL CAP [options]
+table() {
+  command=$1 protocol=$2 cap=--cap=$3
+  shift 3
+  case "$*" in *--cap*) cap= ;; esac
   printf '\n## %s\n\n' "$protocol"
-  "$program" bench hunting "$protocol" "$@" --format markdown -o "$kept/scoreboard-$protocol.json"
-done >>"$tables"
+  "$command" bench hunting "$protocol" --defects "$(defects_of "$command" "$protocol")" $cap "$@" \
+    --format markdown -o "$kept/scoreboard-$protocol.json"
+}
 
 # An example is a project of its own, and is built as a user would: against the installed tree.
 build=$(cd "$kept/../.." && pwd)
-cmake --build "$build/release" -j "$(nproc)" --target stampede_installed >&2
-cmake --install "$build/release" --prefix "$build/installed" >&2
+cmake --build "$build/release" -j "$(nproc)" --target stampede_installed
+cmake --install "$build/release" --prefix "$build/installed" >/dev/null
 for example in paxos shards; do
-  cmake -S "examples/$example" -B "$build/$example" -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$build/installed" >&2
-  cmake --build "$build/$example" -j "$(nproc)" --target "$example" >&2
-  printf '\n## %s\n\n' "$example"
-  # Raft's defects are planted in one group.
-  if [ "$example" = shards ]; then where=--set=defect_in=shard1; else where=; fi
-  "$build/$example/$example" bench hunting "$@" $where --format markdown -o "$kept/scoreboard-$example.json"
-done >>"$tables"
+  cmake -S "examples/$example" -B "$build/$example" -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$build/installed"
+  cmake --build "$build/$example" -j "$(nproc)" --target "$example"
+done
+
+{
+  printf '# Scoreboard\n\n`make scoreboard` writes this file. [Its page](../../docs/scoreboard.md) explains it, and has the hard defects.\n'
+  for shipped in vsr abd raft; do table "$program" "$shipped" 30000000 "$@"; done
+  table "$build/paxos/paxos" paxos 30000000 "$@"
+  # Raft's defects are planted in one group. An event costs four times as much here, so the cap is lower.
+  table "$build/shards/shards" shards 5000000 --set=defect_in=shard1 "$@"
+} >"$tables"
 cat "$tables" >"${SCOREBOARD_DOC:-tools/bench/scoreboard.md}"
