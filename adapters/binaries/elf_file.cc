@@ -1,10 +1,12 @@
 #include "stampede/binaries/elf_file.h"
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <cxxabi.h>
 #include <elf.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/ucontext.h>
 #include <unistd.h>
 
@@ -18,11 +20,27 @@ namespace {
 
 constexpr Address kPageSize = 4'096;
 
+bool HasBytes(const RealFile& file, std::uint64_t offset, std::uint64_t count) {
+  struct stat status = {};
+  if (fstat(file.number(), &status) != 0) return false;
+  const auto size = static_cast<std::uint64_t>(status.st_size);
+  return count == 0 || (offset <= size && count <= size - offset);
+}
+
+// A segment beyond the room of its file would replace the stack or the stub.
+bool IsSound(const Elf64_Phdr& part, const RealFile& file) {
+  constexpr Address kRoom = Address{1} << 39;
+  return part.p_type != PT_LOAD ||
+         (part.p_vaddr < kRoom && part.p_memsz <= kRoom - part.p_vaddr &&
+          part.p_filesz <= part.p_memsz && HasBytes(file, part.p_offset, part.p_filesz));
+}
+
 // Empty if the file is too short.
 template <class T>
 std::vector<T> ReadAll(const RealFile& file, std::uint64_t offset, std::uint64_t count) {
   constexpr std::uint64_t kMostBytes = 1 << 28;
-  std::vector<T> all(count <= kMostBytes / sizeof(T) ? count : 0);
+  if (count > kMostBytes / sizeof(T) || !HasBytes(file, offset, count * sizeof(T))) return {};
+  std::vector<T> all(count);
   const std::size_t size = all.size() * sizeof(T);
   if (pread(file.number(), all.data(), size, static_cast<off_t>(offset)) !=
       static_cast<ssize_t>(size))
@@ -38,6 +56,8 @@ struct Elf {
       return;
     header = first[0];
     segments = ReadAll<Elf64_Phdr>(file, header.e_phoff, header.e_phnum);
+    if (!std::ranges::all_of(segments, [&](const auto& part) { return IsSound(part, file); }))
+      segments.clear();
   }
   Elf64_Ehdr header{};
   std::vector<Elf64_Phdr> segments;
@@ -52,6 +72,7 @@ struct Loaded {
 std::optional<Loaded> MapElf(const Executable& from, Address base, Guest& guest,
                              std::vector<Mapping>& mappings) {
   const Elf elf(*from.file);
+  if (elf.segments.empty()) return std::nullopt;
   if (elf.header.e_type == ET_EXEC) base = 0;
   Loaded loaded = {base + elf.header.e_entry, 0, elf.segments.size()};
   for (const Elf64_Phdr& part : elf.segments) {

@@ -28,7 +28,8 @@ struct Executable {
   std::string path;
 };
 
-// The dynamic linker that the program needs; "" for none. Nothing unless it is for x86-64.
+// The dynamic linker that the program needs; "" for none. Nothing unless it is whole, and for
+// x86-64.
 std::optional<std::string> LinkerOf(const RealFile& program);
 
 struct ProgramStart {

@@ -1,5 +1,5 @@
-// Fuzzes the lines of a hunt's folder: whatever the bytes, a message or a value that is written as
-// it was read, and that sums with others.
+// Fuzzes the lines of a hunt's folder, and scoreboards: whatever the bytes, a message or a value
+// that is written as it was read, and that sums with others.
 #include <string_view>
 
 #include "stampede/core/check.h"
@@ -7,6 +7,7 @@
 #include "stampede/hunt/folder/corpus.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/folder/hunt_state.h"
+#include "stampede/hunt/scoreboard/scoreboard_file.h"
 #include "tests/fuzz/fuzz_input.h"
 
 namespace {
@@ -28,7 +29,7 @@ bool ReadAs(const stampede::Json& json) {
 bool stampede::ReadFuzzInput(std::string_view text) {
   const auto json = ParseJson(text);
   if (!json.ok()) return false;
-  bool read = false;
+  bool read = ReadScoreboard(text).ok();
   if (const auto state = StateFromJson(*json); state.ok()) {
     read = true;
     NamedCounts sum = state->counts;

@@ -1,0 +1,25 @@
+// Fuzzes the loader of ELF files: whatever the bytes, a refusal or a process whose stub still
+// works. The program is loaded, and never run.
+#include <string_view>
+#include <sys/mman.h>
+#include <vector>
+
+#include "stampede/binaries/elf_file.h"
+#include "stampede/core/check.h"
+#include "tests/fuzz/fuzz_input.h"
+
+bool stampede::ReadFuzzInput(std::string_view text) {
+  binaries::ProgramStart start;
+  start.program = {binaries::RealFile::InMemory(text), "/program"};
+  STAMPEDE_CHECK(!SymbolAt(*start.program.file, text.size() / 2).empty(), "each place has a name");
+  const auto linker = LinkerOf(*start.program.file);
+  if (!linker.has_value()) return false;
+  if (!linker->empty()) start.linker = start.program;
+  binaries::Registers registers{};
+  const auto guest = binaries::Guest::Blank(registers);
+  STAMPEDE_CHECK(guest.ok(), "binaries can run on this machine");
+  std::vector<binaries::Mapping> mappings;
+  const bool is_loaded = LoadProgram(start, **guest, registers, mappings);
+  STAMPEDE_CHECK((*guest)->Map(0, 1, PROT_READ, MAP_PRIVATE) > 0, "the stub still answers");
+  return is_loaded;
+}
