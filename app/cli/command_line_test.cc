@@ -461,6 +461,7 @@ TEST(CommandLine, ListsTheModelsOfHistories) {
   const Result result = Stampede("list models");
   EXPECT_EQ(result.code, 0);
   EXPECT_THAT(result.out, HasSubstr("cas-register"));
+  EXPECT_THAT(result.out, HasSubstr("list-append"));
   EXPECT_THAT(result.out, HasSubstr("delete -> nothing; the value is \"\" then"));
 }
 

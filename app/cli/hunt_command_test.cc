@@ -19,7 +19,8 @@ TEST(HuntCommand, AHuntThatFindsNothingExitsWithZero) {
   EXPECT_EQ(result.code, 0) << result.err;
   EXPECT_THAT(result.out, HasSubstr("hunt seed 1,"));
   EXPECT_THAT(result.out, HasSubstr("20 runs"));
-  EXPECT_THAT(result.out, HasSubstr("Nothing found"));
+  EXPECT_THAT(result.out, testing::ContainsRegex("\nNothing found[^\n]*\n$"));
+  EXPECT_THAT(result.out, testing::Not(HasSubstr("within the first 20 runs")));
 }
 
 TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {

@@ -16,9 +16,9 @@ std::string RequestId::Name() const {
 }
 
 std::string Entry::ToString() const {
-  const std::string what = kind == EntryKind::kGroup ? "group " + group.ToString()
-                           : request == 0            ? "begins"
-                                                     : operation.ToString();
+  if (kind != EntryKind::kGroup && request == 0) return "no-op (term " + Show(term) + ")";
+  const std::string what =
+      kind == EntryKind::kGroup ? "group " + group.ToString() : operation.ToString();
   return Name() + " " + what + " (term " + Show(term) + ")";
 }
 

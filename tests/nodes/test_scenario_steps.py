@@ -170,6 +170,13 @@ def test_a_hunt_from_a_schedule_finds_what_lies_behind_its_end(tmp_path):
     assert code == 0, said
 
 
+@pytest.mark.parametrize("name, says", [("vsr", "is of abd, not of vsr"), ("adb", "'adb'")])
+def test_a_hunt_refuses_the_scenario_of_another_protocol(name, says):
+    file = ROOT / "scenarios/abd/new-old-inversion.json"
+    code, said = stampede("hunt", name, "--from", file, "--runs", 1)
+    assert code == 2 and says in said, said
+
+
 def test_the_jobs_of_a_hunt_from_a_scenario_change_nothing(tmp_path):
     file = scenario(tmp_path, [*WRITTEN, {"crash": "the leader"}, {"settle": True}])
 

@@ -264,8 +264,7 @@ Profile ChoiceOptions::ParseProfile(OptionErrors& errors) const {
   return profile;
 }
 
-ChoiceOptions::ChoiceOptions(const ProtocolRegistry& protocols)
-    : protocols_(protocols), protocol_(protocols.default_protocol().name()) {}
+ChoiceOptions::ChoiceOptions(const ProtocolRegistry& protocols) : protocols_(protocols) {}
 
 void ChoiceOptions::AddTo(Subcommand& command, const Program& program,
                           const std::string& protocol_option, std::string_view protocol_help) {
@@ -300,7 +299,9 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
     for (const std::string_view knob : protocol->knobs()) knobs[name].emplace_back(knob);
   }
   command.Group("The protocol");
+  protocol_ = protocols_.default_protocol().name();  // Add() keeps it for help and completion
   command.Add(protocol_option, protocol_, protocol_help).Offers(names);
+  protocol_.clear();
   command.Add("--replicas", replicas_,
               "Sizes of the group, such as 5, 3,5,7 or 3..7; each run draws one. Default: 3,5,7, "
               "which the protocol may vary. With a layout: of all groups together");
@@ -409,9 +410,8 @@ std::vector<std::string> ChoiceOptions::StartFiles() const {
 
 absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defect) const {
   const std::vector<std::string> files = StartFiles();
-  const bool names_protocol = protocol_ != protocols_.default_protocol().name();
   auto protocol = FindProtocol();
-  if (!protocol.ok() && files.empty()) return protocol.status();
+  if (!protocol.ok() && (files.empty() || files.front() != protocol_)) return protocol.status();
   auto choices = Parse();
   if (!choices.ok()) return choices.status();
   std::string from;
@@ -423,7 +423,7 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
     auto read = ReadStartFile(files, protocols_, *choices);
     if (!read.ok()) return read.status();
     start = *std::move(read);
-    if (names_protocol && protocol.ok() && *protocol != &start->runs->protocol()) {
+    if (!protocol_.empty() && protocol.ok() && *protocol != &start->runs->protocol()) {
       return absl::InvalidArgumentError(files.front() + " is of " +
                                         std::string(start->runs->protocol().name()) + ", not of " +
                                         protocol_);
@@ -436,7 +436,7 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
   ChosenRuns chosen;
   chosen.protocol = *protocol;
   chosen.run_options = run_options;
-  if (names_protocol && files.empty()) {
+  if (*protocol != &protocols_.default_protocol() && files.empty()) {
     chosen.command_options = " --protocol " + protocol_;
   }
   const std::string options = OptionsOf(*choices) + from;

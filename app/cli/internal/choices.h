@@ -63,7 +63,10 @@ class ChoiceOptions {
   void AddWithoutDefect(Subcommand& command, const Program& program,
                         const std::string& protocol_option, std::string_view protocol_help);
 
-  absl::StatusOr<const ProtocolDriver*> FindProtocol() const { return protocols_.Find(protocol_); }
+  absl::StatusOr<const ProtocolDriver*> FindProtocol() const {
+    if (protocol_.empty()) return &protocols_.default_protocol();
+    return protocols_.Find(protocol_);
+  }
 
   // An error names the invalid option.
   absl::StatusOr<ChosenRuns> Open() const { return OpenWithDefect(defect_); }
@@ -83,8 +86,8 @@ class ChoiceOptions {
   void ParseFaults(FaultChoice& choice, OptionErrors& errors) const;
 
   const ProtocolRegistry& protocols_;
-  RunChoices choices_;  // some options write here directly; Parse() fills in the rest
-  std::string protocol_;
+  RunChoices choices_;    // some options write here directly; Parse() fills in the rest
+  std::string protocol_;  // empty: the user has named none
   std::vector<std::string> from_;
   std::string replicas_;
   std::string groups_;

@@ -227,7 +227,10 @@ class OneHunt {
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
     if (reports.ok()) Summarize(result, verdict, *reports, state);
     for (const internal::Gap& gap : verdict.gaps) {
-      if (gap.code == kNeverReached) LogError(gap.text);
+      // A hunt that stops at its first finding has had no chance to reach all.
+      if (gap.code == kNeverReached &&
+          (!has_found || plan_.keep_going || verdict.code == kNeverReached))
+        LogError(gap.text);
       if (gap.code != kWasInterrupted || folder_ == nullptr || !options_.human()) continue;
       std::cout << "Go on: " << program_.Typed(line_typed_) << (options_.resume ? "" : " --resume")
                 << "\n";
@@ -356,7 +359,8 @@ class OneHunt {
       std::cout << "\n"
                 << ShowGaps(gaps, style_)
                 << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
-                << ShowVerdict(result, verdict, elapsed, style_) << std::flush;
+                << ShowRunsMade(result, verdict, elapsed) << ShowVerdict(result, verdict, style_)
+                << std::flush;
       return;
     }
     std::cout << ShowGaps(gaps, style_)
@@ -364,8 +368,9 @@ class OneHunt {
               << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n"
                                     : ShowCoverage(result.totals, protocol))
               << (options_.context.runs_binaries() ? "" : ShowStrategies(chosen_.choices))
-              << ShowVerdict(result, verdict, elapsed, style_) << ShowCost(state)
-              << ShowRepetitions(result, elapsed * plan_.jobs) << std::flush;
+              << ShowRunsMade(result, verdict, elapsed) << ShowCost(state)
+              << ShowRepetitions(result, elapsed * plan_.jobs)
+              << ShowVerdict(result, verdict, style_) << std::flush;
   }
 
   // Writes to --history the history of the first finding's run, or else of the hunt's first run.

@@ -210,10 +210,10 @@ std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
   return text;
 }
 
-std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
-                        std::chrono::duration<double> elapsed, const Style& style) {
+std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verdict,
+                         std::chrono::duration<double> elapsed) {
   const RunTotals& totals = result.totals;
-  if (totals.runs == 0) return "No run was finished, so the hunt is undecided.\n";
+  if (totals.runs == 0) return "";
   const double seconds = SecondsOf(elapsed);
   std::string text = Counted(totals.runs, "run, ", "runs, ") +
                      Counted(totals.events, "event, ", "events, ") +
@@ -231,9 +231,17 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
     text += Counted(totals.brief, "run was", "runs were") + " brief, and judged for safety only.\n";
   }
   if (result.interrupted) text += "Interrupted.\n";
+  if (!result.findings.empty()) return text;
+  return text + "The shortest run had " + WithCommas(totals.fewest_events) + " events.\n";
+}
+
+std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
+                        const Style& style) {
+  const RunTotals& totals = result.totals;
+  if (totals.runs == 0) return "No run was finished, so the hunt is undecided.\n";
   if (!result.findings.empty()) {
     const std::string violating = Counted(result.findings.size(), "run violates", "runs violate");
-    text += Colored(style.red, violating + " an invariant.", style);
+    std::string text = Colored(style.red, violating + " an invariant.", style);
     for (const Finding& extra : result.extra) {
       text += " Another job made run " + std::to_string(extra.run) + " (run seed " +
               std::to_string(extra.outcome.seed) + "), which violates " +
@@ -241,8 +249,7 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
     }
     return text + "\n";
   }
-  text += "The shortest run had " + WithCommas(totals.fewest_events) + " events.\n";
-  if (!result.nondeterministic.empty()) return text;
+  if (!result.nondeterministic.empty()) return "";
   std::vector<std::string> buts;
   if (totals.undecided > 0)
     buts.push_back(Counted(totals.undecided, "run is", "runs are") + " undecided");
@@ -254,8 +261,8 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
       buts.push_back(gap.brief);
   }
   const std::string but = absl::StrJoin(buts, ", and ");
-  if (but.empty()) return text + Colored(style.green, "Nothing found.", style) + "\n";
-  return text + Colored(style.yellow, "Nothing found, but " + but + ": see above.", style) + "\n";
+  if (but.empty()) return Colored(style.green, "Nothing found.", style) + "\n";
+  return Colored(style.yellow, "Nothing found, but " + but + ": see above.", style) + "\n";
 }
 
 std::string ShowCost(const HuntState& state) {
@@ -264,6 +271,9 @@ std::string ShowCost(const HuntState& state) {
                            ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) +
                            " of processor time.";
   if (state.growth.empty()) return text + "\n";
+  // Coverage is sampled, and a hunt with only one sample shows nothing of its growth.
+  if (state.growth.back().first == state.counts.runs)
+    return text + (state.growth.size() > 1 ? " Coverage was still growing.\n" : "\n");
   return text + " Coverage last grew within the first " +
          Counted(state.growth.back().first, "run", "runs") + ".\n";
 }

@@ -40,9 +40,14 @@ std::string ShowCoverage(const RunTotals& totals, const ProtocolDriver& protocol
 // How often each fault, mark, message and change of status occurred.
 std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol, const Style& style);
 
-// The numbers of runs and events, the time taken, and whether anything was found.
+// The numbers of runs and events, and the time taken.
+std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verdict,
+                         std::chrono::duration<double> elapsed);
+
+// The last line of a hunt: whether anything was found. Empty if ShowNondeterminism() has the
+// verdict.
 std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
-                        std::chrono::duration<double> elapsed, const Style& style);
+                        const Style& style);
 
 // The hunt's processor time, and when its coverage (marks, messages, faults, changes of status)
 // last grew. This shows when more runs stop paying off.

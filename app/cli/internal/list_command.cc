@@ -82,6 +82,9 @@ void ListModels() {
   for (const ShippedType& shipped : ShippedTypes()) {
     ListModel(shipped.type.name, shipped.what, shipped.type.operations);
   }
+  PrintNamed("list-append",
+             "transactions that append to lists and read them: docs/transactions.md");
+  PrintNamed("rw-register", "transactions that write registers and read them");
   std::cout << internal::Hint(
       "A model of your own is a struct in C++, checked by stampede::CheckMain: "
       "docs/checking.md\n",

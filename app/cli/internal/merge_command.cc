@@ -96,19 +96,19 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
                      Counted(merged.folders, "folder", "folders") + ", " +
                      WithCommas(merged.ended) + " at an end\n";
   const NamedTotals& totals = merged.state.counts.named;
-  std::string verdict =
-      ShowVerdict(result, decided, std::chrono::duration<double>(merged.state.seconds), style);
+  std::string verdict = ShowVerdict(result, decided, style);
   const auto warning = [&](const std::string& what) { return Colored(style.yellow, what, style); };
   if (!merged.damaged.empty()) {
-    // Drop the verdict's last line, "Nothing found": the damaged files may have held findings.
-    if (result.findings.empty()) verdict.resize(verdict.rfind('\n', verdict.size() - 2) + 1);
+    // The damaged files may have held findings.
+    if (result.findings.empty()) verdict.clear();
     verdict += warning("A part of the files is missing: there may be more.") + "\n";
   }
   text += ShowGaps(decided.gaps, style) +
           (result.totals.runs == 0
                ? ""
                : ShowNeverCameUp(NeverCameUp(totals, PossibleFaultsOf(merged.state)), style)) +
-          ShowCoverage(result.totals, protocol) + verdict;
+          ShowCoverage(result.totals, protocol) +
+          ShowRunsMade(result, decided, std::chrono::duration<double>(merged.state.seconds));
   text += "It took " + ShowSpan(static_cast<std::int64_t>(merged.state.core_seconds * 1e6)) +
           " of processor time.\n";
   for (const std::string& unread : merged.unread) text += "Not read: " + OneLine(unread) + "\n";
@@ -130,7 +130,7 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
                       ShowRange(merged.not_covered.ranges().front()) + " --keep-going --out DIR") +
         "\n";
   }
-  return text + ShowGroups(merged, out, style);
+  return text + verdict + ShowGroups(merged, out, style);
 }
 
 // Lists the folders whose hunts have not ended, the one with the oldest progress first.

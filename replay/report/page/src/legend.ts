@@ -40,7 +40,7 @@ export function legend(): HTMLElement {
   return h(
     'details',
     {class: 'legend menu'},
-    h('summary', {}, 'Signs and keys'),
+    h('summary', {}, 'Legend'),
     h(
       'div',
       {class: 'menu-items wide'},
