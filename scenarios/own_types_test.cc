@@ -15,6 +15,7 @@
 #include "stampede/hunt/findings/scenario_files.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/scenarios/internal/field_probe.h"
+#include "stampede/scenarios/internal/layout_json.h"
 
 namespace stampede {
 namespace {
@@ -241,6 +242,14 @@ TEST(FieldValues, DifferIfTheirValuesDo) {
     return raft::Snapshot(state);
   };
   ExpectAllDiffer<raft::Snapshot>({snapshot(1), snapshot(2)});
+}
+
+TEST(NamesInSteps, LeaveTheValueOfATimerAsItIs) {
+  static constexpr LayoutRole kOneMaster[] = {{.name = "master"}};
+  const ClusterLayout layout(kOneMaster, {1}, 1);
+  const Json step = {{"fire", R"(Retry{key "a"} r0 "b"} r0)"}};
+  EXPECT_EQ(StepWithNames(step, layout)["fire"], R"(Retry{key "a"} r0 "b"} master)");
+  EXPECT_EQ(StepWithNumbers(StepWithNames(step, layout), layout), step);
 }
 
 // As the data of an external node, it may be a number or a string.

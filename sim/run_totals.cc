@@ -39,6 +39,7 @@ void RunTotals::Add(const RunTotals& other) {
   AddAll(struck, other.struck);
   AddAll(by_role, other.by_role);
   AddAll(crash_points, other.crash_points);
+  AddAll(timers, other.timers);
 }
 
 }  // namespace stampede

@@ -84,9 +84,10 @@ struct RunTotals {
   std::vector<Tally> by_role;  // faults, by row of the layout: see struck_by.h
   std::vector<CheckTally> checks;
   std::vector<Tally> crash_points;  // see crash_gaps.h
+  std::vector<Tally> timers;        // as in Coverage
   STAMPEDE_FIELDS(RunTotals, runs, events, fewest_events, undecided, undecided_seed, halted,
                   virtual_time, fingerprint, faults, cuts, marks, measures, received, transitions,
-                  struck, answers, brief, by_role, checks, crash_points)
+                  struck, answers, brief, by_role, checks, crash_points, timers)
 
   void Add(const RunTotals& other);
 };

@@ -92,8 +92,13 @@ Json StepWithNumbers(Json step, const ClusterLayout& layout) {
 // A condition keeps its numbers: "r1.leader == master" would compare with a word.
 Json StepWithNames(Json step, const ClusterLayout& layout) {
   for (const auto& item : step.items()) {
-    if (!IsWithoutNodes(item.key(), item.value()) && !IsCondition(item.key()))
+    if (item.key() == "fire" && item.value().is_string()) {  // the timer's value is any text
+      const std::string text = item.value().get<std::string>();
+      const std::size_t node = text.rfind(' ') + 1;
+      item.value() = text.substr(0, node) + layout.WithNames(text.substr(node));
+    } else if (!IsWithoutNodes(item.key(), item.value()) && !IsCondition(item.key())) {
       Name(item.value(), layout);
+    }
   }
   return step;
 }

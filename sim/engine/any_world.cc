@@ -214,6 +214,7 @@ template <bool kWaited>
     }
     if (!sent.fault.quiet()) CountMessageFault(node.id, effect.to, MessageFault(sent.fault));
   } else if (effect.kind == EffectKind::kSetTimer) {
+    nodes().coverage().OnTimer(node.id, effect.which, /*runs_out=*/false);
     if (has_timer_values_) return EmitTimerWithValue(node, effect);
     timers_.Set(timers_.PlaceOf(node.slot, effect.which),
                 now_ + clocks_[node.slot].Until(effect.delay()), step_, queue_);
@@ -324,6 +325,7 @@ void AnyWorld::TakeMessage(Node& node, const AnyNetwork::Envelope& envelope) {
   const TimerState& state = timers_.at(place);
   has_timer_values_ ? timers_.Free(place) : timers_.Cancel(place);
   cause_.step = state.set_in_step;
+  nodes().coverage().OnTimer(node.id, state.kind, /*runs_out=*/true);
   TakeStep(node, InputKind::kExpire, PackedName(NameKind::kTimer, node.id, state.kind, state.count),
            [&](AnyNodes& all) { all.Expire(state.kind, place); });
 }

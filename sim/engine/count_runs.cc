@@ -26,6 +26,7 @@ RunTotals TotalsOfNoRun(const ProtocolFacts& facts, const AnyChecks& checks) {
   totals.struck.resize(StruckCells(facts.statuses.size()));
   totals.by_role.resize(RoleCells(facts.vocabulary.roles.size()));
   totals.crash_points.resize(CrashPointCells(facts.vocabulary));
+  totals.timers.resize(2 * facts.vocabulary.timers.size());
   checks.Count([&totals](const internal::Judged& judged) {
     const std::string part = judged.part.empty() ? "" : std::string(judged.part) + ".";
     totals.checks.push_back(
@@ -78,6 +79,7 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
   AddCounts(coverage.struck, totals.struck);
   AddCounts(coverage.by_role, totals.by_role);
   AddCounts(coverage.crash_points, totals.crash_points);
+  AddCounts(coverage.timers, totals.timers);
 }
 
 }  // namespace stampede

@@ -14,6 +14,7 @@ void AnyCoverageCounter::Start(const NodeSlots& slots, const ProtocolFacts& fact
   counts_.transitions.assign(statuses_ * statuses_, 0);
   counts_.struck.assign(StruckCells(statuses_), 0);
   vocabulary_ = &facts.vocabulary;
+  counts_.timers.assign(2 * facts.vocabulary.timers.size(), 0);
   counts_.crash_points.assign(CrashPointCells(facts.vocabulary), 0);
   const std::span<const LayoutRole> roles = facts.vocabulary.roles;
   counts_.by_role.assign(RoleCells(roles.size()), 0);

@@ -44,7 +44,9 @@ struct Coverage {
   std::vector<MarkMeasure> measures;        // by P::Mark
   std::vector<std::uint64_t> by_role;       // faults, by row of the layout: see struck_by.h
   std::vector<std::uint64_t> crash_points;  // crashes of replicas in steps: see crash_gaps.h
-  STAMPEDE_FIELDS(Coverage, marks, received, transitions, struck, measures, by_role, crash_points)
+  std::vector<std::uint64_t> timers;        // of replicas, two for each kind: set, and run out
+  STAMPEDE_FIELDS(Coverage, marks, received, transitions, struck, measures, by_role, crash_points,
+                  timers)
 };
 
 // Counts the events that the World reports. The counts never influence the run.
@@ -62,6 +64,9 @@ class AnyCoverageCounter {
   void Start(const NodeSlots& slots, const ProtocolFacts& facts, const ClusterLayout& layout = {});
 
   void OnReceive(std::size_t type) { ++counts_.received[type]; }
+  void OnTimer(NodeId node, std::size_t kind, bool runs_out) {
+    if (!node.is_client()) ++counts_.timers[2 * kind + (runs_out ? 1 : 0)];
+  }
   void OnStatus(std::size_t from, std::size_t to) {
     if (from != to) ++counts_.transitions[from * statuses_ + to];
   }

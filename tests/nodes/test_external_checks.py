@@ -248,3 +248,24 @@ def test_a_guard_that_is_off_is_said_first(program):
     said = quick(program("def step(given): pass", unguarded="the clock is real"), runs=1)[1]
     assert said.splitlines()[1] == "Not guarded: the clock is real", said
     assert "but a guard against the real world was off" in said
+
+
+def test_a_timer_that_never_runs_out_is_named(program, tmp_path):
+    source = """
+def step(given):
+    return [{"do": "set-timer", "name": name, "after": after}
+            for name, after in [("tick", 1000), ("compact", 300_000_000)]]
+"""
+    node = program(source, timers=["unused", "tick", "compact"])
+    for code, said in (
+        hunt(node, "--out", tmp_path / "hunt", runs=3),
+        stampede("status", tmp_path / "hunt", node=node),
+    ):
+        assert code == 0 and said.count("never ran out") == 1 and "timer compact" in said, said
+        assert ", clients" not in said
+
+
+def test_a_finding_that_is_not_shrunk_names_the_role(program):
+    source = 'def step(given): return [{"do": "fail", "claim": "it holds"}]'
+    code, said = hunt(program(source, layout=[{"name": "master"}]), "--no-shrink")
+    assert code == 1 and "taken by master" in said, said

@@ -95,8 +95,8 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
     sizes += ", replicas " + absl::StrJoin(choices.replicas, ",");
   }
   std::string text = "Hunting " + std::string(protocol.title()) + ": hunt seed " +
-                     std::to_string(plan.seed) + ", " + Counted(plan.jobs, "job", "jobs") + sizes +
-                     ", clients " + absl::StrJoin(choices.clients, ",");
+                     std::to_string(plan.seed) + ", " + Counted(plan.jobs, "job", "jobs") + sizes;
+  if (protocol.has_clients()) text += ", clients " + absl::StrJoin(choices.clients, ",");
   if (!choices.defect.empty()) text += ", planted defect " + choices.defect;
   return text + "\n";
 }
@@ -205,6 +205,7 @@ std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
   add("Crashes of a replica in a step, by the input of the step:", named.crash_points);
   add("What the protocol did:", named.marks);
   add("Messages received:", named.received);
+  add("Timers of replicas:", named.timers);
   add("Changes of replicas' status:", named.transitions);
   text += ShowStruck(TableOf(named.struck), style);
   return text;

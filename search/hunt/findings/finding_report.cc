@@ -90,6 +90,10 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   FindingReport report = ReportWithoutStory(finding, options, "");
   report.rule = RuleOf(finding.outcome.violation->invariant, protocol);
   report.strategy = EnumName(runs.StrategyOf(seed));
+  if (!protocol.vocabulary().roles.empty()) {
+    report.node_name =
+        runs.SpecOf(seed).layout(protocol.vocabulary()).NameOf(finding.outcome.violation->node);
+  }
   RunOutputs outputs;
   outputs.command =
       options.recorded_command ? options.recorded_command(seed) : report.replay_command;

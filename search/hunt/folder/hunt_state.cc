@@ -107,6 +107,7 @@ void NamedCounts::Add(const NamedCounts& other) {
   AddTo(named.struck, other.named.struck);
   AddTo(named.by_role, other.named.by_role);
   AddTo(named.crash_points, other.named.crash_points);
+  AddTo(named.timers, other.named.timers);
 }
 
 NamedCounts CountsOf(const RunTotals& totals, const ProtocolDriver& protocol) {
@@ -146,6 +147,10 @@ RunTotals TotalsOf(const NamedCounts& counts, const ProtocolDriver& protocol) {
   totals.crash_points.resize(CrashPointCells(vocabulary));
   for (std::size_t i = 0; i < totals.crash_points.size(); ++i) {
     Find(counts.named.crash_points, CrashPointName(vocabulary, i), totals.crash_points[i]);
+  }
+  totals.timers.resize(2 * vocabulary.timers.size());
+  for (std::size_t i = 0; i < totals.timers.size(); ++i) {
+    Find(counts.named.timers, TimerTallyName(vocabulary, i), totals.timers[i]);
   }
   totals.by_role.resize(RoleCells(vocabulary.roles.size()));
   for (std::size_t i = 0; i < totals.by_role.size(); ++i) {
@@ -192,6 +197,7 @@ Json StateToJson(const HuntState& state) {
   json["struck"] = NamedToJson(state.counts.named.struck);
   json["faults_by_role"] = NamedToJson(state.counts.named.by_role);
   json["crash_points"] = NamedToJson(state.counts.named.crash_points);
+  json["timers"] = NamedToJson(state.counts.named.timers);
   return json;
 }
 
@@ -221,6 +227,7 @@ absl::StatusOr<HuntState> StateFromJson(const Json& json) {
   if (status.ok()) status = ReadTallies(json, "struck", named.struck, May::kBeMissing);
   if (status.ok()) status = ReadTallies(json, "faults_by_role", named.by_role, May::kBeMissing);
   if (status.ok()) status = ReadTallies(json, "crash_points", named.crash_points, May::kBeMissing);
+  if (status.ok()) status = ReadTallies(json, "timers", named.timers, May::kBeMissing);
   if (!status.ok()) return status;
   return state;
 }

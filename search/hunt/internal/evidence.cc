@@ -147,6 +147,20 @@ class HuntGaps {
                            "Hunts restart nodes if their faults and {faults} allow it.")}});
   }
 
+  // Heartbeats use up the events of a run long before a timer of five minutes is due.
+  void AddIdleTimers(const ProtocolDriver& protocol) {
+    if (protocol.vocabulary().is_of_binaries()) return;  // their timers are ours
+    const auto names = protocol.vocabulary().timers;
+    for (std::size_t kind = 0; kind < totals_.timers.size() / 2; ++kind) {
+      if (totals_.timers[2 * kind].times == 0 || totals_.timers[2 * kind + 1].times > 0) continue;
+      if (protocol.has_files() && names[kind] == "resend") continue;  // of simulated sockets
+      const std::string name = "timer " + std::string(names[kind]);
+      gaps_.push_back(
+          {kNothingFound, name,
+           "The " + name + " was set and never ran out, so its handler was not tested."});
+    }
+  }
+
   // A role that declares wipes is hunted for them.
   void AddUnwiped(std::span<const LayoutRole> roles) {
     if (!HasRestarted()) return;
@@ -219,6 +233,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
       });
     }
     if (protocol.has_disks()) gaps.AddUnreadDisks();
+    gaps.AddIdleTimers(protocol);
     gaps.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :

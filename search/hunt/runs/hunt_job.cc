@@ -36,7 +36,7 @@ void ForEachNumber(Totals& totals, const F& f) {
     f(measure.least);
   }
   for (auto* list : {&totals.marks, &totals.received, &totals.transitions, &totals.struck,
-                     &totals.by_role, &totals.crash_points}) {
+                     &totals.by_role, &totals.crash_points, &totals.timers}) {
     for (auto& counted : *list) tally(counted);
   }
   for (auto& check : totals.checks) {

@@ -54,6 +54,10 @@ std::string StruckName(const std::vector<std::string_view>& statuses, std::size_
          std::string(status < statuses.size() ? statuses[status] : kStruckLeading);
 }
 
+std::string TimerTallyName(const Vocabulary& vocabulary, std::size_t index) {
+  return std::string(vocabulary.timers[index / 2]) + (index % 2 == 0 ? ", set" : ", ran out");
+}
+
 std::string RoleFaultName(std::span<const LayoutRole> roles, std::size_t index) {
   const std::size_t row = index / kFaultsOfRole;
   const std::size_t column = index % kFaultsOfRole;
@@ -140,6 +144,10 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
     if (totals.crash_points[i].times == 0) continue;
     named.crash_points.push_back({CrashPointName(vocabulary, i), totals.crash_points[i]});
   }
+  for (std::size_t i = 0; i < totals.timers.size(); ++i) {
+    if (totals.timers[i - i % 2].times > 0)
+      named.timers.push_back({TimerTallyName(vocabulary, i), totals.timers[i]});
+  }
   for (std::size_t i = 0; i < totals.by_role.size(); ++i) {
     std::string name = RoleFaultName(vocabulary.roles, i);
     if (!name.empty()) named.by_role.push_back({std::move(name), totals.by_role[i]});
@@ -193,6 +201,7 @@ Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
   json["struck"] = NamedToJson(named.struck);
   json["faults_by_role"] = NamedToJson(named.by_role);
   json["crash_points"] = NamedToJson(named.crash_points);
+  json["timers"] = NamedToJson(named.timers);
   json["checks"] = ToJson(totals.checks);
   return json;
 }

@@ -39,14 +39,17 @@ struct NamedTotals {
   std::vector<NamedTally> struck;        // "crash in normal"; has leaders only if a fault hit one
   std::vector<NamedTally> by_role;       // "wipe of cache"
   std::vector<NamedTally> crash_points;  // "Prepare, after a write", only those that occurred
+  std::vector<NamedTally> timers;  // "election, set" and "election, ran out", if a replica set it
   STAMPEDE_FIELDS(NamedTotals, faults, marks, measures, received, transitions, struck, by_role,
-                  crash_points)
+                  crash_points, timers)
 };
 NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol);
 // The change of status whose tally is at `index` in RunTotals::transitions.
 std::string TransitionName(const std::vector<std::string_view>& statuses, std::size_t index);
 // The pair of fault and status whose tally is at `index` in RunTotals::struck.
 std::string StruckName(const std::vector<std::string_view>& statuses, std::size_t index);
+// What the tally at `index` in RunTotals::timers counts.
+std::string TimerTallyName(const Vocabulary& vocabulary, std::size_t index);
 // The pair of fault and role whose tally is at `index` in RunTotals::by_role; empty if that is not
 // counted.
 std::string RoleFaultName(std::span<const LayoutRole> roles, std::size_t index);
