@@ -145,7 +145,12 @@
   X(__gethostname_chk, kHarmless) X(readdir_r, kHarmless) X(readdir64_r, kHarmless) \
   X(telldir, kHarmless) X(seekdir, kHarmless) X(thrd_yield, kHarmless) X(tss_create, kHarmless) \
   X(tss_delete, kHarmless) X(tss_get, kHarmless) X(tss_set, kHarmless) \
-  STAMPEDE_REMEMBERING_CALLS(X)
+  STAMPEDE_REMEMBERING_CALLS(X) STAMPEDE_STARTING_CALLS(X)
+
+// Daemons make these as they start. In a hosted class the kernel reports them.
+#define STAMPEDE_STARTING_CALLS(X) \
+  X(setsid, kHarmless) X(setuid, kHarmless) X(seteuid, kHarmless) X(setgid, kHarmless) \
+  X(setegid, kHarmless) X(mlockall, kHarmless) X(pathconf, kHarmless) X(fpathconf, kHarmless)
 
 // These keep something in variables of the C or C++ library, of which each process needs its own.
 #define STAMPEDE_REMEMBERING_CALLS(X) \

@@ -155,6 +155,16 @@ STAMPEDE_EARLY void ForgetLibraryBlock(void* block) {
   if (__atomic_load_n(CountFor(block), __ATOMIC_RELAXED) != 0) EraseLibraryBlock(block);
 }
 
+bool IsStaticMemory(const void* address) {
+  Dl_info object{};
+  return dladdr(address, &object) != 0;
+}
+
+bool IsLibraryBlock(void* block) {
+  const LibraryBlocksLock lock;
+  return library_blocks->contains(reinterpret_cast<std::uintptr_t>(block));
+}
+
 bool IsLibraryBlockOf(void* block, const Arena& owner) {
   const LibraryBlocksLock lock;
   const auto found = library_blocks->find(reinterpret_cast<std::uintptr_t>(block));

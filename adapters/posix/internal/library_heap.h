@@ -19,6 +19,9 @@ bool IsInTheCLibrary(const void* code);
 void NoteLibraryBlock(void* block, std::size_t size, const void* caller, const Arena* owner);
 // Call it before any block of the real heap is freed. It takes a few instructions for other blocks.
 void ForgetLibraryBlock(void* block);
+// Whether the address lies among the constants or variables of a loaded object.
+bool IsStaticMemory(const void* address);
+bool IsLibraryBlock(void* block);
 bool IsLibraryBlockOf(void* block, const Arena& owner);
 // Frees those to which the library has no pointer. A later call frees the rest once it has none.
 void FreeLibraryBlocksOf(const Arena& owner);

@@ -119,16 +119,17 @@ void LinkedProcess::Keep(const void* held, std::unique_ptr<Resource> resource) {
 }
 
 // A flush may wait, so the loop owns no memory.
-void LinkedProcess::FlushResources() {
+Result LinkedProcess::FlushResources() {
+  Result error = 0;
   for (std::uint64_t below = resources_kept_;;) {
     Resource* newest = nullptr;
     for (const auto& [held, resource] : resources) {
       if (resource->age < below && (newest == nullptr || resource->age > newest->age))
         newest = resource.get();
     }
-    if (newest == nullptr) return;
+    if (newest == nullptr) return error;
     below = newest->age;
-    newest->Flush();
+    if (const Result failed = newest->Flush()) error = failed;
   }
 }
 
@@ -251,7 +252,14 @@ bool LinkedProcess::WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> s
 // Time stands still within a step, so a loop that waits by looking would never end.
 void LinkedProcess::NotePolling() {
   constexpr int kMostPolls = 1'000;
+  ++all_polls_;
   if (++polls_ >= kMostPolls) WaitUntil([] { return false; }, env().Now() + Milliseconds(1));
+}
+
+// A poll takes a microsecond, as above. Programs seed random numbers with clock(), so each process
+// begins at another value.
+std::optional<Duration> LinkedProcess::processor_time() const {
+  return Microseconds(id + all_polls_);
 }
 
 // --- Ending --------------------------------------------------------------------------------------
@@ -281,19 +289,23 @@ void LinkedProcess::Exit(int status, Exits how) {
   Die("it exits with status " + std::to_string(status & 255));
 }
 
-Result LinkedProcess::BrokenPipe() {
-  if (sigismember(&blocked_signals, SIGPIPE) == 1) return -EPIPE;
-  const struct sigaction action = signal_actions[SIGPIPE];
-  if (action.sa_handler == SIG_DFL)
-    Fail("the program survives a peer that is gone: SIGPIPE ends it");
-  if (action.sa_handler == SIG_IGN) return -EPIPE;
-  if ((static_cast<unsigned>(action.sa_flags) & SA_RESETHAND) != 0) signal_actions[SIGPIPE] = {};
+bool LinkedProcess::Handle(int signal) {
+  const struct sigaction action = signal_actions[signal];
+  if (action.sa_handler == SIG_DFL) return false;
+  if (action.sa_handler == SIG_IGN) return true;
+  if ((static_cast<unsigned>(action.sa_flags) & SA_RESETHAND) != 0) signal_actions[signal] = {};
   siginfo_t info{};
-  info.si_signo = SIGPIPE;
+  info.si_signo = signal;
   CallBack([&] {
-    (action.sa_flags & SA_SIGINFO) != 0 ? action.sa_sigaction(SIGPIPE, &info, nullptr)
-                                        : action.sa_handler(SIGPIPE);
+    (action.sa_flags & SA_SIGINFO) != 0 ? action.sa_sigaction(signal, &info, nullptr)
+                                        : action.sa_handler(signal);
   });
+  return true;
+}
+
+Result LinkedProcess::BrokenPipe() {
+  if (sigismember(&blocked_signals, SIGPIPE) != 1 && !Handle(SIGPIPE))
+    Fail("the program survives a peer that is gone: SIGPIPE ends it");
   return -EPIPE;
 }
 

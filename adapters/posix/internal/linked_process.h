@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,7 +35,7 @@ namespace stampede::posix::internal {
 class Resource {
  public:
   virtual ~Resource() = default;
-  virtual void Flush() {}
+  virtual Result Flush() { return 0; }
 
   std::uint64_t age = 0;  // how many the process had opened before
 };
@@ -59,6 +60,7 @@ class LinkedProcess final : public Process {
   bool WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync) override;
   void NotePolling() override;
   bool is_alone() const override { return true; }
+  std::optional<Duration> processor_time() const override;
   Result BrokenPipe() override;
   void Print(std::string_view text) override;
   void* Allocate(std::size_t size) override { return arena_.Allocate(size); }
@@ -71,11 +73,13 @@ class LinkedProcess final : public Process {
 
   // Runs code of the program.
   void CallBack(absl::FunctionRef<void()> code);
+  // Runs the handler of the signal, or ignores it. Returns false if its action is the default.
+  bool Handle(int signal);
   [[noreturn]] void Exit(int status, Exits how);
 
   void Keep(const void* held, std::unique_ptr<Resource> resource);
-  // Flushes all of them, the newest first, as glibc does.
-  void FlushResources();
+  // Flushes all of them, the newest first, as glibc does. Returns the last error, or 0.
+  Result FlushResources();
   void SetVariable(std::string_view entry, bool overwrites);
 
   // The rest of its state, which only calls use.
@@ -88,6 +92,7 @@ class LinkedProcess final : public Process {
   sigset_t blocked_signals{};
   std::map<unsigned, void*> keys;   // of pthread_setspecific
   std::map<char*, char*> mappings;  // begin and end
+  std::set<const void*> freed_library_blocks;
   random_data random{};
   std::array<std::int32_t, 32> random_state{};
   drand48_data random48{};
@@ -112,7 +117,8 @@ class LinkedProcess final : public Process {
 
   hosted::internal::Call latest_call_{};
   bool syncs_ = false;
-  int polls_ = 0;
+  int polls_ = 0;  // since it last waited
+  std::int64_t all_polls_ = 0;
   std::uint64_t resources_kept_ = 0;
 };
 

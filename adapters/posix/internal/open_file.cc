@@ -52,6 +52,7 @@ Result CheckRoomForName(Process& process, std::string_view call, std::string_vie
 
 Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode) {
   if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;  // as on NFS: open(2)
+  if (!process.HasFreeDescriptor()) return -EMFILE;
   const int kept = flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_CLOEXEC | O_NOCTTY);
   const bool closes_on_exec = (flags & O_CLOEXEC) != 0;
   const bool creates = (flags & O_CREAT) != 0;

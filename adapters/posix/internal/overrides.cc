@@ -84,18 +84,26 @@ void* AllocateInside(std::size_t size, std::size_t alignment, const void* caller
   return std::memset(block, 0, size);
 }
 
-// Any other block was allocated before the process, by a constructor of a shared library. Each
-// process of the program starts with a pointer to it, so it stays.
+// Returns false if the block is not in use. `caller` is null for operator delete.
+bool FreeBeyondArena(void* block, const void* caller, const Arena& arena) {
+  if (Arena::IsOfSome(block)) return true;
+  auto& freed = LinkedProcess::Running().freed_library_blocks;
+  if (IsInTheCLibrary(caller) || IsLibraryBlockOf(block, arena)) {
+    if (!IsInTheCLibrary(caller)) freed.insert(block);
+    FreeReal(block);
+    return true;
+  }
+  if (caller != nullptr && freed.contains(block) && !IsLibraryBlock(block)) return false;
+  // Any other block was allocated before the process, by a constructor of a shared library. Each
+  // process of the program starts with a pointer to it, so it stays.
+  return !IsStaticMemory(block);
+}
+
 void FreeInside(void* block, const void* caller) {
   const WithoutArena arena;
-  if (arena->Holds(block)) {
-    if (arena->Free(block)) return;
-    const Outside outside;
-    LinkedProcess::Running().Fail("the program frees only memory that is in use");
-  } else if (!Arena::IsOfSome(block) &&
-             (IsInTheCLibrary(caller) || IsLibraryBlockOf(block, *arena))) {
-    FreeReal(block);
-  }
+  if (arena->Holds(block) ? arena->Free(block) : FreeBeyondArena(block, caller, *arena)) return;
+  const Outside outside;
+  LinkedProcess::Running().Fail("the program frees only memory that is in use");
 }
 
 STAMPEDE_EARLY void Free(void* block, const void* caller) {

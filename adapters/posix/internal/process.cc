@@ -46,6 +46,12 @@ void Process::Lacks(std::string_view what) {
        std::string(what));
 }
 
+void Process::CheckBuffer(std::size_t size, std::size_t room) {
+  if (size > room)
+    Fail("the program asked for more bytes than its buffer holds: " + std::string(latest_call()) +
+         "()");
+}
+
 // --- The console ---------------------------------------------------------------------------------
 
 void Process::Print(std::string_view text) {
@@ -74,6 +80,13 @@ void Process::OpenStandardStreams(std::shared_ptr<Description> input) {
 Process::Descriptor& Process::descriptor(int number) {
   if (number >= descriptors()) own_->descriptors.resize(static_cast<std::size_t>(number) + 1);
   return own_->descriptors[static_cast<std::size_t>(number)];
+}
+
+bool Process::HasFreeDescriptor() {
+  for (int number = own_->most_descriptors - 1; number >= 0; --number) {
+    if (!IsOpen(number)) return true;
+  }
+  return false;
 }
 
 Result Process::Open(std::shared_ptr<Description> description, bool closes_on_exec, int least) {

@@ -87,11 +87,15 @@ class Process {
   virtual void NotePolling() = 0;
   // Whether no other thread or process can end a wait.
   virtual bool is_alone() const = 0;
+  // The processor time that it has used. Without it, those clocks follow CLOCK_MONOTONIC.
+  virtual std::optional<Duration> processor_time() const { return std::nullopt; }
 
   [[noreturn]] void Die(std::string how) { Stop({std::move(how), false}); }
   [[noreturn]] void Fail(std::string claim) { Stop({std::move(claim), true}); }
   // The simulated kernel lacks this use of the current call.
   [[noreturn]] void Lacks(std::string_view what);
+  // The check of _FORTIFY_SOURCE: fails the run if `size` exceeds the buffer's `room`.
+  void CheckBuffer(std::size_t size, std::size_t room);
   // Raises SIGPIPE, and returns the error of the write if the program survives it.
   virtual Result BrokenPipe() = 0;
 
@@ -105,6 +109,8 @@ class Process {
 
   // Returns the lowest free descriptor from `least` on.
   Result Open(std::shared_ptr<Description> description, bool closes_on_exec, int least = 0);
+  // A call that fails with EMFILE has no effect, so it asks this first.
+  bool HasFreeDescriptor();
   // Null if the descriptor is not open, or refers to something else.
   template <class T = Description>
   T* Find(int number) {

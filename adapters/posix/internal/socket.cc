@@ -50,6 +50,7 @@ Result Socket::Bind(Endpoint endpoint) {
   };
   const auto is_taken = [&] { return process_.FindAny<Socket>(is_in_the_way) != nullptr; };
   if (endpoint.port != 0 && type == SOCK_STREAM && !reuses &&
+      Option<int>(SOL_SOCKET, SO_REUSEPORT) == 0 &&
       process_.env().Now() < process_.system().ports_taken_until) {
     process_.env().Log(
         "connections of the previous process still hold port {}, and the socket lacks SO_REUSEADDR",

@@ -60,6 +60,7 @@ Result StreamSocket::Listen() {
 
 Result StreamSocket::Accept(int how, Endpoint& from) {
   if (!listens_) return -EINVAL;
+  if (!process_.HasFreeDescriptor()) return -EMFILE;
   Transport& transport = process_.transport();
   if (!Await([&] { return !transport.ListenerOf(place()).waiting.empty(); }, 0, SO_RCVTIMEO))
     return -EAGAIN;

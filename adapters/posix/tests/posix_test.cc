@@ -198,11 +198,30 @@ TEST(Program, ThatWatchesTheClockSeesItMove) {
   EXPECT_EQ(Play("spins").notes, "r0: done\n");
 }
 
+TEST(Program, UsesNoProcessorTimeWhileItSleeps) {
+  EXPECT_EQ(Play("processor-time").notes, "r0: used 0 ms\nr0: has slept and spun\n");
+}
+
+TEST(Program, MayStartAsDaemonsDo) {
+  const Played run = Play("starts-as-daemon");
+  EXPECT_EQ(run.code, 0) << run.out;
+  EXPECT_EQ(
+      run.notes,
+      "r0: file 2\nr0: holds ''\nr0: old process ESRCH\nr0: root EPERM\nr0: reloads\n++++++++");
+}
+
+TEST(Program, LosesNothingByACallThatGetsNoDescriptor) {
+  EXPECT_EQ(Play("no-descriptors").notes, "r0: EMFILE\nr0: EMFILE\nr0: given\nr0: 99\n");
+}
+
 TEST(Program, ThatEndsOrLeavesTheSimulationIsAFinding) {
   for (const auto& [does, says] :
        std::map<std::string, std::string>{{"prints", "status 3"},
                                           {"errx", "status 4"},
                                           {"frees-twice", "frees only"},
+                                          {"frees-a-global", "frees only"},
+                                          {"frees-a-string-twice", "frees only"},
+                                          {"reads-too-much", "more bytes than its buffer holds"},
                                           {"aborts", "abort"},
                                           {"throws", "no more"},
                                           {"sigpipe", "SIGPIPE"},
@@ -395,6 +414,16 @@ TEST(Files, AFullDiskExcusesTheProgramThatSeesIt) {
   EXPECT_EQ(after("outlasts-full-disk"), 1);
 }
 
+TEST(Files, ARelativeSeekStartsBehindTheBufferedWrite) {
+  EXPECT_EQ(Play("updates-in-place").notes, "r0: gXvYn\n");
+}
+
+TEST(Files, AFlushOfAllReportsAFullDisk) {
+  EXPECT_EQ(Play("flushes-all").notes, "r0: 0\n");
+  EXPECT_EQ(Play("flushes-all", R"({"full-disk": "r0", "for": "10ms"}, {"run": "1s"})").notes,
+            "r0: ENOSPC\n");
+}
+
 TEST(Files, InAFolderNamedByAQuestionMarkSurviveACrash) {
   EXPECT_EQ(
       Play("odd-folder", R"({"run": "20ms"}, {"crash": "r0"}, {"restart": "r0"}, {"run": "1ms"})")
@@ -435,6 +464,12 @@ TEST(Sockets, OfOneNodeTellItsAddressesApart) {
       "r0: any a:10.0.0.1 a:127.0.0.1 a:127.0.0.1 a:127.0.0.1 a:10.0.0.1 a:127.0.0.7\n";
   const std::string two = "r0: two EADDRINUSE a:10.0.0.1 b:127.0.0.1 ";
   EXPECT_EQ(Play("calls-itself").notes, any + two + "ECONNREFUSED\n" + any + two + "lost\n");
+}
+
+TEST(Sockets, GetTheirPortAfterAKillWithSoReuseport) {
+  const Played run = Play("reuses-port", R"({"run": "1ms"}, {"crash": "r0", "loss": "killed"},
+      {"restart": "r0"}, {"run": "1ms"})");
+  EXPECT_EQ(run.notes, "0 0 EADDRINUSE 0 ");
 }
 
 TEST(Sockets, CarryAMegabyteThroughFullBuffersFragmentsAndACut) {

@@ -34,7 +34,9 @@
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
+#include <sys/times.h>
 #include <sys/utsname.h>
+#include <syslog.h>
 #include <thread>
 #include <unistd.h>
 #include <utility>
@@ -45,6 +47,8 @@
 #include "stampede/posix/tests/random_calls.h"
 
 extern "C" int ConstructionsOfProbeLibrary();
+// What read() becomes under _FORTIFY_SOURCE.
+ssize_t FortifiedRead(int file, void* bytes, std::size_t size, std::size_t room) asm("__read_chk");
 
 namespace {
 
@@ -321,6 +325,34 @@ void KeepsStateInTheLibraries() {
        std::string(date + 11, 8) + (finds ? " found" : " lost"));
 }
 
+void StartsAsADaemon() {
+  closefrom(STDERR_FILENO);
+  Note("file " + Said(creat("/data/log", 0600)));
+  syslog(LOG_INFO, "started");
+  Note("holds '" + Content("/data/log") + "'");
+  Note("old process " + Said(kill(getpid() + 1, 0)));
+  Note("root " + Said(setuid(0)));
+  std::signal(SIGHUP, [](int) { Note("reloads"); });
+  std::array<std::int32_t, 16> words = {};
+  char* const state = reinterpret_cast<char*>(words.data());
+  for (const bool works : {kill(getpid(), SIGHUP) == 0, setsid() == getpid(), setgid(getgid()) == 0,
+                           mlockall(MCL_CURRENT) == 0, pathconf("/data", _PC_NAME_MAX) == 255,
+                           std::tmpfile() != nullptr, gethostbyname2("r0", AF_INET) != nullptr,
+                           setstate(initstate(1, state, sizeof(words))) == state})
+    notes->Add(works ? "+" : "-");
+}
+
+void MeasuresItsProcessorTime() {
+  tms used = {};
+  const clock_t ticks = times(&used);
+  const clock_t before = clock();
+  usleep(100'000);
+  Note("used " + Said((clock() - before) / 1'000) + " ms");
+  while (clock() - before < 5'000) {
+  }
+  Note(times(&used) - ticks >= 10 ? "has slept and spun" : "too early");
+}
+
 // The C library allocates 4 MB for it, and a time zone and a locale for itself.
 void LetsTheLibraryAllocate() {
   constexpr int kMuch = 1'000'000;
@@ -365,6 +397,23 @@ void LeavesAFullDisk(bool waits_for_room) {
   notes->Add("full ");
   while (waits_for_room && statvfs("/data", &disk) == 0 && disk.f_bavail == 0) usleep(1'000);
   _exit(1);
+}
+
+void UpdatesAFileInPlace() {
+  FILE* const file = std::fopen("/etc/probe.conf", "r+");
+  std::fseek(file, 1, SEEK_SET);
+  for (const char letter : {'X', 'Y'}) {
+    std::fputc(letter, file);
+    std::fseek(file, 1, SEEK_CUR);
+  }
+  std::fclose(file);
+  Note(Content("/etc/probe.conf"));
+}
+
+void FlushesAllFiles() {
+  std::fputs("x", std::fopen("/etc/probe.conf", "a"));
+  usleep(1'000);
+  Note(Said(std::fflush(nullptr)));
 }
 
 void WritesThreeFiles() {
@@ -453,6 +502,29 @@ void CallsItself() {
     for (const char* const to : {"10.0.0.1", "127.0.0.1", "127.0.0.5"})
       seen += Reached(type, "0.0.0.0", to, 7002, {own, loopback});
     Note(seen);
+  }
+}
+
+void RunsOutOfDescriptors() {
+  const int listener = BoundTo(SOCK_STREAM, "127.0.0.1", 7001);
+  Reached(SOCK_STREAM, "0.0.0.0", "127.0.0.1", 7001, {});
+  while (dup(0) >= 0) {
+  }
+  Note(Said(creat("/etc/probe.conf", 0600)));
+  Note(Said(accept(listener, nullptr, nullptr)));
+  close(99);
+  Note(Content("/etc/probe.conf"));
+  Note(Said(accept(listener, nullptr, nullptr)));
+}
+
+void BindsWithAndWithoutReusingThePort() {
+  const sockaddr_in address = {AF_UNSPEC, htons(7000), {}, {}};
+  for (const int reuses : {0, 1}) {
+    const int number = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(number, SOL_SOCKET, SO_REUSEPORT, &reuses, sizeof(reuses));
+    notes->Add(Said(bind(number, reinterpret_cast<const sockaddr*>(&address), sizeof(address))) +
+               " ");
+    close(number);
   }
 }
 
@@ -546,6 +618,26 @@ int main(int, char** argv) {
          std::free(block);
          std::free(block);  // NOLINT
        }},
+      {"frees-a-global",
+       [] {
+         void* volatile block = &counted;
+         std::free(block);  // NOLINT
+       }},
+      {"frees-a-string-twice",
+       [] {
+         char* text = nullptr;
+         if (asprintf(&text, "%d", counted) < 0) return;
+         void* volatile block = text;
+         std::free(block);
+         std::free(block);  // NOLINT
+       }},
+      {"reads-too-much", [] { FortifiedRead(0, &counted, 8, sizeof(counted)); }},
+      {"starts-as-daemon", StartsAsADaemon},
+      {"processor-time", MeasuresItsProcessorTime},
+      {"updates-in-place", UpdatesAFileInPlace},
+      {"flushes-all", FlushesAllFiles},
+      {"no-descriptors", RunsOutOfDescriptors},
+      {"reuses-port", BindsWithAndWithoutReusingThePort},
       {"changes-folder",
        [] {
          stampede::posix::ChangeFolder(seed);

@@ -24,6 +24,16 @@ void Complain(int error, const char* format, va_list values) {
   std::fputc('\n', stderr);
 }
 
+// The line goes straight into the story: in a daemon, descriptor 2 may be a file of data.
+void LogToSystem(const char* format, va_list values) {
+  if (current_arena == nullptr) return Complain(0, format, values);
+  char* line = nullptr;
+  if (vasprintf(&line, format, values) < 0) return;
+  const Outside outside;
+  LinkedProcess::Running().Print(std::string(line) + "\n");
+  std::free(line);
+}
+
 // AddressSanitizer remembers a stream of memory until it is closed, and a crash closes none. It
 // would stop at the next stream with the same address, so it does not learn of them.
 template <class Function>
@@ -93,18 +103,17 @@ void ErrorAtLine(int status, int error, const char* file, unsigned line, const c
   if (status != 0) std::exit(status);
 }
 
-// The system's log is the standard error.
 void VsyslogChecked(int, int, const char* format, va_list values) {
-  Complain(0, format, values);
+  LogToSystem(format, values);
 }
 void Vsyslog(int, const char* format, va_list values) {
-  Complain(0, format, values);
+  LogToSystem(format, values);
 }
 void Syslog(int, const char* format, ...) {
-  STAMPEDE_WITH_VALUES(Complain(0, format, values));
+  STAMPEDE_WITH_VALUES(LogToSystem(format, values));
 }
 void SyslogChecked(int, int, const char* format, ...) {
-  STAMPEDE_WITH_VALUES(Complain(0, format, values));
+  STAMPEDE_WITH_VALUES(LogToSystem(format, values));
 }
 
 int Vdprintf(int number, const char* format, va_list values) {

@@ -40,6 +40,16 @@ Result WriteAt(Process& process, int number, const char* bytes, std::size_t size
   return file->may_write() ? file->WriteAt(offset, {bytes, size}) : -EBADF;
 }
 
+Result ReadChecked(Process& process, int number, char* bytes, std::size_t size, std::size_t room) {
+  process.CheckBuffer(size, room);
+  return Read(process, number, bytes, size);
+}
+Result ReadAtChecked(Process& process, int number, char* bytes, std::size_t size,
+                     std::int64_t offset, std::size_t room) {
+  process.CheckBuffer(size, room);
+  return ReadAt(process, number, bytes, size, offset);
+}
+
 bool IsCount(int count) {
   return 0 <= count && count <= IOV_MAX;
 }
@@ -100,6 +110,9 @@ Result CloseRange(Process& process, unsigned first, unsigned last, unsigned flag
     if ((flags & CLOSE_RANGE_CLOEXEC) == 0) Close(process, number);
   }
   return 0;
+}
+Result CloseFrom(Process& process, int first) {
+  return CloseRange(process, static_cast<unsigned>(std::max(first, 0)), UINT_MAX, 0);
 }
 
 Result DuplicateFrom(Process& process, int number, int least, bool closes_on_exec) {
@@ -180,9 +193,11 @@ Result IsTerminal(Process& process, int number) {
 
 void AddDescriptorCalls(CallTable& table) {
   using enum Call;
-  table.Add<Read>(k_read, k___read_chk);
+  table.Add<Read>(k_read);
+  table.Add<ReadChecked>(k___read_chk);
   table.Add<Write>(k_write);
-  table.Add<ReadAt>(k_pread, k_pread64, k___pread_chk, k___pread64_chk);
+  table.Add<ReadAt>(k_pread, k_pread64);
+  table.Add<ReadAtChecked>(k___pread_chk, k___pread64_chk);
   table.Add<WriteAt>(k_pwrite, k_pwrite64);
   table.Add<ReadParts>(k_readv);
   table.Add<WriteParts>(k_writev);
@@ -192,6 +207,7 @@ void AddDescriptorCalls(CallTable& table) {
   table.Add<SendFile>(k_sendfile, k_sendfile64);
   table.Add<Close>(k_close);
   table.Add<CloseRange>(k_close_range);
+  table.Add<CloseFrom>(k_closefrom);
   table.Add<Duplicate>(k_dup);
   table.Add<DuplicateTo>(k_dup2);
   table.Add<DuplicateWith>(k_dup3);

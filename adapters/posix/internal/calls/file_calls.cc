@@ -238,6 +238,20 @@ Result StatVolumeOf(Process& process, int number, Status* status) {
   return process.IsOpen(number) ? DescribeVolume(process, status) : -EBADF;
 }
 
+Result LimitOfFiles(int name) {
+  if (name == _PC_NAME_MAX) return NAME_MAX;
+  if (name == _PC_PATH_MAX) return PATH_MAX;
+  if (name == _PC_PIPE_BUF) return PIPE_BUF;
+  return -EINVAL;
+}
+Result LimitOfPath(Process& process, const char* path, int name) {
+  const Result missing = Exists(process, path);
+  return missing != 0 ? missing : LimitOfFiles(name);
+}
+Result LimitOfOpen(Process& process, int number, int name) {
+  return process.IsOpen(number) ? LimitOfFiles(name) : -EBADF;
+}
+
 // Allocates if `buffer` is null.
 Result CopyPath(Process& process, std::uint64_t inode, char* buffer, std::size_t size) {
   const std::string path = AbsolutePathOf(process.volume().image(), inode);
@@ -378,6 +392,8 @@ void AddFileCalls(CallTable& table) {
   table.Add<StatVolumeOf<struct statvfs>>(k_fstatvfs, k_fstatvfs64);
   table.Add<StatVolume<struct statfs>>(k_statfs, k_statfs64);
   table.Add<StatVolumeOf<struct statfs>>(k_fstatfs, k_fstatfs64);
+  table.Add<LimitOfPath>(k_pathconf);
+  table.Add<LimitOfOpen>(k_fpathconf);
   table.Add<OldStatOpen>(k___fxstat, k___fxstat64);
   table.Add<OldStatAt>(k___fxstatat, k___fxstatat64);
   table.Add<OldStatPath>(k___xstat, k___xstat64, k___lxstat, k___lxstat64);

@@ -182,6 +182,15 @@ Result Random(LinkedProcess& process) {
 Result SeedRandom(LinkedProcess& process, unsigned seed) {
   return srandom_r(seed, &process.random);
 }
+// The word before the state tells its size.
+Result NewRandomState(LinkedProcess& process, unsigned seed, char* state, std::size_t size) {
+  const Result old = ResultOf(process.random.state - 1);
+  return initstate_r(seed, state, size, &process.random) == 0 ? old : -EINVAL;
+}
+Result UseRandomState(LinkedProcess& process, char* state) {
+  const Result old = ResultOf(process.random.state - 1);
+  return setstate_r(state, &process.random) == 0 ? old : -EINVAL;
+}
 template <class Number, int (*kDraw)(drand48_data*, Number*)>
 Result Random48(LinkedProcess& process) {
   Number number = 0;
@@ -238,6 +247,8 @@ void AddLibraryCalls(CallTable& table) {
   table.Add<Succeed>(k_tzset);
   table.Add<Random>(k_rand, k_random);
   table.Add<SeedRandom>(k_srand, k_srandom);
+  table.Add<NewRandomState, Fails::kWithNull>(k_initstate);
+  table.Add<UseRandomState, Fails::kWithNull>(k_setstate);
   table.Add<Random48<std::int64_t, lrand48_r>, Fails::kNever>(k_lrand48);
   table.Add<Random48<std::int64_t, mrand48_r>, Fails::kNever>(k_mrand48);
   table.Add<Random48<double, drand48_r>, Fails::kNever>(k_drand48);

@@ -132,6 +132,10 @@ Result HostByName(LinkedProcess& process, const char* name) {
                  AF_INET, sizeof(in_addr), entry->addresses};
   return ResultOf(&entry->host);
 }
+Result HostInFamily(LinkedProcess& process, const char* name, int family) {
+  h_errno = HOST_NOT_FOUND;
+  return family == AF_INET ? HostByName(process, name) : 0;
+}
 
 // There is one user besides root, with a group of the same name. `key` is a name or a number.
 template <class Entry, class Key>
@@ -179,6 +183,7 @@ void AddLookupCalls(CallTable& table) {
   table.Add<FreeFound>(k_freeaddrinfo);
   table.Add<NameOfAddress, Fails::kNever>(k_getnameinfo);
   table.Add<HostByName>(k_gethostbyname);
+  table.Add<HostInFamily>(k_gethostbyname2);
   table.Add<FindAccount<passwd, const char*>>(k_getpwnam);
   table.Add<FindAccount<passwd, uid_t>>(k_getpwuid);
   table.Add<FindAccount<group, const char*>>(k_getgrnam);

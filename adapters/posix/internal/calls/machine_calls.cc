@@ -40,6 +40,9 @@ Result SystemName(Process& process, utsname* name) {
 Result User(Process&) {
   return Process::kUser;
 }
+Result BecomeUser(Process&, uid_t user) {
+  return user == Process::kUser ? 0 : -EPERM;
+}
 Result Processors(Process&) {
   return 1;
 }
@@ -86,6 +89,7 @@ void AddMachineCalls(CallTable& table) {
   table.Add<HostName>(k_gethostname, k___gethostname_chk);
   table.Add<SystemName>(k_uname);
   table.Add<User>(k_getuid, k_geteuid, k_getgid, k_getegid);
+  table.Add<BecomeUser>(k_setuid, k_seteuid, k_setgid, k_setegid);
   table.Add<Processors>(k_get_nprocs, k_get_nprocs_conf);
   table.Add<Affinity>(k_sched_getaffinity);
   table.Add<Succeed>(k_sched_getcpu);

@@ -42,14 +42,20 @@ Result OnExit(LinkedProcess& process, void (*handler)(int, void*), void* argumen
   return 0;
 }
 
-// --- Signals. Only SIGPIPE is ever raised. -------------------------------------------------------
+// --- Signals. None comes from outside. -----------------------------------------------------------
 
 Result Raise(LinkedProcess& process, int signal) {
   if (signal == SIGABRT) return Abort(process);
+  if (signal == 0) return 0;
+  if (sigismember(&process.blocked_signals, signal) == 0 && process.Handle(signal)) return 0;
   process.Lacks("with the signal " + std::to_string(signal));
 }
 Result RaiseInThread(LinkedProcess& process, pthread_t, int signal) {
-  return signal == 0 ? 0 : Raise(process, signal);
+  return Raise(process, signal);
+}
+// The node has no other process, so the id in an old pid file names none.
+Result SendSignal(LinkedProcess& process, pid_t to, int signal) {
+  return to == 0 || to == process.id || to == -process.id ? Raise(process, signal) : -ESRCH;
 }
 Result SetAction(LinkedProcess& process, int signal, const struct sigaction* action,
                  struct sigaction* old) {
@@ -227,6 +233,7 @@ void AddProcessCalls(CallTable& table) {
   table.Add<OnExit>(k_on_exit);
   table.Add<RaiseInThread>(k_pthread_kill);
   table.Add<Raise>(k_raise);
+  table.Add<SendSignal>(k_kill);
   table.Add<SetAction>(k_sigaction);
   table.Add<SetHandler<>>(k_signal);
   table.Add<SetHandler<SA_RESETHAND>>(k___sysv_signal);  // what signal() means in strict C
@@ -237,11 +244,11 @@ void AddProcessCalls(CallTable& table) {
   table.Add<MaskByBits<SIG_BLOCK>>(k_sigblock);
   table.Add<MaskByBits<SIG_SETMASK>>(k_sigsetmask);
   table.Add<SetSignalMask>(k_sigprocmask, k_pthread_sigmask);
-  table.Add<ProcessId>(k_getpid, k_gettid);
+  table.Add<ProcessId>(k_getpid, k_gettid, k_setsid);
   table.Add<SetVariable>(k_setenv);
   table.Add<PutVariable>(k_putenv);
   table.Add<CreateKey>(k_pthread_key_create, k_tss_create);
-  table.Add<Succeed>(k_pthread_key_delete);
+  table.Add<Succeed>(k_pthread_key_delete, k_mlockall);
   table.Add<GetOfKey, Fails::kNever>(k_pthread_getspecific, k_tss_get);
   table.Add<SetOfKey, Fails::kNever>(k_pthread_setspecific, k_tss_set);
   table.Add<CopyAtMost, Fails::kWithNull>(k_strndup);

@@ -90,6 +90,10 @@ Result Bind(Process& process, int number, const void* address, socklen_t size) {
   return WithSocket(process, number, [&](Socket& socket) {
     Endpoint endpoint;
     const Result error = ReadAddress(address, size, endpoint);
+    // Linux forgives an address of zeros whose family was never set.
+    if (error == -EAFNOSUPPORT && endpoint.host == INADDR_ANY &&
+        static_cast<const sockaddr*>(address)->sa_family == AF_UNSPEC)
+      return socket.Bind(endpoint);
     return error != 0 ? error : socket.Bind(endpoint);
   });
 }
@@ -168,12 +172,14 @@ Result ReceiveFrom(Process& process, int number, char* bytes, std::size_t size, 
 Result Receive(Process& process, int number, char* bytes, std::size_t size, int how) {
   return ReceiveFrom(process, number, bytes, size, how, nullptr, nullptr);
 }
-Result ReceiveChecked(Process& process, int number, char* bytes, std::size_t size, std::size_t,
+Result ReceiveChecked(Process& process, int number, char* bytes, std::size_t size, std::size_t room,
                       int how) {
+  process.CheckBuffer(size, room);
   return Receive(process, number, bytes, size, how);
 }
-Result ReceiveFromChecked(Process& process, int number, char* bytes, std::size_t size, std::size_t,
-                          int how, void* address, socklen_t* address_size) {
+Result ReceiveFromChecked(Process& process, int number, char* bytes, std::size_t size,
+                          std::size_t room, int how, void* address, socklen_t* address_size) {
+  process.CheckBuffer(size, room);
   return ReceiveFrom(process, number, bytes, size, how, address, address_size);
 }
 Result ReceiveMessage(Process& process, int number, msghdr* message, int how) {

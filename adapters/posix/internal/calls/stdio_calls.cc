@@ -51,7 +51,7 @@ class StdioFile final : public Resource {
     __fpurge(file_);
     std::fclose(file_);
   }
-  void Flush() override { std::fflush(file_); }
+  Result Flush() override { return __fpending(file_) == 0 || std::fflush(file_) == 0 ? 0 : -errno; }
   std::FILE* file() const { return file_; }
 
  private:
@@ -71,6 +71,9 @@ class StdioFile final : public Resource {
          done += static_cast<std::size_t>(std::max<ssize_t>(more, 0)))
       more =
           AsProgram(cookie, [&](int number) { return write(number, bytes + done, size - done); });
+    // glibc advances its cached position only for a real file. A relative fseek starts from it.
+    auto& position = static_cast<StdioFile*>(cookie)->file_->_offset;
+    if (position >= 0) position += static_cast<off64_t>(done);
     return static_cast<ssize_t>(done);
   }
   static int Seek(void* cookie, off64_t* offset, int whence) {
@@ -94,7 +97,11 @@ class StdioFile final : public Resource {
 class OwnFile final : public Resource {
  public:
   OwnFile(LinkedProcess& process, std::FILE* file) : process_(process), file_(file) {}
-  void Flush() override { CallAsProgram(process_, Call::k_fflush, {ResultOf(file_)}); }
+  Result Flush() override {
+    return __fpending(file_) == 0 || CallAsProgram(process_, Call::k_fflush, {ResultOf(file_)}) == 0
+               ? 0
+               : -EIO;
+  }
 
  private:
   LinkedProcess& process_;
@@ -136,6 +143,15 @@ Result OpenStdio(LinkedProcess& process, const char* path, const char* mode) {
   const Result number = OpenInMode(process, path, mode);
   return number < 0 ? number : OpenStdioOn(process, static_cast<int>(number), mode);
 }
+Result OpenNamelessStdio(LinkedProcess& process) {
+  int number = -1;
+  process.CallBack([&] {
+    char path[] = "/tmp/tmpfXXXXXX";
+    number = mkstemp(path);
+    if (number >= 0) unlink(path);
+  });
+  return number < 0 ? -errno : OpenStdioOn(process, number, "w+");
+}
 
 Result Reopen(LinkedProcess& process, const char* path, const char* mode, std::FILE* file) {
   const int own = Console::DescriptorOf(file);
@@ -168,10 +184,7 @@ Result SetBuffer(LinkedProcess& process, std::FILE* file, std::int64_t a, std::i
 }
 
 Result FlushStdio(LinkedProcess& process, std::FILE* file) {
-  if (file == nullptr) {
-    process.FlushResources();
-    return 0;
-  }
+  if (file == nullptr) return process.FlushResources();
   return CallAsProgram(process, Call::k_fflush, {ResultOf(file)}) == 0 ? 0 : -errno;
 }
 Result FlushAll(LinkedProcess& process) {
@@ -264,6 +277,7 @@ void AddStdioCalls(CallTable& table) {
   using enum Call;
   table.Add<OpenStdio, Fails::kWithNull>(k_fopen, k_fopen64);
   table.Add<OpenStdioOn, Fails::kWithNull>(k_fdopen);
+  table.Add<OpenNamelessStdio, Fails::kWithNull>(k_tmpfile, k_tmpfile64);
   table.Add<Reopen, Fails::kWithNull>(k_freopen, k_freopen64);
   table.Add<OpenMemory, Fails::kWithNull>(k_fmemopen);
   table.Add<CloseStdio>(k_fclose);

@@ -1,6 +1,7 @@
 // The calls about time and random numbers.
 #include <ctime>
 #include <sys/time.h>
+#include <sys/times.h>
 
 #include "stampede/posix/internal/call_table.h"
 #include "stampede/posix/internal/clocks.h"
@@ -16,7 +17,10 @@ Result ReadClock(Process& process, clockid_t clock, timespec* time) {
   const auto origin = process.system().clocks.OriginOf(clock);
   if (!origin.has_value()) return -EINVAL;
   process.NotePolling();
-  *time = TimespecOf(process.env().Now() - LocalTime() + *origin);
+  const Duration passed = process.env().Now() - LocalTime() + *origin;
+  const bool is_of_processor =
+      clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+  *time = TimespecOf(is_of_processor ? process.processor_time().value_or(passed) : passed);
   return 0;
 }
 Result Resolution(Process& process, clockid_t clock, timespec* resolution) {
@@ -43,9 +47,15 @@ Result ProcessorTime(Process& process) {
   ReadClock(process, CLOCK_PROCESS_CPUTIME_ID, &now);
   return SpanOf(now).microseconds();
 }
+Result Ticks(Process& process, tms* used) {
+  constexpr std::int64_t kMicrosecondsPerTick = 10'000;
+  if (used != nullptr) *used = {ProcessorTime(process) / kMicrosecondsPerTick, 0, 0, 0};
+  timespec now{};
+  ReadClock(process, CLOCK_MONOTONIC, &now);
+  return SpanOf(now).microseconds() / kMicrosecondsPerTick;
+}
 
-// --- Sleeping
-// -------------------------------------------------------------------------------------
+// --- Sleeping ------------------------------------------------------------------------------------
 
 void SleepUntil(Process& process, std::optional<LocalTime> deadline) {
   process.NotePolling();
@@ -122,6 +132,7 @@ void AddTimeCalls(CallTable& table) {
   table.Add<TimeInSeconds>(k_time);
   table.Add<TimeOfC>(k_timespec_get);
   table.Add<ProcessorTime>(k_clock);
+  table.Add<Ticks>(k_times);
   table.Add<SleepOn, Fails::kNever>(k_clock_nanosleep);
   table.Add<SleepFor>(k_nanosleep, k_thrd_sleep);
   table.Add<SleepSeconds>(k_sleep);
