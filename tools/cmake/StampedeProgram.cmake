@@ -40,6 +40,8 @@ INSERT AFTER .data;
   target_link_libraries(${name}_program PRIVATE ${ARG_LIBRARIES} INTERFACE stampede::posix)
   stampede_optimization(optimization)
   target_compile_options(${name}_program PRIVATE ${optimization} -fno-semantic-interposition -ftls-model=initial-exec)
+  # The padding of a struct on the stack would hold what an earlier run has left there, and reach files and peers.
+  target_compile_options(${name}_program PRIVATE $<$<COMPILE_LANGUAGE:C,CXX>:-ftrivial-auto-var-init=pattern>)
   target_link_options(${name}_program PRIVATE -fuse-ld=bfd LINKER:-T,${scripts}.ld LINKER:--version-script=${scripts}.exports
     LINKER:--defsym=stampede_main_${name}=main LINKER:-z,now LINKER:-z,relro LINKER:--as-needed)
   set_property(TARGET ${name}_program APPEND PROPERTY LINK_DEPENDS ${scripts}.ld ${scripts}.exports)
