@@ -4,6 +4,7 @@
 #include "stampede/binaries/driver.h"
 #include "stampede/core/internal/caveats.h"
 #include "stampede/hunt/process/child_process.h"
+#include "stampede/maelstrom/availability.h"
 #include "stampede/maelstrom/options.h"
 #include "stampede/maelstrom/protocol.h"
 #include "stampede/replay/driver/define_checks.h"
@@ -35,6 +36,19 @@ struct WireProtocol {
         seen.node.is_client() ? seen.client().misfit : seen.replica().misfit;
     if (!misfit.has_value()) return std::nullopt;
     return Violated(kInfo, seen, misfit->summary, misfit->details);
+  }
+};
+
+struct AllChecks : harness::Checks<Maelstrom, WireProtocol, Availability> {
+  void Count(internal::JudgedSink sink) const {
+    // The set shows its invariants only to those who may change them.
+    const auto& availability =
+        std::get<Availability>(const_cast<AllChecks*>(this)->memory().invariants);
+    Checks::Count([&](internal::Judged judged) {
+      if (judged.check == Availability::kInfo.name) judged.is_on &= availability.is_total();
+      sink(judged);
+    });
+    availability.CountSuccesses(sink);
   }
 };
 
@@ -78,8 +92,7 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   table.options = std::make_unique<ProtocolOptions<Maelstrom>>();
   table.values = std::make_unique<internal::ProtocolValues<Maelstrom>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Maelstrom>()); };
-  table.checks = std::make_unique<
-      internal::DriverChecks<Maelstrom, harness::Checks<Maelstrom, WireProtocol>>>();
+  table.checks = std::make_unique<internal::DriverChecks<Maelstrom, AllChecks>>();
   return internal::NewDriver(std::move(table));
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -71,9 +72,29 @@ absl::StatusOr<Json> FaultsOf(const Words& nemeses) {
               {"off", ToJson(OtherFaultKinds(on))}};
 }
 
+// The program that the first line of a script names; "" if there is none.
+std::string InterpreterOf(const fs::path& script) {
+  std::ifstream file(script);
+  std::string interpreter;
+  if (file.get() == '#' && file.get() == '!') file >> interpreter;
+  return interpreter;
+}
+
+// Returns whether the program is in a virtual environment of Python, which then joins `paths`.
+bool AddEnvironmentOf(const fs::path& program, Words& paths) {
+  std::error_code error;
+  const fs::path folder = program.parent_path().parent_path();
+  if (!program.is_absolute() || program.parent_path().filename() != "bin" ||
+      !fs::exists(folder / "pyvenv.cfg", error))
+    return false;
+  paths.push_back(folder);
+  return true;
+}
+
 // Nodes start in a folder of their own, so each word that names a file becomes an absolute path.
 // The project is the current folder if the first such file is below it, or else that file's folder.
-Words CommandOf(const std::string& command, fs::path& project) {
+// An interpreter that nodes can read anyway does not count for that.
+Words CommandOf(const std::string& command, fs::path& project, Words& paths) {
   std::error_code error;
   Words words = {command};
   if (!fs::is_regular_file(command, error)) words = absl::StrSplit(command, ' ', absl::SkipEmpty());
@@ -83,9 +104,19 @@ Words CommandOf(const std::string& command, fs::path& project) {
   const fs::path here = fs::current_path(error);
   for (std::string& word : words) {
     if (!fs::is_regular_file(word, error)) continue;
+    // Python finds its packages by the path of the link that started it.
+    if (const fs::path link = (here / word).lexically_normal(); AddEnvironmentOf(link, paths)) {
+      word = link;
+      continue;
+    }
     const fs::path file = fs::canonical(word, error);
     word = file;
-    if (lies_in(file, "/usr") && !lies_in(file, here)) continue;
+    if (&word == &words.front()) AddEnvironmentOf(InterpreterOf(file), paths);
+    const bool is_listed =
+        &word != &words.back() && std::ranges::any_of(paths, [&](const std::string& path) {
+          return file == path || lies_in(file, binaries::Normalized(path));
+        });
+    if ((is_listed || lies_in(file, "/usr")) && !lies_in(file, here)) continue;
     if (project.empty()) project = lies_in(file, here) ? here : file.parent_path();
     if (lies_in(file, project)) word = binaries::kProjectFolder / file.lexically_relative(project);
   }
@@ -124,17 +155,19 @@ absl::StatusOr<binaries::ClusterPlan> ReadOptions(const std::string& command,
         "--message-types: a name has at most 40 letters, digits, - and _");
 
   fs::path project;
+  Words paths = absl::StrSplit(given["--paths"], ',', absl::SkipEmpty());
+  const Words words = CommandOf(command, project, paths);
   // Unbuffered, Python would print a line and its end in two calls, and another thread between
   // them.
   const Json role = {{"name", "n"},
                      {"count", kMostReplicas},
-                     {"command", CommandOf(command, project)},
+                     {"command", words},
                      {"environment", {{"PYTHONUNBUFFERED", ""}}}};
   const Json cluster = {{"name", "maelstrom-" + given["--workload"]},
                         {"timeout", given["--node-timeout"]},
                         {"roles", Json::array({role})},
                         {"faults", *faults},
-                        {"paths", Words(absl::StrSplit(given["--paths"], ',', absl::SkipEmpty()))}};
+                        {"paths", paths}};
   auto plan = binaries::PlanCluster(JsonLine(cluster), project);
   if (!plan.ok()) {
     const std::string why(plan.status().message());

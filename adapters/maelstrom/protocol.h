@@ -45,9 +45,12 @@ struct Maelstrom {
   friend constexpr auto EnumNames(Timer) { return Names("wake", "ask-again", "resend", "start"); }
   using Mark = Binaries::Mark;
 
+  enum class Available : std::uint8_t { kAfterFaults, kTotal };
+  friend constexpr auto EnumNames(Available) { return Names("after-faults", "total"); }
   struct Config : Binaries::Config {
+    Available availability = Available::kAfterFaults;
     binaries::OfRun<Services> services;
-    STAMPEDE_FIELDS(Config, file_system, programs)
+    STAMPEDE_FIELDS(Config, file_system, programs, availability)
     STAMPEDE_LEFT_OUT(startup, services)
   };
   using Durable = Binaries::Durable;

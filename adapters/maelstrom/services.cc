@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/maelstrom/wire.h"
 
@@ -13,7 +14,9 @@ using external::Value;
 
 // Replies lack their braces and in_reply_to here.
 std::string Error(int code, const std::string& text) {
-  return absl::StrCat(R"("type":"error","code":)", code, R"(,"text":")", text, "\"");
+  const std::string escaped =
+      absl::StrReplaceAll(text, {{"\\", R"(\\)"}, {"\"", R"(\")"}, {"\t", " "}, {"\r", " "}});
+  return absl::StrCat(R"("type":"error","code":)", code, R"(,"text":")", escaped, "\"");
 }
 
 struct Applied {
@@ -30,8 +33,10 @@ Applied Apply(std::string_view body, const Value* held) {
   if (held == nullptr && !creates) return {Error(20, "key does not exist")};
   if (held != nullptr && type == "read")
     return {R"("type":"read_ok","value":)" + std::string(held->json())};
-  if (held != nullptr && !held->HasContentOf(Value(Member(body, "from"))))
-    return {Error(22, "the key has another value")};
+  // Programs take the current value from Maelstrom's wording, which saves them a read.
+  if (const Value from(Member(body, "from")); held != nullptr && !held->HasContentOf(from))
+    return {Error(
+        22, "current value " + std::string(held->json()) + " is not " + std::string(from.json()))};
   return {R"("type":"cas_ok")", Value(Member(body, "to"))};
 }
 

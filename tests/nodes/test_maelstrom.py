@@ -3,6 +3,9 @@
 import json
 import re
 import shlex
+import shutil
+import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -88,6 +91,32 @@ def test_a_correct_node_passes_and_its_answers_are_judged(workload, runs):
 )
 def test_a_planted_bug_is_found(workload, bug, invariant):
     assert violated(node(workload, bug)) == invariant
+
+
+@pytest.mark.parametrize(
+    ("workload", "bug", "check"),
+    [
+        ("lin-kv", "never-swaps", "successful-cas"),
+        ("txn-rw-register", "aborts-mixed", "successful-read-write-txn"),
+        ("echo", "one-server", "answers-of-r1"),
+    ],
+)
+def test_what_never_succeeds_does_not_pass(workload: str, bug: str, check: str) -> None:
+    code, said = hunt(node(workload, bug), runs=3)
+    assert code == 5 and f"The check {check} " in said, said
+
+
+def test_a_store_may_have_a_node_that_serves_nobody() -> None:
+    code, said = hunt(node("lin-kv", "one-server"), runs=3)
+    assert code == 0 and "answers-of-r1 judged nothing" in said, said
+
+
+def test_total_availability_demands_every_answer() -> None:
+    total = "--set", "availability=total"
+    assert violated(node("unique-ids", "gets-stuck"), *total) == "availability"
+    assert violated(node("txn-rw-register", "aborts-mixed"), *total) == "availability"
+    code, said = hunt(node("echo"), *total, "--nemesis", "partition,kill", runs=3)
+    assert code == 0, said
 
 
 @slow
@@ -235,6 +264,36 @@ def test_lin_tso_counts(tmp_path):
     asks = [message("lin-tso", type="ts", msg_id=number) for number in (1, 2)]
     said = play(tmp_path, script(tmp_path, *asks), {"run": "1s"}, replicas=1)[1]
     assert 'lin-tso answers {"type":"ts_ok","ts":1,"in_reply_to":2}' in said
+
+
+@pytest.mark.parametrize("value", [5, 'a "b"'])
+def test_a_failed_cas_tells_the_current_value(tmp_path: Path, value: int | str) -> None:
+    write = message("lin-kv", type="write", key=0, value=value, msg_id=1)
+    cas = message("lin-kv", type="cas", key=0, to=7, msg_id=2, **{"from": 6})
+    said = play(tmp_path, script(tmp_path, write, cas), {"run": "1s"}, replicas=1)[1]
+    assert json.dumps(f"current value {json.dumps(value)} is not 6") in said
+
+
+# --- Options
+
+
+@pytest.mark.parametrize("command", [".venv/bin/python main.py echo", "./main.py echo"])
+def test_a_virtual_environment_keeps_its_packages(tmp_path: Path, command: str) -> None:
+    venv = tmp_path / ".venv"
+    subprocess.run(["/usr/bin/python3", "-m", "venv", "--without-pip", venv], check=True)
+    shutil.copy(f"{HERE}/maelstrom/node.py", next(venv.glob("lib/*/site-packages")))
+    (tmp_path / "main.py").write_text(f"#!{venv}/bin/python\nimport node\n")
+    options = "-w", "echo", "--node-count", 1, "--runs", 1, "--seed", 1, "--no-shrink"
+    code, said = stampede("hunt", "--maelstrom", command, *options, cwd=tmp_path)
+    assert code == 0, said
+
+
+def test_an_interpreter_of_paths_finds_its_script(tmp_path: Path) -> None:
+    env = shutil.copy("/usr/bin/env", tmp_path)
+    flag, command, *options = node("echo", nodes=1)
+    program = flag, f"{env} {command}", *options
+    code, said = hunt(program, "--paths", tmp_path, "--no-shrink", runs=1)
+    assert code == 0, said
 
 
 @pytest.mark.parametrize(

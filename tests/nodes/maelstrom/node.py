@@ -104,6 +104,8 @@ def cells(state: Body, request: Body) -> Body:
         return {"value": state[key]}
     if request["type"] == "cas" and state[key] != request["from"]:
         return {"type": "error", "code": 22}
+    if request["type"] == "cas" and BUG == "never-swaps":
+        return {"type": "error", "code": 13}
     state[key] = request.get("to", request.get("value"))
     return {"type": "error", "code": 11} if BUG == "denies" and counter % 3 == 0 else {}
 
@@ -127,6 +129,8 @@ def logs(state: Body, request: Body) -> Body:
 
 
 def transactions(state: Body, request: Body) -> Body:
+    if BUG == "aborts-mixed" and len({step[0] for step in request["txn"]}) > 1:
+        return {"type": "error", "code": 30}
     done = []
     for verb, key, value in request["txn"]:
         if verb != "r":
@@ -181,6 +185,10 @@ def answer(request: Body) -> Body:
     return stored(request)
 
 
+def is_deaf() -> bool:
+    return me == "n1" and (BUG == "one-server" or (BUG == "gets-stuck" and counter > 3))
+
+
 def handle(src: str, body: Body) -> None:
     with lock:
         if "in_reply_to" in body:
@@ -189,7 +197,7 @@ def handle(src: str, body: Body) -> None:
             answered.release()
         elif body["type"] == "gossip":
             learn(body["facts"])
-        else:
+        elif not is_deaf():
             reply = answer(body | {"name": f"{src} {body['msg_id']}"})
             send(src, {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]} | reply)
 
