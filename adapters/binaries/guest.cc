@@ -187,10 +187,11 @@ std::unique_ptr<Guest> Guest::Fork() {
   return child;
 }
 
-Trap Guest::Run(Registers& registers, ClockPage& clocks) {
+Trap Guest::Run(Registers& registers, ClockPage& clocks, bool traps_remaps) {
   Channel& channel = *stage_.channel;
   CopyRegisters(registers, channel.registers);
   channel.clocks = clocks;
+  channel.traps_remaps = traps_remaps;
   Give(Order::kResume);
   if (is_gone_) return {SIGKILL, 0, 0};
   channel.registers.vector_bytes = registers.vector_bytes;  // the program can write there

@@ -51,7 +51,10 @@ class Guest {
   // Null if the machine has no room for another process.
   std::unique_ptr<Guest> Fork();
   // Runs the thread until it makes a call or faults. The signal is SIGKILL if the process is gone.
-  Trap Run(Registers& registers, ClockPage& clocks);
+  // The stub makes the calls about memory itself; with `traps_remaps`, not mprotect and mremap.
+  Trap Run(Registers& registers, ClockPage& clocks, bool traps_remaps);
+  // Makes one of those two. `call` has its number and its arguments.
+  std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
 
   // These return how many bytes there were before the first bad address.
   std::size_t Read(Address from, std::span<char> bytes) const;

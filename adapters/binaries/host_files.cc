@@ -7,6 +7,7 @@
 #include <sys/statfs.h>
 #include <unistd.h>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 
@@ -71,6 +72,18 @@ std::string Normalized(std::string_view path) {
     if (part != ".." && part != ".") parts.emplace_back(part);
   }
   return "/" + absl::StrJoin(parts, "/");
+}
+
+std::optional<int> DescriptorNamedBy(std::string_view path) {
+  if (path == "/dev/stdin") return STDIN_FILENO;
+  if (path == "/dev/stdout") return STDOUT_FILENO;
+  if (path == "/dev/stderr") return STDERR_FILENO;
+  for (const std::string_view folder : {"/dev/fd/", "/proc/self/fd/"}) {
+    if (int number = 0; path.starts_with(folder) &&
+                        absl::SimpleAtoi(std::string(path.substr(folder.size())), &number))
+      return number;
+  }
+  return std::nullopt;
 }
 
 HostFiles::HostFiles(std::string project, std::vector<std::string> paths, std::string hosts)

@@ -25,6 +25,9 @@ inline constexpr std::string_view kProjectFolder = "/project";
 // "/a/c" for "/a/./b/../c/". REQUIRES: the path is absolute.
 std::string Normalized(std::string_view path);
 
+// The descriptor that a path such as /dev/stdin or /dev/fd/63 stands for.
+std::optional<int> DescriptorNamedBy(std::string_view path);
+
 // What an absolute path outside of the disk leads to.
 struct HostPlace {
   std::string path;

@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <cpuid.h>
 #include <cstring>
+#include <linux/futex.h>
 #include <map>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <utility>
 
 #include "stampede/binaries/marshal.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/posix/internal/open_file.h"
 
 namespace stampede::binaries {
 namespace {
@@ -43,11 +46,31 @@ std::string HowItEnds(int status) {
   return name != nullptr ? "SIG" + std::string(name) + " ends it" : "a signal ends it";
 }
 
+bool IsWrite(std::int64_t number) {
+  constexpr std::int64_t kWrites[] = {SYS_write,  SYS_writev,  SYS_pwrite64, SYS_pwritev,
+                                      SYS_sendto, SYS_sendmsg, SYS_sendfile};
+  return std::ranges::count(kWrites, number) > 0;
+}
+
+// Whether the disk or another node learns of the thread's call.
+bool OutlastsAKill(const Thread& caller) {
+  constexpr std::int64_t kOnTheDisk[] = {
+      SYS_rename, SYS_renameat, SYS_renameat2, SYS_unlink,    SYS_unlinkat,  SYS_mkdir, SYS_mkdirat,
+      SYS_rmdir,  SYS_creat,    SYS_truncate,  SYS_ftruncate, SYS_fallocate, SYS_sync,  SYS_syncfs};
+  const std::int64_t number = caller.number;
+  if (number == SYS_open || number == SYS_openat)
+    return (caller.arguments[number == SYS_open ? 1 : 2] & (O_CREAT | O_TRUNC)) != 0;
+  if (!IsWrite(number)) return std::ranges::count(kOnTheDisk, number) > 0;
+  if (const auto* const socket = dynamic_cast<posix::internal::Socket*>(caller.used.get()))
+    return socket->family() == AF_INET;
+  return dynamic_cast<posix::internal::OpenFile*>(caller.used.get()) != nullptr;
+}
+
 }  // namespace
 
 // Programs seed their random numbers with the id of their process, so each node has others.
 Machine::Machine(posix::internal::System& system, Settings settings, const Launch& launch)
-    : Process(system), settings_(std::move(settings)), mirrors_(volume()) {
+    : Process(system), settings_(std::move(settings)), mirrors_(env(), volume()) {
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
   id = latest_id_ + 1;
   ports = static_cast<int>(env().Random(0, 20'000));
@@ -189,6 +212,10 @@ bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime
   const Duration ahead = Duration((clocks_.uptime + 999) / 1'000) - system().clocks.uptime -
                          (env().Now() - LocalTime());
   if (deadline.has_value() && *deadline > env().Now()) deadline = *deadline + ahead;
+  // A write that waits for room in a pipe may have filled it first.
+  if (IsWrite(thread_->number) &&
+      dynamic_cast<posix::internal::PipeEnd*>(thread_->used.get()) != nullptr)
+    ++changes_;
   while (!holds()) {
     if (deadline.has_value() && *deadline <= env().Now()) return false;
     thread_->was_interrupted = (PendingFor(*thread_) & ~thread_->context.blocked) != 0;
@@ -222,7 +249,12 @@ void Machine::NotePolling() {
 
 int Machine::WakeFutex(Address futex, int most, bool is_shared) {
   int woken = 0;
+  const std::uint64_t file = is_shared ? task().FileAt(futex) : 0;
   for (const auto& other : threads_) {
+    // A file may be mapped at several addresses.
+    if (file != 0 && other->futex != futex && (other->futex - futex) % kPageBytes == 0 &&
+        other->task->FileAt(other->futex) == file)
+      other->futex = 0;
     // Whether two processes share this address is not known. A futex may wake for no reason.
     const bool is_own = other->task == thread_->task;
     if (other->has_ended || other->futex != futex || (is_own ? woken == most : !is_shared))
@@ -233,12 +265,68 @@ int Machine::WakeFutex(Address futex, int most, bool is_shared) {
   return woken;
 }
 
+// The next thread that takes one of these mutexes gets EOWNERDEAD: get_robust_list(2).
+void Machine::ReleaseRobustLocks(const Thread& owner) {
+  const Guest& memory = *owner.task->guest;
+  const auto read = [&memory](Address from, auto& value) {
+    return from != 0 &&
+           memory.Read(from, {reinterpret_cast<char*>(&value), sizeof(value)}) == sizeof(value);
+  };
+  struct {
+    Address first, to_futex, pending;
+  } head{};
+  if (!read(owner.context.robust_list, head)) return;
+  const auto release = [&](Address entry) {
+    std::uint32_t word = 0;
+    if (!read(entry + head.to_futex, word)) return;
+    for (const auto& other : threads_) other->futex = 0;
+    if (static_cast<int>(word & FUTEX_TID_MASK) != owner.id) return;
+    word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+    memory.Write(entry + head.to_futex, {reinterpret_cast<const char*>(&word), sizeof(word)});
+  };
+  if (head.pending != 0) release(head.pending);
+  Address entry = head.first;
+  for (int i = 0; i < ROBUST_LIST_LIMIT && entry != owner.context.robust_list; ++i) {
+    release(entry);
+    if (!read(entry, entry)) return;
+  }
+}
+
 // --- Calls ---------------------------------------------------------------------------------------
 
 void Machine::RunProgram() {
   // While it loads, a program that must not see the clock yields at its first look.
   clocks_.looks = is_loading_ && clocks_.wall_ahead == 0 ? 0 : kLooksAtAClock;
-  thread_->context.trap = guest().Run(thread_->context.registers, clocks_);
+  do {
+    thread_->context.trap =
+        guest().Run(thread_->context.registers, clocks_, !task().program.mapped_files.empty());
+  } while (FollowRemap());
+}
+
+// mremap may move a mapped file, and mprotect may make it writable. As at all calls about memory,
+// no other thread runs. Returns false if the thread has stopped for something else.
+bool Machine::FollowRemap() {
+  Thread& self = *thread_;
+  const auto word = [&self](int place) { return static_cast<std::int64_t>(self.general(place)); };
+  const std::int64_t number = word(REG_RAX);
+  if (self.context.trap->signal != SIGSYS || (number != SYS_mprotect && number != SYS_mremap))
+    return false;
+  const Result result = guest().Remap(
+      {number, word(REG_RDI), word(REG_RSI), word(REG_RDX), word(REG_R10), word(REG_R8)});
+  const Address from = self.general(REG_RDI);
+  const Address to = self.general(REG_RAX) = static_cast<Address>(result);
+  if (result < 0) return true;
+  std::vector<MappedFile>& files = task().program.mapped_files;
+  if (number == SYS_mremap) {
+    if (const std::uint64_t inode = task().FileAt(from))
+      files.push_back({to, to + self.general(REG_RDX), inode});
+  } else if ((word(REG_RDX) & PROT_WRITE) != 0) {
+    for (const MappedFile& one : files) {
+      if (from < one.end && one.begin < from + self.general(REG_RSI))
+        mirrors_.Of(one.inode, /*is_written=*/true);
+    }
+  }
+  return true;
 }
 
 std::int64_t Machine::ReadClock(bool is_wall) {
@@ -261,6 +349,7 @@ void Machine::MakeCall() {
                     word(REG_R10), word(REG_R8),  word(REG_R9)};
   const int first = static_cast<int>(self.arguments[0]);
   if (IsOpen(first)) self.used = descriptor(first).description;
+  if (OutlastsAKill(self)) mirrors_.WriteAllBack();
   Result result = Dispatch(*this);
   self.used.reset();
   self.buffers.clear();
@@ -328,7 +417,7 @@ Thread* Machine::Clone(std::shared_ptr<Task> owner) {
   }
   Thread& copy = AddThread(std::move(owner), new_id);
   copy.context = thread_->context;
-  copy.context.clears = 0;
+  copy.context.clears = copy.context.robust_list = 0;
   copy.general(REG_RAX) = 0;
   return &copy;
 }
@@ -339,6 +428,7 @@ void Machine::EndThread(int status) {
     return one.get() != &self && one->task == self.task && !one->has_ended;
   };
   if (std::ranges::none_of(threads_, is_sibling)) EndTask(task(), status);
+  ReleaseRobustLocks(self);
   if (self.context.clears != 0) {
     guest().Write(self.context.clears, std::string(sizeof(int), 0));
     WakeFutex(self.context.clears, 1, false);
@@ -350,7 +440,9 @@ void Machine::EndThread(int status) {
 
 void Machine::EndTask(Task& ended, int status) {
   const bool is_own = thread_ != nullptr && &task() == &ended;
-  for (const auto& one : threads_) one->has_ended |= one->task.get() == &ended;
+  for (const auto& one : threads_) {
+    if (one->task.get() == &ended && !std::exchange(one->has_ended, true)) ReleaseRobustLocks(*one);
+  }
   for (const auto& one : tasks_) {
     if (one->parent == ended.id) one->parent = 0;
   }
@@ -362,9 +454,7 @@ void Machine::EndTask(Task& ended, int status) {
   if (ended.id == id) {
     Print("\n");
     // A failed call of the disk excuses an exit or an abort, but no bad pointer.
-    constexpr Signals kFaults =
-        SignalBit(SIGSEGV) | SignalBit(SIGBUS) | SignalBit(SIGILL) | SignalBit(SIGFPE);
-    const bool is_fault = WIFSIGNALED(status) && (kFaults & SignalBit(WTERMSIG(status))) != 0;
+    const bool is_fault = WIFSIGNALED(status) && (kFaultSignals & SignalBit(WTERMSIG(status))) != 0;
     end_ = {(is_fault ? "the program keeps running: " : "") + HowItEnds(status), is_fault};
     wake_at_.reset();
   }

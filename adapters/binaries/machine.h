@@ -39,6 +39,8 @@ class Machine final : public posix::internal::Process {
     // The program may begin as it has in other runs, with the same random numbers: start.cc.
     bool starts_alike = false;
     std::function<void(const std::string& line)> on_line = {};
+    std::string host = {};  // for uname; if empty, the node's id
+    bool may_exit = false;
   };
 
   Machine(posix::internal::System& system, Settings settings, const Launch& launch);
@@ -70,6 +72,7 @@ class Machine final : public posix::internal::Process {
   std::vector<std::shared_ptr<Task>>& tasks() { return tasks_; }
   Mirrors& mirrors() { return mirrors_; }
   RecordLocks& locks() { return locks_; }
+  const std::string& host() const { return settings_.host; }
   bool is_loading() const { return is_loading_; }
   std::uint64_t Random();
   // In nanoseconds, as the vDSO would say.
@@ -108,10 +111,12 @@ class Machine final : public posix::internal::Process {
   bool MayGoOn(const Thread& one) const;
   void Sleep(std::optional<LocalTime> deadline);
   void RunProgram();
+  bool FollowRemap();
   void HandleTrap();
   void MakeCall();
   bool Emulate();
   void RingAlarms();
+  void ReleaseRobustLocks(const Thread& owner);
   void Abandon() override;
   void OnLine(const std::string& line) override;
 
@@ -120,6 +125,7 @@ class Machine final : public posix::internal::Process {
   // `restarts`: the thread's call was interrupted, and SA_RESTART would repeat it.
   void DeliverSignals(bool restarts);
   bool EnterHandler(const siginfo_t& info, const Action& action, Signals blocked);
+  void JudgeEndOfChild(int signal, const siginfo_t& info);
   void TellBacktrace();
 
   // start.cc

@@ -201,7 +201,8 @@ void AddRefusedCalls(OwnCalls& calls) {
   X(statx) X(faccessat2) X(openat2) X(epoll_pwait2) X(preadv2) X(pwritev2) X(copy_file_range) X(splice) X(sendmmsg) \
   X(recvmmsg) X(io_uring_setup) X(io_setup) X(pidfd_open) X(memfd_create) X(inotify_init) X(inotify_init1) \
   X(timer_create) X(membarrier) X(pkey_alloc) X(mincore) X(capget) X(seccomp) X(perf_event_open) X(get_mempolicy) \
-  X(set_mempolicy) X(mbind) X(getxattr) X(lgetxattr) X(fgetxattr) X(listxattr) X(llistxattr) X(flistxattr)
+  X(set_mempolicy) X(mbind) X(ioprio_get) X(ioprio_set) X(sched_getattr) X(sched_setattr) X(readahead) \
+  X(name_to_handle_at) X(mlock2)
   // clang-format on
 #define STAMPEDE_REFUSE(name) calls.Add<Refuse>(SYS_##name, #name);
   STAMPEDE_REFUSED_CALLS(STAMPEDE_REFUSE)

@@ -30,29 +30,45 @@ void Mirrors::Follow(std::uint64_t inode, std::int64_t offset, std::string_view 
 }
 
 // Pages that nobody has touched are holes, and cost nothing.
-void Mirrors::WriteBack(std::uint64_t inode) {
-  const auto found = mirrors_.find(inode);
-  if (found == mirrors_.end() || !found->second.is_written) return;
-  const int file = found->second.file->number();
+void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
+                                std::vector<hosted::internal::Change>& changes) {
   constexpr std::size_t kSector = hosted::internal::kSectorSize;
-  constexpr off_t kEnd = hosted::FileSystem::kLargestFile;
-  for (off_t at = lseek(file, 0, SEEK_DATA); 0 <= at && at < kEnd;
-       at = lseek(file, at, SEEK_DATA)) {
-    std::string now(static_cast<std::size_t>(std::min(lseek(file, at, SEEK_HOLE), kEnd) - at), 0);
+  constexpr off_t kMostRead = 1 << 20;
+  for (off_t at = lseek(file, 0, SEEK_DATA); at >= 0; at = lseek(file, at, SEEK_DATA)) {
+    std::string now(static_cast<std::size_t>(std::min(lseek(file, at, SEEK_HOLE) - at, kMostRead)),
+                    0);
     if (pread(file, now.data(), now.size(), at) != std::ssize(now)) return;
     const auto begin = static_cast<std::uint64_t>(at);
     const std::string before = volume_.image().contents.at(inode).Read(begin, now.size());
     for (std::size_t i = 0; i < before.size(); i += kSector) {
       const std::string_view sector = std::string_view(now).substr(i, kSector);
-      if (sector != std::string_view(before).substr(i, kSector))
-        volume_.Write(inode, begin + i, sector);
+      if (sector == std::string_view(before).substr(i, kSector)) continue;
+      if (begin + i >= hosted::FileSystem::kLargestFile)
+        return env_.Fail("a simulated file holds at most 64 MiB");
+      changes.push_back({hosted::internal::Change::Kind::kWrite, inode, begin + i,
+                         hosted::Bytes(std::string(sector))});
     }
     at += std::ssize(now);
   }
 }
 
+// What is only noted reaches the World with the next write, as one effect.
 void Mirrors::WriteAllBack() {
-  for (const auto& [inode, mirror] : mirrors_) WriteBack(inode);
+  std::vector<hosted::internal::Change> changes;
+  for (const auto& [inode, mirror] : mirrors_) {
+    if (mirror.is_written) AddChangedSectors(inode, mirror.file->number(), changes);
+  }
+  if (changes.empty()) return;
+  for (const auto& change : std::span(changes).first(changes.size() - 1)) {
+    if (env_.Logs()) env_.Log("  {}", volume_.image().Show(change, change.data.view().size()));
+    volume_.Note(change);
+  }
+  volume_.Write(changes.back().inode, changes.back().offset, changes.back().data.view());
+}
+
+void Mirrors::WriteBack(std::uint64_t inode) {
+  const auto found = mirrors_.find(inode);
+  if (found != mirrors_.end() && found->second.is_written) WriteAllBack();
 }
 
 }  // namespace stampede::binaries

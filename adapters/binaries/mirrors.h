@@ -6,23 +6,27 @@
 #include <map>
 #include <memory>
 #include <string_view>
+#include <vector>
 
 #include "stampede/binaries/guest.h"
+#include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/volume.h"
 
 namespace stampede::binaries {
 
 class Mirrors {
  public:
-  explicit Mirrors(hosted::internal::Volume& volume) : volume_(volume) {}
+  Mirrors(hosted::Env& env, hosted::internal::Volume& volume) : env_(env), volume_(volume) {}
 
   // `is_written` says that a program can change the file through its memory.
   std::shared_ptr<RealFile> Of(std::uint64_t inode, bool is_written);
   // The volume has got these bytes, or a new size.
   void Follow(std::uint64_t inode, std::int64_t offset, std::string_view bytes);
-  // The volume gets the sectors that programs have changed in memory, as writes.
-  void WriteBack(std::uint64_t inode);
+  // The volume gets the sectors that programs have changed in memory, as writes. No kill falls
+  // between these, since the order of the stores is not known.
   void WriteAllBack();
+  // The same, if programs can change this file in memory.
+  void WriteBack(std::uint64_t inode);
 
  private:
   struct Mirror {
@@ -30,6 +34,10 @@ class Mirrors {
     bool is_written = false;
   };
 
+  void AddChangedSectors(std::uint64_t inode, int file,
+                         std::vector<hosted::internal::Change>& changes);
+
+  hosted::Env& env_;
   hosted::internal::Volume& volume_;
   std::map<std::uint64_t, Mirror> mirrors_;  // by inode
 };

@@ -180,7 +180,8 @@ std::unique_ptr<posix::internal::Process> Node::NewMachine(posix::internal::Syst
   return std::make_unique<Machine>(
       system,
       Machine::Settings{plan_.files, slack, input_, output_, starts_alike,
-                        [this](const std::string& line) { OnLine(WithoutColours(line)); }},
+                        [this](const std::string& line) { OnLine(WithoutColours(line)); },
+                        input_ == nullptr ? plan_.host : "", plan_.may_exit},
       host_.env().version() == 2 && plan_.upgraded.has_value() ? *plan_.upgraded : plan_.launch);
 }
 
@@ -230,7 +231,7 @@ void Node::Prepare() {
   hosted::Env& env = host_.env();
   if (startup_->is_set_up || will_prepare_) return;
   const auto listens = [this](const posix::internal::Socket& one) {
-    return one.is_listening() && one.own.port == plan_.ready.port;
+    return (one.is_listening() || one.type == SOCK_DGRAM) && one.own.port == plan_.ready.port;
   };
   if (machine() != nullptr && (plan_.ready.line.empty() || has_printed_ready_) &&
       (plan_.ready.port == 0 || machine()->FindAny<posix::internal::Socket>(listens) != nullptr))

@@ -19,8 +19,7 @@ struct RecordLock {
   int owner = -1;                                    // a process; -1: that description
 };
 
-// A lock ends when its owner closes the description that took it. On Linux the close of any
-// descriptor of the file ends it too.
+// A lock ends when its owner no longer has the description that took it.
 class RecordLocks {
  public:
   // A lock of another owner that excludes `wanted`, or null. `tasks` are all of the node.

@@ -30,8 +30,7 @@ bool IsIgnored(int signal, const Action& action) {
 }
 
 bool IsCrash(int signal) {
-  return signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE ||
-         signal == SIGABRT || signal == SIGTRAP;
+  return (kFaultSignals & SignalBit(signal)) != 0 || signal == SIGABRT || signal == SIGTRAP;
 }
 
 // Whether these bytes end with an instruction that calls.
@@ -132,6 +131,7 @@ void Machine::DeliverSignals(bool restarts) {
     if (action.handler == Action::kDefault || !EnterHandler(*info, action, blocked)) {
       const int cause = action.handler == Action::kDefault ? signal : SIGSEGV;
       if (IsCrash(cause) && env().Logs()) TellBacktrace();
+      if (task().id != id) JudgeEndOfChild(cause, *info);
       EndTask(task(), cause);
     }
     self.context.blocked |=
@@ -141,6 +141,17 @@ void Machine::DeliverSignals(bool restarts) {
   repeat_call();
   self.context.blocked =
       std::exchange(self.blocked_afterwards, std::nullopt).value_or(self.context.blocked);
+}
+
+// A master that replaces its workers, or a shell around the server, would hide their crashes. The
+// commands of the setup have the group `id - 1`, and may fail in any way.
+void Machine::JudgeEndOfChild(int signal, const siginfo_t& info) {
+  const bool is_from_another = info.si_code <= 0 && info.si_pid != task().id;
+  if (!IsCrash(signal) || is_from_another || task().group == id - 1) return;
+  const bool may_abort = settings_.may_exit || excuses.HoldAt(env().Now());
+  if (may_abort && (kFaultSignals & SignalBit(signal)) == 0) return;
+  Fail(std::string("the program keeps running: SIG") + sigabbrev_np(signal) +
+       " ends a child process");
 }
 
 // Returns false if the stack has no room.

@@ -42,6 +42,7 @@ Result Machine::OpenExecutable(const std::string& absolute, Executable& opened) 
     HostFile::State state;
     if (const Result error = HostFile::Open(*place, state); error != 0) return error;
     opened.file = state.real;
+    opened.path = place->path;  // never /proc/self/exe
     std::error_code error;
     if (place->real == absolute) opened.path = std::filesystem::canonical(absolute, error);
     return opened.file != nullptr && S_ISREG(state.status.st_mode) ? 0 : -EACCES;
@@ -123,6 +124,7 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
   const auto only_looks = [&](int folder, Address at, bool opens) {
     const std::string given = TextAt(guest(), at);
     const std::string path = given.empty() ? "" : AbsolutePath(folder, given);
+    if (opens && DescriptorNamedBy(given).has_value()) return false;
     if (given.empty() || FindOnHost(path).has_value()) return true;
     return starts_alike && !posix::internal::IsDevice(path.c_str()) &&
            (!opens || posix::internal::Resolve(*this, AT_FDCWD, path.c_str()).Missing() != 0);

@@ -26,6 +26,8 @@ constexpr Signals SignalBit(int signal) {
 }
 inline constexpr int kLastSignal = 64;
 inline constexpr Signals kUnblockable = SignalBit(SIGKILL) | SignalBit(SIGSTOP);
+inline constexpr Signals kFaultSignals =
+    SignalBit(SIGSEGV) | SignalBit(SIGBUS) | SignalBit(SIGILL) | SignalBit(SIGFPE);
 
 // The kernel's struct sigaction.
 struct Action {
@@ -36,6 +38,8 @@ struct Action {
   Address restorer = 0;
   Signals mask = 0;
 };
+
+inline constexpr Address kPageBytes = 4'096;
 
 // A shared mapping of a file on the disk.
 struct MappedFile {
@@ -56,6 +60,13 @@ struct Task {
   };
 
   bool has_ended() const { return guest == nullptr; }
+  // The inode of the file that is shared at this address, or 0.
+  std::uint64_t FileAt(Address at) const {
+    for (auto one = program.mapped_files.rbegin(); one != program.mapped_files.rend(); ++one) {
+      if (one->begin <= at && at < one->end) return one->inode;
+    }
+    return 0;
+  }
 
   int id = 0;
   int parent = 0;  // 0: nobody waits for it
@@ -77,7 +88,8 @@ struct Thread {
     std::optional<Trap> trap;  // that has yet to be handled
     Signals blocked = 0;
     stack_t signal_stack = {nullptr, SS_DISABLE, 0};
-    Address clears = 0;  // a futex that its end clears and wakes
+    Address clears = 0;       // a futex that its end clears and wakes
+    Address robust_list = 0;  // set_robust_list(2)
   };
 
   std::uint64_t& general(int place) { return context.registers.general[place]; }

@@ -35,6 +35,7 @@ def folder():
         random_calls = ROOT / "adapters/posix/tests/random_calls.cc"
         for build in (
             ["cc", "-O1", "threads.c", "-o", "threads"],
+            ["cc", "mapped.c", "-o", "mapped"],
             ["c++", "-std=c++20", f"-I{ROOT}/include", "calls.cc", random_calls, "-o", "calls"],
             ["env", "-C", "go", "CGO_ENABLED=0", "go", "build", "-o", "../goroutines"],
         ):
@@ -173,6 +174,48 @@ def test_a_page_that_is_written_again_keeps_what_a_failed_sync_dropped(folder, g
     assert play(folder, option, fails, crash, {"run": "3.5s"})[2][-1] == left
 
 
+@pytest.mark.parametrize(
+    ("way", "left"), [("mremap", "1"), ("mprotect", "1"), ("syncfs", "1"), ("unaligned", "0")]
+)
+def test_a_store_into_a_mapped_file_is_durable_if_synced(folder: Path, way: str, left: str) -> None:
+    crash = {"at": "1s", "crash": "r0", "loss": "unsynced", "for": "1ms"}
+    assert play(folder, cluster(folder, ["./mapped", way]), crash, {"run": "2s"})[2] == ["0", left]
+
+
+def test_a_store_beyond_the_largest_file_is_a_finding(folder: Path) -> None:
+    code, said, _ = play(folder, cluster(folder, ["./mapped", "far"]), {"run": "1s"})
+    assert code == 1
+    assert "at most 64 MiB" in said
+
+
+def test_a_kill_keeps_the_order_of_stores_and_calls(folder: Path) -> None:
+    off = ["full-disk", "read-errors", "short-writes", "sync-errors"]
+    option = cluster(folder, ["./mapped", "count"], faults={"power_failures": False, "off": off})
+    code, said = hunt(option, "--no-shrink", runs=100)
+    assert code == 0, said
+
+
+@pytest.mark.parametrize(
+    ("script", "line"),
+    [
+        ("uname -n", "node-0"),
+        ("bash -c 'cat <(echo a)'", "a"),
+        ("echo a >/dev/stdout | cat /dev/stdin | tr a b", "b"),
+        ("echo a >a; cp -a a b; cat b", "a"),
+        ("""echo a >a; python3 -c 'import shutil; shutil.copy2("a", "b")'; cat b""", "a"),
+        ("(sleep 0.1; dd if=/dev/zero bs=1M count=1 status=none) | wc -c", "1048576"),
+    ],
+)
+def test_a_script_prints_what_it_does_on_linux(folder: Path, script: str, line: str) -> None:
+    assert output_of(folder, script) == [line]
+
+
+def test_a_port_of_udp_makes_a_node_ready(folder: Path) -> None:
+    program = "import socket; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('', 7)); s.recv(1)"
+    option = cluster(folder, ["python3", "-c", program], {"ready": {"port": 7}})
+    assert "the cluster is ready" in play(folder, option, {"run": "1s"})[1]
+
+
 RESTART = {"at": "100s", "crash": "r0", "for": "1ms"}
 PAUSES = [{"at": f"{i}s", "pause": "r0", "for": f"{300 + i}ms"} for i in range(1, 30)]
 # Each program prints "struck" if it meets its hazard.
@@ -254,6 +297,23 @@ def test_a_full_disk_excuses_an_abort_but_no_fault(folder, signal_name, expected
     code, said, _ = play(folder, option, {"at": "0.5s", "full-disk": "r0"}, {"run": "1.5s"})
     assert f"SIG{signal_name} ends it" in said
     assert code == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "may_exit", "expected"),
+    [
+        ("sh -c 'kill -SEGV $$'", True, 1),
+        ("sh -c 'kill -ABRT $$'", False, 1),
+        ("sh -c 'kill -ABRT $$'", True, 0),
+        ("sh -c 'sleep 1; mkdir a || kill -ABRT $$'", False, 0),
+        ("sleep 9 & kill -ABRT $!", False, 0),
+    ],
+)
+def test_a_parent_hides_no_crash(folder: Path, script: str, may_exit: bool, expected: int) -> None:
+    option = cluster(folder, script + "; sleep 1000", {"may_exit": may_exit})
+    code, said, _ = play(folder, option, {"at": "0.5s", "full-disk": "r0"}, {"run": "1.5s"})
+    assert code == expected, said
+    assert ("ends a child process" in said) == (expected == 1)
 
 
 @pytest.mark.parametrize(("argument", "script"), [("2", "sleep $1"), ("1", "exec sleep $1")])

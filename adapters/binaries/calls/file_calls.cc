@@ -62,12 +62,27 @@ std::optional<HostPlace> Machine::FindOnHost(const std::string& absolute) const 
 
 namespace {
 
+std::optional<HostPlace> OnHost(Machine& machine, int folder, const std::string& path) {
+  return path.empty() ? std::nullopt : machine.FindOnHost(machine.AbsolutePath(folder, path));
+}
 std::optional<HostPlace> OnHost(Machine& machine, int folder, Address path) {
-  const std::string text = TextAt(machine.guest(), path);
-  return text.empty() ? std::nullopt : machine.FindOnHost(machine.AbsolutePath(folder, text));
+  return OnHost(machine, folder, TextAt(machine.guest(), path));
 }
 
-Result OpenAtFolder(Machine& machine, int folder, Address path, int flags) {
+// A file of the disk gets an offset of its own: proc(5).
+Result OpenAgain(Machine& machine, int number, int flags) {
+  if (!machine.IsOpen(number)) return -ENOENT;
+  const auto* const file = machine.Find<OpenFile>(number);
+  const std::string path =
+      file == nullptr ? ""
+                      : posix::internal::AbsolutePathOf(machine.volume().image(), file->inode());
+  if (!path.empty()) return posix::internal::OpenAt(machine, AT_FDCWD, path.c_str(), flags);
+  return machine.Open(machine.descriptor(number).description, (flags & O_CLOEXEC) != 0);
+}
+
+Result OpenAtFolder(Machine& machine, int folder, Address at, int flags) {
+  const std::string path = TextAt(machine.guest(), at);
+  if (const auto number = DescriptorNamedBy(path)) return OpenAgain(machine, *number, flags);
   HostFile::State state;
   if (const auto place = OnHost(machine, folder, path)) {
     const Result missing = HostFile::Open(*place, state);
@@ -252,6 +267,10 @@ Result LockRange(Machine& machine, int number, int command, Pointer<struct flock
     given.Set(asked);
     return 0;
   }
+  const auto& opened = *machine.Find(number);
+  if ((wanted.type == F_WRLCK && !opened.may_write()) ||
+      (wanted.type == F_RDLCK && !opened.may_read()))
+    return -EBADF;
   const bool waits = command == F_SETLKW || command == F_OFD_SETLKW;
   if (!machine.Await([&] { return conflict() == nullptr; }, waits)) return -EAGAIN;
   machine.locks().Set(wanted);
@@ -263,7 +282,17 @@ Result ControlDescriptor(Machine& machine, int number, int command, Pointer<stru
   return locks ? LockRange(machine, number, command, lock) : CallShared(machine);
 }
 
+// A process that closes any descriptor of a file loses all its locks on that file: fcntl(2).
+Result CloseDescriptor(Machine& machine, int number) {
+  if (const auto* const file = machine.Find<OpenFile>(number);
+      file != nullptr && (file->flags & O_PATH) == 0)
+    machine.locks().Set({file->inode(), 0, INT64_MAX, F_UNLCK, {}, machine.task().id});
+  return CallShared(machine);
+}
+
 Result ControlDevice(Machine& machine, int number, unsigned request) {
+  // As with O_ASYNC, no SIGIO follows. nginx starts no worker if this fails.
+  if (request == FIOASYNC && machine.IsOpen(number)) return 0;
   posix::internal::SharedCall call = *posix::internal::FindSharedCall(SYS_ioctl);
   if (request == FIONBIO || request == FIONREAD) {
     call.arguments[2] = {posix::internal::Argument::Kind::kInOut, sizeof(int)};
@@ -300,13 +329,13 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
   return mapped;
 }
 
-Result SyncMapped(Machine& machine, Address at, std::uint64_t, int flags) {
-  const std::vector<MappedFile>& all = machine.task().program.mapped_files;
-  const auto found = std::find_if(all.rbegin(), all.rend(), [at](const MappedFile& one) {
-    return one.begin <= at && at < one.end;
-  });
-  if (found == all.rend() || (flags & MS_SYNC) == 0) return 0;
-  auto file = std::make_shared<OpenFile>(machine, O_RDWR, found->inode);
+// It syncs the whole file, since the disk has no sync of a range.
+Result SyncMapped(Machine& machine, Address at, std::uint64_t size, int flags) {
+  if (at % kPageBytes != 0 || (flags & (MS_SYNC | MS_ASYNC)) == (MS_SYNC | MS_ASYNC))
+    return -EINVAL;
+  const std::uint64_t inode = machine.task().FileAt(at);
+  if (inode == 0 || size == 0 || (flags & MS_SYNC) == 0) return 0;
+  auto file = std::make_shared<OpenFile>(machine, O_RDWR, inode);
   OpenFile& kept = *file;
   machine.thread().used = std::move(file);
   return kept.Sync();
@@ -332,9 +361,13 @@ void AddFileCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(lseek, SeekIn);
   STAMPEDE_OWN_CALL(getdents64, ListFolder);
   STAMPEDE_OWN_CALL(fcntl, ControlDescriptor);
+  STAMPEDE_OWN_CALL(close, CloseDescriptor);
   STAMPEDE_OWN_CALL(ioctl, ControlDevice);
   STAMPEDE_OWN_CALL(mmap, MapFile);
   STAMPEDE_OWN_CALL(msync, SyncMapped);
+  // As on a file system without extended attributes. Programs do not expect ENOSYS.
+  for (std::int64_t number = SYS_setxattr; number <= SYS_fremovexattr; ++number)
+    calls.Add<Answer<-EOPNOTSUPP>>(number, "xattr");
 }
 
 }  // namespace stampede::binaries

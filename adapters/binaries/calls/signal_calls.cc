@@ -1,4 +1,5 @@
 // The calls about signals.
+#include <bit>
 #include <cstring>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
@@ -177,6 +178,7 @@ class SignalReader final : public posix::internal::Description {
     std::optional<siginfo_t> info;
     if (!machine_.Await([&] { return (info = machine_.TakeSignal(wanted)).has_value(); }, blocks()))
       return -EAGAIN;
+    ++taken_;
     signalfd_siginfo told{};
     told.ssi_signo = static_cast<std::uint32_t>(info->si_signo);
     told.ssi_code = info->si_code;
@@ -188,11 +190,16 @@ class SignalReader final : public posix::internal::Description {
   std::uint32_t Events(std::uint32_t) override {
     return (Machine::PendingFor(machine_.thread()) & wanted) != 0 ? POLLIN : 0u;
   }
+  Edges edges() override {
+    const int pending = std::popcount(Machine::PendingFor(machine_.thread()) & wanted);
+    return {taken_ + static_cast<std::uint64_t>(pending), 0};
+  }
 
   Signals wanted = 0;
 
  private:
   Machine& machine_;
+  std::uint64_t taken_ = 0;
 };
 
 Result OpenSignalReader(Machine& machine, int number, Pointer<Signals> set, std::size_t,

@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/times.h>
+#include <sys/utsname.h>
 #include <sys/wait.h>
 
 #include "stampede/binaries/marshal.h"
@@ -134,6 +135,19 @@ Result SetClearedId(Machine& machine, Address at) {
   machine.thread().context.clears = at;
   return machine.thread().id;
 }
+Result SetRobustList(Machine& machine, Address head) {
+  machine.thread().context.robust_list = head;
+  return 0;
+}
+
+Result NameMachine(Machine& machine, Pointer<utsname> told) {
+  const Result result = CallShared(machine);
+  if (result != 0 || machine.host().empty()) return result;
+  utsname names = told.Get();
+  names.nodename[machine.host().copy(names.nodename, sizeof(names.nodename) - 1)] = 0;
+  told.Set(names);
+  return 0;
+}
 
 Result Users(Machine&, Pointer<uid_t> real, Pointer<uid_t> effective, Pointer<uid_t> saved) {
   for (const Pointer<uid_t>& each : {real, effective, saved}) each.Set(Machine::kUser);
@@ -261,7 +275,8 @@ void AddTaskCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(getpriority, Answer<20>);
   STAMPEDE_OWN_CALL(getrandom, RandomBytes);
   STAMPEDE_OWN_CALL(getgroups, Answer<0>);
-  STAMPEDE_OWN_CALL(set_robust_list, Answer<0>);
+  STAMPEDE_OWN_CALL(set_robust_list, SetRobustList);
+  STAMPEDE_OWN_CALL(uname, NameMachine);
   STAMPEDE_OWN_CALL(setpriority, Answer<0>);
   STAMPEDE_OWN_CALL(sched_setaffinity, Answer<0>);
   STAMPEDE_OWN_CALL(sched_getscheduler, Answer<0>);

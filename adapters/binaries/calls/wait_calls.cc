@@ -74,7 +74,9 @@ Result Futex(Machine& machine, Pointer<int> futex, int operation, int value,
   thread.futex = futex.address;
   const bool is_woken = machine.WaitUntil([&thread] { return thread.futex == 0; }, deadline);
   thread.futex = 0;
-  return is_woken ? 0 : thread.was_interrupted ? -EINTR : -ETIMEDOUT;
+  if (is_woken) return 0;
+  if (!timeout) return -EAGAIN;  // a signal has come, and SA_RESTART repeats the call
+  return thread.was_interrupted ? -EINTR : -ETIMEDOUT;
 }
 
 }  // namespace

@@ -52,6 +52,7 @@ struct Channel {
   std::int64_t call[7];
   std::int64_t result;
   char path[64];
+  bool traps_remaps;  // mprotect and mremap go to the simulator
   Trap trap;
   ClockPage clocks;
   Registers registers;

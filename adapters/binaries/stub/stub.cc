@@ -156,11 +156,12 @@ void OnTrap(int signal, siginfo_t* info, ucontext_t* context) {
   greg_t* const live = context->uc_mcontext.gregs;
   const Word call[] = {live[REG_RAX], live[REG_RDI], live[REG_RSI],
                        live[REG_RDX], live[REG_R10], live[REG_R8]};
-  if (Word result = 0; signal == SIGSYS && MakeHere(call, result)) {
+  Channel& channel = TheChannel();
+  const bool is_wanted = channel.traps_remaps && (call[0] == SYS_mprotect || call[0] == SYS_mremap);
+  if (Word result = 0; signal == SIGSYS && !is_wanted && MakeHere(call, result)) {
     live[REG_RAX] = result;
     return;
   }
-  Channel& channel = TheChannel();
   Registers& saved = channel.registers;
   // struct _fpx_sw_bytes in <asm/sigcontext.h> lies at byte 464, and begins with a magic number.
   const auto* const words = reinterpret_cast<const std::uint32_t*>(context->uc_mcontext.fpregs);

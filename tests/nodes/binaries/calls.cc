@@ -10,8 +10,12 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <random>
+#include <semaphore.h>
 #include <string>
+#include <sys/epoll.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/time.h>
@@ -121,8 +125,63 @@ void Locks() {
       return refused;
     }));
   }
+  TELL(lockf(file, F_LOCK, 0));
+  const int second = open("locked", O_RDONLY);
+  TELL(lockf(second, F_TLOCK, 0));
+  TELL(close(second));
+  TELL(StatusOf([file] { return lockf(file, F_TLOCK, 0); }));
+  TELL(lockf(file, F_LOCK, 0));
   TELL(close(file));
   TELL(StatusOf([] { return lockf(open("locked", O_RDWR), F_TLOCK, 0); }));
+}
+
+// Two processes see a semaphore and a mutex at different addresses.
+void SharedLocks() {
+  struct Shared {
+    sem_t posted;
+    pthread_mutex_t mutex;
+  };
+  const int file = open("shared", O_RDWR | O_CREAT, 0600);
+  TELL(ftruncate(file, sizeof(Shared)));
+  const auto map = [file] {
+    return static_cast<Shared*>(
+        mmap(nullptr, sizeof(Shared), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
+  };
+  Shared& shared = *map();
+  pthread_mutexattr_t robust;
+  pthread_mutexattr_init(&robust);
+  pthread_mutexattr_setrobust(&robust, PTHREAD_MUTEX_ROBUST);
+  pthread_mutexattr_setpshared(&robust, PTHREAD_PROCESS_SHARED);
+  TELL(pthread_mutex_init(&shared.mutex, &robust) + sem_init(&shared.posted, 1, 0));
+  std::signal(SIGUSR1, [](int) {});  // with SA_RESTART
+  if (fork() == 0) {
+    pthread_mutex_lock(&map()->mutex);
+    usleep(10'000);
+    kill(getppid(), SIGUSR1);
+    usleep(10'000);
+    sem_post(&map()->posted);
+    _exit(usleep(10'000));
+  }
+  TELL(sem_wait(&shared.posted));
+  TELL(pthread_mutex_lock(&shared.mutex));
+  wait(nullptr);
+}
+
+void SignalEdges() {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGUSR2);
+  pthread_sigmask(SIG_BLOCK, &set, nullptr);
+  const int reader = signalfd(-1, &set, 0);
+  const int poller = epoll_create1(0);
+  epoll_event event = {EPOLLIN | EPOLLET, {}};
+  TELL(epoll_ctl(poller, EPOLL_CTL_ADD, reader, &event));
+  for (int i = 0; i < 2; ++i) {
+    TELL(raise(SIGUSR2));
+    TELL(epoll_wait(poller, &event, 1, 0));
+    signalfd_siginfo info;
+    TELL(read(reader, &info, sizeof(info)));
+  }
 }
 
 void UnixSockets() {
@@ -135,6 +194,8 @@ void UnixSockets() {
   TELL(connect(client, address, sizeof(name)));
   TELL(bind(client, address, sizeof(name)));
   TELL(listen(server, 1));
+  const int off = 0;
+  TELL(ioctl(server, FIOASYNC, &off));
   TELL(connect(client, address, sizeof(name)));
   TELL(write(client, "abc", 3));
   char bytes[8];
@@ -194,7 +255,8 @@ int main(int, char** argv) {
     std::printf("done\n");
     return 0;
   }
-  for (const auto part : {Processes, Signals, Files, Locks, UnixSockets}) part();
+  for (const auto part : {Processes, Signals, Files, Locks, SharedLocks, SignalEdges, UnixSockets})
+    part();
   std::signal(SIGPIPE, SIG_IGN);
   for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {
     const std::string folder = std::to_string(seed);
