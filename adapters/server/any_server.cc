@@ -99,8 +99,12 @@ class AnyServer::Process final : internal::Links::Owner {
     }
     return status_;
   }
-  void StopOnSignals() {
+  void RecordCrashes() {
+    records_crashes_ = true;
     recorder_.WatchForCrashes();
+  }
+  void StopOnSignals() {
+    RecordCrashes();
     signals_.emplace(loop_, SIGINT, SIGTERM);
     signals_->async_wait([this](const asio::error_code& error, int) {
       if (!error) loop_.stop();
@@ -127,9 +131,11 @@ class AnyServer::Process final : internal::Links::Owner {
                                           {facts_.version, facts_.versions.newest}});
       if (!status_.ok()) return;
     }
-    if (signals_.has_value()) recorder_.WatchForCrashes();
+    // A used folder boots within Start(), before anybody can call RecordCrashes().
+    recorder_.WatchForCrashes();
     disks_.NoteBoot();
     steps_.Boot();
+    if (!records_crashes_) recorder_.StopWatching();
     recorder_.Flush();
     status_ = disks_.Sync();
     if (!status_.ok()) return;
@@ -280,6 +286,7 @@ class AnyServer::Process final : internal::Links::Owner {
   asio::steady_timer alarm_{loop_};
   std::optional<LocalTime> alarm_at_;
   std::optional<asio::signal_set> signals_;
+  bool records_crashes_ = false;
   bool is_awake_ = false;  // a turn is posted, or under way
   absl::Status status_;
 };
@@ -312,6 +319,9 @@ absl::Status AnyServer::RunUntil(absl::FunctionRef<bool()> done, Duration timeou
 }
 void AnyServer::Stop() {
   process_->loop().stop();
+}
+void AnyServer::RecordCrashes() {
+  process_->RecordCrashes();
 }
 void AnyServer::StopOnSignals() {
   process_->StopOnSignals();

@@ -33,7 +33,10 @@ class AnyServer {
   // Also returns when `done` is true, or with a DeadlineExceededError after `timeout`.
   absl::Status RunUntil(absl::FunctionRef<bool()> done, Duration timeout);
   void Stop();
-  // SIGINT and SIGTERM call Stop(). A record also gets a step that ends the process by a signal.
+  // The record also gets a step that aborts, faults or exits. This installs signal handlers, for
+  // one server of a process. Without it, a server that records has them only while it boots.
+  void RecordCrashes();
+  // SIGINT and SIGTERM call Stop(). Includes RecordCrashes().
   void StopOnSignals();
   // A client, and a replica with a new folder, boot when a majority of the replicas has accepted
   // them. Operations wait until then.

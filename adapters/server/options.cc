@@ -94,6 +94,17 @@ Flag FirstIncarnationFlag(ServerOptions& options) {
   return flag;
 }
 
+// In the options, 0 stands for the newest version. Whoever types it does not want an upgrade.
+Flag AsVersionFlag(ServerOptions& options) {
+  Flag flag = NumberFlag("--as-version", "N", "Run as this version of the protocol (the newest)",
+                         options.version);
+  flag.set = [&options, set = flag.set](std::string_view text) {
+    if (auto status = set(text); !status.ok() || options.version > 0) return status;
+    return IsNot(text, "a version: they count from 1");
+  };
+  return flag;
+}
+
 }  // namespace
 
 Flag TextFlag(std::string_view name, std::string_view value, std::string_view help,
@@ -165,8 +176,7 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
       TextFlag("--listen", "ADDRESS", "Where the replica listens (its address in --peers)",
                options.listen),
       FirstIncarnationFlag(options),
-      NumberFlag("--as-version", "N", "Run as this version of the protocol (the newest)",
-                 options.version),
+      AsVersionFlag(options),
       SwitchFlag("--no-sync", "Unsafe: a power failure loses acknowledged writes", options.sync,
                  false),
       NumberFlag("--preallocate", "BYTES", "The log grows by so much at a time (1m)",

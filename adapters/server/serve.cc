@@ -71,6 +71,7 @@ int ServeHost(int argc, const char* const* argv, std::unique_ptr<AnyHost> host) 
   }
   options.quiet = options.quiet || !operations.empty();
   if (status.ok()) status = server.Open(std::move(options));
+  if (status.ok()) server.RecordCrashes();
   if (status.ok() && operations.empty()) {
     server.StopOnSignals();
     status = server.Run();

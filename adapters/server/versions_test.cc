@@ -93,6 +93,23 @@ TEST_F(Upgrade, RollsBackOnlyIfTheProtocolSaysSo) {
   EXPECT_THAT(Restart<Mail3>(0, 4).ToString(), HasSubstr("has the versions 1 to 3"));
 }
 
+TEST_F(Upgrade, ReplaysWithoutStartsThatHadOtherSettings) {
+  EXPECT_EQ(Post("a"), "a");
+  cluster_.options.settings = {{"stamp", "8"}};
+  ASSERT_TRUE(Restart<Mail2>(0).ok() && Restart<Mail2>(0).ok());
+  cluster_.options.settings = {};
+  ASSERT_TRUE(Restart<Mail2>(0).ok());
+  EXPECT_EQ(Post("b"), "b");
+  EXPECT_GT(ReplayMail(cluster_.options.record), 15);
+}
+
+TEST(AsVersion, CountsFromOne) {
+  ServerOptions options;
+  const char* const words[] = {"server", "--as-version=1", "--as-version=0"};
+  EXPECT_TRUE(ParseFlags(2, words, FlagsOf(options)).ok());
+  EXPECT_THAT(ParseFlags(3, words, FlagsOf(options)).ToString(), HasSubstr("count from 1"));
+}
+
 template <class P>
 internal::HostFacts FactsOfMail() {
   ServerOptions options;

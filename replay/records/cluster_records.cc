@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <set>
 
 #include "absl/strings/str_cat.h"
@@ -29,11 +30,32 @@ std::vector<std::string> RecordsIn(const std::string& folder) {
 struct SurveyedFile : RecordFile {
   bool has_started = false;
   bool has_ended = false;
-  std::string why_short;  // it ends before its process did
+  bool has_crashed = false;
+  std::vector<std::uint64_t> writes;  // that the disk of each node held at its boot
+  std::uint32_t refused_before = 0;   // starts just before it that are left out
+  std::string why_short;              // it ends before its process did
   std::map<RecordedLink, NumberRanges> arrived;
   std::map<std::uint16_t, std::uint64_t> operations;
   std::set<std::tuple<NodeId, std::uint32_t, std::uint64_t>> met;  // node, incarnation, disk
+
+  // As after a refusal: no peer or user has dealt with this start, and nothing went wrong in it.
+  bool was_alone() const {
+    return head.cluster.replicas > 1 && met.empty() && operations.empty() && !has_crashed &&
+           why_short.empty();
+  }
 };
+
+void NameLeftOut(const SurveyedFile& file, const std::string& why, ClusterRecords& records) {
+  records.gaps.push_back(
+      {kNothingFound, "refused starts",
+       "Left out: " + file.path + ", a start that met no peer and " + why + "."});
+}
+
+// `cluster` is of a program with the version `newest`.
+bool HasSettings(const RecordHead& head, const ClusterSettings& cluster, std::uint32_t newest) {
+  return (head.version.newest == newest ? head.cluster : InTermsOf(cluster, head.cluster)) ==
+         cluster;
+}
 
 // False unless the numbers follow those that are there.
 bool AddRange(std::uint64_t first, std::uint64_t last, NumberRanges& ranges) {
@@ -62,8 +84,10 @@ absl::StatusOr<SurveyedFile> SurveyFile(const std::string& path) {
       }
       if (std::holds_alternative<RecordedOperation>(step->input))
         ++file.operations[step->node.index()];
+      if (const auto* boot = std::get_if<RecordedBoot>(&step->input))
+        file.writes.push_back(boot->writes);
       ++file.steps;
-      file.has_ended = std::holds_alternative<RecordedCrash>(*entry);
+      file.has_ended = file.has_crashed = std::holds_alternative<RecordedCrash>(*entry);
     } else if (const auto* met = std::get_if<RecordedPeer>(&*entry)) {
       if (!met->peer.nodes.empty())
         file.met.emplace(met->peer.nodes.front(), met->peer.number, met->peer.disk);
@@ -86,8 +110,11 @@ absl::Status NotOneCluster(const SurveyedFile& a, const SurveyedFile& b, const s
 using SurveyedFiles = std::map<std::pair<NodeId, std::uint32_t>, SurveyedFile>;
 
 // A process that is killed before its disk knows of it has had no effect, and the next one gets its
-// number.
-absl::Status AddFile(SurveyedFile file, SurveyedFiles& files) {
+// number. So does the one after a boot that crashed, but then the replay must come to the crash.
+absl::Status AddFile(SurveyedFile file, SurveyedFiles& files, ClusterRecords& records) {
+  const auto rank = [](const SurveyedFile& one) {
+    return std::tuple(one.has_crashed, one.has_started, one.head.start);
+  };
   const Incarnation& process = file.head.process;
   const std::pair key(process.nodes.front(), process.number);
   if (const auto twin = files.find(key); twin != files.end()) {
@@ -95,11 +122,16 @@ absl::Status AddFile(SurveyedFile file, SurveyedFiles& files) {
     if (other.head == file.head) {  // a copy, perhaps an earlier one
       if (other.steps >= file.steps) return absl::OkStatus();
     } else if (other.has_started && file.has_started) {
-      return NotOneCluster(
-          other, file,
-          absl::StrCat("both are incarnation ", key.second, " of ", key.first.ToString()));
-    } else if (std::pair(other.has_started, other.head.start) >
-               std::pair(file.has_started, file.head.start)) {
+      if (!other.was_alone() && !file.was_alone()) {
+        return NotOneCluster(
+            other, file,
+            absl::StrCat("both are incarnation ", key.second, " of ", key.first.ToString()));
+      }
+      const bool stays = std::pair(other.was_alone(), other.head.start) <
+                         std::pair(file.was_alone(), file.head.start);
+      NameLeftOut(stays ? file : other, "has the incarnation of another", records);
+      if (stays) return absl::OkStatus();
+    } else if (rank(other) > rank(file)) {
       return absl::OkStatus();
     }
   }
@@ -131,11 +163,40 @@ absl::Status CheckOneCluster(const SurveyedFiles& files) {
   return absl::OkStatus();
 }
 
-// Whether the incarnations from `first` up to that of `process` may be ones that never took a step.
-bool MaySkip(const Incarnation& process, std::uint32_t first, const SurveyedFiles& files) {
+// A start that was refused for its settings cannot be replayed with those of the cluster. It need
+// not be, if the next start finds the disk unchanged.
+void LeaveOutRefused(SurveyedFiles& files, ClusterRecords& records) {
+  for (auto later = std::prev(files.end()); later != files.begin();) {
+    const auto at = std::prev(later);
+    const SurveyedFile& file = at->second;
+    SurveyedFile& next = later->second;
+    Incarnation following = file.head.process;
+    following.number += 1 + next.refused_before;
+    // A rollback changes the disk without a write.
+    const std::uint32_t version = file.head.version.running;
+    const bool forgets = version < next.head.version.running && at != files.begin() &&
+                         version < std::prev(at)->second.head.version.running;
+    if (!file.was_alone() || following != next.head.process || file.writes != next.writes ||
+        forgets || HasSettings(file.head, next.head.cluster, next.head.version.newest)) {
+      later = at;
+      continue;
+    }
+    NameLeftOut(file, "stored nothing, with other settings than the next", records);
+    ++next.refused_before;
+    files.erase(at);
+  }
+}
+
+// Whether the incarnations from `first` up to that of `file` may be ones without any effect: claims
+// of a client, refused starts, or those that --first-incarnation has passed over for a new folder.
+bool MaySkip(const SurveyedFile& file, const SurveyedFile* before, std::uint32_t first,
+             const SurveyedFiles& files) {
   constexpr std::uint32_t kMostSkipped = 1 << 16;  // each costs the replay a boot
+  const Incarnation& process = file.head.process;
   const NodeId node = process.nodes.front();
-  return node.is_client() && process.number - first <= kMostSkipped &&
+  const bool has_reason = node.is_client() || first + file.refused_before == process.number ||
+                          (before != nullptr && before->head.process.disk != process.disk);
+  return has_reason && process.number - first <= kMostSkipped &&
          std::ranges::none_of(files, [&](const auto& keyed) {
            const auto& met = keyed.second.met;
            return met.lower_bound({node, first, 0}) != met.lower_bound({node, process.number, 0});
@@ -147,11 +208,9 @@ std::string Follow(const SurveyedFile& file, const SurveyedFile* before, const S
                    ClusterRecords& records) {
   const RecordHead& head = file.head;
   const std::uint32_t expected = before == nullptr ? 0 : before->head.process.number + 1;
-  if (head.process.number != expected && !MaySkip(head.process, expected, files))
+  if (head.process.number != expected && !MaySkip(file, before, expected, files))
     return absl::StrCat("there is no record of its incarnation ", expected);
-  const bool is_newest = head.version.newest == records.newest;
-  if ((is_newest ? head.cluster : InTermsOf(records.cluster, head.cluster)) != records.cluster)
-    return file.path + " has other settings";
+  if (!HasSettings(head, records.cluster, records.newest)) return file.path + " has other settings";
   records.skipped_boots += (head.process.number - expected) * head.process.nodes.size();
   for (const auto& link : file.arrived) {
     for (const auto& range : link.second) {
@@ -243,13 +302,14 @@ absl::StatusOr<ClusterRecords> SurveyRecords(const std::vector<std::string>& fol
         records.gaps.push_back({kNothingFound, "empty records", path + " holds no step."});
       } else if (!file.ok()) {
         return absl::InvalidArgumentError(path + ": " + std::string(file.status().message()));
-      } else if (auto status = AddFile(*std::move(file), files); !status.ok()) {
+      } else if (auto status = AddFile(*std::move(file), files, records); !status.ok()) {
         return status;
       }
     }
   }
   if (files.empty()) return absl::InvalidArgumentError("the records hold no step");
   if (auto status = CheckOneCluster(files); !status.ok()) return status;
+  LeaveOutRefused(files, records);
   Arrange(files, records);
   return records;
 }

@@ -4,6 +4,9 @@
 // Of the processes whose next step can be taken, the one with the earliest time goes first. Where
 // clocks agree, that is the order of the real run. A clock that is behind would have a message
 // arrive before it was sent: the process's times are then shifted, and its nodes' clocks are set.
+//
+// A record does not say when its process ended. The replica stays up after its last step until one
+// of its timers is due, which it would have taken had it still run.
 #include "stampede/replay/records/record_replay.h"
 
 #include <algorithm>
@@ -46,6 +49,7 @@ class RecordJoiner {
       if (IsReady(process) && (first == nullptr || process.due() < first->due())) first = &process;
     }
     if (first == nullptr) return DriverAct::kDone;
+    for (Process& process : processes_) CrashIfOverdue(process, first->due(), run);
     GoToTimeOf(*first, run);
     if (!run.ended()) TakeStep(*first, run);
     return DriverAct::kActed;
@@ -103,6 +107,8 @@ class RecordJoiner {
   }
 
  private:
+  static constexpr char kLacksVersion[] = "this program cannot act as the version that it ran as";
+
   struct Process {
     const std::vector<RecordFile>* files = nullptr;
     std::size_t file = 0;
@@ -110,7 +116,9 @@ class RecordJoiner {
     std::optional<RecordedStep> step;  // the next
     bool crashes = false;              // in that step
     Duration offset;                   // of its clock against virtual time
+    std::optional<Time> ends;          // after the last step of a record: its replica's next timer
 
+    NodeId first_node() const { return files->front().head.process.nodes.front(); }
     const RecordFile& record() const { return (*files)[file]; }
     Time due() const { return Time(reader->now().microseconds() - offset.microseconds()); }
   };
@@ -201,7 +209,10 @@ class RecordJoiner {
       for (; process.step && process.record().head.process.number == 0 &&
              std::holds_alternative<RecordedBoot>(process.step->input);
            ReadStep(process)) {
-        ChooseVersion(process, run);
+        if (!ChooseVersion(process, run)) {
+          GiveUp(process, kLacksVersion);
+          break;
+        }
         Node& node = Expect(process, run);
         node.is_recorded = true;
         node.disk = process.record().head.process.disk;
@@ -217,17 +228,56 @@ class RecordJoiner {
     return link != links_.end() && !link->second.held.empty();
   }
 
+  // The crash that leaves the disk which the process's next step, a boot, has found.
+  CrashNode CrashBeforeBoot(const Process& process) {
+    const NodeId id = process.step->node;
+    const Node& node = nodes_[id];
+    if (process.record().head.process.disk != node.disk)
+      return {id, DiskLoss::kEverything, Duration(), 0};
+    const std::uint64_t kept = std::get<RecordedBoot>(process.step->input).writes;
+    return {id, DiskLoss::kKilled, Duration(), node.writes - std::min(kept, node.writes)};
+  }
+
+  void CrashIfOverdue(Process& process, Time next, RunControl& run) {
+    const NodeId id = process.first_node();
+    const bool goes_on = process.step.has_value() && process.reader->steps() > 1;
+    if (goes_on || id.is_client() || !run.IsUp(id)) return;
+    if (!process.ends.has_value()) {
+      process.ends = Time(std::int64_t{1} << 62);
+      run.ForEachTimer([&](NodeId node, std::uint64_t, Time due) {
+        if (node == id) process.ends = std::min(*process.ends, due);
+      });
+    }
+    if (next <= *process.ends) return;
+    run.Do(process.step.has_value() ? CrashBeforeBoot(process)
+                                    : CrashNode{id, DiskLoss::kKilled, Duration(), 0});
+  }
+
+  // The clocks of idle replicas must pass the whole pause, or their leases would outlast it.
+  void ShortenPause(Duration pause, RunControl& run) {
+    constexpr Duration kShortened = Seconds(10);
+    for (Process& each : processes_) {
+      const Duration idle = each.step.has_value() ? std::min(pause, each.due() - run.now()) : pause;
+      if (idle <= Duration()) continue;
+      each.offset = each.offset + (idle - kShortened);
+      const NodeId id = each.first_node();
+      const LocalTime reads(run.now().microseconds() + each.offset.microseconds());
+      if (!id.is_client() && run.Do(SetClock{id, reads})) nodes_[id].clock = each.offset;
+    }
+    if (std::exchange(has_shortened_, true)) return;
+    result_.gaps.push_back({kNothingFound, "long pauses",
+                            "Pauses of more than 10 minutes take 10 s of virtual time. The nodes' "
+                            "clocks show their whole length."});
+  }
+
   void GoToTimeOf(Process& process, RunControl& run) {
     // Virtual time costs by the window, and a cluster may have been down for years.
-    constexpr Duration kLongestPause = Seconds(10);
+    constexpr Duration kLongestPause = Seconds(600);
     const Duration pause = process.due() - run.now();
     if (pause < Duration()) {
       process.offset = process.offset + pause;
     } else if (pause > kLongestPause) {
-      for (Process& each : processes_) {
-        if (each.step.has_value() && each.due() > run.now())
-          each.offset = each.offset + (std::min(pause, each.due() - run.now()) - kLongestPause);
-      }
+      ShortenPause(pause, run);
     }
     if (process.due() > run.now()) run.AdvanceBefore(process.due());
   }
@@ -236,6 +286,7 @@ class RecordJoiner {
     const RecordedStep& step = *process.step;
     if (const std::string why = Prepare(process, run); !why.empty()) return GiveUp(process, why);
     Expect(process, run);
+    process.ends.reset();
     const std::uint64_t before = run.steps();
     Give(step, run);
     if (run.steps() > before) return ReadStep(process);
@@ -257,20 +308,18 @@ class RecordJoiner {
     if (boot == nullptr) return "";
     Node& node = nodes_[step.node];
     const Incarnation& next = process.record().head.process;
-    // Only clients skip incarnations, and they have no replica's process.
-    const bool may_skip = next.nodes.front().is_client() && next.number > node.incarnation;
-    if (!may_skip && (!node.is_recorded || next.number != node.incarnation + 1))
-      return "an earlier boot is missing";
-    if (next.disk != node.disk) {
-      if (boot->writes > 0) return "its disk holds writes of steps that no record has";
-      run.Do(CrashNode{step.node, DiskLoss::kEverything, Duration(), 0});
-    } else if (boot->writes <= node.writes) {
-      run.Do(CrashNode{step.node, DiskLoss::kKilled, Duration(), node.writes - boot->writes});
-    } else {
+    // The survey has judged the incarnations between two records.
+    const bool follows =
+        process.file == 0 || process.first_node().is_client() ||
+        (node.is_recorded &&
+         (*process.files)[process.file - 1].head.process.number == node.incarnation);
+    if (!follows || next.number <= node.incarnation) return "an earlier boot is missing";
+    if (next.disk != node.disk && boot->writes > 0)
+      return "its disk holds writes of steps that no record has";
+    if (boot->writes > node.writes)
       return "its disk holds writes of steps that the record before has lost";
-    }
-    if (!ChooseVersion(process, run))
-      return "this program cannot act as the version that it ran as";
+    run.Do(CrashBeforeBoot(process));  // unless it is down already
+    if (!ChooseVersion(process, run)) return kLacksVersion;
     node.is_recorded = false;
     while (++node.incarnation < next.number && !run.ended()) {
       node.writes = 0;
@@ -310,6 +359,7 @@ class RecordJoiner {
   std::map<NodeId, std::uint32_t> versions_;
   std::map<RecordedLink, Link> links_;
   bool has_begun_ = false;
+  bool has_shortened_ = false;
   std::string crashed_;
 };
 

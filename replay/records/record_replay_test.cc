@@ -7,6 +7,7 @@
 
 #include "gmock/gmock.h"
 #include "stampede/core/wire/frame.h"
+#include "stampede/node/serve.h"
 #include "stampede/node/test_cluster.h"
 #include "stampede/node/test_scribbler.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
@@ -125,6 +126,55 @@ TEST(RecordReplay, SoIsOneThatExitsOrOverflowsTheStack) {
   }
 }
 
+TEST(RecordReplay, SoIsABootThoughTheNextStartGetsItsIncarnation) {
+  TestCluster<Scribbler> cluster(3);
+  ScribbleAmongKills(cluster, 1);
+  ASSERT_DEATH((Scribbler::aborts_at_once = true, cluster.Start(1).IgnoreError()), "");
+  EXPECT_THAT(ReplayScribbles({cluster.options.record}).text, HasSubstr("crashed in this step"));
+  ScribbleAmongKills(cluster, 1);
+  EXPECT_THAT(ReplayScribbles({cluster.options.record}).text, HasSubstr("crashed in this step"));
+}
+
+TEST(RecordReplay, SoIsAStepOfAProcessThatOnlyInvokes) {
+  const ScratchFolder folder;
+  const std::string port = UnusedPort(), path = folder / "";
+  const std::array words = {"server", "--id=r0,c0", "--invoke=abort", "--peers",   port.c_str(),
+                            "--data", path.c_str(), "--record",       path.c_str()};
+  ASSERT_DEATH((Scribbler::is_fragile = true, Serve<Scribbler>(words.size(), words.data())), "");
+  EXPECT_THAT(ReplayScribbles({path}).text, HasSubstr("crashed in this step"));
+}
+
+TEST(RecordReplay, AKilledReplicaIsDownOnceItHasMissedATimer) {
+  for (const std::string pace : {"10ms", "1000s"}) {
+    TestCluster<Scribbler> cluster(3);
+    cluster.options.settings = {{"pace", pace}};
+    cluster.StartAll();
+    cluster.KillAll();
+    calendar_skew = 60;
+    EXPECT_TRUE(cluster.Start(2).ok());
+    calendar_skew = 0;
+    bool is_up = false;
+    RunOutputs outputs;
+    outputs.on_step = [&](const StepView&, const RunControl& run) {
+      is_up = run.IsUp(NodeId::Replica(1));
+    };
+    const Judged judged = ReplayScribbles({cluster.options.record}, outputs);
+    EXPECT_EQ(judged.code, kNothingFound) << judged.text;
+    EXPECT_EQ(is_up, pace == "1000s");
+    EXPECT_GE(judged.replayed.outcome.end, Time() + Seconds(60));
+  }
+}
+
+TEST(RecordReplay, ANewFolderMayPassOverIncarnations) {
+  TestCluster<Scribbler> cluster(3);
+  ScribbleAmongKills(cluster, 1);
+  fs::remove_all(cluster.folder / "r1");
+  cluster.options.first_incarnation = 10;
+  ASSERT_TRUE(cluster.Start(1).ok());
+  const Judged judged = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(judged.code, kNothingFound) << judged.text;
+}
+
 TEST(RecordReplay, ARestoredFolderOverwritesNoRecord) {
   TestCluster<Scribbler> cluster(3);
   ScribbleAmongKills(cluster, 1);
@@ -132,7 +182,13 @@ TEST(RecordReplay, ARestoredFolderOverwritesNoRecord) {
   ScribbleAmongKills(cluster, 2);
   fs::remove_all(cluster.folder / "r0");
   fs::rename(cluster.folder / "backup", cluster.folder / "r0");
-  cluster.StartAll();
+  ASSERT_TRUE(cluster.Start(0).ok());
+  cluster.RunRounds(5);
+  const Judged alone = ReplayScribbles({cluster.options.record});
+  EXPECT_EQ(alone.code, kNothingFound) << alone.text;
+  EXPECT_THAT(alone.text, HasSubstr("has the incarnation of another"));
+
+  ASSERT_TRUE(cluster[0].Invoke("of a user", [](auto) {}).ok());
   cluster.RunRounds(5);
   EXPECT_THAT(ReplayScribbles({cluster.options.record}).text,
               HasSubstr("both are incarnation 1 of r0"));
@@ -316,6 +372,13 @@ TEST_F(StoredRecords, AFrameThatIsMissingOrRepeatedIsDamage) {
     }
   }
   EXPECT_GT(frames, 5);
+}
+
+TEST_F(StoredRecords, OfAVersionThatTheProgramLacksAreNotChecked) {
+  Change(PathOf("r1", 0), [](RecordHead& head, auto&) { head.version = {2, 2}; });
+  const Judged judged = ReplayScribbles({records_});
+  EXPECT_EQ(judged.code, kUndecided);
+  EXPECT_THAT(judged.text, HasSubstr("cannot act as the version"));
 }
 
 TEST_F(StoredRecords, OfTwoClustersAreRefused) {

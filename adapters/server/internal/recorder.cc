@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <csignal>
 #include <cstdlib>
 #include <fcntl.h>
@@ -16,7 +17,7 @@ namespace {
 constexpr std::array kCrashSignals = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL};
 
 struct {
-  Recorder* recorder = nullptr;
+  std::atomic<Recorder*> recorder = nullptr;  // servers may boot on several threads
   std::array<struct sigaction, kCrashSignals.size()> before = {};
 } crash_watch;
 
@@ -97,8 +98,8 @@ void Recorder::EndStep(std::uint64_t digest) {
 }
 
 void Recorder::WatchForCrashes() {
-  if (!is_on_ || crash_watch.recorder != nullptr) return;
-  crash_watch.recorder = this;
+  Recorder* none = nullptr;
+  if (!is_on_ || !crash_watch.recorder.compare_exchange_strong(none, this)) return;
   watches_ = true;
   // A step that has overflowed the stack leaves no room for the handler.
   static std::array<char, 64 << 10> spare_stack;
@@ -114,8 +115,8 @@ void Recorder::WatchForCrashes() {
     ::sigaction(kCrashSignals[i], &action, &crash_watch.before[i]);
 }
 
-Recorder::~Recorder() {
-  if (watches_) EndCrashWatch();
+void Recorder::StopWatching() {
+  if (std::exchange(watches_, false)) EndCrashWatch();
 }
 
 // The heap may be broken, so this allocates nothing. Outside a step the frames may be half made.

@@ -20,7 +20,7 @@ class Recorder {
   explicit Recorder(std::function<void(const std::string&)> warn) : warn_(std::move(warn)) {}
   Recorder(const Recorder&) = delete;
   Recorder& operator=(const Recorder&) = delete;
-  ~Recorder();
+  ~Recorder() { StopWatching(); }
 
   absl::Status Open(const ServerOptions& options, const RecordHead& head);
   // Otherwise the functions below do nothing.
@@ -33,6 +33,7 @@ class Recorder {
   // From now on a step that aborts, faults or exits is recorded, too. For one recorder of a
   // process.
   void WatchForCrashes();
+  void StopWatching();
   // Hands the entries to the kernel, where a kill does not lose them. The caller does this before
   // anything of their steps reaches a socket or the log.
   void Flush();
