@@ -22,6 +22,7 @@
 #include <utility>
 #include <variant>
 
+#include "stampede/core/check.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/internal/kinds.h"
@@ -166,6 +167,12 @@ void DecodeEntries(WireReader& in, SharedLog<Entry>& log) {
 
 template <class T>
 void EncodeScalar(WireWriter& out, const T& value) {
+  if constexpr (std::is_enum_v<T>) {
+    // DecodeScalar() refuses any other, so a server would acknowledge a write that it cannot read
+    // again.
+    STAMPEDE_CHECK(IsNamed(value) || value == T{},
+                   "EnumNames names each value that is sent or stored");
+  }
   if constexpr (std::is_enum_v<T> || std::is_unsigned_v<T> || std::same_as<T, char>) {
     // Processors differ in the sign of char.
     using Bits = std::conditional_t<std::same_as<T, char>, unsigned char, std::uint64_t>;

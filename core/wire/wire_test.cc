@@ -107,6 +107,10 @@ TEST(Wire, RefusesNestingThatWouldOverflowTheStack) {
   EXPECT_FALSE(IsReadAs<Branch>(std::string(1'000'000, '\x01') + '\0'));
 }
 
+TEST(WireDeathTest, WritesNoEnumeratorThatItCannotRead) {
+  EXPECT_DEATH(Encoded(static_cast<Shade>(2)), "EnumNames");
+}
+
 TEST(Wire, SchemaNamesEachStructOnce) {
   EXPECT_EQ((WireFormOf<std::pair<Parcel, Branch>>("Both")),
             "Both=tuple{Parcel, Branch} Parcel={shade enum{light, dark}, small i16, owner "
