@@ -37,7 +37,7 @@ class Volume {
   std::uint64_t Create(std::string_view name, bool is_folder = false, std::uint32_t mode = 0);
   void Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes);
   void Resize(std::uint64_t inode, std::uint64_t size);
-  // For a change of the kind kMode or kReplaced.
+  // For a change of the kind kMode or kReplaced, and for the kWrite of a mapped file.
   void Note(const Change& change) { Do(change); }
   // Removes the name if `to` is empty.
   void Rename(std::uint64_t inode, std::string_view from, std::string_view to);

@@ -103,7 +103,7 @@ Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
 }
 
 // With O_APPEND, Linux appends even in pwrite.
-Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes) {
+Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes, bool advances) {
   if (bytes.empty()) return 0;
   if ((flags & O_APPEND) != 0) offset = size();
   if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
@@ -117,7 +117,10 @@ Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes) {
   process_.BeforeUseOf(inode_);
   volume.Write(inode_, static_cast<std::uint64_t>(offset), bytes);
   process_.AfterChangeOf(inode_, offset, bytes);
+  // Another thread may write through this descriptor while the sync is under way.
+  if (advances) offset_ = offset + std::ssize(bytes);
   const Result synced = (flags & O_DSYNC) != 0 ? Sync() : 0;
+  if (synced != 0 && advances && offset_ == offset + std::ssize(bytes)) offset_ = offset;
   return synced != 0 ? synced : std::ssize(bytes);
 }
 
@@ -128,9 +131,7 @@ Result OpenFile::Read(std::span<char> bytes) {
 }
 
 Result OpenFile::Write(std::string_view bytes) {
-  const Result written = WriteAt(offset_, bytes);
-  if (written > 0) offset_ = (flags & O_APPEND) != 0 ? size() : offset_ + written;
-  return written;
+  return WriteAt(offset_, bytes, /*advances=*/true);
 }
 
 Result OpenFile::Seek(std::int64_t offset, int whence) {

@@ -30,7 +30,7 @@ class OpenFile final : public Description {
   void Stat(struct stat& status) const override { StatInode(process_, inode_, status); }
 
   Result ReadAt(std::int64_t offset, std::span<char> bytes);
-  Result WriteAt(std::int64_t offset, std::string_view bytes);
+  Result WriteAt(std::int64_t offset, std::string_view bytes, bool advances = false);
   Result Seek(std::int64_t offset, int whence);
   Result Sync();
 

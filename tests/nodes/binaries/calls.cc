@@ -167,6 +167,16 @@ void SharedLocks() {
   wait(nullptr);
 }
 
+// Both processes write while the other one waits for its sync.
+void SharedOffset() {
+  const int file = open("synced", O_WRONLY | O_CREAT | O_DSYNC, 0600);
+  const bool is_child = fork() == 0;
+  const ssize_t written = write(file, "abcd", 4);
+  if (is_child) _exit(0);
+  wait(nullptr);
+  TELL(written + lseek(file, 0, SEEK_END));
+}
+
 void SignalEdges() {
   sigset_t set;
   sigemptyset(&set);
@@ -255,7 +265,8 @@ int main(int, char** argv) {
     std::printf("done\n");
     return 0;
   }
-  for (const auto part : {Processes, Signals, Files, Locks, SharedLocks, SignalEdges, UnixSockets})
+  for (const auto part :
+       {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges, UnixSockets})
     part();
   std::signal(SIGPIPE, SIG_IGN);
   for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {
