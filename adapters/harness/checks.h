@@ -208,6 +208,13 @@ class Checks : public SetWithJudges<P, Is...> {
       }
       sink(judged);
     });
+    using enum Check;
+    const WorkloadSpec workload = P::Harness();
+    const Judge& of_answers = Applies(workload, kLinearizability) ? JudgeOf<kLinearizability>()
+                              : Applies(workload, kConsistency)   ? JudgeOf<kConsistency>()
+                              : Applies(workload, kUniqueIds)     ? JudgeOf<kUniqueIds>()
+                                                                  : JudgeOf<kEventualConsistency>();
+    of_answers.CountSuccesses(workload.kind, sink);
   }
 
  private:

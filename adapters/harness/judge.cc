@@ -49,6 +49,15 @@ bool TellsOfState(WorkloadKind workload, const Operation& operation, const Resul
          operation.type == OperationType::kCas;
 }
 
+// Only these can show a lost update, and a store could abort them all.
+constexpr std::string_view kMixedTxn = "read-write-txn";
+
+std::string_view CountedKindOf(const Operation& operation) {
+  const bool is_mixed = operation.txn.has_value() && !operation.ReadsOnly() &&
+                        std::ranges::any_of(*operation.txn, &TxnStep::reads);
+  return is_mixed ? kMixedTxn : EnumName(operation.type);
+}
+
 }  // namespace
 
 bool Applies(const WorkloadSpec& workload, Check check) {
@@ -110,12 +119,16 @@ class Judge::State {
                                " is answered so");
     }
     answers_ += asked.node_read.has_value() ? 0 : 1;
+    if (result.outcome == Outcome::kOk) ++kinds_[CountedKindOf(asked.operation)].successes;
     has_observed_ = has_observed_ || TellsOfState(workload_, asked.operation, result);
     return rule_->Answer(asked, at, result);
   }
   Found Abandon(const Call& call, const Moment& at, bool has_failed) {
     const auto open = open_.extract(NameOf(call));
-    return open.empty() ? std::nullopt : rule_->Abandon(open.mapped(), at, has_failed);
+    if (open.empty()) return std::nullopt;
+    if (!open.mapped().node_read.has_value())
+      ++kinds_[CountedKindOf(open.mapped().operation)].misses;
+    return rule_->Abandon(open.mapped(), at, has_failed);
   }
 
   // Finds out from the client's state which final read has ended in this step, and which has begun.
@@ -154,6 +167,9 @@ class Judge::State {
   std::uint64_t judged() const {
     return rule_->Judged(answers_) + (rule_->undecided() ? 0 : aborts_);
   }
+  Successes Of(std::string_view kind) const {
+    return kinds_.contains(kind) ? kinds_.at(kind) : Successes();
+  }
   bool has_observed() const { return has_observed_; }
   bool is_beyond_history() const { return is_beyond_history_ || rule_->is_beyond_history(); }
 
@@ -175,6 +191,7 @@ class Judge::State {
   OwnRule rule_;
   std::map<Name, Asked> open_;
   std::map<NodeId, std::uint64_t> reading_;  // by client: the number of its open final read, or 0
+  std::map<std::string_view, Successes> kinds_;
   std::uint32_t invoked_ = 0;
   std::uint64_t answers_ = 0;
   std::uint64_t aborts_ = 0;  // that clients have returned. Nobody may see their writes
@@ -246,6 +263,15 @@ bool Judge::has_observed() const {
 }
 bool Judge::is_beyond_history() const {
   return state_ != nullptr && state_->is_beyond_history();
+}
+
+void Judge::CountSuccesses(WorkloadKind workload, stampede::internal::JudgedSink sink) const {
+  const auto report = [&](std::string_view kind) {
+    const Successes tally = state_ == nullptr ? Successes() : state_->Of(kind);
+    sink(tally.AsJudged("successful-" + std::string(kind), /*is_required=*/true));
+  };
+  for (const OperationType type : TypesOf(workload)) report(EnumName(type));
+  if (HasTransactions(workload)) report(kMixedTxn);
 }
 
 bool AskedOfCell(const Operation& operation, linearizability::History& history,

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "stampede/core/input.h"
+#include "stampede/core/internal/judged.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/time.h"
 #include "stampede/core/violation.h"
@@ -58,6 +59,17 @@ struct Healed {
   ReplicaSet lost = {};      // the nodes that will not
 };
 
+// Faults may prevent every success in one run, so only a whole hunt can tell that there are none.
+struct Successes {
+  std::uint64_t successes = 0;
+  std::uint64_t misses = 0;  // requests without an answer
+
+  stampede::internal::Judged AsJudged(std::string_view name, bool is_required) const {
+    constexpr std::uint64_t kFewMisses = 5;  // a short hunt may lack a success by chance
+    return {name, "successes", successes, successes > 0 || misses >= kFewMisses, is_required};
+  }
+};
+
 // Carries out one check in one run. Call its functions in the order of their steps. A violation
 // ends the run. A copy continues like the original.
 class Judge {
@@ -96,6 +108,9 @@ class Judge {
   // Whether its violation rests on something that AskedOfCell and AnsweredOfCell leave out. The
   // checker of recorded histories then cannot give a second opinion.
   bool is_beyond_history() const;
+  // Reports how often each type of operation has succeeded. A store that lets only those cas
+  // operations end that fail is linearizable, and makes progress.
+  void CountSuccesses(WorkloadKind workload, stampede::internal::JudgedSink sink) const;
 
  private:
   class State;

@@ -1,13 +1,11 @@
-// Whether requests succeed. `progress` is content with one answer from any node, even if that is a
-// failed cas.
+// Whether each node serves requests. `progress` is content with one answer from any node.
 #ifndef STAMPEDE_MAELSTROM_AVAILABILITY_H_
 #define STAMPEDE_MAELSTROM_AVAILABILITY_H_
 
-#include <cstdint>
 #include <map>
 #include <optional>
-#include <string>
 
+#include "stampede/harness/judge.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/maelstrom/protocol.h"
 
@@ -22,16 +20,11 @@ class Availability {
 
   void Start(const Cluster<Maelstrom>& cluster);
   std::optional<Violation> After(const Observation<Maelstrom>& seen, const GhostState<Maelstrom>&);
-  // Reports the successes of each kind of operation and of each node. Faults may prevent them in
-  // one run, so only a whole hunt can tell that there are none.
+  // Reports the answers of each node.
   void CountSuccesses(internal::JudgedSink sink) const;
   bool is_total() const { return is_total_; }
 
  private:
-  struct Tally {
-    std::uint64_t successes = 0;
-    std::uint64_t misses = 0;
-  };
   struct Request {
     NodeId node;
     bool is_excused = false;  // some node was down or starting meanwhile
@@ -39,8 +32,7 @@ class Availability {
 
   bool is_total_ = false;
   std::map<NodeId, Request> open_;  // by client
-  std::map<std::string, Tally> kinds_;
-  std::map<NodeId, Tally> nodes_;
+  std::map<NodeId, harness::Successes> nodes_;
 };
 
 }  // namespace stampede::maelstrom

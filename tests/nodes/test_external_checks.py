@@ -269,3 +269,18 @@ def test_a_finding_that_is_not_shrunk_names_the_role(program):
     source = 'def step(given): return [{"do": "fail", "claim": "it holds"}]'
     code, said = hunt(program(source, layout=[{"name": "master"}]), "--no-shrink")
     assert code == 1 and "taken by master" in said, said
+
+
+def test_a_store_whose_cas_can_only_fail_does_not_pass(program):
+    source = """
+def step(given):
+    if not (request := given.get("request")): return
+    key, answer = (given["run"], request["key"]), {}
+    if request["type"] == "write": state[key] = request["value"]
+    elif request["type"] == "read": answer["value"] = state.get(key)
+    else: answer["error"] = "abort" if state.get(key) == request["from"] else "precondition-failed"
+    return [{"do": "reply", "client": request["client"], "id": request["id"], **answer}]
+"""
+    node = program(source, workload="kv", **ONE_SERVER)
+    code, said = hunt(node, "--replicas", 1, "--faults", "none", "--strategy", "swarm", runs=3)
+    assert code == 5 and "successful-cas" in said, said

@@ -227,8 +227,10 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
     return absl::StrReplaceAll(from_file, {{"\n", "\\n"}});
   };
   const std::string node = report.node_name.empty() ? violation.node.ToString() : report.node_name;
-  // An assertion is named by what should hold, which alone would read as good news. The packages for Python and Go read this line.
-  const bool is_claim = violation.summary.starts_with("this does not hold at ") && violation.summary.ends_with(": " + violation.invariant);
+  // An assertion is named by what should hold, which alone would read as good news. The packages
+  // for Python and Go read this line.
+  const bool is_claim = violation.summary.starts_with("this does not hold at ") &&
+                        violation.summary.ends_with(": " + violation.invariant);
   line(std::string(style.bold) + std::string(style.red) + "VIOLATION" +
        (is_claim ? ": " + plain(node) + " broke the rule that " : " ") +
        plain(violation.invariant) + std::string(style.plain));
@@ -238,8 +240,7 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
   const bool of_two_runs = !report.scenario.empty() && !report.scenario_violation.has_value();
   if (!report.rule.empty()) line("  the rule: " + plain(report.rule));
   line("  seen after step " + std::to_string(violation.step) + " of the run" +
-       (of_two_runs ? " as it was found" : "") + ", taken by " +
-       plain(node) + " at " +
+       (of_two_runs ? " as it was found" : "") + ", taken by " + plain(node) + " at " +
        ShowMilliseconds(violation.at) + " of virtual time");
   if (report.count > 1) line("  " + std::to_string(report.count) + " runs failed like this one");
   if (!report.scenario.empty()) {

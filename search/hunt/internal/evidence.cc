@@ -125,8 +125,8 @@ class HuntGaps {
               "The check " + count.check + " judged nothing: no " + count.unit + ".",
               {},
               "not every check judged something"};
-      if (count.required) {
-        gap.code = demands_.is_partial ? kNothingFound : kNeverReached;
+      if (count.required && !demands_.is_partial) gap.code = kNeverReached;
+      if (count.required && count.unit != "successes") {
         gap.text = "The check " + count.check + " was never asked.";
         gap.advice = {
             "No run had a step that it applies to. Make more runs, or look at when it is asked."};
