@@ -1,6 +1,7 @@
 package stampede
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -110,6 +111,7 @@ type Env struct {
 	defects  map[string]bool
 	role     *role
 	position [2]uint64
+	keys     map[[2]string]*compared // of timers, by name and JSON
 
 	// As the invariants see the node, when they are asked for that time.
 	check   uint64
@@ -211,15 +213,29 @@ func (e *Env) SetTimer(name string, after time.Duration) { e.setTimer(name, afte
 
 // SetKeyedTimer sets a timer, in place of one with the same name and key.
 func (e *Env) SetKeyedTimer(name string, key any, after time.Duration) {
-	text := encode(key)
+	text := e.timerKey(name, key)
 	e.setTimer(name, after).raw("key", text)
+}
+
+// timerKey refuses two different keys with the same JSON, since one timer would replace the other.
+func (e *Env) timerKey(name string, key any) []byte {
+	text := encode(key)
+	if bytes.IndexByte(text, '{') >= 0 { // only a struct can lose a field
+		at := [2]string{name, string(text)}
+		e.keys[at], _ = compare(key, []*compared{e.keys[at]})
+	}
+	return text
 }
 
 func (e *Env) setTimer(name string, after time.Duration) effect {
 	if after < 0 {
 		after = 0
 	}
-	return e.begin("set-timer").text("name", name).number("after", after.Microseconds())
+	microseconds := after.Microseconds()
+	if after%time.Microsecond != 0 { // rounding down would wake the node before its deadline
+		microseconds++
+	}
+	return e.begin("set-timer").text("name", name).number("after", microseconds)
 }
 
 // CancelTimer does nothing if the timer is not set.
@@ -227,7 +243,7 @@ func (e *Env) CancelTimer(name string) { e.begin("cancel-timer").text("name", na
 
 // CancelKeyedTimer does nothing if the timer is not set.
 func (e *Env) CancelKeyedTimer(name string, key any) {
-	text := encode(key)
+	text := e.timerKey(name, key)
 	e.begin("cancel-timer").text("name", name).raw("key", text)
 }
 
@@ -372,7 +388,10 @@ func (e *Env) Logf(format string, values ...any) {
 }
 
 // A Disk has keyed records and one log. A crash may lose the writes that no sync has covered.
-type Disk struct {
+// A copy of a Disk is the same disk.
+type Disk struct{ *diskState }
+
+type diskState struct {
 	env     *Env
 	records map[string]JSON
 	log     []JSON
@@ -495,8 +514,14 @@ func (d *Disk) Sync() { d.sync() }
 // SyncThen is like Sync. The node, which must be a [Syncer], gets the token when the sync is done.
 func (d *Disk) SyncThen(token any) {
 	text := encode(token)
+	if string(text) == "null" {
+		text = []byte(nilToken)
+	}
 	d.sync().raw("token", text)
 }
+
+// nilToken stands for the token null, which Stampede does not send back.
+const nilToken = `"<nil>"`
 
 func (d *Disk) sync() effect {
 	if d.batch != nil {

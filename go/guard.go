@@ -21,6 +21,8 @@ import (
 var (
 	simulated = map[string]any{
 		"time.Now":                             simulatedNow,
+		"time.Since":                           simulatedSince,
+		"time.Until":                           simulatedUntil,
 		"math/rand/v2.runtimeSource.Uint64":    simulatedBits,
 		"math/rand/v2.(*runtimeSource).Uint64": simulatedBits,
 		// For packages that have kept crypto.Reader before init has replaced it.
@@ -100,6 +102,21 @@ func simulatedNow() time.Time {
 			"Call Now of that node's Env.")
 	}
 	return timeOf(current.now)
+}
+
+// The clocks when this package was initialized.
+var realStart, simulatedStart = time.Now(), timeOf(current.now)
+
+// A package that is initialized before this one reads the real clock. Such a time has a monotonic
+// reading, and the library's Since and Until would then not call Now.
+func simulatedSince(then time.Time) time.Duration { return simulatedNow().Sub(simulatedTime(then)) }
+func simulatedUntil(then time.Time) time.Duration { return simulatedTime(then).Sub(simulatedNow()) }
+
+func simulatedTime(then time.Time) time.Time {
+	if then == then.Round(0) { // it has no monotonic reading
+		return then
+	}
+	return simulatedStart.Add(then.Sub(realStart).Round(time.Second))
 }
 
 func simulatedBits() uint64 { return current.Uint64() }

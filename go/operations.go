@@ -47,7 +47,27 @@ type Answer struct {
 
 // Is says whether the answer is lost, or has the JSON of value. A nil slice or map equals an empty one.
 func (a Answer) Is(value any) bool {
-	return a.Lost || sameAnswer(decoded(orNull(string(a.Value))), decoded(encodeWhole(value)))
+	if a.Lost {
+		return true
+	}
+	text := orNull(string(a.Value))
+	return sameAnswer(decoded(text), decoded(encodeWhole(value))) || decodesTo(text, value)
+}
+
+// decodesTo finds the equal values whose JSON differs: in nil and empty bytes, or in a field with the
+// tag `stampede:"-"`.
+func decodesTo(text []byte, value any) bool {
+	if value == nil {
+		return false
+	}
+	other := reflect.New(reflect.TypeOf(value))
+	if json.Unmarshal(text, other.Interface()) != nil {
+		return false
+	}
+	var c comparer
+	same := c.same(shapes{}.of(other.Elem()), shapes{}.of(reflect.ValueOf(value)), false) && !c.unsure
+	// Unmarshal skips null and unknown keys.
+	return same && sameJSON(text, encode(other.Interface()))
 }
 
 func decoded(text []byte) (value any) {
@@ -166,7 +186,8 @@ func (o *Operations) step(given *input, known *states) {
 		state := known.all[given.State]
 		possible, next = o.Step(state, *given.Operation, Answer{len(given.Answer) == 0, given.Answer})
 		if textOf(state) != known.texts[given.State] {
-			current.refuse("the model's Step has changed the state that it got", "Return a changed copy.")
+			current.refuse("the model's Step has changed the state that it got",
+				"Return a changed copy. Copy a slice before an append too, since states would share its array.")
 		}
 	}
 	if possible {

@@ -43,3 +43,21 @@ func TestStatesOfAModelAreComparedByContent(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnswerEqualsAValueWithOtherJSON(t *testing.T) {
+	type tagged struct {
+		Data []byte
+		By   int `stampede:"-"`
+	}
+	for text, equal := range map[string]bool{
+		`{"Data":null,"By":2}`: true, `{"Data":"","By":0}`: true, `{"Data":"AA==","By":0}`: false,
+		`{"Data":null,"By":0,"More":1}`: false, `null`: false,
+	} {
+		if (Answer{Value: JSON(text)}).Is(tagged{}) != equal {
+			t.Errorf("Is of %s is not %v", text, equal)
+		}
+	}
+	if (Answer{Value: JSON("null")}).Is("") {
+		t.Error("null equals an empty string")
+	}
+}

@@ -150,7 +150,7 @@ func (given *input) asks(name string) bool {
 
 func violate(name string, err error) {
 	if err != nil {
-		what := err.Error()
+		what := withoutAddresses(err.Error())
 		current.begin("violate").text("name", name).text("what", what)
 	}
 }
@@ -166,6 +166,9 @@ func (p Protocol[N]) validate() error {
 		if one.Check == nil {
 			return fmt.Errorf("the condition %q has no Check", one.Name)
 		}
+	}
+	if p.Lease != 0 && p.Lease.Microseconds() == 0 {
+		return fmt.Errorf("the Lease is %v: multiply it by a unit, such as time.Millisecond", p.Lease)
 	}
 	if p.Operations != nil && (p.Operations.Draw == nil || p.Workload != "") {
 		return fmt.Errorf("Operations need a Draw, and stand in place of a Workload")

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand"
 	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"syscall"
@@ -119,7 +120,7 @@ func (s *server[N]) take(given *input) {
 	defer func() {
 		cause := recover()
 		if _, isRecorded := cause.(refusal); !returned && !isRecorded {
-			current.begin("exception").text("what", fmt.Sprint("panic: ", cause)).text("details", stack())
+			current.begin("exception").text("what", withoutAddresses(fmt.Sprint("panic: ", cause))).text("details", stack())
 		}
 		current.node, current.checking = nil, false
 	}()
@@ -156,7 +157,11 @@ func (s *server[N]) step(given *input) {
 	case "request":
 		node.OnRequest(given.Request)
 	case "synced":
-		any(node).(Syncer).OnSynced(given.Token)
+		if string(given.Token) != nilToken {
+			any(node).(Syncer).OnSynced(given.Token)
+		} else if syncer, ok := any(node).(Syncer); ok {
+			syncer.OnSynced(JSON("null"))
+		}
 	}
 }
 
@@ -165,17 +170,17 @@ func (s *server[N]) start(given *input) {
 		delete(s.runs, number)
 	}
 	env := &Env{ID: given.Node, Groups: given.Groups, Incarnation: given.Incarnation, workload: s.protocol.Workload,
-		knobs: map[string]bool{}, defects: map[string]bool{}}
+		knobs: map[string]bool{}, defects: map[string]bool{}, keys: map[[2]string]*compared{}}
 	env.Version = 1
 	if given.Version != 0 {
 		env.Version = given.Version
 	}
 	given.Nodes.Decode(&env.Nodes)
-	env.Disk = Disk{env: env, records: given.Disk.Records, log: given.Disk.Log, dropped: given.Disk.Dropped}
+	env.Disk = Disk{&diskState{env: env, records: given.Disk.Records, log: given.Disk.Log, dropped: given.Disk.Dropped}}
 	for name, members := range given.Groups {
 		for i, member := range members {
 			if member == env.ID {
-				env.Group, env.Peers = name, append(members[:i:i], members[i+1:]...)
+				env.Group, env.Peers = name, append(append([]int{}, members[:i]...), members[i+1:]...)
 			}
 		}
 	}
@@ -231,6 +236,11 @@ func callers() (all []runtime.Frame, inStep bool) {
 	}
 	return all, count == len(counters)
 }
+
+var heapAddress = regexp.MustCompile(`0x[0-9a-f]{10,12}\b`)
+
+// withoutAddresses hides what %v prints for a pointer, which differs when the run is made again.
+func withoutAddresses(text string) string { return heapAddress.ReplaceAllLiteralString(text, "0x...") }
 
 // stack has no addresses and no arguments, which would differ from process to process.
 func stack() string {

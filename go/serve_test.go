@@ -17,6 +17,7 @@ type scripted struct {
 
 func (s *scripted) OnStart(env *Env)    { s.env = env }
 func (s *scripted) OnMessage(m Message) { s.env.Logf("%s %q", m.Body, m.Bytes) }
+func (s *scripted) OnSynced(token JSON) { s.env.ReportState(token) }
 func (s *scripted) OnRequest(Request)   {}
 func (s *scripted) OnTimer(Timer)       { s.do(s.env) }
 
@@ -164,4 +165,47 @@ func TestInvariantsSeeTheClockAndSyncsOfEachNode(t *testing.T) {
 	got := strings.Split(out.String(), "\n")[3:]
 	expect(t, got[0], `"what":"3ms false true"`)
 	expect(t, got[1], `"do":"exception"`, "older than this package")
+}
+
+func TestATimerIsNeverEarly(t *testing.T) {
+	got := answers(t, func(env *Env) { env.SetTimer("a", 1); env.SetTimer("b", 2001) }, timer)[0]
+	expect(t, got, `"a","after":1}`, `"b","after":3}`)
+}
+
+func TestDifferentKeysOfTimersNeedDifferentJSON(t *testing.T) {
+	got := answers(t, func(env *Env) {
+		env.SetKeyedTimer("t", lower{1}, 0)
+		env.CancelKeyedTimer("t", lower{1})
+		env.SetKeyedTimer("t", lower{2}, 0)
+	}, timer)[0]
+	expect(t, got, "cancel-timer", "their JSON does not show it")
+}
+
+func TestANilTokenComesBack(t *testing.T) {
+	synced := `{"input":"synced","run":1,"node":1,"token":` + nilToken + "}"
+	got := answers(t, func(env *Env) { env.Disk.SyncThen([]int(nil)) }, timer, synced)
+	expect(t, got[0], nilToken)
+	expect(t, got[1], `"state":null`)
+}
+
+func TestACopyOfADiskIsTheSameDisk(t *testing.T) {
+	got := answers(t, func(env *Env) {
+		disk := env.Disk
+		env.Disk.Batch(func() { disk.Append(6) })
+	}, timer)[0]
+	expect(t, got, `"writes":[{"do":"append"`)
+}
+
+func TestAChangeOfPeersLeavesTheGroup(t *testing.T) {
+	atLast := strings.NewReplacer(`"node":1`, `"node":2`).Replace
+	got := answers(t, func(env *Env) { env.Peers[0] = 1; env.ReportState(env.Groups) }, atLast(start), atLast(timer))
+	expect(t, got[1], "[0,1,2]")
+}
+
+func TestAFindingHasNoAddress(t *testing.T) {
+	expect(t, answers(t, func(env *Env) { panic([]*Env{env}) }, timer)[0], "panic: [0x...]")
+}
+
+func TestALeaseNeedsAUnit(t *testing.T) {
+	expect(t, fmt.Sprint(Protocol[*scripted]{Lease: 30}.validate()), "30ns")
 }

@@ -142,6 +142,7 @@ const (
 	Queue     Workload = "queue"
 	Kafka     Workload = "kafka"
 	Lock      Workload = "lock"
+	Echo      Workload = "echo"
 
 	TxnListAppend Workload = "txn-list-append"
 	TxnRWRegister Workload = "txn-rw-register"
@@ -246,7 +247,7 @@ type Role struct {
 	Most          int     `json:"most,omitempty"`   // 0: as Least
 	Faults        *Faults `json:"faults,omitempty"` // of each group; nil: those of the protocol
 	Zone          string  `json:"zone,omitempty"`   // the groups of a zone fail together
-	ServesClients bool    `json:"serves_clients"`
+	ServesClients bool    `json:"serves_clients"`   // false unless it is set, unlike in the hello
 }
 
 // A Protocol declares what its nodes do. docs/node-protocol.md describes each field as a key of the

@@ -46,7 +46,7 @@ func Find(t testing.TB, runs int, options ...string) string {
 		t.Fatalf("the hunt names no violation; Expect needs its output as text:\n%s", output)
 	}
 	for _, line := range found {
-		if !expected[line[1]] {
+		if !expected[line[1]] && !expected[strings.TrimPrefix(line[1], "assertion ")] {
 			t.Fatalf("the hunt found %q, not %q:\n%s", line[1], names, output)
 		}
 	}

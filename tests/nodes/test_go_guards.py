@@ -23,6 +23,7 @@ import (
 	"os/exec"
 	"time"
 
+	"quirks/early"
 	"stampede"
 )
 
@@ -77,7 +78,7 @@ func (n *node) OnTimer(stampede.Timer) {
 		crypto.Read(bytes[:11])
 		reader.Read(bytes[11:])
 		n.env.Assert(now().Equal(n.env.Now()), "time.Now is the clock of the node")
-		n.env.Disk.Put("clocks", []any{time.Now(), time.Since(began)})
+		n.env.Disk.Put("clocks", []any{time.Now(), time.Since(began), time.Since(early.Start)})
 		n.env.Disk.Put("chance", []any{rand.Int(), drawnEarly, drawNewer(), bytes})
 	case "sleeps":
 		time.Sleep(time.Microsecond) // sleeps
@@ -157,6 +158,8 @@ import "math/rand/v2"
 
 func init() { drawNewer = func() int { return rand.IntN(1 << 40) } }
 """
+# Go initializes it before the package stampede.
+EARLY = 'package early\nimport "time"\nvar Start = time.Now()\n'
 needs_jumps = pytest.mark.skipif(platform.machine() != "x86_64", reason="the guard is off")
 
 
@@ -170,6 +173,8 @@ def hunt_quirk(tmp_path_factory):
     )
     (folder / "node.go").write_text(NODE)
     (folder / "newer.go").write_text(NEWER)
+    (folder / "early").mkdir()
+    (folder / "early/early.go").write_text(EARLY)
     subprocess.run(["go", "build", "-o", "node", "."], cwd=folder, check=True)
 
     def hunt_quirk(quirk, *options, **where):

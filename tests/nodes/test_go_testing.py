@@ -1,6 +1,7 @@
 """`go test` with stampedetest passes only for the code that is there, and for the right reason."""
 
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -90,3 +91,12 @@ def test_a_new_project_takes_no_panic_for_its_defect(tmp_path):
     edit(project / "node_test.go", '"--defect"', '"--jobs", "1", "--no-shrink", "--defect"')
     code, said = go_test(project, "PlantedDefect")
     assert code == 1 and 'the hunt found "exception", not [' in said, said
+
+
+def test_expect_takes_a_claim_of_one_word(tmp_path: Path) -> None:
+    project = new_project(tmp_path, "go")
+    edit(project / "node.go", OPENING, OPENING + 'env.Assert(false, "sound")\n')
+    options = 'stampedetest.Expect("sound"), "--jobs", "1", "--no-shrink", "--defect"'
+    edit(project / "node_test.go", '"--defect"', options)
+    code, said = go_test(project, "PlantedDefect")
+    assert code == 0, said
