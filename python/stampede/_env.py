@@ -3,18 +3,19 @@
 import base64
 import contextlib
 import json
+import math
 from collections.abc import Callable, Iterator
 from typing import Any, Literal, NamedTuple, TypedDict
 
 from stampede._step import Process, step
-from stampede._values import encode, exact
+from stampede._values import encode, encode_with_sets, exact
 
 _UNCHANGED: Any = object()
 
 
-def _encode(value: Any) -> str:
+def _encode(value: Any, encoder: Callable[[Any], str] = encode) -> str:
     try:
-        return encode(value)
+        return encoder(value)
     except (TypeError, ValueError, RecursionError) as error:
         step.refuse(type(error)(str(error)))
 
@@ -247,7 +248,7 @@ class Env:
         Reports show the result of `describe` in place of bytes. It is called only in verbose steps.
         """
         effect: dict[str, Any] = {"do": "send", "to": to, "type": type}
-        if isinstance(body, bytes):
+        if isinstance(body, (bytes, bytearray, memoryview)):
             effect["bytes"] = base64.b64encode(body).decode()
             if describe is not None and step.verbose:
                 effect["body"] = describe()
@@ -264,7 +265,8 @@ class Env:
 
     def set_timer(self, name: str, seconds: float, key: Any = None) -> None:
         """Sets a timer, in place of one with the same name and key."""
-        after = max(0, round(seconds * 1e6))
+        # Rounding down would wake the node before its deadline. round() drops the error of floats.
+        after = 0 if seconds <= 0 else max(1, math.ceil(round(seconds * 1e6, 6)))
         self._emit(_encode({"do": "set-timer", "name": name, "after": after, "key": key}))
 
     def cancel_timer(self, name: str, key: Any = None) -> None:
@@ -275,13 +277,8 @@ class Env:
 
         None says that a key was never written, or that a queue is empty.
         """
-        if isinstance(value, (set, frozenset)):
-            value = sorted(value)
-        self._emit(
-            _encode(
-                {"do": "reply", "client": request["client"], "id": request["id"], "value": value}
-            )
-        )
+        effect = {"do": "reply", "client": request["client"], "id": request["id"], "value": value}
+        self._emit(_encode(effect, encode_with_sets))
 
     def reply_error(self, request: Request, error: Error = "temporarily-unavailable") -> None:
         """Answers that the operation had no effect, or with "timeout" and "crash" perhaps."""
@@ -330,8 +327,8 @@ class Env:
     def execute(self, index: int, command: Any) -> None:
         """Says that this node executes `command` at place `index` of its log.
 
-        It is made of None, numbers, strings, bytes, lists, tuples, sets and dicts. Commands are
-        compared as by `==`, but a tuple equals a list, True is not 1, and NaN equals itself.
+        It is made of None, numbers, strings, bytes, lists, tuples, deques, sets and dicts. Commands
+        are compared as by `==`, but a tuple equals a list, True is not 1, and NaN equals itself.
         """
         command = _exact(command, "command")
         self._emit(_encode({"do": "execute", "index": index, "command": command}))

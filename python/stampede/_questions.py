@@ -1,15 +1,14 @@
 """Answers the inputs that are no step of a node: check, eventually, draw and model."""
 
 import inspect
-import json
-import pickle
 import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from stampede._run import LOST, Call, Draw, Operations, Run
-from stampede._step import step, thrown
-from stampede._values import as_answer, encode, exact
+from stampede._model import Model
+from stampede._run import Call, Draw, Operations, Run
+from stampede._step import shown, step, thrown
+from stampede._values import encode
 
 Check = Callable[..., object]
 
@@ -25,11 +24,6 @@ def sees_whole_run(function: Check) -> bool:
     return any(one.name == "run" or re.search(r"\bRun\b", str(one.annotation)) for one in second)
 
 
-def _shown(value: object) -> str:
-    """Its text without addresses, which differ when the run is made again."""
-    return re.sub(r" at 0x[0-9a-f]+", "", str(value))
-
-
 class Record:
     """What the checks know of one run."""
 
@@ -39,8 +33,7 @@ class Record:
         self.latest: dict[int, Call] = {}  # by client
         self.shown: dict[str, int] = {}  # by check: how many answered calls it has seen
         self.memories: dict[str, dict[Any, Any]] = {}
-        self.states: list[bytes] = []  # of the model. Stampede knows them by their places
-        self.places: dict[str, int] = {}
+        self.model: Model | None = None
 
     def learn(self, event: dict[str, Any]) -> None:
         if "request" in event:
@@ -65,13 +58,6 @@ class Record:
             answered=answered,
             memory=self.memories.setdefault(name, {}),
         )
-
-    def place_of(self, state: Any) -> int:
-        content = json.dumps(exact(state, "state"), sort_keys=True)
-        if content not in self.places:
-            self.places[content] = len(self.states)
-            self.states.append(pickle.dumps(state))
-        return self.places[content]
 
 
 class Questions:
@@ -110,7 +96,7 @@ class Questions:
                 is_condition = given["input"] == "eventually"
                 if verdict is True or (verdict is None and not is_condition):
                     continue
-                what = verdict if isinstance(verdict, str) else f"it returned {_shown(verdict)}"
+                what = ("" if isinstance(verdict, str) else "it returned ") + shown(verdict)
                 if is_condition and not isinstance(verdict, bool | str):
                     what += ", and a condition holds only if it returns True"
                 found = {"what": what}
@@ -124,19 +110,8 @@ class Questions:
 
     def _step_model(self, given: dict[str, Any], record: Record) -> None:
         assert self._operations is not None and self._operations.step is not None
-        state = self._operations.initial
-        if "operation" in given:
-            operation = given["operation"]
-            result: Any = self._operations.step(
-                pickle.loads(record.states[given["state"]]),
-                operation["type"],
-                operation["operands"],
-                as_answer(given.get("answer", LOST)),
-            )
-            # Any other value would pass for True.
-            if not (isinstance(result, tuple) and len(result) == 2 and type(result[0]) is bool):
-                raise TypeError(f"a step returns True or False, and the next state; not {result!r}")
-            is_possible, state = result
-            if not is_possible:
-                return
-        step.effects.append(encode({"do": "return", "value": record.place_of(state)}))
+        model = record.model = record.model or Model(self._operations.step)
+        is_step = "operation" in given
+        place = model.after(given) if is_step else model.place_of(self._operations.initial)
+        if place is not None:
+            step.effects.append(encode({"do": "return", "value": place}))

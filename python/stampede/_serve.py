@@ -8,7 +8,7 @@ import io
 import os
 import sys
 import zlib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, Literal, TypeVar
 
 from stampede._declarations import Clocks, Faults, Leaders, Role, Versions
@@ -104,6 +104,13 @@ def _described(check: Callable[..., object]) -> dict[str, Any]:
     return {"name": _name_of(check), "what": (inspect.getdoc(check) or "").partition("\n")[0]}
 
 
+def _names(given: Collection[str]) -> Collection[str]:
+    """Makes a list of the names. A string stays one, which the command refuses."""
+    if isinstance(given, str) or not isinstance(given, Collection):
+        return given
+    return sorted(given) if isinstance(given, (set, frozenset)) else list(given)
+
+
 def _keys_of_own(operations: Operations) -> dict[str, Any]:
     types = [{"name": name} for name in operations.writes]
     reads = [{"name": name, "reads": True} for name in operations.reads]
@@ -144,10 +151,10 @@ def serve(
     node_class: type[N],
     *,
     name: str,
-    messages: Sequence[str] = (),
-    timers: Sequence[str] = (),
-    marks: Sequence[str] = (),
-    knobs: Sequence[str] = (),
+    messages: Collection[str] = (),
+    timers: Collection[str] = (),
+    marks: Collection[str] = (),
+    knobs: Collection[str] = (),
     defects: Mapping[str, str] | None = None,
     workload: Workload | Operations = "none",
     promise: Promise | None = None,
@@ -203,10 +210,10 @@ def serve(
     hello: dict[str, Any] = {
         "version": 1,
         "name": name,
-        "messages": messages,
-        "timers": timers,
-        "marks": marks,
-        "knobs": knobs,
+        "messages": _names(messages),
+        "timers": _names(timers),
+        "marks": _names(marks),
+        "knobs": _names(knobs),
         "defects": [{"name": key, "what": what} for key, what in (defects or {}).items()],
         "workload": workload,
         "repeats": repeats,

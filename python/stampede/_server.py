@@ -103,12 +103,15 @@ class Server(Generic[N]):
         step.is_muted = False
 
     def take(self, given: dict[str, Any]) -> None:
-        kind = given["input"]
-        if kind == "start":
-            return self.start(given)
+        if given["input"] == "start":
+            return step.process.context.run(self.start, given)
         node = self.run.nodes[given["node"]]
         step.node, step.process = node.env, node.env._process
         self.shared.before_step()
+        step.process.context.run(self.handle, node, given)
+
+    def handle(self, node: N, given: dict[str, Any]) -> None:
+        kind = given["input"]
         if kind == "message":
             body = base64.b64decode(given["bytes"]) if "bytes" in given else given.get("body")
             node.on_message(Message(given["from"], given["type"], body))

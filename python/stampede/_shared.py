@@ -2,12 +2,14 @@
 
 import collections
 import contextlib
+import contextvars
 import enum
 import functools
 import itertools
 import os
 import random
 import sys
+import threading
 import types
 from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import Any
@@ -33,6 +35,15 @@ def is_own_file(file: str) -> bool:
 def _is_special(name: object) -> bool:
     """Python adds such names by itself, as for warnings and pickles."""
     return not isinstance(name, str) or (name.startswith("__") and name.endswith("__"))
+
+
+def _current_event_loop() -> Named:
+    """Yields the threading.local in which asyncio keeps it, if the program uses asyncio."""
+    events = sys.modules.get("asyncio.events")
+    if events is not None:
+        # Python 3.14 warns of the public function.
+        policy = getattr(events, "_get_event_loop_policy", None) or events.get_event_loop_policy
+        yield "asyncio", getattr(policy(), "_local", None)
 
 
 class _View:
@@ -128,6 +139,7 @@ class SharedState:
     """Takes a change back after it has made the finding, so that the finding repeats.
 
     A variable that points at a node or its Env is no finding. Each node gets its own value of it.
+    The same holds for the attributes of a threading.local.
     """
 
     def __init__(
@@ -141,8 +153,10 @@ class SharedState:
         self._singletons: list[tuple[str, Any]] = []  # cached functions that nobody has called yet
         self._often = _Group()  # compared after each step
         self._seldom = _Group()  # large tables, which would take longer than the step
+        self._locals: list[_Place] = []  # compared by identity
         self._modules = 0
         self._watch_modules((getattr(root, "__name__", ""), root) for root in roots)
+        self._watch(_current_event_loop())
 
     def before_step(self) -> None:
         for pointer, first in self._pointers.items():
@@ -152,7 +166,7 @@ class SharedState:
 
     def after_step(self, number: int) -> None:
         """`number` counts the inputs of the run."""
-        for place in self._often.changed():
+        for place in self._often.changed() + self._locals:
             self._judge(place)
         if self._seldom.entries and number % (2 + self._seldom.entries // _ENTRIES_FOR_A_STEP) == 1:
             for place in self._seldom.changed():
@@ -177,7 +191,7 @@ class SharedState:
             is_cleared = new is first or (new is None and first is _MISSING)
             if self._may_change(place, key, new):
                 place.accept(key, new)
-            elif is_cleared or issubclass(type(new), self._node_types):
+            elif is_cleared or place in self._locals or issubclass(type(new), self._node_types):
                 self._pointers[place, key] = first
                 step.process.variables[place, key] = new
                 place.accept(key, new)
@@ -225,6 +239,8 @@ class SharedState:
                     waiting.extend(self._visit(name, value))
 
     def _add(self, place: _Place) -> None:
+        if issubclass(type(place.owner), threading.local):
+            return self._locals.append(place)
         fits = self._often.entries + len(place.copy) < _ENTRIES_FOR_A_STEP
         may_point_at_node = isinstance(place.owner, (dict, type))
         (self._often if fits or may_point_at_node else self._seldom).add(place)
@@ -256,6 +272,12 @@ class SharedState:
             yield from self._visit_function(name, value)
         elif kind is types.CellType:
             yield from self._variables(name, _attributes(value, ["cell_contents"]), value)
+        elif issubclass(kind, threading.local):
+            yield kind.__name__, kind
+            yield from self._variables(name, vars(value), value)
+        elif kind is contextvars.ContextVar:
+            with contextlib.suppress(LookupError):
+                yield name + ".get()", value.get()
         elif kind in (types.MethodType, types.BuiltinMethodType):
             yield name, value.__self__
         elif kind in (staticmethod, classmethod, property):

@@ -1,7 +1,9 @@
 """The step that is being taken, and its finding."""
 
+import contextvars
 import os
 import random
+import re
 import sys
 import traceback
 from collections.abc import Collection
@@ -20,8 +22,14 @@ class Process:
 
     generator: random.Random | None = None  # of the module random, once that is seeded
     uuids: dict[str, Any] = field(default_factory=dict)  # the last timestamps of the module uuid
-    variables: dict[object, object] = field(default_factory=dict)  # globals that point at the node
+    variables: dict[object, object] = field(default_factory=dict)  # its own values of globals
     tasks: list[Any] = field(default_factory=list)  # weak references to unfinished ones
+    context: contextvars.Context = field(default_factory=contextvars.copy_context)
+
+
+def shown(value: object) -> str:
+    """Its text without addresses, which differ when the run is made again."""
+    return re.sub(r" at 0x[0-9a-f]{6,}", "", str(value))
 
 
 def thrown(error: BaseException) -> dict[str, str]:
@@ -33,7 +41,7 @@ def thrown(error: BaseException) -> dict[str, str]:
         del frames[: [os.path.dirname(frame.filename) for frame in frames].index(PACKAGE)]
     own = [frame for frame in frames if os.path.dirname(frame.filename) != PACKAGE]
     lines = [f"{frame.filename}:{frame.lineno} in {frame.name}: {frame.line}" for frame in own]
-    what = str(error) or (own[-1].line if own else "")
+    what = shown(error) or (own[-1].line if own else "")
     return {"what": f"{type(error).__name__}: {what}", "details": "\n".join(lines[-30:])}
 
 

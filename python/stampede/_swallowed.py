@@ -22,16 +22,34 @@ from stampede._values import encode
 _TASK_CLAIM = "somebody asks for the exception of a task"
 
 
+def _contains(block: list[ast.stmt], *kinds: type) -> bool:
+    return any(isinstance(node, kinds) for statement in block for node in ast.walk(statement))
+
+
+def _stops_assertions(node: ast.AST) -> bool:
+    """Whether the statement lets no failed assertion of its body reach an outer handler."""
+    if _contains(getattr(node, "finalbody", []), ast.Return, ast.Break, ast.Continue):
+        return True
+    return any(
+        (one.type is None or ast.unparse(one.type) in ("Exception", "BaseException"))
+        and not _contains(one.body, ast.Raise)
+        for one in getattr(node, "handlers", [])
+    )
+
+
 @functools.cache
 def _handlers_around(file: str, line: int) -> list[str]:
-    """The texts of the `except` clauses and context managers that enclose the line."""
-    found = []
+    """The `except` clauses and context managers that an assertion there can reach."""
+    found: list[str] = []
     with contextlib.suppress(SyntaxError):
         for node in ast.walk(ast.parse("".join(linecache.getlines(file)))):
             heads: list[Any] = [one.type for one in getattr(node, "handlers", [])]
             heads += getattr(node, "items", [])
             body = getattr(node, "body", [])
-            if heads and body[0].lineno <= line <= body[-1].end_lineno:
+            stops = _stops_assertions(node)
+            if (heads or stops) and body[0].lineno <= line <= body[-1].end_lineno:
+                if stops:  # the walk has seen the outer ones first
+                    found = [""]
                 found += [ast.unparse(head) if head else "" for head in heads]
     return found
 

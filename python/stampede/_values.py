@@ -12,8 +12,19 @@ encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular
 
 _canonical = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 _has_surrogate = re.compile("[\ud800-\udfff]").search
-_BASES = (int, float, str, bytes, bytearray, list, tuple, set, frozenset, dict)
+_BASES = (int, float, str, bytes, bytearray, list, tuple, set, frozenset, dict, collections.deque)
 _DEEPEST = 48  # as in the node protocol
+
+
+def _elements(value: Any) -> list[Any]:
+    if not isinstance(value, (set, frozenset)):
+        raise TypeError(f"Object of type {type(value).__name__} is not JSON serializable")
+    return sorted(value)
+
+
+encode_with_sets = json.JSONEncoder(
+    separators=(",", ":"), allow_nan=False, check_circular=False, default=_elements
+).encode
 
 
 def _arrives_as(answer: Any, other: Any) -> bool:
@@ -106,6 +117,8 @@ def _tree(value: Any, depth: int, as_text: bool) -> Any:
         except _Inexact as inexact:
             inexact.args += (f"[{key!r}]" if type(key) in _BASES else "[...]",)
             raise
+    if kind is collections.deque:
+        return {"<deque>": parts}
     return _object(value, parts, depth) if kind is dict else parts
 
 

@@ -143,12 +143,19 @@ def _take_over_dates() -> None:
     time.tzset()
 
 
+def _is_time_of_start(seed: Any) -> bool:
+    """Whether the program's start has taken the seed from the clock, to make processes differ."""
+    if step.is_serving or not isinstance(seed, (int, float)):
+        return False
+    return any((_wall() - 1) * unit < seed < (_wall() + 1) * unit for unit in (1, 1e3, 1e6, 1e9))
+
+
 def _random_numbers() -> Replacements:
     """The module random draws from the bits of the step, until a node gives it a state."""
 
     def seed(a: Any = None, version: int = 2) -> None:
         step.process.generator = None
-        if a is not None:
+        if a is not None and not _is_time_of_start(a):
             step.process.generator = random.Random(0)
             step.process.generator.seed(a, version)
 

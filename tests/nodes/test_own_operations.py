@@ -1,6 +1,7 @@
 """A program draws its own operations, and its model judges the answers."""
 
 import json
+from pathlib import Path
 
 import pytest
 
@@ -123,3 +124,39 @@ def test_a_batch_in_python_takes_effect_at_its_end(tmp_path):
     }
     found = failures_of_cases(tmp_path, "import contextlib", cases)
     assert not found["nests"] and not found["throws"] and "after the block" in found["syncs"], found
+
+
+# A cache with room for two keys. The node and the model run the same function.
+CACHE = """
+import collections, random, stampede
+
+def use(cache, key):
+    cache[key] = cache.pop(key, collections.deque())
+    if len(cache) > 2:
+        del cache[{victim}]
+    return {{"keys": set(cache)}}
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.cache = {{}}
+
+    def on_request(self, request):
+        self.env.reply(request, use(self.cache, request["operands"]))
+
+workload = stampede.Operations(
+    lambda turn: random.choice("abc"),
+    writes=["use"],
+    initial=collections.defaultdict(lambda: None),
+    step=lambda cache, type, key, answer: (answer == use(cache, key), cache),
+)
+stampede.serve(Node, name="cache", workload=workload, faults=stampede.Faults(0, restarts=False))
+"""
+
+
+@pytest.mark.parametrize(("victim", "expected"), [("next(iter(cache))", 1), ("min(cache)", 0)])
+def test_a_model_may_change_the_order_of_a_dict_but_not_read_it(
+    tmp_path: Path, victim: str, expected: int
+) -> None:
+    (tmp_path / "node.py").write_text(CACHE.format(victim=victim))
+    code, said = hunt(python(tmp_path / "node.py"), *SHORT, "--no-shrink", runs=4)
+    assert code == expected == ("depends on the order of a dict" in said), said

@@ -6,7 +6,7 @@ from conftest import failures_of_cases, hunt, program_of_cases, python
 
 START = """
 import collections, dataclasses, enum, functools, itertools, logging, pickle, queue, random, re
-import types, warnings
+import asyncio, contextvars, threading, types, warnings
 import helper
 
 class Base(stampede.Node):
@@ -48,6 +48,8 @@ slotted, settings, bump = Slotted(), Settings(), counter()
 space, inbox, ids = types.SimpleNamespace(), queue.Queue(), itertools.count()
 seeded, rows, table = random.Random(1), ([0], [0]), list(range(5000))
 tally, log, CACHE, calls = collections.Counter(), logging.getLogger("node"), {}, 0
+local, variable = threading.local(), contextvars.ContextVar("v", default=[])
+local.early = []
 DECLARED["shared"] = ["CACHE", "calls", "vendored"]
 """
 SHARED = {
@@ -71,6 +73,8 @@ SHARED = {
     "rows[1]": "rows[1][0] = 1",
     "table": "table[0] = -1",
     "tally": "tally['a'] += 1",
+    "local.early": "local.early.append(1)",
+    "variable.get()": "variable.get().append(1)",
 }
 HARMLESS = [
     "assert square(self.ticks) and settings.twice and Flag.A | Flag.B and table[9]",
@@ -81,6 +85,10 @@ HARMLESS = [
     "global running; assert running is (None if self.ticks == 1 else self); running = self",
     "global current; current = self.env",
     "global current; current = self.env; current = None",
+    "assert vars(local).get('x') is vars(self).get('x'); local.x = self.x = {}",
+    "if self.ticks == 1: variable.set(self.env.id)\nassert variable.get() == self.env.id",
+    "if self.ticks == 1: self.loop = asyncio.new_event_loop(); asyncio.set_event_loop(self.loop)\n"
+    "assert asyncio.get_event_loop() is self.loop",
 ]
 
 

@@ -44,6 +44,9 @@ FINDINGS = {
     "assertion": (caught("assert self.ticks < 3, 'too many'", "Exception"), "too many"),
     "raised": (caught("raise AssertionError('by hand')"), "by hand"),
     "suppressed": ("with contextlib.suppress(Exception):\n    assert 0, 'hushed'", "hushed"),
+    "finally": ("try: assert 0, 'dropped'\nfinally: return", "dropped"),
+    "inner": (caught("try: assert 0, 'deep'\n    except: pass", "AssertionError"), "deep"),
+    "address": ("raise KeyError(Plain())", "Plain object>"),
     "no-json": (caught("self.env.disk.put('k', Plain())"), "Plain is not JSON"),
     "no-knob": (caught("self.env.is_on('misspelt')"), "KeyError: 'misspelt'"),
     "cancelled": ("raise asyncio.CancelledError('no Exception')", "no Exception"),
@@ -72,6 +75,7 @@ FINDINGS = {
 HARMLESS = {
     "own-error": caught("1 / 0", "Exception"),
     "expected-assertion": caught("assert False", "(KeyError, AssertionError)"),
+    "raised-again": caught("try: assert 0\n    except Exception: raise", "AssertionError"),
     "awaited": caught("loop.run_until_complete(divides())", "ZeroDivisionError"),
     "awaited-assertion": caught("loop.run_until_complete(asserts())", "AssertionError"),
     "cancelled-task": "self.task = loop.create_task(divides()); self.task.cancel(); turn()",

@@ -4,6 +4,7 @@ import collections
 import math
 import pickle
 import random
+from pathlib import Path
 
 import pytest
 
@@ -187,3 +188,14 @@ class Node(stampede.Node):
 stampede.serve(Node, name="t", checks=["convergence"])"""
     steps = [{"run": "1ms"}, {"check": "r0", "is": {"data": {"4": "four"}, "state": None}}]
     assert failures(tmp_path, source, {"one": {"steps": steps}}) == {"one": None}
+
+
+def test_names_may_be_a_set_and_a_body_a_bytearray(tmp_path: Path) -> None:
+    start = """
+        DECLARED["messages"] = {"Raw"}
+        class Base(stampede.Node):
+            def on_message(self, message):
+                assert message.body == b"x"
+    """
+    case = "self.env.broadcast('Raw', bytearray(b'x'))"
+    assert failures_of_cases(tmp_path, start, {"a": case}) == {"a": None}

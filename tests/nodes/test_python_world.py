@@ -1,6 +1,7 @@
 """A Python node gets simulated clocks and random numbers, however it reaches them."""
 
 import random
+from pathlib import Path
 
 import pytest
 
@@ -184,3 +185,19 @@ def test_an_invariant_sees_each_node_at_its_own_time(tmp_path, invariant, expect
     (tmp_path / "node.py").write_text(CLOCKS_OF_INVARIANTS)
     options = ["--events", 100, "--repeat-every", 0]
     assert expected in hunt(python(tmp_path / "node.py", invariant), *options)[1]
+
+
+def test_a_seed_from_the_clock_of_the_start_differs_between_nodes(tmp_path: Path) -> None:
+    start = IMPORTS + "random.seed(time.time()); drawn = []; DECLARED['shared'] = ['drawn']"
+    case = "drawn.append(random.random()); assert len(set(drawn)) == len(drawn)"
+    assert failures_of_cases(tmp_path, start, {"a": case}) == {"a": None}
+
+
+def test_a_timer_does_not_expire_before_its_deadline(tmp_path: Path) -> None:
+    case = """
+        assert self.env.now >= getattr(self, "deadline", 0)
+        delay = [0.1000000004, 1e-12][self.ticks % 2]
+        self.deadline = self.env.now + delay
+        self.env.set_timer("tick", delay)
+    """
+    assert failures_of_cases(tmp_path, "", {"a": case}) == {"a": None}
