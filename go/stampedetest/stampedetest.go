@@ -59,7 +59,7 @@ func Expect(violation string) string { return expect + violation }
 
 const expect = "--expected-violation="
 
-var violation = regexp.MustCompile(`(?m)^(?:\x1b\[[0-9;]*m)*VIOLATION ([^\x1b\n]*)`)
+var violation = regexp.MustCompile(`(?m)^(?:\x1b\[[0-9;]*m)*VIOLATION(?: by \S+ it broke the rule that)? ([^\x1b\n]*)`)
 
 // Run fails the test unless each scenario of these files or folders ends as it expects.
 func Run(t testing.TB, scenarios ...string) string {

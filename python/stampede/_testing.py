@@ -46,7 +46,8 @@ def _hunt(options: tuple[str, ...], runs: int, seed: int, defect: str | None) ->
 
 
 def _violations_in(said: str) -> list[str]:
-    return re.findall(r"^VIOLATION (.+)", re.sub(r"\x1b\[[0-9;]*m", "", said), re.MULTILINE)
+    headline = r"^VIOLATION(?: by \S+ it broke the rule that)? (.+)"
+    return re.findall(headline, re.sub(r"\x1b\[[0-9;]*m", "", said), re.MULTILINE)
 
 
 def hunt(node: Path, *options: str, runs: int = 100, seed: int = 1) -> str:

@@ -360,7 +360,7 @@ def test_a_client_without_good_answers_is_a_finding(folder, each_line, violation
 def test_a_cluster_that_never_starts_is_a_finding(folder, role, keys, violation):
     code, said = hunt(cluster(folder, ["sleep", "1000"], role, **keys), "--no-shrink")
     assert code == 1
-    assert f"VIOLATION {violation}" in said
+    assert f"VIOLATION by r0: it broke the rule that {violation}" in said
 
 
 # --- The cluster file

@@ -39,7 +39,7 @@ def hunt(program, *options, runs=20):
 def violated(program, *options):
     code, said = hunt(program, "--no-shrink", *options)
     assert code == 1, said
-    return re.search(r"^VIOLATION (.*)", said, re.M)[1]
+    return re.search(r"^VIOLATION(?: by \S+ it broke the rule that)? (.*)", said, re.M)[1]
 
 
 def play(folder, program, *steps, replicas=2, expect="pass"):

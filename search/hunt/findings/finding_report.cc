@@ -232,7 +232,7 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
   const bool is_claim = violation.summary.starts_with("this does not hold at ") &&
                         violation.summary.ends_with(": " + violation.invariant);
   line(std::string(style.bold) + std::string(style.red) + "VIOLATION" +
-       (is_claim ? ": " + plain(node) + " broke the rule that " : " ") +
+       (is_claim ? " by " + plain(node) + ": it broke the rule that " : " ") +
        plain(violation.invariant) + std::string(style.plain));
   if (!is_claim) line("  " + plain(violation.summary));
   for (const std::string& detail : violation.details) line("    " + plain(detail));
