@@ -263,6 +263,37 @@ TEST(FinalReads, NameWhatIsLost) {
   EXPECT_THAT(said, testing::ContainsRegex("r0 lacks [0-9]+: c.'s broadcast [0-9]+ was acknowl"));
 }
 
+// Two clients drain a queue that lacks an acknowledged element. r0 says that it is empty. r1 says
+// so too, but not before round `first_reply`.
+bool FindsLostElement(std::uint32_t first_reply) {
+  const ReplicaSet servers = ReplicaSet::First(2);
+  Judge judge;
+  judge.Start({Kind::kQueue, Promise::kEventual}, Check::kConvergence);
+  const Call call{NodeId::Client(0), OperationNumber(1)};
+  judge.Invoke(call, {}, {.type = OperationType::kEnqueue, .value = 7});
+  judge.Answer(call, {}, {});
+  std::map<NodeId, FinalReads> clients = {{NodeId::Client(0), {}}, {NodeId::Client(1), {}}};
+  for (Moment at; at.step < 60; ++at.step, at.now = at.now + Seconds(1)) {
+    judge.Heal(at, {.bound = Seconds(30), .is_promised = true, .is_calm = true});
+    for (auto& [client, reads] : clients) {
+      if (reads.open.has_value()) {
+        const bool replies = reads.open->node.index() == 0 || reads.rounds >= first_reply;
+        reads.End(Kind::kQueue, servers, {replies ? Outcome::kEmpty : Outcome::kTimeout});
+      } else {
+        reads.Begin(Kind::kQueue, servers);
+      }
+      if (judge.Follow(client, at, reads).has_value()) return true;
+    }
+  }
+  return false;
+}
+
+TEST(FinalReads, ADequeueExcusesALossOnlyIfItsNodeMayHaveServedIt) {
+  EXPECT_TRUE(FindsLostElement(1)) << "the other client's dequeue is only under way";
+  EXPECT_FALSE(FindsLostElement(6)) << "r1 was slow";
+  EXPECT_TRUE(FindsLostElement(1'000)) << "r1 is down, or ignores clients";
+}
+
 TEST(FinalReads, AreCountedOnlyIfTheyHappen) {
   const Hunted hunted = Hunt({Kind::kBroadcast}, Flaw::kHasNoFinalReads, 3);
   EXPECT_EQ(hunted.violation, "");

@@ -82,8 +82,8 @@ std::set<std::string> Debts::keys() const {
   return all;
 }
 
-Debts::Shortfall Debts::Compare(const Views& views) const {
-  if (workload_ == WorkloadKind::kQueue) return OfQueue();
+Debts::Shortfall Debts::Compare(const Views& views, std::uint64_t unheard) const {
+  if (workload_ == WorkloadKind::kQueue) return OfQueue(unanswered_dequeues_ - unheard);
   Shortfall shortfall;
   for (const auto& [key, holding] : views.begin()->second) {
     if (!keys_.contains(key)) continue;
@@ -159,7 +159,7 @@ void Debts::CompareElements(const std::string& key, const Views& views,
 }
 
 // The rounds drain the queue, so each acknowledged element must have come out.
-Debts::Shortfall Debts::OfQueue() const {
+Debts::Shortfall Debts::OfQueue(std::uint64_t excused) const {
   std::vector<std::string> missing;
   for (const auto& [key, owed] : keys_) {
     for (const auto& [element, how] : owed.elements) {
@@ -168,11 +168,11 @@ Debts::Shortfall Debts::OfQueue() const {
     }
   }
   Shortfall shortfall;
-  if (missing.size() <= unanswered_dequeues_) return shortfall;
+  if (missing.size() <= excused) return shortfall;
   Complain(shortfall, missing.size(), true, missing.front() + AndMore(missing.size()));
-  if (unanswered_dequeues_ > 0) {
-    shortfall.details.push_back(absl::StrCat("dequeues without an answer can have taken only ",
-                                             unanswered_dequeues_, " of them"));
+  if (excused > 0) {
+    shortfall.details.push_back(
+        absl::StrCat("dequeues without an answer can have taken only ", excused, " of them"));
   }
   return shortfall;
 }
@@ -189,12 +189,26 @@ void Convergence::BeginAgain(Time now) {
   readers_.clear();
   closest_.reset();
   values_.clear();
+  ignored_.clear();
   unsettled_ = debts_.keys();
   calm_since_ = latest_round_ = now;
   if (healed_.has_value()) deadline_ = now + healed_->bound;
 }
 
+// Rounds lose no messages, so a node that serves dequeues replies sooner or later. Until it does,
+// its dequeues excuse nothing. Otherwise each round would excuse one more lost element, as long as
+// one node is down or ignores clients.
+std::uint64_t Convergence::UnheardReads() const {
+  std::uint64_t unheard = 0;
+  for (const auto& [node, reads] : ignored_) unheard += reads;
+  for (const auto& [client, reader] : readers_) {
+    if (reader.round.has_value() && reader.round->has_open_read) ++unheard;
+  }
+  return unheard;
+}
+
 Found Convergence::Invoke(const Asked& asked) {
+  if (Round* round = RoundOf(asked)) round->has_open_read = true;
   debts_.Invoke(asked.operation);
   if (!asked.node_read.has_value()) BeginAgain(asked.at.now);
   return std::nullopt;
@@ -203,7 +217,10 @@ Found Convergence::Invoke(const Asked& asked) {
 Found Convergence::Answer(const Asked& asked, const Moment& at, const Result& result) {
   debts_.Answer(asked, at, result);
   Round* round = RoundOf(asked);
-  if (round == nullptr || round->missed.Contains(*asked.node_read)) return std::nullopt;
+  if (round == nullptr) return std::nullopt;
+  round->has_open_read = false;
+  ignored_.erase(*asked.node_read);
+  if (round->missed.Contains(*asked.node_read)) return std::nullopt;
   ++round->reads;
   const Operation& read = asked.operation;
   const std::string key = read.offsets.has_value() ? read.offsets->begin()->first
@@ -224,6 +241,9 @@ Found Convergence::Answer(const Asked& asked, const Moment& at, const Result& re
 Found Convergence::Abandon(const Asked& asked, const Moment&, bool has_failed) {
   if (has_failed) debts_.Fail(asked.operation);
   if (Round* round = RoundOf(asked)) {
+    round->has_open_read = false;
+    std::uint64_t& ignored = ignored_[*asked.node_read];
+    ignored = has_failed ? 0 : ignored + 1;
     round->missed.Add(*asked.node_read);
     round->views.erase(*asked.node_read);
   }
@@ -265,7 +285,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
 
   reader.alike = std::exchange(reader.missed, missed) == missed ? reader.alike + 1 : 1;
 
-  Debts::Shortfall shortfall = debts_.Compare(round->views);
+  Debts::Shortfall shortfall = debts_.Compare(round->views, UnheardReads());
   if (shortfall.size == 0) {
     // A backup may never serve reads, but a node that has just restarted will.
     constexpr int kRoundsUntilNoReader = 4;

@@ -48,8 +48,9 @@ class Debts {
 
   // The keys that operations may have changed; "" if the workload has no keys.
   std::set<std::string> keys() const;
+  // `unheard` of the dequeues without an answer excuse no missing element.
   // REQUIRES: there is a view, and all have the same keys.
-  Shortfall Compare(const Views& views) const;
+  Shortfall Compare(const Views& views, std::uint64_t unheard) const;
 
  private:
   struct OfKey {
@@ -61,7 +62,7 @@ class Debts {
 
   void CompareValues(const std::string& key, const Views& views, Shortfall& shortfall) const;
   void CompareElements(const std::string& key, const Views& views, Shortfall& shortfall) const;
-  Shortfall OfQueue() const;
+  Shortfall OfQueue(std::uint64_t excused) const;
 
   WorkloadKind workload_;
   bool owes_values_;
@@ -97,6 +98,7 @@ class Convergence final : public Cloneable<Convergence> {
     Debts::Views views = {};
     ReplicaSet missed = {};  // nodes that have refused a request, or not answered it
     std::uint64_t reads = 0;
+    bool has_open_read = false;
   };
   struct Reader {
     std::optional<Round> round;  // under way, if it counts
@@ -106,6 +108,7 @@ class Convergence final : public Cloneable<Convergence> {
 
   Round* RoundOf(const Asked& asked);
   void BeginAgain(Time now);
+  std::uint64_t UnheardReads() const;
 
   Debts debts_;
   bool all_serve_reads_;
@@ -114,6 +117,8 @@ class Convergence final : public Cloneable<Convergence> {
   std::set<std::string> unsettled_;      // keys on which no round has agreed yet
   std::optional<absl::int128> closest_;  // the smallest shortfall
   std::set<Debts::HeldValue> values_;    // of all rounds
+  // By node: the reads of rounds that have timed out since its latest reply.
+  std::map<NodeId, std::uint64_t> ignored_;
   Time calm_since_;
   Time deadline_;
   Time latest_round_;
