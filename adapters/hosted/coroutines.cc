@@ -8,7 +8,7 @@
 namespace stampede::hosted {
 
 Signal::~Signal() {
-  state_->waiter = nullptr;
+  state_->waiters.clear();
   env_.CancelTimer(timer_);
 }
 
@@ -16,7 +16,11 @@ Env::Callback Signal::Setter() {
   return [&env = env_, state = state_] {
     if (std::exchange(state->set, true)) return;
     env.Post([state] {
-      if (state->waiter) std::exchange(state->waiter, nullptr).resume();
+      while (!state->waiters.empty()) {  // one waiter may cancel another
+        const std::coroutine_handle<> waiter = state->waiters.front();
+        state->waiters.erase(state->waiters.begin());
+        waiter.resume();
+      }
     });
   };
 }

@@ -19,6 +19,7 @@
 #ifndef STAMPEDE_HOSTED_COROUTINES_H_
 #define STAMPEDE_HOSTED_COROUTINES_H_
 
+#include <algorithm>
 #include <coroutine>
 #include <cstdint>
 #include <list>
@@ -28,6 +29,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/time.h"
 #include "stampede/hosted/env.h"
@@ -35,7 +37,7 @@
 
 namespace stampede::hosted {
 
-// Lets one coroutine wait for a callback:
+// Lets coroutines wait for a callback:
 //   Signal synced(env);
 //   env.Sync(synced.Setter());
 //   co_await synced.Wait();
@@ -46,27 +48,32 @@ class Signal {
   Signal& operator=(const Signal&) = delete;
   ~Signal();
 
-  // Resumes the waiting coroutine after the current callback has returned.
+  // Resumes the waiting coroutines after the current callback has returned.
   void Set() { Setter()(); }
   // Returns a callback that calls Set() if the signal still exists.
   Env::Callback Setter();
   void SetAfter(Duration time);
-  // REQUIRES: the signal is a local variable of the coroutine that waits.
+  // A signal stays set, so later waits end at once.
   auto Wait() {
     // NOLINTBEGIN(readability-identifier-naming)
     struct Awaiter : std::suspend_always {
+      explicit Awaiter(std::shared_ptr<State> of) : state(std::move(of)) {}
+      Awaiter(const Awaiter&) = default;
+      Awaiter& operator=(const Awaiter&) = delete;
+      ~Awaiter() { std::erase(state->waiters, waiter); }  // its task may have been cancelled
       bool await_ready() const { return state->set; }
-      void await_suspend(std::coroutine_handle<> waiter) { state->waiter = waiter; }
-      State* state;
+      void await_suspend(std::coroutine_handle<> task) { state->waiters.push_back(waiter = task); }
+      std::shared_ptr<State> state;
+      std::coroutine_handle<> waiter;
     };
     // NOLINTEND(readability-identifier-naming)
-    return Awaiter{{}, state_.get()};
+    return Awaiter(state_);
   }
 
  private:
   struct State {
     bool set = false;
-    std::coroutine_handle<> waiter;
+    std::vector<std::coroutine_handle<>> waiters;
   };
   Env& env_;
   std::shared_ptr<State> state_ = std::make_shared<State>();
@@ -87,7 +94,8 @@ class Channel {
   Task<T> Pop() { co_return *co_await Pop(std::nullopt); }
   // Returns nullopt if no value arrives in time.
   Task<std::optional<T>> Pop(std::optional<Duration> timeout) {
-    const LocalTime deadline = env_.Now() + timeout.value_or(Duration());
+    const LocalTime deadline =
+        env_.Now() + std::min(timeout.value_or(Duration()), internal::kLongestWait);
     while (values_.empty()) {
       if (timeout.has_value() && env_.Now() >= deadline) co_return std::nullopt;
       Signal signal(env_);

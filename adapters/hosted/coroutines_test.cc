@@ -102,6 +102,46 @@ TEST(Coroutines, AnExceptionLeavesTheStep) {
   EXPECT_THROW(host.FireTimer(), std::runtime_error);
 }
 
+Task<> WaitForSignal(Signal& signal) {
+  co_await signal.Wait();
+}
+
+TEST(Coroutines, ASignalResumesAllTasksThatStillWait) {
+  TestHost host;
+  Signal signal(host.env());
+  const Task<> first = WaitForSignal(signal);
+  const Task<> second = WaitForSignal(signal);
+  static_cast<void>(WaitForSignal(signal));
+  signal.Set();
+  host.NextStep();
+  EXPECT_TRUE(first.done() && second.done());
+}
+
+TEST(Env, TheLongestWaitNeverEndsAndHoldsUpNoOtherTimer) {
+  TestHost host;
+  Caller node(host.env());
+  node.Spawn(node.Sleep(Milliseconds(1)));
+  host.FireTimer();
+  const auto received = node.Receive(Duration(INT64_MAX));
+  const auto slept = node.Sleep(Duration(INT64_MAX));
+  const auto napped = node.Sleep(Milliseconds(2));
+  host.FireTimer();
+  EXPECT_FALSE(received.done() || slept.done());
+  EXPECT_TRUE(napped.done());
+  EXPECT_THAT(host.timers, testing::ElementsAre(Milliseconds(1), Milliseconds(2)));
+}
+
+TEST(Env, DrawsFromTheWidestRange) {
+  TestHost host;
+  EXPECT_NE(host.env().Random(INT64_MIN, INT64_MAX), host.env().Random(INT64_MIN, INT64_MAX));
+}
+
+TEST(Env, FailsWithAnEmptyClaimToo) {
+  TestHost host;
+  host.env().Fail("");
+  EXPECT_NE(host.failed_claim(), "");
+}
+
 TEST(SteadyTimer, CallsEachHandlerOnceAndLater) {
   TestHost host;
   std::string calls;

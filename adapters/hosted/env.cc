@@ -21,7 +21,11 @@ std::uint64_t Env::Random() {
 }
 
 std::int64_t Env::Random(std::int64_t low, std::int64_t high) {
-  return Between(Random(), low, high);
+  // Unsigned, because the range may have more than 2^63 numbers.
+  const auto first = static_cast<std::uint64_t>(low);
+  const std::uint64_t count = static_cast<std::uint64_t>(high) - first + 1;
+  const bool is_any = count == 0 && low < high;
+  return static_cast<std::int64_t>(first + (is_any ? Random() : Below(Random(), count)));
 }
 
 void Env::Send(std::uint16_t to, std::string_view name, std::string bytes) {
@@ -88,7 +92,8 @@ Env::TimerId Env::SetTimer(std::string_view name, Duration after, Callback callb
     Fail("kTimers names all timers");
     return {};
   }
-  const TimerId id{kind, now_ + std::max(after, Duration()), ++timers_set_};
+  const TimerId id{kind, now_ + std::clamp(after, Duration(), internal::kLongestWait),
+                   ++timers_set_};
   timers_[kind].set.emplace(std::pair(id.at, id.number), std::move(callback));
   return id;
 }
@@ -129,6 +134,7 @@ void Env::Execute(std::uint64_t index, std::string_view command) {
 }
 
 void Env::Fail(std::string_view claim) {
+  if (claim.empty()) claim = "the node does not call Fail";
   if (outlet_ != nullptr && failed_claim_.empty()) failed_claim_ = claim;
 }
 

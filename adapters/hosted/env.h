@@ -33,6 +33,11 @@ namespace stampede::hosted {
 namespace internal {
 class Host;
 class Outlet;
+
+// Longer waits are cut to this, so that their deadlines do not overflow.
+inline constexpr Duration kLongestWait(std::int64_t{1} << 62);
+// A timer with more time left, some 73,000 years, never expires.
+inline constexpr Duration kLongestTimer(std::int64_t{1} << 61);
 }  // namespace internal
 
 struct Message {
@@ -129,7 +134,8 @@ class Env {
   // ----------------------------------------------------------------------------------- Disk ---
 
   // Opens the file, creating it if necessary. The reference stays valid. Changes are visible at
-  // once. A crash loses all unsynced changes, only the latest of them, or none.
+  // once. A crash loses all unsynced changes, only the latest of them, or none. It keeps or loses
+  // the changes of one step together, unless SyncNow() separates them.
   File& OpenFile(const std::string& name) { return files_[name]; }
   // Files of bytes, which a crash can tear. They are separate from the record files above.
   FileSystem& file_system() { return file_system_; }

@@ -1,12 +1,29 @@
 #include "stampede/hosted/file_system.h"
 
+#include <filesystem>
 #include <utility>
 
 namespace stampede::hosted {
 namespace {
 
+// The spelling that the volume knows: without ".", ".." and repeated slashes.
+std::string PlainPath(std::string_view path) {
+  constexpr auto kNowhere = std::string_view::npos;
+  if (!path.ends_with('.') && path.find("./") == kNowhere && path.find("//") == kNowhere)
+    return std::string(path);
+  const std::string plain = std::filesystem::path(path).lexically_normal().string();
+  return plain == "." ? "" : plain;
+}
+
+std::string PlainFolder(std::string_view folder) {
+  std::string plain = PlainPath(folder);
+  while (plain.ends_with('/')) plain.pop_back();
+  return plain;
+}
+
 absl::Status CheckPath(std::string_view path) {
-  if (!path.empty() && !path.ends_with('/')) return absl::OkStatus();
+  const std::string plain = PlainPath(path);
+  if (!plain.empty() && !plain.ends_with('/')) return absl::OkStatus();
   return absl::InvalidArgumentError("'" + std::string(path) + "' is not the path of a file");
 }
 
@@ -16,8 +33,12 @@ absl::Status TooLarge(std::string_view path) {
 
 }  // namespace
 
+bool FileSystem::Exists(std::string_view path) const {
+  return volume_.image().inodes.contains(PlainPath(path));
+}
+
 absl::StatusOr<std::uint64_t> FileSystem::InodeOf(std::string_view path) const {
-  const auto found = volume_.image().inodes.find(path);
+  const auto found = volume_.image().inodes.find(PlainPath(path));
   if (found != volume_.image().inodes.end()) return found->second;
   return absl::NotFoundError(std::string(path) + ": no such file");
 }
@@ -30,9 +51,13 @@ absl::StatusOr<std::uint64_t> FileSystem::Size(std::string_view path) const {
 
 std::vector<std::string> FileSystem::List(std::string_view folder) const {
   if (folder.ends_with('/')) folder.remove_suffix(1);
+  const std::string plain = PlainFolder(folder);
   std::vector<std::string> paths;
   for (const auto& [path, inode] : volume_.image().inodes) {
-    if (internal::FolderOf(path) == folder) paths.push_back(path);
+    if (internal::FolderOf(path) != plain) continue;
+    // Callers cut off the folder as they have spelled it.
+    paths.push_back(folder == plain ? path
+                                    : std::string(folder) + "/" + path.substr(path.rfind('/') + 1));
   }
   return paths;
 }
@@ -56,7 +81,7 @@ absl::StatusOr<std::size_t> FileSystem::Write(std::string_view path, std::uint64
     if (Exists(path)) volume_.TellFailure("write", *InodeOf(path), "the disk is full");
     return absl::ResourceExhaustedError(std::string(path) + ": no space left on device");
   }
-  const std::uint64_t inode = Exists(path) ? *InodeOf(path) : volume_.Create(path);
+  const std::uint64_t inode = Exists(path) ? *InodeOf(path) : volume_.Create(PlainPath(path));
   if (volume_.faults().short_writes) bytes.remove_suffix(bytes.size() / 2);
   volume_.Write(inode, offset, bytes);
   return bytes.size();
@@ -76,13 +101,13 @@ absl::Status FileSystem::Truncate(std::string_view path, std::uint64_t size) {
 absl::Status FileSystem::Rename(std::string_view from, std::string_view to) {
   if (auto status = CheckPath(to); !status.ok()) return status;
   const auto inode = InodeOf(from);
-  if (inode.ok()) volume_.Rename(*inode, from, to);
+  if (inode.ok()) volume_.Rename(*inode, PlainPath(from), PlainPath(to));
   return inode.status();
 }
 
 absl::Status FileSystem::Remove(std::string_view path) {
   const auto inode = InodeOf(path);
-  if (inode.ok()) volume_.Rename(*inode, path, "");
+  if (inode.ok()) volume_.Rename(*inode, PlainPath(path), "");
   return inode.status();
 }
 
@@ -93,8 +118,7 @@ absl::Status FileSystem::SyncFile(std::string_view path, std::function<void()> d
 }
 
 void FileSystem::SyncFolder(std::string_view folder, std::function<void()> done) {
-  if (folder.ends_with('/')) folder.remove_suffix(1);
-  volume_.SyncFolder(folder, std::move(done));
+  volume_.SyncFolder(PlainFolder(folder), std::move(done));
 }
 
 }  // namespace stampede::hosted

@@ -20,6 +20,7 @@ namespace stampede::hosted {
 
 // Paths are names with slashes: "wal/3" is in the folder "wal", "meta" in the folder "". Folders
 // need not be created. A call on a missing file returns NotFound, except for Write and Append.
+// "./wal//3" is another spelling of "wal/3", and "." of the folder "".
 class FileSystem {
  public:
   static constexpr std::uint64_t kLargestFile = std::uint64_t{64} << 20;
@@ -27,7 +28,7 @@ class FileSystem {
   FileSystem(const FileSystem&) = delete;
   FileSystem& operator=(const FileSystem&) = delete;
 
-  bool Exists(std::string_view path) const { return volume_.image().inodes.contains(path); }
+  bool Exists(std::string_view path) const;
   absl::StatusOr<std::uint64_t> Size(std::string_view path) const;
   // The paths of the files in the folder, sorted.
   std::vector<std::string> List(std::string_view folder) const;

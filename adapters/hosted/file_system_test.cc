@@ -57,6 +57,21 @@ TEST(FileSystem, ReadsWhatWasWritten) {
   EXPECT_TRUE(absl::IsInvalidArgument(files.Rename("top", "")));
 }
 
+TEST(FileSystem, SpellingsOfAPathNameOneFile) {
+  TestHost host;
+  Put(host, "./d//a", "x");
+  EXPECT_TRUE(host.files().Exists("d/./a"));
+  EXPECT_THAT(host.files().List("d"), ElementsAre("d/a"));
+  EXPECT_THAT(host.files().List("./d/"), ElementsAre("./d/a"));
+  EXPECT_TRUE(host.files().Rename("d//a", "d/../top").ok());
+  EXPECT_TRUE(host.files().SyncFile("./top").ok());
+  host.files().SyncFolder(".");
+  host.FinishSyncs();
+  host.CrashAndRestart(DiskLoss::kUnsynced);
+  EXPECT_EQ(host.files().Read("top").value_or("missing"), "x");
+  EXPECT_TRUE(absl::IsInvalidArgument(host.files().Rename("top", ".")));
+}
+
 TEST(FileSystem, FaultsFailCalls) {
   TestHost host;
   Put(host, "f", "abcd");

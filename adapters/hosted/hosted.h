@@ -9,7 +9,7 @@
 //   };
 //   return stampede::Main<stampede::Hosted<Counter>>(argc, argv);   // in main()
 //
-// Optional members of such a class:
+// Optional members of such a class. They count only if they are public:
 //
 //   static constexpr auto kTimers = Names(...)      names for Env::SetTimer; default: one, "timer"
 //   void OnRequest(const Request&, const Operation&)
@@ -91,6 +91,14 @@ struct Hosted : hosted::internal::ClientsOf<
                 hosted::internal::SummaryOf<Node> {
   using P = std::conditional_t<std::is_void_v<Self>, Hosted, Self>;
   using HostedNode = Node;
+
+  static_assert(
+      !hosted::internal::MistakesRequests<Node>,
+      "no client can call this OnRequest. It takes a const hosted::Request& and a const "
+      "hosted::Operation&, or a const harness::Operation& if the class has a public kWorkload");
+  static_assert(!hosted::internal::HasTaskAsHandler<Node>,
+                "a handler that returns a Task is cancelled at its first wait. Return void, and "
+                "Spawn a task that takes its arguments by value");
 
   static constexpr std::string_view kName = ProtocolName<Node>();
   static constexpr Network kNetwork = NetworkOf<Node>();

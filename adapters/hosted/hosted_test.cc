@@ -9,6 +9,7 @@
 #include <string>
 
 #include "stampede/hosted/heap.h"
+#include "stampede/hosted/task.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "tests/command.h"
@@ -210,6 +211,22 @@ TEST(Hosted, AResultMayBeAnyInteger) {
   StepNode<P>(context, replica, {{}, 0, Receive<P>{NodeId::Client(0), Asking::Ask{1, 5}}}, out);
   ASSERT_EQ(out.failed_claim(), "");
   EXPECT_EQ(std::get<Asking::Answer>(out.message(out.items().back())).result, -5);
+}
+
+template <class Returned, class... Parameters>
+struct WithOnRequest {
+  Returned OnRequest(const Parameters&...) { std::abort(); }
+};
+
+TEST(Hosted, RefusesHandlersThatCannotWork) {
+  using hosted::internal::HasTaskAsHandler;
+  using hosted::internal::MistakesRequests;
+  static_assert(MistakesRequests<WithOnRequest<void, hosted::Request, harness::Operation>>);
+  static_assert(MistakesRequests<WithOnRequest<void, hosted::Request>>);
+  static_assert(!MistakesRequests<WithOnRequest<void, hosted::Message>>);
+  static_assert(
+      HasTaskAsHandler<WithOnRequest<hosted::Task<>, hosted::Request, hosted::Operation>>);
+  static_assert(!MistakesRequests<hosted::Heap> && !HasTaskAsHandler<hosted::Heap>);
 }
 
 TEST(Hosted, AnAllocationThatCannotFitFails) {

@@ -31,6 +31,8 @@ struct TaskResult<void> {
 template <class T = void>
 class [[nodiscard]] Task {
  public:
+  static constexpr bool kIsCancelledIfDropped = true;  // so Hosted refuses a handler that is a task
+
   struct promise_type : internal::TaskResult<T> {
     struct ResumeCaller : std::suspend_always {
       std::coroutine_handle<> await_suspend(std::coroutine_handle<promise_type> self) noexcept {

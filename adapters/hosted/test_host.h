@@ -19,6 +19,7 @@ class TestHost final : internal::Outlet {
   explicit TestHost(FileSystemKind kind = FileSystemKind::kPosix) : kind_(kind) { Start(); }
 
   Env& env() { return host_->env(); }
+  const std::string& failed_claim() const { return host_->failed_claim(); }
   FileSystem& files() { return env().file_system(); }
 
   // Ends the current step and begins the next.
@@ -48,6 +49,7 @@ class TestHost final : internal::Outlet {
 
   std::vector<std::string> sent;
   std::vector<std::string> story;
+  std::vector<Duration> timers;  // that the World was asked to set
 
  private:
   void Start() {
@@ -66,7 +68,7 @@ class TestHost final : internal::Outlet {
   }
   void SendSegment(internal::Transport::Outgoing, bool) override {}
   void Answer(const Request&, const std::any&, bool) override {}
-  void SetTimer(std::size_t, Duration) override {}
+  void SetTimer(std::size_t, Duration after) override { timers.push_back(after); }
   void CancelTimer(std::size_t) override {}
   void Write(internal::Disk disk) override { latest_ = disk; }
   void Sync(std::uint64_t number) override {

@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_HOSTED_TIMER_H_
 #define STAMPEDE_HOSTED_TIMER_H_
 
+#include <algorithm>
 #include <functional>
 #include <list>
 #include <memory>
@@ -28,7 +29,7 @@ class SteadyTimer {
   // Cancels pending waits.
   void ExpiresAfter(Duration time) {
     Cancel();
-    expiry_ = env_.Now() + time;
+    expiry_ = env_.Now() + std::min(time, internal::kLongestWait);
   }
   // The Env owns the handlers. Otherwise a handler that owns its timer would outlive a crash.
   void AsyncWait(Handler handler) {

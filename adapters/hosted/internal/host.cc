@@ -123,7 +123,7 @@ void Host::TellTimers() {
   }
   for (std::size_t kind = 0; kind < env_.timers_.size(); ++kind) {
     auto& [set, next] = env_.timers_[kind];
-    if (set.empty()) {
+    if (set.empty() || set.begin()->first.first - env_.now_ > kLongestTimer) {
       if (next.has_value()) env_.outlet_->CancelTimer(kind);
       next.reset();
     } else if (next != set.begin()->first.first) {
