@@ -180,9 +180,11 @@ class ListSigns {
     for (const Datum& step : value.items) {
       if (step.is_list() && step.items.size() == 3 && step.items[0].is_word() &&
           ParseFunction(step.items[0].text) == Function::kRead)
-        reads_lists_ = reads_lists_ || step.items[2].is_list();
+        steps_read_lists_ = steps_read_lists_ || step.items[2].is_list();
     }
+    reads_lists_ = reads_lists_ || steps_read_lists_;
   }
+  bool steps_read_lists() const { return steps_read_lists_; }
   // Whether a value that is no list could still change has_lists().
   bool is_open() const { return fits_only_lists_ && !reads_others_ && !reads_lists_; }
   bool has_lists() const { return reads_lists_ || (fits_only_lists_ && !reads_others_); }
@@ -190,6 +192,7 @@ class ListSigns {
  private:
   bool names_keys_ = false;
   bool reads_lists_ = false;
+  bool steps_read_lists_ = false;
   bool reads_others_ = false;
   bool fits_only_lists_ = false;
 };
@@ -264,6 +267,9 @@ class Reading {
       return absl::OkStatus();
     }
     header_.model = *ModelOfFunctions(names, shapes.has_lists());
+    if (shapes.steps_read_lists() && names.size() == 1 &&
+        ParseFunction(names.begin()->first) == Function::kRead)
+      header_.model = ModelKind::kList;
     if (header_.model != ModelKind::kCasRegister) return absl::OkStatus();
     if (several || objects.are_keys()) header_.model = ModelKind::kKv;
     if (!several && objects.any()) {
@@ -511,6 +517,15 @@ absl::Status WithGuesses(const absl::Status& error, const RecordedHistory& recor
                             " is a guess from the operations; --model names another)"};
 }
 
+PassedOver WithoutNamedColumns(PassedOver passed_over, const ReadOptions& options) {
+  for (const auto& [name, meaning] : options.columns) {
+    std::erase_if(passed_over, [&key = name](const auto& entry) {
+      return SameWord(entry.first, "key " + key) || SameWord(entry.first, "column " + key);
+    });
+  }
+  return passed_over;
+}
+
 absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat format,
                                           const ReadOptions& options) {
   RecordedHistory recorded;
@@ -544,12 +559,7 @@ absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat f
                                       "' defines its own initial state");
   }
   if (initial.has_value()) SetInitial(*initial, recorded);
-  recorded.passed_over = reading.passed_over();
-  for (const auto& [name, meaning] : options.columns) {
-    std::erase_if(recorded.passed_over, [&key = name](const auto& entry) {
-      return SameWord(entry.first, "key " + key) || SameWord(entry.first, "column " + key);
-    });
-  }
+  recorded.passed_over = WithoutNamedColumns(reading.passed_over(), options);
   recorded.guesses.initial = !initial.has_value() && header.own == nullptr;
   recorded.guesses.has_status = reading.has_status();
   if (auto status = NoteGuesses(recorded); !status.ok()) return status;
@@ -600,7 +610,9 @@ absl::StatusOr<RecordedHistory> ReadRecords(std::string_view text, const ReadOpt
       status = TakeInOrder(
           reading, options, [&] { begin(initial); }, take, recorded);
     if (!status.ok()) return status;
-    recorded.passed_over = reading.passed_over();
+    recorded.passed_over = WithoutNamedColumns(reading.passed_over(), options);
+    recorded.guesses.columns = SkippedColumns(reading.passed_over(), options);
+    recorded.guesses.has_status = reading.has_status();
     return recorded;
   };
   return ReadAsLines(text, options, read);

@@ -40,11 +40,26 @@ std::vector<Edge> Shortened(const History& history, const std::vector<Edge>& cyc
 std::string_view LabelOf(const Edge& edge) {
   if (edge.kind == Edge::Kind::kOrder)
     return edge.needs == Order::kSession ? "session" : "realtime";
-  if (edge.kind == Edge::Kind::kWw) return "ww";
+  if (edge.kind == Edge::Kind::kWw || edge.kind == Edge::Kind::kOverwritten) return "ww";
   return edge.kind == Edge::Kind::kWr ? "wr" : "rw";
 }
 
+std::string ExplainOverwritten(const History& history, const Edge& edge) {
+  const auto did = [&](const Step& step) {
+    return absl::StrCat(History::NameOf(step.transaction), step.writes ? " wrote " : " read ",
+                        history.keys[step.key], " = ", history.ShowValues(step));
+  };
+  const Step& read = history.steps[edge.to_step];
+  const char* const then = edge.needs == Order::kAny       ? ", and "
+                           : edge.needs == Order::kSession ? ", and later in that session "
+                                                           : ", and later ";
+  return absl::StrCat(History::NameOf(edge.from), " wrote ", history.keys[read.key], " before ",
+                      History::NameOf(edge.to), " did, since ", did(history.steps[edge.from_step]),
+                      then, did(read), ".");
+}
+
 std::string Explain(const History& history, const Edge& edge) {
+  if (edge.kind == Edge::Kind::kOverwritten) return ExplainOverwritten(history, edge);
   const std::string first = History::NameOf(edge.from);
   const std::string second = History::NameOf(edge.to);
   if (edge.kind == Edge::Kind::kOrder) {
@@ -87,6 +102,8 @@ Anomaly AnomalyOf(const History& history, std::vector<Edge> cycle) {
                                      "a cycle with missed writes, none in a row");
   if (!is_of_writes && rw == 0 && std::ranges::count(cycle, Edge::Kind::kWr, &Edge::kind) == 0)
     anomaly.what = "a cycle of writes that were read, though not all were acknowledged";
+  if (rw == 0 && std::ranges::count(cycle, Edge::Kind::kOverwritten, &Edge::kind) > 0)
+    anomaly = named("cyclic-versions", Strength::kSnapshot, "no order of writes fits the reads");
   anomaly.breaks.order = std::ranges::max(cycle, {}, &Edge::needs).needs;
   if (anomaly.breaks.order == Order::kSession) anomaly.name += "-process";
   if (anomaly.breaks.order == Order::kRealTime) anomaly.name += "-realtime";
@@ -131,8 +148,12 @@ Report Check(const History& history) {
          {Strength::kWrites, Strength::kReads, Strength::kSnapshot, Strength::kSerial}) {
       const Demand level = {strength, order};
       const auto breaks_it = [&](const Anomaly& known) { return Forbids(level, known.breaks); };
-      if (order != Order::kAny && std::ranges::any_of(report.anomalies, breaks_it)) continue;
-      const std::vector<Edge> cycle = graph.FindCycle(level);
+      const bool is_broken = std::ranges::any_of(report.anomalies, breaks_it);
+      if (order != Order::kAny && is_broken) continue;
+      // A cycle without deduced orders of writes is easier to follow.
+      std::vector<Edge> cycle = graph.FindCycle(level, /*with_overwritten=*/false);
+      if (cycle.empty() && !is_broken && !history.has_lists && strength >= Strength::kSnapshot)
+        cycle = graph.FindCycle(level, /*with_overwritten=*/true);
       if (cycle.empty()) continue;
       Anomaly found = AnomalyOf(history, Shortened(history, cycle));
       if (std::ranges::count(report.anomalies, found.name, &Anomaly::name) == 0)

@@ -286,7 +286,7 @@ TEST_P(IsolationDefinitionTest, TheCheckerAgreesAtEveryLevel) {
   }
   RecordProperty("counts", absl::StrJoin(counts, ", ", absl::PairFormatter(" ")));
   EXPECT_GT(counts["allowed"], 2 * histories);
-  EXPECT_GT(counts["blamed"], counts["forbidden"] * 8 / 10);
+  EXPECT_GT(counts["blamed"], counts["forbidden"] * 97 / 100);
   for (const char* name : {"G1a", "G1b", "G-single", "G2-item", "lost-update", "internal",
                            "garbage-read", "G-single-process", "G-single-realtime"})
     EXPECT_GT(counts[name], 0) << name;

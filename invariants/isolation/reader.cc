@@ -1,6 +1,7 @@
 #include "stampede/isolation/reader.h"
 
 #include <algorithm>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,6 +9,7 @@
 
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/readers.h"
+#include "stampede/isolation/checker.h"
 
 namespace stampede::isolation {
 namespace {
@@ -15,6 +17,19 @@ namespace {
 using linearizability::Function;
 
 constexpr std::string_view kForm = "a transaction, [[F, KEY, VALUE], ...]";
+constexpr char kOneOperation[] =
+    "a transaction must be one operation 'txn' with all its steps, [[F, KEY, VALUE], ...]";
+constexpr char kOnlyKey[] = "the object";
+
+bool IsAnyOf(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(words, [&](std::string_view one) { return SameWord(word, one); });
+}
+
+bool SaysFailed(const Datum& answer) {
+  return answer.AsBool() == false || !OrNil(answer.Find("error")).is_nil() ||
+         IsAnyOf(answer.text,
+                 {"fail", "failed", "error", "abort", "aborted", "conflict", "timeout"});
+}
 
 class Reader {
  public:
@@ -45,6 +60,11 @@ class Reader {
     if (open == kNone) {
       if (record.value.is_nil() && !SameWord(record.function, "txn") &&
           !FunctionOf(record.function)) {
+        // Without these the history would be another one.
+        if (IsAnyOf(record.function, {"begin", "commit", "abort", "rollback"}))
+          return absl::InvalidArgumentError(kOneOperation);
+        if (record.has_key || ParseFunction(record.function).has_value())
+          return Expected("txn, read, write or append", record.function, "/f: ");
         Count("operations '" + record.function.substr(0, 64) + "' without a value", passed_over);
         return absl::OkStatus();
       }
@@ -56,17 +76,45 @@ class Reader {
       if (absl::Status status = Begin(record, thread); !status.ok() || invokes) return status;
     }
     const Index ended = std::exchange(open, kNone);
+    if (record.call != 0) spans_[ended].end = record.time;
     history_.End(ended,
                  is_ok   ? Transaction::End::kCommitted
                  : fails ? Transaction::End::kAborted
                          : Transaction::End::kUnknown,
                  record.line);
-    return is_ok ? Answer(record, thread, history_.transactions[ended]) : absl::OkStatus();
+    const Datum row_value = std::exchange(thread.row_value, {});
+    if (!is_ok) return absl::OkStatus();
+    const Transaction& invoked = history_.transactions[ended];
+    if (record.has_value || row_value.is_nil()) return Answer(record, thread, invoked);
+    Record answer = record;
+    answer.value = row_value;
+    return Answer(answer, thread, invoked, /*is_row_value=*/true);
   }
 
-  History Finish() {
+  absl::StatusOr<Recorded> Finish(RecordedHistory file) {
     history_.has_lists = has_lists_.value_or(!history_.initial.has_value());
-    return std::move(history_);
+    if (history_.has_lists && history_.initial.has_value())
+      return absl::InvalidArgumentError("lists are empty at first, and have no initial value");
+    if (row_values_answer_ == false)
+      return NoColumnFor("what transactions have read", ColumnMeaning::kOutput,
+                         file.guesses.columns);
+    for (const std::string& column : file.guesses.columns) {
+      if (has_plain_ &&
+          IsAnyOf(column, {"txn", "tx", "transaction", "xid", "txid", "txnid", "tx_id", "txn_id",
+                           "txn-id", "transaction_id", "transactionid"})) {
+        return absl::FailedPreconditionError(
+            "the column '" + column + "' seems to group operations, but " + kOneOperation +
+            ". If each operation is a transaction, give --column '" + column + "=skip'");
+      }
+    }
+    if (sessions_.empty() && history_.transactions.size() > 1)
+      file.notes.emplace_back("no process is named, so the order of sessions is not checked");
+    if (const std::size_t overlaps = OrderTies(); overlaps > 0) {
+      file.notes.push_back(
+          "transactions that overlap in one process have no order in its session (" +
+          std::to_string(overlaps) + ")");
+    }
+    return Recorded{std::move(history_), std::move(file)};
   }
 
  private:
@@ -76,6 +124,11 @@ class Reader {
     // Of an operation that has no list of steps. Its answer need not repeat these.
     std::optional<Function> function;
     std::optional<std::string> key;
+    Datum row_value;  // the steps of a table's row, which has its reads there if it has no output
+  };
+  struct Span {
+    RecordTime begin;
+    RecordTime end;
   };
   struct Given {
     Function function;
@@ -108,6 +161,34 @@ class Reader {
     return absl::OkStatus();
   }
 
+  // With a coarse clock, a transaction often begins at the time when the last one of its process
+  // ends. It follows that one, unless the process also runs transactions at once. Returns how many
+  // transactions still overlap the one before them.
+  std::size_t OrderTies() {
+    std::vector<Index> latest(history_.sessions.size(), kNone);
+    std::vector<bool> is_parallel(history_.sessions.size());
+    std::vector<std::pair<Index, Index>> pairs;
+    for (Index i = 0; i < spans_.size(); ++i) {
+      const Transaction& one = history_.transactions[i];
+      if (one.end != Transaction::End::kCommitted) continue;
+      const Index last = std::exchange(latest[one.session], i);
+      if (last == kNone || history_.transactions[last].commit < one.commits_before) continue;
+      pairs.emplace_back(last, i);
+      if (spans_[i].begin < spans_[last].end && spans_[last].begin < spans_[i].end)
+        is_parallel[one.session] = true;
+    }
+    std::size_t overlaps = 0;
+    for (const auto& [last, next] : pairs) {
+      Transaction& one = history_.transactions[next];
+      if (!is_parallel[one.session] && spans_[last].begin < spans_[next].end) {
+        one.follows = last;
+      } else {
+        ++overlaps;
+      }
+    }
+    return overlaps;
+  }
+
   static bool IsSteps(const Datum& value) {
     return value.is_list() && !value.items.empty() && value.items.back().is_list();
   }
@@ -124,7 +205,7 @@ class Reader {
       return absl::OkStatus();
     }
     if (open.function.has_value()) {
-      const std::string key = record.has_key ? record.key : open.key.value_or("the object");
+      const std::string key = record.has_key ? record.key : open.key.value_or(kOnlyKey);
       given_.push_back({*open.function, KeyOf(key), &value});
       return absl::OkStatus();
     }
@@ -162,6 +243,11 @@ class Reader {
                               ? static_cast<Index>(history_.sessions.size() - 1)
                               : NumberOf("process " + record.process, sessions_, history_.sessions);
     open.transaction = history_.Begin(session, record.line);
+    has_plain_ = has_plain_ || open.function.has_value();
+    if (record.call != 0) {
+      spans_.resize(history_.transactions.size(), {record.time, record.time});
+      if (!open.function.has_value() && !record.has_time) open.row_value = record.value;
+    }
     for (const auto& [function, key, value] : given_) {
       if (function == Function::kRead) {
         history_.AddRead(key);
@@ -175,12 +261,19 @@ class Reader {
     return absl::OkStatus();
   }
 
-  absl::Status Answer(const Record& record, const Open& open, const Transaction& invoked) {
+  absl::Status Answer(const Record& record, const Open& open, const Transaction& invoked,
+                      bool is_row_value = false) {
     const auto steps = std::span(history_.steps).subspan(invoked.first_step, invoked.steps);
-    // A plain write may be answered with anything.
     if ((record.value.is_nil() || open.function.has_value()) &&
-        std::ranges::all_of(steps, &Step::writes))
-      return absl::OkStatus();
+        std::ranges::all_of(steps, &Step::writes)) {
+      // A plain write may be answered with anything but a failure.
+      if (steps.empty() || !SaysFailed(record.value) ||
+          history_.values[steps[0].begin] == ValueOf(record.value))
+        return absl::OkStatus();
+      return absl::InvalidArgumentError("the write is ok, but its answer is " +
+                                        ShowDatum(record.value).substr(0, 64) +
+                                        ": end it with fail, or with info if it may have happened");
+    }
     if (absl::Status status = Parse(record, open); !status.ok()) return status;
     const auto is_same = [this](const Step& step, const Given& given) {
       return step.key == given.key && step.writes == (given.function != Function::kRead) &&
@@ -192,6 +285,8 @@ class Reader {
     }
     for (Index i = 0; i < invoked.steps; ++i) {
       const Datum& value = *given_[i].value;
+      if (is_row_value && !steps[i].writes)
+        row_values_answer_ = row_values_answer_.value_or(false) || !value.is_nil();
       if (steps[i].writes || value.is_nil()) continue;
       // A register may hold a list, once a write has shown that it is a register.
       const bool is_list = value.is_list() && has_lists_ != false;
@@ -206,7 +301,10 @@ class Reader {
 
   History history_;
   std::optional<bool> has_lists_;
-  ByName<Open> open_;  // by process
+  bool has_plain_ = false;
+  std::optional<bool> row_values_answer_;  // false: all their reads are null, as in invocations
+  std::vector<Span> spans_;                // by transaction, if times order the file
+  ByName<Open> open_;                      // by process
   ByName<Index> sessions_;
   ByName<Index> keys_;
   ByName<Index> texts_;
@@ -214,9 +312,7 @@ class Reader {
   std::vector<Value> seen_;
 };
 
-}  // namespace
-
-absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptions& options) {
+absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& options) {
   std::optional<Reader> reader;
   bool is_unknown = false;
   const auto begin = [&](const InitialValue& initial) {
@@ -227,11 +323,68 @@ absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptio
     return reader->Add(record, passed_over);
   });
   if (!file.ok()) return file.status();
-  Recorded recorded = {reader->Finish(), *std::move(file)};
-  if (recorded.history.has_lists && recorded.history.initial.has_value())
-    return absl::InvalidArgumentError("lists are empty at first, and have no initial value");
   if (is_unknown)
     return absl::InvalidArgumentError("isolation is checked only if the initial value is known");
+  return reader->Finish(*std::move(file));
+}
+
+bool HasReadValues(const History& history) {
+  return std::ranges::any_of(history.steps,
+                             [](const Step& one) { return !one.writes && one.size > 0; });
+}
+
+// What the history lacks, and a skipped column may therefore hold.
+std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded) {
+  const RecordedHistory& file = recorded.file;
+  std::vector<ColumnMeaning> missing;
+  if (!file.guesses.has_status &&
+      (file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations))
+    missing.push_back(ColumnMeaning::kStatus);
+  if (!HasReadValues(recorded.history)) missing.push_back(ColumnMeaning::kOutput);
+  if (recorded.history.keys == std::vector<std::string>{kOnlyKey})
+    missing.push_back(ColumnMeaning::kKey);
+  return missing;
+}
+
+// Whether the column can have that meaning, and then changes the verdict of some level.
+bool ChangesVerdict(std::string_view text, ReadOptions options, const History& history,
+                    const std::string& column, ColumnMeaning meaning) {
+  options.columns[column] = meaning;
+  if (meaning == ColumnMeaning::kStatus && IsAnyOf(column, {"commit", "committed"})) {
+    for (const char* yes : {"1", "t", "yes"}) options.outcomes.emplace(yes, Outcome::kOk);
+    for (const char* no : {"0", "f", "no"}) options.outcomes.emplace(no, Outcome::kFail);
+  }
+  const auto other = ReadOnce(text, options);
+  if (!other.ok() || other->history.commits.empty()) return false;
+  const Report with = Check(other->history);
+  // Any column passes for keys or plain answers, but reads then return what nobody wrote there.
+  if (meaning != ColumnMeaning::kStatus &&
+      (!with.has_observed ||
+       std::ranges::count(with.anomalies, "garbage-read", &Anomaly::name) > 0))
+    return false;
+  const Report without = Check(history);
+  for (std::size_t i = 0; i < EnumCount<Level>(); ++i) {
+    const auto level = static_cast<Level>(i);
+    if (with.VerdictFor(level) != without.VerdictFor(level)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptions& options) {
+  auto recorded = ReadOnce(text, options);
+  if (!recorded.ok()) return recorded;
+  constexpr std::size_t kMostColumns = 64;
+  const std::span<const std::string> columns = recorded->file.guesses.columns;
+  for (const ColumnMeaning meaning : MissingMeanings(*recorded)) {
+    for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
+      if (!ChangesVerdict(text, options, recorded->history, column, meaning)) continue;
+      return absl::FailedPreconditionError(
+          "the anomalies depend on what the column '" + column + "' means: give --column '" +
+          column + "=" + std::string(EnumName(meaning)) + "' or --column '" + column + "=skip'");
+    }
+  }
   return recorded;
 }
 

@@ -1,6 +1,7 @@
 """Isolation as users meet it: in files, in hunts of nodes and binaries, and in PostgreSQL."""
 
 import contextlib
+import csv
 import json
 import os
 import random
@@ -64,6 +65,97 @@ def test_the_page_draws_the_cycle_and_keys_stay_text(tmp_path):
     page = (tmp_path / "why.html").read_text()
     assert page.count('<path class="rw"') == 2
     assert "T1 read &lt;b&gt; = [] before T2 appended 2." in page and "<b>" not in page
+
+
+def table(folder: Path, *rows: str, **columns: list[object]) -> Path:
+    """Writes transactions such as "0 1 2: w x 1, r y null": client, call, return and steps."""
+    with (folder / "table.csv").open("w") as file:
+        writer = csv.writer(file)
+        writer.writerow(["client", "call", "return", "op", "value", "result", *columns])
+        for row, *more in zip(rows, *columns.values(), strict=True):
+            head, text = row.split(":")
+            words = [step.split() for step in text.split(",")]
+            steps = json.dumps([[f, key, json.loads(value)] for f, key, value in words])
+            writer.writerow([*head.split(), "txn", steps, steps, *more])
+    return folder / "table.csv"
+
+
+@pytest.mark.parametrize(
+    ("reads", "kept", "broken", "suffix"),
+    [
+        ("2 3 4: r x 1, r y 2", "read-committed", "snapshot-isolation", ""),
+        ("2 3 4: r x 1; 2 5 6: r x 2; 2 7 8: r x 1", "PL-3", "PL-SS", "-process"),
+        ("2 3 4: r x 1; 3 5 6: r x 2", "strong-session-serializable", "PL-SS", "-realtime"),
+    ],
+)
+def test_reads_order_the_writes_of_registers(
+    tmp_path: Path, reads: str, kept: str, broken: str, suffix: str
+) -> None:
+    file = table(tmp_path, "0 1 2: w x 1, w y 1", "1 1 2: w x 2, w y 2", *reads.split(";"))
+    assert check(file, "--consistency", kept)[0] == 0
+    assert check(file, "--consistency", broken)[2] == {"cyclic-versions" + suffix}
+
+
+@pytest.mark.parametrize(
+    ("rows", "expected"),
+    [
+        ("0 1 2: append x 1; 0 2 3: r x []", 1),
+        ("0 2 2: append x 1; 0 2 2: r x []", 0),
+        ("0 1 2: append x 1; 0 2 5: r x []; 0 3 4: r y []", 0),
+        ("0 1 4: w x 1; 0 2 3: w x 2; 1 5 6: r x 1", 0),
+    ],
+)
+def test_a_session_orders_ties_but_not_overlaps(tmp_path: Path, rows: str, expected: int) -> None:
+    code, report, _ = check(table(tmp_path, *rows.split(";")), "--consistency=strict-serializable")
+    assert code == expected
+    assert ("overlap in one process" in str(report)) == (expected == 0)
+
+
+@pytest.mark.parametrize(
+    ("column", "values", "expected"),
+    [
+        ("status", ["aborted", "committed"], 1),
+        ("ok", ["f", "t"], 1),
+        ("aborted", ["Y", "N"], 1),
+        ("committed", [0, 1], 2),
+        ("state", ["ROLLBACK", "COMMIT"], 2),
+    ],
+)
+def test_no_column_hides_an_aborted_read(
+    tmp_path: Path, column: str, values: list[object], expected: int
+) -> None:
+    file = table(tmp_path, "0 1 2: append x 1", "1 3 4: r x [1]", **{column: values})
+    assert stampede("check", file, "--consistency=PL-2")[0] == expected
+    assert check(file, "--consistency=PL-2", f"--column={column}=skip")[0] == 0
+
+
+@pytest.mark.parametrize(("read", "expected"), [("[1]", 0), ("[]", 1), ("null", 2)])
+def test_a_table_may_have_its_reads_in_the_value(tmp_path: Path, read: str, expected: int) -> None:
+    file = table(tmp_path, "0 1 2: append x 1, append y 2", f"1 3 4: r x {read}")
+    assert stampede("check", file, "--column=result=skip")[0] == expected
+
+
+ROWS = "client,call,return,op,"
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        (ROWS + "key,value,txn\n0,1,2,write,x,1,7\n0,3,4,write,y,1,7", "group operations"),
+        (ROWS + "key,value\n0,1,2,write,x,1\n0,3,4,rollback,,", "must be one operation"),
+        (ROWS + "key,value\n0,1,2,write,x,1\n0,3,4,delete,x,\n0,5,6,read,x,", "found 'delete'"),
+        (ROWS + "value,seen\n0,1,2,write,1,\n0,3,4,read,,1", "seen=output"),
+        (ROWS + "row,value\n0,1,2,write,x,1\n0,3,4,write,y,2\n0,5,6,read,x,1", "row=key"),
+        ("[0 :invoke :write 1]\n[0 :ok :write false]", "its answer is false"),
+    ],
+)
+def test_what_would_be_misread_is_refused(text: str, message: str) -> None:
+    code, said = stampede("check", "-", "--consistency=strict-serializable", stdin=text)
+    assert code == 2 and message in said, said
+
+
+def test_a_list_without_appends_is_empty(tmp_path: Path) -> None:
+    assert check(table(tmp_path, "0 1 2: r x []"))[0] == 0
 
 
 @pytest.mark.skipif(not PUBLIC.exists(), reason="the public histories are missing")

@@ -195,6 +195,21 @@ CallFields WithStatusOfOutput(CallFields fields, const ReadOptions& options, boo
   return fields;
 }
 
+// Whether a field is `truth`, as programs, spreadsheets and databases write it.
+bool HasTruth(const Datum* field, bool truth) {
+  const auto words = truth ? std::array{"true", "1", "1.0", "yes", "y", "t"}
+                           : std::array{"false", "0", "0.0", "no", "n", "f"};
+  return field != nullptr && std::ranges::count(words, LowerCase(TextOf(*field))) > 0;
+}
+
+std::optional<Outcome> OutcomeOfTransaction(std::string_view word) {
+  if (SameWord(word, "commit") || SameWord(word, "committed")) return Outcome::kOk;
+  for (const char* known : {"abort", "aborted", "rollback", "rolled back"}) {
+    if (SameWord(word, known)) return Outcome::kFail;
+  }
+  return std::nullopt;
+}
+
 // Sets `end.type` to ok, fail or info, based on the status and the error.
 absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bool reads,
                         bool versions, Record& end) {
@@ -206,9 +221,7 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
     end.type = "info";
     return absl::OkStatus();
   }
-  const std::string ok = fields[kOk] == nullptr ? "" : LowerCase(TextOf(*fields[kOk]));
-  const std::string failed = fields[kFailed] == nullptr ? "" : LowerCase(TextOf(*fields[kFailed]));
-  if (ok == "false" || ok == "0" || failed == "true" || failed == "1" || failed == "yes") {
+  if (HasTruth(fields[kOk], false) || HasTruth(fields[kFailed], true)) {
     end.type = MayHaveHappened(error, options) ? "info" : "fail";
     end.has_error = !error.empty();
     end.error = error;
@@ -216,7 +229,9 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   }
   const std::string word = has_status ? TextOf(*status) : error;
   if (SetLabAnswer(word, reads, versions, end)) return absl::OkStatus();
-  const auto outcome = OutcomeOf(word, options);
+  auto outcome = OutcomeOf(word, options);
+  if (!outcome.has_value() && has_status && SameWord(end.function, "txn"))
+    outcome = OutcomeOfTransaction(word);
   if (!outcome.has_value()) return UnknownOutcome(word);
   if (*outcome != Outcome::kOk) end.type = EnumName(*outcome);
   end.has_error = has_status && !error.empty();

@@ -43,6 +43,7 @@ class Inference {
   Graph Run() {
     graph_.nodes = static_cast<Index>(history_.transactions.size());
     SortStepsByKey();
+    if (!history_.has_lists) FindChains();
     for (const Transaction& one : history_.transactions)
       has_committed_.push_back(one.end == Transaction::End::kCommitted);
     for (Index key = 0; key < keys_.size(); ++key) FindOrigins(key);
@@ -66,7 +67,7 @@ class Inference {
   struct Write {
     Index previous = kNone;
     Index place = kNone;    // in the longest read
-    Index seen_by = kNone;  // the read that was examined last and has it
+    Index seen_by = kNone;  // the step that was examined last and has it
     bool is_last = true;
   };
 
@@ -343,9 +344,19 @@ class Inference {
     }
   }
 
-  // --- Registers. A write is known to follow only the empty register, the writes of transactions
-  // that its own has read from, and under the stronger levels the writes that were acknowledged
-  // before it began.
+  // --- Registers. A write follows the empty register, the writes of transactions that its own has
+  // read from, and under the stronger levels the writes that were acknowledged before it began. It
+  // also follows all other writes in the snapshot of a transaction that has read it.
+
+  // Transactions of a session may overlap. In a chain, an acknowledged one precedes all later ones.
+  void FindChains() {
+    std::vector<bool> is_continued(history_.transactions.size());
+    for (const Transaction& one : history_.transactions) {
+      const bool continues = one.follows != kNone && !is_continued[one.follows];
+      chains_.push_back(continues ? chains_[one.follows] : static_cast<Index>(chains_.size()));
+      if (continues && one.end == Transaction::End::kCommitted) is_continued[one.follows] = true;
+    }
+  }
 
   struct RegisterRead {
     Index version;  // the write that it saw; kNone for the empty register
@@ -363,6 +374,7 @@ class Inference {
       if (IsCommitted(update)) writes.push_back(update);
       InferFromRegisterReads(steps, update, reads);
     });
+    AddOverwritten(reads, writes);
     std::ranges::stable_sort(reads, {}, &RegisterRead::version);
     auto overwrites = OverwritesAmong(writes);
     for (std::size_t i = 0; i < reads.size();) {
@@ -380,24 +392,75 @@ class Inference {
     AddStaleReads(reads, writes);
   }
 
-  // For each write, those whose transactions have read any key from its own. Of a long transaction
+  // A step of an acknowledged transaction which shows that a write has taken effect.
+  struct Sighting {
+    Index step;
+    Index write;
+  };
+
+  // Visits those of `writes` from whose transactions `one` has read any key. Of a long transaction
   // only the first steps count, which keeps the time linear.
-  absl::flat_hash_map<Index, std::vector<Index>> OverwritesAmong(Steps writes) const {
+  void ForEachSource(const Transaction& one, Steps writes, const auto& visit) const {
     constexpr Index kMostSteps = 64;
+    const Index end = one.first_step + std::min(one.steps, kMostSteps);
+    for (Index read = one.first_step; read < end; ++read) {
+      if (step(read).writes || step(read).size == 0 || OriginsOf(read)[0] == kNone) continue;
+      const Index source = owner(OriginsOf(read)[0]);
+      const auto write =
+          std::ranges::lower_bound(writes, source, {}, [&](Index i) { return owner(i); });
+      if (write != writes.end() && owner(*write) == source && source != owner(read))
+        visit(Sighting{read, *write});
+    }
+  }
+
+  // For each write, those whose transactions have read any key from its own.
+  absl::flat_hash_map<Index, std::vector<Index>> OverwritesAmong(Steps writes) const {
     absl::flat_hash_map<Index, std::vector<Index>> overwrites;
     for (const Index write : writes) {
-      const Transaction& one = transaction(write);
-      for (Index read = one.first_step; read < one.first_step + std::min(one.steps, kMostSteps);
-           ++read) {
-        if (step(read).writes || step(read).size == 0 || OriginsOf(read)[0] == kNone) continue;
-        const Index source = owner(OriginsOf(read)[0]);
-        const auto earlier =
-            std::ranges::lower_bound(writes, source, {}, [&](Index i) { return owner(i); });
-        if (earlier != writes.end() && owner(*earlier) == source && *earlier != write)
-          overwrites[*earlier].push_back(write);
-      }
+      ForEachSource(transaction(write), writes,
+                    [&](Sighting source) { overwrites[source.write].push_back(write); });
     }
     return overwrites;
+  }
+
+  // A read returns the last write of its snapshot. That snapshot has what its transaction has read
+  // from, and under the stronger levels what its session, or anybody, had seen before it began.
+  void AddOverwritten(const std::vector<RegisterRead>& reads, Steps writes) {
+    std::vector<Sighting> all;
+    for (const RegisterRead& one : reads) {
+      if (one.version != kNone) all.push_back({one.read, one.version});
+    }
+    for (const Index write : writes) {
+      if (IsAcknowledged(write)) all.push_back({write, write});
+    }
+    std::ranges::sort(all, {}, &Sighting::step);
+    const auto commit_of = [&](Sighting one) { return transaction(one.step).commit; };
+    std::vector<Sighting> firsts = all;  // of each write, in real time
+    std::ranges::stable_sort(firsts, {}, commit_of);
+    std::erase_if(firsts, [&](Sighting one) {
+      return std::exchange(writes_[one.write].seen_by, one.step) != kNone;
+    });
+    absl::flat_hash_map<Index, Sighting> latest;  // by chain
+    for (const Sighting now : all) {
+      const Sighting previous =
+          std::exchange(latest.try_emplace(chains_[owner(now.step)], now).first->second, now);
+      if (step(now.step).writes) continue;
+      const auto add = [&](Sighting earlier, Order needs) {
+        if (owner(earlier.write) == owner(now.write)) return;
+        graph_.edges.push_back({owner(earlier.write), owner(now.write), Edge::Kind::kOverwritten,
+                                needs, false, earlier.step, now.step});
+      };
+      const Transaction& reader = transaction(now.step);
+      ForEachSource(reader, writes, [&](Sighting source) { add(source, Order::kAny); });
+      add(previous, Order::kSession);
+      // Real time already orders the writes that were seen before this one began.
+      constexpr int kMostRivals = 8;
+      auto rival = std::ranges::lower_bound(firsts, reader.commits_before, {}, commit_of);
+      for (int i = 0; i < kMostRivals && rival != firsts.begin(); ++i) {
+        if (commit_of(*--rival) < transaction(now.write).commits_before) break;
+        add(*rival, Order::kRealTime);
+      }
+    }
   }
 
   void InferFromRegisterReads(Steps steps, Index update, std::vector<RegisterRead>& reads) {
@@ -428,12 +491,12 @@ class Inference {
   void AddStaleReads(const std::vector<RegisterRead>& reads, const std::vector<Index>& writes) {
     std::vector<Index> first_to_end = writes;  // from each place on
     std::vector<Index> next_of_session(writes.size(), kNone);
-    absl::flat_hash_map<Index, Index> later;  // by session
+    absl::flat_hash_map<Index, Index> later;  // by chain
     for (std::size_t i = writes.size(); i-- > 0;) {
       if (i + 1 < writes.size() &&
           transaction(first_to_end[i + 1]).commit < transaction(writes[i]).commit)
         first_to_end[i] = first_to_end[i + 1];
-      Index& next = later.try_emplace(transaction(writes[i]).session, kNone).first->second;
+      Index& next = later.try_emplace(chains_[owner(writes[i])], kNone).first->second;
       next_of_session[i] = std::exchange(next, writes[i]);
     }
     for (const auto& [version, read, update] : reads) {
@@ -493,6 +556,7 @@ class Inference {
   std::vector<Write> writes_;        // by step
   std::vector<Index> origins_;       // beside History::values
   std::vector<bool> has_committed_;  // by transaction
+  std::vector<Index> chains_;        // by transaction: the first of its chain
   std::vector<Index> skipped_;       // keys
   std::size_t unseen_appends_ = 0;
 

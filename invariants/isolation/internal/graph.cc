@@ -79,10 +79,11 @@ void KeepArcsOfCycles(Index nodes, std::vector<Arc>& arcs) {
 
 // Each node stands twice: 2n + 1 is node n after an anti-dependency. A level that allows two of
 // those in a row has no arc for the second.
-std::vector<Arc> ArcsFor(Demand level, const std::vector<Edge>& edges) {
+std::vector<Arc> ArcsFor(Demand level, bool with_overwritten, const std::vector<Edge>& edges) {
   std::vector<Arc> arcs;
   for (Index i = 0; i < edges.size(); ++i) {
     const Edge& edge = edges[i];
+    if (edge.kind == Edge::Kind::kOverwritten && !with_overwritten) continue;
     const bool is_rw = edge.kind == Edge::Kind::kRw;
     const bool is_link = edge.kind == Edge::Kind::kLink;
     const bool is_of_writes = edge.is_sure || is_link || edge.kind == Edge::Kind::kOrder;
@@ -199,8 +200,8 @@ void Graph::KeepCycles() {
   nodes = static_cast<Index>(names.size());
 }
 
-std::vector<Edge> Graph::FindCycle(Demand level) const {
-  std::vector<Arc> arcs = ArcsFor(level, edges);
+std::vector<Edge> Graph::FindCycle(Demand level, bool with_overwritten) const {
+  std::vector<Arc> arcs = ArcsFor(level, with_overwritten, edges);
   KeepArcsOfCycles(2 * nodes, arcs);
   const Adjacency graph(2 * nodes, arcs);
   const std::uint64_t most_work = 10'000'000 + 8 * arcs.size();
@@ -209,10 +210,12 @@ std::vector<Edge> Graph::FindCycle(Demand level) const {
   // Each arc that is left lies on a cycle, so the first search finds one.
   for (const Arc& arc : arcs) {
     const Edge::Kind kind = edges[arc.edge].kind;
-    if (kind == Edge::Kind::kLink ||
-        (level.strength >= Strength::kSnapshot && kind != Edge::Kind::kRw) ||
-        (level.strength == Strength::kSerial && arc.from % 2 == 0))
-      continue;
+    const bool needs_level = level.strength == Strength::kSerial
+                                 ? kind == Edge::Kind::kRw && arc.from % 2 == 1
+                             : level.strength == Strength::kSnapshot
+                                 ? kind == Edge::Kind::kRw || kind == Edge::Kind::kOverwritten
+                                 : kind != Edge::Kind::kLink;
+    if (!needs_level) continue;
     const auto cycle =
         finder.CycleThrough(arc, best.empty() ? kNone - 1 : static_cast<Index>(best.size() - 1));
     if (!cycle.empty()) best = WithoutRepeats(WithoutHubs(cycle));

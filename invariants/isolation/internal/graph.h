@@ -14,6 +14,9 @@ struct Edge {
     kWw,
     kWr,
     kRw,
+    // A ww edge of a register, from snapshot isolation on. The read `to_step` returned the write of
+    // `to`, although `from_step` shows that its snapshot had the write of `from` too.
+    kOverwritten,
     kOrder,  // of a session, or in real time
     kLink,   // from a hub: it goes on with the edge that led there
   };
@@ -36,7 +39,7 @@ struct Graph {
   void KeepCycles();
   // A short cycle that `level` forbids, between transactions, or none. Above Strength::kReads it
   // looks only for those that the next weaker level allows. REQUIRES: KeepCycles().
-  std::vector<Edge> FindCycle(Demand level) const;
+  std::vector<Edge> FindCycle(Demand level, bool with_overwritten) const;
 
   Index nodes = 0;
   std::vector<Edge> edges;
