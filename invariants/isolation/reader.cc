@@ -91,6 +91,8 @@ class Reader {
     return Answer(answer, thread, invoked, /*is_row_value=*/true);
   }
 
+  bool has_plain() const { return has_plain_; }
+
   absl::StatusOr<Recorded> Finish(RecordedHistory file) {
     history_.has_lists = has_lists_.value_or(!history_.initial.has_value());
     if (history_.has_lists && history_.initial.has_value())
@@ -98,15 +100,6 @@ class Reader {
     if (row_values_answer_ == false)
       return NoColumnFor("what transactions have read", ColumnMeaning::kOutput,
                          file.guesses.columns);
-    for (const std::string& column : file.guesses.columns) {
-      if (has_plain_ &&
-          IsAnyOf(column, {"txn", "tx", "transaction", "xid", "txid", "txnid", "tx_id", "txn_id",
-                           "txn-id", "transaction_id", "transactionid"})) {
-        return absl::FailedPreconditionError(
-            "the column '" + column + "' seems to group operations, but " + kOneOperation +
-            ". If each operation is a transaction, give --column '" + column + "=skip'");
-      }
-    }
     if (sessions_.empty() && history_.transactions.size() > 1)
       file.notes.emplace_back("no process is named, so the order of sessions is not checked");
     if (const std::size_t overlaps = OrderTies(); overlaps > 0) {
@@ -312,6 +305,32 @@ class Reader {
   std::vector<Value> seen_;
 };
 
+// Whether the column is named like the id of a transaction, and a process repeats one of its
+// values.
+bool GroupsOperations(std::string_view text, ReadOptions options, const std::string& column) {
+  std::string name = LowerCase(column);
+  std::erase_if(name, [](char c) { return c == '_' || c == '-' || c == ' '; });
+  for (const std::string_view suffix : {"id", "no", "num", "number", "seq"}) {
+    if (name != "xid" && name.ends_with(suffix)) name.resize(name.size() - suffix.size());
+  }
+  if (!IsAnyOf(name, {"txn", "tx", "trx", "trans", "transaction", "xact", "xid"})) return false;
+  // The column is read in place of the keys.
+  for (const char* key : {"key", "object"}) options.columns.emplace(key, ColumnMeaning::kSkip);
+  for (auto& [other, meaning] : options.columns) {
+    if (meaning == ColumnMeaning::kKey) meaning = ColumnMeaning::kSkip;
+  }
+  options.columns[column] = ColumnMeaning::kKey;
+  ByName<Index> uses;
+  const auto count = [&](const Record& record, PassedOver&) {
+    const bool repeats = record.has_key && !record.key.empty() &&
+                         ++uses[record.type + " " + record.process + " " + record.key] > 1;
+    return repeats ? absl::CancelledError() : absl::OkStatus();
+  };
+  return !ReadRecords(
+              text, options, [&](const InitialValue&) { uses.clear(); }, count)
+              .ok();
+}
+
 absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& options) {
   std::optional<Reader> reader;
   bool is_unknown = false;
@@ -325,6 +344,12 @@ absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& opti
   if (!file.ok()) return file.status();
   if (is_unknown)
     return absl::InvalidArgumentError("isolation is checked only if the initial value is known");
+  for (const std::string& column : file->guesses.columns) {
+    if (!reader->has_plain() || !GroupsOperations(text, options, column)) continue;
+    return absl::FailedPreconditionError(
+        "the column '" + column + "' seems to group operations, but " + kOneOperation +
+        ". If each operation is a transaction, give --column '" + column + "=skip'");
+  }
   return reader->Finish(*std::move(file));
 }
 
@@ -333,12 +358,25 @@ bool HasReadValues(const History& history) {
                              [](const Step& one) { return !one.writes && one.size > 0; });
 }
 
-// What the history lacks, and a skipped column may therefore hold.
-std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded) {
+bool NamesCommits(std::string_view column) {
+  return IsAnyOf(column, {"commit", "committed", "is_committed", "ok", "success", "succeeded"});
+}
+
+bool NamesAborts(std::string_view column) {
+  return IsAnyOf(column, {"abort", "aborted", "is_aborted", "failed", "rollback", "rolled_back",
+                          "rolledback", "exception", "sqlstate", "errno", "error_code"});
+}
+
+// What the history lacks, and the skipped column may therefore hold.
+std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded, std::string_view column) {
   const RecordedHistory& file = recorded.file;
   std::vector<ColumnMeaning> missing;
-  if (!file.guesses.has_status &&
-      (file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations))
+  const bool is_table =
+      file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations;
+  // Events have a type, so only a telling name casts doubt on it.
+  if (is_table ? !file.guesses.has_status
+               : NamesCommits(column) || NamesAborts(column) ||
+                     IsAnyOf(column, {"status", "state", "outcome", "result", "decision"}))
     missing.push_back(ColumnMeaning::kStatus);
   if (!HasReadValues(recorded.history)) missing.push_back(ColumnMeaning::kOutput);
   if (recorded.history.keys == std::vector<std::string>{kOnlyKey})
@@ -350,12 +388,17 @@ std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded) {
 bool ChangesVerdict(std::string_view text, ReadOptions options, const History& history,
                     const std::string& column, ColumnMeaning meaning) {
   options.columns[column] = meaning;
-  if (meaning == ColumnMeaning::kStatus && IsAnyOf(column, {"commit", "committed"})) {
-    for (const char* yes : {"1", "t", "yes"}) options.outcomes.emplace(yes, Outcome::kOk);
-    for (const char* no : {"0", "f", "no"}) options.outcomes.emplace(no, Outcome::kFail);
+  const bool aborts = NamesAborts(column);
+  if (meaning == ColumnMeaning::kStatus && (aborts || NamesCommits(column))) {
+    for (const char* yes : {"true", "1", "1.0", "t", "y", "yes"})
+      options.outcomes.emplace(yes, aborts ? Outcome::kFail : Outcome::kOk);
+    for (const char* no : {"false", "0", "0.0", "00000", "f", "n", "no", "none"})
+      options.outcomes.emplace(no, aborts ? Outcome::kOk : Outcome::kFail);
+    if (aborts) options.outcomes.emplace("*", Outcome::kFail);
   }
   const auto other = ReadOnce(text, options);
   if (!other.ok() || other->history.commits.empty()) return false;
+  if (meaning == ColumnMeaning::kStatus && other->history.commits == history.commits) return false;
   const Report with = Check(other->history);
   // Any column passes for keys or plain answers, but reads then return what nobody wrote there.
   if (meaning != ColumnMeaning::kStatus &&
@@ -377,12 +420,14 @@ absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptio
   if (!recorded.ok()) return recorded;
   constexpr std::size_t kMostColumns = 64;
   const std::span<const std::string> columns = recorded->file.guesses.columns;
-  for (const ColumnMeaning meaning : MissingMeanings(*recorded)) {
-    for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
+  for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
+    for (const ColumnMeaning meaning : MissingMeanings(*recorded, column)) {
       if (!ChangesVerdict(text, options, recorded->history, column, meaning)) continue;
       return absl::FailedPreconditionError(
           "the anomalies depend on what the column '" + column + "' means: give --column '" +
-          column + "=" + std::string(EnumName(meaning)) + "' or --column '" + column + "=skip'");
+          column + "=" + std::string(EnumName(meaning)) +
+          (NamesAborts(column) ? "' --outcome true=fail --outcome false=ok," : "'") +
+          " or --column '" + column + "=skip'");
     }
   }
   return recorded;

@@ -117,7 +117,13 @@ def test_a_session_orders_ties_but_not_overlaps(tmp_path: Path, rows: str, expec
         ("status", ["aborted", "committed"], 1),
         ("ok", ["f", "t"], 1),
         ("aborted", ["Y", "N"], 1),
+        ("ok", ["aborted", "committed"], 1),
+        ("ok", ["", 1], 2),
+        ("aborted", ["deadlock", ""], 2),
         ("committed", [0, 1], 2),
+        ("committed", ["N", "Y"], 2),
+        ("rolled_back", [True, False], 2),
+        ("sqlstate", ["40001", "00000"], 2),
         ("state", ["ROLLBACK", "COMMIT"], 2),
     ],
 )
@@ -142,6 +148,7 @@ ROWS = "client,call,return,op,"
     ("text", "message"),
     [
         (ROWS + "key,value,txn\n0,1,2,write,x,1,7\n0,3,4,write,y,1,7", "group operations"),
+        (ROWS + "key,value,trx_no\n0,1,2,write,x,1,7\n0,3,4,write,y,1,7", "group operations"),
         (ROWS + "key,value\n0,1,2,write,x,1\n0,3,4,rollback,,", "must be one operation"),
         (ROWS + "key,value\n0,1,2,write,x,1\n0,3,4,delete,x,\n0,5,6,read,x,", "found 'delete'"),
         (ROWS + "value,seen\n0,1,2,write,1,\n0,3,4,read,,1", "seen=output"),
@@ -152,6 +159,29 @@ ROWS = "client,call,return,op,"
 def test_what_would_be_misread_is_refused(text: str, message: str) -> None:
     code, said = stampede("check", "-", "--consistency=strict-serializable", stdin=text)
     assert code == 2 and message in said, said
+
+
+def test_ids_of_transactions_that_group_nothing_are_skipped() -> None:
+    text = ROWS + "key,value,txn\n0,1,2,write,x,1,7\n0,3,4,read,x,1,8"
+    assert stampede("check", "-", "--consistency=PL-3", stdin=text)[0] == 0
+
+
+def test_a_timeout_in_the_column_ok_is_no_acknowledgment() -> None:
+    text = ROWS + "value,ok\n0,1,2,write,1,timeout\n1,3,4,read,,true"
+    assert stampede("check", "-", stdin=text)[0] == 0
+
+
+def test_no_key_of_an_event_hides_an_aborted_read() -> None:
+    text = """{:process 0 :type :ok :f :txn :value [[:append :x 1]] :committed false}
+              {:process 1 :type :ok :f :txn :value [[:r :x [1]]] :committed true}"""
+    command = "check", "-", "--consistency=PL-2"
+    assert stampede(*command, stdin=text)[0] == 2
+    assert stampede(*command, "--column=committed=status", stdin=text)[0] == 1
+
+
+def test_a_session_remembers_both_of_two_overlapping_transactions(tmp_path: Path) -> None:
+    file = table(tmp_path, "0 1 4: append x 1", "0 2 5: append y 1", "0 6 7: r x []")
+    assert check(file, "--consistency=strong-session-serializable")[2] == {"G-single-process"}
 
 
 def test_a_list_without_appends_is_empty(tmp_path: Path) -> None:

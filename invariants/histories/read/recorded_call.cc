@@ -197,8 +197,8 @@ CallFields WithStatusOfOutput(CallFields fields, const ReadOptions& options, boo
 
 // Whether a field is `truth`, as programs, spreadsheets and databases write it.
 bool HasTruth(const Datum* field, bool truth) {
-  const auto words = truth ? std::array{"true", "1", "1.0", "yes", "y", "t"}
-                           : std::array{"false", "0", "0.0", "no", "n", "f"};
+  const auto words = truth ? std::array{"true", "1", "1.0", "yes", "y", "t", "on"}
+                           : std::array{"false", "0", "0.0", "no", "n", "f", "off"};
   return field != nullptr && std::ranges::count(words, LowerCase(TextOf(*field))) > 0;
 }
 
@@ -208,6 +208,18 @@ std::optional<Outcome> OutcomeOfTransaction(std::string_view word) {
     if (SameWord(word, known)) return Outcome::kFail;
   }
   return std::nullopt;
+}
+
+// What a field for true or false holds instead, such as "timeout". Counts and dashes say nothing.
+std::string OtherWordIn(const Datum* field) {
+  if (field == nullptr || HasTruth(field, true) || HasTruth(field, false) ||
+      field->AsNumber().value_or(-1) >= 0)
+    return "";
+  const std::string word = TextOf(*field);
+  for (const char* nothing : {"-", "none", "null", "nil", "<nil>", "na", "n/a", "nan"}) {
+    if (SameWord(word, nothing)) return "";
+  }
+  return word;
 }
 
 // Sets `end.type` to ok, fail or info, based on the status and the error.
@@ -227,10 +239,16 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
     end.error = error;
     return absl::OkStatus();
   }
-  const std::string word = has_status ? TextOf(*status) : error;
+  const bool is_transaction = SameWord(end.function, "txn");
+  std::string word = has_status ? TextOf(*status) : error;
+  if (word.empty()) word = OtherWordIn(fields[kOk]);
+  if (word.empty()) word = OtherWordIn(fields[kFailed]);
+  // Other operations may leave the field empty, because it is meant for a compare-and-set.
+  if (word.empty() && is_transaction && fields[kOk] != nullptr && TextOf(*fields[kOk]).empty())
+    word = "null";
   if (SetLabAnswer(word, reads, versions, end)) return absl::OkStatus();
   auto outcome = OutcomeOf(word, options);
-  if (!outcome.has_value() && has_status && SameWord(end.function, "txn"))
+  if (!outcome.has_value() && (has_status || error.empty()) && is_transaction)
     outcome = OutcomeOfTransaction(word);
   if (!outcome.has_value()) return UnknownOutcome(word);
   if (*outcome != Outcome::kOk) end.type = EnumName(*outcome);
@@ -308,6 +326,12 @@ absl::Status ApplyMeanings(const ReadOptions& options, Record& record) {
   PassedOver none;
   for (auto& [name, value] : record.others) {
     const auto meaning = MeaningOf(name, options);
+    if (meaning == ColumnMeaning::kStatus && SameWord(record.type, "ok")) {
+      auto outcome = OutcomeOf(TextOf(value), options);
+      if (!outcome.has_value()) outcome = OutcomeOfTransaction(TextOf(value));
+      if (!outcome.has_value()) return UnknownOutcome(TextOf(value));
+      record.type = EnumName(*outcome);
+    }
     const bool is_answer =
         meaning == ColumnMeaning::kOutput && !SameWord(record.type, "invoke") && !value.is_nil();
     const RecordField field = meaning == ColumnMeaning::kValue || is_answer ? kValueField

@@ -528,6 +528,30 @@ class Inference {
       if (one.follows != kNone)
         graph_.edges.push_back({one.follows, i, Edge::Kind::kOrder, Order::kSession});
     }
+    AddOverlappingSessions();
+  }
+
+  // If the latest commit of a session overlapped earlier ones, `follows` does not lead to those.
+  void AddOverlappingSessions() {
+    const auto& all = history_.transactions;
+    std::vector<Index> latest(history_.latest_commits.size(), kNone);
+    // By session: the place of each such commit, and a hub that follows it and the earlier ones.
+    std::vector<std::vector<std::pair<Index, Index>>> hubs(latest.size());
+    for (const Index committed : history_.commits) {
+      const Index last = std::exchange(latest[all[committed].session], committed);
+      if (last == kNone || last == all[committed].follows) continue;
+      auto& own = hubs[all[last].session];
+      const Index hub = graph_.NewHub();
+      graph_.edges.push_back({last, hub, Edge::Kind::kOrder, Order::kSession});
+      if (!own.empty()) graph_.edges.push_back({own.back().second, hub});
+      own.emplace_back(all[last].commit, hub);
+    }
+    for (Index i = 0; i < all.size(); ++i) {
+      const auto& own = hubs[all[i].session];
+      const auto later = std::ranges::lower_bound(own, std::pair(all[i].commits_before, Index{0}));
+      if (has_committed_[i] && later != own.begin())
+        graph_.edges.push_back({std::prev(later)->second, i});
+    }
   }
 
   void TellLimits() {
