@@ -52,6 +52,11 @@ bool IsWrite(std::int64_t number) {
   return std::ranges::count(kWrites, number) > 0;
 }
 
+bool WaitsForAllBytes(const Thread& caller) {
+  return (caller.number == SYS_recvfrom && (caller.arguments[3] & MSG_WAITALL) != 0) ||
+         (caller.number == SYS_recvmsg && (caller.arguments[2] & MSG_WAITALL) != 0);
+}
+
 // Whether the disk or another node learns of the thread's call.
 bool OutlastsAKill(const Thread& caller) {
   constexpr std::int64_t kOnTheDisk[] = {
@@ -212,8 +217,8 @@ bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime
   const Duration ahead = Duration((clocks_.uptime + 999) / 1'000) - system().clocks.uptime -
                          (env().Now() - LocalTime());
   if (deadline.has_value() && *deadline > env().Now()) deadline = *deadline + ahead;
-  // A write that waits for room in a pipe may have filled it first.
-  if (IsWrite(thread_->number) &&
+  // A write that waits for room in a pipe may have filled it first, and a read emptied it.
+  if ((IsWrite(thread_->number) || WaitsForAllBytes(*thread_)) &&
       dynamic_cast<posix::internal::PipeEnd*>(thread_->used.get()) != nullptr)
     ++changes_;
   while (!holds()) {

@@ -30,8 +30,7 @@ class Copies {
     std::ranges::copy(given(), passed.begin());
     for (std::size_t i = 0; i < given().size(); ++i) {
       const Argument& argument = call.arguments[i];
-      if (argument.kind == Argument::Kind::kValue || (given()[i] == 0 && argument.may_be_null))
-        continue;
+      if (argument.kind == Argument::Kind::kValue || IsLeftOut(i)) continue;
       local_[i] = TakeIn(i, argument);
       passed[i] = reinterpret_cast<std::int64_t>(local_[i].data());
     }
@@ -42,6 +41,7 @@ class Copies {
     for (std::size_t i = 0; i < given().size() && result >= 0; ++i) {
       if (local_[i].empty()) continue;
       const Argument& argument = call_.arguments[i];
+      if (argument.kind == kSet && machine_.thread().was_interrupted) continue;
       const auto count = static_cast<std::uint64_t>(result);
       if (argument.kind == kInOut || argument.kind == kSet || argument.kind == kArrayInOut)
         Out(AddressAt(i), local_[i], local_[i].size());
@@ -69,6 +69,15 @@ class Copies {
   template <class T>
   static std::span<char> BytesOf(T& value) {
     return {reinterpret_cast<char*>(&value), sizeof(value)};
+  }
+
+  // A null array must be empty. Only sendto ignores the size of a null address.
+  bool IsLeftOut(std::size_t i) const {
+    using enum Argument::Kind;
+    const Argument& argument = call_.arguments[i];
+    if (given()[i] != 0 || !argument.may_be_null) return false;
+    return (argument.kind != kArrayIn && argument.kind != kArrayInOut) || given()[i + 1] == 0 ||
+           call_.number == SYS_sendto;
   }
 
   std::span<char> In(Address from, std::uint64_t size) {

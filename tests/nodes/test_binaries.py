@@ -175,7 +175,8 @@ def test_a_page_that_is_written_again_keeps_what_a_failed_sync_dropped(folder, g
 
 
 @pytest.mark.parametrize(
-    ("way", "left"), [("mremap", "1"), ("mprotect", "1"), ("syncfs", "1"), ("unaligned", "0")]
+    ("way", "left"),
+    [("mremap", "1"), ("mprotect", "1"), ("syncfs", "1"), ("second", "1"), ("unaligned", "0")],
 )
 def test_a_store_into_a_mapped_file_is_durable_if_synced(folder: Path, way: str, left: str) -> None:
     crash = {"at": "1s", "crash": "r0", "loss": "unsynced", "for": "1ms"}

@@ -14,6 +14,7 @@
 #include "stampede/posix/internal/call_table.h"
 #include "stampede/posix/internal/open_file.h"
 #include "stampede/posix/internal/paths.h"
+#include "stampede/posix/internal/stream_socket.h"
 
 namespace stampede::binaries {
 
@@ -302,6 +303,14 @@ Result ControlDevice(Machine& machine, int number, unsigned request) {
   return CallShared(machine, call);
 }
 
+// With MSG_TRUNC, TCP leaves the buffer alone.
+Result ReceiveOrDiscard(Machine& machine, int number, Address, std::size_t, int how) {
+  posix::internal::SharedCall call = *posix::internal::FindSharedCall(SYS_recvfrom);
+  if ((how & MSG_TRUNC) != 0 && machine.Find<posix::internal::StreamSocket>(number) != nullptr)
+    call.arguments[1] = {};
+  return CallShared(machine, call);
+}
+
 // --- Mapped files. The stub maps anonymous memory by itself. -------------------------------------
 
 Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection, int flags,
@@ -329,16 +338,32 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
   return mapped;
 }
 
-// It syncs the whole file, since the disk has no sync of a range.
+// The first page above `at` where a mapped file begins or has ended; else the highest address.
+Address NextBoundary(const Task& task, Address at) {
+  Address next = UINT64_MAX;
+  for (const MappedFile& one : task.program.mapped_files) {
+    for (const Address boundary : {one.begin, (one.end + kPageBytes - 1) & -kPageBytes}) {
+      if (boundary > at) next = std::min(next, boundary);
+    }
+  }
+  return next;
+}
+
+// It syncs each file in the range as a whole, since the disk has no sync of a range.
 Result SyncMapped(Machine& machine, Address at, std::uint64_t size, int flags) {
   if (at % kPageBytes != 0 || (flags & (MS_SYNC | MS_ASYNC)) == (MS_SYNC | MS_ASYNC))
     return -EINVAL;
-  const std::uint64_t inode = machine.task().FileAt(at);
-  if (inode == 0 || size == 0 || (flags & MS_SYNC) == 0) return 0;
-  auto file = std::make_shared<OpenFile>(machine, O_RDWR, inode);
-  OpenFile& kept = *file;
-  machine.thread().used = std::move(file);
-  return kept.Sync();
+  if ((flags & MS_SYNC) == 0) return 0;
+  std::uint64_t latest = 0;
+  for (Address page = at; page < at + size; page = NextBoundary(machine.task(), page)) {
+    const std::uint64_t inode = machine.task().FileAt(page);
+    if (inode == 0 || std::exchange(latest, inode) == inode) continue;
+    auto file = std::make_shared<OpenFile>(machine, O_RDWR, inode);
+    OpenFile& kept = *file;
+    machine.thread().used = std::move(file);
+    if (const Result error = kept.Sync()) return error;
+  }
+  return 0;
 }
 
 }  // namespace
@@ -363,6 +388,7 @@ void AddFileCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(fcntl, ControlDescriptor);
   STAMPEDE_OWN_CALL(close, CloseDescriptor);
   STAMPEDE_OWN_CALL(ioctl, ControlDevice);
+  STAMPEDE_OWN_CALL(recvfrom, ReceiveOrDiscard);
   STAMPEDE_OWN_CALL(mmap, MapFile);
   STAMPEDE_OWN_CALL(msync, SyncMapped);
   // As on a file system without extended attributes. Programs do not expect ENOSYS.

@@ -154,6 +154,18 @@ Result PollWithMask(Machine& machine) {
   return CallShared(machine);
 }
 
+// glibc's select makes this call, and hands the rest of the time to the program.
+Result SelectWithMask(Machine& machine, int, Address, Address, Address, Pointer<timespec> timeout) {
+  const LocalTime begin = machine.env().Now();
+  const Result ready = PollWithMask<5>(machine);
+  if (!timeout || ready < 0) return ready;
+  const timespec left = posix::internal::TimespecOf(
+      std::max(posix::internal::SpanOf(timeout.Get()) - (machine.env().Now() - begin), Duration()));
+  // A timeout in read-only memory is no error.
+  machine.guest().Write(timeout.address, {reinterpret_cast<const char*>(&left), sizeof(left)});
+  return ready;
+}
+
 Result AwaitSignal(Machine& machine, Pointer<Signals> set, Pointer<siginfo_t> told,
                    Pointer<timespec> timeout) {
   const Signals wanted = set.Get();
@@ -232,7 +244,7 @@ void AddSignalCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(rt_sigsuspend, Suspend);
   STAMPEDE_OWN_CALL(ppoll, PollWithMask<3>);
   STAMPEDE_OWN_CALL(epoll_pwait, PollWithMask<4>);
-  STAMPEDE_OWN_CALL(pselect6, PollWithMask<5>);
+  STAMPEDE_OWN_CALL(pselect6, SelectWithMask);
   STAMPEDE_OWN_CALL(rt_sigtimedwait, AwaitSignal);
   STAMPEDE_OWN_CALL(signalfd4, OpenSignalReader);
 }

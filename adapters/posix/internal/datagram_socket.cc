@@ -32,8 +32,17 @@ Result DatagramSocket::Connect(const Endpoint& to) {
   return 0;
 }
 
+// Linux wakes the readers even if it returns ENOTCONN.
+Result DatagramSocket::Shutdown(int how) {
+  if (how != SHUT_WR && std::exchange(reads_, false)) ++edges_.in;
+  return peer_.has_value() ? 0 : -ENOTCONN;
+}
+
 Result DatagramSocket::Receive(std::span<char> bytes, int how, Endpoint* from) {
-  if (!Await([this] { return !queue_.empty(); }, how, SO_RCVTIMEO)) return -EAGAIN;
+  const bool waits = blocks() && (how & MSG_DONTWAIT) == 0;
+  if (!Await([&] { return !queue_.empty() || (waits && !reads_); }, how, SO_RCVTIMEO))
+    return -EAGAIN;
+  if (queue_.empty()) return 0;
   const auto& [sender, whole] = queue_.front();
   if (from != nullptr) *from = sender;
   const std::size_t copied = whole.copy(bytes.data(), bytes.size());

@@ -24,9 +24,11 @@ class DatagramSocket final : public Socket {
   // With MSG_TRUNC it returns the whole size of the datagram.
   Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
   Result Send(std::string_view bytes, int how, const Endpoint* to) override;
-  Result Shutdown(int) override { return peer_.has_value() ? 0 : -ENOTCONN; }
+  Result Shutdown(int how) override;
   std::optional<Endpoint> peer() const override { return peer_; }
-  std::uint32_t Events(std::uint32_t) override { return POLLOUT | (queue_.empty() ? 0u : POLLIN); }
+  std::uint32_t Events(std::uint32_t) override {
+    return POLLOUT | (queue_.empty() && reads_ ? 0u : POLLIN);
+  }
   Edges edges() override { return edges_; }
   Result Readable() override { return queue_.empty() ? 0 : std::ssize(queue_.front().second); }
 
@@ -34,6 +36,7 @@ class DatagramSocket final : public Socket {
   std::optional<Endpoint> peer_;
   std::deque<std::pair<Endpoint, std::string>> queue_;
   Edges edges_;
+  bool reads_ = true;
 };
 
 }  // namespace stampede::posix::internal

@@ -17,16 +17,21 @@ int PipeEnd::TakeError() {
 }
 
 Result PipeEnd::Receive(std::span<char> bytes, int how, Endpoint*) {
-  if (!Await([this] { return !in_->bytes.empty() || !in_->is_written || !in_->is_read; }, how,
-             SO_RCVTIMEO))
-    return -EAGAIN;
-  if (in_->bytes.empty()) return -TakeError();
-  const std::size_t size = in_->bytes.copy(bytes.data(), bytes.size());
-  if ((how & MSG_PEEK) == 0) {
+  std::size_t done = 0;
+  do {
+    const bool can =
+        Await([this] { return !in_->bytes.empty() || !in_->is_written || !in_->is_read; }, how,
+              SO_RCVTIMEO);
+    if (done > 0 && (!can || in_->bytes.empty())) break;
+    if (!can) return -EAGAIN;
+    if (in_->bytes.empty()) return -TakeError();
+    const std::size_t size = in_->bytes.copy(bytes.data() + done, bytes.size() - done);
+    done += size;
+    if ((how & MSG_PEEK) != 0) break;
     if (Pipe::kCapacity - in_->bytes.size() < PIPE_BUF) ++in_->edges.out;
     in_->bytes.erase(0, size);
-  }
-  return static_cast<Result>(size);
+  } while ((how & MSG_WAITALL) != 0 && done < bytes.size());
+  return static_cast<Result>(done);
 }
 
 // A write of up to PIPE_BUF bytes is whole or nothing: pipe(7).
@@ -35,10 +40,12 @@ Result PipeEnd::Send(std::string_view bytes, int how, const Endpoint*) {
   std::size_t done = 0;
   if (is_socket() && (!out_->is_read || !out_->is_written)) return Broken(how);
   while (done < bytes.size()) {
-    if (!out_->is_read || !out_->is_written) return Broken(how);
+    if (!out_->is_read || !out_->is_written)
+      return is_socket() && done > 0 ? static_cast<Result>(done) : Broken(how);
     const auto has_room = [&] { return Pipe::kCapacity - out_->bytes.size() >= least; };
-    if (!Await([&] { return has_room() || !out_->is_read; }, how, SO_SNDTIMEO)) break;
-    if (!out_->is_read) continue;
+    if (!Await([&] { return has_room() || !out_->is_read || !out_->is_written; }, how, SO_SNDTIMEO))
+      break;
+    if (!out_->is_read || !out_->is_written) continue;
     const std::string_view part = bytes.substr(done, Pipe::kCapacity - out_->bytes.size());
     out_->bytes += part;
     ++out_->edges.in;

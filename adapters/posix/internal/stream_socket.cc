@@ -62,8 +62,10 @@ Result StreamSocket::Accept(int how, Endpoint& from) {
   if (!listens_) return -EINVAL;
   if (!process_.HasFreeDescriptor()) return -EMFILE;
   Transport& transport = process_.transport();
-  if (!Await([&] { return !transport.ListenerOf(place()).waiting.empty(); }, 0, SO_RCVTIMEO))
+  if (!Await([&] { return !listens_ || !transport.ListenerOf(place()).waiting.empty(); }, 0,
+             SO_RCVTIMEO))
     return -EAGAIN;
+  if (!listens_) return -EINVAL;  // another thread has shut it down
   if (process_.system().hazards.failing_calls && process_.volume().faults().resets) {
     transport.Close(transport.Accept(place()), /*resets=*/true);
     process_.env().Log("accept fails: the connection was reset");
@@ -107,14 +109,15 @@ Result StreamSocket::Connect(const Endpoint& to) {
 
 // --- Bytes ---------------------------------------------------------------------------------------
 
-// What arrived before a reset is read first.
+// What arrived before a reset is read first. MSG_TRUNC discards the bytes: tcp(7).
 Result StreamSocket::ReceiveSome(std::span<char> bytes, int how) {
   const Transport::Connection& open = *connection();
   if (!Await([&] { return open.readable() > 0 || open.ended() || open.failed() || !reads_; }, how,
              SO_RCVTIMEO))
     return -EAGAIN;
   if (open.readable() == 0) return open.ended() ? 0 : -TakeError();
-  const std::size_t size = open.inbox.copy(bytes.data(), std::min(bytes.size(), open.readable()));
+  const std::size_t size = std::min(bytes.size(), open.readable());
+  if ((how & MSG_TRUNC) == 0) open.inbox.copy(bytes.data(), size);
   if ((how & MSG_PEEK) == 0) process_.transport().Consume(id_, size);
   return static_cast<Result>(size);
 }

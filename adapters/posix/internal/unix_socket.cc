@@ -45,8 +45,8 @@ Result UnixSocket::ConnectTo(const std::string& path) {
 }
 
 Result UnixSocket::Accept(int how) {
-  if (!listens_) return -EINVAL;
-  if (!Await([this] { return !waiting_.empty(); }, 0, SO_RCVTIMEO)) return -EAGAIN;
+  if (!Await([this] { return !listens_ || !waiting_.empty(); }, 0, SO_RCVTIMEO)) return -EAGAIN;
+  if (waiting_.empty()) return -EINVAL;
   waiting_.front()->flags |= how & SOCK_NONBLOCK;
   const Result number = process_.Open(waiting_.front(), (how & SOCK_CLOEXEC) != 0);
   if (number >= 0) waiting_.pop_front();
@@ -58,6 +58,11 @@ Result UnixSocket::Receive(std::span<char> bytes, int how, Endpoint* from) {
 }
 Result UnixSocket::Send(std::string_view bytes, int how, const Endpoint* to) {
   return out_ == nullptr ? -ENOTCONN : PipeEnd::Send(bytes, how, to);
+}
+
+Result UnixSocket::Shutdown(int how) {
+  if (how != SHUT_WR) listens_ = false;
+  return PipeEnd::Shutdown(how);
 }
 
 std::uint32_t UnixSocket::Events(std::uint32_t wanted) {

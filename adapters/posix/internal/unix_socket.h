@@ -27,6 +27,7 @@ class UnixSocket final : public PipeEnd {
   bool is_listening() const override { return listens_; }
   Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
   Result Send(std::string_view bytes, int how, const Endpoint* to) override;
+  Result Shutdown(int how) override;
   std::uint32_t Events(std::uint32_t wanted) override;
   Edges edges() override { return listens_ ? Edges{arrivals_, 0} : PipeEnd::edges(); }
   Result Readable() override { return in_ == nullptr ? -EINVAL : PipeEnd::Readable(); }

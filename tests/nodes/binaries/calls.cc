@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <random>
 #include <semaphore.h>
@@ -213,6 +214,82 @@ void UnixSockets() {
   TELL(unlink("socket"));
 }
 
+int OnLoopback(int type) {
+  const sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
+  const int bound = socket(AF_INET, type, 0);
+  TELL(bind(bound, reinterpret_cast<const sockaddr*>(&address), sizeof(address)));
+  return bound;
+}
+
+// A child shuts down the socket on which its parent waits.
+void Shutdowns() {
+  const auto shut_soon = [](int number) {
+    if (fork() != 0) return number;
+    usleep(20'000);
+    _exit(shutdown(number, SHUT_RDWR));
+  };
+  const sockaddr name = {AF_UNIX, "shut"};
+  const int local = socket(AF_UNIX, SOCK_STREAM, 0);
+  TELL(bind(local, &name, sizeof(name)));
+  for (const int listener : {local, OnLoopback(SOCK_STREAM)}) {
+    TELL(listen(listener, 1));
+    TELL(accept(shut_soon(listener), nullptr, nullptr));
+  }
+  std::vector<char> bytes(8 << 20);
+  TELL(read(shut_soon(OnLoopback(SOCK_DGRAM)), bytes.data(), 1));
+  int ends[2];
+  TELL(socketpair(AF_UNIX, SOCK_STREAM, 0, ends));
+  TELL(send(shut_soon(ends[0]), bytes.data(), bytes.size(), MSG_NOSIGNAL) < std::ssize(bytes));
+  while (wait(nullptr) > 0) continue;
+}
+
+void ReceiveFlags() {
+  std::vector<char> bytes(600'000);
+  int ends[2];
+  TELL(socketpair(AF_UNIX, SOCK_STREAM, 0, ends));
+  if (fork() == 0) _exit(write(ends[1], bytes.data(), bytes.size()) < 0);
+  TELL(recv(ends[0], bytes.data(), bytes.size(), MSG_WAITALL));
+  wait(nullptr);
+  const int listener = OnLoopback(SOCK_STREAM);
+  const int client = socket(AF_INET, SOCK_STREAM, 0);
+  sockaddr address = {};
+  socklen_t size = sizeof(address);
+  TELL(listen(listener, 1) + getsockname(listener, &address, &size));
+  TELL(connect(client, &address, size));
+  TELL(write(accept(listener, nullptr, nullptr), "abc", 3));
+  TELL(recv(client, nullptr, 1, MSG_TRUNC));
+  for (const int how : {int{MSG_TRUNC}, 0}) {
+    TELL(recv(client, bytes.data(), 1, how));
+    TELL(bytes[0]);
+  }
+}
+
+// After a signal, select goes on with the same set and the rest of its time.
+void Selects() {
+  int ends[2];
+  TELL(pipe(ends));
+  fd_set set = {};
+  FD_SET(ends[0], &set);
+  std::signal(SIGALRM, [](int) {});
+  timeval left = {1, 0};
+  TELL(ualarm(200'000, 0));
+  for (int i = 0; i < 2; ++i) {
+    TELL(select(ends[0] + 1, &set, nullptr, nullptr, &left));
+    TELL(FD_ISSET(ends[0], &set));
+    TELL(left.tv_sec);
+  }
+  TELL(left.tv_usec);
+}
+
+void NullBuffers() {
+  pollfd* volatile null = nullptr;
+  const int file = creat("null", 0600);
+  for (const std::size_t size : {0U, 1U}) {
+    TELL(write(file, null, size));
+    TELL(poll(null, size, 0));
+  }
+}
+
 // Sockets on a machine that has the address 10.0.0.1 beside loopback: which binds succeed, who gets
 // what is sent to each address, and from where it seems to come.
 void Addresses(unsigned seed) {
@@ -265,8 +342,8 @@ int main(int, char** argv) {
     std::printf("done\n");
     return 0;
   }
-  for (const auto part :
-       {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges, UnixSockets})
+  for (const auto part : {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges,
+                          UnixSockets, Shutdowns, ReceiveFlags, Selects, NullBuffers})
     part();
   std::signal(SIGPIPE, SIG_IGN);
   for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {

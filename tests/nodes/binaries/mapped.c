@@ -20,6 +20,13 @@ static void Count(volatile int* first, volatile int* second) {
   } while (pwrite(other, &third, sizeof(third), 0) > 0);
 }
 
+// Maps another file, and `file` on the page after it. Returns that page.
+static char* MapAsSecond(int file) {
+  const int other = open("other", O_RDWR | O_CREAT, 0600);
+  char* const first = mmap(NULL, 2 * kPage, PROT_READ, MAP_SHARED, other, 0);
+  return mmap(first + kPage, kPage, PROT_WRITE, MAP_SHARED | MAP_FIXED, file, 0);
+}
+
 int main(int argc, char** argv) {
   const char* const way = argv[argc - 1];
   const int file = open("mapped", O_RDWR | O_CREAT, 0600);
@@ -33,6 +40,8 @@ int main(int argc, char** argv) {
   bytes[strcmp(way, "far") == 0 ? kFar - 1 : 1] = 1;
   if (strcmp(way, "syncfs") == 0) {
     syncfs(file);
+  } else if (strcmp(way, "second") == 0) {
+    msync(MapAsSecond(file) - kPage, 2 * kPage, MS_SYNC);
   } else {
     msync(bytes + (strcmp(way, "unaligned") == 0), kPage, MS_SYNC);
   }

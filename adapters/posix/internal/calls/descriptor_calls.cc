@@ -23,6 +23,7 @@ Result Read(Process& process, int number, char* bytes, std::size_t size) {
 Result Write(Process& process, int number, const char* bytes, std::size_t size) {
   Description* const description = process.Find(number);
   if (description == nullptr || !description->may_write()) return -EBADF;
+  if (bytes == nullptr && size > 0) return -EFAULT;
   return description->Write({bytes, size});
 }
 
@@ -37,6 +38,7 @@ Result WriteAt(Process& process, int number, const char* bytes, std::size_t size
   if (offset < 0) return -EINVAL;
   auto* const file = process.Find<OpenFile>(number);
   if (file == nullptr) return process.IsOpen(number) ? -ESPIPE : -EBADF;
+  if (bytes == nullptr && size > 0) return -EFAULT;
   return file->may_write() ? file->WriteAt(offset, {bytes, size}) : -EBADF;
 }
 

@@ -138,6 +138,7 @@ Result Shutdown(Process& process, int number, int how) {
 
 Result SendTo(Process& process, int number, const char* bytes, std::size_t size, int how,
               const void* address, socklen_t address_size) {
+  if (bytes == nullptr && size > 0) return -EFAULT;
   if ((how & (MSG_OOB | MSG_ZEROCOPY | MSG_FASTOPEN)) != 0)
     process.Lacks("with MSG_OOB, MSG_ZEROCOPY or MSG_FASTOPEN");
   return WithSocket(process, number, [&](Socket& socket) {
@@ -186,8 +187,9 @@ Result ReceiveMessage(Process& process, int number, msghdr* message, int how) {
   const int whole = process.Find<DatagramSocket>(number) != nullptr ? MSG_TRUNC : 0;
   message->msg_controllen = 0;
   return Scatter(process, {message->msg_iov, message->msg_iovlen}, [&](std::span<char> bytes) {
-    const Result size = ReceiveFrom(process, number, bytes.data(), bytes.size(), how | whole,
-                                    message->msg_name, &message->msg_namelen);
+    const Result size =
+        ReceiveFrom(process, number, bytes.data(), bytes.size(), (how & ~MSG_TRUNC) | whole,
+                    message->msg_name, &message->msg_namelen);
     message->msg_flags = size > std::ssize(bytes) ? MSG_TRUNC : 0;
     return (how & MSG_TRUNC) != 0 ? size : std::min(size, std::ssize(bytes));
   });
