@@ -69,6 +69,7 @@ struct Scribbler {
   }
   static inline bool is_fragile = false;
   static inline bool aborts_at_once = false;
+  static inline bool fails_at_once = false;
 
   static Operation DrawOperation(const Cluster<Scribbler>&, std::uint64_t, std::uint16_t,
                                  std::uint64_t) {
@@ -78,6 +79,7 @@ struct Scribbler {
   static void Step(const Context<Scribbler>& context, Replica& self, const Input<Scribbler>& input,
                    Effects<Scribbler>& out) {
     if (aborts_at_once) std::abort();
+    out.Assert(!fails_at_once, "steps work");
     self.seen = Mix(self.seen, Fingerprint(input));
     if (const auto* boot = std::get_if<Boot<Scribbler>>(&input.event)) self.draft = boot->disk;
     if (const auto* invoke = std::get_if<Invoke<Scribbler>>(&input.event)) {

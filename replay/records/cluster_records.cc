@@ -111,9 +111,10 @@ using SurveyedFiles = std::map<std::pair<NodeId, std::uint32_t>, SurveyedFile>;
 
 // A process that is killed before its disk knows of it has had no effect, and the next one gets its
 // number. So does the one after a boot that crashed, but then the replay must come to the crash.
+// A failed assertion in a boot ends the record before it notes the start, and must be reached too.
 absl::Status AddFile(SurveyedFile file, SurveyedFiles& files, ClusterRecords& records) {
   const auto rank = [](const SurveyedFile& one) {
-    return std::tuple(one.has_crashed, one.has_started, one.head.start);
+    return std::tuple(one.has_crashed, !one.why_short.empty(), one.has_started, one.head.start);
   };
   const Incarnation& process = file.head.process;
   const std::pair key(process.nodes.front(), process.number);

@@ -6,7 +6,8 @@
 // arrive before it was sent: the process's times are then shifted, and its nodes' clocks are set.
 //
 // A record does not say when its process ended. The replica stays up after its last step until one
-// of its timers is due, which it would have taken had it still run.
+// of its timers is due, which it would have taken had it still run. So does a replica whose
+// next step can never be taken, because a record is missing.
 #include "stampede/replay/records/record_replay.h"
 
 #include <algorithm>
@@ -228,6 +229,23 @@ class RecordJoiner {
     return link != links_.end() && !link->second.held.empty();
   }
 
+  // Whether the process waits for a message that no step which can still be taken sends.
+  bool IsStuck(const Process& process) const {
+    const Process* waiting = &process;
+    for (std::size_t hops = 0; hops < processes_.size(); ++hops) {
+      if (IsReady(*waiting)) return false;
+      const auto& message = std::get<RecordedMessage>(waiting->step->input);
+      const auto sender = std::ranges::find_if(processes_, [&message](const Process& other) {
+        const Incarnation& start = other.record().head.process;
+        return other.step.has_value() && start.number <= message.incarnation &&
+               std::binary_search(start.nodes.begin(), start.nodes.end(), message.from);
+      });
+      if (sender == processes_.end()) break;
+      waiting = &*sender;
+    }
+    return true;
+  }
+
   // The crash that leaves the disk which the process's next step, a boot, has found.
   CrashNode CrashBeforeBoot(const Process& process) {
     const NodeId id = process.step->node;
@@ -240,8 +258,9 @@ class RecordJoiner {
 
   void CrashIfOverdue(Process& process, Time next, RunControl& run) {
     const NodeId id = process.first_node();
-    const bool goes_on = process.step.has_value() && process.reader->steps() > 1;
-    if (goes_on || id.is_client() || !run.IsUp(id)) return;
+    if (id.is_client() || !run.IsUp(id)) return;
+    const bool boots = process.step.has_value() && process.reader->steps() == 1;
+    if (process.step.has_value() && !boots && !IsStuck(process)) return;
     if (!process.ends.has_value()) {
       process.ends = Time(std::int64_t{1} << 62);
       run.ForEachTimer([&](NodeId node, std::uint64_t, Time due) {
@@ -249,8 +268,7 @@ class RecordJoiner {
       });
     }
     if (next <= *process.ends) return;
-    run.Do(process.step.has_value() ? CrashBeforeBoot(process)
-                                    : CrashNode{id, DiskLoss::kKilled, Duration(), 0});
+    run.Do(boots ? CrashBeforeBoot(process) : CrashNode{id, DiskLoss::kKilled, Duration(), 0});
   }
 
   // The clocks of idle replicas must pass the whole pause, or their leases would outlast it.

@@ -194,6 +194,21 @@ TEST(RecordReplay, ARestoredFolderOverwritesNoRecord) {
               HasSubstr("both are incarnation 1 of r0"));
 }
 
+TEST(RecordReplay, AFailedAssertionInTheBootOfARestoredFolderIsNotLeftOut) {
+  TestCluster<Scribbler> cluster(3);
+  ScribbleAmongKills(cluster, 1);
+  fs::copy(cluster.folder / "r1", cluster.folder / "backup");
+  ScribbleAmongKills(cluster, 1);
+  fs::remove_all(cluster.folder / "r1");
+  fs::rename(cluster.folder / "backup", cluster.folder / "r1");
+  Scribbler::fails_at_once = true;
+  EXPECT_FALSE(cluster.Start(1).ok());
+  Scribbler::fails_at_once = false;
+  const Judged judged = ReplayScribbles({cluster.options.record});
+  EXPECT_NE(judged.code, kNothingFound);
+  EXPECT_THAT(judged.text, HasSubstr("r1 has failed the assertion that steps work"));
+}
+
 TEST(RecordReplay, AClientMaySkipIncarnationsThatNobodyHasHeardFrom) {
   TestCluster<Scribbler> cluster(3);
   for (const std::size_t replica : {0U, 1U, 2U}) ASSERT_TRUE(cluster.Start(replica).ok());
@@ -338,6 +353,31 @@ TEST_F(StoredRecords, AMissingRecordIsNeverAPlainSuccess) {
       fs::rename(folder_ / "aside", path);
     }
   }
+}
+
+TEST_F(StoredRecords, AReplicaThatWaitsForAMissingRecordIsDownOnceItHasMissedATimer) {
+  TestCluster<Scribbler> cluster(3);
+  records_ = cluster.options.record;
+  cluster.StartAll();
+  cluster.KillAll();
+  calendar_skew = 60;
+  EXPECT_TRUE(cluster.Start(2).ok());
+  calendar_skew = 0;
+  const NodeId r0 = NodeId::Replica(0), r1 = NodeId::Replica(1);
+  const auto append = [this](NodeId node, const RecordedMessage& unsent) {
+    Change(PathOf(node.ToString(), 0), [&](RecordHead&, std::vector<RecordEntry>& entries) {
+      entries.back() = RecordedStep{node, 0, 0, unsent};
+    });
+  };
+  append(r0, {NodeId::Client(0), 1, 1});
+  append(r1, {r0, 0, 1'000'000});
+  bool is_up = true;
+  RunOutputs outputs;
+  outputs.on_step = [&](const StepView&, const RunControl& run) {
+    is_up = run.IsUp(r0) || run.IsUp(r1);
+  };
+  EXPECT_EQ(ReplayScribbles({records_}, outputs).code, kUndecided);
+  EXPECT_FALSE(is_up);
 }
 
 TEST_F(StoredRecords, ACutOrDamagedRecordReplaysAsFarAsItReaches) {
