@@ -111,7 +111,7 @@ type Env struct {
 	defects  map[string]bool
 	role     *role
 	position [2]uint64
-	keys     map[[2]string]*compared // of timers, by name and JSON
+	keys     map[[2]string]*compared // of the timers that are set, by name and JSON
 
 	// As the invariants see the node, when they are asked for that time.
 	check   uint64
@@ -227,9 +227,14 @@ func (e *Env) timerKey(name string, key any) []byte {
 	return text
 }
 
+// The node protocol has no larger number. Programs write math.MaxInt64 for a timer that never expires.
+const longestDelay = (1 << 53) * time.Microsecond
+
 func (e *Env) setTimer(name string, after time.Duration) effect {
 	if after < 0 {
 		after = 0
+	} else if after > longestDelay {
+		return e.begin("cancel-timer").text("name", name)
 	}
 	microseconds := after.Microseconds()
 	if after%time.Microsecond != 0 { // rounding down would wake the node before its deadline
@@ -244,6 +249,7 @@ func (e *Env) CancelTimer(name string) { e.begin("cancel-timer").text("name", na
 // CancelKeyedTimer does nothing if the timer is not set.
 func (e *Env) CancelKeyedTimer(name string, key any) {
 	text := e.timerKey(name, key)
+	delete(e.keys, [2]string{name, string(text)})
 	e.begin("cancel-timer").text("name", name).raw("key", text)
 }
 

@@ -104,8 +104,8 @@ func simulatedNow() time.Time {
 	return timeOf(current.now)
 }
 
-// The clocks when this package was initialized.
-var realStart, simulatedStart = time.Now(), timeOf(current.now)
+// The clocks when this package was initialized. The simulated one is before the start of any node.
+var realStart, simulatedStart = time.Now(), timeOf(current.now).Add(-time.Second)
 
 // A package that is initialized before this one reads the real clock. Such a time has a monotonic
 // reading, and the library's Since and Until would then not call Now.

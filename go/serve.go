@@ -153,6 +153,7 @@ func (s *server[N]) step(given *input) {
 	case "message":
 		node.OnMessage(Message{given.From, given.Type, given.Body, given.Bytes})
 	case "timer":
+		delete(current.node.keys, [2]string{given.Name, string(given.Key)})
 		node.OnTimer(Timer{given.Name, given.Key})
 	case "request":
 		node.OnRequest(given.Request)

@@ -176,9 +176,24 @@ func TestDifferentKeysOfTimersNeedDifferentJSON(t *testing.T) {
 	got := answers(t, func(env *Env) {
 		env.SetKeyedTimer("t", lower{1}, 0)
 		env.CancelKeyedTimer("t", lower{1})
+		env.SetKeyedTimer("t", lower{1}, 0)
 		env.SetKeyedTimer("t", lower{2}, 0)
 	}, timer)[0]
 	expect(t, got, "cancel-timer", "their JSON does not show it")
+}
+
+func TestTheKeyOfACancelledOrExpiredTimerIsFree(t *testing.T) {
+	expired := strings.Replace(timer, `"now"`, `"key":{},"now"`, 1)
+	got := answers(t, func(env *Env) {
+		env.SetKeyedTimer("t", lower{1}, 0)
+		env.CancelKeyedTimer("t", lower{1})
+		env.SetKeyedTimer("t", lower{2}, time.Millisecond)
+	}, timer, expired)
+	expect(t, got[1], `"after":1000`)
+}
+
+func TestATimerOfTheLongestDurationNeverExpires(t *testing.T) {
+	expect(t, answers(t, func(env *Env) { env.SetTimer("t", 1<<63-1) }, timer)[0], "cancel-timer")
 }
 
 func TestANilTokenComesBack(t *testing.T) {

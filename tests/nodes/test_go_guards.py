@@ -78,6 +78,7 @@ func (n *node) OnTimer(stampede.Timer) {
 		crypto.Read(bytes[:11])
 		reader.Read(bytes[11:])
 		n.env.Assert(now().Equal(n.env.Now()), "time.Now is the clock of the node")
+		n.env.Assert(time.Since(early.Start) > time.Since(began), "an earlier start is longer ago")
 		n.env.Disk.Put("clocks", []any{time.Now(), time.Since(began), time.Since(early.Start)})
 		n.env.Disk.Put("chance", []any{rand.Int(), drawnEarly, drawNewer(), bytes})
 	case "sleeps":
