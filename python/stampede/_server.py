@@ -25,6 +25,7 @@ class _Run(Generic[N]):
     nodes: dict[int, N] = dataclasses.field(default_factory=dict)
     record: Record = dataclasses.field(default_factory=Record)
     inputs: int = 0
+    latest: int = 0  # the node that took the latest step
 
 
 class Server(Generic[N]):
@@ -74,11 +75,10 @@ class Server(Generic[N]):
             if "random" in given:
                 _world.chance.state, _world.chance.gauss_next = given["random"], None
             if "node" in given:
-                step.now = given["now"]
+                step.now, self.run.latest = given["now"], given["node"]
                 self.take(given)
             else:
-                step.process = Process()
-                self.questions.answer(given, self.run.nodes, self.run.record)
+                self.ask(given)
         except BaseException as error:
             step.fail(error)
         self.run.inputs += 1
@@ -101,6 +101,13 @@ class Server(Generic[N]):
         if has_garbage:
             gc.collect()
         step.is_muted = False
+
+    def ask(self, given: dict[str, Any]) -> None:
+        """Invariants may call a node's code, so they get a copy of its context variables."""
+        step.process = Process()
+        if self.run.latest in self.run.nodes:
+            step.process.context = self.run.nodes[self.run.latest].env._process.context.copy()
+        step.process.context.run(self.questions.answer, given, self.run.nodes, self.run.record)
 
     def take(self, given: dict[str, Any]) -> None:
         if given["input"] == "start":

@@ -26,14 +26,35 @@ def _contains(block: list[ast.stmt], *kinds: type) -> bool:
     return any(isinstance(node, kinds) for statement in block for node in ast.walk(statement))
 
 
+def _jumps_out(node: ast.AST, in_loop: bool = False) -> bool:
+    if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)):
+        return False
+    if isinstance(node, (ast.Break, ast.Continue)):
+        return not in_loop
+    loop = node.body if isinstance(node, (ast.For, ast.AsyncFor, ast.While)) else []
+    return isinstance(node, ast.Return) or any(
+        _jumps_out(child, in_loop or child in loop) for child in ast.iter_child_nodes(node)
+    )
+
+
+def _handlers_of(node: ast.AST) -> list[ast.ExceptHandler]:
+    """The `except` clauses that can stop an assertion: none from one that raises it again."""
+    handlers: list[ast.ExceptHandler] = getattr(node, "handlers", [])
+    for i, one in enumerate(handlers):
+        raises_again = ast.unparse(one.body[-1]) == "raise" and not _jumps_out(one)
+        if raises_again and one.type and "AssertionError" in ast.unparse(one.type):
+            return handlers[:i]
+    return handlers
+
+
 def _stops_assertions(node: ast.AST) -> bool:
     """Whether the statement lets no failed assertion of its body reach an outer handler."""
-    if _contains(getattr(node, "finalbody", []), ast.Return, ast.Break, ast.Continue):
+    if any(map(_jumps_out, getattr(node, "finalbody", []))):
         return True
     return any(
         (one.type is None or ast.unparse(one.type) in ("Exception", "BaseException"))
         and not _contains(one.body, ast.Raise)
-        for one in getattr(node, "handlers", [])
+        for one in _handlers_of(node)
     )
 
 
@@ -43,7 +64,7 @@ def _handlers_around(file: str, line: int) -> list[str]:
     found: list[str] = []
     with contextlib.suppress(SyntaxError):
         for node in ast.walk(ast.parse("".join(linecache.getlines(file)))):
-            heads: list[Any] = [one.type for one in getattr(node, "handlers", [])]
+            heads: list[Any] = [one.type for one in _handlers_of(node)]
             heads += getattr(node, "items", [])
             body = getattr(node, "body", [])
             stops = _stops_assertions(node)

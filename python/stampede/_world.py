@@ -147,7 +147,9 @@ def _is_time_of_start(seed: Any) -> bool:
     """Whether the program's start has taken the seed from the clock, to make processes differ."""
     if step.is_serving or not isinstance(seed, (int, float)):
         return False
-    return any((_wall() - 1) * unit < seed < (_wall() + 1) * unit for unit in (1, 1e3, 1e6, 1e9))
+    # Whole seconds do not count: real processes that start together get the same.
+    units = (1e3, 1e6, 1e9) if isinstance(seed, int) else (1, 1e3, 1e6, 1e9)
+    return any((_wall() - 1) * unit < seed < (_wall() + 1) * unit for unit in units)
 
 
 def _random_numbers() -> Replacements:

@@ -46,6 +46,7 @@ FINDINGS = {
     "suppressed": ("with contextlib.suppress(Exception):\n    assert 0, 'hushed'", "hushed"),
     "finally": ("try: assert 0, 'dropped'\nfinally: return", "dropped"),
     "inner": (caught("try: assert 0, 'deep'\n    except: pass", "AssertionError"), "deep"),
+    "outer": (caught("try: assert 0, 'anew'\n    except AssertionError: raise"), "anew"),
     "address": ("raise KeyError(Plain())", "Plain object>"),
     "no-json": (caught("self.env.disk.put('k', Plain())"), "Plain is not JSON"),
     "no-knob": (caught("self.env.is_on('misspelt')"), "KeyError: 'misspelt'"),
@@ -76,6 +77,11 @@ HARMLESS = {
     "own-error": caught("1 / 0", "Exception"),
     "expected-assertion": caught("assert False", "(KeyError, AssertionError)"),
     "raised-again": caught("try: assert 0\n    except Exception: raise", "AssertionError"),
+    "passed-on": caught(
+        "try: assert 0\n    except AssertionError: raise\n    except: pass", "AssertionError"
+    ),
+    "loop-in-finally": caught("try: assert 0\n    finally:\n     while 1: break", "AssertionError"),
+    "def-in-finally": caught("try: assert 0\n    finally:\n     def f(): return", "AssertionError"),
     "awaited": caught("loop.run_until_complete(divides())", "ZeroDivisionError"),
     "awaited-assertion": caught("loop.run_until_complete(asserts())", "AssertionError"),
     "cancelled-task": "self.task = loop.create_task(divides()); self.task.cancel(); turn()",

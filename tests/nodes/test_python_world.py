@@ -193,6 +193,25 @@ def test_a_seed_from_the_clock_of_the_start_differs_between_nodes(tmp_path: Path
     assert failures_of_cases(tmp_path, start, {"a": case}) == {"a": None}
 
 
+def test_a_seed_of_whole_seconds_is_the_same_for_all_nodes(tmp_path: Path) -> None:
+    start = IMPORTS + "seed = int(time.time()); random.seed(seed)"
+    case = "assert self.ticks > 1 or random.random() == random.Random(seed).random()"
+    assert failures_of_cases(tmp_path, start, {"a": case}) == {"a": None}
+
+
+def test_an_invariant_has_the_context_of_the_latest_step(tmp_path: Path) -> None:
+    start = """
+        import decimal
+        class Base(stampede.Node):
+            def __init__(self):
+                decimal.getcontext().prec = 50
+        def is_precise(nodes):
+            assert not nodes or decimal.getcontext().prec == 50
+        DECLARED["invariants"] = [is_precise]
+    """
+    assert failures_of_cases(tmp_path, start, {"a": "pass"}) == {"a": None}
+
+
 def test_a_timer_does_not_expire_before_its_deadline(tmp_path: Path) -> None:
     case = """
         assert self.env.now >= getattr(self, "deadline", 0)
