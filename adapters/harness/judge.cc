@@ -49,6 +49,14 @@ bool TellsOfState(WorkloadKind workload, const Operation& operation, const Resul
          operation.type == OperationType::kCas;
 }
 
+// Whether a healthy system would usually let the operation succeed. `latest` is the value or token
+// that was last acknowledged for its key. A cas from any other value is expected to fail.
+bool IsLikelyToSucceed(const Operation& operation, std::optional<std::int64_t> latest) {
+  if (operation.from.has_value()) return operation.from == latest;
+  if (operation.token.has_value()) return operation.token == latest;
+  return operation.type == OperationType::kAcquire || latest.has_value();
+}
+
 // Only these can show a lost update, and a store could abort them all.
 constexpr std::string_view kMixedTxn = "read-write-txn";
 
@@ -119,16 +127,19 @@ class Judge::State {
                                " is answered so");
     }
     answers_ += asked.node_read.has_value() ? 0 : 1;
-    if (result.outcome == Outcome::kOk) ++kinds_[CountedKindOf(asked.operation)].successes;
+    CountAnswer(asked.operation, result);
     has_observed_ = has_observed_ || TellsOfState(workload_, asked.operation, result);
     return rule_->Answer(asked, at, result);
   }
   Found Abandon(const Call& call, const Moment& at, bool has_failed) {
     const auto open = open_.extract(NameOf(call));
     if (open.empty()) return std::nullopt;
-    if (!open.mapped().node_read.has_value())
-      ++kinds_[CountedKindOf(open.mapped().operation)].misses;
-    return rule_->Abandon(open.mapped(), at, has_failed);
+    const Asked& asked = open.mapped();
+    if (!asked.node_read.has_value()) {
+      ++kinds_[CountedKindOf(asked.operation)].misses;
+      ++keys_[asked.operation.key.value_or("")].answers.misses;
+    }
+    return rule_->Abandon(asked, at, has_failed);
   }
 
   // Finds out from the client's state which final read has ended in this step, and which has begun.
@@ -170,12 +181,39 @@ class Judge::State {
   Successes Of(std::string_view kind) const {
     return kinds_.contains(kind) ? kinds_.at(kind) : Successes();
   }
+  Successes AnswersOf(const std::string& key) const {
+    Successes tally = keys_.contains(key) ? keys_.at(key).answers : Successes();
+    // If faults prevent nearly all answers, a key may have none by chance.
+    constexpr std::uint64_t kFewAnswers = 20;
+    std::uint64_t of_all_keys = 0;
+    for (const auto& [name, each] : keys_) of_all_keys += name.empty() ? 0 : each.answers.successes;
+    if (of_all_keys < kFewAnswers) tally.misses = 0;
+    return tally;
+  }
   bool has_observed() const { return has_observed_; }
   bool is_beyond_history() const { return is_beyond_history_ || rule_->is_beyond_history(); }
 
  private:
   using Name = std::pair<NodeId, OperationNumber>;
   static Name NameOf(const Call& call) { return {call.client, call.number}; }
+
+  struct OfKey {
+    Successes answers;
+    std::optional<std::int64_t> latest;
+  };
+
+  void CountAnswer(const Operation& operation, const Result& result) {
+    Successes& kind = kinds_[CountedKindOf(operation)];
+    OfKey& key = keys_[operation.key.value_or("")];
+    ++key.answers.successes;
+    if (result.outcome != Outcome::kOk) {
+      if (IsLikelyToSucceed(operation, key.latest)) ++kind.misses;
+      return;
+    }
+    ++kind.successes;
+    if (operation.type == OperationType::kAcquire) key.latest = result.value;
+    if (HasCells(workload_) && !operation.ReadsOnly()) key.latest = operation.Written();
+  }
 
   // Copies its rule when it is copied.
   struct OwnRule {
@@ -192,6 +230,7 @@ class Judge::State {
   std::map<Name, Asked> open_;
   std::map<NodeId, std::uint64_t> reading_;  // by client: the number of its open final read, or 0
   std::map<std::string_view, Successes> kinds_;
+  std::map<std::string, OfKey> keys_;  // "" for operations without a key
   std::uint32_t invoked_ = 0;
   std::uint64_t answers_ = 0;
   std::uint64_t aborts_ = 0;  // that clients have returned. Nobody may see their writes
@@ -272,6 +311,14 @@ void Judge::CountSuccesses(WorkloadKind workload, stampede::internal::JudgedSink
   };
   for (const OperationType type : TypesOf(workload)) report(EnumName(type));
   if (HasTransactions(workload)) report(kMixedTxn);
+
+  // `progress` is content with an answer for any key, so it misses a shard that never serves.
+  if (workload != WorkloadKind::kKv && workload != WorkloadKind::kKafka) return;
+  for (const std::string_view drawn : kDrawnKeys) {
+    const std::string key(drawn);
+    const Successes tally = state_ == nullptr ? Successes() : state_->AnswersOf(key);
+    sink(tally.AsJudged("answers-for-" + key, /*is_required=*/true));
+  }
 }
 
 bool AskedOfCell(const Operation& operation, linearizability::History& history,

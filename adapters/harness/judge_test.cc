@@ -391,6 +391,50 @@ TEST(Operation, KeepsTheFingerprintThatTracesHold) {
   EXPECT_NE(Fingerprint(Operation{.msg = 4}), Fingerprint(Operation{.token = 4}));
 }
 
+// The counts that fail a hunt whose only run has `first` `times` times, then `repeated` five times.
+std::string LackingSuccesses(const WorkloadSpec& workload, Check check,
+                             const std::pair<Operation, Result>& first,
+                             const std::pair<Operation, Result>& repeated,
+                             std::uint64_t times = 1) {
+  Judge judge;
+  judge.Start(workload, check);
+  for (std::uint64_t i = 1; i <= times + 5; ++i) {
+    const auto& [operation, result] = i <= times ? first : repeated;
+    const Call call{NodeId::Client(0), OperationNumber(i)};
+    judge.Invoke(call, {.step = 2 * i}, operation);
+    EXPECT_FALSE(judge.Answer(call, {.step = 2 * i + 1}, result).has_value());
+  }
+  std::string lacking;
+  judge.CountSuccesses(workload.kind, [&](const stampede::internal::Judged& judged) {
+    if (judged.is_on && judged.is_required && judged.count == 0) lacking += judged.check;
+  });
+  return lacking;
+}
+
+TEST(Successes, AreDemandedOfTheHolderOfALock) {
+  const auto lacking = [](const Result& grant, const Operation& refused) {
+    return LackingSuccesses({Kind::kLock}, Check::kLinearizability, {{kAcquire}, grant},
+                            {refused, {Outcome::kPreconditionFailed}});
+  };
+  EXPECT_EQ(lacking({Outcome::kPreconditionFailed}, {kAcquire}), "successful-acquire");
+  EXPECT_EQ(lacking(Value(7), {.type = kWrite, .token = 7}), "successful-write");
+  EXPECT_EQ(lacking(Value(7), {.type = kWrite, .token = 6}), "");
+}
+
+TEST(Successes, AreDemandedForEachKeyAndForItsLatestValue) {
+  using enum Outcome;
+  const auto lacking = [](const Operation& operation, Outcome outcome, std::uint64_t writes = 1) {
+    return LackingSuccesses({Kind::kKv, Promise::kEventual}, Check::kEventualConsistency,
+                            {{kWrite, "k0", 7}, {}}, {operation, {outcome}}, writes);
+  };
+  EXPECT_EQ(lacking({kCas, "k0", {}, 7, 8}, kPreconditionFailed), "successful-cas");
+  EXPECT_EQ(lacking({kCas, "k0", {}, 6, 8}, kPreconditionFailed), "");
+  EXPECT_EQ(lacking({kRead, "k0"}, kKeyDoesNotExist), "successful-read");
+  EXPECT_EQ(lacking({kRead, "k1"}, kKeyDoesNotExist), "");
+  EXPECT_EQ(lacking({kWrite, "k1", 8}, kTimeout, 20), "answers-for-k1");
+  EXPECT_EQ(lacking({kWrite, "k1", 8}, kTimeout, 3), "") << "faults may explain that";
+}
+
 TEST(Operation, OfTheUserIsWrittenReadAndSpoiled) {
   const Operation own{.type = kOwn, .name = "push", .json = "[1]"};
   EXPECT_EQ(own.ToString(), "push [1]");
