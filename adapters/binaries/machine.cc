@@ -449,7 +449,17 @@ void Machine::EndTask(Task& ended, int status) {
     if (one->task.get() == &ended && !std::exchange(one->has_ended, true)) ReleaseRobustLocks(*one);
   }
   for (const auto& one : tasks_) {
-    if (one->parent == ended.id) one->parent = 0;
+    if (one->parent != ended.id) continue;
+    one->parent = 0;
+    siginfo_t info{};
+    info.si_signo = one->parent_death_signal;
+    info.si_pid = ended.id;
+    // Signal() would end the child at once, and so change this list.
+    if (info.si_signo == SIGKILL) {
+      one->pending.emplace(SIGKILL, info);
+    } else if (info.si_signo != 0) {
+      Signal(*one, nullptr, info);
+    }
   }
   ended.guest.reset();
   ended.own.descriptors.clear();

@@ -33,6 +33,10 @@ bool IsCrash(int signal) {
   return (kFaultSignals & SignalBit(signal)) != 0 || signal == SIGABRT || signal == SIGTRAP;
 }
 
+bool IsFromAnother(const siginfo_t& info, const Task& receiver) {
+  return info.si_code <= 0 && info.si_pid != receiver.id;
+}
+
 // Whether these bytes end with an instruction that calls.
 bool EndsWithCall(std::string_view code) {
   if (code[code.size() - 5] == '\xE8') return true;
@@ -66,7 +70,13 @@ void Machine::Signal(Task& target, Thread* to, const siginfo_t& info) {
   if (to != nullptr && takes(*to) &&
       IsIgnored(signal, target.program.actions[static_cast<std::size_t>(signal)]))
     return;
-  (to != nullptr ? to->pending : target.pending).try_emplace(signal, info);
+  auto& pending = to != nullptr ? to->pending : target.pending;
+  if (signal >= kFirstRealTimeSignal || !pending.contains(signal)) {
+    siginfo_t& queued = pending.emplace(signal, info)->second;
+    // A handler that logs a fatal signal raises it again. It still comes from its first sender.
+    if (thread_ != nullptr && &target == &task() && thread_->foreign_signal == signal)
+      queued.si_pid = 0;
+  }
   ++changes_;
 }
 
@@ -107,7 +117,8 @@ void Machine::Fault(const Trap& trap) {
       (thread_->context.blocked & SignalBit(trap.signal)) != 0)
     action = {};
   thread_->context.blocked &= ~SignalBit(trap.signal);
-  siginfo_t& info = thread_->pending[trap.signal] = {};
+  thread_->pending.erase(trap.signal);
+  siginfo_t& info = thread_->pending.emplace(trap.signal, siginfo_t{})->second;
   info.si_signo = trap.signal;
   info.si_code = trap.code;
   info.si_addr = reinterpret_cast<void*>(trap.address);  // NOLINT(performance-no-int-to-ptr)
@@ -134,6 +145,7 @@ void Machine::DeliverSignals(bool restarts) {
       if (task().id != id) JudgeEndOfChild(cause, *info);
       EndTask(task(), cause);
     }
+    self.foreign_signal = IsCrash(signal) && IsFromAnother(*info, task()) ? signal : 0;
     self.context.blocked |=
         (action.mask | ((action.flags & SA_NODEFER) != 0 ? 0 : SignalBit(signal))) & ~kUnblockable;
     if ((action.flags & SA_RESETHAND) != 0) action = {};
@@ -146,8 +158,7 @@ void Machine::DeliverSignals(bool restarts) {
 // A master that replaces its workers, or a shell around the server, would hide their crashes. The
 // commands of the setup have the group `id - 1`, and may fail in any way.
 void Machine::JudgeEndOfChild(int signal, const siginfo_t& info) {
-  const bool is_from_another = info.si_code <= 0 && info.si_pid != task().id;
-  if (!IsCrash(signal) || is_from_another || task().group == id - 1) return;
+  if (!IsCrash(signal) || IsFromAnother(info, task()) || task().group == id - 1) return;
   const bool may_abort = settings_.may_exit || excuses.HoldAt(env().Now());
   if (may_abort && (kFaultSignals & SignalBit(signal)) == 0) return;
   Fail(std::string("the program keeps running: SIG") + sigabbrev_np(signal) +
@@ -195,6 +206,7 @@ void Machine::ReturnFromHandler() {
   guest().Read(reinterpret_cast<Address>(frame.registers.fpregs),
                {registers.vectors, registers.vector_bytes});
   thread_->context.blocked = frame.blocked & ~kUnblockable;
+  thread_->foreign_signal = 0;
 }
 
 // Most binaries keep no frame pointers. So this takes each word of the stack that points behind a

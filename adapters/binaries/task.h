@@ -24,6 +24,7 @@ using Signals = std::uint64_t;
 constexpr Signals SignalBit(int signal) {
   return Signals{1} << (signal - 1);
 }
+inline constexpr int kFirstRealTimeSignal = 32;
 inline constexpr int kLastSignal = 64;
 inline constexpr Signals kUnblockable = SignalBit(SIGKILL) | SignalBit(SIGSTOP);
 inline constexpr Signals kFaultSignals =
@@ -75,11 +76,14 @@ struct Task {
   std::unique_ptr<Guest> guest;
   Program program;
   posix::internal::Process::Own own;
-  std::string host_folder;           // the current one, if it is not on the disk
-  std::map<int, siginfo_t> pending;  // signals that all threads have blocked
+  std::string host_folder;                // the current one, if it is not on the disk
+  std::multimap<int, siginfo_t> pending;  // signals that all threads have blocked
   std::optional<LocalTime> alarm_at;
   Duration alarm_interval;
+  int parent_death_signal = 0;  // PR_SET_PDEATHSIG
 };
+
+struct RecordLock;
 
 struct Thread {
   // What a fork copies.
@@ -97,7 +101,8 @@ struct Thread {
   std::shared_ptr<Task> task;
   int id = 0;
   Context context{};
-  std::map<int, siginfo_t> pending;
+  std::multimap<int, siginfo_t> pending;
+  int foreign_signal = 0;  // sent by another process; its handler is running
   bool has_ended = false;
 
   // The current call. Its handler owns no memory while it waits, so all that it needs is here.
@@ -113,6 +118,7 @@ struct Thread {
   std::optional<LocalTime> deadline;
   std::uint64_t looked_at = 0;  // the count of changes at which it last could not go on
   Address futex = 0;
+  const RecordLock* lock = nullptr;
   bool syncs = false;
   int polls = 0;
   std::unique_ptr<char[]> stack;

@@ -237,6 +237,21 @@ Result ListFolder(Machine& machine, int number, Address to, std::size_t room) {
   return std::ssize(bytes);
 }
 
+// Whether the holder waits for the caller, perhaps through other processes: fcntl(2).
+bool WouldDeadlock(Machine& machine, const RecordLock& wanted) {
+  const RecordLock* awaited = &wanted;
+  for (std::size_t i = 0; i < machine.tasks().size(); ++i) {
+    const RecordLock* const held = machine.locks().Conflict(*awaited, machine.tasks());
+    if (held == nullptr || held->owner == wanted.owner) return held != nullptr;
+    const auto waiter = std::ranges::find_if(machine.threads(), [held](const auto& one) {
+      return !one->has_ended && one->lock != nullptr && one->task->id == held->owner;
+    });
+    if (waiter == machine.threads().end()) return false;
+    awaited = (*waiter)->lock;
+  }
+  return false;
+}
+
 Result LockRange(Machine& machine, int number, int command, Pointer<struct flock> given) {
   struct flock asked = given.Get();
   auto* const file = machine.Find<OpenFile>(number);
@@ -273,7 +288,11 @@ Result LockRange(Machine& machine, int number, int command, Pointer<struct flock
       (wanted.type == F_RDLCK && !opened.may_read()))
     return -EBADF;
   const bool waits = command == F_SETLKW || command == F_OFD_SETLKW;
-  if (!machine.Await([&] { return conflict() == nullptr; }, waits)) return -EAGAIN;
+  if (command == F_SETLKW && WouldDeadlock(machine, wanted)) return -EDEADLK;
+  if (command == F_SETLKW) machine.thread().lock = &wanted;
+  const bool is_free = machine.Await([&] { return conflict() == nullptr; }, waits);
+  machine.thread().lock = nullptr;
+  if (!is_free) return -EAGAIN;
   machine.locks().Set(wanted);
   return 0;
 }

@@ -168,6 +168,10 @@ Result SetTls(Machine& machine, int what, Address address) {
 
 Result ControlTask(Machine& machine, int what, Address argument) {
   if (what == PR_GET_NAME) Pointer<std::array<char, 16>>{&machine.guest(), argument}.Set({});
+  if (what == PR_SET_PDEATHSIG) {
+    if (argument > kLastSignal) return -EINVAL;
+    machine.task().parent_death_signal = static_cast<int>(argument);
+  }
   const bool is_known = what == PR_GET_NAME || what == PR_SET_NAME || what == PR_SET_PDEATHSIG ||
                         what == PR_SET_DUMPABLE || what == PR_SET_THP_DISABLE ||
                         what == PR_SET_TIMERSLACK;

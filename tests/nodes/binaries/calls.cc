@@ -16,6 +16,7 @@
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -176,6 +177,45 @@ void SharedOffset() {
   if (is_child) _exit(0);
   wait(nullptr);
   TELL(written + lseek(file, 0, SEEK_END));
+}
+
+// Whichever process closes the cycle is refused.
+void Deadlock() {
+  const int files[] = {open("first", O_RDWR | O_CREAT, 0600),
+                       open("second", O_RDWR | O_CREAT, 0600)};
+  TELL(lockf(files[0], F_LOCK, 0));
+  if (fork() == 0) _exit(lockf(files[1], F_LOCK, 0) == 0 && lockf(files[0], F_LOCK, 0) != 0);
+  while (lockf(files[1], F_TEST, 0) == 0) usleep(1'000);
+  const int refused = lockf(files[1], F_LOCK, 0) != 0 && errno == EDEADLK;
+  TELL(close(files[0]));
+  int status = 0;
+  wait(&status);
+  TELL(refused + WEXITSTATUS(status));
+}
+
+// The pipe ends when the grandchild does.
+void DeathOfParent() {
+  int ends[2];
+  TELL(pipe(ends));
+  char byte = 0;
+  TELL(StatusOf([&] {
+    if (fork() != 0) return read(ends[0], &byte, 1);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (write(ends[1], "a", 1) == 1) sleep(5);
+    return write(ends[1], "b", 1);
+  }));
+  TELL(close(ends[1]));
+  TELL(read(ends[0], &byte, 1));
+}
+
+void QueuedSignals() {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGRTMIN);
+  pthread_sigmask(SIG_BLOCK, &set, nullptr);
+  TELL(raise(SIGRTMIN) + raise(SIGRTMIN));
+  const timespec at_once = {};
+  for (int i = 0; i < 3; ++i) TELL(sigtimedwait(&set, nullptr, &at_once));
 }
 
 void SignalEdges() {
@@ -342,8 +382,9 @@ int main(int, char** argv) {
     std::printf("done\n");
     return 0;
   }
-  for (const auto part : {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges,
-                          UnixSockets, Shutdowns, ReceiveFlags, Selects, NullBuffers})
+  for (const auto part :
+       {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges, UnixSockets,
+        Shutdowns, ReceiveFlags, Selects, NullBuffers, Deadlock, DeathOfParent, QueuedSignals})
     part();
   std::signal(SIGPIPE, SIG_IGN);
   for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {
