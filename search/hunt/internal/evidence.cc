@@ -125,8 +125,12 @@ class HuntGaps {
               "The check " + count.check + " judged nothing: no " + count.unit + ".",
               {},
               "not every check judged something"};
-      if (count.required && !demands_.is_partial) gap.code = kNeverReached;
-      if (count.required && count.unit != "successes") {
+      // Faults prevent every successful cas in one run of twenty.
+      const bool may_be_chance = count.unit == "successes" && count.runs_on == 1;
+      if (count.required && !demands_.is_partial && !may_be_chance) gap.code = kNeverReached;
+      if (count.unit == "successes") {
+        gap.advice = {"Make more runs, or look at the answers of one with `replay`."};
+      } else if (count.required) {
         gap.text = "The check " + count.check + " was never asked.";
         gap.advice = {
             "No run had a step that it applies to. Make more runs, or look at when it is asked."};
