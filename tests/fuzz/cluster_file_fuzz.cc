@@ -13,7 +13,7 @@ bool stampede::ReadFuzzInput(std::string_view text) {
     STAMPEDE_CHECK(!plan.status().message().empty(), "an error says what is wrong");
     return false;
   }
-  STAMPEDE_CHECK(!plan->servers.empty() && plan->servers.size() <= kMostReplicas,
+  STAMPEDE_CHECK(!plan->servers.empty() && plan->servers.size() <= 64,
                  "a run can hold the servers");
   STAMPEDE_CHECK(plan->clients.empty() || !plan->serving_clients.empty(), "clients have a server");
   for (const binaries::NodePlan& node : plan->servers)
