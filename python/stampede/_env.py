@@ -264,7 +264,9 @@ class Env:
             self.send(peer, type, body)
 
     def set_timer(self, name: str, seconds: float, key: Any = None) -> None:
-        """Sets a timer, in place of one with the same name and key."""
+        """Sets a timer, in place of one with the same name and key. `math.inf` never expires."""
+        if seconds > 2**53 / 1e6:  # the node protocol has no larger number of microseconds
+            return self.cancel_timer(name, key)
         # Rounding down would wake the node before its deadline. round() drops the error of floats.
         after = 0 if seconds <= 0 else max(1, math.ceil(round(seconds * 1e6, 6)))
         self._emit(_encode({"do": "set-timer", "name": name, "after": after, "key": key}))

@@ -220,3 +220,9 @@ def test_a_timer_does_not_expire_before_its_deadline(tmp_path: Path) -> None:
         self.env.set_timer("tick", delay)
     """
     assert failures_of_cases(tmp_path, "", {"a": case}) == {"a": None}
+
+
+def test_a_timer_with_an_endless_delay_never_expires(tmp_path: Path) -> None:
+    case = "assert self.ticks == 1; self.env.set_timer('tick', {})"
+    cases = {"infinite": case.format("float('inf')"), "huge": case.format(2**63 - 1)}
+    assert failures_of_cases(tmp_path, "", cases) == {"infinite": None, "huge": None}
