@@ -224,7 +224,10 @@ bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime
   while (!holds()) {
     if (deadline.has_value() && *deadline <= env().Now()) return false;
     thread_->was_interrupted = (PendingFor(*thread_) & ~thread_->context.blocked) != 0;
-    if (thread_->was_interrupted) return false;
+    if (thread_->was_interrupted) {
+      thread_->deadline = deadline;  // MakeCall() reads and clears it
+      return false;
+    }
     Sleep(deadline);
   }
   return true;
@@ -361,6 +364,8 @@ void Machine::MakeCall() {
 
   // To a handler, a signal looks like the end of its timeout.
   const bool was_interrupted = std::exchange(self.was_interrupted, false);
+  // SA_RESTART repeats no call that has a timeout: signal(7).
+  const bool had_timeout = std::exchange(self.deadline, std::nullopt).has_value();
   const bool restarts = was_interrupted && result == -EAGAIN;
   if (was_interrupted && (restarts || result == 0 || result == -EINPROGRESS || result == -EALREADY))
     result = -EINTR;
@@ -368,7 +373,7 @@ void Machine::MakeCall() {
   if (is_loading_) return;
   for (const std::int64_t each : {self.number, self.arguments[0], result})
     digest_ = Mix(digest_, static_cast<std::uint64_t>(each));
-  DeliverSignals(restarts);
+  DeliverSignals(restarts && !had_timeout);
 }
 
 // cpuid, rdtsc and rdtscp fault.

@@ -16,6 +16,12 @@ Result SetAction(Machine& machine, int signal, Pointer<Action> given, Pointer<Ac
     return -EINVAL;
   Action& action = machine.task().program.actions[static_cast<std::size_t>(signal)];
   old.Set(std::exchange(action, given ? given.Get() : action));
+  if (given && action.handler == Action::kIgnores) {
+    machine.task().pending.erase(signal);
+    for (const auto& one : machine.threads()) {
+      if (one->task.get() == &machine.task()) one->pending.erase(signal);
+    }
+  }
   return 0;
 }
 

@@ -218,6 +218,34 @@ void QueuedSignals() {
   for (int i = 0; i < 3; ++i) TELL(sigtimedwait(&set, nullptr, &at_once));
 }
 
+void DiscardedSignals() {
+  TELL(StatusOf([] {
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGTERM);
+    pthread_sigmask(SIG_BLOCK, &set, nullptr);
+    raise(SIGTERM);
+    kill(getpid(), SIGTERM);
+    std::signal(SIGTERM, SIG_IGN);
+    std::signal(SIGTERM, SIG_DFL);
+    return pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
+  }));
+}
+
+// signal() sets SA_RESTART. If that repeated the read, its timeout would never end.
+void InterruptedTimeout() {
+  TELL(StatusOf([] {
+    int ends[2];
+    socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+    const timeval timeout = {9, 0};
+    setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
+    std::signal(SIGALRM, [](int) {});
+    ualarm(50'000, 50'000);
+    char byte = 0;
+    return read(ends[0], &byte, 1) < 0 ? errno : 0;
+  }));
+}
+
 void SignalEdges() {
   sigset_t set;
   sigemptyset(&set);
@@ -382,9 +410,9 @@ int main(int, char** argv) {
     std::printf("done\n");
     return 0;
   }
-  for (const auto part :
-       {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges, UnixSockets,
-        Shutdowns, ReceiveFlags, Selects, NullBuffers, Deadlock, DeathOfParent, QueuedSignals})
+  for (const auto part : {Processes, Signals, Files, Locks, SharedLocks, SharedOffset, SignalEdges,
+                          UnixSockets, Shutdowns, ReceiveFlags, Selects, NullBuffers, Deadlock,
+                          DeathOfParent, QueuedSignals, DiscardedSignals, InterruptedTimeout})
     part();
   std::signal(SIGPIPE, SIG_IGN);
   for (std::uint64_t seed = 0; seed < std::stoul(argv[1]); ++seed) {
