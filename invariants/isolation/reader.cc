@@ -358,13 +358,23 @@ bool HasReadValues(const History& history) {
                              [](const Step& one) { return !one.writes && one.size > 0; });
 }
 
+// Whether the column has one of the names, perhaps with a prefix: isCommitted, txn_status.
+bool IsNamed(std::string_view column, std::initializer_list<std::string_view> names) {
+  std::string name = LowerCase(column);
+  std::erase_if(name, [](char c) { return c == '_' || c == '-' || c == ' ' || c == '?'; });
+  for (const std::string_view prefix : {"", "is", "was", "tx", "txn", "transaction"}) {
+    if (name.starts_with(prefix) && IsAnyOf(name.substr(prefix.size()), names)) return true;
+  }
+  return false;
+}
+
 bool NamesCommits(std::string_view column) {
-  return IsAnyOf(column, {"commit", "committed", "is_committed", "ok", "success", "succeeded"});
+  return IsNamed(column, {"commit", "committed", "ok", "success", "succeeded"});
 }
 
 bool NamesAborts(std::string_view column) {
-  return IsAnyOf(column, {"abort", "aborted", "is_aborted", "failed", "rollback", "rolled_back",
-                          "rolledback", "exception", "sqlstate", "errno", "error_code"});
+  return IsNamed(column, {"abort", "aborted", "failed", "rollback", "rolledback", "exception",
+                          "sqlstate", "errno", "errorcode"});
 }
 
 // What the history lacks, and the skipped column may therefore hold.
@@ -376,7 +386,7 @@ std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded, std::string
   // Events have a type, so only a telling name casts doubt on it.
   if (is_table ? !file.guesses.has_status
                : NamesCommits(column) || NamesAborts(column) ||
-                     IsAnyOf(column, {"status", "state", "outcome", "result", "decision"}))
+                     IsNamed(column, {"status", "state", "outcome", "result", "decision"}))
     missing.push_back(ColumnMeaning::kStatus);
   if (!HasReadValues(recorded.history)) missing.push_back(ColumnMeaning::kOutput);
   if (recorded.history.keys == std::vector<std::string>{kOnlyKey})

@@ -119,6 +119,7 @@ def test_a_session_orders_ties_but_not_overlaps(tmp_path: Path, rows: str, expec
         ("aborted", ["Y", "N"], 1),
         ("ok", ["aborted", "committed"], 1),
         ("ok", ["", 1], 2),
+        ("ok", ["n/a", 1], 2),
         ("aborted", ["deadlock", ""], 2),
         ("committed", [0, 1], 2),
         ("committed", ["N", "Y"], 2),
@@ -171,12 +172,26 @@ def test_a_timeout_in_the_column_ok_is_no_acknowledgment() -> None:
     assert stampede("check", "-", stdin=text)[0] == 0
 
 
-def test_no_key_of_an_event_hides_an_aborted_read() -> None:
+@pytest.mark.parametrize(("status", "expected"), [("unknown", 0), ("timeout", 0), ("error", 1)])
+def test_a_write_that_is_not_ok_may_have_happened(status: str, expected: int) -> None:
+    text = ROWS + f"value,ok,status\n0,1,2,write,1,false,{status}\n1,3,4,read,1,true,ok"
+    assert stampede("check", "-", stdin=text)[0] == expected
+
+
+@pytest.mark.parametrize("nothing", ["\\N", "[]"])
+def test_an_empty_failure_is_none(nothing: str) -> None:
+    text = ROWS + f"value,failed\n0,1,2,write,1,{nothing}\n1,3,4,read,1,{nothing}"
+    assert stampede("check", "-", stdin=text)[0] == 0
+
+
+@pytest.mark.parametrize("key", ["committed", "committed?", "isCommitted", "txn_status"])
+def test_no_key_of_an_event_hides_an_aborted_read(key: str) -> None:
     text = """{:process 0 :type :ok :f :txn :value [[:append :x 1]] :committed false}
               {:process 1 :type :ok :f :txn :value [[:r :x [1]]] :committed true}"""
+    text = text.replace("committed", key)
     command = "check", "-", "--consistency=PL-2"
     assert stampede(*command, stdin=text)[0] == 2
-    assert stampede(*command, "--column=committed=status", stdin=text)[0] == 1
+    assert stampede(*command, f"--column={key}=status", stdin=text)[0] == 1
 
 
 def test_a_session_remembers_both_of_two_overlapping_transactions(tmp_path: Path) -> None:

@@ -216,7 +216,8 @@ std::string OtherWordIn(const Datum* field) {
       field->AsNumber().value_or(-1) >= 0)
     return "";
   const std::string word = TextOf(*field);
-  for (const char* nothing : {"-", "none", "null", "nil", "<nil>", "na", "n/a", "nan"}) {
+  for (const char* nothing :
+       {"-", "none", "null", "nil", "<nil>", "na", "n/a", "nan", "\\N", "[]"}) {
     if (SameWord(word, nothing)) return "";
   }
   return word;
@@ -234,7 +235,10 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
     return absl::OkStatus();
   }
   if (HasTruth(fields[kOk], false) || HasTruth(fields[kFailed], true)) {
-    end.type = MayHaveHappened(error, options) ? "info" : "fail";
+    // The status "error" only repeats that the operation is not ok.
+    const bool is_unknown = has_status && !SameWord(TextOf(*status), "error") &&
+                            MayHaveHappened(TextOf(*status), options);
+    end.type = is_unknown || MayHaveHappened(error, options) ? "info" : "fail";
     end.has_error = !error.empty();
     end.error = error;
     return absl::OkStatus();
@@ -244,8 +248,9 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   if (word.empty()) word = OtherWordIn(fields[kOk]);
   if (word.empty()) word = OtherWordIn(fields[kFailed]);
   // Other operations may leave the field empty, because it is meant for a compare-and-set.
-  if (word.empty() && is_transaction && fields[kOk] != nullptr && TextOf(*fields[kOk]).empty())
-    word = "null";
+  if (word.empty() && is_transaction && fields[kOk] != nullptr && !HasTruth(fields[kOk], true) &&
+      !fields[kOk]->AsNumber().has_value())
+    word = TextOf(*fields[kOk]).empty() ? "null" : TextOf(*fields[kOk]);
   if (SetLabAnswer(word, reads, versions, end)) return absl::OkStatus();
   auto outcome = OutcomeOf(word, options);
   if (!outcome.has_value() && (has_status || error.empty()) && is_transaction)
