@@ -127,5 +127,5 @@ add_subdirectory(wrapped)
 
 if(TARGET stampede::node)
   stampede_test(served_protocols_test LONG SOURCES served_protocols_test.cc
-                DEPENDS stampede::node stampede::abd_nodes stampede::raft_nodes stampede::vsr_nodes)
+                DEPENDS stampede::node stampede::harness stampede::abd_nodes stampede::raft_nodes stampede::vsr_nodes)
 endif()

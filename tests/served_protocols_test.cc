@@ -4,6 +4,7 @@
 #include "stampede/core/parts/composed.h"
 #include "stampede/core/raft/raft_of.h"
 #include "stampede/core/vsr/vsr.h"
+#include "stampede/harness/protocol.h"
 #include "stampede/node/test_cluster.h"
 #include "stampede/protocols/abd_driver.h"
 #include "stampede/protocols/raft_driver.h"
@@ -49,6 +50,31 @@ std::set<std::string_view> ServeAndReplay(const Settings& settings, const std::s
   EXPECT_EQ(replayed.same_steps, records.steps) << internal::ShowGaps(replayed.gaps);
   EXPECT_EQ(Show(replayed.outcome.violation), Show(std::optional<Violation>()));
   return marks;
+}
+
+struct CountsDequeues : harness::WithWorkload<CountsDequeues> {
+  static constexpr harness::WorkloadSpec kWorkload = {harness::WorkloadKind::kQueue,
+                                                      harness::Promise::kEventual};
+  using Message = std::variant<harness::Request, harness::Reply>;
+  struct Replica {
+    int dequeues = 0;
+    STAMPEDE_FIELDS(Replica, dequeues)
+  };
+  static Duration Timeout(const Cluster<CountsDequeues>&) { return Milliseconds(20); }
+  static void OnMessage(const Context<CountsDequeues>&, Replica& self, NodeId from,
+                        const harness::Request& request, Effects<CountsDequeues>& out) {
+    if (request.operation.type == harness::OperationType::kDequeue) ++self.dequeues;
+    out.Send(from, harness::Reply{request.number, {}});
+  }
+};
+
+TEST(ServedProtocols, AnIdleClientDoesNotEmptyAQueue) {
+  TestCluster<CountsDequeues> cluster(1);
+  cluster.StartAll();
+  const harness::Operation enqueue = {.type = harness::OperationType::kEnqueue, .value = 1};
+  ASSERT_TRUE(cluster.RunUntil([&] { return cluster.Call(enqueue).ok(); }));
+  cluster.RunRounds(5000);  // a second or more
+  EXPECT_EQ(cluster[0].replica().dequeues, 0);
 }
 
 TEST(ServedProtocols, RaftSendsSnapshots) {

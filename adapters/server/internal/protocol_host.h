@@ -132,6 +132,12 @@ class ProtocolHost final : public AnyHost {
       const bool answers = item.kind == EffectKind::kReturn || item.kind == EffectKind::kGiveUp;
       listed_.push_back({item.kind, item.at_once, item.to, item.delay, item.token,
                          answers ? effects_.operation(item) : OperationNumber()});
+      // The timer of an idle client of the harness starts final reads, which would empty a queue.
+      if constexpr (requires { clients_[slot].final_reads; }) {
+        constexpr Duration kCentury = Seconds(std::int64_t{100} * 365 * 24 * 3600);
+        if (item.kind == EffectKind::kSetTimer && context.self.is_client() && !clients_[slot].waits)
+          listed_.back().delay = kCentury;
+      }
     }
     return listed_;
   }
