@@ -13,7 +13,7 @@ set -euo pipefail
 build=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
        zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
        libboost-context-dev pkg-config jq)
-develop=(clang clang-format clang-tidy)
+develop=(clang clang-format clang-tidy libclang-rt-dev)
 package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
