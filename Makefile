@@ -115,8 +115,10 @@ configure:
 	@tools/install-dependencies.sh build
 	@cmake --preset $(PRESET) --log-level=WARNING >/dev/null
 
+# SKIP_PROGRAMS is a regular expression for the paths of programs that are not built.
+OTHER_PROGRAMS = ninja -C build/$(PRESET) -t targets all | sed -n 's/: CXX_EXECUTABLE_LINKER.*//p' | grep -vE '$(SKIP_PROGRAMS)'
 build: configure
-	@cmake --build --preset $(PRESET) -j $(JOBS)
+	@cmake --build --preset $(PRESET) -j $(JOBS) $(if $(SKIP_PROGRAMS),--target stampede_installed $$($(OTHER_PROGRAMS)))
 
 install: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
