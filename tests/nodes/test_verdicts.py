@@ -65,7 +65,7 @@ def test_one_kind_of_answers_does_not_pass_for_progress(quirk):
 
 
 @pytest.mark.parametrize(
-    ("quirk", "name"), [("invariant", "few-writes"), ("asserts", "by r0: it broke the rule that requests are welcome")]
+    ("quirk", "name"), [("invariant", "few-writes"), ("asserts", "requests are welcome")]
 )
 def test_own_checks_can_be_disabled(quirk, name):
     code, said = hunt(python("server.py", "kv", quirk), "--disable", name, *SHORT, runs=3)
