@@ -21,6 +21,8 @@ LINT_SECONDS ?= 36000
 # Seconds for each fuzzer.
 FUZZ_SECONDS ?= 3600
 CHAOS_SECONDS ?= 600
+# Seconds for each protocol.
+CAMPAIGN_SECONDS ?= 3600
 RANDOM_HISTORIES ?= 100000
 # How long `make cluster` runs; 0: until Ctrl-C.
 CLUSTER_SECONDS ?= 0
@@ -48,7 +50,7 @@ help:
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
 	@echo 'make debug | asan | tsan | clang | clang-debug     the tests in another build'
 	@echo 'make scoreboard                how soon hunts find planted defects: tools/bench/scoreboard.md'
-	@echo 'make campaign                  the long hunt: an hour of each protocol'
+	@echo 'make campaign [CAMPAIGN_SECONDS=3600]   hunts each protocol for so long'
 	@echo 'make fuzz [FUZZ_SECONDS=3600]  each fuzzer for so long'
 	@echo 'make chaos [CHAOS_SECONDS=600] hunts among kills, full disks and closed outputs'
 	@echo 'make large                     files as large as the limits allow, under 4 GB of memory'
@@ -203,9 +205,9 @@ scoreboard: configure
 
 campaign: configure
 	cmake --build --preset release -j $(JOBS) --target stampede
-	build/release/cli/stampede hunt vsr --for 1h --allow-undecided 0.1%
-	build/release/cli/stampede hunt abd --for 1h --allow-undecided 0.1%
-	build/release/cli/stampede hunt raft --for 1h --allow-undecided 0.1%
+	build/release/cli/stampede hunt vsr --for $(CAMPAIGN_SECONDS)s --allow-undecided 0.1%
+	build/release/cli/stampede hunt abd --for $(CAMPAIGN_SECONDS)s --allow-undecided 0.1%
+	build/release/cli/stampede hunt raft --for $(CAMPAIGN_SECONDS)s --allow-undecided 0.1%
 
 # Random histories of every type and level of consistency against the definitions.
 random-histories: build
