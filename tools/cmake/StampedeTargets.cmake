@@ -245,9 +245,9 @@ endif()
 # Tests run their code for moments: -Og compiles it soonest with the precompiled headers.
 add_library(stampede_test_flags INTERFACE)
 target_compile_options(stampede_test_flags INTERFACE
-  $<$<CONFIG:Release>:-Og>
+  $<$<CONFIG:Release,RelWithDebInfo>:-Og>
   # Below -O2, gcc 12 sees writes behind the ends of short strings that are none.
-  $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-Wno-array-bounds;-Wno-stringop-overflow>)
+  $<$<AND:$<CONFIG:Release,RelWithDebInfo>,$<CXX_COMPILER_ID:GNU>>:-Wno-array-bounds;-Wno-stringop-overflow>)
 
 # `make test` builds and runs all tests but those with the label `long`: they are for `make test-all`.
 add_custom_target(stampede_short_tests)
