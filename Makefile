@@ -36,7 +36,7 @@ help:
 	@echo 'make test [PRESET=release]     build and run the tests that take moments'
 	@echo 'make test-all [PRESET=release] all tests'
 	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
-	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes 15 minutes'
+	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes over an hour'
 	@echo 'make cluster                   three processes on loopback that speak the protocol of Redis'
 	@echo 'make test-cluster | test-cluster-all   kills and upgrades them under load for one minute; all: for ten'
 	@echo 'make bench-cluster             their writes a second, beside those of etcd'
