@@ -9,7 +9,7 @@ NodeLanguage language_of_nodes = NodeLanguage::kCpp;
 
 std::string PlaceOfKey(std::string key) {
   if (language_of_nodes == NodeLanguage::kPython) return "serve(" + key + "=...)";
-  if (language_of_nodes != NodeLanguage::kGo) return "`" + key + "` in the hello";
+  if (language_of_nodes != NodeLanguage::kGo) return "`" + key + "` in the hello or cluster file";
   key[0] = absl::ascii_toupper(static_cast<unsigned char>(key[0]));
   return "Protocol." + key;
 }

@@ -12,7 +12,11 @@ OF_CPP = re.compile(
     r"STAMPEDE_FIELDS|\bk[A-Z]\w+|::|\.h\b|gdb|C\+\+|static var|fsanitize|stampede_add|Budget"
     r"|HistoryOf|InvariantsOf|Summarize|Concerns|WithinFaultModel|CanProgress|BoundsOfLeaders"
 )
-PLACES = {"python-1": "serve({}=...)", "go-1": "Protocol.{}", "rust-1": "`{}` in the hello"}
+PLACES = {
+    "python-1": "serve({}=...)",
+    "go-1": "Protocol.{}",
+    "rust-1": "`{}` in the hello or cluster file",
+}
 CHANCE = """printf '[{"do":"set-timer","name":"tick","after":%s}]\\n' $(($$ % 9000 + 90000))"""
 
 
