@@ -159,7 +159,7 @@ class AnyServer::Process final : internal::Links::Owner {
       recorder_.Flush();
       Fail(disks_.Sync());
     }
-    return status_.ok() ? admission : internal::Admission{"its peer has failed", 0};
+    return status_.ok() ? admission : internal::Admission{internal::kPeerHasFailed, 0};
   }
   void OnAccepted(const internal::Identity& peer) override {
     standing_.NoteAccepted(peer.process.nodes.front());

@@ -340,6 +340,9 @@ void Links::TakeAdmission(Connection& connection, const Admission& admission) {
     return Close(connection, tries_again ? "" : given.refusal);
   }
   if (admission.refusal.empty()) return Establish(connection);
+  // This says nothing about us. If the syncs of r0 and r1 fail while r2 greets them for the first
+  // time, r2 must wait for their restart, and not give up as a misfit.
+  if (admission.refusal == kPeerHasFailed) return Close(connection, "it has failed");
   const Admission refused{Printable(admission.refusal), admission.next};
   const std::string why = "it refuses this process: " + refused.refusal;
   const bool tries_again = refused.next > 0 && connection.was_claim && !owner_.self().has_replica();

@@ -24,6 +24,9 @@
 
 namespace stampede::internal {
 
+// The refusal of a process that is about to exit with an error. Its text is part of the wire.
+inline constexpr const char* kPeerHasFailed = "its peer has failed";
+
 class Links final : public Outbox {
  public:
   class Owner {
