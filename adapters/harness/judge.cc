@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,12 @@
 
 namespace stampede::harness {
 namespace {
+
+// A count only views its name, and the checks of a part keep it while they add up their groups.
+std::string_view Lasting(std::string name) {
+  thread_local std::set<std::string> names;
+  return *names.insert(std::move(name)).first;
+}
 
 std::unique_ptr<Rule> NewLinearizableRule(const WorkloadSpec& workload) {
   switch (workload.kind) {
@@ -307,7 +314,7 @@ bool Judge::is_beyond_history() const {
 void Judge::CountSuccesses(WorkloadKind workload, stampede::internal::JudgedSink sink) const {
   const auto report = [&](std::string_view kind) {
     const Successes tally = state_ == nullptr ? Successes() : state_->Of(kind);
-    sink(tally.AsJudged("successful-" + std::string(kind), /*is_required=*/true));
+    sink(tally.AsJudged(Lasting("successful-" + std::string(kind)), /*is_required=*/true));
   };
   for (const OperationType type : TypesOf(workload)) report(EnumName(type));
   if (HasTransactions(workload)) report(kMixedTxn);
@@ -317,7 +324,7 @@ void Judge::CountSuccesses(WorkloadKind workload, stampede::internal::JudgedSink
   for (const std::string_view drawn : kDrawnKeys) {
     const std::string key(drawn);
     const Successes tally = state_ == nullptr ? Successes() : state_->AnswersOf(key);
-    sink(tally.AsJudged("answers-for-" + key, /*is_required=*/true));
+    sink(tally.AsJudged(Lasting("answers-for-" + key), /*is_required=*/true));
   }
 }
 
