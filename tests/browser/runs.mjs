@@ -14,7 +14,7 @@ export class RunWriter {
       label: '', protocol: 'vsr', title: 'Viewstamped Replication', replicas, clients, seed: '18446744073709551615',
       facts: [{name: 'defect', value: 'made-up', usual: false}, {name: 'heartbeat', value: '10 ms', usual: true}],
       commands: [{does: 'Replay it', line: 'stampede replay 123 --defect made-up'}],
-      names: {messages: [], timers: ['view'], marks: ['view change started'], faults: ['cut']},
+      names: {nodes: Array.from({length: this.nodes}, (_, node) => (node < replicas ? `r${node}` : `c${node - replicas}`)), messages: [], timers: ['view'], marks: ['view change started'], faults: ['cut']},
       invariants: [
         {name: 'log-agreement', claim: 'All replicas execute the same operation in the same place of the log.'},
         {name: 'quorum-durability', claim: 'What is committed is held by a majority.'},
