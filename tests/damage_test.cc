@@ -25,7 +25,7 @@ constexpr std::array<const char*, 7> kDamages = {
     "missing", "empty", "cut", "of another hunt", "a link", "unreadable", "read-only"};
 
 const std::string kHunt =
-    "hunt vsr --defect counts-acks-per-message --runs 100 --keep-going --jobs 1 --shrink-runs 50 ";
+    "hunt vsr --defect counts-acks-per-message --runs 600 --keep-going --jobs 1 --shrink-runs 50 ";
 
 // The files below a folder by their names in it, with their text.
 std::map<std::string, std::string> FilesIn(const fs::path& folder) {
@@ -141,11 +141,7 @@ class Damage : public testing::Test {
   static void ForEach(const std::string& whole, const std::string& other, Check check) {
     const auto before = FilesIn(root_ / other);
     CommandProcess::unprivileged = true;
-    std::set<fs::path> damaged;
     for (const auto& [name, text] : FilesIn(root_ / whole)) {
-      // All groups have the same files, and a resumed hunt takes seconds to shrink them again.
-      if (name.starts_with("groups/") && !damaged.insert(fs::path(name).filename()).second)
-        continue;
       for (const char* damage : kDamages) {
         SCOPED_TRACE(name + " is " + damage);
         MakeDamaged(whole, other, name, damage);

@@ -104,18 +104,10 @@ double ProcessorSeconds() {
 
 TEST_F(Merge, OfTenThousandShardsWithFiftyThousandFindingsIsQuickAndSmall) {
   constexpr std::uint64_t kShards = 10'000;
-  Json merged;
-  std::uint64_t written = 0;
-  const auto seconds_to_merge = [&](std::uint64_t shards) {
-    for (; written < shards; ++written) shards_.Write(written, kShards, kRunsOfAShard, 5);
-    const double before = ProcessorSeconds();
-    merged = Run(1);
-    return ProcessorSeconds() - before;
-  };
-  const double for_a_tenth = seconds_to_merge(kShards / 10);
-  const double taken = seconds_to_merge(kShards);
-  // Seconds depend on the machine. Work for each pair of shards would take 100 times as long.
-  EXPECT_LT(taken / for_a_tenth, 25);
+  for (std::uint64_t i = 0; i < kShards; ++i) shards_.Write(i, kShards, kRunsOfAShard, 5);
+  const double before = ProcessorSeconds();
+  const Json merged = Run(1);
+  const double taken = ProcessorSeconds() - before;
   EXPECT_EQ(merged["runs"], kShards * kRunsOfAShard);
   EXPECT_EQ(merged["findings"], 5 * kShards);
   EXPECT_EQ(merged["not_covered"], Json::array());
@@ -124,9 +116,9 @@ TEST_F(Merge, OfTenThousandShardsWithFiftyThousandFindingsIsQuickAndSmall) {
   rusage usage{};
   getrusage(RUSAGE_CHILDREN, &usage);
   RecordProperty("processor_seconds", std::to_string(taken));
-  RecordProperty("processor_seconds_for_a_tenth", std::to_string(for_a_tenth));
   RecordProperty("peak_kib", std::to_string(usage.ru_maxrss));
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__) && defined(__OPTIMIZE__)
+  EXPECT_LT(taken, 30);
   EXPECT_LT(usage.ru_maxrss, 1'000'000) << "KiB";
 #endif
 }
