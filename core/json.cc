@@ -1,42 +1,50 @@
 #include "stampede/core/json.h"
 
-#include <set>
+#include <iterator>
+#include <map>
 #include <utility>
 #include <vector>
 
 namespace stampede {
 namespace {
 
-// A SAX handler that rejects input which the library would accept. It stops at the first error.
-class Strictness final : public nlohmann::json_sax<Json> {
+// Builds a value, and rejects input which the library would accept. It stops at the first error.
+// The library's own builder takes quadratic time: an ordered object searches its keys one by one.
+class StrictBuilder final : public nlohmann::json_sax<Json> {
  public:
-  // The error message; empty if the text is valid.
-  const std::string& complaint() const { return complaint_; }
-
-  bool null() override { return true; }
-  bool boolean(bool) override { return true; }
-  bool number_integer(number_integer_t) override { return true; }
-  bool number_unsigned(number_unsigned_t) override { return true; }
-  bool number_float(number_float_t, const string_t&) override { return true; }
-  bool string(string_t&) override { return true; }
-  bool binary(binary_t&) override { return true; }
-  bool start_object(std::size_t) override {
-    keys_.emplace_back();
-    return Deeper();
+  absl::StatusOr<Json> Result() && {
+    if (!complaint_.empty()) return absl::InvalidArgumentError(complaint_);
+    return std::move(values_.back());
   }
+
+  bool null() override { return Add(nullptr); }
+  bool boolean(bool value) override { return Add(value); }
+  bool number_integer(number_integer_t value) override { return Add(value); }
+  bool number_unsigned(number_unsigned_t value) override { return Add(value); }
+  bool number_float(number_float_t value, const string_t&) override { return Add(value); }
+  bool string(string_t& value) override { return Add(value); }
+  bool binary(binary_t& value) override { return Add(value); }
+  bool start_object(std::size_t) override { return Deeper(); }
   bool key(string_t& key) override {
-    return keys_.back().insert(key).second ||
+    Open& object = open_.back();
+    return object.keys.try_emplace(key, object.keys.size()).second ||
            Refuse("the key '" + key + "' stands twice in one object");
   }
   bool end_object() override {
-    keys_.pop_back();
-    --depth_;
-    return true;
+    const Open& object = open_.back();
+    in_order_.resize(object.keys.size());
+    for (const auto& [key, index] : object.keys) in_order_[index] = &key;
+    Json::object_t members;
+    members.reserve(in_order_.size());
+    for (const std::string* key : in_order_) {
+      members.emplace_back(*key, std::move(values_[object.first + members.size()]));
+    }
+    return Close(std::move(members));
   }
   bool start_array(std::size_t) override { return Deeper(); }
   bool end_array() override {
-    --depth_;
-    return true;
+    const auto first = values_.begin() + static_cast<std::ptrdiff_t>(open_.back().first);
+    return Close(Json::array_t(std::move_iterator(first), std::move_iterator(values_.end())));
   }
   bool parse_error(std::size_t, const std::string&,
                    const nlohmann::detail::exception& error) override {
@@ -52,30 +60,44 @@ class Strictness final : public nlohmann::json_sax<Json> {
   }
 
  private:
+  // An object or a list whose end has not come yet.
+  struct Open {
+    std::size_t first = 0;                    // of its members, in values_
+    std::map<std::string, std::size_t> keys;  // each with its position in the object
+  };
+
+  bool Add(Json value) {
+    values_.push_back(std::move(value));
+    return true;
+  }
   bool Deeper() {
-    constexpr int kDeepest = 64;
-    return ++depth_ <= kDeepest || Refuse("it nests more than 64 deep");
+    constexpr std::size_t kDeepest = 64;
+    open_.push_back({values_.size(), {}});
+    return open_.size() <= kDeepest || Refuse("it nests more than 64 deep");
+  }
+  bool Close(Json whole) {
+    values_.resize(open_.back().first);
+    open_.pop_back();
+    return Add(std::move(whole));
   }
   bool Refuse(std::string complaint) {
     complaint_ = std::move(complaint);
     return false;
   }
 
-  int depth_ = 0;
-  std::vector<std::set<std::string>> keys_;
+  std::vector<Open> open_;
+  std::vector<Json> values_;
+  std::vector<const std::string*> in_order_;  // a member, so that its memory is used again
   std::string complaint_;
 };
 
 }  // namespace
 
 absl::StatusOr<Json> ParseJson(std::string_view text, bool comments) {
-  // Parses twice, because the library's parser takes quadratic time when it is given a callback.
-  Strictness strictness;
-  Json::sax_parse(text.begin(), text.end(), &strictness, nlohmann::detail::input_format_t::json,
+  StrictBuilder builder;
+  Json::sax_parse(text.begin(), text.end(), &builder, nlohmann::detail::input_format_t::json,
                   /*strict=*/true, /*ignore_comments=*/comments);
-  if (!strictness.complaint().empty()) return absl::InvalidArgumentError(strictness.complaint());
-  return Json::parse(text.begin(), text.end(), nullptr, /*allow_exceptions=*/false,
-                     /*ignore_comments=*/comments);
+  return std::move(builder).Result();
 }
 
 std::string JsonLine(const Json& json) {

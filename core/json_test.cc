@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <ostream>
+#include <random>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -119,6 +121,44 @@ TEST(Json, DeepNestingIsRefusedNotFollowed) {
 TEST(Json, InAnotherEncodingIsRefusedByItsCause) {
   EXPECT_EQ(std::string(ParseJson("{\n\"title\": \"caf\xE9\"}").status().message()),
             "not UTF-8 in line 2, column 15: was the file saved in Windows-1252? Save it as UTF-8");
+}
+
+// Sets `twice` if some object has a key twice.
+std::string RandomJsonText(std::mt19937& random, int depth, bool& twice) {
+  constexpr std::array kScalars = {
+      "null", "true", "false", "-7", "18446744073709551615", "1.5e3", R"("")", R"("caf\u00e9\n")"};
+  if (depth == 0 || random() % 3 == 0) return kScalars[random() % kScalars.size()];
+  const bool object = random() % 2 == 0;
+  std::set<std::string> keys;
+  std::string members;
+  for (auto left = random() % 5; left > 0; --left) {
+    if (object) {
+      const std::string key = '"' + std::string(random() % 30, 'k') + "\":";
+      twice |= !keys.insert(key).second;
+      members += key;
+    }
+    members += RandomJsonText(random, depth - 1, twice) + (left > 1 ? "," : "");
+  }
+  return object ? "{" + members + "}" : "[" + members + "]";
+}
+
+TEST(ParseJson, AgreesWithTheLibraryButForKeysThatStandTwice) {
+  int accepted = 0;
+  int repeated = 0;
+  for (unsigned seed = 0; seed < 2000; ++seed) {
+    std::mt19937 random(seed);
+    bool twice = false;
+    std::string text = RandomJsonText(random, 4, twice);
+    if (seed % 5 == 0) text.resize(random() % text.size());
+    const auto ours = ParseJson(text);
+    ASSERT_EQ(ours.ok(), Json::accept(text) && !twice) << text;
+    repeated += twice ? 1 : 0;
+    if (!ours.ok()) continue;
+    ++accepted;
+    ASSERT_EQ(ours->dump(), Json::parse(text).dump());
+  }
+  EXPECT_GT(accepted, 1000);
+  EXPECT_GT(repeated, 100);
 }
 
 }  // namespace

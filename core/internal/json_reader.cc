@@ -26,6 +26,10 @@ class JsonReader final : public ValueReader {
     if (Expect(here().is_boolean(), "true or false")) value = here().get<bool>();
   }
   bool Integer(std::int64_t least, std::uint64_t most, std::uint64_t& value) override {
+    if (here().is_number_unsigned() && here().get<std::uint64_t>() <= most) {
+      value = here().get<std::uint64_t>();
+      return status_.ok();
+    }
     std::string text;
     if (here().is_number_integer()) text = here().dump();
     if (here().is_string()) text = here().get<std::string>();

@@ -52,7 +52,8 @@ absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
                         const std::atomic<bool>* stop) {
   std::string findings;
   for (const RecordedFinding& finding : merged.findings) {
-    findings += JsonLine(ToJson(finding)) + "\n";
+    findings += internal::WrittenAsText([&](auto& out) { internal::WriteValue(out, finding); });
+    findings += '\n';
   }
   HuntState state = merged.state;
   state.hunt = HuntId(merged.hunt, true);
