@@ -17,6 +17,10 @@ stampede_library(node APART PIC
   DEPENDS
     stampede::json)
 target_include_directories(stampede_node SYSTEM PUBLIC $<BUILD_INTERFACE:${STAMPEDE_ASIO_INCLUDE_DIR}>)
+if(STAMPEDE_SANITIZE MATCHES "thread")
+  # TSan does not model fences, so gcc warns of those around asio's handlers.
+  target_compile_definitions(stampede_node PUBLIC $<BUILD_INTERFACE:ASIO_DISABLE_FENCED_BLOCK>)
+endif()
 
 stampede_test(node_test
   SOURCES identity_test.cc server_test.cc versions_test.cc internal/disks_test.cc
