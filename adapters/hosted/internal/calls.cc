@@ -229,6 +229,16 @@ STAMPEDE_DEFINE(random_device, kRandom)
 STAMPEDE_DEFINE_WITH_LIST(execl, execv)
 STAMPEDE_DEFINE_WITH_LIST(execlp, execvp)
 STAMPEDE_DEFINE_WITH_LIST(execle, execve)
+
+#ifdef __GLIBC__
+// The atexit of glibc calls __cxa_atexit, which is watched. ThreadSanitizer brings its own, which
+// would keep a node's function and run it for real.
+extern "C" int __cxa_atexit(void (*)(void*), void*, void*) noexcept;
+extern "C" [[gnu::visibility("hidden")]] void* __dso_handle;
+extern "C" [[gnu::weak]] int atexit(void (*function)()) noexcept {
+  return __cxa_atexit(reinterpret_cast<void (*)(void*)>(function), nullptr, __dso_handle);
+}
+#endif
 // NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier)
 
 }  // namespace stampede::hosted::internal
