@@ -275,10 +275,14 @@ void Vsr::Vary(std::uint64_t key, Cluster<Vsr>& cluster, const FixedSettings& fi
   constexpr std::int64_t kSlowest = 20'000;
   const std::int64_t beats = Between(Draw(key, 2), 2, 6);
   if (!fixed.Has("heartbeat")) {
+    // A view change that has lost a message waits for `resend`, so the drawn timers must fit a
+    // fixed one. A drawn one is at most ten heartbeats too.
+    const Duration least = Duration(fixed.Has("resend") ? config.resend.microseconds() / 10 : 0);
     config.heartbeat =
         fixed.Has("view_timeout")
             ? Microseconds(std::max<std::int64_t>(1, config.view_timeout.microseconds() / beats))
-            : std::max(Microseconds(Between(Draw(key, 1), 4'000, kSlowest)), fixed.latency * 2);
+            : std::max(
+                  {Microseconds(Between(Draw(key, 1), 4'000, kSlowest)), fixed.latency * 2, least});
   }
   if (!fixed.Has("view_timeout"))
     config.view_timeout = std::max(config.heartbeat, fixed.latency * 2) * beats;
