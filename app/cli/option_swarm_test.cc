@@ -180,6 +180,17 @@ TEST_P(OptionSwarmTest, EachOptionChangesTheRunsOrTheCommandSaysWhyNot) {
   }
 }
 
+TEST(OptionSwarm, VsrDrawsTimersThatFitASlowResend) {
+  const Ended ended = Command("hunt vsr --no-shrink --runs 1000 --seed 1 --set resend=2s");
+  EXPECT_EQ(ended.code, 0) << ended.out;
+}
+
+TEST(OptionSwarm, ABacklogOfRetriesIsNoStorm) {
+  const Ended ended =
+      Command("hunt abd --no-shrink --runs 40 --seed 930 --ordered --set client_retry=10us");
+  EXPECT_EQ(ended.code, 0) << ended.out;
+}
+
 INSTANTIATE_TEST_SUITE_P(Shipped, OptionSwarmTest, testing::Values("vsr", "raft", "abd"),
                          [](const auto& test) { return std::string(test.param); });
 

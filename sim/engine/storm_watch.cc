@@ -14,12 +14,26 @@ constexpr int kNumberBits = 32;
 
 StormWatch::Sees StormWatch::Watch(std::uint64_t step, std::uint64_t input) {
   if (end_ == 0) end_ = step + multiple_ * std::max(step, least_);
-  if (step + kCounted <= end_) return Sees::kNothing;
-  ++times_[input >> kNumberBits];
-  if (step < end_) return Sees::kItComing;
-  if (extended_ || !IsDrivenByTimers()) return Sees::kIt;
-  extended_ = true;
-  end_ *= kMultipleForTimers;
+  const auto extends = [this] {
+    if (extended_ || !IsDrivenByTimers()) return false;
+    extended_ = true;
+    end_ *= kMultipleForTimers;
+    return true;
+  };
+  // Samples of the earlier steps are judged first. The last steps alone can mislead:
+  //   1. A client retries 15,000 times while its requests are held up.
+  //   2. All answers arrive at once. Hardly any of those steps is a timer's, but they end.
+  if (step + 2 * kCounted <= end_) {
+    if (step > end_ / 20) ++times_[input >> kNumberBits];  // a usual run ends before it allocates
+    return Sees::kNothing;
+  }
+  if (step + kCounted <= end_) {
+    extends();
+  } else {
+    ++times_[input >> kNumberBits];
+    if (step < end_) return Sees::kItComing;
+    if (!extends()) return Sees::kIt;
+  }
   times_.clear();
   return Sees::kNothing;
 }
@@ -27,10 +41,12 @@ StormWatch::Sees StormWatch::Watch(std::uint64_t step, std::uint64_t input) {
 bool StormWatch::IsDrivenByTimers() const {
   constexpr std::uint64_t kMostStepsOfATimer = 30;
   std::uint64_t timers = 0;
+  std::uint64_t all = 0;
   for (const auto& [name, times] : times_) {
+    all += times;
     if (static_cast<NameKind>(name >> (56 - kNumberBits)) == NameKind::kTimer) timers += times;
   }
-  return timers * kMostStepsOfATimer >= kCounted;
+  return timers > 0 && timers * kMostStepsOfATimer >= all;
 }
 
 std::vector<std::string> StormWatch::Describe(const Vocabulary& vocabulary) const {
