@@ -49,6 +49,10 @@ struct Depot {
     Size size = Size::kSmall;
     STAMPEDE_FIELDS(Crate, weight, size)
   };
+  // With this member gcc too denies that Crate has a default constructor: see internal::HasDefault.
+  struct Stack {
+    std::pair<Crate, int> crates;
+  };
   struct Order {
     std::optional<Crate> crate;
     STAMPEDE_FIELDS(Order, crate)
@@ -146,6 +150,24 @@ TEST(OwnTypes, AFieldThatMayComeDoesNot) {
               testing::Contains(HasSubstr("by_name.tae.weight did not exist")));
   EXPECT_EQ(RunInDepot(R"({"check": "office.grid.size == 3 and office.grid.2.1 == 7"})").failure,
             "");
+}
+
+struct Yard {
+  std::vector<std::pair<Depot::Crate, int>> rows;
+  std::vector<std::variant<Depot::Crate, Depot::Order>> goods;
+  STAMPEDE_FIELDS(Yard, rows, goods)
+};
+
+TEST(OwnTypes, TheFieldsInAPairOrVariantWithoutADefaultAreKnown) {
+  const auto may_exist = [](std::string_view path) {
+    return internal::WhyNeverAField([](auto& out) { internal::WriteValue(out, Yard()); }, path, "",
+                                    [](const auto&) { return absl::OkStatus(); })
+        .empty();
+  };
+  for (const std::string crate : {"rows.0.0", "goods.0", "goods.0.crate"}) {
+    EXPECT_TRUE(may_exist(crate + ".weight")) << crate;
+    EXPECT_FALSE(may_exist(crate + ".wieght")) << crate;
+  }
 }
 
 struct HostOfAPart {

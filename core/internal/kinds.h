@@ -72,6 +72,36 @@ concept SortedMap = SortedContainer<T> && requires {
   typename T::mapped_type;
 };
 
+namespace internal {
+
+// std::default_initializable can be wrong for a struct with member initializers that is nested in a
+// protocol. A std::pair, variant or optional of it evaluates the trait while the protocol is still
+// incomplete, and the compiler keeps that "false".
+template <class T>
+concept HasDefault = requires {
+  T();
+};
+
+// emplace() without arguments depends on the same trait.
+template <class T>
+T& EmplaceDefault(std::optional<T>& value) {
+  if constexpr (std::is_constructible_v<T>) {
+    return value.emplace();
+  } else {
+    return value.emplace(T());
+  }
+}
+template <std::size_t kIndex, class Variant>
+auto& EmplaceDefault(Variant& value) {
+  using T = std::variant_alternative_t<kIndex, Variant>;
+  if constexpr (std::is_constructible_v<T>) {
+    return value.template emplace<kIndex>();
+  } else {
+    return value.template emplace<kIndex>(T());
+  }
+}
+
+}  // namespace internal
 }  // namespace stampede
 
 #endif  // STAMPEDE_CORE_INTERNAL_KINDS_H_

@@ -67,13 +67,13 @@ constexpr bool MeetsContract() {
   } else if constexpr (!(requires { typename P::Replica; })) {
     static_assert(kNever, "a protocol needs a type Replica, the state of one node");
     return false;
-  } else if constexpr (!(std::default_initializable<typename P::Replica>)) {
+  } else if constexpr (!(HasDefault<typename P::Replica>)) {
     static_assert(kNever, "Replica must be default constructible");
     return false;
-  } else if constexpr (!(std::default_initializable<ConfigOf<P>>)) {
+  } else if constexpr (!(HasDefault<ConfigOf<P>>)) {
     static_assert(kNever, "Config must be default constructible");
     return false;
-  } else if constexpr (!(std::default_initializable<DurableOf<P>>)) {
+  } else if constexpr (!(HasDefault<DurableOf<P>>)) {
     static_assert(kNever, "Durable must be default constructible");
     return false;
   } else if constexpr (!(TimerKinds<TimerOf<P>>::kIsValid)) {
@@ -97,7 +97,7 @@ constexpr bool MeetsContract() {
   } else if constexpr (!(NamedEnum<StatusOf<P>>)) {
     static_assert(kNever, "Status must be an enum with EnumNames beside it (core/enum_names.h)");
     return false;
-  } else if constexpr (!(std::default_initializable<ClientOf<P>>)) {
+  } else if constexpr (!(HasDefault<ClientOf<P>>)) {
     static_assert(kNever, "Client must be default constructible");
     return false;
   } else if constexpr (!(!kHasClient<P> || requires { typename P::Operation; })) {

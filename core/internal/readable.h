@@ -38,7 +38,7 @@ constexpr bool IsReadable() {
   } else if constexpr (requires { typename T::ReadFrom; }) {
     return IsReadable<typename T::ReadFrom, Owners...>();
   } else if constexpr (
-      !std::is_default_constructible_v<T> || !std::is_move_assignable_v<T> ||
+      !HasDefault<T> || !std::is_move_assignable_v<T> ||
       requires(const T& value) { value.AsData(); } ||
       requires(const T& value, ValueWriter& out) { value.WriteData(out); }) {
     return false;

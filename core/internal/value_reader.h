@@ -78,7 +78,7 @@ template <class Variant, std::size_t... kIndex>
 void ReadAlternative(ValueReader& in, Variant& value, std::index_sequence<kIndex...>) {
   std::size_t index = 0;
   if (!in.EnterAlternative(kAlternativeNames<Variant>, index)) return;
-  ((index == kIndex ? ReadPart(true, in, value.template emplace<kIndex>()) : void()), ...);
+  ((index == kIndex ? ReadPart(true, in, EmplaceDefault<kIndex>(value)) : void()), ...);
 }
 
 template <class Map>
@@ -138,7 +138,7 @@ template <class T>
     value.Assign(data);
   } else if constexpr (kIsOptional<T>) {
     value.reset();
-    if (!in.IsNull()) ReadValue(in, value.emplace());
+    if (!in.IsNull()) ReadValue(in, EmplaceDefault(value));
   } else if constexpr (kIsVariant<T>) {
     ReadAlternative(in, value, std::make_index_sequence<std::variant_size_v<T>>());
   } else if constexpr (kIsTuple<T> || kIsArray<T>) {

@@ -137,18 +137,37 @@ template <class T>
 void WriteValue(ValueWriter& out, const T& value);
 
 template <class T>
-[[gnu::noinline]] void WriteDefault(ValueWriter& out) {
-  if constexpr (std::default_initializable<T>) {
-    WriteValue(out, T());
-  } else if (!out.Skips()) {
-    out.WritesItself();  // nothing is known of the type
-    out.Null();
-  }
-}
+[[gnu::noinline]] void WriteDefault(ValueWriter& out);
 
 template <class... Types>
 void WriteDefaultAmong(const std::variant<Types...>*, std::size_t index, ValueWriter& out) {
   ((index-- == 0 ? WriteDefault<Types>(out) : void()), ...);
+}
+
+template <template <class...> class Tuple, class... Types>
+void WriteDefaultParts(const Tuple<Types...>*, ValueWriter& out) {
+  (WriteDefault<std::remove_cvref_t<Types>>(out), ...);
+}
+
+template <class T>
+void WriteDefault(ValueWriter& out) {
+  if constexpr (HasDefault<T>) {
+    WriteValue(out, T());
+  } else if (out.Skips()) {
+    return;
+  } else if constexpr (kIsTuple<T>) {
+    out.BeginList();
+    WriteDefaultParts(static_cast<T*>(nullptr), out);
+    out.End();
+  } else if constexpr (kIsVariant<T>) {
+    const std::size_t index = out.Choose(kAlternativeNames<T>, 0);
+    out.BeginAlternative(kAlternativeNames<T>[index], index);
+    WriteDefaultAmong(static_cast<T*>(nullptr), index, out);
+    out.End();
+  } else {
+    out.WritesItself();  // nothing is known of the type
+    out.Null();
+  }
 }
 
 template <class T>

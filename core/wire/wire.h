@@ -237,7 +237,7 @@ void DecodeScalar(WireReader& in, T& value) {
 template <class Variant, std::size_t... kIndex>
 void DecodeAlternative(WireReader& in, Variant& value, std::index_sequence<kIndex...>) {
   const std::uint64_t index = in.Unsigned(sizeof...(kIndex) - 1);
-  ((index == kIndex ? Decode(in, value.template emplace<kIndex>()) : void()), ...);
+  ((index == kIndex ? Decode(in, EmplaceDefault<kIndex>(value)) : void()), ...);
 }
 
 }  // namespace internal
@@ -304,7 +304,7 @@ void Decode(WireReader& in, T& value) {
     WithFields(value, [&](auto&... field) { (Decode(in, field), ...); });
   } else if constexpr (kIsOptional<T>) {
     value.reset();
-    if (in.Unsigned(1) == 1) Decode(in, value.emplace());
+    if (in.Unsigned(1) == 1) Decode(in, internal::EmplaceDefault(value));
   } else if constexpr (kIsVariant<T>) {
     internal::DecodeAlternative(in, value, std::make_index_sequence<std::variant_size_v<T>>());
   } else if constexpr (kIsTuple<T>) {

@@ -9,6 +9,8 @@
 
 #include "gtest/gtest.h"
 #include "stampede/core/disk.h"
+#include "stampede/core/internal/readable.h"
+#include "stampede/core/json.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/schema.h"
 
@@ -51,6 +53,31 @@ template <class T>
 bool IsReadAs(const std::string& bytes, const WireScene& scene = {}) {
   T read{};
   return DecodeAll(bytes, read, scene);
+}
+
+// The standard traits deny that Stamp has a default constructor: see internal::HasDefault.
+struct Post {
+  struct Stamp {
+    int cents = 1;
+    STAMPEDE_FIELDS(Stamp, cents)
+  };
+  struct Sheet {
+    std::pair<Stamp, int> stamps;
+  };
+  struct Letter {
+    std::optional<Stamp> front;
+    std::variant<std::monostate, Stamp> back;
+    STAMPEDE_FIELDS(Letter, front, back)
+  };
+};
+
+TEST(Wire, ReadsANestedStructWithInitializersAsJsonDoes) {
+  const Post::Letter letter{Post::Stamp{5}, Post::Stamp{7}};
+  EXPECT_TRUE(ComesBack(letter));
+  EXPECT_TRUE(internal::IsReadable<Post::Letter>());
+  Post::Letter read;
+  ASSERT_TRUE(FromJson(ToJson(letter), read).ok());
+  EXPECT_EQ(read, letter);
 }
 
 TEST(Wire, HasTheBytesOfVersion1) {

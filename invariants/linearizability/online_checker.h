@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/kinds.h"
 #include "stampede/core/run_position.h"
 #include "stampede/invariants/linearizability/internal/timeline.h"
 #include "stampede/invariants/linearizability/model.h"
@@ -52,8 +53,7 @@ class OnlineChecker {
   using State = typename M::State;
   using Operation = typename M::Operation;
   using Observation = typename M::Observation;
-  static_assert(std::is_default_constructible_v<Operation> &&
-                    std::is_default_constructible_v<Observation>,
+  static_assert(stampede::internal::HasDefault<Operation> && internal::HasDefault<Observation>,
                 "give the model's Operation and Observation a default constructor");
 
   OnlineChecker() requires std::is_default_constructible_v<M> : OnlineChecker(M()) {}

@@ -162,7 +162,7 @@ class ProtocolValues final : public AnyValues {
   }
   template <class Type>
   static void WriteDefault([[maybe_unused]] ValueWriter& out) {
-    if constexpr (std::default_initializable<Type>) WriteValue(out, Type());
+    if constexpr (internal::HasDefault<Type>) WriteValue(out, Type());
   }
 
   template <class Event>

@@ -52,8 +52,8 @@ void Spoil(T& value) {
     SpoilString(bytes);
     value = Payload(std::move(bytes));
   } else if constexpr (kIsOptional<T>) {
-    if constexpr (std::default_initializable<typename T::value_type>) {
-      Spoil(value.has_value() ? *value : value.emplace());
+    if constexpr (HasDefault<typename T::value_type>) {
+      Spoil(value.has_value() ? *value : EmplaceDefault(value));
     }
   } else if constexpr (kIsVariant<T>) {
     Visit(all, value);
