@@ -235,8 +235,8 @@ STAMPEDE_DEFINE_WITH_LIST(execle, execve)
 // would keep a node's function and run it for real.
 extern "C" int __cxa_atexit(void (*)(void*), void*, void*) noexcept;
 extern "C" [[gnu::visibility("hidden")]] void* __dso_handle;
-extern "C" [[gnu::weak]] int atexit(void (*function)()) noexcept {
-  return __cxa_atexit(reinterpret_cast<void (*)(void*)>(function), nullptr, __dso_handle);
+extern "C" [[gnu::weak]] int atexit(void (*func)()) noexcept {
+  return __cxa_atexit(reinterpret_cast<void (*)(void*)>(func), nullptr, __dso_handle);
 }
 #endif
 // NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier)
