@@ -25,7 +25,7 @@ using testing::HasSubstr;
 // Its text shows only how many bytes it has.
 struct Parcel {
   std::string bytes;
-  friend bool operator==(const Parcel&, const Parcel&) = default;
+  bool operator==(const Parcel&) const = default;
   void AddTo(Hasher& hasher) const { hasher.Add(std::string_view(bytes)); }
   std::string ToString() const { return std::to_string(bytes.size()) + " bytes"; }
 };
