@@ -388,8 +388,10 @@ class DeadSet {
                 const Bits& used) const {
     for (std::size_t i = hash & Mask(); slots_[i] != 0; i = (i + 1) & Mask()) {
       const Record& record = records_[slots_[i] - 1];
-      if (record.hash == hash && record.is.frontier == frontier && record.is.state == state &&
-          record.is.placed == placed && record.is.used.IsSubsetOf(used)) {
+      // Many records can differ only in `used`, and a user's state may be slow to compare.
+      if (record.hash == hash && record.is.used.IsSubsetOf(used) &&
+          record.is.frontier == frontier && record.is.placed == placed &&
+          record.is.state == state) {
         return true;
       }
     }
