@@ -53,7 +53,7 @@ class OnlineChecker {
   using State = typename M::State;
   using Operation = typename M::Operation;
   using Observation = typename M::Observation;
-  static_assert(stampede::internal::HasDefault<Operation> && internal::HasDefault<Observation>,
+  static_assert(internal::HasDefault<Operation> && internal::HasDefault<Observation>,
                 "give the model's Operation and Observation a default constructor");
 
   OnlineChecker() requires std::is_default_constructible_v<M> : OnlineChecker(M()) {}
