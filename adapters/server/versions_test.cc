@@ -103,6 +103,34 @@ TEST_F(Upgrade, ReplaysWithoutStartsThatHadOtherSettings) {
   EXPECT_GT(ReplayMail(cluster_.options.record), 15);
 }
 
+// The same program, built with releases of Stampede that changed the steps of its protocol.
+template <std::uint32_t kOwn, std::uint32_t kEarlier>
+struct Rebuilt : FirstRelease {
+  static constexpr std::uint32_t kBehaviour = kOwn;
+  static constexpr std::uint32_t kEarlierPeerBehaviours = kEarlier;
+};
+
+// r1 calls r0. Neither Exact4 nor Exact5 takes another behaviour.
+TEST_F(Upgrade, ToAReleaseThatTakesEarlierBehavioursNeedsNoVersion) {
+  using Exact4 = Mail<Rebuilt<4, 0>>;
+  using Exact5 = Mail<Rebuilt<5, 0>>;
+  using Later = Mail<Rebuilt<5, 1>>;
+  ASSERT_TRUE(Restart<Exact4>(0).ok() && Restart<Later>(1).ok());
+  EXPECT_EQ(Post("a"), "a");
+  ASSERT_TRUE(Restart<Exact5>(0).ok());
+  EXPECT_EQ(Post("b"), "b");
+  ASSERT_TRUE(Restart<Later>(0).ok() && Restart<Exact4>(1).ok());
+  EXPECT_EQ(Post("c"), "c");
+  ASSERT_TRUE(Restart<Exact5>(1).ok());
+  EXPECT_EQ(Post("d"), "d");
+  ASSERT_TRUE(Restart<Later>(1).ok());
+  EXPECT_EQ(Post("e"), "e");
+
+  replicas_ = {};
+  cluster_.KillAll();
+  EXPECT_GT(ReplayMail(cluster_.options.record), 30);
+}
+
 TEST(AsVersion, CountsFromOne) {
   ServerOptions options;
   const char* const words[] = {"server", "--as-version=1", "--as-version=0"};
@@ -135,6 +163,15 @@ TEST(PeersOfVersions, TalkOnlyToNeighboursWithTheSameOlderFields) {
   EXPECT_THAT(WhyNot(second, first), HasSubstr("has dropped the older"));
   second.cluster.config = R"({"stamp":8})";
   EXPECT_THAT(WhyNot(third, second), HasSubstr("config.stamp is 8 there"));
+}
+
+TEST(PeersOfOneVersion, AreRefusedIfTheirBehaviourIsTooEarlyOrLater) {
+  const auto own = FactsOfMail<Mail<Rebuilt<5, 1>>>();
+  auto other = own;
+  for (const std::uint32_t behaviour : {3U, 6U}) {
+    other.cluster.behaviour = behaviour;
+    EXPECT_THAT(WhyNot(own, other), HasSubstr("behaviour is"));
+  }
 }
 
 TEST(FieldOfNoVersion, IsRefusedAtTheStart) {

@@ -125,6 +125,9 @@ struct Composed : Own {
 
   static constexpr std::uint32_t kBehaviour =
       internal::BehaviourOf<Own>() + (internal::BehaviourOf<typename Parts::Protocol>() + ...);
+  static constexpr std::uint32_t kEarlierPeerBehaviours =
+      internal::EarlierPeerBehavioursOf<Own>() +
+      (internal::EarlierPeerBehavioursOf<typename Parts::Protocol>() + ...);
   static constexpr auto kHighlights = Types::Highlights();
 
   template <class P, class Node>

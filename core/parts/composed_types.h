@@ -67,6 +67,12 @@ constexpr std::uint32_t BehaviourOf() {
   return 0;
 }
 
+template <class P>
+constexpr std::uint32_t EarlierPeerBehavioursOf() {
+  if constexpr (requires { P::kEarlierPeerBehaviours; }) return P::kEarlierPeerBehaviours;
+  return 0;
+}
+
 // Which group's business a message is. A replica may be a member and have a session as well.
 struct PartRoute {
   std::uint8_t group = 0;

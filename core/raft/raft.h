@@ -33,6 +33,8 @@ struct Raft {
   static constexpr std::string_view kName = "raft";
   static constexpr std::string_view kTitle = "Raft";
   static constexpr std::uint32_t kBehaviour = 5;
+  // A server also takes peers of behaviour 4: their leaders only repeat snapshots more often.
+  static constexpr std::uint32_t kEarlierPeerBehaviours = 1;
   static constexpr std::array<std::pair<raft::Mark, std::string_view>, 2> kHighlights = {
       {{raft::Mark::kLed, "elections"}, {raft::Mark::kCommitted, "commits"}}};
 

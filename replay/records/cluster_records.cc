@@ -51,10 +51,13 @@ void NameLeftOut(const SurveyedFile& file, const std::string& why, ClusterRecord
        "Left out: " + file.path + ", a start that met no peer and " + why + "."});
 }
 
-// `cluster` is of a program with the version `newest`.
+// `cluster` is of a program with the version `newest`. The behaviour is no setting: a new release
+// of Stampede may raise it, and the digests show whether a step differs.
 bool HasSettings(const RecordHead& head, const ClusterSettings& cluster, std::uint32_t newest) {
-  return (head.version.newest == newest ? head.cluster : InTermsOf(cluster, head.cluster)) ==
-         cluster;
+  ClusterSettings own =
+      head.version.newest == newest ? head.cluster : InTermsOf(cluster, head.cluster);
+  own.behaviour = cluster.behaviour;
+  return own == cluster;
 }
 
 // False unless the numbers follow those that are there.

@@ -44,6 +44,9 @@ struct HostFacts {
   std::vector<Schemas> schemas;  // of the versions from 1 to the newest, and then with every field
   bool ordered = false;
   std::uint16_t most_outstanding = 1;
+  // Peers may have a kBehaviour that is up to this much lower, since a release of Stampede may
+  // change the steps of a shipped protocol without a new version of the user's.
+  std::uint32_t earlier_peer_behaviours = 0;
 };
 
 // A slot is a place in ServerOptions::nodes.

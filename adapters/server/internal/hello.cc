@@ -54,6 +54,11 @@ Hello HelloOf(const HostFacts& facts, const Incarnation& self, std::uint64_t con
   return {facts.cluster, facts.schemas[std::max(facts.version, 2U) - 2].messages, self, connection};
 }
 
+std::uint32_t BehaviourFor(const HostFacts& facts, const Hello& hello) {
+  const std::uint32_t own = facts.cluster.behaviour, other = hello.cluster.behaviour;
+  return other < own && own - other <= facts.earlier_peer_behaviours ? other : own;
+}
+
 Greeting GreetingOf(const HostFacts& facts, const Identity& self) {
   return {{facts.version, facts.versions.newest},
           facts.schemas[facts.version - 1].messages,
@@ -89,7 +94,8 @@ absl::StatusOr<Hello> ReadHello(std::string_view content) {
 
 std::string WhyNotWith(const HostFacts& facts, const std::vector<NodeId>& nodes, const Hello& hello,
                        const Greeting& greeting) {
-  const ClusterSettings& own = facts.cluster;
+  ClusterSettings own = facts.cluster;
+  own.behaviour = BehaviourFor(facts, hello);
   const bool is_alike = greeting.version.newest == facts.versions.newest;
   std::string why =
       DifferenceOfSettings(own, is_alike ? hello.cluster : InTermsOf(own, hello.cluster));

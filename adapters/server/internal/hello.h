@@ -65,6 +65,9 @@ struct MessageHead {
 };
 
 Hello HelloOf(const HostFacts& facts, const Incarnation& self, std::uint64_t connection);
+// The behaviour that this process must name to the sender of `hello`. That is the sender's if it
+// takes such peers, because an earlier release refuses every behaviour but its own.
+std::uint32_t BehaviourFor(const HostFacts& facts, const Hello& hello);
 Greeting GreetingOf(const HostFacts& facts, const Identity& self);
 // What a process of an earlier release would say.
 Greeting GreetingOf(const Hello& hello);

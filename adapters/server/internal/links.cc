@@ -36,7 +36,8 @@ struct Links::Connection : std::enable_shared_from_this<Connection> {
   bool is_established() const { return awaits == Awaits::kMessage; }
 
   asio::ip::tcp::socket socket;
-  std::optional<std::uint16_t> dialed;  // the replica, if this end has dialed
+  std::optional<std::uint16_t> dialed;     // the replica, if this end has dialed
+  std::optional<std::uint32_t> behaviour;  // of this end's hello, once that is queued
   Awaits awaits = Awaits::kHello;
   Hello hello;                // the peer's
   Identity peer;              // after its greeting
@@ -95,7 +96,8 @@ void Links::Start() {
   const std::uint16_t dialed = first.is_client() ? facts_.cluster.replicas : first.index();
   targets_.reserve(dialed);
   for (std::uint16_t replica = 0; replica < dialed; ++replica) {
-    targets_.push_back({asio::steady_timer(loop_), Lookup(options_.peers[replica])});
+    targets_.push_back(
+        {asio::steady_timer(loop_), Lookup(options_.peers[replica]), facts_.cluster.behaviour});
     Dial(replica);
   }
   if (acceptor_.is_open()) Accept();
@@ -108,10 +110,13 @@ void Links::StartOver() {
 }
 
 Links::Shared Links::Add(asio::ip::tcp::socket socket) {
-  Shared connection = connections_.emplace_back(std::make_shared<Connection>(std::move(socket)));
-  connection->out =
-      FrameOfHello(HelloOf(facts_, owner_.self().process, kGreets + ++connections_made_));
-  return connection;
+  return connections_.emplace_back(std::make_shared<Connection>(std::move(socket)));
+}
+
+void Links::QueueHello(Connection& connection, std::uint32_t behaviour) {
+  Hello hello = HelloOf(facts_, owner_.self().process, kGreets + ++connections_made_);
+  connection.behaviour = hello.cluster.behaviour = behaviour;
+  connection.out = FrameOfHello(hello);
 }
 
 void Links::Accept() {
@@ -126,7 +131,9 @@ void Links::Accept() {
     };
     if (std::ranges::count_if(connections_, is_stranger) >= kMostStrangers)
       Close(**std::ranges::find_if(connections_, is_stranger), "too many have not said hello");
-    Begin(Add(std::move(socket)));
+    const Shared connection = Add(std::move(socket));
+    if (!awaits_callers_) QueueHello(*connection, facts_.cluster.behaviour);
+    Begin(connection);
     Accept();
   });
 }
@@ -145,6 +152,7 @@ void Links::Dial(std::uint16_t replica) {
     return DialLater(replica, target.is_stale ? kLookupPause : options_.reconnect);
   const Shared connection = Add(asio::ip::tcp::socket(loop_));
   connection->dialed = replica;
+  QueueHello(*connection, target.behaviour);
   routes_[replica].connection = connection.get();
   connection->socket.async_connect(
       *target.endpoint, [this, connection](const asio::error_code& error) {
@@ -307,6 +315,16 @@ void Links::TakeHello(Connection& connection, std::string_view content) {
   const std::vector<NodeId>& nodes = connection.hello.process.nodes;
   if (connection.dialed.has_value() && nodes.front() != NodeId::Replica(*connection.dialed))
     return Close(connection, Printable(ShowNodes(nodes)) + " answers there; check --peers");
+  const std::uint32_t behaviour = BehaviourFor(facts_, connection.hello);
+  if (!connection.behaviour.has_value()) {
+    QueueHello(connection, behaviour);
+    Write(connection.shared_from_this());
+    if (connection.is_closed) return;
+  } else if (connection.behaviour != behaviour) {  // the next attempt names the right one
+    connection.dialed ? void(targets_[*connection.dialed].behaviour = behaviour)
+                      : void(awaits_callers_ = true);
+    return Close(connection, "");
+  }
   if (connection.hello.connection < kGreets)
     return TakeGreeting(connection, GreetingOf(connection.hello));
   connection.awaits = Connection::Awaits::kGreeting;

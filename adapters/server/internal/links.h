@@ -89,12 +89,14 @@ class Links final : public Outbox {
   struct Target {
     asio::steady_timer pause;
     Lookup lookup;
+    std::uint32_t behaviour = 0;  // what the next hello to it names
     std::optional<asio::ip::tcp::endpoint> endpoint = std::nullopt;
     bool is_stale = true;  // the endpoint should be looked up again
   };
 
   std::size_t PlaceOf(NodeId node) const;
   Shared Add(asio::ip::tcp::socket socket);
+  void QueueHello(Connection& connection, std::uint32_t behaviour);
   void Accept();
   void Dial(std::uint16_t replica);
   void DialLater(std::uint16_t replica, Duration pause);
@@ -120,6 +122,8 @@ class Links final : public Outbox {
   const HostFacts& facts_;
   Owner& owner_;
   std::uint64_t connections_made_ = 0;
+  // Once a caller of an earlier behaviour has come, callers must say hello first.
+  bool awaits_callers_ = false;
   asio::ip::tcp::acceptor acceptor_;
   asio::steady_timer accept_pause_;
   asio::steady_timer watch_;

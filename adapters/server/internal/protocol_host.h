@@ -77,6 +77,8 @@ class ProtocolHost final : public AnyHost {
                     {},
                     NetworkOf<P>() == Network::kOrdered,
                     MostOutstanding<P>()};
+    if constexpr (requires { P::kEarlierPeerBehaviours; })
+      facts.earlier_peer_behaviours = P::kEarlierPeerBehaviours;
     // The last has every field. The server refuses a program in which it differs from the newest.
     for (std::uint32_t next = 1; next <= kVersions.newest + 1; ++next) {
       const std::uint32_t version = next > kVersions.newest ? kEveryVersion : next;
