@@ -92,13 +92,12 @@ struct Hosted : hosted::internal::ClientsOf<
   using P = std::conditional_t<std::is_void_v<Self>, Hosted, Self>;
   using HostedNode = Node;
 
-  static_assert(
-      !hosted::internal::MistakesRequests<Node>,
-      "no client can call this OnRequest. It takes a const hosted::Request& and a const "
-      "hosted::Operation&, or a const harness::Operation& if the class has a public kWorkload");
-  static_assert(!hosted::internal::HasTaskAsHandler<Node>,
-                "a handler that returns a Task is cancelled at its first wait. Return void, and "
-                "Spawn a task that takes its arguments by value");
+  static constexpr std::string_view kAdapterSlip =
+      hosted::internal::MistakesRequests<Node>
+          ? "No client can call the node's OnRequest, so runs have no clients. It takes a const "
+            "hosted::Request& and a const hosted::Operation&, or a const harness::Operation& if "
+            "the class has a public kWorkload"
+          : "";
 
   static constexpr std::string_view kName = ProtocolName<Node>();
   static constexpr Network kNetwork = NetworkOf<Node>();
@@ -277,7 +276,9 @@ struct Hosted : hosted::internal::ClientsOf<
       if constexpr (hosted::internal::IsKernel<Node>) {
         self.process->node->OnConnection(id);
       } else if constexpr (hosted::internal::TakesStreams<Node>) {
-        self.process->node->OnStream(host.env().sockets().StreamOf(id));
+        Handle(host, [&]() -> decltype(auto) {
+          return self.process->node->OnStream(host.env().sockets().StreamOf(id));
+        });
       }
     });
     // A refused call is the cause of whatever the node has made of its error.
@@ -312,6 +313,19 @@ struct Hosted : hosted::internal::ClientsOf<
     return start;
   }
 
+  // A handler may return a Task, but it cannot wait: its arguments end with the call.
+  template <class Call>
+  static void Handle([[maybe_unused]] hosted::internal::Host& host, const Call& call) {
+    if constexpr (requires { decltype(call())::kIsCancelledIfDropped; }) {
+      const auto task = call();
+      if (task.done()) return static_cast<void>(task.operator co_await().await_resume());
+      host.env().Fail(
+          "a handler never waits: return void, and Spawn a task that takes its arguments by value");
+    } else {
+      call();
+    }
+  }
+
   static void Take(const Receive<P>& receive, hosted::internal::Host& host, Node& taker) {
     ::stampede::internal::Visit(
         [&]<class M>(const M& message) {
@@ -321,12 +335,14 @@ struct Hosted : hosted::internal::ClientsOf<
             TakeSegment(receive.from, message.kKind, message.segment, host, node);
           } else if constexpr (requires { message.bytes; }) {
             const std::size_t type = receive.message.index();
-            node.OnMessage(hosted::Message{receive.from.index(), type, kMessageNames[type],
-                                           message.bytes.view()});
+            const hosted::Message taken{receive.from.index(), type, kMessageNames[type],
+                                        message.bytes.view()};
+            Handle(host, [&]() -> decltype(auto) { return node.OnMessage(taken); });
           } else if constexpr (requires { message.operation; }) {
             if (message.is_taken != nullptr && std::exchange(*message.is_taken, true)) return;
-            node.OnRequest(hosted::Request{receive.from.index(), message.number},
-                           message.operation);
+            const hosted::Request request{receive.from.index(), message.number};
+            Handle(host,
+                   [&]() -> decltype(auto) { return node.OnRequest(request, message.operation); });
           }
         },
         receive.message);
@@ -340,7 +356,8 @@ struct Hosted : hosted::internal::ClientsOf<
     } else if constexpr (hosted::internal::IsKernel<Node>) {
       node.TakeDatagram(from, segment);
     } else if constexpr (hosted::internal::TakesDatagrams<Node>) {
-      node.OnDatagram(hosted::Datagram{from.index(), segment.port, segment.bytes.view()});
+      const hosted::Datagram datagram{from.index(), segment.port, segment.bytes.view()};
+      Handle(host, [&]() -> decltype(auto) { return node.OnDatagram(datagram); });
     }
   }
 

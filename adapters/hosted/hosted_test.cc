@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <limits>
+#include <stdexcept>
 #include <string>
 
 #include "stampede/hosted/heap.h"
@@ -213,20 +214,53 @@ TEST(Hosted, AResultMayBeAnyInteger) {
   EXPECT_EQ(std::get<Asking::Answer>(out.message(out.items().back())).result, -5);
 }
 
-template <class Returned, class... Parameters>
-struct WithOnRequest {
-  Returned OnRequest(const Parameters&...) { std::abort(); }
+// Its handler is a task. That answers a request at once, but waits for 1 and throws for 2.
+class TaskNegator : public Negator {
+ public:
+  using Negator::Negator;
+  hosted::Task<> OnRequest(const hosted::Request& request, const Operation& operation) {
+    if (operation == 1) co_await std::suspend_always();
+    if (operation == 2) throw std::runtime_error("two");
+    Negator::OnRequest(request, operation);
+  }
 };
 
-TEST(Hosted, RefusesHandlersThatCannotWork) {
-  using hosted::internal::HasTaskAsHandler;
-  using hosted::internal::MistakesRequests;
-  static_assert(MistakesRequests<WithOnRequest<void, hosted::Request, harness::Operation>>);
-  static_assert(MistakesRequests<WithOnRequest<void, hosted::Request>>);
-  static_assert(!MistakesRequests<WithOnRequest<void, hosted::Message>>);
-  static_assert(
-      HasTaskAsHandler<WithOnRequest<hosted::Task<>, hosted::Request, hosted::Operation>>);
-  static_assert(!MistakesRequests<hosted::Heap> && !HasTaskAsHandler<hosted::Heap>);
+// The failed claim of the step in which a TaskNegator gets the operation, or else its answer.
+std::string AskTaskNegator(std::int32_t operation) {
+  using P = Hosted<TaskNegator>;
+  using Asking = hosted::internal::Asking<TaskNegator>;
+  const Cluster<P> cluster;
+  const Context<P> context(cluster, NodeId::Replica(0));
+  auto replica = NewReplica<P>(context);
+  Effects<P> out;
+  StepNode<P>(context, replica, {{}, 0, Boot<P>()}, out);
+  StepNode<P>(context, replica, {{}, 0, Receive<P>{NodeId::Client(0), Asking::Ask{1, operation}}},
+              out);
+  if (!out.failed_claim().empty()) return std::string(out.failed_claim());
+  return std::to_string(std::get<Asking::Answer>(out.message(out.items().back())).result);
+}
+
+TEST(Hosted, AHandlerMayBeATaskUntilItWaits) {
+  EXPECT_EQ(AskTaskNegator(5), "-5");
+  EXPECT_THAT(AskTaskNegator(1), testing::HasSubstr("a handler never waits"));
+  EXPECT_THROW(AskTaskNegator(2), std::runtime_error);
+}
+
+template <class... Parameters>
+struct WithOnRequest {
+  static constexpr auto kMessages = Names("Unused");
+  explicit WithOnRequest(hosted::Env&) {}
+  void OnMessage(const hosted::Message&) {}
+  void OnRequest(const Parameters&...) {}
+};
+
+TEST(Hosted, NamesAnOnRequestThatNoClientCanCall) {
+  const auto says_so = testing::ElementsAre(testing::HasSubstr("No client can call"));
+  using internal::SlipsOf;
+  EXPECT_THAT((SlipsOf<Hosted<WithOnRequest<hosted::Request, harness::Operation>>>()), says_so);
+  EXPECT_THAT(SlipsOf<Hosted<WithOnRequest<hosted::Request>>>(), says_so);
+  EXPECT_THAT(SlipsOf<Hosted<WithOnRequest<hosted::Message>>>(), testing::IsEmpty());
+  EXPECT_THAT(SlipsOf<Hosted<Negator>>(), testing::IsEmpty());
 }
 
 TEST(Hosted, AnAllocationThatCannotFitFails) {

@@ -31,7 +31,7 @@ struct TaskResult<void> {
 template <class T = void>
 class [[nodiscard]] Task {
  public:
-  static constexpr bool kIsCancelledIfDropped = true;  // so Hosted refuses a handler that is a task
+  static constexpr bool kIsCancelledIfDropped = true;  // so Hosted looks at a handler's task
 
   struct promise_type : internal::TaskResult<T> {
     struct ResumeCaller : std::suspend_always {

@@ -148,7 +148,11 @@ std::vector<std::string> SlipsOf() {
   SlipFinder finder;
   finder.Search<typename DataOf<P>::Type>();
   finder.Search<std::tuple<TimerOf<P>, MarkOf<P>, KnobOf<P>, StatusOf<P>, OperationKindOf<P>>>();
-  return std::move(finder).slips();
+  std::vector<std::string> slips = std::move(finder).slips();
+  // An adapter names what it has found in the user's class.
+  if constexpr (requires { requires !P::kAdapterSlip.empty(); })
+    slips.emplace_back(P::kAdapterSlip);
+  return slips;
 }
 
 }  // namespace stampede::internal

@@ -76,7 +76,7 @@ concept IsKernel = Node::kIsKernel;
 template <class Node>
 concept HasSockets = TakesStreams<Node> || TakesDatagrams<Node> || IsKernel<Node>;
 
-// --- Handlers that would compile, and not work ---
+// --- An OnRequest that no client can call ---
 
 template <class Returned, class Class, class First, class... Rest>
 std::remove_cvref_t<First> FirstParameterOf(Returned (Class::*)(First, Rest...));
@@ -87,17 +87,6 @@ std::remove_cvref_t<First> FirstParameterOf(Returned (Class::*)(First, Rest...) 
 template <class Node>
 concept MistakesRequests =
     !TakesRequests<Node> && std::same_as<decltype(FirstParameterOf(&Node::OnRequest)), Request>;
-
-template <class Handler>
-inline constexpr bool kIsTaskHandler = false;
-template <class Returned, class Class, class... Parameters>
-requires Returned::kIsCancelledIfDropped inline constexpr bool
-    kIsTaskHandler<Returned (Class::*)(Parameters...)> = true;
-
-template <class Node>
-concept HasTaskAsHandler =
-    kIsTaskHandler<decltype(&Node::OnRequest)> || kIsTaskHandler<decltype(&Node::OnMessage)> ||
-    kIsTaskHandler<decltype(&Node::OnStream)> || kIsTaskHandler<decltype(&Node::OnDatagram)>;
 
 // --- Types that the protocol defines only if the node does ---
 
