@@ -1,7 +1,6 @@
 package stampede
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -217,10 +216,11 @@ func (e *Env) SetKeyedTimer(name string, key any, after time.Duration) {
 	e.setTimer(name, after).raw("key", text)
 }
 
-// timerKey refuses two different keys with the same JSON, since one timer would replace the other.
+// timerKey gives the JSON by which keys are compared. It refuses two different structs of which JSON
+// shows no field, since each timer would replace the one before.
 func (e *Env) timerKey(name string, key any) []byte {
 	text := encode(key)
-	if bytes.IndexByte(text, '{') >= 0 { // only a struct can lose a field
+	if string(text) == "{}" {
 		at := [2]string{name, string(text)}
 		e.keys[at], _ = compare(key, []*compared{e.keys[at]})
 	}

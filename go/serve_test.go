@@ -182,6 +182,19 @@ func TestDifferentKeysOfTimersNeedDifferentJSON(t *testing.T) {
 	expect(t, got, "cancel-timer", "their JSON does not show it")
 }
 
+func TestKeysOfTimersAreComparedByTheirExportedFields(t *testing.T) {
+	type attempt struct {
+		ID    int
+		tries int
+	}
+	got := answers(t, func(env *Env) {
+		env.SetKeyedTimer("t", attempt{7, 0}, 0)
+		env.SetKeyedTimer("t", attempt{7, 1}, time.Millisecond)
+		env.CancelKeyedTimer("t", attempt{7, 2})
+	}, timer)[0]
+	expect(t, got, `"after":1000`, "cancel-timer")
+}
+
 func TestTheKeyOfACancelledOrExpiredTimerIsFree(t *testing.T) {
 	expired := strings.Replace(timer, `"now"`, `"key":{},"now"`, 1)
 	got := answers(t, func(env *Env) {

@@ -105,8 +105,10 @@ class ScenarioDriver final : public RunDriver {
   bool Perform(const scenario::CheckThat& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Never& action, std::size_t index, RunControl& run);
   // These three actions only wait. IsWaitOver() handles them in order, so they come here only with
-  // a trigger.
-  bool Perform(const scenario::Run&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
+  // a trigger. A wait of no time only gives the trigger a name.
+  bool Perform(const scenario::Run& wait, std::size_t, RunControl&) {
+    return wait.span == Duration() || RefuseTriggeredWait();
+  }
   bool Perform(const scenario::Until&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
   bool Perform(const scenario::Settle&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
   bool RefuseTriggeredWait();

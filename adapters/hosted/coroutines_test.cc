@@ -178,6 +178,10 @@ TEST(Pack, KeepsFractions) {
   Unpack(Pack(0.75, -1e-30F), wide, narrow);
   EXPECT_EQ(wide, 0.75);
   EXPECT_EQ(narrow, -1e-30F);
+  int whole = 0;
+  Unpack(Pack(1e6, 3e9), whole, wide);
+  EXPECT_EQ(whole, 1'000'000);
+  EXPECT_EQ(wide, 3e9);
 }
 
 }  // namespace

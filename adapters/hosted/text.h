@@ -99,6 +99,10 @@ class Writer {
     } else if constexpr (std::is_class_v<Part>) {
       internal::WithMembers(part, [this](const auto&... members) { (this->Add(members), ...); });
     } else if constexpr (std::is_floating_point_v<Part>) {
+      // A whole number may be read back as an integer, which 1e+06 is not.
+      if (part > 0 && part < Part{0x1p53} &&
+          part == static_cast<Part>(static_cast<std::uint64_t>(part)))
+        return AddNumber(static_cast<std::uint64_t>(part), ' ');
       char digits[64];  // the shortest text that reads back as the same value
       text_.append(digits, std::to_chars(digits, digits + sizeof(digits), part).ptr).push_back(' ');
     } else {

@@ -48,6 +48,8 @@ TEST(CheckGuesses, TakesNoWordOfFailureForSuccessOrForAValue) {
        "", 0, "ok"},
       {"client,op,value,failed,call,return\n0,write,1,true,1,2\n1,read,1,false,3,4\n", "", 1,
        "violation"},
+      {"client,op,value,ok,call,return\n0,write,1,pass,1,2\n1,read,2,ACK,3,4\n", "", 1,
+       "violation"},
       {"client,op,delta,result,call,return\n0,inc,5,,1,2\n1,read,,1,3,4\n", "", 2,
        "holds the amounts"},
       {"client,op,account,value,call,return\n0,write,a,1,1,2\n1,read,b,1,3,4\n", "", 2,

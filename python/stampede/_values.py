@@ -153,8 +153,8 @@ def _base_of(value: Any) -> type:
     if base is None:
         advice = "its name" if isinstance(value, enum.Enum) else "a dict of what is to be compared"
         raise _Inexact(f"its type is {kind.__qualname__}; give {advice}")
-    if isinstance(value, collections.OrderedDict):
-        raise _Inexact("it is an OrderedDict; give a dict, or its items if their order counts")
+    if kind is collections.OrderedDict:
+        return dict
     has_fields = getattr(value, "__dict__", None) or any(
         vars(one).get("__slots__") for one in kind.__mro__
     )

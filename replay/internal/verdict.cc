@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/caveats.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/sim/engine/calm.h"
@@ -77,7 +78,6 @@ Gap AnswersUnchecked(const ProtocolDriver& protocol) {
       ("For reads and writes of keys, these lines do. P is your protocol; put them in the header "
        "of its invariants, or before its driver or Main:"),
       R"(  #include "stampede/invariants/key_value_history.h")",
-#include "stampede/core/internal/node_language.h"
       "  template <> struct stampede::HistoryOf<P> : stampede::KeyValueHistory<P> {",
       ("    static Access AccessOf(const auto& op) { return op.put ? Write(op.key, op.value) : "
        "Read(op.key); }"),

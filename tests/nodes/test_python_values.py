@@ -155,7 +155,6 @@ REFUSED = {
     "Stamped()": "Stamped adds fields",
     "Weighted(1)": "Weighted adds fields",
     "Caseless('a')": "Caseless adds fields or __eq__",
-    "collections.OrderedDict(a=1)": "OrderedDict",
     "decimal.Decimal(1)": "its type is Decimal",
     "{Color.RED: 1}": "its type is Color",
     "{float('nan'): 1, float('nan'): 2}": "keys are NaN",
@@ -168,8 +167,9 @@ def test_what_cannot_be_compared_is_refused_by_name_even_if_the_node_catches_tha
     cases = {f"case{i}": catching.format(f"execute(1, {code})") for i, code in enumerate(REFUSED)}
     cases["data"] = catching.format("report(data={'a': Private()})")
     cases["plain"] = """
-        plain = [1, "put", [3, 4], {"put": 0}, {1: 0}]
+        plain = [1, "put", [3, 4], {"put": 0}, {1: 0}, {"a": 1, "b": 2}]
         named = [Size.SMALL, Word.PUT, Point(3, 4), {Word.PUT: 0}, {Size.SMALL: 0}]
+        named.append(collections.OrderedDict(b=2, a=1))
         self.env.execute(1, named if self.env.id else plain)
     """
     found = failures_of_cases(tmp_path, TYPES, cases)

@@ -202,6 +202,11 @@ bool HasTruth(const Datum* field, bool truth) {
   return field != nullptr && std::ranges::count(words, LowerCase(TextOf(*field))) > 0;
 }
 
+bool SaysPassed(const Datum* field) {
+  const auto words = {"pass", "passed", "ack", "acked"};
+  return field != nullptr && std::ranges::count(words, LowerCase(TextOf(*field))) > 0;
+}
+
 std::optional<Outcome> OutcomeOfTransaction(std::string_view word) {
   if (SameWord(word, "commit") || SameWord(word, "committed")) return Outcome::kOk;
   for (const char* known : {"abort", "aborted", "rollback", "rolled back"}) {
@@ -245,6 +250,7 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   }
   const bool is_transaction = SameWord(end.function, "txn");
   std::string word = has_status ? TextOf(*status) : error;
+  if (word.empty() && SaysPassed(fields[kOk])) word = "ok";
   if (word.empty()) word = OtherWordIn(fields[kOk]);
   if (word.empty()) word = OtherWordIn(fields[kFailed]);
   // Other operations may leave the field empty, because it is meant for a compare-and-set.
