@@ -26,14 +26,14 @@ class LogAgreement {
 
   // The replica has executed up to a position that another one executed first.
   static bool Counts(const Observation<P>& seen, const GhostState<P>& ghost) {
-    const std::uint64_t committed = seen.summary().committed;
-    return committed > seen.before.committed && ghost.decided.Knows(committed) &&
-           ghost.decided.at(committed).by != seen.node;
+    const std::uint64_t place = PlaceToCompare(seen, ghost);
+    return place > seen.before.committed && ghost.decided.Knows(place) &&
+           ghost.decided.at(place).by != seen.node;
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
-    const std::uint64_t committed = seen.summary().committed;
-    if (committed > seen.summary().last) return std::nullopt;  // MonotoneNumbers reports this
+    if (seen.summary().committed > seen.summary().last) return std::nullopt;  // see MonotoneNumbers
+    const std::uint64_t committed = PlaceToCompare(seen, ghost);
     if (!ghost.decided.Knows(committed)) return std::nullopt;  // an old position, checked earlier
     if (P::ChainAt(seen.replica(), committed) == ghost.decided.ChainAt(committed)) {
       return std::nullopt;
@@ -58,6 +58,19 @@ class LogAgreement {
                         " than " + (other == seen.node ? "it did earlier" : other.ToString()),
                     {seen.node.ToString() + " holds " + Show(P::OperationAt(seen.replica(), first)),
                      "decided is " + ghost.decided.Describe(first)});
+  }
+
+ private:
+  // The last executed position that this step has not decided. Later rows are copies of this
+  // replica's log, and would hide a replaced entry: r0 has executed x at 2, and r2 executes y at 2
+  // and z at 3 in one step.
+  static std::uint64_t PlaceToCompare(const Observation<P>& seen, const GhostState<P>& ghost) {
+    std::uint64_t place = seen.summary().committed;
+    while (place > seen.before.committed && ghost.decided.Knows(place) &&
+           ghost.decided.at(place).step == seen.step && ghost.decided.at(place).by == seen.node &&
+           place >= P::FirstHeld(seen.replica()))
+      --place;
+    return place;
   }
 };
 

@@ -282,5 +282,29 @@ TEST(LogAgreement, NamesADifferenceInADroppedLog) {
             "log");
 }
 
+TEST(LogAgreement, SeesAReplacedEntryBeforeOneThatTheSameStepDecides) {
+  const Cluster<ReadIndex> cluster;
+  std::vector<ReadIndex::Replica> replicas(2);
+  std::vector<ReplicaSummary> summaries(2);
+  const std::vector<ReadIndex::Client> clients(1);
+  GhostState<ReadIndex> ghost;
+  ghost.decided.Start(cluster);
+  const Input<ReadIndex> input{{}, 0, Receive<ReadIndex>()};
+  const Effects<ReadIndex> effects;
+  const auto execute_all = [&](std::uint16_t replica) {
+    summaries[replica].last = summaries[replica].committed = replicas[replica].log.size();
+    const Observation<ReadIndex> seen{
+        cluster,  replica + 1u, Time(), NodeId::Replica(replica), input,  effects,
+        replicas, summaries,    {},     ReplicaSet::First(2),     clients};
+    ghost.decided.Learn(seen);
+    return LogAgreement<ReadIndex>().After(seen, ghost).value_or(Violation()).summary;
+  };
+  replicas[0].log.push_back({1, 0, 0, 1, "decided"});
+  EXPECT_EQ(execute_all(0), "");
+  replicas[1].log.push_back({2, 0, 0, 2, "another"});
+  replicas[1].log.push_back({2, 0, 0, 3, "later"});
+  EXPECT_EQ(execute_all(1), "r1 executed another operation 1 than r0");
+}
+
 }  // namespace
 }  // namespace stampede
