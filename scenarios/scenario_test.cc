@@ -97,6 +97,17 @@ std::string ComplaintAbout(const std::string& steps) {
   return Disagreement({}, *vsr.RunScenario(*scenario, false, {}));
 }
 
+TEST(Scenario, SettlesOnlyAfterARestartThatIsDue) {
+  const auto after_crash = [](const std::string& span, const std::string& condition) {
+    return ComplaintAbout(R"({"crash": "r2", "for": ")" + span +
+                          R"("}, {"invoke": "put k 7"}, {"settle": true}, {"check": ")" +
+                          condition + "\"}");
+  };
+  EXPECT_EQ(after_crash("200ms", "r2 is up and r2 committed >= 1"), "");
+  EXPECT_EQ(after_crash("45s", "r2 is up and r2 committed >= 1"), "") << "after the bound";
+  EXPECT_EQ(after_crash("ever", "r2 is down"), "");
+}
+
 TEST(Scenario, FailsIfACheckWithATriggerFails) {
   for (const std::string trigger :
        {R"("at": "5ms")", R"("after": "heartbeat#1 r0")", R"("when": "r0 is primary")"}) {
@@ -133,6 +144,7 @@ TEST(Scenario, FailsIfAWaitHasATrigger) {
                 testing::HasSubstr("cannot have a trigger"))
         << wait;
   }
+  EXPECT_EQ(ComplaintAbout(R"({"at": "5ms", "run": "0ms"}, {"run": "20ms"})"), "");
 }
 
 TEST(Scenario, RefusesSettleFalse) {

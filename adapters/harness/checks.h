@@ -140,7 +140,8 @@ class Judged {
     return {.bound = links.anything_lasts() ? bound_ * 2 : bound_,
             .is_promised = *is_promised_,
             .is_calm = seen.clients_done && (links.running() - seen.up).empty(),
-            .lost = seen.all_replicas() - links.running()};
+            .lost = seen.all_replicas() - links.running(),
+            .timeout = TimeoutOf<P>(seen.cluster)};
   }
 
   Judge judge_;

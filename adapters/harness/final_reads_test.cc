@@ -294,6 +294,36 @@ TEST(FinalReads, ADequeueExcusesALossOnlyIfItsNodeMayHaveServedIt) {
   EXPECT_TRUE(FindsLostElement(1'000)) << "r1 is down, or ignores clients";
 }
 
+// One node has acknowledged an element, and drops it at that time after healing. Its timeout is 1
+// s.
+bool FindsElementDroppedAt(Duration dropped) {
+  const ReplicaSet servers = ReplicaSet::First(1);
+  Judge judge;
+  judge.Start({Kind::kSet, Promise::kEventual}, Check::kConvergence);
+  const Call call{NodeId::Client(0), OperationNumber(1)};
+  judge.Invoke(call, {}, {.type = OperationType::kAdd, .element = 7});
+  judge.Answer(call, {}, {});
+  FinalReads reads;
+  for (Moment at; at.step < 200; ++at.step, at.now = at.now + Seconds(1)) {
+    judge.Heal(
+        at, {.bound = Seconds(128), .is_promised = true, .is_calm = true, .timeout = Seconds(1)});
+    if (!judge.waits()) return false;
+    Result held;
+    held.elements.emplace();
+    if (at.now < Time() + dropped) held.elements = {7};
+    reads.open.has_value() ? reads.End(Kind::kSet, servers, held)
+                           : reads.Begin(Kind::kSet, servers);
+    if (judge.Follow(call.client, at, reads).has_value()) return true;
+  }
+  ADD_FAILURE() << "the judge waits for ever";
+  return false;
+}
+
+TEST(FinalReads, CountOnlyOnceTheSystemHasSettled) {
+  EXPECT_TRUE(FindsElementDroppedAt(Seconds(11)));
+  EXPECT_FALSE(FindsElementDroppedAt(Seconds(1'000)));
+}
+
 TEST(FinalReads, AreCountedOnlyIfTheyHappen) {
   const Hunted hunted = Hunt({Kind::kBroadcast}, Flaw::kHasNoFinalReads, 3);
   EXPECT_EQ(hunted.violation, "");

@@ -57,6 +57,7 @@ struct Healed {
   bool is_promised = false;  // it has to converge under the faults that last
   bool is_calm = false;      // all operations are done, and all nodes that will run again do
   ReplicaSet lost = {};      // the nodes that will not
+  Duration timeout = {};     // of the nodes
 };
 
 // Faults may prevent every success in one run, so only a whole hunt can tell that there are none.

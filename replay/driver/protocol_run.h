@@ -12,6 +12,7 @@
 #include "stampede/replay/driver/protocol_table.h"
 #include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/draw_options.h"
+#include "stampede/sim/engine/waits.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede::internal {
@@ -72,7 +73,7 @@ class ProtocolRun : public AnyRun {
   const RunSettings& settings() const override { return world().settings(); }
 
   bool ended() const override { return run_.ended(); }
-  bool settled() const override { return run_.checks().settled(); }
+  bool settled() const override { return run_.checks().settled() && !WaitsOnlyForRestart(run_); }
   bool healed() const override { return world().healed(); }
   Time now() const override { return world().now(); }
   std::uint64_t steps() const override { return world().steps(); }

@@ -149,7 +149,10 @@ RunOutcome CheckedRun::Finish() {
 }
 
 bool CheckedRun::AdvanceBefore(Time end) {
+  const bool waits_for_restart = internal::WaitsOnlyForRestart(*this);
   if (!world_->NextStep(end)) return false;
+  // The replica may restart after the deadline, and then needs time to catch up.
+  if (waits_for_restart) checks_->Disturb(world_->now());
   Check();
   world_->FinishStep();
   driver_.AfterStep();

@@ -4,9 +4,19 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/faults/faults.h"
 
 namespace stampede::internal {
+
+bool WaitsOnlyForRestart(const CheckedRun& run) {
+  if (!run.any_checks().settled() || run.any_checks().halted()) return false;
+  const AnyWorld& world = run.any_world();
+  for (const NodeId id : ReplicaSet::First(world.slots().replicas)) {
+    if (world.WillRestart(id)) return true;
+  }
+  return false;
+}
 
 std::string DescribeFaults(const FaultState& faults) {
   const auto describe = [](const auto& fault) {

@@ -1,4 +1,4 @@
-// Says what a run that violates liveness waits for, and under which faults.
+// Says what a healed run waits for, and under which faults.
 #ifndef STAMPEDE_SIM_ENGINE_WAITS_H_
 #define STAMPEDE_SIM_ENGINE_WAITS_H_
 
@@ -6,7 +6,14 @@
 
 #include "stampede/sim/faults/fault_state.h"
 
+namespace stampede {
+class CheckedRun;
+}  // namespace stampede
+
 namespace stampede::internal {
+
+// Whether the run's checks have settled, but a replica's restart is still due.
+bool WaitsOnlyForRestart(const CheckedRun& run);
 
 // "cut r0->r1, r2->r1; slow-node r3 by 5ms", or "" if there is no fault.
 std::string DescribeFaults(const FaultState& faults);

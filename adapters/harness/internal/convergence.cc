@@ -290,6 +290,11 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     // A backup may never serve reads, but a node that has just restarted will.
     constexpr int kRoundsUntilNoReader = 4;
     if (!missed.empty() && reader.alike < kRoundsUntilNoReader && !is_late) return std::nullopt;
+    // Nodes may agree and lose something later. A deposed primary of Redis answers for ten more
+    // timeouts, and only then drops the writes that its successor lacks.
+    constexpr int kTimeoutsToSettle = 12;
+    if (round->began < calm_since_ + healed_->timeout * kTimeoutsToSettle && !is_late)
+      return std::nullopt;
     std::size_t settled = 0;
     for (const auto& [key, holding] : round->views.begin()->second)
       settled += unsettled_.erase(key);

@@ -1,10 +1,10 @@
 // Judges the rounds of final reads (final_reads.h).
 //
 // A round counts if it lies wholly in a time when the run has healed and all operations are done.
-// The first such round in which the nodes agree and lack nothing ends the wait. A round in which
-// they do not is a violation only after the deadline. The deadline moves whenever the nodes come
-// closer than ever or a node shows a new value, so a system may be as slow as it likes while it
-// makes progress.
+// Once the system has had time to settle, the first such round in which the nodes agree and lack
+// nothing ends the wait. A round in which they do not is a violation only after the deadline. The
+// deadline moves whenever the nodes come closer than ever or a node shows a new value, so a system
+// may be as slow as it likes while it makes progress.
 #ifndef STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
 #define STAMPEDE_HARNESS_INTERNAL_CONVERGENCE_H_
 
