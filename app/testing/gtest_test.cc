@@ -25,7 +25,8 @@ struct Ring {
   }
   struct Config {
     Defect defect = Defect::kNone;
-    STAMPEDE_FIELDS(Config, defect)
+    bool is_forgetful = false;  // it has the defect's bug even without the defect
+    STAMPEDE_FIELDS(Config, defect, is_forgetful)
   };
   struct Token {
     std::uint64_t hops = 0;
@@ -58,7 +59,7 @@ struct Ring {
     if (const auto* receive = std::get_if<Receive<Ring>>(&input.event)) {
       const std::uint64_t hops = std::get<Token>(receive->message).hops;
       const bool old = hops <= self.hops;
-      if (old && context.config.defect == Defect::kNone) return;
+      if (old && context.config.defect == Defect::kNone && !context.config.is_forgetful) return;
       out.Assert(!old, "a token is passed on once");
       self.hops = hops;
       out.Note(Mark::kTokenTaken);
@@ -91,6 +92,13 @@ TEST(NoticesSabotage, FailsWhereThereIsNothingToSpoil) {
 
 TEST(Finds, APlantedDefect) {
   EXPECT_FINDS(Ring, "keeps-no-count", {.runs = 20});
+}
+
+TEST(Finds, FailsWhereTheFindingDoesNotNeedTheDefect) {
+  HuntOptions options{.runs = 20};
+  options.choices.settings = {{"is_forgetful", "true"}};
+  EXPECT_NONFATAL_FAILURE(EXPECT_FINDS(Ring, "keeps-no-count", options),
+                          "fails alike without the defect keeps-no-count");
 }
 
 TEST(Finds, EveryPlantedDefect) {

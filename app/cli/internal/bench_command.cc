@@ -14,6 +14,7 @@
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/findings/without_defect.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/scoreboard/scoreboard.h"
 #include "stampede/hunt/scoreboard/scoreboard_comparison.h"
@@ -459,6 +460,21 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
   return measurement;
 }
 
+// A hunt whose finding does not need its defect has not found that defect.
+void DropFindingsOfOtherBugs(const ScoreboardPlan& plan, std::vector<DefectHunts>& defects) {
+  const RunExecutor executor(plan.limits, plan.in_process);
+  for (std::size_t i = 0; i < defects.size(); ++i) {
+    for (HuntSample& hunt : defects[i].hunts) {
+      if (!hunt.found()) continue;
+      const std::string text = internal::SayIfDefectIsNeedless(*plan.defects[i].runs, hunt.run_seed,
+                                                               hunt.invariant, executor);
+      if (text.empty()) continue;
+      LogError(text);
+      hunt.invariant.clear();
+    }
+  }
+}
+
 // Runs the hunts and returns an exit code, or an error if child processes cannot be started.
 absl::StatusOr<int> MakeHunts(Measurement& measurement) {
   ProgressLine line;
@@ -487,6 +503,7 @@ absl::StatusOr<int> MakeHunts(Measurement& measurement) {
              ", a defect of Stampede or of an invariant");
     exit_code = kNondeterminism;
   }
+  if (!hunts->interrupted) DropFindingsOfOtherBugs(measurement.plan, hunts->defects);
   measurement.board.interrupted = hunts->interrupted;
   measurement.board.defects = std::move(hunts->defects);
   return exit_code;

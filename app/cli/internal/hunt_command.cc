@@ -14,6 +14,7 @@
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/findings/finding_report.h"
+#include "stampede/hunt/findings/without_defect.h"
 #include "stampede/hunt/folder/corpus.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/folder/hunt_recorder.h"
@@ -223,6 +224,7 @@ class OneHunt {
       failed_.push_back({absl::IsInternal(reports.status()) ? kNondeterminism : kBadInput, "report",
                          std::string(reports.status().message())});
     }
+    if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
     const internal::Verdict verdict = VerdictOn(result);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
     if (reports.ok()) Summarize(result, verdict, *reports, state);
@@ -438,6 +440,16 @@ class OneHunt {
     return reports;
   }
 
+  void TryWithoutDefect(const std::vector<FindingReport>& reports) {
+    if (chosen_.choices.defect.empty()) return;
+    for (const FindingReport& report : reports) {
+      std::string text = internal::SayIfDefectIsNeedless(
+          *chosen_.runs, report.outcome.seed, report.outcome.violation->invariant, executor_);
+      if (!text.empty()) needless_.push_back({kNothingFound, "needless defect", std::move(text)});
+    }
+    is_defect_needless_ = !reports.empty() && needless_.size() == reports.size();
+  }
+
   void Summarize(const HuntResult& result, const internal::Verdict& verdict,
                  const std::vector<FindingReport>& reports, const HuntState& state) const {
     std::optional<RunDifference> difference;
@@ -491,6 +503,8 @@ class OneHunt {
     demands.blind_spots.insert(demands.blind_spots.end(), failed_.begin(), failed_.end());
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);
+    evidence.gaps.insert(evidence.gaps.end(), needless_.begin(), needless_.end());
+    if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
     if (options_.whole.empty()) evidence.checked += known_.entries_run();  // only the corpus is run
     if (options_.shard.has_value()) {
       evidence.asked_for_nothing = options_.plan.runs == 0 && !options_.whole.empty();
@@ -511,7 +525,9 @@ class OneHunt {
   ProgressLine line_;
   ProgressLine shrinking_;
   const Style style_ = StyleOfOutput();
-  std::vector<internal::Gap> failed_;  // reports and files that could not be made
+  std::vector<internal::Gap> failed_;    // reports and files that could not be made
+  std::vector<internal::Gap> needless_;  // findings that do not need the planted defect
+  bool is_defect_needless_ = false;      // all do not
   KnownFindings known_;
 };
 

@@ -13,6 +13,7 @@
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/findings/without_defect.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/internal/sabotage_audit.h"
 #include "stampede/hunt/process/usable_machine.h"
@@ -101,7 +102,17 @@ TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions opti
                        " runs with the defect " + options.choices.defect};
   }
   // A run that does not repeat, or a defect of ours, shows nothing about the invariants.
-  return {hunt->exit_code == kViolationFound, ShowHunt(hunt)};
+  if (hunt->exit_code != kViolationFound) return {false, ShowHunt(hunt)};
+  const auto runs = protocol.Open(options.choices);
+  if (!runs.ok()) return {false, std::string(runs.status().message())};
+  std::string needless;
+  for (const FindingReport& finding : hunt->findings) {
+    needless =
+        SayIfDefectIsNeedless(**runs, finding.outcome.seed, finding.outcome.violation->invariant,
+                              Executor::For(options.limits, options.in_process));
+    if (needless.empty()) return {true, ShowHunt(hunt)};
+  }
+  return {false, ShowHunt(hunt) + needless};
 }
 
 TestVerdict HuntForEveryDefectInTest(const ProtocolDriver& protocol, HuntOptions options) {
