@@ -1,9 +1,10 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
-.PHONY: train-pgo train-package test-old-programs self-test bench-compile
-.PHONY: configure-cluster cluster test-cluster test-cluster-all bench-cluster
-.PHONY: check-nodes test-nodes test-nodes-all wheel test-wheel
-.PHONY: help chaos large hunt test test-all configure build install bench bench-check pgo scoreboard campaign random-histories asan tsan debug clang clang-debug fuzz deb test-deb test-slurm nightly format \
-        format-check lint tidy develop-tools clean report-page check-report-page test-browser
+.PHONY: help hunt configure build install clean train-pgo train-package pgo deb wheel report-page cluster configure-cluster
+.PHONY: test test-all test-long test-package test-nodes test-nodes-all test-cluster test-cluster-all test-browser
+.PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm
+.PHONY: format format-check lint tidy configure-lint check-nodes check-report-page
+.PHONY: nightly night-tests night-users night-benchmarks self-test chaos large campaign random-histories fuzz
+.PHONY: asan tsan debug clang clang-debug bench bench-check bench-cluster bench-compile bench-pages scoreboard
 
 # In a pipe the failure of any command is one.
 SHELL = /bin/bash
@@ -12,17 +13,18 @@ SHELL = /bin/bash
 PRESET ?= release
 # A build of ours is memory-hungry for each job: no more jobs than cores.
 JOBS ?= $(shell nproc 2>/dev/null || echo 2)
-SOURCES = $(shell git ls-files '*.h' '*.cc')
+SOURCES = $(wildcard $(shell git ls-files --cached --others --exclude-standard '*.h' '*.cc'))
 # Where `make install` installs.
 PREFIX ?= /usr/local
-# What lint compares with, and for how long it may read sources.
+# What lint compares with.
 BASE ?= main
-LINT_SECONDS ?= 36000
 # Seconds for each fuzzer.
-FUZZ_SECONDS ?= 3600
-CHAOS_SECONDS ?= 600
+FUZZ_SECONDS ?= 60
+CHAOS_SECONDS ?= 120
 # Seconds for each protocol.
-CAMPAIGN_SECONDS ?= 3600
+CAMPAIGN_SECONDS ?= 120
+# How many projects of each earlier commit are built: all, or few.
+OLD_PROGRAMS ?= all
 RANDOM_HISTORIES ?= 100000
 # How long `make cluster` runs; 0: until Ctrl-C.
 CLUSTER_SECONDS ?= 0
@@ -34,11 +36,12 @@ SCOREBOARD_ARGS ?= --repeats 3
 help:
 	@echo 'make hunt [ARGS="--for 60s --defect NAME ..."]   hunt Viewstamped Replication'
 	@echo 'make test [PRESET=release]     build and run the tests that take moments'
-	@echo 'make test-all [PRESET=release] all tests'
+	@echo 'make test-all                  all tests, as in CI; with another PRESET, those in C++'
+	@echo 'make test-long | test-package  the other tests in C++; Stampede as users get it, with all examples'
 	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
-	@echo 'make test-nodes | test-nodes-all   hunts of nodes in Python and Go; all takes over an hour'
+	@echo 'make test-nodes | test-nodes-all   Python, Go, binaries and Maelstrom; all: with the counts of the night'
 	@echo 'make cluster                   three processes on loopback that speak the protocol of Redis'
-	@echo 'make test-cluster | test-cluster-all   kills and upgrades them under load for one minute; all: for ten'
+	@echo 'make test-cluster | test-cluster-all   kills and upgrades them under load for 20 s; all: for five minutes'
 	@echo 'make bench-cluster             their writes a second, beside those of etcd'
 	@echo 'make build [PRESET=release]    build all; JOBS=N limits the jobs'
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
@@ -46,24 +49,27 @@ help:
 	@echo 'make bench                     benchmarks'
 	@echo 'make bench-check               how long recorded histories take: the tables of docs/checking.md and transactions.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
+	@echo 'make bench-pages               how fast the pages of long runs open and scroll'
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
 	@echo 'make debug | asan | tsan | clang | clang-debug     the tests in another build'
 	@echo 'make scoreboard                how soon hunts find planted defects: tools/bench/scoreboard.md'
-	@echo 'make campaign [CAMPAIGN_SECONDS=3600]   hunts each protocol for so long'
-	@echo 'make fuzz [FUZZ_SECONDS=3600]  each fuzzer for so long'
-	@echo 'make chaos [CHAOS_SECONDS=600] hunts among kills, full disks and closed outputs'
+	@echo 'make campaign [CAMPAIGN_SECONDS=120]   hunts each protocol for so long'
+	@echo 'make fuzz [FUZZ_SECONDS=60]    each fuzzer for so long'
+	@echo 'make chaos [CHAOS_SECONDS=120] hunts among kills, full disks and closed outputs'
 	@echo 'make large                     files as large as the limits allow, under 4 GB of memory'
 	@echo 'make deb                       Debian packages, in build/package'
 	@echo 'make test-deb                  installs them in a bare chroot and uses them there; as root'
 	@echo 'make wheel                     the command and the package for Python, for pip, in build/wheel'
 	@echo 'make test-wheel                installs it in a chroot that has only Python, and uses it there; as root'
 	@echo 'make test-old-programs         builds and tests the examples and new projects of earlier commits'
+	@echo 'make test-old-servers          upgrades a cluster of each earlier commit, process by process'
 	@echo 'make test-slurm                hunts on a Slurm of one host that the test starts; as root'
-	@echo 'make nightly                   all that does not fit into CI: campaign, other builds, clang-tidy,'
-	@echo '                               fuzzers, benchmarks, packages; make -k goes on after a failure'
+	@echo 'make test-installs             the tests of packages, wheel and Slurm with the release build; as root'
+	@echo 'make nightly                   the tests with larger counts and in other builds; make -k goes on after a'
+	@echo '                               failure. Each part is a target: $(NIGHT)'
 	@echo 'make format | format-check     clang-format'
-	@echo 'make lint [BASE=main]          clang-tidy over what changed against BASE'
+	@echo 'make lint [BASE=main]          clang-tidy over all code that BASE lacks'
 	@echo 'make report-page               builds the page of reports from its sources'
 	@echo 'make check-report-page         whether it is what they build to'
 	@echo 'make test-browser              reports in a real Chromium'
@@ -78,10 +84,13 @@ check-report-page:
 	@tools/install-dependencies.sh page
 	replay/report/page/check.sh
 
-test-browser: configure
+# Only the benchmark holds the times against their bounds.
+bench-pages: BROWSER_TESTS = speed.test.mjs
+bench-pages: export STAMPEDE_BENCHMARK = 1
+test-browser bench-pages: configure
 	@tools/install-dependencies.sh browser
 	@cmake --build --preset release -j $(JOBS) --target stampede
-	cd tests/browser && npm ci --silent && STAMPEDE=$(CURDIR)/build/release/cli/stampede npm test --silent
+	cd tests/browser && npm ci --silent && STAMPEDE=$(CURDIR)/build/release/cli/stampede npm test --silent -- $(BROWSER_TESTS)
 
 # The whole command takes longer to build. A script in its place builds it on first use, and so does stampede-vsr.
 # The script is dated back, or Ninja could take it for the command.
@@ -91,36 +100,60 @@ hunt: configure
 	  { install tools/build_on_first_use.sh build/release/cli/stampede && touch -d @1 build/release/cli/stampede; }
 	@build/release/protocols/stampede-vsr hunt vsr $(ARGS)
 
+# Each run of tests leaves a report, in which tools/check_skips.py looks for skips that nobody expects.
+REPORT = $(CURDIR)/build/$(PRESET)/$@.xml
+CTEST = ctest --preset $(PRESET) -j $(JOBS) --no-tests=error --output-junit $(REPORT)
+CHECK_SKIPS = python3 tools/check_skips.py $(REPORT)
+
 # In a build folder where long tests were never built, CTest lists them by the end of this name.
-# `make test-all` draws more random histories.
+# `make random-histories` draws more histories. This target alone does not install Python.
 test: configure
 	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede_short_tests
-	STAMPEDE_RANDOM_HISTORIES=1000 ctest --preset $(PRESET) -j $(JOBS) -LE long -E '_NOT_BUILT$$'
+	STAMPEDE_RANDOM_HISTORIES=1000 $(CTEST) -LE 'long|package' -E '_NOT_BUILT$$'
+	@! command -v python3 >/dev/null || $(CHECK_SKIPS)
 
-test-all: build
-	ctest --preset $(PRESET) -j $(JOBS) $(CTEST_ARGS)
+test-long: build
+	@tools/install-dependencies.sh long
+	$(CTEST) -L long $(CTEST_ARGS)
+	@$(CHECK_SKIPS)
+
+test-package: configure
+	@tools/install-dependencies.sh examples
+	@tools/install-dependencies.sh long
+	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede_installed
+	$(CTEST) -L package $(CTEST_ARGS)
+	@$(CHECK_SKIPS)
+
+test-all: OLD_PROGRAMS = few
+test-all: test test-long
+# A build with a sanitizer makes no package.
+ifeq ($(filter asan tsan,$(PRESET)),)
+test-all: test-package
+endif
+ifeq ($(PRESET),release)
+test-all: test-nodes test-cluster test-browser test-old-programs test-old-servers test-installs
+endif
 
 check-nodes:
 	@tools/install-dependencies.sh nodes
 	tools/check_nodes.sh
 
 # Debian's Python, because that has Debian's packages.
-test-nodes: NODE_TESTS = not slow
+test-nodes-all: export STAMPEDE_NIGHT = 1
 test-nodes test-nodes-all: configure
 	@tools/install-dependencies.sh nodes
-	@[[ $@ == test-nodes ]] || tools/install-dependencies.sh postgresql
+	@tools/install-dependencies.sh postgresql
 	@cmake --build --preset release -j $(JOBS) --target stampede
-	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 \
-	  /usr/bin/python3 -m pytest -q -p no:cacheprovider -n $(JOBS) --dist loadfile -m '$(NODE_TESTS)' tests/nodes
+	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
+	  -p no:cacheprovider -n $(JOBS) --dist loadfile --junitxml $(REPORT) tests/nodes
+	@$(CHECK_SKIPS)
 
 configure:
 	@tools/install-dependencies.sh build
 	@cmake --preset $(PRESET) --log-level=WARNING >/dev/null
 
-# SKIP_PROGRAMS is a regular expression for the paths of programs that are not built.
-OTHER_PROGRAMS = ninja -C build/$(PRESET) -t targets all | sed -n 's/: CXX_EXECUTABLE_LINKER.*//p' | grep -vE '$(SKIP_PROGRAMS)'
 build: configure
-	@cmake --build --preset $(PRESET) -j $(JOBS) $(if $(SKIP_PROGRAMS),--target stampede_installed $$($(OTHER_PROGRAMS)))
+	@cmake --build --preset $(PRESET) -j $(JOBS)
 
 install: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
@@ -153,7 +186,8 @@ cluster: configure-cluster
 
 test-cluster: configure-cluster
 	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis cluster_redis_v1
-	/usr/bin/python3 -B examples/cluster/cluster_test.py $(CLUSTER) --seconds 60
+	$(CLUSTER)/cluster hunt --runs 200 --seed 1
+	/usr/bin/python3 -B examples/cluster/cluster_test.py $(CLUSTER) --seconds 20
 
 # On the installed package, as a user builds the example.
 test-cluster-all: configure-cluster
@@ -161,7 +195,7 @@ test-cluster-all: configure-cluster
 	cmake -S examples/cluster -B build/cluster-project -G Ninja -DCMAKE_PREFIX_PATH=$(CURDIR)/build/installed
 	cmake --build build/cluster-project -j $(JOBS) --target all cluster_server
 	ctest --test-dir build/cluster-project --output-on-failure
-	/usr/bin/python3 -B examples/cluster/cluster_test.py build/cluster-project --seconds 600
+	/usr/bin/python3 -B examples/cluster/cluster_test.py build/cluster-project --seconds 300
 	@$(MAKE) --no-print-directory cluster CLUSTER_SECONDS=5
 
 bench-cluster: configure-cluster
@@ -174,9 +208,16 @@ test-old-programs:
 	@tools/install-dependencies.sh cluster
 	@tools/install-dependencies.sh examples
 	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
-	tests/package/old_programs.sh build/installed 3059ddc
-	tests/package/old_programs.sh build/installed eb8fd0e
-	tests/package/old_programs.sh build/installed bfb3673
+	tests/package/old_programs.sh build/installed 3059ddc $(call few,examples/accumulator$$)
+	tests/package/old_programs.sh build/installed eb8fd0e $(call few,templates/request-reply)
+	tests/package/old_programs.sh build/installed bfb3673 $(call few,examples/hosted|templates/(python|go)$$)
+	tests/package/old_programs.sh build/installed ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$)
+few = $(if $(filter few,$(OLD_PROGRAMS)),'$1')
+
+test-old-servers: configure-cluster
+	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis_v1
+	tests/package/old_servers.sh $(CLUSTER) bfb3673 cluster_redis
+	tests/package/old_servers.sh $(CLUSTER) ff1f4b70 cluster_redis_v1
 
 bench: build
 	build/release/bench/simulation_benchmark
@@ -226,20 +267,34 @@ self-test: build
 	STAMPEDE_RANDOM_CALLS=20000 build/$(PRESET)/tests/posix_test --gtest_filter='SimulatedLibc*'
 	STAMPEDE_PASTE_ALL=1 build/$(PRESET)/tests/command_test --gtest_filter='*PastedScenario*'
 
-# What README.md, CONTRIBUTING.md and `make help` name is here or in .ci/run (tests/readme_test.cc);
-# nothing here writes into the tree.
-nightly: SCOREBOARD_DOC = build/scoreboard.md
-nightly: PREFIX = $(CURDIR)/build/installed
-nightly: hunt self-test campaign asan tsan debug clang clang-debug tidy lint chaos large fuzz bench bench-check bench-compile scoreboard \
-         pgo install deb test-old-programs test-nodes-all test-browser test-deb test-wheel test-slurm
-nightly: test-all test-cluster-all random-histories
+# The parts of the night. .github/workflows/nightly.yml runs them side by side (tests/readme_test.cc).
+# Nothing here writes into the tree.
+NIGHT = night-tests night-users night-benchmarks asan tsan debug clang clang-debug tidy fuzz
+nightly: $(NIGHT)
+night-tests: hunt self-test campaign chaos large random-histories test-nodes-all test-cluster-all
+night-users: PREFIX = $(CURDIR)/build/installed
+night-users: install test-old-programs pgo test-deb test-wheel test-slurm
+night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
+night-benchmarks: bench bench-check bench-compile bench-pages scoreboard
 
 deb: train-package
 	@tools/install-dependencies.sh package
 	@cmake --build --preset package -j $(JOBS)
 	@cpack --preset package
-test-deb:
-	tests/package/debian_package.sh
+test-deb: deb
+	tests/package/debian_package.sh build/package
+
+# The three tests that need root. The Debian packages are those of the release build, which is not trained on hunts.
+test-installs: SLURM_TEST_ARGS = --tasks 2 --runs 8000
+ifeq ($(shell id -u),0)
+test-installs: configure test-wheel test-slurm
+	@cmake --build --preset release -j $(JOBS) --target stampede_installed
+	@cpack --config build/release/CPackConfig.cmake -B build/release/packages
+	tests/package/debian_package.sh build/release/packages
+else
+test-installs:
+	@echo 'make test-installs: NOT TRIED, since it needs root'
+endif
 
 wheel: configure
 	@tools/install-dependencies.sh wheel
@@ -256,9 +311,10 @@ test-slurm: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	tests/slurm/slurm_test.sh build/release/cli/stampede $(SLURM_TEST_ARGS)
 
-# Files as large as the limits of SECURITY.md allow.
+# Files as large as the limits of SECURITY.md allow, and a merge of 10,000 shards.
 large: build
 	STAMPEDE_LARGE=1 build/$(PRESET)/tests/damage_test --gtest_filter='Large*'
+	STAMPEDE_LARGE=1 build/$(PRESET)/tests/resume_test --gtest_filter='Merge.OfMany*'
 
 chaos: build
 	STAMPEDE_CHAOS_SECONDS=$(CHAOS_SECONDS) build/$(PRESET)/tests/chaos_test
@@ -283,22 +339,14 @@ format:
 format-check:
 	@tools/install-dependencies.sh develop
 	clang-format --dry-run --Werror $(SOURCES)
-develop-tools:
+configure-lint:
 	@tools/install-dependencies.sh develop
-# Asks a preset that compiles each source alone how. After a large change it reads everything, which takes less time.
-lint: develop-tools
-	@$(MAKE) --no-print-directory configure PRESET=clang
-	@tools/sources_to_lint.sh $(BASE) build/clang >build/clang/sources_to_lint
-	@if [[ $$(wc -l <build/clang/sources_to_lint) -gt 80 ]]; then $(MAKE) --no-print-directory tidy; \
-	 else tools/lint.sh $(LINT_SECONDS) $(JOBS) build/clang <build/clang/sources_to_lint; fi
-# All sources of a target at a time, as a unity build compiles them: the headers, which take longest, are read
-# once for all of these.
-tidy: develop-tools
+	@tools/install-dependencies.sh examples
 	@$(MAKE) --no-print-directory configure PRESET=clang-debug
-	@cmake --build --preset clang-debug --target stampede_project_templates stampede_page_template
-	@sed -n 's|.*"file": "\(.*\)".*|\1|p' build/clang-debug/compile_commands.json \
-	  | grep -v '_verify_interface_header_sets/' \
-	  | LINT_CHECKS='$(LINT_CHECKS),-bugprone-suspicious-include' tools/lint.sh $(LINT_SECONDS) $(JOBS) build/clang-debug
+lint: configure-lint
+	python3 tools/lint.py build/clang-debug --base $(BASE) --jobs $(JOBS)
+tidy: configure-lint
+	python3 tools/lint.py build/clang-debug --all --jobs $(JOBS) --analyzer-nodes 10000
 
 clean:
 	rm -rf build

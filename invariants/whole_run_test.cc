@@ -12,6 +12,7 @@
 #include "gtest/gtest.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "tests/desk.h"
+#include "tests/paths.h"
 
 namespace stampede::desk {
 namespace {
@@ -59,7 +60,7 @@ TYPED_TEST(WholeRunTest, NobodyWaitsForAWriteWithoutASync) {
 }
 
 std::string TextOfSource(const std::string& path) {
-  std::ifstream file(STAMPEDE_SOURCE_DIR "/" + path);
+  std::ifstream file(InTree("/") + path);
   return {std::istreambuf_iterator<char>(file), {}};
 }
 

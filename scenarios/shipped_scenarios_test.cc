@@ -13,6 +13,7 @@
 #include "stampede/protocols/shipped.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/scenario.h"
+#include "tests/paths.h"
 #include "valijson/adapters/nlohmann_json_adapter.hpp"
 #include "valijson/schema.hpp"
 #include "valijson/schema_parser.hpp"
@@ -29,7 +30,7 @@ const ProtocolRegistry& Protocols() {
   return protocols;
 }
 
-const std::string kFolder = STAMPEDE_SOURCE_DIR "/scenarios";
+const std::string kFolder = InTree("/scenarios");
 
 // What does not fit the schema; empty where all does.
 std::string SchemaComplaints(const std::string& text) {

@@ -102,7 +102,6 @@ stampede_test(resume_test LONG SOURCES ../search/hunt/folder/merge_size_test.cc 
     stampede::hunt)
 # These start the command.
 foreach(test complete hostile option_swarm chaos damage resume)
-  target_compile_definitions(${test}_test PRIVATE STAMPEDE_BINARY="$<TARGET_FILE:stampede>")
   add_dependencies(${test}_test stampede)
 endforeach()
 # The manifests of examples/kubernetes, with plain processes in place of pods.

@@ -15,6 +15,8 @@
 #include <unistd.h>
 #include <vector>
 
+#include "tests/paths.h"
+
 namespace stampede {
 
 inline std::string TextOf(const std::filesystem::path& path) {
@@ -34,7 +36,7 @@ class CommandProcess {
   CommandProcess(const std::filesystem::path& folder, const std::string& name,
                  const std::string& arguments, bool closed_output = false)
       : out_(folder / (name + ".out")), err_(folder / (name + ".err")) {
-    std::vector<std::string> words = {STAMPEDE_BINARY};
+    std::vector<std::string> words = {CommandPath()};
     std::istringstream in(arguments);
     for (std::string word; in >> word;) words.push_back(word);
     std::vector<char*> argv;
@@ -53,7 +55,7 @@ class CommandProcess {
     constexpr uid_t kNobody = 65534;
     if (unprivileged && geteuid() == 0 && (setgid(kNobody) != 0 || setuid(kNobody) != 0))
       _exit(127);
-    execv(STAMPEDE_BINARY, argv.data());
+    execv(argv[0], argv.data());
     _exit(127);
   }
   void Send(int signal) const { kill(process_, signal); }

@@ -13,6 +13,7 @@
 
 #include "stampede/core/json.h"
 #include "tests/command_process.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -267,7 +268,7 @@ TEST_F(Damage, ACommandToPasteHoldsNoCommandOfAFile) {
   }
   for (const char* command : {"status ROOT/shards", "merge ROOT/shards -o ROOT/of-shards"}) {
     const Said said = Run(command);
-    const std::size_t at = said.out.find(STAMPEDE_BINARY);
+    const std::size_t at = said.out.find(CommandPath());
     ASSERT_NE(at, std::string::npos) << said.out << said.err;
     const std::string line = said.out.substr(at, said.out.find('\n', at) - at);
     EXPECT_THAT(line, HasSubstr("'5;' touch surprise"));

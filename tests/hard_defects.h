@@ -11,11 +11,12 @@
 #include <vector>
 
 #include "stampede/core/defect.h"
+#include "tests/paths.h"
 
 namespace stampede {
 
 inline std::vector<DefectInfo> WithoutHardDefects(std::span<const DefectInfo> defects) {
-  std::ifstream list(std::filesystem::path(STAMPEDE_SOURCE_DIR) / "tools/bench/hard-defects.txt");
+  std::ifstream list(std::filesystem::path(InTree()) / "tools/bench/hard-defects.txt");
   std::set<std::string> hard;
   for (std::string half, protocol, name; list >> half >> protocol >> name;) hard.insert(name);
   std::vector<DefectInfo> others;

@@ -16,6 +16,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -122,7 +123,7 @@ TEST(FullDisk, AStandardOutputThatIsFullIsAnError) {
   for (const std::string command :
        {"list protocols", "hunt --runs 1 --seed 1", "replay 7", "--help"}) {
     const std::string line =
-        std::string(STAMPEDE_BINARY) + " " + command + " >/dev/full 2>" + testing::TempDir() + "e";
+        CommandPath() + " " + command + " >/dev/full 2>" + testing::TempDir() + "e";
     const int status = std::system(line.c_str());
     EXPECT_EQ(WEXITSTATUS(status), 2) << command;
     EXPECT_THAT(TextOf(testing::TempDir() + "e"), HasSubstr("cannot write to standard output"));
@@ -148,7 +149,7 @@ TEST(Findings, AreOnDiskAsTheyCome) {
 TEST(Findings, AreReportedWhileTheHuntGoesOn) {
   const std::string folder = NewFolder();
   const std::string line =
-      std::string("timeout -s KILL 550 ") + STAMPEDE_BINARY +
+      std::string("timeout -s KILL 550 ") + CommandPath() +
       " hunt --defect counts-acks-per-message --seed 1 --jobs 1 --keep-going --for 540s "
       "--shrink-runs 20 --out " +
       folder + " >/dev/null 2>&1 & pid=$!; for i in $(seq 5000); do ls " + folder +
@@ -185,7 +186,7 @@ TEST(Folders, WhatCannotBeReadIsNamedAndTheRestIsRun) {
 TEST(Pipes, AreReadAsFilesAre) {
   const std::string scenario =
       R"({"protocol": "vsr", "steps": [{"run": "1ms"}], "expect": "pass"})";
-  const std::string line = "echo '" + scenario + "' | " + STAMPEDE_BINARY + " run - >/dev/null";
+  const std::string line = "echo '" + scenario + "' | " + CommandPath() + " run - >/dev/null";
   EXPECT_EQ(WEXITSTATUS(std::system(line.c_str())), 0);
 }
 

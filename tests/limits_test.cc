@@ -1,7 +1,7 @@
 // The limits of SECURITY.md, each from both sides, under a cap of 4 GB: what is within is done,
 // what is beyond is refused soon and clearly.
 //
-// Those that take minutes only where STAMPEDE_LARGE is set, as `make large` does.
+// A table has its full size only where STAMPEDE_LARGE is set, as `make large` does.
 #include <array>
 #include <chrono>
 #include <cstdlib>
@@ -151,9 +151,6 @@ TEST_F(Limits, OfAFile) {
 
 class LargeLimits : public Limits {
  protected:
-  void SetUp() override {
-    if (std::getenv("STAMPEDE_LARGE") == nullptr) GTEST_SKIP() << "`make large` runs it";
-  }
   // Writes so many bytes, part by part.
   template <class Part>
   std::string WriteLarge(const std::string& name, std::size_t bytes, Part part) const {
@@ -185,10 +182,11 @@ TEST_F(LargeLimits, OfAFileThatIsJustWithin) {
   EXPECT_THAT(Refused("check " + beyond + ".gz"), HasSubstr("1 GiB"));
 }
 
-TEST_F(LargeLimits, SevenMillionOperationsInATable) {
+TEST_F(LargeLimits, ManyOperationsInATable) {
+  const int operations = std::getenv("STAMPEDE_LARGE") == nullptr ? 100'000 : 7'000'000;
   std::ofstream out(folder_ / "h.csv");
   out << "client,op,key,value,output,call,return\n";
-  for (int i = 0; i < 7'000'000; ++i) {
+  for (int i = 0; i < operations; ++i) {
     out << i % 8 << ",write," << i % 70 << "," << i << ",," << 2 * i + 1'000'000'000 << ","
         << 2 * i + 1'000'000'001 << "\n";
   }

@@ -9,17 +9,14 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
 
-std::filesystem::path InTree(const std::string& path) {
-  return std::filesystem::path(STAMPEDE_SOURCE_DIR) / path;
-}
-
 std::set<std::string> HeadersNamedIn(const std::string& document) {
   std::ostringstream stream;
-  stream << std::ifstream(InTree(document)).rdbuf();
+  stream << std::ifstream(InTree("/" + document)).rdbuf();
   const std::string text = stream.str();
   const std::regex header(R"(stampede/[a-z_/]+\.h)");
   return {std::sregex_token_iterator(text.begin(), text.end(), header), {}};
@@ -29,7 +26,7 @@ TEST(PublicHeaders, OfTheGuideAreNoFormerPaths) {
   const std::set<std::string> named = HeadersNamedIn("docs/API.md");
   EXPECT_THAT(named, testing::SizeIs(testing::AllOf(testing::Ge(30), testing::Le(50))));
   for (const std::string& header : named) {
-    EXPECT_TRUE(std::filesystem::exists(InTree("include/" + header))) << header;
+    EXPECT_TRUE(std::filesystem::exists(InTree("/include/" + header))) << header;
   }
 }
 
@@ -37,8 +34,8 @@ TEST(PublicHeaders, OfEarlierReleasesAreInExactlyOnePlace) {
   const std::set<std::string> offered = HeadersNamedIn("include/compat/headers.txt");
   EXPECT_GE(offered.size(), 276u);
   for (const std::string& header : offered) {
-    EXPECT_NE(std::filesystem::exists(InTree("include/" + header)),
-              std::filesystem::exists(InTree("include/compat/include/" + header)))
+    EXPECT_NE(std::filesystem::exists(InTree("/include/" + header)),
+              std::filesystem::exists(InTree("/include/compat/include/" + header)))
         << header
         << ": users include it, so leave a header in include/compat/ that includes the new one";
   }

@@ -11,13 +11,14 @@
 #include <string>
 
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
 
 TEST(Documents, TheFindingIsWhatTheHuntPrints) {
   for (const char* name : {"/README.md", "/docs/findings.md"}) {
-    const std::string page = TextOf(std::string(STAMPEDE_SOURCE_DIR) + name);
+    const std::string page = TextOf(InTree(name));
     const std::string command = "\nstampede hunt ";
     const std::size_t options = page.find(command) + command.size();
     const std::size_t finding = page.find("VIOLATION", options);
@@ -32,16 +33,16 @@ TEST(Documents, TheFindingIsWhatTheHuntPrints) {
 }
 
 TEST(Readme, ItsPictureIsThatOfItsScenario) {
-  const std::string readme = TextOf(STAMPEDE_SOURCE_DIR "/README.md");
+  const std::string readme = TextOf(InTree("/README.md"));
   const std::size_t begin = readme.find("\n    {\n");
   const std::string file = NewFolder() + "/finding.json";
   std::ofstream(file) << readme.substr(begin, readme.find("\n```", begin) - begin);
   EXPECT_EQ(Stampede("report " + file + " --why --format svg").out,
-            TextOf(STAMPEDE_SOURCE_DIR "/docs/images/finding.svg"));
+            TextOf(InTree("/docs/images/finding.svg")));
 }
 
 TEST(Readme, ItsTableNamesEveryPage) {
-  const std::string root = STAMPEDE_SOURCE_DIR;
+  const std::string root = InTree();
   const std::string index = TextOf(root + "/docs/README.md");
   for (const auto& page : std::filesystem::directory_iterator(root + "/docs")) {
     const std::string name = page.path().filename().string();
@@ -83,15 +84,40 @@ std::set<std::string> AllThatMatch(const std::string& text, const std::regex& pa
 }
 
 TEST(Documents, NameTargetsThatCiOrNightlyRun) {
-  const std::string tree = std::string(STAMPEDE_SOURCE_DIR) + "/";
+  const std::string tree = InTree("/");
   const std::string makefile = TextOf(tree + "Makefile");
   auto targets = TargetsOf(makefile);
-  ASSERT_THAT(targets["nightly"], testing::Contains("fuzz"));
   ASSERT_THAT(targets["debug"], testing::Contains("test-all"));
 
-  std::set<std::string> run =
-      AllThatMatch(TextOf(tree + ".ci/run"), std::regex("\nmake ([a-z-]+)"));
-  ASSERT_THAT(run, testing::Contains("test"));
+  // The workflows name every part of the night and of CI.
+  const std::string ci = TextOf(tree + ".ci/run");
+  const auto words = [](const std::string& text, const char* list) {
+    std::set<std::string> all;
+    for (const std::string& one : AllThatMatch(text, std::regex(list)))
+      all.merge(AllThatMatch(one, std::regex("([a-z-]+)")));
+    return all;
+  };
+  const char* const matrix = R"((?:part: \[|run: \.ci/run )([a-z, -]+))";
+  EXPECT_EQ(words(TextOf(tree + ".github/workflows/ci.yml"), matrix),
+            words(ci, R"(\[([a-z]+)\]=)"));
+  EXPECT_EQ(words(ci, "set -- ([a-z ]+)"), words(ci, R"(\[([a-z]+)\]=)"));
+  const std::string night = TextOf(tree + ".github/workflows/nightly.yml");
+  EXPECT_THAT(night, testing::HasSubstr("cron:"));
+  std::set<std::string> run = words(night, matrix);
+  ASSERT_THAT(run, testing::Contains("fuzz"));
+  EXPECT_EQ(run, words(makefile, "\nNIGHT = (.*)"));
+
+  // CI has every test of `make test-all`, and that has every test of CI.
+  const std::set<std::string> of_ci = words(ci, R"re(\]="(.*)")re");
+  const std::set<std::string> of_all = words(makefile, "\ntest-all: (test[a-z -]*)");
+  ASSERT_THAT(of_all, testing::IsSupersetOf({"test", "test-nodes"}));
+  EXPECT_THAT(of_ci, testing::IsSupersetOf(of_all));
+  for (const std::string& target : of_ci) {
+    if (target.starts_with("test")) {
+      EXPECT_THAT(of_all, testing::Contains(target));
+    }
+  }
+  run.insert(of_ci.begin(), of_ci.end());
   run.insert("nightly");
   for (std::size_t before = 0; before != run.size();) {
     before = run.size();

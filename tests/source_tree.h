@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
+#include "tests/paths.h"
 
 namespace stampede {
 
@@ -30,7 +31,7 @@ struct Complaint {
 using Complaints = std::vector<Complaint>;
 
 inline std::filesystem::path Root() {
-  return std::filesystem::canonical(STAMPEDE_SOURCE_DIR);
+  return std::filesystem::canonical(InTree());
 }
 
 // The folder of each room, by the name that includes use. The links in include/stampede decide.

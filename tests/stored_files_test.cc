@@ -17,6 +17,7 @@
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_diff.h"
 #include "stampede/scenarios/scenario.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -39,7 +40,7 @@ struct Sample {
 
 std::vector<Sample> Samples(const std::string& folder) {
   std::set<std::filesystem::path> files;
-  const std::string path = STAMPEDE_SOURCE_DIR "/tests/data/stored/" + folder;
+  const std::string path = InTree("/tests/data/stored/") + folder;
   for (const auto& entry : std::filesystem::directory_iterator(path)) files.insert(entry.path());
   std::vector<Sample> samples;
   for (const auto& file : files) {

@@ -7,6 +7,7 @@
 
 #include "stampede/core/json.h"
 #include "tests/command_process.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -15,7 +16,7 @@ namespace fs = std::filesystem;
 using testing::HasSubstr;
 using testing::Not;
 
-const std::string kStored = STAMPEDE_SOURCE_DIR "/tests/data/stored/3059ddc/";
+const std::string kStored = InTree("/tests/data/stored/3059ddc/");
 
 class Stored : public testing::Test {
  protected:

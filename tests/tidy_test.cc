@@ -17,6 +17,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/paths.h"
 #include "tests/source_code.h"
 #include "tests/source_tree.h"
 
@@ -44,7 +45,7 @@ constexpr std::string_view kDeterministic = "^(core|sim|invariants)/";
 std::string Protocols(bool capitalized = false) {
   std::set<std::string> names;
   for (const auto& entry :
-       std::filesystem::directory_iterator(std::filesystem::path(STAMPEDE_SOURCE_DIR) / "core")) {
+       std::filesystem::directory_iterator(std::filesystem::path(InTree()) / "core")) {
     if (!std::filesystem::exists(entry.path() / "README.md")) continue;
     names.insert(entry.path().filename().string());
   }

@@ -15,6 +15,7 @@
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "tests/command.h"
 #include "tests/ledger.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace verdicts {
@@ -169,7 +170,7 @@ TEST(Verdicts, AHuntSaysFirstThatNoInvariantChecksTheAnswers) {
   EXPECT_THAT(HuntFlawed("--disable linearizability --disable commit-order"),
               Ends(0, "No invariant checks the answers"));
 
-  const std::string source = TextOf(STAMPEDE_SOURCE_DIR "/tests/verdicts_test.cc");
+  const std::string source = TextOf(InTree("/tests/verdicts_test.cc"));
   for (const char* start : {"static Access", "static Value"}) {
     const std::size_t at = hunt.out.find(start);
     ASSERT_NE(at, std::string::npos);

@@ -20,7 +20,7 @@ elif [[ ! -x $ruff ]]; then
   fi
 fi
 
-mapfile -t python < <(git ls-files '*.py')
+mapfile -t python < <(git ls-files --cached --others --exclude-standard '*.py')
 "$ruff" check --no-cache --quiet --config ruff.toml "${python[@]}"
 "$ruff" format --no-cache --quiet --diff --config ruff.toml "${python[@]}"
 # Tests need no annotations. Files that are called node.py take a call each.
@@ -32,9 +32,9 @@ typed tests/nodes/maelstrom/node.py
 # Debian's redis-py has no annotations.
 for client in app/cli/templates/binary examples/redis; do typed --disable-error-code import $client/client.py; done
 for client in examples/{etcd,nats,trophies/*}/client.py; do typed "$client"; done
-typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/make_wheel.py
+typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,lint,make_wheel}.py
 
-unformatted=$(git ls-files '*.go' | xargs gofmt -l)
+unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)
 [[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }
 (cd go && go vet ./... && go test .)
 (cd tools/bench/nodes && go vet .)

@@ -5,15 +5,16 @@
 # `nodes` installs what the packages for Python and Go, binaries and their examples are tested with.
 # `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
-# `postgresql` installs the database whose histories a test of `make test-nodes-all` checks.
-# `examples` installs what examples/sqlite needs.
-# `bench` installs what counts instructions. The one place that names what a build needs.
+# `postgresql` installs the database whose histories a test of `make test-nodes` checks.
+# `examples` installs what examples/sqlite and examples/libraft need, and `long` what the other long tests need.
+# `bench` installs what counts instructions. `ci` installs ccache, and all that `.ci/run` starts with.
+# This is the one place that names what a build needs.
 set -euo pipefail
 
 build=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
        zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
        libboost-context-dev pkg-config jq)
-develop=(clang clang-format clang-tidy libclang-rt-dev)
+develop=(clang clang-format clang-tidy libclang-rt-dev python3)
 package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
@@ -36,12 +37,14 @@ case "${1:-build}" in
   wheel) wanted=("${wheel[@]}") ;;
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
   etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
-  examples) wanted=(libsqlite3-dev) ;;
+  examples) wanted=(libraft-dev libsqlite3-dev) ;;
+  long) wanted=(git golang-go python3 valgrind) ;;
+  ci) wanted=("${build[@]}" ccache git make python3) ;;
   postgresql) wanted=(postgresql python3-psycopg2) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|wheel|bench|cluster|etcd|postgresql]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|wheel|bench|cluster|etcd|postgresql|long|ci]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

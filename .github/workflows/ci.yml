@@ -1,4 +1,4 @@
-# What every change must pass: .ci/run, on the system that we build on.
+# What every change must pass: the parts of .ci/run, side by side from the cache of the build.
 name: CI
 
 on:
@@ -13,28 +13,41 @@ concurrency:
 permissions:
   contents: read
 
+env:
+  DEBIAN_FRONTEND: noninteractive
+
 jobs:
-  test:
+  build:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 120
-    env:
-      DEBIAN_FRONTEND: noninteractive
-      CMAKE_CXX_COMPILER_LAUNCHER: ccache
-      CCACHE_DIR: /root/.cache/ccache
+    timeout-minutes: 90
     steps:
-      - name: Install git, make and ccache
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates ccache git make
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
+      - uses: actions/checkout@v4
+      - uses: ./.github/prepare
+        with:
+          cache: build
+      - run: .ci/run build
+
+  check:
+    needs: build
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --privileged  # tests mount file systems, and make namespaces
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, tests, nodes, users, pages]
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0  # lint compares with earlier commits
-      - name: Let git read the checkout, which belongs to another user
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/cache@v4
+          fetch-depth: 0  # lint and the old programs need earlier commits
+      - uses: ./.github/prepare
         with:
-          path: /root/.cache/ccache
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
-      - run: .ci/run
+          cache: ${{ matrix.part }}
+      - run: .ci/run ${{ matrix.part }}
         env:
           LINT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}

@@ -20,6 +20,7 @@
 #include "stampede/node/internal/files.h"
 #include "stampede/node/listen.h"
 #include "stampede/node/server.h"
+#include "tests/paths.h"
 
 namespace stampede {
 
@@ -31,7 +32,7 @@ inline void OverwriteFile(const std::string& path, const std::string& bytes) {
   std::ofstream(path, std::ios::binary) << bytes;
 }
 inline std::string StoredSample(const std::string& name) {
-  return STAMPEDE_SOURCE_DIR "/tests/data/serving/" + name;
+  return InTree("/tests/data/serving/") + name;
 }
 
 class ScratchFolder {

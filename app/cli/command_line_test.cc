@@ -24,6 +24,7 @@
 #include "stampede/protocols/abd_driver.h"
 #include "stampede/protocols/shipped.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -32,7 +33,7 @@ using testing::HasSubstr;
 using testing::MatchesRegex;
 
 struct BadCase {
-  const char* line;
+  std::string line;
   const char* complaint;
 
   friend void PrintTo(const BadCase& bad, std::ostream* out) { *out << bad.line; }
@@ -41,8 +42,8 @@ struct BadCase {
 // The words of the line, without the path of the source tree.
 std::string NameOf(const testing::TestParamInfo<BadCase>& test) {
   std::string line = test.param.line;
-  if (const std::size_t at = line.find(STAMPEDE_SOURCE_DIR); at != std::string::npos) {
-    line.erase(at, std::string_view(STAMPEDE_SOURCE_DIR).size());
+  if (const std::size_t at = line.find(InTree()); at != std::string::npos) {
+    line.erase(at, InTree().size());
   }
   std::string name;
   for (const char letter : line) {
@@ -114,7 +115,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"check x --model kvs", "there is no model 'kvs', did you mean 'kv'?"},
         BadCase{"check x --format porcupin", "did you mean 'porcupine'?"},
         BadCase{"check x --output yaml", "--output"},
-        BadCase{"check " STAMPEDE_SOURCE_DIR "/tests/tidy_test.cc", "expected a history"},
+        BadCase{"check " + InTree("/tests/tidy_test.cc"), "expected a history"},
         BadCase{"list defcts", "did you mean 'defects'?; one of protocols, invariants, settings"},
         BadCase{"list defects paxos", "there is no protocol 'paxos'; one of vsr, abd"},
         BadCase{"hunt --log lod", "; one of trace, debug"},
@@ -331,7 +332,7 @@ TEST(CommandLine, BashCompletesCommandsOptionsAndValues) {
 }
 
 TEST(CommandLine, ChecksAHistory) {
-  const std::string folder = STAMPEDE_SOURCE_DIR "/tests/data/histories/";
+  const std::string folder = InTree("/tests/data/histories/");
   const Result bad = Stampede("check " + folder + "register/stale-reads-1.log");
   EXPECT_EQ(bad.code, 1) << bad.err;
   EXPECT_THAT(bad.out, testing::ContainsRegex(
@@ -347,7 +348,7 @@ TEST(CommandLine, ChecksAHistory) {
 }
 
 TEST(CommandLine, ChecksAFolderOfHistories) {
-  const std::string folder = STAMPEDE_SOURCE_DIR "/tests/data/histories";
+  const std::string folder = InTree("/tests/data/histories");
   const Result all = Stampede("check " + folder);
   EXPECT_EQ(all.code, 1) << all.err;
   EXPECT_THAT(all.out, testing::ContainsRegex("[0-9]+ of [0-9]+ files are linearizable.\n[0-9]+ "
@@ -365,7 +366,7 @@ TEST(CommandLine, RefusesAFolderInWhichNoFileIsAHistory) {
 }
 
 TEST(CommandLine, ChecksAHistoryForAWeakerConsistency) {
-  const std::string folder = STAMPEDE_SOURCE_DIR "/tests/data/histories/";
+  const std::string folder = InTree("/tests/data/histories/");
   const std::string file = folder + "consistency/message-passing.jsonl";
   const Result weak = Stampede("check " + file + " --consistency monotonic");
   EXPECT_EQ(weak.code, 0) << weak.err;
@@ -386,7 +387,7 @@ TEST(CommandLine, ChecksAHistoryForAWeakerConsistency) {
 }
 
 TEST(CommandLine, ACheckThatRunsIntoItsLimitIsUndecided) {
-  const std::string file = STAMPEDE_SOURCE_DIR "/tests/data/histories/register/lost-writes-2.log";
+  const std::string file = InTree("/tests/data/histories/register/lost-writes-2.log");
   const Result result = Stampede("check " + file + " --max-configurations 10");
   EXPECT_EQ(result.code, 4) << result.err;
   EXPECT_THAT(result.out, HasSubstr("unknown"));
@@ -399,7 +400,7 @@ TEST(CommandLine, ACheckThatRunsIntoItsLimitIsUndecided) {
 }
 
 TEST(CommandLine, ACheckTakesItsMeaningFromOptions) {
-  const std::string folder = STAMPEDE_SOURCE_DIR "/tests/data/histories/cases/";
+  const std::string folder = InTree("/tests/data/histories/cases/");
   const std::string zero = folder + "F09a-initial-zero.jsonl";
   EXPECT_EQ(Stampede("check " + zero).code, 1);
   EXPECT_EQ(Stampede("check " + zero + " --initial 0").code, 0);
@@ -427,7 +428,7 @@ TEST(CommandLine, ACheckTakesItsMeaningFromOptions) {
 }
 
 TEST(CommandLine, AVerdictAloneComesWithoutReasons) {
-  const std::string folder = STAMPEDE_SOURCE_DIR "/tests/data/histories/";
+  const std::string folder = InTree("/tests/data/histories/");
   for (const std::string level : {"linearizable", "sequential"}) {
     const std::string check = "check --verdict-only --consistency " + level + " ";
     const std::string bad =
@@ -449,7 +450,7 @@ TEST(CommandLine, AVerdictAloneComesWithoutReasons) {
 }
 
 TEST(CommandLine, AHistoryIsConvertedToOurOwnForm) {
-  const std::string from = STAMPEDE_SOURCE_DIR "/tests/data/histories/kv/stale-reads.txt";
+  const std::string from = InTree("/tests/data/histories/kv/stale-reads.txt");
   const std::string to = testing::TempDir() + "/converted.jsonl";
   EXPECT_EQ(Stampede("check " + from + " --convert " + to).code, 0);
   const Result result = Stampede("check " + to + " --output json");
@@ -507,8 +508,7 @@ TEST(CommandLine, AViolationInAFolderOutweighsAFileThatCannotBeRead) {
   std::filesystem::create_directories(folder);
   std::ofstream(folder + "/unreadable.log") << "nothing\n";
   EXPECT_EQ(Stampede("check " + folder).code, 2);
-  std::filesystem::copy(STAMPEDE_SOURCE_DIR "/tests/data/histories/register/stale-reads-1.log",
-                        folder);
+  std::filesystem::copy(InTree("/tests/data/histories/register/stale-reads-1.log"), folder);
   EXPECT_EQ(Stampede("check " + folder).code, 1);
 }
 
@@ -527,7 +527,7 @@ TEST(CommandLine, LinesToPasteNameTheProgramAsItWasTypedAndFilesDoNotSayWhereItL
   EXPECT_THAT(RunWords({program, "hnut"}).err, HasSubstr("`'./my build/chain' --help`"));
   EXPECT_THAT(RunWords({"chain", "hunt", "--help"}).out, HasSubstr("chain list defects"));
   EXPECT_THAT(RunWords({"chain", "replay", "a b.json"}).err, HasSubstr("`chain run 'a b.json'`"));
-  const std::string scenario = STAMPEDE_SOURCE_DIR "/scenarios/abd/new-old-inversion.json";
+  const std::string scenario = InTree("/scenarios/abd/new-old-inversion.json");
   EXPECT_THAT(RunWords({"bin/chain", "run", scenario, "--format", "junit"}).out,
               HasSubstr("<testsuite name=\"chain run\""));
 }

@@ -10,6 +10,7 @@
 #include "gtest/gtest.h"
 #include "stampede/invariants/invariant.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -100,8 +101,7 @@ TEST(FindingText, ANodeThatContradictsItselfIsNotTwoNodes) {
   EXPECT_EQ(NowAndEarlier(NodeId::Replica(0), NodeId::Replica(2)), "r0 and r2");
   EXPECT_EQ(NowAndEarlier(NodeId::Replica(0), NodeId::Replica(0)), "r0 now and r0 earlier");
   const std::string file = NewFolder() + "/run.trace.jsonl";
-  Stampede("run " STAMPEDE_SOURCE_DIR
-           "/scenarios/vsr/transfer-truncates-log-to-the-end.json --trace " +
+  Stampede("run " + InTree("/scenarios/vsr/transfer-truncates-log-to-the-end.json") + " --trace " +
            file);
   EXPECT_THAT(Stampede("replay " + file).out, testing::HasSubstr("than it did earlier"));
 }

@@ -8,6 +8,7 @@
 
 #include "stampede/core/json.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -163,7 +164,7 @@ TEST(HuntCommand, AFindingCanBeReplayedByItsSeedAndByItsTrace) {
 
 TEST(HuntCommand, WhatAStepLogsStandsWithThatStep) {
   const std::string file = NewFolder() + "/trace.jsonl";
-  const std::string scenario = STAMPEDE_SOURCE_DIR "/scenarios/vsr/start-view-replayed.json";
+  const std::string scenario = InTree("/scenarios/vsr/start-view-replayed.json");
   ASSERT_EQ(Stampede("run " + scenario + " --trace " + file).code, 0);
   EXPECT_THAT(TextOf(file), HasSubstr("\"log\":[\"leaves view 0 for 1; last normal in 0, "));
   const Result replayed = Stampede("replay " + file + " --log debug");

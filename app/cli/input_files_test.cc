@@ -7,6 +7,7 @@
 
 #include "stampede/hunt/files/files.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -18,8 +19,8 @@ using testing::Not;
 
 constexpr std::string_view kPasses =
     R"({"protocol": "vsr", "steps": [{"run": "20ms"}], "expect": "pass"})";
-const std::string kFails = STAMPEDE_SOURCE_DIR "/scenarios/abd/client-reuses-names.json";
-const std::string kLogs = STAMPEDE_SOURCE_DIR "/tests/data/histories/register/";
+const std::string kFails = InTree("/scenarios/abd/client-reuses-names.json");
+const std::string kLogs = InTree("/tests/data/histories/register/");
 
 // The trace of this scenario, in a file of this name.
 void WriteTrace(const std::string& scenario, const std::string& trace) {
@@ -53,7 +54,7 @@ TEST(SeveralFiles, AreReplayedAndTheGravestDecides) {
 }
 
 TEST(Records, AreNamedByAFolderThatHoldsSome) {
-  const std::string record = STAMPEDE_SOURCE_DIR "/tests/data/serving/records/r1-db123f7e-0.record";
+  const std::string record = InTree("/tests/data/serving/records/r1-db123f7e-0.record");
   for (const std::string command : {"replay ", "shrink ", "debug "}) {
     const Result one = Stampede(command + record);
     EXPECT_EQ(one.code, 2);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "stampede/hunt/files/files.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -107,7 +108,7 @@ TEST(WriteNewProject, KnowsItsKinds) {
 // Every file below cli/templates is in the command, as it is on disk.
 TEST(ProjectTemplates, AreTheFilesOfTheirFolder) {
   std::size_t files = 0;
-  const std::filesystem::path root = std::string(STAMPEDE_SOURCE_DIR) + "/app/cli/templates";
+  const std::filesystem::path root = InTree("/app/cli/templates");
   for (const auto& entry : std::filesystem::recursive_directory_iterator(root)) {
     files += entry.is_regular_file() ? 1 : 0;
   }

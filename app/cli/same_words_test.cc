@@ -7,11 +7,12 @@
 #include "gtest/gtest.h"
 #include "stampede/core/json.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
 
-constexpr const char* kAScenario = STAMPEDE_SOURCE_DIR "/scenarios/vsr/restarts-empty.json";
+const std::string kAScenario = InTree("/scenarios/vsr/restarts-empty.json");
 
 TEST(SameWords, AreAcceptedEverywhere) {
   const std::string folder = NewFolder();
@@ -22,7 +23,7 @@ TEST(SameWords, AreAcceptedEverywhere) {
            "status " + folder + "/hunt --format text",
            "hunt --protocol abd --seed 1 --runs 2 --for 1.5s --memory 1.5GB",
            "hunt --seed 1 --runs 2 --without promise", "replay 1 -o " + folder + "/traces",
-           "run " + std::string(kAScenario) + " --format text --timeout 1m30s",
+           "run " + kAScenario + " --format text --timeout 1m30s",
            "bench hunting --protocol abd --defects no-write-back --repeats 1 --format human",
            "explore --protocol abd --operations 1 --memory 1G", "list defects --protocol abd",
            "check " + history + " --memory 1GiB --format human",
@@ -44,8 +45,7 @@ TEST(SameWords, ADashIsStandardOutputOrIsRefused) {
   for (const std::string& line : std::vector<std::string>{
            "replay 1 --events 50 --trace ", "replay 1 --events 50 --scenario ",
            "replay 1 --events 50 --history ", "hunt --runs 2 --seed 1 --history ",
-           "run " + std::string(kAScenario) + " --trace ",
-           "shrink " + std::string(kAScenario) + " -o ",
+           "run " + kAScenario + " --trace ", "shrink " + kAScenario + " -o ",
            "explore vsr --defect reply-before-commit -o "}) {
     std::filesystem::remove(file);
     const int code = Stampede(line + file).code;
@@ -68,7 +68,7 @@ TEST(SameWords, TheEndingOfAReportChoosesItsFormat) {
                                      {".mmd", "sequenceDiagram"},
                                      {".json", "traceEvents"},
                                      {".html", "<html"}}) {
-    Stampede("report " + std::string(kAScenario) + " -o " + file + ending);
+    Stampede("report " + kAScenario + " -o " + file + ending);
     EXPECT_THAT(TextOf(file + ending).substr(0, 200), testing::HasSubstr(text));
   }
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "examples/own-model/semaphore.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -34,7 +35,7 @@ Result Semaphores(std::vector<std::string> words) {
 }
 
 std::string Example(const std::string& name) {
-  return std::string(STAMPEDE_SOURCE_DIR) + "/examples/own-model/histories/" + name;
+  return InTree("/examples/own-model/histories/") + name;
 }
 
 TEST(CheckMain, AHistoryThatFitsIsOk) {

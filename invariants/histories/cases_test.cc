@@ -2,14 +2,18 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <map>
 #include <sstream>
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/core/enum_names.h"
+#include "stampede/core/hash.h"
 #include "stampede/histories/history_check.h"
 #include "stampede/histories/history_text.h"
 #include "stampede/invariants/linearizability/internal/run_search.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -27,7 +31,7 @@ struct Case {
 
 std::string TextOf(const std::string& file) {
   std::ostringstream text;
-  text << std::ifstream(STAMPEDE_SOURCE_DIR "/tests/data/histories/cases/" + file).rdbuf();
+  text << std::ifstream(InTree("/tests/data/histories/cases/") + file).rdbuf();
   return text.str();
 }
 
@@ -130,7 +134,7 @@ struct PublicCase {
 };
 
 TEST(Cases, PublicOnesComeOutAsTheirTableSays) {
-  const std::string folder = STAMPEDE_SOURCE_DIR "/../shared/histories/cases/";
+  const std::string folder = InTree("/../shared/histories/cases/");
   int read = 0;
   for (const PublicCase& expected : {
            PublicCase{"P01a-steps-in-read-and-write.edn", "ok"},
@@ -167,14 +171,38 @@ TEST(Cases, PublicOnesComeOutAsTheirTableSays) {
     const CheckReport report = CheckRecorded(expected.file, text.str(), *recorded);
     EXPECT_EQ(EnumName(report.finding.verdict), expected.verdict) << expected.file;
   }
-  if (read == 0) GTEST_SKIP() << "there are none in " << folder;
+  if (read == 0) GTEST_SKIP() << "the public histories are missing: " << folder;
 }
 
-// Many of its appends were given up, so a search that cannot look ahead drowns in their orders.
+// In each round, 14 appends are given up. Some then take effect, in any order, and a read sees
+// them.
+std::string HistoryOfGivenUpAppends() {
+  std::string text = "{\"stampede_history\": 1, \"model\": \"kv\"}\n", stored;
+  const auto note = [&text](int process, const char* type, const char* f,
+                            const std::string& value) {
+    absl::StrAppend(&text, R"({"process": )", process, R"(, "type": ")", type, R"(", "f": ")", f,
+                    R"(", "key": "k", "value": ")", value, "\"}\n");
+  };
+  int process = 0;
+  for (int round = 0; round < 3; ++round) {
+    std::map<std::uint64_t, std::string> effects;
+    for (int i = 0; i < 14; ++i) {
+      const std::string value = absl::StrCat(++process, ",");
+      note(process, "invoke", "append", value);
+      note(process, "info", "append", value);
+      const std::uint64_t order = Mix(1, static_cast<std::uint64_t>(process));
+      if (order % 4 != 0) effects[order] = value;
+    }
+    for (const auto& effect : effects) stored += effect.second;
+    note(0, "invoke", "get", "");
+    note(0, "ok", "get", stored);
+  }
+  return text;
+}
+
+// A search that cannot look ahead drowns in the orders of the appends.
 TEST(Cases, TheSearchOfARunDecidesAHardHistoryOfALeaderlessProtocol) {
-  std::ifstream file(STAMPEDE_SOURCE_DIR "/../shared/verdicts/programs/undecided.jsonl");
-  if (!file.is_open()) GTEST_SKIP() << "there is no such history";
-  const auto recorded = ReadHistory((std::ostringstream() << file.rdbuf()).str());
+  const auto recorded = ReadHistory(HistoryOfGivenUpAppends());
   ASSERT_TRUE(recorded.ok()) << recorded.status();
   linearizability::RunSearch search(recorded->model);
   search.Start();

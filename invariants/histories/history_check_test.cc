@@ -1,5 +1,7 @@
 #include "stampede/histories/history_check.h"
 
+#include "tests/paths.h"
+
 // Users of these headers do not get the JSON library with them.
 #if defined(INCLUDE_NLOHMANN_JSON_HPP_) || defined(INCLUDE_NLOHMANN_JSON_FWD_HPP_)
 #error "a public header of histories/ or invariants/ includes nlohmann/json"
@@ -149,7 +151,7 @@ TEST(HistoryCheck, WarnsWhereNothingWasObserved) {
 
 TEST(HistoryCheck, GivesTheSameReportWithManyThreads) {
   std::ostringstream text;
-  text << std::ifstream(STAMPEDE_SOURCE_DIR "/tests/data/histories/kv/stale-reads.txt").rdbuf();
+  text << std::ifstream(InTree("/tests/data/histories/kv/stale-reads.txt")).rdbuf();
   CheckSettings settings;
   const std::string alone =
       CheckReportToJson(CheckRecorded("x", text.str(), *ReadHistory(text.str()), settings));
@@ -160,8 +162,7 @@ TEST(HistoryCheck, GivesTheSameReportWithManyThreads) {
 
 TEST(HistoryCheck, SaysNothingMoreWhereTheLimitsEndIt) {
   std::ostringstream text;
-  text << std::ifstream(STAMPEDE_SOURCE_DIR "/tests/data/histories/register/lost-writes-2.log")
-              .rdbuf();
+  text << std::ifstream(InTree("/tests/data/histories/register/lost-writes-2.log")).rdbuf();
   const CheckReport report = Check(text.str(), {.configurations = 10});
   EXPECT_EQ(report.finding.verdict, Verdict::kUnknown);
   EXPECT_THAT(report.keys, testing::IsEmpty());

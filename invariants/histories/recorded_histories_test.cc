@@ -10,6 +10,7 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/history_reader.h"
 #include "stampede/histories/offline_checker.h"
+#include "tests/paths.h"
 #include "tests/simulated_store.h"
 
 namespace stampede {
@@ -23,8 +24,8 @@ using linearizability::ModelKind;
 using linearizability::Verdict;
 
 // Ours, and Porcupine's test data where it lies beside the source tree.
-const std::string kOurs = STAMPEDE_SOURCE_DIR "/tests/data/histories/";
-const std::string kPublic = STAMPEDE_SOURCE_DIR "/../shared/histories/";
+const std::string kOurs = InTree("/tests/data/histories/");
+const std::string kPublic = InTree("/../shared/histories/");
 
 struct Row {
   std::string path;
@@ -148,7 +149,7 @@ TEST(OurHistories, AreAsTheyWereMadeAndTheirVerdictsAreThoseOfTheDefinition) {
 class HistoriesTest : public testing::TestWithParam<std::string> {
  protected:
   void SetUp() override {
-    if (rows_.empty()) GTEST_SKIP() << "there are no histories in " << GetParam();
+    if (rows_.empty()) GTEST_SKIP() << "the public histories are missing: " << GetParam();
   }
 
   const std::vector<Row> rows_ = RowsOf(GetParam());

@@ -14,6 +14,7 @@
 #include "stampede/protocols/vsr_driver.h"
 #include "stampede/replay/debug/debugger.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -23,7 +24,7 @@ using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 
-const std::string kScenarios = std::string(STAMPEDE_SOURCE_DIR) + "/scenarios/vsr/";
+const std::string kScenarios = InTree("/scenarios/vsr/");
 const std::string kLoss = kScenarios + "transfer-truncates-log.json";
 
 // Runs `stampede debug ARGUMENTS` with these lines from a pipe.
@@ -157,7 +158,7 @@ TEST(Debug, MendsTheLossInAStateTransferByAMessageMore) {
 }
 
 TEST(Debug, ItsPageShowsWhatItPrints) {
-  const std::string page = TextOf(std::string(STAMPEDE_SOURCE_DIR) + "/docs/debugging.md");
+  const std::string page = TextOf(InTree("/docs/debugging.md"));
   const std::size_t begin = page.find("```\n> ");
   ASSERT_NE(begin, std::string::npos);
   const std::string transcript = page.substr(begin + 4, page.find("```", begin + 4) - begin - 4);

@@ -20,6 +20,7 @@
 #include "stampede/replay/report/scenario_in_run.h"
 #include "stampede/replay/report/svg_picture.h"
 #include "tests/command.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -29,7 +30,7 @@ using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-const std::string kScenarioFolder = STAMPEDE_SOURCE_DIR "/scenarios";
+const std::string kScenarioFolder = InTree("/scenarios");
 const std::string kTransfer = kScenarioFolder + "/vsr/transfer-truncates-log-to-the-end.json";
 
 RecordedRun RunOf(const std::string& protocol, const std::string& scenario) {

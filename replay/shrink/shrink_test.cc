@@ -15,6 +15,7 @@
 #include "stampede/replay/readable.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
 #include "stampede/replay/trace_diff.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -88,7 +89,7 @@ TEST(Shrink, AFailureOfLivenessHasASchedule) {
 // Without the setting, Raft as it is fails in the same way.
 TEST(Shrink, KeepsTheSettingThatPutsALostDiskIntoTheFaultModel) {
   const auto raft = NewProtocolDriver<Raft>();
-  const std::string file = STAMPEDE_SOURCE_DIR "/scenarios/raft/lost-meta-means-term-0.json";
+  const std::string file = InTree("/scenarios/raft/lost-meta-means-term-0.json");
   const auto report = ShrinkWithin({}, *raft, ScenarioOf(*raft, *ReadFile(file)));
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_THAT(report->shrunk.scenario.options, HasSubstr("disks_fail"));

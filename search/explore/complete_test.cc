@@ -18,6 +18,7 @@
 #include "stampede/protocols/shipped.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "tests/command_process.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace complete {
@@ -263,7 +264,7 @@ std::string FreshFolder(const std::string& name) {
 
 TEST(CompleteCheckpoints, ThoseOfAnEarlierReleaseOpen) {
   const std::string folder = FreshFolder("stored");
-  std::filesystem::copy(STAMPEDE_SOURCE_DIR "/tests/data/stored/checkpoints-1", folder,
+  std::filesystem::copy(InTree("/tests/data/stored/checkpoints-1"), folder,
                         std::filesystem::copy_options::recursive);
   EXPECT_THAT(Command("status " + folder + "/abd"),
               Says(0, "`abd --replicas 3 --clients 1 --operations 2"));

@@ -1,11 +1,11 @@
-// How large a run may be. The bounds are those of the machine that they were promised for; others, and
-// busy ones, set STAMPEDE_SLOWER to what they are slower by.
+// How large a run may be. The tests count what is drawn. Only `make bench-pages` also holds the times against
+// their bounds; there, a slower machine sets STAMPEDE_SLOWER to what it is slower by.
 import assert from 'node:assert/strict';
 import {after, before, test} from 'node:test';
 import {Browser, html} from './page.mjs';
 import {finding, long} from './runs.mjs';
 
-const slower = Number(process.env.STAMPEDE_SLOWER ?? 1);
+const slower = process.env.STAMPEDE_BENCHMARK ? Number(process.env.STAMPEDE_SLOWER ?? 1) : Infinity;
 let browser;
 before(async () => (browser = await Browser.start()));
 after(() => browser.stop());
@@ -56,6 +56,7 @@ test('200,000 steps open in 8 s', async (context) => {
   const shown = await shownAfter(page);
   context.diagnostic(`shown after ${shown.toFixed(0)} ms`);
   assert.ok(shown < 8000 * slower, `${shown} ms`);
+  assert.ok((await page.locator('.row').count()) < 200, 'draws what is in view');
   await page.keyboard.press('g');
   await page.locator('.invariants').waitFor({timeout: 30_000});
   assert.deepEqual(page.complaints, []);
@@ -73,5 +74,6 @@ test('messages held for a whole run do not slow it down', async (context) => {
   const {rate} = await scrolled(page);
   context.diagnostic(`${rate.toFixed(1)} frames/s`);
   assert.ok(rate > 30 / slower, `${rate} frames a second`);
+  assert.ok((await page.locator('.row').count()) < 200, 'draws what is in view');
   await page.close();
 });

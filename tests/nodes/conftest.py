@@ -14,6 +14,11 @@ HERE = Path(__file__).parent
 ROOT = HERE.parent.parent
 
 
+def count(usual, at_night):
+    """The night makes more runs, never other tests."""
+    return at_night if os.environ.get("STAMPEDE_NIGHT") else usual
+
+
 def stampede(*words, node=None, cwd=None, stdin="", env=None):
     """Returns the exit code, and all that the command printed."""
     command = [os.environ["STAMPEDE"], *map(str, words), *(["--node", node] if node else [])]
@@ -115,19 +120,9 @@ def go_nodes(tmp_path_factory):
     return str(program)
 
 
-def _nodes_in(request):
-    if request.param == "python":
-        return lambda name, *words: python(f"{name}.py", *words)
-    return lambda *words: shlex.join([request.getfixturevalue("go_nodes"), *words])
-
-
 @pytest.fixture(params=["python", "go"])
 def either(request):
     """Gives the command of a script in this folder, or of its twin in go/."""
-    return _nodes_in(request)
-
-
-@pytest.fixture(params=[pytest.param("python", marks=pytest.mark.slow), "go"])
-def mostly_go(request):
-    """The same, but Python waits for the night: each hunt starts it several times."""
-    return _nodes_in(request)
+    if request.param == "python":
+        return lambda name, *words: python(f"{name}.py", *words)
+    return lambda *words: shlex.join([request.getfixturevalue("go_nodes"), *words])

@@ -13,7 +13,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from conftest import HERE, ROOT, new_project, stampede
+from conftest import HERE, ROOT, count, new_project, stampede
 
 SENTINEL = ROOT / "examples/redis"
 SCHEMA = ROOT / "app/cli/templates/binary/cluster.schema.json"
@@ -74,7 +74,7 @@ def output_of(folder, script, **keys):
 # --- Runs repeat
 
 
-@pytest.mark.parametrize("seeds", [4, pytest.param(200, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [count(4, 200)])
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_a_seed_repeats_with_any_number_of_jobs_and_for_any_user(folder, language, seeds):
     """The first hunt makes each run twice, in two processes. A fingerprint covers all calls."""
@@ -421,16 +421,15 @@ def test_sentinel_loses_an_acknowledged_write_in_a_failover():
     assert "+switch-master" in said
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 6))
+@pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_that_loss(seed):
     option = f"--cluster={SENTINEL}/cluster.json"
-    code, said = stampede("hunt", option, "--for=5m", "--jobs=1", "--seed", seed, "--no-shrink")
+    code, said = stampede("hunt", option, "--runs=1000", "--jobs=1", "--seed", seed, "--no-shrink")
     assert code == 1
     assert "final reads lack something that was acknowledged" in said
 
 
-@pytest.mark.parametrize("runs", [10, pytest.param(2000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("runs", [count(10, 2000)])
 def test_a_new_project_loses_writes_until_redis_syncs_each(tmp_path, runs):
     file = new_project(tmp_path, "binary") / "cluster.json"
     code, said = hunt(f"--cluster={file}", "--shrink-runs=20", runs=100)

@@ -82,7 +82,6 @@ def test_scenarios_name_fields_answers_and_disks(python_project, tmp_path):
     assert "did you mean 'have'?" in outcome(field="hav")[1]
 
 
-@pytest.mark.slow
 def test_jobs_and_shards_make_the_same_runs(python_project, tmp_path):
     def tool(*words):
         code, said = stampede(*words, "--log", "off", node=NODE, cwd=python_project)
@@ -185,7 +184,7 @@ def repository(tmp_path_factory):
 
 @pytest.mark.parametrize(
     "source",
-    [pytest.param("{}/python", marks=pytest.mark.slow), "git+file://{}#subdirectory=python"],
+    ["{}/python", "git+file://{}#subdirectory=python"],
 )
 def test_pip_installs_the_package(repository, tmp_path, source):
     offline = ["--no-index", "--no-build-isolation", "--target", str(tmp_path)]

@@ -103,7 +103,6 @@ def test_pdb_has_the_terminal_and_all_the_time(tmp_path, stop, words):
         assert terminal.end() == 0, terminal.shown
 
 
-@pytest.mark.slow
 def test_the_limit_of_a_file_waits_too(tmp_path):
     words = ["run", "one.json", "--timeout", "5s", "--node", write(tmp_path)]
     with Terminal(tmp_path, *words) as terminal:

@@ -1,5 +1,6 @@
 """examples/etcd-raft and examples/pysyncobj do what their READMEs say."""
 
+import re
 import shlex
 import shutil
 import subprocess
@@ -7,11 +8,10 @@ import sys
 
 import pytest
 
-from conftest import ROOT, hunt, stampede
+from conftest import ROOT, count, hunt, stampede
 
 ETCD, PYSYNCOBJ = ROOT / "examples/etcd-raft", ROOT / "examples/pysyncobj"
 SYNCOBJ = shlex.join([sys.executable, str(PYSYNCOBJ / "node.py")])
-slow = pytest.mark.slow
 
 
 @pytest.fixture(scope="module")
@@ -36,38 +36,30 @@ def test_the_scenarios_of_pysyncobj_fail_unless_it_is_mended():
     assert said.count("the scenario ended without one") == 2, said
 
 
-@pytest.mark.parametrize("runs", [30, pytest.param(10_000, marks=slow)])
+@pytest.mark.parametrize("runs", [count(30, 10_000)])
 def test_etcd_is_clean(etcd, runs):
     code, said = hunt(etcd, runs=runs)
     assert code == 0, said
 
 
-@pytest.mark.parametrize("runs", [10, pytest.param(10_000, marks=slow)])
+@pytest.mark.parametrize("runs", [count(10, 10_000)])
 def test_mended_pysyncobj_is_clean(runs):
     code, said = hunt(SYNCOBJ + " --mended", runs=runs)
     assert code == 0, said
 
 
-@pytest.mark.parametrize(
-    "misuse",
-    [
-        "never-sync",
-        pytest.param("send-before-persist", marks=slow),
-        pytest.param("sync-only-entries", marks=slow),
-        pytest.param("vote-not-saved", marks=slow),
-        pytest.param("apply-before-persist --replicas 1", marks=slow),
-        pytest.param("read-at-leader", marks=slow),
-        pytest.param("read-before-applied", marks=slow),
-        pytest.param("snapshot-not-saved", marks=slow),
-        pytest.param("snapshot-not-reported", marks=slow),
-        pytest.param("snapshot-not-restored", marks=slow),
-    ],
+# The rows of the README's table: the defect, perhaps options, and the violation.
+MISUSES = re.findall(
+    r"^\| `([a-z-]+)`(?:, with `(.*)`)? \| `([a-z-]+)`", (ETCD / "README.md").read_text(), re.M
 )
-def test_hunts_find_the_misuse(etcd, misuse):
-    code, said = hunt(etcd, "--defect", *misuse.split(), runs=10_000)
-    assert code == 1, said
+assert len(MISUSES) >= 10
 
 
-@slow
+@pytest.mark.parametrize(("misuse", "options", "violation"), MISUSES)
+def test_hunts_find_the_misuse(etcd, misuse, options, violation):
+    code, said = hunt(etcd, "--defect", misuse, *options.split(), "--no-shrink", runs=10_000)
+    assert code == 1 and re.search(f"^VIOLATION {violation}$", said, re.M), said
+
+
 def test_the_bugs_of_pysyncobj_need_no_stampede():
     subprocess.run([sys.executable, PYSYNCOBJ / "without_stampede.py"], check=True)

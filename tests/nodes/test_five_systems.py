@@ -2,19 +2,18 @@
 
 import pytest
 
-from conftest import ROOT, hunt, python
+from conftest import ROOT, count, hunt, python
 
-slow = pytest.mark.slow
 DEFECTS = [
     ("broadcast", "sends-once", "convergence"),
-    pytest.param("broadcast", "acknowledges-from-memory", "convergence", marks=slow),
+    ("broadcast", "acknowledges-from-memory", "convergence"),
     ("unique_ids", "reserves-without-sync", "unique-ids"),
-    pytest.param("unique_ids", "resumes-its-block", "unique-ids", marks=slow),
+    ("unique_ids", "resumes-its-block", "unique-ids"),
     ("kafka", "ships-before-sync", "eventual-consistency"),
-    pytest.param("kafka", "commits-go-back", "convergence", marks=slow),
+    ("kafka", "commits-go-back", "convergence"),
     ("lease", "forgets-the-lease", "linearizability"),
-    pytest.param("lease", "trusts-its-clock", "linearizability", marks=slow),
-    pytest.param("swim", "ignores-the-dead", "knows-the-dead", marks=slow),
+    ("lease", "trusts-its-clock", "linearizability"),
+    ("swim", "ignores-the-dead", "knows-the-dead"),
     ("swim", "refutes-in-vain", "knows-the-dead"),
 ]
 
@@ -23,7 +22,7 @@ def system(name):
     return python(ROOT / f"examples/five-systems/{name}.py")
 
 
-@pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=slow)])
+@pytest.mark.parametrize("runs", [count(5, 1_000)])
 @pytest.mark.parametrize("name", ["broadcast", "unique_ids", "kafka", "lease", "swim"])
 def test_the_correct_system_passes(name, runs):
     code, said = hunt(system(name), runs=runs)

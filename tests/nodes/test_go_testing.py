@@ -69,10 +69,10 @@ def switched(tmp_path_factory):
     ("file", "old", "new"),
     [
         ("../outside/outside.go", "yes", "no"),
-        pytest.param("switches.go", '"yes"', '"no"', marks=pytest.mark.slow),
-        pytest.param("switch.txt", "yes", "no", marks=pytest.mark.slow),
-        pytest.param("below/below.go", "yes", "no", marks=pytest.mark.slow),
-        pytest.param("go.mod", "../outside", "../fork", marks=pytest.mark.slow),
+        ("switches.go", '"yes"', '"no"'),
+        ("switch.txt", "yes", "no"),
+        ("below/below.go", "yes", "no"),
+        ("go.mod", "../outside", "../fork"),
     ],
 )
 def test_no_cached_ok_outlives_an_edit(switched, file, old, new):

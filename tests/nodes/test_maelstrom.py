@@ -9,9 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from conftest import HERE, stampede
+from conftest import HERE, count, stampede
 
-slow = pytest.mark.slow
 WORKLOADS = [
     "echo",
     "unique-ids",
@@ -57,7 +56,7 @@ def play(folder, program, *steps, replicas=2, expect="pass"):
 # --- Verdicts
 
 
-@pytest.mark.parametrize("runs", [2, pytest.param(40, marks=slow)])
+@pytest.mark.parametrize("runs", [count(2, 40)])
 @pytest.mark.parametrize("workload", WORKLOADS)
 def test_a_correct_node_passes_and_its_answers_are_judged(workload, runs):
     code, said = hunt(node(workload), "--coverage", runs=runs)
@@ -82,11 +81,11 @@ def test_a_correct_node_passes_and_its_answers_are_judged(workload, runs):
         ("kafka", "commits-ahead", "eventual-consistency"),
         ("txn-rw-register", "lww-kv", "consistency"),
         ("txn-list-append", "seq-kv", "consistency"),
-        pytest.param("broadcast", "refuses-reads", "progress", marks=slow),
-        pytest.param("g-set", "sends-once", "convergence", marks=slow),
-        pytest.param("pn-counter", "sends-once", "convergence", marks=slow),
-        pytest.param("g-counter", "lww-kv", "convergence", marks=slow),
-        pytest.param("lin-kv", "denies", "linearizability", marks=slow),
+        ("broadcast", "refuses-reads", "progress"),
+        ("g-set", "sends-once", "convergence"),
+        ("pn-counter", "sends-once", "convergence"),
+        ("g-counter", "lww-kv", "convergence"),
+        ("lin-kv", "denies", "linearizability"),
     ],
 )
 def test_a_planted_bug_is_found(workload, bug, invariant):
@@ -119,27 +118,23 @@ def test_total_availability_demands_every_answer() -> None:
     assert code == 0, said
 
 
-@slow
 @pytest.mark.parametrize("model", ["serializable", "strong-session-serializable"])
 def test_seq_kv_is_no_weaker_than_sequential(model):
     code, said = hunt(node("txn-list-append", "seq-kv"), "--consistency-models", model)
     assert code == 0, said
 
 
-@slow
 def test_one_client_of_seq_kv_sees_its_writes_and_one_of_lww_kv_need_not():
     assert hunt(node("lin-kv", "seq-kv", nodes=1))[0] == 0
     assert violated(node("lin-kv", "lww-kv", nodes=1)) == "linearizability"
 
 
-@slow
 def test_kills_are_a_choice():
     assert violated(node("broadcast"), "--nemesis", "kill,partition") == "convergence"
     code, said = hunt(node("broadcast", "survives-kills"), "--nemesis", "kill,partition")
     assert code == 0, said
 
 
-@slow
 def test_clients_and_services_neither_lose_nor_repeat_messages():
     faults = ["--nemesis", "drop,duplicate", "--fault-rate", "drop=0.3,duplicate=0.3"]
     code, said = hunt(node("g-counter"), *faults, runs=5)
@@ -166,10 +161,10 @@ def test_a_scenario_names_messages_by_their_type(tmp_path):
     ("topology", "of_n1"),
     [
         ("grid", "n0 n2 n4"),
-        pytest.param("line", "n0 n2", marks=slow),
-        pytest.param("tree", "n0 n3 n4", marks=slow),
-        pytest.param("tree3", "n0 n4", marks=slow),
-        pytest.param("total", "n0 n2 n3 n4", marks=slow),
+        ("line", "n0 n2"),
+        ("tree", "n0 n3 n4"),
+        ("tree3", "n0 n4"),
+        ("total", "n0 n2 n3 n4"),
     ],
 )
 def test_nodes_get_the_topology_and_standard_error_is_their_log(tmp_path, topology, of_n1):
@@ -178,7 +173,6 @@ def test_nodes_get_the_topology_and_standard_error_is_their_log(tmp_path, topolo
     assert f"n1: neighbours {of_n1}\n" in said
 
 
-@slow
 def test_a_finding_shrinks_and_every_tool_takes_it(tmp_path):
     program = node("broadcast", "sends-once", nodes=5)
     code, said = hunt(program, "--no-shrink")
@@ -195,7 +189,6 @@ def test_a_finding_shrinks_and_every_tool_takes_it(tmp_path):
     assert "gossip#1" in stampede("debug", *program, shrunk, stdin="step 12\n")[1]
 
 
-@slow
 def test_runs_repeat():
     code, said = stampede("hunt", *node("kafka"), "--runs", 5, "--jobs", 2, "--check-determinism")
     assert code == 0 and "All repetitions came out the same" in said, said

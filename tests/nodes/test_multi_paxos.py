@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from conftest import ROOT, hunt, python, stampede
+from conftest import ROOT, count, hunt, python, stampede
 
 EXAMPLE = ROOT / "examples/multi-paxos"
 NODE = python(EXAMPLE / "node.py")
@@ -23,7 +23,7 @@ def test_the_scenarios_end_as_they_say():
     assert code == 0, said
 
 
-@pytest.mark.parametrize("runs", [30, pytest.param(5_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("runs", [count(30, 5_000)])
 def test_the_correct_protocol_passes(runs):
     code, said = hunt(NODE, runs=runs)
     assert code == 0 and "judged nothing" not in said, said

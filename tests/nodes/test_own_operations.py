@@ -22,13 +22,13 @@ def test_a_correct_bank_passes_and_no_batch_is_torn(either):
         ("denies", "an operation that failed for certain has taken effect"),
     ],
 )
-def test_the_model_finds_a_defect(mostly_go, quirk, text):
-    code, said = hunt(mostly_go("own", quirk), *SHORT, "--no-shrink", runs=1_000)
+def test_the_model_finds_a_defect(either, quirk, text):
+    code, said = hunt(either("own", quirk), *SHORT, "--no-shrink", runs=1_000)
     assert code == 1 and "VIOLATION model-linearizability" in said and text in said, said
 
 
-def test_a_shrunk_scenario_keeps_the_operations_exactly(mostly_go, tmp_path):
-    node = mostly_go("own", "overdraws")
+def test_a_shrunk_scenario_keeps_the_operations_exactly(either, tmp_path):
+    node = either("own", "overdraws")
     code, said = hunt(node, *SHORT, "--shrink-for", "300s", "--out", tmp_path)
     assert code == 1, said
     [file] = tmp_path.rglob("story.json")
@@ -36,22 +36,22 @@ def test_a_shrunk_scenario_keeps_the_operations_exactly(mostly_go, tmp_path):
     assert 1 <= len(invoked) <= 3 and invoked[0]["name"] == "transfer", invoked
     assert json.loads(invoked[0]["json"])["note"] in (2**63, 2**70)
     assert stampede("run", file, node=node)[0] == 0
-    assert "ended without one" in stampede("run", file, node=mostly_go("own"))[1]
+    assert "ended without one" in stampede("run", file, node=either("own"))[1]
 
 
-def test_the_saboteur_is_caught(mostly_go):
+def test_the_saboteur_is_caught(either):
     options = ["--sabotage", "--runs", 200, "--seed", 1, "--jobs", 1, *SHORT]
-    code, said = stampede("hunt", *options, node=mostly_go("own"))
+    code, said = stampede("hunt", *options, node=either("own"))
     assert code == 0 and said.count("noticed by model-linearizability") >= 5, said
 
 
-def test_a_draw_sees_answers_and_its_failure_repeats(mostly_go, tmp_path):
-    node = mostly_go("own", "draw-throws")
+def test_a_draw_sees_answers_and_its_failure_repeats(either, tmp_path):
+    node = either("own", "draw-throws")
     code, said = hunt(node, *SHORT, "--out", tmp_path)
     assert code == 1 and "the draw of an operation threw" in said and "bob" in said, said
     [file] = tmp_path.rglob("story.json")
     assert stampede("run", file, node=node)[0] == 0
-    assert "ended without one" in stampede("run", file, node=mostly_go("own"))[1]
+    assert "ended without one" in stampede("run", file, node=either("own"))[1]
 
 
 @pytest.mark.parametrize(
@@ -62,7 +62,7 @@ def test_a_draw_sees_answers_and_its_failure_repeats(mostly_go, tmp_path):
         ("model-returns-state", "a step returns True or False, and the next state"),
         ("model-follows-answer", "the model's state depends on an answer"),
         ("read-writes", "in an operation that is declared a read"),
-        pytest.param("draw-exits", "VIOLATION exit", marks=pytest.mark.slow),
+        ("draw-exits", "VIOLATION exit"),
     ],
 )
 def test_a_wrong_model_does_not_blame_the_nodes(quirk, text):

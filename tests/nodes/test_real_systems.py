@@ -2,7 +2,7 @@
 
 import pytest
 
-from conftest import ROOT, stampede
+from conftest import ROOT, count, stampede
 
 EXAMPLES = ROOT / "examples"
 # By cluster file: its scenarios, and words that show that each fails for its own reason.
@@ -49,24 +49,22 @@ def test_a_scenario_keeps_its_outcome(cluster, scenario):
     assert SCENARIOS[cluster][scenario] in said
 
 
-@pytest.mark.parametrize("runs", [4, pytest.param(500, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("runs", [count(4, 500)])
 def test_etcd_is_clean_with_linearizable_reads(runs):
     code, said = hunt("etcd/cluster.json", "--runs", runs)
     assert code == 0, said
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 6))
+@pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_a_stale_serializable_read(seed):
-    code, said = hunt("etcd/serializable.json", "--for=5m", seed=seed)
+    code, said = hunt("etcd/serializable.json", "--runs=1000", seed=seed)
     assert code == 1
     assert "VIOLATION linearizability" in said
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 6))
+@pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_that_nats_loses_messages(seed):
     """A stream that is made twice can stop for good, which would end the hunt first."""
-    code, said = hunt("nats/cluster.json", "--for=5m", "--disable=progress", seed=seed)
+    code, said = hunt("nats/cluster.json", "--runs=1000", "--disable=progress", seed=seed)
     assert code == 1
     assert "VIOLATION eventual-consistency" in said or "VIOLATION convergence" in said

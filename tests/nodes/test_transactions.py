@@ -320,7 +320,6 @@ def run_transactions(connect, level, table, process, lines):
 
 
 # https://www.postgresql.org/docs/15/transaction-iso.html
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("level", "documented", "allowed"),
     [

@@ -16,7 +16,7 @@ def test_a_correct_server_passes(workload):
 
 @pytest.mark.parametrize(
     "workload",
-    ["kv", "set", *(pytest.param(one, marks=pytest.mark.slow) for one in ("register", "counter"))],
+    ["kv", "set", "register", "counter"],
 )
 def test_the_saboteur_is_caught(workload):
     node = python("server.py", workload)
@@ -145,3 +145,34 @@ def test_python_without_assertions_is_refused():
 def test_roles_bytes_keyed_timers_and_disks():
     code, said = hunt(python("shards.py"), "--require", "recovers,hears a,hears b", runs=15)
     assert code == 0 and "No invariant checks the answers" in said, said
+
+
+OWN_BUG = """
+import os, stampede
+
+class Node(stampede.Node):
+    def on_start(self):
+        if self.env.incarnation > 0 and (self.env.is_planted("harms") or OWN):
+            FAIL
+
+stampede.serve(Node, name="t", defects={"harms": "a defect", "idles": "another"})
+"""
+
+
+@pytest.mark.parametrize("fail", ["assert False, 'a node starts once'", "os._exit(7)"])
+def test_a_defect_counts_as_found_only_if_its_finding_needs_it(tmp_path, fail):
+    def tool(has_own_bug, *words):
+        source = OWN_BUG.replace("OWN", str(has_own_bug)).replace("FAIL", fail)
+        (tmp_path / "node.py").write_text(source)
+        return stampede(*words, "--seed", 1, "--jobs", 1, node=python(tmp_path / "node.py"))
+
+    hunting = "hunt", "--runs", 50, "--no-shrink", "--expect-finding", "--defect"
+    code, said = tool(False, *hunting, "harms")
+    assert code == 0 and "fails alike" not in said, said
+    code, said = tool(True, *hunting, "idles")
+    assert code == 1 and "fails alike without the defect idles" in said, said
+    assert 'failures="0"' not in tool(True, *hunting, "idles", "--format", "junit")[1]
+
+    bench = "bench", "hunting", "--repeats", 1, "--format", "json", "--defects"
+    assert '"found":1' in tool(False, *bench, "harms")[1].replace(" ", "")
+    assert '"found":0' in tool(True, *bench, "idles")[1].replace(" ", "")

@@ -10,8 +10,8 @@ SHORT = ["--events", 150, "--replicas", 3]
 
 
 @pytest.mark.parametrize("case", ["ids", "counts", "turns", "ready", "ready by-clock", "leaders"])
-def test_correct_nodes_pass(mostly_go, case):
-    code, said = hunt(mostly_go("whole_run", *case.split()), *SHORT, runs=15)
+def test_correct_nodes_pass(either, case):
+    code, said = hunt(either("whole_run", *case.split()), *SHORT, runs=15)
     assert code == 0, said
 
 
@@ -26,8 +26,8 @@ def test_correct_nodes_pass(mostly_go, case):
         ("leaders late", "leaderless", ""),
     ],
 )
-def test_the_check_fires(mostly_go, case, violation, text):
-    code, said = hunt(mostly_go("whole_run", *case.split()), *SHORT, "--no-shrink", runs=500)
+def test_the_check_fires(either, case, violation, text):
+    code, said = hunt(either("whole_run", *case.split()), *SHORT, "--no-shrink", runs=500)
     assert code == 1 and f"VIOLATION {violation}\n" in said and text in said, said
 
 
@@ -37,8 +37,8 @@ def test_python_tells_an_invariant_all():
 
 
 @pytest.mark.parametrize("quirk", ["late", "never"])
-def test_the_finding_of_a_condition_repeats(mostly_go, quirk, tmp_path):
-    node = mostly_go("whole_run", "ready", quirk)
+def test_the_finding_of_a_condition_repeats(either, quirk, tmp_path):
+    node = either("whole_run", "ready", quirk)
     code, said = hunt(node, *SHORT, "--out", tmp_path, runs=500)
     assert code == 1 and "VIOLATION all-ready" in said and "within 10 timeouts" in said, said
     [file] = tmp_path.rglob("story.json")

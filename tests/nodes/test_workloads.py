@@ -22,15 +22,15 @@ NEWER = [
 
 
 @pytest.mark.parametrize(("workload", "promise", "violation"), NEWER)
-def test_a_server_passes_unless_it_forgets(mostly_go, workload, promise, violation):
-    code, said = hunt(mostly_go("workloads", workload, promise), *SHORT, runs=6)
+def test_a_server_passes_unless_it_forgets(either, workload, promise, violation):
+    code, said = hunt(either("workloads", workload, promise), *SHORT, runs=6)
     assert code == 0 and "judged nothing" not in said, said
-    code, said = hunt(mostly_go("workloads", workload, promise, "forgets"), *SHORT, runs=300)
+    code, said = hunt(either("workloads", workload, promise, "forgets"), *SHORT, runs=300)
     assert code == 1 and f"VIOLATION {violation}\n" in said, said
 
 
-def test_unchecked_answers_are_said_to_be(mostly_go):
-    code, said = hunt(mostly_go("workloads", "set", "unchecked", "forgets"), *SHORT)
+def test_unchecked_answers_are_said_to_be(either):
+    code, said = hunt(either("workloads", "set", "unchecked", "forgets"), *SHORT)
     assert code == 0 and "No invariant checks the answers" in said, said
 
 

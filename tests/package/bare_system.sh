@@ -1,5 +1,5 @@
 # Sourced by the tests that need a bare Debian, with `target` set to their target of make. It ends the test with a
-# note where there can be none.
+# note where there can be none. Root on Debian must get one.
 
 not_tried() {
   echo "make $target: NOT TRIED, $1"
@@ -15,17 +15,21 @@ make_bare_system() {
   # As apt of this machine has it: one mirror has the base system, others have updates.
   mirror=$(apt-get indextargets --format '$(REPO_URI)' \
              'Created-By: Packages' "Codename: $codename" 'Component: main' | head -n 1)
-  [[ -n $mirror ]] || not_tried "apt knows no mirror of $codename"
+  [[ -n $mirror ]] || { echo "apt knows no mirror of $codename: run apt-get update" >&2; exit 1; }
 
   root=$(mktemp -d)
   chmod 755 "$root"  # as the root of any system: apt reads as another user
   clean_up() { rm -rf --one-file-system "$root"; }
   trap clean_up EXIT
-  debootstrap --variant=minbase "$codename" "$root" "$mirror" >"$root.log" 2>&1 || {
-    tail -n 20 "$root.log"
-    not_tried "debootstrap failed with $mirror"
-  }
-  rm "$root.log"
+  # Debootstrap takes a minute, so its result is kept.
+  kept=${XDG_CACHE_HOME:-$HOME/.cache}/stampede/bare-$codename-$(cksum <<<"$mirror" | cut -d ' ' -f 1).tar
+  if [[ -f $kept ]]; then
+    tar -xpf "$kept" -C "$root"
+    return
+  fi
+  said=$(debootstrap --variant=minbase "$codename" "$root" "$mirror" 2>&1) || { tail -n 20 <<<"$said" >&2; exit 1; }
+  mkdir -p "$(dirname "$kept")"
+  tar -cf "$kept.$$" -C "$root" --exclude='./var/cache/apt/archives/*.deb' . && mv "$kept.$$" "$kept"
 }
 
 in_chroot() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive "$@"; }

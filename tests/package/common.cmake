@@ -8,15 +8,25 @@ function(run)
   set(output "${output}" PARENT_SCOPE)
 endfunction()
 
-# Sets `work` to a new folder outside our tree, the same one each time.
+# Each build of ours has a folder outside our tree, the same one each time.
+set(outside $ENV{TMPDIR})
+if(NOT outside)
+  set(outside /tmp)
+endif()
+string(SHA1 hash ${BUILD})
+string(SUBSTRING ${hash} 0 8 hash)
+set(outside ${outside}/stampede-package-${hash})
+# Where package.Install installs, and where package.Projects builds.
+set(PREFIX ${outside}/prefix)
+set(projects ${outside}/projects)
+
+set(cached ${CMAKE_CURRENT_LIST_DIR}/cached.sh)
+set(ENV{CMAKE_CXX_COMPILER_LAUNCHER} ${cached})
+set(ENV{CCACHE_BASEDIR} ${outside})
+
+# Sets `work` to a new folder there.
 function(new_folder name)
-  set(temporary $ENV{TMPDIR})
-  if(NOT temporary)
-    set(temporary /tmp)
-  endif()
-  string(SHA1 hash ${BUILD})
-  string(SUBSTRING ${hash} 0 8 hash)
-  set(work ${temporary}/stampede-package-${hash}/${name})
+  set(work ${outside}/${name})
   file(REMOVE_RECURSE ${work})
   file(MAKE_DIRECTORY ${work})
   set(work ${work} PARENT_SCOPE)

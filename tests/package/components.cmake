@@ -1,6 +1,6 @@
 # A project may ask for any one library as a component, and link it.
 #
-# cmake -DLIBRARIES=core,sim,... -DBUILD=<our build> -DPREFIX=<where Stampede is installed>
+# cmake -DLIBRARIES=core,sim,... -DBUILD=<our build>
 #       -DCOMPILER=... -P components.cmake
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)

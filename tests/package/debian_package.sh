@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Makes the Debian packages, installs them in a bare system of their own, and uses them there: the
+# Installs the Debian packages in a bare system of their own, and uses them there: the
 # command as somebody who has nothing else, then the libraries as somebody who builds a program.
-# Says so where that cannot be tried.
+#   tests/package/debian_package.sh FOLDER_OF_THE_PACKAGES
 set -euo pipefail
+packages=$(realpath "$1")
 cd "$(dirname "$0")/../.."
 
 target=test-deb
 . tests/package/bare_system.sh
-make --no-print-directory deb
 make_bare_system
 
 mkdir "$root/packages"
-cp build/package/stampede_*.deb build/package/stampede-dev_*.deb "$root/packages"
+cp "$packages"/stampede_*.deb "$packages"/stampede-dev_*.deb "$root/packages"
 in_chroot apt-get update -qq
 add_packages $(cd "$root" && ls ./packages/stampede_*.deb)
 

@@ -1,6 +1,6 @@
 # Does what a document says, from an empty folder, with an installed Stampede.
 #
-# cmake -DDOCUMENT=... -DBUILD=<our build> -DPREFIX=<where Stampede is installed> -DCOMPILER=...
+# cmake -DDOCUMENT=... -DBUILD=<our build> -DCOMPILER=...
 #       -P document.cmake
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)

@@ -1,4 +1,4 @@
-# Installs Stampede into a folder of its own:  cmake -DBUILD=<our build> -DPREFIX=... -P install.cmake
+# Installs Stampede into a folder of its own:  cmake -DBUILD=<our build> -P install.cmake
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)
 file(REMOVE_RECURSE ${PREFIX})

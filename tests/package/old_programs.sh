@@ -11,6 +11,10 @@ trap 'rm -rf "$work"' EXIT
 templates=$(git -C "$tree" ls-tree --name-only "$2" cli/templates app/cli/templates)
 git -C "$tree" archive "$2" examples "$templates" | tar -x -C "$work"
 cd "$work"
+# With Stampede beside the projects, ccache finds the objects of an earlier test.
+cp -a "$prefix" prefix
+prefix=$work/prefix
+export CMAKE_CXX_COMPILER_LAUNCHER=$tree/tests/package/cached.sh CCACHE_BASEDIR=$work
 mv "$templates" templates
 cp -r examples/accumulator examples/accumulator-fetched
 ln -s "$prefix/share/stampede/go" go  # where examples/etcd-raft looks for the module

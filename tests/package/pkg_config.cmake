@@ -1,6 +1,6 @@
 # Builds the user's programs by hand, with the flags that pkg-config names.
 #
-# cmake -DBUILD=<our build> -DPREFIX=<where Stampede is installed> -DVERSION=... -DCOMPILER=...
+# cmake -DBUILD=<our build> -DVERSION=... -DCOMPILER=...
 #       -P pkg_config.cmake
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)
@@ -18,13 +18,23 @@ separate_arguments(compile UNIX_COMMAND "${output}")
 run(${pkg_config} --libs stampede)
 separate_arguments(link UNIX_COMMAND "${output}")
 
-run(${COMPILER} -std=c++20 -I${work}/user ${work}/user/main.cc ${work}/user/core/time.cc ${compile}
-    ${link} -o ${work}/world_user)
+# build(PROGRAM SOURCE...): `output` is what the linker has said.
+macro(build program)
+  set(objects "")
+  foreach(source ${ARGN})
+    list(APPEND objects ${work}/user/${source}.o)
+    run(${CMAKE_COMMAND} -E chdir ${work} ${cached} ${COMPILER} -std=c++20 -Wall -Werror -Iuser ${compile}
+        -c user/${source} -o user/${source}.o)
+  endforeach()
+  run(${COMPILER} ${objects} ${link} -o ${work}/${program})
+endmacro()
+
+build(world_user main.cc core/time.cc)
 run(${work}/world_user)
-run(${COMPILER} -std=c++20 ${work}/user/command.cc ${compile} ${link} -o ${work}/command)
+build(command command.cc)
 run(${work}/command hunt abd --runs 20 --seed 1)
 
-run(${COMPILER} -std=c++20 -Wall -Werror ${work}/user/slip.cc ${compile} ${link} -o ${work}/slip)
+build(slip slip.cc)
 if(NOT output MATCHES "Slip::Ping.*warning: this type has a member that STAMPEDE_FIELDS lacks")
   message(FATAL_ERROR "no warning of the member that the list lacks: ${output}")
 endif()

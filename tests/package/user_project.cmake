@@ -1,7 +1,7 @@
 # Builds the user's project outside our tree with Stampede by find_package, add_subdirectory or
 # fetch_content, and looks at how it was compiled.
 #
-# cmake -DBY=... -DBUILD=<our build> -DSOURCE=<our tree> -DPREFIX=<where Stampede is installed>
+# cmake -DBY=... -DBUILD=<our build> -DSOURCE=<our tree>
 #       -DVERSION=... -DLIBRARIES=core,sim,... -DCOMPILER=... -P user_project.cmake
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)
@@ -9,18 +9,22 @@ copy_user_project(${BY})
 
 set(configure ${CMAKE_COMMAND} -S ${work}/user -G Ninja -DCMAKE_CXX_COMPILER=${COMPILER}
     -DCMAKE_EXPORT_COMPILE_COMMANDS=ON -DBY=${BY})
-if(BY STREQUAL fetch_content)
-  # FetchContent clones a repository, which holds the files of this tree as they are now.
+if(BY STREQUAL find_package)
+  list(APPEND configure -DCMAKE_PREFIX_PATH=${PREFIX})
+  list(APPEND wanted -DSTAMPEDE_VERSION=${VERSION})
+else()
+  # A repository that holds the files of this tree as they are now.
   run(git init -q -b main ${work}/stampede.git --bare)
   set(git git --git-dir=${work}/stampede.git --work-tree=${SOURCE} -c user.name=test -c user.email=test@localhost)
   run(${git} add -A -- ${SOURCE} ":!${SOURCE}/tests")
   run(${git} commit -q -m "The tree")
-  list(APPEND configure -DSTAMPEDE_SOURCE=file://${work}/stampede.git)
-elseif(BY STREQUAL find_package)
-  list(APPEND configure -DCMAKE_PREFIX_PATH=${PREFIX})
-  list(APPEND wanted -DSTAMPEDE_VERSION=${VERSION})
-else()
-  list(APPEND configure -DSTAMPEDE_SOURCE=${SOURCE})
+  set(source file://${work}/stampede.git)
+  if(BY STREQUAL add_subdirectory)
+    # Where FetchContent puts it, so that the second of these tests finds the objects of the first in ccache.
+    run(git clone -q ${source} ${work}/build/_deps/stampede-src)
+    set(source ${work}/build/_deps/stampede-src)
+  endif()
+  list(APPEND configure -DSTAMPEDE_SOURCE=${source})
 endif()
 run(${configure} -B ${work}/build ${wanted} -DLIBRARIES=${LIBRARIES})
 

@@ -17,6 +17,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/histories/history_check.h"
 #include "stampede/histories/history_reader.h"
+#include "tests/paths.h"
 #include "tests/simulated_object.h"
 
 namespace stampede {
@@ -41,7 +42,7 @@ class Subject {
 
   static Subject Read(const std::string& path) {
     std::ostringstream text;
-    text << std::ifstream(std::string(STAMPEDE_SOURCE_DIR "/tests/data/histories/") + path).rdbuf();
+    text << std::ifstream(InTree("/tests/data/histories/") + path).rdbuf();
     RecordedHistory recorded = ReadHistory(text.str()).value();
     return Subject(std::move(recorded.history), recorded.model);
   }
@@ -74,7 +75,7 @@ class Subject {
 std::vector<Subject> RegisterLogs() {
   std::vector<std::string> paths;
   for (const auto& file :
-       std::filesystem::directory_iterator(STAMPEDE_SOURCE_DIR "/tests/data/histories/register")) {
+       std::filesystem::directory_iterator(InTree("/tests/data/histories/register"))) {
     paths.push_back("register/" + file.path().filename().string());
   }
   std::sort(paths.begin(), paths.end());

@@ -30,6 +30,13 @@ function(stampede_optimization result)
   endif()
 endfunction()
 
+function(stampede_precompile_protocol_headers target)
+  foreach(header replay/driver/define_checks.h replay/driver/define_driver.h replay/driver/define_nodes.h
+                 invariants/linearizability/linearizability.h)
+    target_precompile_headers(${target} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<stampede/${header}$<ANGLE-R>>")
+  endforeach()
+endfunction()
+
 # Writes the sources of TYPE, and adds them to <name>_protocol and <name>_explore.
 function(stampede_add_protocol_sources name type header invariants)
   set(folder ${CMAKE_CURRENT_BINARY_DIR}/${name}_sources)
@@ -91,11 +98,7 @@ int main(int argc, char** argv) {
 ]])
   cmake_language(EVAL CODE "cmake_language(DEFER CALL stampede_add_protocol_server ${name})")
   target_sources(${name}_protocol PRIVATE ${folder}/driver.cc ${folder}/checks.cc)
-  foreach(precompiled replay/driver/define_checks.h replay/driver/define_driver.h replay/driver/define_nodes.h
-                      invariants/linearizability/linearizability.h)
-    target_precompile_headers(${name}_protocol PRIVATE
-      "$<$<COMPILE_LANGUAGE:CXX>:<stampede/${precompiled}$<ANGLE-R>>")
-  endforeach()
+  stampede_precompile_protocol_headers(${name}_protocol)
 
   # A package that was found without this component has no command.
   set(targets ${name}_protocol)

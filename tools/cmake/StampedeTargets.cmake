@@ -27,7 +27,13 @@ option(STAMPEDE_CCACHE "Use ccache if it is installed" ON)
 find_program(STAMPEDE_CCACHE_PROGRAM ccache)
 if(STAMPEDE_CCACHE AND STAMPEDE_CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # What the manual of ccache asks for precompiled headers.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${STAMPEDE_CCACHE_PROGRAM})
+  set(ccache_settings CCACHE_SLOPPINESS=pch_defines,time_macros)
+  if(PROJECT_IS_TOP_LEVEL)
+    # Another clone finds what this one has compiled, as long as no object holds the path of its tree.
+    list(APPEND ccache_settings CCACHE_BASEDIR=${PROJECT_SOURCE_DIR})
+    target_compile_options(stampede_build_flags INTERFACE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
+  endif()
+  set(CMAKE_CXX_COMPILER_LAUNCHER env ${ccache_settings} ${STAMPEDE_CCACHE_PROGRAM})
 endif()
 
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
@@ -249,7 +255,15 @@ target_compile_options(stampede_test_flags INTERFACE
   # Below -O2, gcc 12 sees writes behind the ends of short strings that are none.
   $<$<AND:$<CONFIG:Release,RelWithDebInfo>,$<CXX_COMPILER_ID:GNU>>:-Wno-array-bounds;-Wno-stringop-overflow>)
 
-# `make test` builds and runs all tests but those with the label `long`: they are for `make test-all`.
+if(STAMPEDE_BUILD_TESTS OR STAMPEDE_BUILD_BENCHMARKS)
+  add_library(stampede_test_paths STATIC tests/paths.cc)
+  target_include_directories(stampede_test_paths PUBLIC ${PROJECT_SOURCE_DIR})
+  target_link_libraries(stampede_test_paths PRIVATE stampede_build_flags)
+  target_compile_definitions(stampede_test_paths PRIVATE
+    STAMPEDE_SOURCE_DIR="${PROJECT_SOURCE_DIR}" STAMPEDE_BINARY="${PROJECT_BINARY_DIR}/cli/stampede")
+endif()
+
+# `make test` builds and runs all tests but those with the label `long`: they are for `make test-long`.
 add_custom_target(stampede_short_tests)
 
 # stampede_test(<name> [LONG] SOURCES ... DEPENDS ... [LONG_CASES <pattern>...]): one binary of GoogleTest
@@ -261,10 +275,8 @@ function(stampede_test name)
   cmake_parse_arguments(ARG "LONG" "" "SOURCES;DEPENDS;LONG_CASES" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   set_target_properties(${name} PROPERTIES CXX_EXTENSIONS OFF)
-  target_link_libraries(${name} PRIVATE stampede_build_flags stampede_test_flags ${ARG_DEPENDS}
-                        GTest::gmock_main)
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_definitions(${name} PRIVATE STAMPEDE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  target_link_libraries(${name} PRIVATE stampede_build_flags stampede_test_flags stampede_test_paths
+                        ${ARG_DEPENDS} GTest::gmock_main)
   stampede_precompile(test ${name})
   set(label short)
   if(ARG_LONG)

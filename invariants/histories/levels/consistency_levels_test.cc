@@ -10,6 +10,7 @@
 
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/history_check.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -24,7 +25,7 @@ constexpr std::array<Level, 5> kLevels = {Level::kLinearizable, Level::kSequenti
 
 std::string HistoryText(const std::string& name) {
   std::ostringstream text;
-  text << std::ifstream(STAMPEDE_SOURCE_DIR "/tests/data/histories/" + name).rdbuf();
+  text << std::ifstream(InTree("/tests/data/histories/") + name).rdbuf();
   return text.str();
 }
 

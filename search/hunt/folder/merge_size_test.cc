@@ -1,8 +1,11 @@
-// A merge of ten thousand shards: made-up folders, with the real reader and writer.
+// A merge of many shards: made-up folders, with the real reader and writer.
+#include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <iostream>
 #include <string>
 #include <sys/resource.h>
 
@@ -16,6 +19,11 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t kRunsOfAShard = 1'000'000;
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+constexpr bool kIsSanitized = true;
+#else
+constexpr bool kIsSanitized = false;
+#endif
 
 // The folder of a real shard is the pattern of those that are made up.
 class MadeUpShards {
@@ -92,34 +100,45 @@ class Merge : public testing::Test {
   MadeUpShards shards_;
 };
 
-// Of children: unlike the time on the wall no matter of what else the machine does.
-double ProcessorSeconds() {
-  rusage usage{};
-  getrusage(RUSAGE_CHILDREN, &usage);
-  const auto seconds = [](const timeval& time) {
-    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
-  };
-  return seconds(usage.ru_utime) + seconds(usage.ru_stime);
-}
-
-TEST_F(Merge, OfTenThousandShardsWithFiftyThousandFindingsIsQuickAndSmall) {
-  constexpr std::uint64_t kShards = 10'000;
-  for (std::uint64_t i = 0; i < kShards; ++i) shards_.Write(i, kShards, kRunsOfAShard, 5);
-  const double before = ProcessorSeconds();
+// `make large` merges 10,000 shards, and prints the figures of docs/scaling.md.
+TEST_F(Merge, OfManyShardsWithFiveFindingsEachIsSmall) {
+  const std::uint64_t shards = std::getenv("STAMPEDE_LARGE") == nullptr ? 1'000 : 10'000;
+  for (std::uint64_t i = 0; i < shards; ++i) shards_.Write(i, shards, kRunsOfAShard, 5);
   const Json merged = Run(1);
-  const double taken = ProcessorSeconds() - before;
-  EXPECT_EQ(merged["runs"], kShards * kRunsOfAShard);
-  EXPECT_EQ(merged["findings"], 5 * kShards);
+  EXPECT_EQ(merged["runs"], shards * kRunsOfAShard);
+  EXPECT_EQ(merged["findings"], 5 * shards);
   EXPECT_EQ(merged["not_covered"], Json::array());
   EXPECT_EQ(merged["groups"].size(), 1u);
-  EXPECT_EQ(merged["groups"][0]["count"], 5 * kShards);
+  EXPECT_EQ(merged["groups"][0]["count"], 5 * shards);
   rusage usage{};
   getrusage(RUSAGE_CHILDREN, &usage);
-  RecordProperty("processor_seconds", std::to_string(taken));
-  RecordProperty("peak_kib", std::to_string(usage.ru_maxrss));
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__) && defined(__OPTIMIZE__)
-  EXPECT_LT(taken, 30);
-  EXPECT_LT(usage.ru_maxrss, 1'000'000) << "KiB";
+  std::cout << usage.ru_utime.tv_sec + usage.ru_stime.tv_sec << " processor seconds, "
+            << usage.ru_maxrss << " KiB\n";
+  if (!kIsSanitized) {
+    EXPECT_LT(usage.ru_maxrss, 100 * shards) << "KiB";
+  }
+}
+
+// Valgrind counts the instructions, which no other work of the machine changes.
+TEST_F(Merge, WorksNoMoreForAShardWhenThereAreMore) {
+  if (kIsSanitized) GTEST_SKIP() << "a sanitizer owns the address space";
+  const auto instructions = [this](std::uint64_t shards) {
+    for (std::uint64_t i = 0; i < shards; ++i) shards_.Write(i, shards, kRunsOfAShard, 5);
+    fs::remove_all(folder_ / "merged");
+    const std::string line =
+        "cd " + folder_.string() +
+        " && valgrind --tool=cachegrind --cache-sim=no --cachegrind-out-file=counts " +
+        CommandPath() + " merge shards -o merged --exit-zero >said 2>&1";
+    EXPECT_EQ(std::system(line.c_str()), 0) << TextOf(folder_ / "said");
+    const std::string counts = TextOf(folder_ / "counts");
+    return std::stod(counts.substr(counts.rfind("summary: ") + std::strlen("summary: ")));
+  };
+  const double of_50 = instructions(50), of_100 = instructions(100), of_200 = instructions(200);
+  const double early = (of_100 - of_50) / 50, late = (of_200 - of_100) / 100;
+  // Quadratic work that adds 1.5% here doubles the work for 10,000 shards.
+  EXPECT_LT(late, 1.015 * early);
+#ifdef __OPTIMIZE__
+  EXPECT_LT(late, 10e6);
 #endif
 }
 

@@ -8,6 +8,7 @@
 
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/files.h"
+#include "tests/paths.h"
 
 namespace stampede {
 namespace {
@@ -16,8 +17,7 @@ using testing::HasSubstr;
 
 TEST(Profiles, ThoseInTheFolderAreInTheLibrary) {
   std::set<std::string> files;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(STAMPEDE_SOURCE_DIR "/search/hunt/profiles")) {
+  for (const auto& entry : std::filesystem::directory_iterator(InTree("/search/hunt/profiles"))) {
     files.insert(entry.path().stem());
     EXPECT_EQ(*FindProfile(entry.path())->title.c_str() != '\0', true) << entry.path();
     EXPECT_EQ(FindProfile(entry.path())->profile, FindProfile(entry.path().stem())->profile);

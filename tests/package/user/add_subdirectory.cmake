@@ -1,2 +1,2 @@
 find_package(absl REQUIRED)  # The user's own; Stampede takes it.
-add_subdirectory(${STAMPEDE_SOURCE} stampede SYSTEM)
+add_subdirectory(${STAMPEDE_SOURCE} _deps/stampede-build SYSTEM)
