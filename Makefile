@@ -311,9 +311,9 @@ test-slurm: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	tests/slurm/slurm_test.sh build/release/cli/stampede $(SLURM_TEST_ARGS)
 
-# Files as large as the limits of SECURITY.md allow, and a merge of 10,000 shards.
+# Files as large as the limits of SECURITY.md allow, every damage of every file, and a merge of 10,000 shards.
 large: build
-	STAMPEDE_LARGE=1 build/$(PRESET)/tests/damage_test --gtest_filter='Large*'
+	STAMPEDE_LARGE=1 build/$(PRESET)/tests/damage_test --gtest_filter='Large*:Damage.Of*'
 	STAMPEDE_LARGE=1 build/$(PRESET)/tests/resume_test --gtest_filter='Merge.OfMany*'
 
 chaos: build

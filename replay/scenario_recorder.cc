@@ -250,6 +250,12 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   scenario.disks = spec_.disks;
   std::stable_sort(steps_.begin(), steps_.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
+  // A hunt's run may end before a replica restarts, for which `settle` would wait.
+  const bool ends_before_restart = std::ranges::any_of(steps_, [&](const auto& timed) {
+    const auto* crash = std::get_if<scenario::Crash>(&timed.second.action);
+    return crash != nullptr && !crash->node.is_client() &&
+           timed.first.first + crash->span.value_or(Duration()) > outcome.end;
+  });
   for (auto& [when, step] : steps_) scenario.steps.push_back(std::move(step));
 
   const auto append = [&scenario](scenario::Action action) {
@@ -257,7 +263,7 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   };
   const bool violated = outcome.violation.has_value();
   const bool of_liveness = violated && IsOfLiveness(outcome.violation->invariant);
-  if ((!violated && outcome.ending != Ending::kBrief) || of_liveness) {
+  if ((!violated && outcome.ending != Ending::kBrief && !ends_before_restart) || of_liveness) {
     if (healed_at_.has_value()) append(scenario::Run{*healed_at_ + Microseconds(1) - Time()});
     append(scenario::Settle{});
   } else {

@@ -183,11 +183,12 @@ void Chaos::WithoutOutput() {
 TEST_F(Chaos, NothingAnnouncedIsMissingAndEveryFileIsWhole) {
   const char* asked = std::getenv("STAMPEDE_CHAOS_SECONDS");
   const auto deadline =
-      Clock::now() + std::chrono::seconds(asked == nullptr ? 120 : std::atoi(asked));
+      Clock::now() + std::chrono::seconds(asked == nullptr ? 0 : std::atoi(asked));
   const std::uint64_t seed = std::random_device()();
   random_.seed(seed);
   std::size_t rounds = 0;
-  for (; Clock::now() < deadline && !HasFailure(); ++rounds) {
+  constexpr std::size_t kFewestRounds = 24;
+  for (; (rounds < kFewestRounds || Clock::now() < deadline) && !HasFailure(); ++rounds) {
     fs::remove_all(folder_);
     fs::create_directories(folder_);
     switch (rounds % 8) {

@@ -137,13 +137,19 @@ class Damage : public testing::Test {
     EXPECT_EQ(chown(path.c_str(), kNobody, kNobody), 0);
   }
 
-  // Calls `check` for each file of `whole`, damaged in each way.
+  // Calls `check` for each file of `whole`, damaged in each way. The files of groups are many and
+  // alike, so unless STAMPEDE_LARGE is set they share the ways among them.
   template <class Check>
   static void ForEach(const std::string& whole, const std::string& other, Check check) {
     const auto before = FilesIn(root_ / other);
     CommandProcess::unprivileged = true;
+    std::size_t files = 0;
     for (const auto& [name, text] : FilesIn(root_ / whole)) {
+      const bool gets_all =
+          !name.starts_with("groups/") || std::getenv("STAMPEDE_LARGE") != nullptr;
+      const std::string_view own = kDamages[files++ % kDamages.size()];
       for (const char* damage : kDamages) {
+        if (!gets_all && damage != own) continue;
         SCOPED_TRACE(name + " is " + damage);
         MakeDamaged(whole, other, name, damage);
         const auto outside = FilesIn(root_ / "outside");

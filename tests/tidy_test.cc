@@ -253,7 +253,9 @@ Complaints ForbiddenIncludes(const File& file) {
   const auto allowed = MayInclude().find(Folder(file.path));
   if (allowed == MayInclude().end() || IsFrontDoor(file.path) || IsTest(file.path))
     return complaints;
+  const bool helps_tests = file.path.find("/test_") != std::string::npos;
   for (const Include& include : QuotedIncludes(file)) {
+    if (helps_tests && include.path == "tests/paths.h") continue;
     const std::string folder = Folder(include.path);
     const bool ours = Folders().contains(folder);
     const bool whole = include.path.find('/') != std::string::npos;

@@ -174,8 +174,8 @@ TEST(Cases, PublicOnesComeOutAsTheirTableSays) {
   if (read == 0) GTEST_SKIP() << "the public histories are missing: " << folder;
 }
 
-// In each round, 14 appends are given up. Some then take effect, in any order, and a read sees
-// them.
+// In each round a put and 15 appends overlap, and take effect in any order. A third of the appends
+// are given up, and half of those have no effect. A read ends the round.
 std::string HistoryOfGivenUpAppends() {
   std::string text = "{\"stampede_history\": 1, \"model\": \"kv\"}\n", stored;
   const auto note = [&text](int process, const char* type, const char* f,
@@ -183,17 +183,16 @@ std::string HistoryOfGivenUpAppends() {
     absl::StrAppend(&text, R"({"process": )", process, R"(, "type": ")", type, R"(", "f": ")", f,
                     R"(", "key": "k", "value": ")", value, "\"}\n");
   };
-  int process = 0;
-  for (int round = 0; round < 3; ++round) {
-    std::map<std::uint64_t, std::string> effects;
-    for (int i = 0; i < 14; ++i) {
-      const std::string value = absl::StrCat(++process, ",");
-      note(process, "invoke", "append", value);
-      note(process, "info", "append", value);
-      const std::uint64_t order = Mix(1, static_cast<std::uint64_t>(process));
-      if (order % 4 != 0) effects[order] = value;
+  for (int first = 1; first < 48; first += 16) {
+    const auto verb = [first](int i) { return i == first + 15 ? "put" : "append"; };
+    std::map<std::uint64_t, int> effects;
+    for (int i = first; i < first + 16; ++i) note(i, "invoke", verb(i), absl::StrCat(i, ","));
+    for (int i = first; i < first + 16; ++i) {
+      note(i, i % 3 == 0 ? "info" : "ok", verb(i), absl::StrCat(i, ","));
+      if (i % 6 != 0) effects[Mix(1, static_cast<std::uint64_t>(i))] = i;
     }
-    for (const auto& effect : effects) stored += effect.second;
+    for (const auto& [order, i] : effects)
+      stored = absl::StrCat(i == first + 15 ? "" : stored, i, ",");
     note(0, "invoke", "get", "");
     note(0, "ok", "get", stored);
   }

@@ -38,6 +38,15 @@ endif()
 if(KIND STREQUAL "request-reply")
   run(${program}_explore explore --operations 1 --budget timer=0)
 endif()
+# A main() that compiles the protocol again, but without its invariants, must not replace them by none.
+if(KIND STREQUAL "gossip")
+  run(${program} list invariants)
+  set(before "${output}")
+  run(${projects}/build/my_gossip_again list invariants)
+  if(NOT output STREQUAL before)
+    message(FATAL_ERROR "the invariants were\n${before}and are\n${output}")
+  endif()
+endif()
 # One process with a replica and a client is a whole cluster. The second start finds the first one's write.
 if(KIND STREQUAL "raft" AND EXISTS ${PREFIX}/include/stampede/node/serve.h)
   string(RANDOM LENGTH 4 ALPHABET 0123456789 port)
@@ -93,20 +102,6 @@ file(APPEND ${project}/my_store_invariants.h "// An edit.\n")
 run(${CMAKE_COMMAND} --build ${build} --target my_store)
 if(EXISTS ${program}_explore)
   message(FATAL_ERROR "the search of the protocol before the edit is still there")
-endif()
-
-# A main() that compiles the protocol again, but without its invariants, must not replace them by none.
-file(WRITE ${project}/main.cc [[
-#include "my_store.h"
-#include "stampede/testing/main.h"
-int main(int argc, char** argv) { return stampede::Main<MyStore>(argc, argv); }
-]])
-run(${program} list invariants)
-set(before "${output}")
-run(${CMAKE_COMMAND} --build ${build} --target my_store)
-run(${program} list invariants)
-if(NOT output STREQUAL before)
-  message(FATAL_ERROR "the invariants were\n${before}and are\n${output}")
 endif()
 
 file(READ ${project}/CMakeLists.txt build_file)

@@ -17,6 +17,6 @@ endforeach()
 list(JOIN folders "," folders)
 
 run(${CMAKE_COMMAND} -S ${work} -B ${work}/build -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX} -DFOLDERS=${folders}
-    -DCMAKE_CXX_COMPILER=${COMPILER} "-DCMAKE_CXX_FLAGS=-Og -Wall -Wextra -Werror")
+    -DCMAKE_BUILD_TYPE=None -DCMAKE_CXX_COMPILER=${COMPILER} "-DCMAKE_CXX_FLAGS=-Og -Wall -Wextra -Werror")
 cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
 run(${CMAKE_COMMAND} --build ${work}/build -j ${cores} --target all on_request)

@@ -20,10 +20,20 @@ foreach(folder IN LISTS folders)
   get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
   list(FILTER targets INCLUDE REGEX "_(protocol|test|explore)$")
   foreach(target IN LISTS targets)
-    set_property(TARGET ${target} PROPERTY PRECOMPILE_HEADERS "")
+    set_property(TARGET ${target} PROPERTY PRECOMPILE_HEADERS)
     target_precompile_headers(${target} REUSE_FROM headers)
   endforeach()
 endforeach()
+
+# A main() that compiles the protocol again, but without its invariants.
+file(WRITE ${PROJECT_SOURCE_DIR}/My-gossip/again.cc [[
+#include "my_gossip.h"
+#include "stampede/testing/main.h"
+int main(int argc, char** argv) { return stampede::Main<MyGossip>(argc, argv); }
+]])
+add_executable(my_gossip_again My-gossip/again.cc)
+target_link_libraries(my_gossip_again PRIVATE my_gossip_protocol stampede::main)
+target_precompile_headers(my_gossip_again REUSE_FROM headers)
 
 add_custom_target(on_request)
 add_dependencies(on_request my_request_reply_explore)
