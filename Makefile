@@ -23,7 +23,7 @@ FUZZ_SECONDS ?= 60
 CHAOS_SECONDS ?= 120
 # Seconds for each protocol.
 CAMPAIGN_SECONDS ?= 120
-# How many projects of each earlier commit are built: all, or few.
+# How many projects and servers of earlier commits are built: all, or few.
 OLD_PROGRAMS ?= all
 RANDOM_HISTORIES ?= 100000
 # How long `make cluster` runs; 0: until Ctrl-C.
@@ -41,7 +41,7 @@ help:
 	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
 	@echo 'make test-nodes | test-nodes-all   Python, Go, binaries and Maelstrom; all: with the counts of the night'
 	@echo 'make cluster                   three processes on loopback that speak the protocol of Redis'
-	@echo 'make test-cluster | test-cluster-all   kills and upgrades them under load for 20 s; all: for five minutes'
+	@echo 'make test-cluster | test-cluster-all   kills and upgrades them under load for one minute; all: for ten'
 	@echo 'make bench-cluster             their writes a second, beside those of etcd'
 	@echo 'make build [PRESET=release]    build all; JOBS=N limits the jobs'
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
@@ -187,7 +187,7 @@ cluster: configure-cluster
 test-cluster: configure-cluster
 	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis cluster_redis_v1
 	$(CLUSTER)/cluster hunt --runs 200 --seed 1
-	/usr/bin/python3 -B examples/cluster/cluster_test.py $(CLUSTER) --seconds 20
+	/usr/bin/python3 -B examples/cluster/cluster_test.py $(CLUSTER) --seconds 60
 
 # On the installed package, as a user builds the example.
 test-cluster-all: configure-cluster
@@ -195,7 +195,7 @@ test-cluster-all: configure-cluster
 	cmake -S examples/cluster -B build/cluster-project -G Ninja -DCMAKE_PREFIX_PATH=$(CURDIR)/build/installed
 	cmake --build build/cluster-project -j $(JOBS) --target all cluster_server
 	ctest --test-dir build/cluster-project --output-on-failure
-	/usr/bin/python3 -B examples/cluster/cluster_test.py build/cluster-project --seconds 300
+	/usr/bin/python3 -B examples/cluster/cluster_test.py build/cluster-project --seconds 600
 	@$(MAKE) --no-print-directory cluster CLUSTER_SECONDS=5
 
 bench-cluster: configure-cluster
@@ -217,7 +217,7 @@ few = $(if $(filter few,$(OLD_PROGRAMS)),'$1')
 test-old-servers: configure-cluster
 	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis_v1
 	tests/package/old_servers.sh $(CLUSTER) bfb3673 cluster_redis
-	tests/package/old_servers.sh $(CLUSTER) ff1f4b70 cluster_redis_v1
+	[[ $(OLD_PROGRAMS) == few ]] || tests/package/old_servers.sh $(CLUSTER) ff1f4b70 cluster_redis_v1
 
 bench: build
 	build/release/bench/simulation_benchmark
@@ -273,7 +273,7 @@ NIGHT = night-tests night-users night-benchmarks asan tsan debug clang clang-deb
 nightly: $(NIGHT)
 night-tests: hunt self-test campaign chaos large random-histories test-nodes-all test-cluster-all
 night-users: PREFIX = $(CURDIR)/build/installed
-night-users: install test-old-programs pgo test-deb test-wheel test-slurm
+night-users: install test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
 night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
 night-benchmarks: bench bench-check bench-compile bench-pages scoreboard
 
@@ -338,7 +338,7 @@ format:
 	clang-format -i $(SOURCES)
 format-check:
 	@tools/install-dependencies.sh develop
-	clang-format --dry-run --Werror $(SOURCES)
+	@clang-format --dry-run --Werror $(SOURCES)
 configure-lint:
 	@tools/install-dependencies.sh develop
 	@tools/install-dependencies.sh examples
