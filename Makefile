@@ -90,7 +90,9 @@ bench-pages: export STAMPEDE_BENCHMARK = 1
 test-browser bench-pages: configure
 	@tools/install-dependencies.sh browser
 	@cmake --build --preset release -j $(JOBS) --target stampede
-	cd tests/browser && npm ci --silent && STAMPEDE=$(CURDIR)/build/release/cli/stampede npm test --silent -- $(BROWSER_TESTS)
+	cd tests/browser && npm ci --silent && STAMPEDE=$(CURDIR)/build/release/cli/stampede npm test --silent -- $(BROWSER_TESTS) \
+	  | tee $(CURDIR)/build/browser.txt
+	@[[ $$(grep -cE '^(#|ℹ) (skipped|todo) 0$$' build/browser.txt) -eq 2 ]] || { echo 'a test was skipped' >&2; exit 1; }
 
 # The whole command takes longer to build. A script in its place builds it on first use, and so does stampede-vsr.
 # The script is dated back, or Ninja could take it for the command.
@@ -147,6 +149,7 @@ test-nodes test-nodes-all: configure
 	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
 	  -p no:cacheprovider -n $(JOBS) --dist loadfile --junitxml $(REPORT) tests/nodes
 	@$(CHECK_SKIPS)
+	cd go && go test .
 
 configure:
 	@tools/install-dependencies.sh build

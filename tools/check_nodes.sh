@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the sources in Python and Go: ruff, mypy, gofmt, go vet, and the tests of the Go module.
+# Checks the sources in Python and Go: ruff, mypy, gofmt and go vet.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -36,7 +36,7 @@ typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools
 
 unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)
 [[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }
-(cd go && go vet ./... && go test .)
+(cd go && go vet ./...)
 (cd tools/bench/nodes && go vet .)
 (cd tests/ways/go && go vet .)
 (cd tests/nodes/go && go vet .)

@@ -27,9 +27,10 @@ CONFIG = ROOT / ".clang-tidy"
 MEMORY = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stampede/lint"
 # Inputs of tests, and protocols that must not compile.
 NOT_CODE = ("tests/data/", "tests/contract/")
+HEADERS, SOURCES = (".h", ".hpp"), (".cc", ".cpp", ".c")
 # Programs in C stand for other people's, so they keep the names and habits of C.
 CHECKS_OF_C = "-readability-*,-google-*,-modernize-*,-clang-analyzer-security.insecureAPI.*"
-DIAGNOSTIC = re.compile(r"^(?:(\S+):(\d+):\d+: )?(warning|error): (.*)$", re.M)
+DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(warning|error): (.*)$", re.M)
 
 # The path from the root, the line, "warning" or "error", and the message.
 Finding = tuple[str, int, str, str]
@@ -44,12 +45,9 @@ class Unit:
 
     @functools.cached_property
     def lines(self) -> list[tuple[str, int, str]]:
-        """Each line with its origin. Sources are pasted, since some checks read only main files."""
+        """Each line with its origin. Files are pasted, since some checks read only main files."""
         lines: list[tuple[str, int, str]] = []
         for file in self.files:
-            if file.endswith(".h"):
-                lines.append((file, 1, f'#include "{file}"'))
-                continue
             earlier = {text for _, _, text in lines if text.startswith("#include")}
             for number, text in enumerate((ROOT / file).read_text().split("\n"), 1):
                 lines.append((file, number, text + "  // NOLINT" * (text in earlier)))
@@ -89,7 +87,8 @@ def digest_of(path: str) -> str:
 
 
 def files_of(*git_words: str) -> list[str]:
-    listed = output_of("git", *git_words, "-z", "--", "*.h", "*.cc", "*.c").split("\0")
+    patterns = [f"*{suffix}" for suffix in HEADERS + SOURCES]
+    listed = output_of("git", *git_words, "-z", "--", *patterns).split("\0")
     return [file for file in listed if (ROOT / file).is_file() and not file.startswith(NOT_CODE)]
 
 
@@ -129,13 +128,16 @@ def unit_outside_the_build(files: list[str]) -> Unit:
     """For examples, templates, and headers that no new source includes."""
     standard = "-std=gnu17" if files[0].endswith(".c") else "-std=c++20"
     # Examples include from their top. What all templates share includes a template's header.
-    folders = [*Path(files[0]).parents[1:2], Path("app/cli/templates/request-reply")]
+    above = Path(files[0]).parent.parent
+    folders = [above, above / "include", Path("app/cli/templates/request-reply")]
     flags = [standard, "-Wall", "-Wextra", "-Iinclude", *local_includes(files[0])]
+    if files[0].endswith(HEADERS):  # a main file is expected to use what it defines
+        flags += ["-Wno-unused-function", "-Wno-unused-const-variable"]
     return Unit(files, flags + [f"-idirafter{folder}" for folder in folders])
 
 
 def units_of_change(build: Path, files: set[str], pool: ThreadPoolExecutor) -> list[Unit]:
-    sources = {file for file in files if not file.endswith(".h")}
+    sources = {file for file in files if not file.endswith(HEADERS)}
     units = units_of_build(build, sources)
     alone = sources.difference(*(unit.files for unit in units))
     units += [unit_outside_the_build([file]) for file in sorted(alone)]
@@ -146,11 +148,15 @@ def units_of_change(build: Path, files: set[str], pool: ThreadPoolExecutor) -> l
     return units + [unit_outside_the_build(headers) for headers in unread.values()]
 
 
+def has_error(findings: list[Finding]) -> bool:
+    return any(kind == "error" for _, _, kind, _ in findings)
+
+
 def run_clang_tidy(unit: Unit, options: list[str]) -> list[Finding]:
     with tempfile.TemporaryDirectory() as folder:
-        main = Path(folder).resolve() / ("unit.c" if unit.language == "c" else "unit.cc")
+        main = Path(folder).resolve() / f"unit{Path(unit.files[0]).suffix}"
         main.write_text(unit.text)
-        words = ["clang-tidy", *options, str(main), "--", *unit.flags]
+        words = ["clang-tidy", *options, str(main), "--", "-x", unit.language, *unit.flags]
         done = subprocess.run(words, cwd=ROOT, text=True, errors="replace", capture_output=True)
     findings: list[Finding] = []
     for path, line, kind, message in DIAGNOSTIC.findall(done.stdout):
@@ -159,7 +165,7 @@ def run_clang_tidy(unit: Unit, options: list[str]) -> list[Finding]:
             findings.append((file, number, kind, message))
         else:
             findings.append((from_root(path or unit.files[0]), int(line or 1), kind, message))
-    if done.returncode != 0 and not any(kind == "error" for _, _, kind, _ in findings):
+    if done.returncode != 0 and not has_error(findings):
         raise RuntimeError(f"clang-tidy has not read {unit.files[0]}:\n{done.stderr}")
     return findings
 
@@ -177,7 +183,10 @@ def findings_of(unit: Unit, version: str, analyzer_nodes: int) -> tuple[list[Fin
     if memory.exists():
         return [(a, b, c, d) for a, b, c, d in json.loads(memory.read_text())], True
     findings = run_clang_tidy(unit, options)
-    if not any(kind == "error" for _, _, kind, _ in findings):
+    if has_error(findings) and unit.files[0].endswith(HEADERS) and len(unit.files) > 1:
+        alone = [Unit([file], unit.flags) for file in unit.files]  # they may define the same name
+        findings = [finding for one in alone for finding in run_clang_tidy(one, options)]
+    if not has_error(findings):
         MEMORY.mkdir(parents=True, exist_ok=True)
         partial = memory.with_suffix(f".{os.getpid()}")
         partial.write_text(json.dumps(findings))
@@ -211,10 +220,13 @@ def main() -> int:
         )
 
     def counts(finding: Finding) -> bool:
-        file, line, kind, _ = finding
+        file, line, kind, message = finding
         if kind == "error":
             return True
-        return bool(re.search(rooms, f"/{file}")) if options.all else line in new.get(file, ())
+        if options.all:
+            return bool(re.search(rooms, f"/{file}"))
+        # The analyzer may blame an old line for one that was added or removed before it.
+        return file in new and (line in new[file] or "[clang-analyzer-" in message)
 
     found = sorted(set(filter(counts, (one for findings, _ in results for one in findings))))
     for file, line, kind, message in found:

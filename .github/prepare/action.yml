@@ -11,6 +11,9 @@ runs:
   steps:
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: sh
+    - uses: actions/setup-node@v4  # the tests in a browser need a later Node.js than Debian's
+      with:
+        node-version: 20
     - uses: actions/cache@v4
       with:
         path: ~/.cache
