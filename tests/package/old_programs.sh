@@ -35,6 +35,11 @@ for scenario in templates/*/scenarios/*.json; do
   find "$project" -type f -exec sed -i "s/planted-defect/$(basename "$scenario" .json)/g" {} +
 done
 rm -r templates/common
+# Later projects in Go keep the module of their time.
+if grep -qs third_party templates/go/go.mod; then
+  mkdir -p templates/go/third_party/stampede
+  git -C "$tree" archive "$2:go" | tar -x -C templates/go/third_party/stampede
+fi
 cat >fetch.cmake <<TEXT
 include(FetchContent)
 FetchContent_Declare(stampede SOURCE_DIR "$tree" OVERRIDE_FIND_PACKAGE)
@@ -56,7 +61,8 @@ check() (
     */accumulator) build -DCMAKE_PREFIX_PATH="$prefix" && build/accumulator ;;
     */accumulator-fetched) build -DCMAKE_PROJECT_accumulator_INCLUDE="$work/fetch.cmake" && build/accumulator ;;
     */python) pip_install && sed -i '/PACKAGE_FOLDER/d' pyproject.toml && venv/bin/python -m pytest test_node.py ;;
-    */go) sed -i "s,PACKAGE_FOLDER,$tree/go," go.mod && GOPROXY=off go get stampede && go test -count=1 ;;
+    */go) sed -i "s,PACKAGE_FOLDER,$tree/go," go.mod && { [[ -d third_party ]] || GOPROXY=off go get stampede; } &&
+            go test -count=1 ;;
     */pysyncobj) pip_install && stampede run scenarios --node 'venv/bin/python node.py --small-batches' ;;
     */etcd-raft) XDG_CACHE_HOME=$work ./build.sh "$PWD/node" && stampede run scenarios --node ./node ;;
     *) build -DCMAKE_PREFIX_PATH="$prefix" &&
