@@ -130,7 +130,8 @@ def unit_outside_the_build(files: list[str]) -> Unit:
     # Examples include from their top. What all templates share includes a template's header.
     above = Path(files[0]).parent.parent
     folders = [above, above / "include", Path("app/cli/templates/request-reply")]
-    flags = [standard, "-Wall", "-Wextra", "-Iinclude", *local_includes(files[0])]
+    flags = [standard, "-Wall", "-Wextra", "-Iinclude", "-Iinclude/compat/include"]
+    flags += local_includes(files[0])
     if files[0].endswith(HEADERS):  # a main file is expected to use what it defines
         flags += ["-Wno-unused-function", "-Wno-unused-const-variable"]
     return Unit(files, flags + [f"-idirafter{folder}" for folder in folders])

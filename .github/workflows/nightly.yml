@@ -18,7 +18,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged  # tests mount file systems, and make namespaces
-    timeout-minutes: 240
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:

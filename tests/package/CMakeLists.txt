@@ -48,6 +48,8 @@ foreach(example IN LISTS examples)
   package_test(Example.${example} example projects -DEXAMPLE=${example})
   set_tests_properties(package.Example.${example} PROPERTIES SKIP_REGULAR_EXPRESSION "is skipped")
 endforeach()
+# It takes longest, so it starts first.
+set_tests_properties(package.Example.shards PROPERTIES COST 200)
 
 list(JOIN kinds "," kinds)
 list(JOIN examples "," examples)

@@ -125,10 +125,11 @@ TEST_F(Merge, WorksNoMoreForAShardWhenThereAreMore) {
   const auto instructions = [this](std::uint64_t shards) {
     for (std::uint64_t i = 0; i < shards; ++i) shards_.Write(i, shards, kRunsOfAShard, 5);
     fs::remove_all(folder_ / "merged");
-    const std::string line =
-        "cd " + folder_.string() +
-        " && valgrind --tool=cachegrind --cache-sim=no --cachegrind-out-file=counts " +
-        CommandPath() + " merge shards -o merged --exit-zero >said 2>&1";
+    // Valgrind 3.19 cannot read the debug information of clang 14.
+    const std::string line = "cd " + folder_.string() + " && strip -g -o bare " + CommandPath() +
+                             " && valgrind --tool=cachegrind --cache-sim=no "
+                             "--cachegrind-out-file=counts ./bare merge shards -o merged "
+                             "--exit-zero >said 2>&1";
     EXPECT_EQ(std::system(line.c_str()), 0) << TextOf(folder_ / "said");
     const std::string counts = TextOf(folder_ / "counts");
     return std::stod(counts.substr(counts.rfind("summary: ") + std::strlen("summary: ")));
