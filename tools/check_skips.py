@@ -3,7 +3,6 @@
 check_skips.py REPORT...      reports of CTest or pytest, as JUnit XML
 """
 
-import os
 import platform
 import re
 import sys
@@ -11,12 +10,15 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 IS_X86 = platform.machine() == "x86_64"
+# Root in a plain container lacks CAP_SYS_ADMIN, as other users do (capabilities(7)).
+CAPABILITIES = re.findall(r"CapEff:\s*(\w+)", Path("/proc/self/status").read_text())[0]
+IS_ADMIN = int(CAPABILITIES, 16) >> 21 & 1 == 1
 # What a skipped test may say, and whether that is expected on this machine.
 EXPECTED = {
     # Only builds with a sanitizer have these skips.
     "a sanitizer (owns|runs)|another allocator|the kernel reports none under": True,
     "public histories are missing": not (Path(__file__).resolve().parents[2] / "shared").is_dir(),
-    "nothing may be mounted|no network namespace|allows no debugger|setarch -R": os.getuid() != 0,
+    "nothing may be mounted|no network namespace|allows no debugger|setarch -R": not IS_ADMIN,
     "the guard is off|not report system calls|none on this processor": not IS_X86,
 }
 
