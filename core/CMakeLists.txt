@@ -1,6 +1,6 @@
 stampede_library(core PIC
   HEADERS
-    check.h clock_bounds.h cluster.h connectivity.h defect.h disk.h disk_faults.h effects.h enum_names.h
+    aim.h check.h clock_bounds.h cluster.h connectivity.h defect.h disk.h disk_faults.h effects.h enum_names.h
     equal.h field_type.h fields.h fingerprint.h hash.h input.h keyed_random.h liveness_bound.h network.h
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h run_context.h
     run_position.h shared_map.h show.h time.h versions.h violation.h
@@ -45,7 +45,7 @@ stampede_test(core_test
   SOURCES
     effects_test.cc internal/shared_rows_test.cc internal/visit_test.cc
     connectivity_test.cc field_types_test.cc fields_test.cc json_test.cc keyed_random_test.cc log/shared_log_test.cc
-    groups/layout_test.cc node_id_test.cc internal/same_bits_test.cc internal/shared_map_test.cc
+    groups/layout_test.cc internal/node_id_test.cc internal/same_bits_test.cc internal/shared_map_test.cc
     internal/plain_text_test.cc protocol_test.cc internal/slips_test.cc wire/older_test.cc wire/wire_test.cc
   DEPENDS
     stampede::json absl::btree absl::inlined_vector)

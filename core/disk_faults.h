@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "stampede/core/time.h"
+
 namespace stampede {
 
 // The disk contents that a node loses in a crash. It always loses its memory.
@@ -39,6 +41,7 @@ struct FileFaults {
   bool resets = false;
   bool fragments = false;
   bool full_buffers = false;
+  Duration clock_set_back = {};  // the node's wall clock reads this much less, if it has one
 };
 
 // Whether the nodes of P have a file system. Then P has two more members:

@@ -17,11 +17,23 @@ namespace stampede {
 
 namespace internal {
 
+// How far the exam (sim/engine/exam.h) has come.
+struct ExamStage {
+  bool has_begun = false;
+  bool judges_rest = false;  // what has come true must stay so
+  bool idles = false;        // the cluster is still left alone
+  bool owes_writes = false;  // no clock can explain it if a write that is invoked now gets lost
+};
+
 // What an Observation looks up only if somebody asks.
 class WorldView {
  public:
   virtual LocalTime ClockOf(NodeId replica) const = 0;
   virtual bool WaitsForDisk(NodeId replica) const = 0;
+  virtual ExamStage exam() const { return {}; }
+  // The latest step in which the network has copied a message; 0 if there is none.
+  static constexpr std::uint64_t kUnknown = ~std::uint64_t{0};
+  virtual std::uint64_t LatestCopy() const { return kUnknown; }
 
  protected:
   ~WorldView() = default;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string_view>
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/connectivity.h"
@@ -20,6 +21,27 @@ struct LivenessDemand {
   Duration bound;  // time allowed for recovery
   // Every client must be answered, even if the protocol promises no progress.
   bool progress = false;
+};
+
+// The parts of the exam (sim/engine/exam.h). They are disabled like invariants, but their
+// violations have the names of the liveness invariants.
+inline constexpr std::string_view kExamName = "exam";  // all three
+inline constexpr std::string_view kExamRestName = "exam-rest";
+inline constexpr std::string_view kExamAnswersName = "exam-answers";
+inline constexpr std::string_view kExamWritesName = "exam-writes";
+constexpr bool IsOfExam(std::string_view name) {
+  return name == kExamName || name == kExamRestName || name == kExamAnswersName ||
+         name == kExamWritesName;
+}
+// For how many timeouts the exam watches that something stays true.
+inline constexpr std::uint32_t kTimeoutsOfRest = 10;
+
+// What the exam watches in a cluster that has recovered.
+struct Agreement {
+  bool is_promised = false;  // progress, under the faults that last
+  ReplicaSet replicas = {};  // that must make progress
+  bool differs = false;      // the digests of some of them. Logs may differ, and have their checks
+  std::uint64_t digest = 0;  // of all of them; 0 if they are not compared
 };
 
 // The members of the newest epoch known to a replica in `up`. A protocol with changing membership

@@ -179,6 +179,7 @@ namespace stampede {
 //           Follows each step of a client.
 //       bool AreAlike(const Operation&, const Operation&) const
 //           Optional. After healing, a client that gives up asks again with an operation like it.
+//     The Aim of the harness also has Configure and Examine, for which see core/aim.h.
 
 // Whether P has clients.
 template <class P>

@@ -176,11 +176,12 @@ const (
 // A Check rests on what nodes report.
 type Check string
 
-// They read [Env.ReportRole], [Env.Execute] and [Env.ReportData].
+// They read [Env.ReportRole], [Env.Execute], [Env.ReportData] and [Env.ReportRole] again.
 const (
 	ElectionSafety Check = "election-safety"
 	SameCommands   Check = "same-commands"
 	Convergence    Check = "convergence"
+	DurableTerm    Check = "durable-term"
 )
 
 // A Promise says who must make progress while faults last.
@@ -265,6 +266,8 @@ type Protocol[N Node] struct {
 	Promise         Consistency    `json:"promise,omitempty"`
 	Lease           time.Duration  `json:"-"`
 	Repeats         bool           `json:"repeats"`
+	RepeatsValues   bool           `json:"repeats_values,omitempty"`
+	AllServeReads   bool           `json:"all_serve_reads,omitempty"`
 	NotLinearizable bool           `json:"-"` // the same as the promise Eventual
 	Checks          []Check        `json:"checks,omitempty"`
 	Invariants      []Invariant[N] `json:"invariants,omitempty"`

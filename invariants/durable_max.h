@@ -17,8 +17,9 @@
 
 namespace stampede {
 
-// The largest T that one node has sent; T() at first. REQUIRES: the node's sync tokens grow.
-template <class T>
+// The largest T that one node has sent; T() at first. REQUIRES: the node's sync tokens grow,
+// unless kCountsSyncs.
+template <class T, bool kCountsSyncs = false>
 class DurableMax {
  public:
   // Whether DurableMax must see this step. Other steps neither send nor release a message.
@@ -41,9 +42,10 @@ class DurableMax {
       said_ = left_;
       latest_ = done_ = SyncToken();
     } else if (const auto* synced = std::get_if<Synced>(&seen.input.event)) {
-      done_ = synced->token;
+      done_ = kCountsSyncs ? SyncToken(done_.value() + 1) : synced->token;
       std::size_t leave = 0;
       while (leave < waiting_.size() && waiting_[leave].behind <= done_) ++leave;
+      if (kCountsSyncs && done_ >= latest_) latest_ = done_ = SyncToken();
       if (leave == 0) return;
       left_ = std::max(left_, waiting_[leave - 1].value);
       waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(leave));
@@ -52,7 +54,8 @@ class DurableMax {
   // Call for each effect of the step, in order.
   template <class Item>
   void Pass(const Item& item) {
-    if (item.kind == EffectKind::kSync) latest_ = item.token;
+    if (item.kind == EffectKind::kSync)
+      latest_ = kCountsSyncs ? SyncToken(latest_.value() + 1) : item.token;
   }
   // Records that the node sends `value`. With `at_once` the message does not wait for a sync.
   void Raise(const T& value, bool at_once = false) {

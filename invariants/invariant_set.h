@@ -95,6 +95,9 @@ class InvariantSet {
   static bool IsOfLiveness(std::string_view name) { return stampede::IsOfLiveness(name); }
   // Whether a run has to come to an end by itself.
   bool demands_liveness() const { return liveness_.DemandsAnything(); }
+  // For the exam (sim/engine/exam.h).
+  bool Demands(std::string_view name) const { return liveness_.Demands(InvariantInfo{name, ""}); }
+  Agreement AgreementIn(const Observation<P>& seen) { return liveness_.AgreementIn(seen); }
 
   // The names of the disabled invariants and assertions.
   std::vector<std::string> disabled() const {

@@ -62,9 +62,10 @@ class Liveness {
     return list;
   }
 
-  // Disables a liveness invariant in all later runs. Returns false if `name` is not one.
+  // Disables a liveness invariant or a part of the exam in all later runs. Returns false if `name`
+  // is neither.
   bool Disable(std::string_view name) {
-    if (!IsOfLiveness(name)) return false;
+    if (!IsOfLiveness(name) && !IsOfExam(name)) return false;
     off_.emplace_back(name);
     return true;
   }
@@ -141,6 +142,24 @@ class Liveness {
       questions_.clear();
     }
     settled_ = halted_ = at_rest_ = false;
+  }
+
+  // REQUIRES: the run has healed.
+  Agreement AgreementIn(const Observation<P>& seen) {
+    if (!healed_at_.has_value()) Begin(seen);
+    // Only the exam's first look needs it, and the protocol's CanProgress may be slow.
+    Agreement agreement{seen.world->exam().has_begun || !PromisesNothing(seen), core_};
+    if constexpr (!kHasLog<P> && requires { P::StateDigest(seen.replicas[0]); }) {
+      if (excuses_ || !compares_) return agreement;
+      for (const ReplicaGroup group : seen.cluster.layout()) {
+        const ReplicaSet members = core_ & group.members();
+        if (members.size() < 2) continue;
+        agreement.differs = agreement.differs || !StatesConverged(seen, members);
+        const std::uint64_t digest = P::StateDigest(seen.replica(*members.begin()));
+        agreement.digest = agreement.digest * 0x9E37'79B9'7F4A'7C15 + digest;
+      }
+    }
+    return agreement;
   }
 
   // Whether the run can end: all demands are met, or the group has halted.

@@ -28,7 +28,7 @@ void ScenarioRecorder::OnStep(const StepView& step) {
   if (step.entropy != Draw(spec_.settings.entropy_salt, last_input_)) {
     Add(now_, scenario::InOrder{}, scenario::Entropy{last_input_, step.entropy});
   }
-  if (step.input == InputKind::kInvoke) {
+  if (step.input == InputKind::kInvoke && !is_examined_) {
     const auto begun = std::find_if(waiting_.begin(), waiting_.end(),
                                     [&](const Waiting& one) { return one.client == step.node; });
     const auto to = begun == waiting_.end() ? std::nullopt : begun->to;
@@ -129,6 +129,8 @@ void ScenarioRecorder::OnCommand(const Command& command, Time now) {
     NoteFaults(now, change->faults, behind);
   } else if (std::holds_alternative<HealAll>(command)) {
     heal_command_at_ = now;
+  } else if (std::holds_alternative<BeginExam>(command)) {
+    is_examined_ = true;
   }  // OnStep() records begun operations and crashes in steps; OnHeal() records healing
 }
 
@@ -263,7 +265,14 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   };
   const bool violated = outcome.violation.has_value();
   const bool of_liveness = violated && IsOfLiveness(outcome.violation->invariant);
-  if ((!violated && outcome.ending != Ending::kBrief && !ends_before_restart) || of_liveness) {
+  // The file keeps its exam when somebody changes it to expect a pass.
+  if (is_examined_) {
+    scenario.exam = settings.exam;
+  } else if (of_liveness && settings.exam.timeouts > 0) {
+    scenario.exam = {kTimeoutsOfRest, settings.exam.operations};
+  }
+  if ((!violated && outcome.ending != Ending::kBrief && !ends_before_restart) || of_liveness ||
+      is_examined_) {
     if (healed_at_.has_value()) append(scenario::Run{*healed_at_ + Microseconds(1) - Time()});
     append(scenario::Settle{});
   } else {

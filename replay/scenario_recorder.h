@@ -92,7 +92,8 @@ class ScenarioRecorder final : public RunObserver {
   std::uint64_t last_input_ = 0;
   Time heal_command_at_;
   std::optional<Time> healed_at_;
-  CrashPoint crash_;  // the latest crash in a step
+  bool is_examined_ = false;  // a scenario makes the operations of the exam by itself
+  CrashPoint crash_;          // the latest crash in a step
   FaultSpans holding_;
   std::vector<BegunBehind> begun_behind_;
   std::vector<Waiting> waiting_;

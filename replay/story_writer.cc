@@ -85,6 +85,8 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
     OnLost(drop->message, Loss::kDropped);
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
     NoteFaults(now, change->faults);
+  } else if (std::holds_alternative<BeginExam>(command)) {
+    Between(ShowMilliseconds(now), "", "the cluster has recovered, and the exam begins");
   }  // other commands show up as the steps that they cause, or as lost messages
 }
 

@@ -62,6 +62,7 @@ class CommandReader {
     if (verb == "restart") return RestartNode{Node("node")};
     if (verb == "sync") return FinishSync{Node("node")};
     if (verb == "automatic") return MakeAutomatic{};
+    if (verb == "exam") return BeginExam{};
     if (verb == "upgrade") {
       UpgradeNode upgrade{Node("node")};
       Keep(FromJson(json_.value("version", Json()), upgrade.version, "/version"));

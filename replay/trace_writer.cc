@@ -72,6 +72,7 @@ class CommandWriter {
     return {{"do", "hold-sync"}, {"node", ToJson(command.node)}, {"number", command.number}};
   }
   Json operator()(const MakeAutomatic&) const { return {{"do", "automatic"}}; }
+  Json operator()(const BeginExam&) const { return {{"do", "exam"}}; }
 
  private:
   static Json WithTear(std::uint64_t tear, Json json) {

@@ -26,6 +26,7 @@
 #include "stampede/sim/faults/faults.h"
 #include "stampede/sim/faults/patterns.h"
 #include "stampede/sim/names.h"
+#include "stampede/sim/run_options.h"
 #include "stampede/sim/sabotage.h"
 #include "stampede/sim/workload_choice.h"
 
@@ -272,13 +273,18 @@ struct Scenario {
   bool served = false;                                   // see RunSettings
   // The invariants of invariants/timeliness.h judge the run. They also do if `expect` names one.
   bool bounds_on_leaders = false;
-  std::uint32_t first_version = 0;  // of all nodes; 0: the newest
+  std::uint32_t first_version = 0;       // of all nodes; 0: the newest
+  std::optional<ExamOptions> exam = {};  // see ExamOf()
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 
 }  // namespace stampede::scenario
 
 namespace stampede {
+
+// The exam that follows the scenario's last step. A scenario that does not say has one only if it
+// ends with `settle` and expects a violation, so that an old one keeps its outcome.
+ExamOptions ExamOf(const scenario::Scenario& scenario);
 
 // The name of the scenario's protocol, or an error if `text` is not a scenario.
 absl::StatusOr<std::string> ScenarioProtocol(std::string_view text);

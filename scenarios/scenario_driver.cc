@@ -6,6 +6,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
+#include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/continuation.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
@@ -60,6 +61,12 @@ bool LooksAfterHealing(const scenario::Scenario& scenario) {
 
 }  // namespace
 
+ExamOptions ExamOf(const scenario::Scenario& scenario) {
+  const bool is_implied = !scenario.expect.violation.empty() && !scenario.steps.empty() &&
+                          std::holds_alternative<scenario::Settle>(scenario.steps.back().action);
+  return scenario.exam.value_or(ExamOptions{is_implied ? kTimeoutsOfRest : 0});
+}
+
 RunSettings SettingsOf(const scenario::Scenario& scenario) {
   RunSettings settings;
   settings.network = {scenario.latency_min, scenario.latency_max, scenario.network_salt,
@@ -89,6 +96,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.served = scenario.served;
   settings.version = scenario.first_version;
   settings.sabotage = scenario.saboteur;
+  settings.exam = ExamOf(scenario);
   settings.insist = !LooksAfterHealing(scenario);
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps
                                                       : std::numeric_limits<std::uint64_t>::max();
@@ -141,8 +149,9 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   if (HasFailed() || !AnswersFit(run)) return DriverAct::kStuck;
   if (DoDue(run)) return result_.stuck.empty() ? DriverAct::kActed : DriverAct::kStuck;
   if (next_in_order_ == in_order_.size()) {
-    const bool settles = tolerant_ || run.settings().demand_progress;
-    if (!settles || IsSettled(!std::exchange(waiting_, true), run)) return Linger(run);
+    const bool settles = tolerant_ || run.settings().demand_progress || has_exam_;
+    if (!settles || (IsSettled(!std::exchange(waiting_, true), run) && !BeginsExam(run)))
+      return Linger(run);
     Wait(run);
     return DriverAct::kActed;
   }
@@ -154,6 +163,17 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
       return DriverAct::kActed;
   }
   return DriverAct::kActed;
+}
+
+bool ScenarioDriver::BeginsExam(RunControl& run) {
+  if (!has_exam_ || std::exchange(has_tried_exam_, true)) return false;
+  if (run.Do(BeginExam{})) return true;
+  if (scenario_->exam.has_value()) {
+    result_.remarks.emplace_back(
+        "The exam judged nothing: no progress is promised under these faults, or it has nothing "
+        "to ask or watch.");
+  }
+  return false;
 }
 
 // All steps are done. A `never` may still have to watch.
@@ -267,6 +287,7 @@ void ScenarioDriver::Arrange(RunControl& run) {
   const auto& steps = scenario_->steps;
   ScenarioAdversary& adversary = AdversaryOf(run);
   done_.assign(steps.size(), false);
+  has_exam_ = ExamOf(*scenario_).timeouts > 0;
   conditions_.Start(*scenario_, vocabulary_, run);
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const scenario::Trigger& trigger = steps[i].trigger;

@@ -71,6 +71,7 @@ class ScenarioDriver final : public RunDriver {
   void Wait(RunControl& run);
   void NoticeStep(RunControl& run);
   bool HasFailed();
+  bool BeginsExam(RunControl& run);
   DriverAct Linger(RunControl& run);
   void RequireChecks();
   void ListSteps(bool went_well, RunControl& run);
@@ -147,6 +148,8 @@ class ScenarioDriver final : public RunDriver {
   // done before it can come.
   std::map<std::size_t, std::size_t> triggered_invocations_;
   Time settling_since_;
+  bool has_exam_ = false;
+  bool has_tried_exam_ = false;
   std::uint64_t seen_steps_ = 0;
   std::map<std::uint16_t, std::uint64_t> asked_;  // operations given so far, by client
   // Steps whose operation must be answered, by client and number of the operation.

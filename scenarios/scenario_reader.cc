@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
@@ -127,6 +128,18 @@ absl::Status ReadNetwork(const Json* json, Scenario& scenario) {
   network.Get("salt", scenario.network_salt);
   if (bool ordered = false; network.Get("ordered", ordered)) scenario.ordered = ordered;
   return network.Finish();
+}
+
+absl::Status ReadExam(const Json* json, Scenario& scenario) {
+  if (json == nullptr) return absl::OkStatus();
+  ExamOptions& exam = scenario.exam.emplace(ExamOptions{*json == false ? 0 : kTimeoutsOfRest});
+  if (json->is_boolean()) return absl::OkStatus();
+  if (!json->is_object())
+    return JsonMisfit("/exam", R"(true, false, or an object such as {"timeouts": 300})", *json);
+  ObjectReader fields(*json, "/exam");
+  fields.Get("timeouts", exam.timeouts);
+  fields.Get("operations", exam.operations);
+  return fields.Finish();
 }
 
 absl::Status ReadWorkload(const Json* json, Scenario& scenario) {
@@ -262,6 +275,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.Get("liveness_bound", scenario.liveness_bound);
   fields.ReportError(ReadWorkload(fields.Find("workload"), scenario));
   fields.ReportError(ReadRandom(fields.Find("random"), scenario));
+  fields.ReportError(ReadExam(fields.Find("exam"), scenario));
   fields.Get("disable", scenario.disable);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
   fields.ReportError(ReadSteps(fields.Find("steps"), vocabulary, scenario));

@@ -3,6 +3,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
+#include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
@@ -215,6 +216,11 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
     WriteFaultChoice(scenario.random->faults, json["random"]);
   }
   if (scenario.bounds_on_leaders) json["bounds_on_leaders"] = true;
+  if (const auto& exam = scenario.exam; exam.has_value()) {
+    const bool is_usual = exam->timeouts == 0 || *exam == ExamOptions{kTimeoutsOfRest};
+    json["exam"] = is_usual ? Json(exam->timeouts > 0) : Json{{"timeouts", exam->timeouts}};
+    if (!is_usual && !exam->operations.empty()) json["exam"]["operations"] = exam->operations;
+  }
   if (!scenario.disable.empty()) json["disable"] = scenario.disable;
   return json;
 }

@@ -5,14 +5,14 @@ stampede_library(sim
     adversaries/adversary.h adversaries/crash_points.h
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
     adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
-    adversaries/paced_adversary.h
+    adversaries/turns/long_runs.h adversaries/turns/loss_adversary.h adversaries/paced_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walk.h adversaries/walk_adversary.h
     adversaries/walk_style.h adversaries/wrapping_adversary.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
-    engine/count_runs.h
+    engine/count_runs.h engine/exam.h
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/waits.h engine/who_must_progress.h
@@ -25,7 +25,7 @@ stampede_library(sim
     adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walk_habits.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
-    adversaries/paced_adversary.cc
+    adversaries/turns/long_runs.cc adversaries/turns/loss_adversary.cc adversaries/paced_adversary.cc
     adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walk.cc
@@ -33,7 +33,7 @@ stampede_library(sim
     adversaries/wrapping_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc
-    engine/coverage.cc engine/draw_options.cc
+    engine/coverage.cc engine/draw_options.cc engine/exam.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc
     engine/who_must_progress.cc engine/world_commands.cc engine/world_faults.cc
     faults/fault_choice.cc faults/fault_spans.cc faults/faults.cc faults/patterns.cc faults/profile.cc
@@ -43,7 +43,7 @@ stampede_library(sim
 stampede_test(sim_test
   SOURCES
     engine/barrier_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
-    engine/ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc engine/tear_test.cc
+    engine/ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
     adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc workload_test.cc world_test.cc
   DEPENDS
     stampede::sim)

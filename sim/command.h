@@ -115,10 +115,13 @@ struct HoldSync {
 // operations after those of their scripts.
 struct MakeAutomatic {};
 
+// Begins the exam (engine/exam.h), if the run has one and has healed.
+struct BeginExam {};
+
 using Command =
     std::variant<InvokeOperation, FireTimer, DeliverMessage, ReleaseMessage, DropMessage, CrashNode,
                  RestartNode, CrashDuringStep, ChangeFaults, HealAll, InvokeDrawn, FinishSync,
-                 SetClock, UpgradeNode, HoldSync, MakeAutomatic>;
+                 SetClock, UpgradeNode, HoldSync, MakeAutomatic, BeginExam>;
 
 }  // namespace stampede
 

@@ -20,9 +20,8 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
   if (clients > kMostClients) {
     return error("a cluster has at most ", kMostClients, " clients, not ", clients);
   }
-  const auto& [think_min, think_max, salt, scripted, interval, mix, outstanding, goes_on] =
-      settings.workload;
-  if (!scripted.empty() && scripted.size() != clients) {
+  const WorkloadOptions& workload = settings.workload;
+  if (!workload.scripted.empty() && workload.scripted.size() != clients) {
     return error("`scripted` has a number for each of ", clients, " clients");
   }
   const auto in_order = [](Duration low, Duration high) {
@@ -31,10 +30,10 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
   if (!in_order(settings.network.latency_min, settings.network.latency_max)) {
     return error("latencies must satisfy 0 <= latency_min <= latency_max <= 1h");
   }
-  if (!in_order(think_min, think_max)) {
+  if (!in_order(workload.think_min, workload.think_max)) {
     return error("thinking times must satisfy 0 <= think_min <= think_max <= 1h");
   }
-  if (!in_order(interval, Seconds(3600))) return error("an interval is between 0 and 1h");
+  if (!in_order(workload.interval, Seconds(3600))) return error("an interval is between 0 and 1h");
   if (settings.window < Microseconds(100) || settings.window > Seconds(3600)) {
     return error("a window lasts between 100us and 1h");
   }
@@ -43,6 +42,8 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
       !in_order(settings.liveness_bound, Seconds(3600))) {
     return error("disk_latency, clock_offset_max and liveness_bound are between 0 and 1h");
   }
+  if (settings.exam.timeouts > ExamOptions::kMostTimeouts)
+    return error("an exam idles for at most ", ExamOptions::kMostTimeouts, " timeouts");
   return Validate(settings.faults);
 }
 

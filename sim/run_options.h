@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "stampede/core/aim.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/time.h"
@@ -45,8 +47,21 @@ struct WorkloadOptions {
   std::vector<OperationWeight> mix;  // weights by kind; empty: the protocol's default
   std::uint16_t outstanding = 1;     // per client; at most MostOutstanding<P>()
   bool goes_on = false;              // see the command MakeAutomatic
+  // In a burst each client does this many operations without thinking. Bursts come at the start,
+  // and after some faults.
+  std::uint16_t burst = 0;
+  DrawnValues values = DrawnValues::kPositive;  // for these two see AimOptions
+  bool spares_checkers = false;
   STAMPEDE_FIELDS(WorkloadOptions, think_min, think_max, salt, scripted, interval, mix, outstanding,
-                  goes_on)
+                  goes_on, burst, values, spares_checkers)
+};
+
+// See engine/exam.h.
+struct ExamOptions {
+  static constexpr std::uint32_t kMostTimeouts = 100'000;
+  std::uint32_t timeouts = 0;                // for which the cluster idles; 0: there is no exam
+  std::vector<std::string> operations = {};  // the kinds that it asks for; empty: all
+  STAMPEDE_FIELDS(ExamOptions, timeouts, operations)
 };
 
 // The options that do not depend on the protocol.
@@ -75,12 +90,15 @@ struct RunSettings {
   // What a client asks again is of the kind that it gave up: an answered read shows nothing of
   // writes.
   bool insist_alike = true;
-  bool aims = true;           // see Aim in core/protocol.h
-  std::uint32_t version = 0;  // of each node until it is upgraded; 0: the newest
+  bool aims = true;                // see Aim in core/protocol.h
+  std::uint32_t version = 0;       // of each node until it is upgraded; 0: the newest
+  std::uint32_t last_version = 0;  // upgrades go on up to this one; 0: up to the next
+  bool insist_on_key = false;      // what a client asks again also has the key that it gave up
+  ExamOptions exam;
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,
-                  aims, version)
+                  aims, version, last_version, insist_on_key, exam)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

@@ -173,6 +173,33 @@ TEST(GivingUp, WithoutKindsAReadFollowsAReadAndANewWriteAWrite) {
   EXPECT_EQ(began_with_a_read.size(), 2u);
 }
 
+// An operation is a key and a value.
+struct PutsKeys : Echo {
+  using Operation = std::string;
+  static std::string DrawOperation(const Cluster<PutsKeys>&, std::uint64_t key, std::uint16_t,
+                                   std::uint64_t index) {
+    return "put k" + std::to_string(Below(Draw(key, index), 5)) + " " + std::to_string(index);
+  }
+};
+
+TEST(GivingUp, InAHuntAClientAsksForTheSameKeyAgain) {
+  RunOptions<PutsKeys> options;
+  options.insist_on_key = true;
+  Workload<PutsKeys> workload;
+  workload.Start(options);
+  workload.Finish();
+  std::set<std::string> attempts;
+  std::set<std::string> keys;
+  while (attempts.size() < 30 && workload.Claim(0)) {
+    const auto asked = workload.Invoke(0);
+    ASSERT_TRUE(attempts.insert(asked.operation).second);
+    keys.insert(asked.operation.substr(0, 6));
+    workload.Returned(0, asked.number, /*given_up=*/true);
+  }
+  EXPECT_EQ(attempts.size(), 30u);
+  EXPECT_EQ(keys.size(), 1u);
+}
+
 TEST(GivingUp, TheClientsOfEarlierTracesAskForWhateverComesNext) {
   RunOptions<ReadsAndWrites> options;
   options.insist_alike = false;

@@ -258,6 +258,11 @@ TEST(IdleChecks, AnOwnInvariantThatIsNeverAskedFailsTheHunt) {
   EXPECT_THAT(Hunt("--set audits=false --disable audit", 20), Says(0, "Not checked: audit"));
 }
 
+TEST(IdleChecks, AnOwnInvariantMayBeAboutAFaultThatIsOff) {
+  EXPECT_THAT(Hunt("--set audits=false --faults drop,partition,delay", 20),
+              Says(0, "only under a fault that is switched off"));
+}
+
 TEST(IdleChecks, ShardsLeaveThatToTheMerge) {
   const std::string folder = NewFolder();
   for (const std::string shard : {"0", "1"}) {

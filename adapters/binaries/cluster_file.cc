@@ -71,6 +71,8 @@ struct ClusterKeys {
   std::optional<ClientKeys> client;
   std::string workload = "none";
   std::optional<harness::Promise> promise;
+  bool repeats_values = false;
+  bool all_serve_reads = false;
   Duration lease;
   FaultKeys faults;
   ProgressKey progress{};
@@ -78,7 +80,8 @@ struct ClusterKeys {
   posix::Hazards hazards;
   Words paths;
   STAMPEDE_FIELDS(ClusterKeys, version, name, timeout, roles, setup, client, workload, promise,
-                  lease, faults, progress, file_system, hazards, paths)
+                  repeats_values, all_serve_reads, lease, faults, progress, file_system, hazards,
+                  paths)
 };
 
 absl::Status Wrong(const std::string& key, const std::string& why) {
@@ -361,6 +364,10 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
   plan.workload = {workload->kind, keys.promise.value_or(workload->promise), false, keys.lease};
   if (const absl::Status status = harness::Validate(plan.workload); !status.ok())
     return Wrong("promise", std::string(status.message()));
+  plan.workload.all_serve_reads = keys.all_serve_reads;
+  plan.workload.repeats_values = keys.repeats_values;
+  if (const absl::Status status = harness::Validate(plan.workload); !status.ok())
+    return Wrong("repeats_values", std::string(status.message()));
   PlanFaults(keys, plan);
 
   Planner planner(keys, project);

@@ -49,7 +49,9 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
           .draws_operations = has_clients,
           .syncs_fail = true,
           .has_sockets = true,
-          .faults = &plan.faults};
+          .faults = &plan.faults,
+          .has_harness = true,
+          .has_wall_clock = true};
 }
 
 }  // namespace

@@ -139,7 +139,7 @@ void Machine::Resume() {
   const posix::internal::Clocks& origins = system().clocks;
   clocks_.uptime =
       std::max(clocks_.uptime, (env().Now() - LocalTime() + origins.uptime).microseconds() * 1'000);
-  clocks_.wall_ahead = (origins.wall - origins.uptime).microseconds() * 1'000;
+  clocks_.wall_ahead = (origins.wall - origins.set_back - origins.uptime).microseconds() * 1'000;
   thread_ = nullptr;
   RingAlarms();
   for (std::vector<Thread*> ready; !end_.has_value() && calls_left_ > 0; ready.clear()) {

@@ -9,8 +9,10 @@ stampede_library(harness
     same_commands.h
     workload.h
     internal/convergence.h
+    internal/examiner.h
     internal/growing_set.h
     internal/rule.h
+    internal/value_choice.h
   SOURCES
     client.cc
     final_reads.cc
@@ -18,12 +20,14 @@ stampede_library(harness
     operation.cc
     workload.cc
     internal/convergence.cc
+    internal/examiner.cc
     internal/growing_set.cc
     internal/isolation_rule.cc
     internal/offline_rules.cc
     internal/online_rules.cc
     internal/origin_rules.cc
     internal/searchless_rules.cc
+    internal/value_choice.cc
   DEPENDS
     stampede::histories stampede::invariants stampede::isolation absl::statusor
   PRIVATE_DEPENDS

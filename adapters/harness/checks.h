@@ -106,9 +106,15 @@ class Judged {
 
  private:
   using History = ClientHistory<P>;
+  static constexpr std::uint64_t kUnknownCopy = internal::WorldView::kUnknown;
 
   static Moment MomentOf(const Observation<P>& seen) {
-    return {seen.step, seen.now, seen.world != nullptr};
+    Moment at{seen.step, seen.now, seen.world != nullptr};
+    if constexpr (requires { requires P::kSeesCopiesOfRequests; }) {
+      if (NetworkOf<P>() != Network::kOrdered)
+        at.latest_copy = seen.world == nullptr ? kUnknownCopy : seen.world->LatestCopy();
+    }
+    return at;
   }
 
   std::optional<Violation> Take(const Observation<P>& seen, const typename History::Event& event) {
@@ -119,7 +125,7 @@ class Judged {
     if (const auto* answer = std::get_if<typename History::Answer>(&event.what))
       return judge_.Answer(call, at, answer->result);
     if constexpr (requires { seen.client().failed; }) {
-      if (seen.client().failed) {
+      if (seen.client().failed && at.latest_copy != kUnknownCopy) {
         beside_history_ = Mix(beside_history_, taken_);
         return judge_.Fail(call, at);
       }
@@ -141,7 +147,8 @@ class Judged {
             .is_promised = *is_promised_,
             .is_calm = seen.clients_done && (links.running() - seen.up).empty(),
             .lost = seen.all_replicas() - links.running(),
-            .timeout = TimeoutOf<P>(seen.cluster)};
+            .timeout = TimeoutOf<P>(seen.cluster),
+            .exam = seen.world == nullptr ? internal::ExamStage() : seen.world->exam()};
   }
 
   Judge judge_;
@@ -206,6 +213,12 @@ class Checks : public SetWithJudges<P, Is...> {
       if (judged.check == kConvergenceName && judged.unit == "steps" && judged.part.empty()) {
         judged.unit = kUnitOfFinalReads;
         judged.count = JudgeOf<Check::kConvergence>().judged();
+      }
+      if (judged.check == Judged<P, Check::kFailedOperations>::kInfo.name && judged.part.empty()) {
+        const Successes refusals = JudgeOf<Check::kFailedOperations>().refusals();
+        judged.unit = "refused operations";
+        judged.count = refusals.successes;
+        judged.is_on = judged.is_on && refusals.AsJudged("", false).is_on;
       }
       sink(judged);
     });

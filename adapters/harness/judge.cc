@@ -142,6 +142,10 @@ class Judge::State {
     const auto open = open_.extract(NameOf(call));
     if (open.empty()) return std::nullopt;
     const Asked& asked = open.mapped();
+    if (has_failed && !asked.node_read.has_value()) {
+      has_failed = at.latest_copy == 0 || at.latest_copy < asked.at.step;
+      if (!asked.operation.ReadsOnly()) ++(has_failed ? refusals_.successes : refusals_.misses);
+    }
     if (!asked.node_read.has_value()) {
       ++kinds_[CountedKindOf(asked.operation)].misses;
       ++keys_[asked.operation.key.value_or("")].answers.misses;
@@ -197,6 +201,7 @@ class Judge::State {
     if (of_all_keys < kFewAnswers) tally.misses = 0;
     return tally;
   }
+  Successes refusals() const { return refusals_; }
   bool has_observed() const { return has_observed_; }
   bool is_beyond_history() const { return is_beyond_history_ || rule_->is_beyond_history(); }
 
@@ -241,6 +246,7 @@ class Judge::State {
   std::uint32_t invoked_ = 0;
   std::uint64_t answers_ = 0;
   std::uint64_t aborts_ = 0;  // that clients have returned. Nobody may see their writes
+  Successes refusals_;
   bool has_observed_ = false;
   bool is_beyond_history_ = false;
 };
@@ -303,6 +309,9 @@ bool Judge::undecided() const {
 }
 std::uint64_t Judge::judged() const {
   return state_ == nullptr ? 0 : state_->judged();
+}
+Successes Judge::refusals() const {
+  return state_ == nullptr ? Successes() : state_->refusals();
 }
 bool Judge::has_observed() const {
   return state_ != nullptr && state_->has_observed();

@@ -50,6 +50,9 @@ struct Moment {
   std::uint64_t step = 0;
   Time now = {};
   bool time_passes = true;  // false in an exhaustive search, where leases cannot be judged
+  // The latest step in which the network has copied a message. A node may yet execute the copy of a
+  // request that it has refused.
+  std::uint64_t latest_copy = 0;
 };
 // The run after healing.
 struct Healed {
@@ -58,6 +61,7 @@ struct Healed {
   bool is_calm = false;      // all operations are done, and all nodes that will run again do
   ReplicaSet lost = {};      // the nodes that will not
   Duration timeout = {};     // of the nodes
+  stampede::internal::ExamStage exam = {};
 };
 
 // Faults may prevent every success in one run, so only a whole hunt can tell that there are none.
@@ -104,6 +108,9 @@ class Judge {
   bool undecided() const;
   // How many answers it has judged. For kConvergence these are the final reads of its verdict.
   std::uint64_t judged() const;
+  // The operations that every node has refused: as successes those that can have no effect, and as
+  // misses those of which a copy may still arrive.
+  Successes refusals() const;
   // Whether some answer has told what the system holds. Other answers cannot be wrong.
   bool has_observed() const;
   // Whether its violation rests on something that AskedOfCell and AnsweredOfCell leave out. The

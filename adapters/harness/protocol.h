@@ -135,13 +135,12 @@ struct WithWorkload : WorkloadMembers<P, P> {
   using Client = WorkloadClient;
   using Timer = ClientTimer;
   using Invariants = Checks<P>;
+  static constexpr bool kSeesCopiesOfRequests = true;  // no connection or adapter holds them back
 
   static void Step(const Context<P>& context, Client& self, const Input<P>& input,
                    Effects<P>& out) {
     DemandHandlers(static_cast<typename P::Message*>(nullptr));
     StepWorkloadClient(Carrier{context.self.index()}, context, self, input, out);
-    // A node may yet execute a copy of the request that it has refused.
-    if (NetworkOf<P>() != Network::kOrdered) self.failed = false;
   }
 
  private:

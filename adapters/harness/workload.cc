@@ -6,6 +6,8 @@
 #include <limits>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/harness/internal/examiner.h"
+#include "stampede/harness/internal/value_choice.h"
 
 namespace stampede::harness {
 namespace {
@@ -85,6 +87,14 @@ absl::Status Validate(const WorkloadSpec& workload) {
   if (workload.lease < Duration()) return absl::InvalidArgumentError("a lease cannot be negative");
   if (workload.lease > Duration() && workload.kind != WorkloadKind::kLock)
     return absl::InvalidArgumentError(name + " has no lease: only the workload lock has one");
+  const bool may_repeat = workload.promise == Promise::kLinearizable ||
+                          workload.promise == Promise::kEventual ||
+                          workload.promise == Promise::kUnchecked;
+  if (workload.repeats_values && (!HasCells(workload.kind) || !may_repeat)) {
+    return absl::InvalidArgumentError(
+        "values can repeat only in the workloads register and kv, if they are linearizable or "
+        "eventual");
+  }
   if (Supports(workload.kind, workload.promise)) return absl::OkStatus();
   std::string promises;
   for (std::size_t i = 0; i < EnumCount<Promise>(); ++i) {
@@ -235,6 +245,28 @@ bool HasItsForm(WorkloadKind workload, const Operation& operation, const Result&
 
 // --- Aiming --------------------------------------------------------------------------------------
 
+struct Aim::Configured {
+  ValueChoice values;
+  std::optional<Examiner> examiner;
+};
+
+Aim::Aim() = default;
+Aim::Aim(const Aim&) = default;
+Aim& Aim::operator=(const Aim&) = default;
+Aim::~Aim() = default;
+
+void Aim::Configure(const WorkloadSpec& workload, const AimOptions& options) {
+  configured_ = {{ValueChoice(workload, options, key_), std::nullopt}};
+  if (options.examines) configured_.front().examiner.emplace(workload, options.examined_kinds);
+}
+
+Question Aim::Examine(bool has_copies, Operation& question) {
+  for (Configured& configured : configured_) {
+    if (configured.examiner.has_value()) return configured.examiner->Next(has_copies, question);
+  }
+  return {};
+}
+
 void Aim::Start(WorkloadKind workload, std::uint64_t key, bool aims) {
   *this = Aim();
   key_ = key;
@@ -245,7 +277,9 @@ void Aim::Start(WorkloadKind workload, std::uint64_t key, bool aims) {
 
 void Aim::Point(std::uint16_t client, std::uint64_t index, Operation& operation) const {
   const std::uint64_t draw = Draw(Draw(key_, client), index);
+  for (const Configured& configured : configured_) configured.values.ChooseValue(draw, operation);
   if (workload_ == WorkloadKind::kKv) PointAtCell(draw, operation);
+  for (const Configured& configured : configured_) configured.values.SpareChecker(operation);
   if (workload_ == WorkloadKind::kKafka) PointAtLog(draw, operation);
   if (workload_ == WorkloadKind::kLock) PointAtLock(draw, client, operation);
   if (workload_ != WorkloadKind::kTxnListAppend || !operation.txn.has_value()) return;
@@ -313,6 +347,10 @@ void Aim::PointAtLock(std::uint64_t draw, std::uint16_t client, Operation& opera
 }
 
 void Aim::Invoked(std::uint16_t client, const Operation& operation) {
+  for (Configured& configured : configured_) {
+    configured.values.Invoked(client, operation);
+    if (configured.examiner.has_value()) configured.examiner->Invoked(client, operation);
+  }
   if (workload_ == WorkloadKind::kNone) return;
   ++invocations_;
   latest_[client] = operation;
@@ -321,6 +359,10 @@ void Aim::Invoked(std::uint16_t client, const Operation& operation) {
 }
 
 void Aim::Answered(std::uint16_t client, const Result& result) {
+  for (Configured& configured : configured_) {
+    if (IsAnswer(result.outcome)) configured.values.Answered(client);
+    if (configured.examiner.has_value()) configured.examiner->Answered(client, result);
+  }
   const auto latest = latest_.find(client);
   if (latest == latest_.end() || result.outcome != Outcome::kOk) return;
   const Operation& operation = latest->second;

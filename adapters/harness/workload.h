@@ -15,6 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "stampede/core/aim.h"
 #include "stampede/core/cluster.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
@@ -99,6 +100,8 @@ struct WorkloadSpec {
   // message. So any lower offset will do, and nodes need not agree on it.
   bool lists_lower_offsets = false;
   bool all_serve_reads = false;  // a node that runs must answer final reads
+  // Of register and kv, if linearizable or eventual: in some runs clients write only 0 to 4.
+  bool repeats_values = false;
 };
 // Reads a name of WorkloadKind, or Maelstrom's lin-kv, g-counter or g-set. The last two promise
 // eventual consistency. An error lists the names.
@@ -177,20 +180,30 @@ bool HasItsForm(WorkloadKind workload, const Operation& operation, const Result&
 // --- Aiming --------------------------------------------------------------------------------------
 
 // Makes operations conflict. It points them at the keys, values, offsets and tokens that any client
-// has lately read or written. A written value stays as it was drawn.
+// has lately read or written. It also chooses the values that they write, and makes the operations
+// of the exam.
 class Aim {
  public:
+  Aim();
+  Aim(const Aim&);
+  Aim& operator=(const Aim&);
+  ~Aim();
+
   // Unless `aims`, operations of kv stay as they were drawn. Those of kafka and lock are always
   // aimed, because they mean nothing without an offset or token that the system has given. So are
   // transactions on lists, which move on to new keys before the lists grow long.
   void Start(WorkloadKind workload, std::uint64_t key, bool aims);
+  // Follows Start(). Without it, written values stay as they were drawn, and there is no exam.
+  void Configure(const WorkloadSpec& workload, const AimOptions& options);
   void Point(std::uint16_t client, std::uint64_t index, Operation& operation) const;
+  Question Examine(bool has_copies, Operation& question);
   void Invoked(std::uint16_t client, const Operation& operation);
   // The client's latest invocation is answered.
   void Answered(std::uint16_t client, const Result& result);
 
  private:
   using Recent = std::vector<std::int64_t>;  // a few; the latest is last
+  struct Configured;
 
   void PointAtCell(std::uint64_t draw, Operation& operation) const;
   void PointAtLog(std::uint64_t draw, Operation& operation) const;
@@ -204,6 +217,7 @@ class Aim {
   std::map<std::string, std::int64_t> under_way_;  // by key: the value of the latest invocation
   std::map<std::uint16_t, std::int64_t> tokens_;   // by client: its latest
   std::uint64_t invocations_ = 0;
+  std::vector<Configured> configured_;  // at most one. A vector copies it without showing its type
 };
 
 // P::Aim (core/protocol.h) for a protocol whose Operation and Result are the harness's. A protocol
@@ -214,6 +228,10 @@ class AimOf {
   void Start(const auto& /*cluster*/, std::uint64_t key, bool aims) {
     aim_.Start(P::Harness().kind, key, aims);
     aims_ = aims;
+  }
+  void Configure(const AimOptions& options) { aim_.Configure(P::Harness(), options); }
+  Question Examine(bool has_copies, Operation& question) {
+    return aim_.Examine(has_copies, question);
   }
   bool AreAlike(const Operation& a, const Operation& b) const { return !aims_ || a.type == b.type; }
   void Point(std::uint16_t client, std::uint64_t index, Operation& operation) {

@@ -82,7 +82,9 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
       .has_clients = true,
       .has_files = true,
       .draws_operations = true,
-      .faults = &plan.faults};
+      .faults = &plan.faults,
+      .has_harness = true,
+      .has_wall_clock = true};
 
   internal::ProtocolTable table;
   table.name = table.title = plan.name;

@@ -39,6 +39,7 @@ absl::StatusOr<harness::WorkloadSpec> ReadWorkload(const std::string& name,
       *harness::ParseWorkload(name == "pn-counter" ? "g-counter" : name);
   workload.lists_lower_offsets = name == "kafka";
   workload.all_serve_reads = true;
+  workload.repeats_values = HasCells(workload.kind);
   if (model.empty()) return workload;
   if (!HasTransactions(workload.kind))
     return absl::InvalidArgumentError(

@@ -180,6 +180,7 @@ struct Posix
   using P = posix::internal::ProtocolOf<Program, Self>;
   using Base = Hosted<posix::internal::KernelOf<Program>, P>;
   using PosixProgram = Program;
+  static constexpr bool kHasWallClock = true;
 
   using Config = decltype(posix::internal::ChooseConfig<Program>());
   using Client = typename posix::internal::OperationsOf<P, Program>::Client;

@@ -49,7 +49,8 @@ TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   }
   EXPECT_GE(result.totals.fewest_events, 32u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
-    if (const auto kind = static_cast<FaultKind>(i); IsOfFiles(kind) || kind == FaultKind::kUpgrade)
+    if (const auto kind = static_cast<FaultKind>(i);
+        IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack)
       continue;
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
   }
@@ -172,7 +173,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
   EXPECT_EQ(worker.Run(1).fingerprint, 15517595375058399996u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 1783646027000428638u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 1016599438893332255u);
 }
 
 }  // namespace

@@ -60,7 +60,8 @@ TEST(VsrHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   for (const Finding& finding : result.findings) ADD_FAILURE() << Describe(finding);
   EXPECT_GE(result.totals.fewest_events, 2'000u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
-    if (const auto kind = static_cast<FaultKind>(i); IsOfFiles(kind) || kind == FaultKind::kUpgrade)
+    if (const auto kind = static_cast<FaultKind>(i);
+        IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack)
       continue;
     if (static_cast<FaultKind>(i) == FaultKind::kLastingLoss) continue;  // the swarm has none
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
@@ -303,7 +304,7 @@ TEST(Determinism, GoldenFingerprints) {
   EXPECT_EQ(worker.Run(1).fingerprint, 3775547773135480134u);
   EXPECT_EQ(worker.Run(2).fingerprint, 7033322118082030267u);
   EXPECT_EQ(worker.Run(18446744073709551615u).fingerprint, 9654351895873485836u);
-  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 14780937926568300131u);
+  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 815936373991477494u);
 }
 
 }  // namespace

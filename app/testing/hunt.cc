@@ -118,7 +118,8 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   report.nondeterministic = result.nondeterministic;
   internal::HuntDemands demands{.allowance = *allowance,
                                 .blind_spots = internal::BlindSpots(**runs),
-                                .is_partial = options.only_run.has_value()};
+                                .is_partial = options.only_run.has_value(),
+                                .has_fewer_faults = !options.choices.profile.faults.off.empty()};
   if (!options.only_run.has_value()) demands.required = *required;
   Judge(result, protocol, demands, report);
   for (FindingGroups::Group& group : finished->groups) {

@@ -8,6 +8,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "stampede/core/fingerprint.h"
 #include "stampede/core/versions.h"
 #include "stampede/core/wire/wire.h"
 
@@ -93,6 +94,33 @@ void ForgetNewerFields([[maybe_unused]] T& value, [[maybe_unused]] std::uint32_t
       }
     }
   }
+}
+
+// `disk` is what an earlier `version` has made of `newer` by edits. The added fields come back
+// wherever that version has changed nothing: in tables key by key, elsewhere field by field.
+template <HasFields Durable>
+void RestoreNewerFields(Durable& disk, const Durable& newer, std::uint32_t version) {
+  const auto is_unchanged = [version](auto before, const auto& now) {
+    ForgetNewerFields(before, version);
+    return Fingerprint(before) == Fingerprint(now);
+  };
+  const auto restore = [&]<class Field>(Field& field, const Field& before, std::uint32_t since) {
+    if (since > version || is_unchanged(before, field)) {
+      field = before;
+    } else if constexpr (requires { typename Field::mapped_type; }) {
+      Field merged;
+      for (const auto& [key, value] : std::as_const(field)) {
+        const auto old = before.find(key);
+        merged.insert(
+            {key, old != before.end() && is_unchanged(old->second, value) ? old->second : value});
+      }
+      field = std::move(merged);
+    }
+  };
+  const std::uint32_t* since = kFieldVersions<Durable>.data();
+  WithFields(disk, [&](auto&... field) {
+    WithFields(newer, [&](const auto&... before) { (restore(field, before, *since++), ...); });
+  });
 }
 
 }  // namespace stampede

@@ -52,5 +52,16 @@ TEST(Versions, ThatAreOlderSeeDefaultsInEveryContainer) {
   EXPECT_EQ(all, Everywhere({1, 9, 7}));
 }
 
+TEST(Versions, ThatAreNewerFindTheirFieldsAgainWhereNothingWasWritten) {
+  HoldsGrown newer = Everywhere({1, 3, 2});
+  newer.shared.Put(2, {5, 3, 2});
+  HoldsGrown disk = newer;
+  ForgetNewerFields(disk, 1);
+  disk.shared.Put(2, {.first = 6});
+  RestoreNewerFields(disk, newer, 1);
+  newer.shared.Put(2, {.first = 6});
+  EXPECT_EQ(disk, newer);
+}
+
 }  // namespace
 }  // namespace stampede

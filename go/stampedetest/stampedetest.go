@@ -38,6 +38,9 @@ func Find(t testing.TB, runs int, options ...string) string {
 		}
 	}
 	output := stampede(t, 1, hunt(runs, others))
+	if strings.Contains(output, "the defect does not count as found") {
+		t.Fatalf("the finding does not need the planted defect:\n%s", output)
+	}
 	if len(names) == 0 {
 		return output
 	}

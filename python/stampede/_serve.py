@@ -161,7 +161,11 @@ def serve(
     lease: float = 0.0,
     repeats: bool = False,
     linearizable: bool = True,
-    checks: Sequence[Literal["election-safety", "same-commands", "convergence"]] = (),
+    repeats_values: bool = False,
+    all_serve_reads: bool = False,
+    checks: Sequence[
+        Literal["election-safety", "same-commands", "convergence", "durable-term"]
+    ] = (),
     invariants: Sequence[Check[N]] = (),
     eventually: Mapping[Check[N], int] | None = None,
     leaders: Leaders | None = None,
@@ -240,6 +244,8 @@ def serve(
     newer = {
         "promise": promise,
         "lease": round(lease * 1e6),
+        "repeats_values": repeats_values,
+        "all_serve_reads": all_serve_reads,
         "eventually": [_described(one) | {"within": n} for one, n in (eventually or {}).items()],
         "leaders": leaders and dataclasses.asdict(leaders),
         "versions": versions and dataclasses.asdict(versions),

@@ -71,6 +71,7 @@ class Server(Generic[N]):
         is_of_other_run = "run" in given and self.runs.get(given["run"]) is not self.run
         if given["input"] == "start" or is_of_other_run:
             self.let_go(given)
+        step.set_back = given.get("clock_set_back", 0)
         try:
             if "random" in given:
                 _world.chance.state, _world.chance.gauss_next = given["random"], None

@@ -64,6 +64,7 @@ class Step:
     def __init__(self) -> None:
         self.effects: list[str] = []
         self.now = 999 * 10**6  # microseconds; at first a time before the start of any node
+        self.set_back = 0  # microseconds by which the wall clock of the node lags behind
         self.verbose = False
         self.node: object = None  # the Env that may act
         self.process = Process()

@@ -12,6 +12,7 @@ from collections.abc import Collection
 Path = str | os.PathLike[str]
 
 _FOUND = 1  # the exit code of a violation
+_NEEDLESS = "the defect does not count as found"
 
 
 def _command() -> str | None:
@@ -75,6 +76,8 @@ def find(
     """
     __tracebackhide__ = True
     said = _stampede(node, _hunt(options, runs, seed, defect), _FOUND)
+    if _NEEDLESS in said:
+        raise AssertionError(f"the finding does not need the planted defect:\n{said}")
     if violation is not None:
         expected = [violation] if isinstance(violation, str) else list(violation)
         found = _violations_in(said)

@@ -91,13 +91,17 @@ def _now() -> int:
     return min(clocks, default=step.now)
 
 
+def _wall_microseconds() -> int:
+    return _EPOCH + _now() - step.set_back
+
+
 def _wall() -> float:
-    return (_EPOCH + _now()) / 1e6
+    return _wall_microseconds() / 1e6
 
 
 def _clocks() -> Replacements:
     def of(clock: int) -> int:
-        return _now() + (_EPOCH if clock in _WALL_CLOCKS else 0)
+        return _wall_microseconds() if clock in _WALL_CLOCKS else _now()
 
     def by_default_now(real: Function) -> Function:
         return lambda seconds=None: real(_wall() if seconds is None else seconds)
@@ -110,7 +114,7 @@ def _clocks() -> Replacements:
             step.now += round(seconds * 1e6)
 
     yield time.time, _wall
-    yield time.time_ns, lambda: (_EPOCH + _now()) * 1000
+    yield time.time_ns, lambda: _wall_microseconds() * 1000
     for name in "monotonic", "perf_counter", "process_time", "thread_time":
         yield getattr(time, name), lambda: _now() / 1e6
         yield getattr(time, name + "_ns"), lambda: _now() * 1000

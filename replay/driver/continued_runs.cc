@@ -85,6 +85,8 @@ class ContinuedRuns final : public SeededRuns {
     settings.calm_events = drawn.calm_events;
     settings.guess_roles = drawn.guess_roles;
     settings.insist = true;
+    settings.insist_on_key = drawn.insist_on_key;
+    settings.exam = drawn.exam;
     return spec;
   }
   std::unique_ptr<Adversary> AdversaryOf(std::uint64_t seed) const override {
@@ -147,6 +149,34 @@ absl::Status CheckThatScenarioDecides(const RunChoices& choices) {
   return absl::OkStatus();
 }
 
+// The invariant that clients violate without any fault if replicas start from these disks.
+std::string ViolatedWithoutFaults(const ProtocolDriver& protocol, scenario::Scenario probe,
+                                  std::string disks, std::uint64_t salt) {
+  probe.disks = std::move(disks);
+  probe.defect.clear();
+  probe.manual_delivery = probe.manual_timers = probe.served = false;
+  probe.workload = {
+      .think_min = {}, .think_max = Milliseconds(100), .salt = salt, .interval = {}, .mix = {}};
+  probe.steps = {{"", "", scenario::InOrder{}, scenario::Run{Seconds(1)}},
+                 {"", "", scenario::InOrder{}, scenario::Settle{}}};
+  const auto played = protocol.RunScenario(probe, false, {});
+  return played.ok() && played->run.violation.has_value() ? played->run.violation->invariant : "";
+}
+
+// Checks of answers take the system for empty at first. Where the scenario's disks alone make one
+// fail, it cannot judge, and the summary names it.
+void DisableChecksThatDisksMislead(const ProtocolDriver& protocol, scenario::Scenario& start) {
+  constexpr std::uint64_t kProbes = 16;
+  std::vector<std::string_view> judges = protocol.judges();
+  judges.emplace_back("convergence");
+  for (std::uint64_t salt = 0; salt < kProbes && !start.disks.empty(); ++salt) {
+    std::string name = ViolatedWithoutFaults(protocol, start, start.disks, salt);
+    if (std::ranges::count(judges, name) > 0 &&
+        ViolatedWithoutFaults(protocol, start, "", salt) != name)
+      start.disable.push_back(std::move(name));
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
@@ -165,6 +195,7 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
                                       std::to_string(start.clients) + " of the scenario");
   }
   if (has_chosen) start.clients = choices.clients[0];
+  DisableChecksThatDisksMislead(protocol, start);
   const auto played = protocol.RunScenario(start, false, {});
   if (!played.ok()) return played.status();
   if (!played->stuck.empty())

@@ -37,6 +37,7 @@ class DescribedProtocol : public ProtocolDriver {
   std::vector<std::string_view> knobs() const override;
   Network network() const override { return facts().network; }
   bool has_files() const override { return facts().has_files; }
+  bool has_wall_clock() const override { return facts().has_wall_clock; }
   bool has_clients() const override { return facts().has_clients; }
   bool has_transactions() const override {
     return facts().operation_kinds.size() == 1 && facts().operation_kinds[0] == "txn";

@@ -186,7 +186,9 @@ absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
       return WithLine(run.status(), *scenario);
     }
     auto swarm = NewAdversary(Strategy::kSwarm, protocol.vocabulary().roles);
-    swarm->Start(scenario->random->seed, protocol.ShapeOf(spec));
+    SwarmShape shape = protocol.ShapeOf(spec);
+    shape.wall_clocks = false;  // stored scenarios rest on the draws of their seed
+    swarm->Start(scenario->random->seed, shape);
     beneath = AnyAdversary(std::move(swarm));
   }
   auto adversary = AdversaryOf(*scenario, std::move(beneath));

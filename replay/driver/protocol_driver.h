@@ -173,6 +173,7 @@ class ProtocolDriver {
   virtual Network network() const = 0;
   // Whether its replicas have file systems.
   virtual bool has_files() const { return false; }
+  virtual bool has_wall_clock() const { return false; }
   virtual bool has_clients() const { return true; }
   // Whether its only kind of operation is `txn`.
   virtual bool has_transactions() const { return false; }

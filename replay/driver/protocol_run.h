@@ -73,7 +73,9 @@ class ProtocolRun : public AnyRun {
   const RunSettings& settings() const override { return world().settings(); }
 
   bool ended() const override { return run_.ended(); }
-  bool settled() const override { return run_.checks().settled() && !WaitsOnlyForRestart(run_); }
+  bool settled() const override {
+    return run_.checks().settled() && !run_.exam().is_under_way() && !WaitsOnlyForRestart(run_);
+  }
   bool healed() const override { return world().healed(); }
   Time now() const override { return world().now(); }
   std::uint64_t steps() const override { return world().steps(); }

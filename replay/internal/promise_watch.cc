@@ -119,6 +119,11 @@ void PromiseWatch::LookAt(const FaultState& faults) {
           "jump", node, [by](const FaultBudget& budget) { return by <= budget.clocks.jump; },
           "the clock of " + node.ToString() + " jumps by " + ShowDuration(by) + AtNow());
     }
+    if (const Duration by = struck.clock_set_back; by != Duration()) {
+      Demand(
+          "set back", node, [by](const FaultBudget& budget) { return by <= budget.clocks.jump; },
+          "the wall clock of " + node.ToString() + " is set back by " + ShowDuration(by) + AtNow());
+    }
     if (const std::int64_t rate = struck.clock_rate; rate != std::int64_t{kMillion}) {
       const auto allows = [rate](const FaultBudget& budget) {
         const std::int64_t fastest = std::int64_t{kMillion} + budget.clocks.drift_per_million;

@@ -248,6 +248,11 @@ std::string InPlainWords(const TimedFault& fault) {
                  [](const fault::FullBuffers& full) {
                    return "the send buffers of " + Show(full.nodes) + " are nearly full";
                  },
+                 [](const fault::ClockSetBack& back) {
+                   return Owners("wall clock", "wall clocks", back.nodes) +
+                          (back.nodes.size() == 1 ? " is" : " are") + " set back by " +
+                          ShowDuration(back.by);
+                 },
                  [](const fault::ClockDrift& drift) {
                    return Owners("clock", "clocks", drift.nodes) +
                           (drift.nodes.size() == 1 ? " runs " : " run ") + ShowRate(drift.rate);

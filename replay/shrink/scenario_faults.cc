@@ -44,11 +44,11 @@ std::pair<std::string, std::int64_t> StrengthOf(const TimedFault& timed) {
 }
 
 // Of the losses the strongest come first, because taking one away leaves the next weaker.
-constexpr std::string_view kCauses[] = {"upgrade",      "everything", "corrupted",   "stale",
-                                        "rot",          "garbage",    "torn",        "unsynced",
-                                        "kill",         "restart",    "duplicate",   "read-errors",
-                                        "sync-errors",  "resets",     "fragments",   "full-buffers",
-                                        "short-writes", "full-disk",  "client-crash"};
+constexpr std::string_view kCauses[] = {
+    "upgrade",      "everything",   "corrupted",   "stale",        "rot",
+    "garbage",      "torn",         "unsynced",    "kill",         "restart",
+    "duplicate",    "read-errors",  "sync-errors", "resets",       "fragments",
+    "full-buffers", "short-writes", "full-disk",   "client-crash", "clock-set-back"};
 
 void RemoveCause(std::string_view cause, bool has_files, scenario::Scenario& scenario) {
   if (cause == "full-disk" && !has_files) return;  // a disk of records is only late

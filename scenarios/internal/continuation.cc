@@ -43,6 +43,7 @@ scenario::Scenario BeforeHealing(scenario::Scenario scenario) {
     scenario.steps.push_back(
         {"", "", scenario::InOrder{}, scenario::Run{last + Microseconds(1) - Time()}});
   scenario.expect = {};
+  scenario.exam.reset();
   scenario.passes_without_defect = false;
   return scenario;
 }

@@ -45,6 +45,7 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
 
 void PacedAdversary::Direct(CheckedRun& run) {
   if (is_over_) return static_cast<void>(run.Do(HealAll{}));
+  if (has_inner() && HealsByItself(strategy_)) return inner().Direct(run);
   run.Wait(AnyWorld::kForever);
   all_serve_ |= run.any_world().steps() >= shape().replicas &&
                 std::ranges::all_of(run.any_world().summaries(), &ReplicaSummary::serving);
@@ -89,7 +90,8 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   WrappingAdversary::OnWindow(Shifted(start), faults);
   Stretch(faults);
   if (!shape().sockets) MendLinksOfClients(shape().replicas, faults);
-  is_over_ = first_.has_value() && Shifted(start).window >= windows_ && !shape().exact_events;
+  is_over_ = first_.has_value() && Shifted(start).window >= windows_ && !shape().exact_events &&
+             !HealsByItself(strategy_);
 }
 
 MessageFault PacedAdversary::OnSend(const MessageName& message) {

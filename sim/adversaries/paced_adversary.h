@@ -21,7 +21,13 @@ class PacedAdversary final : public WrappingAdversary {
   // The other strategies give commands, or count steps from the start of the run.
   static bool Supports(Strategy strategy) {
     return strategy == Strategy::kSwarm || strategy == Strategy::kSprints ||
-           strategy == Strategy::kQuorums || strategy == Strategy::kPriorities;
+           strategy == Strategy::kQuorums || strategy == Strategy::kPriorities ||
+           HealsByItself(strategy);
+  }
+  // These count in the true timeout.
+  static bool HealsByItself(Strategy strategy) {
+    return strategy == Strategy::kLosses || strategy == Strategy::kOutages ||
+           strategy == Strategy::kMarathons;
   }
 
   std::unique_ptr<Adversary> Clone() const override {

@@ -43,13 +43,13 @@ class SeededAdversary : public Adversary {
  protected:
   void ResetCounts() {
     counts_.fill(0);
-    has_planned_upgrade_ = false;
+    planned_from_ = 0;
   }
   void Count(FaultKind fault) { ++counts_[static_cast<std::size_t>(fault)]; }
 
  private:
   std::array<std::uint64_t, kFaultKindCount> counts_{};
-  bool has_planned_upgrade_ = false;
+  std::uint32_t planned_from_ = 0;  // the version whose upgrade has its restarts
 };
 
 }  // namespace stampede

@@ -14,6 +14,8 @@
 #include "stampede/sim/adversaries/priority_adversary.h"
 #include "stampede/sim/adversaries/quorum_adversary.h"
 #include "stampede/sim/adversaries/swarm_adversary.h"
+#include "stampede/sim/adversaries/turns/long_runs.h"
+#include "stampede/sim/adversaries/turns/loss_adversary.h"
 #include "stampede/sim/adversaries/twisted_adversary.h"
 #include "stampede/sim/adversaries/walk_adversary.h"
 
@@ -34,7 +36,8 @@ std::unique_ptr<SeededAdversary> MakeFor(Roles roles) {
 // What sets a strategy apart. The defaults are those of `sprints`.
 struct StrategyRow {
   Strategy strategy;
-  std::uint32_t share;  // of the portfolio's runs, per million; runs differ much in length
+  std::uint32_t
+      share;  // of the runs that are nobody's turn, per million; runs differ much in length
   std::unique_ptr<SeededAdversary> (*make)(Roles);
   std::array<std::optional<FaultKind>, 3> needs = {};
   bool per_group = true;  // each group of a layout gets an adversary of its own
@@ -46,6 +49,9 @@ struct StrategyRow {
   std::uint32_t fewest_replicas = kMillion / 2;
   // Damage shows within a few rounds of messages. Liveness takes many timeouts to judge.
   std::uint32_t brief = kMillion / 2;
+  // A strategy without a share has a turn: it makes each run whose number leaves this remainder.
+  std::uint64_t every = 0;
+  std::uint64_t remainder = 0;
 };
 
 constexpr StrategyRow WalkRow(Strategy strategy, std::uint32_t share,
@@ -77,6 +83,12 @@ constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
      .per_group = false, .think = {1'000, 31'999}},
     {.strategy = Strategy::kExiles, .share = 25'000, .make = Make<ExileAdversary>, .needs = {FaultKind::kPartition},
      .per_group = false, .length = 1, .think = {1'000, 31'999}, .fewest_replicas = kMillion / 4 * 3, .brief = 0},
+    {.strategy = Strategy::kLosses, .share = 0, .make = Make<LossAdversary>, .per_group = false, .length = 1,
+     .think = {1'000, 31'999}, .brief = 0, .every = 20, .remainder = 9},
+    {.strategy = Strategy::kOutages, .share = 0, .make = Make<OutageAdversary>, .per_group = false, .length = 8,
+     .think = {256'000, 4'095'999}, .fewest_replicas = kMillion, .brief = 0, .every = 50, .remainder = 37},
+    {.strategy = Strategy::kMarathons, .share = 0, .make = Make<MarathonAdversary>, .per_group = false, .length = 16,
+     .think = {500, 3'999}, .fewest_replicas = kMillion, .brief = 0, .every = 250, .remainder = 143},
 }};
 // clang-format on
 static_assert(std::ranges::is_sorted(kStrategyRows, {}, &StrategyRow::strategy));
@@ -95,10 +107,22 @@ constexpr int kTagShift = 48;
 }  // namespace
 
 std::uint32_t ShareOf(Strategy strategy) {
-  return RowOf(strategy).share;
+  const StrategyRow& row = RowOf(strategy);
+  if (row.every != 0) return static_cast<std::uint32_t>(kMillion / row.every);
+  std::uint64_t left = kMillion;
+  for (const StrategyRow& other : kStrategyRows)
+    left -= other.every == 0 ? 0 : kMillion / other.every;
+  return static_cast<std::uint32_t>(row.share * left / kMillion);
 }
 
 std::uint64_t PortfolioSeed(std::uint64_t plain) {
+  return PortfolioSeed(plain, SubKey(plain, "turn"));
+}
+
+std::uint64_t PortfolioSeed(std::uint64_t plain, std::uint64_t run) {
+  for (const StrategyRow& row : kStrategyRows) {
+    if (row.every != 0 && run % row.every == row.remainder) return SeedNaming(row.strategy, plain);
+  }
   std::uint64_t pick = Below(SubKey(plain, "strategy"), kMillion);
   const StrategyRow* row = kStrategyRows.data();
   while (pick >= row->share) pick -= (row++)->share;
@@ -139,7 +163,8 @@ RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most)
   shape.fewest_replicas = draw.Flip("fewest replicas", row.fewest_replicas);
   shape.middle_replicas = timeless && draw.Flip("middle replicas", kMillion / 8 * 7);
   shape.most_clients = draw.Flip("most clients", kMillion / 2);
-  shape.drawn_mix = draw.Flip("drawn mix", kMillion / 2);
+  // A strategy with a turn has too few runs to spend one on reads alone.
+  shape.drawn_mix = row.every == 0 && draw.Flip("drawn mix", kMillion / 2);
   shape.two_kinds = draw.Flip("two kinds", kMillion / 2);
   shape.one_kind = draw.Flip("one kind", kMillion / 6);
   shape.ordered = draw.Flip("ordered", kMillion / 8);

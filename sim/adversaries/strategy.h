@@ -28,11 +28,14 @@ enum class Strategy : std::uint8_t {
   kFailovers,   // failover_adversary.h
   kTwists,      // twisted_adversary.h, in an otherwise quiet run
   kExiles,      // exile_adversary.h
+  kLosses,      // loss_adversary.h
+  kOutages,     // long_runs.h
+  kMarathons,   // long_runs.h
 };
 constexpr auto EnumNames(Strategy) {
   return std::to_array<std::string_view>({"swarm", "exceptions", "places", "sprints", "quorums",
                                           "priorities", "walks", "branches", "failovers", "twists",
-                                          "exiles"});
+                                          "exiles", "losses", "outages", "marathons"});
 }
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 
@@ -47,6 +50,9 @@ std::uint32_t ShareOf(Strategy strategy);
 std::uint64_t SeedNaming(Strategy strategy, std::uint64_t plain);
 // Like SeedNaming(), with a strategy drawn according to the shares.
 std::uint64_t PortfolioSeed(std::uint64_t plain);
+// The same for the run of this number. Some strategies have fixed turns, so that a short hunt does
+// not miss them by chance.
+std::uint64_t PortfolioSeed(std::uint64_t plain, std::uint64_t run);
 
 // The strategy of the run of `seed`: the chosen one, or else the one that the seed names.
 Strategy StrategyOf(std::uint64_t seed, std::optional<Strategy> chosen);

@@ -85,6 +85,7 @@ void DrawKinds(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan)
   for (const FaultKind kind : {FaultKind::kReadErrors, FaultKind::kShortWrites}) {
     if (!shape.files) plan.on[static_cast<std::size_t>(kind)] = false;
   }
+  if (!shape.wall_clocks) plan.on[static_cast<std::size_t>(FaultKind::kClockSetBack)] = false;
   if (!shape.syncs_fail) plan.on[static_cast<std::size_t>(FaultKind::kSyncErrors)] = false;
   for (const FaultKind kind : kSocketFaults) {
     if (!shape.sockets) plan.on[static_cast<std::size_t>(kind)] = false;
@@ -105,6 +106,7 @@ void DrawKinds(const NamedDraws& draw, const SwarmShape& shape, SwarmPlan& plan)
 std::optional<std::int64_t> BoundOf(FaultKind kind, const ClockBounds& clocks) {
   switch (kind) {
     case FaultKind::kClockDrift: return clocks.drift_per_million;
+    case FaultKind::kClockSetBack:
     case FaultKind::kClockJump: return clocks.jump.microseconds();
     default: return std::nullopt;
   }
@@ -152,7 +154,8 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
   const FaultChoice& choice = shape.faults;
   const ClockBounds clocks = Narrower(choice.clocks, shape.budget.clocks);
   DrawKinds(draw, shape, plan);
-  for (const FaultKind kind : {FaultKind::kClockDrift, FaultKind::kClockJump}) {
+  for (const FaultKind kind :
+       {FaultKind::kClockDrift, FaultKind::kClockJump, FaultKind::kClockSetBack}) {
     if (BoundOf(kind, clocks) == 0) plan.on[static_cast<std::size_t>(kind)] = false;
   }
   DrawMessageRates(draw, shape, plan);

@@ -40,6 +40,7 @@ struct SwarmShape {
   bool syncs_fail = false;    // replicas expect that the sync of a file may fail
   bool sockets = false;       // replicas have sockets
   bool upgrades = false;      // the protocol has several versions
+  bool wall_clocks = false;   // replicas can read one
 };
 
 struct SwarmPlan {

@@ -73,6 +73,9 @@ bool TwistedAdversary::IsPossible(Twist twist) const {
     case kDeafLeader: return Allows(FaultKind::kDrop) && Allows(FaultKind::kOneWayPartition);
     case kCrashPoints: return internal::CrashPoints::ArePossible(shape());
     case kLostAnswer: return Allows(FaultKind::kDrop) && shape().clients > 0;
+    case kSetBack:
+      return shape().wall_clocks && Allows(FaultKind::kClockSetBack) &&
+             Narrower(shape().faults.clocks, shape().budget.clocks).jump > Duration();
     case kTwists: break;
   }
   return false;
@@ -153,12 +156,24 @@ void TwistedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   begun_ = on_.any() && start.step >= from_step_;
   if (window_ >= deaf_until_) deaf_.Clear();
   if (window_ < stalled_until_) faults.node(stalled_.index()).disk_full = true;
+  if (begun_ && on_[kSetBack]) SetClocksBack(faults);
   if (!begun_ || !on_[kClientCut]) return;
   const std::size_t replica = Below(Mix(key_, 2), shape().replicas);
   const std::size_t client = shape().replicas + Below(Mix(key_, 3), shape().clients);
   faults.Cut(client, replica);
   faults.Cut(replica, client);
   Count(FaultKind::kCutLink);
+}
+
+void TwistedAdversary::SetClocksBack(FaultState& faults) {
+  constexpr std::uint64_t kWindows = 8;
+  const std::uint64_t draw = Draw(Mix(key_, 7), window_ / kWindows);
+  const Duration most = Narrower(shape().faults.clocks, shape().budget.clocks).jump;
+  for (std::size_t replica = 0; replica < shape().replicas; ++replica) {
+    if (!Chance(Draw(draw, replica), kMillion / 2)) continue;
+    faults.node(replica).clock_set_back = internal::UpTo(most.microseconds(), draw);
+    Count(FaultKind::kClockSetBack);
+  }
 }
 
 void TwistedAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& before,

@@ -47,6 +47,7 @@ class TwistedAdversary final : public WrappingAdversary {
     kDeafLeader,   // a leader hears only its clients, from an append on or when another term begins
     kCrashPoints,  // see crash_points.h
     kLostAnswer,   // an answer is lost, and the client is not heard until another replica leads
+    kSetBack,      // wall clocks step back again and again
     kTwists,
   };
   struct Held {
@@ -60,6 +61,7 @@ class TwistedAdversary final : public WrappingAdversary {
   Duration Span(std::uint64_t draw) const;
   void NoteType(std::uint8_t type);
   bool HoldsForRole(const MessageName& message);
+  void SetClocksBack(FaultState& faults);
   bool SilencesClient(const MessageName& message);
 
   bool alone_;

@@ -1,6 +1,6 @@
-// How all strategies upgrade a cluster. A run has two neighbouring versions at most: the one that
-// its nodes begin with, and the next. Any crash may change a node's version, and some restarts are
-// added, so that most runs get through the whole upgrade.
+// How all strategies upgrade a cluster. Two neighbouring versions at most run at a time. In some
+// runs the next upgrade follows when all nodes have the new one. Any crash may change a node's
+// version, and some restarts are added, so that most runs get through the whole upgrade.
 #include <algorithm>
 #include <limits>
 
@@ -29,6 +29,18 @@ bool RollsBack(const AnyWorld& world) {
   return world.versions().rolls_back && DrawsOfUpgrade(world).Flip("rolls back", kMillion / 2);
 }
 
+// The older of the two versions that may run now.
+std::uint32_t OlderVersion(const AnyWorld& world) {
+  if (world.settings().last_version <= world.first_version()) return world.first_version();
+  std::uint32_t lowest = world.settings().last_version - 1;
+  for (std::size_t slot = 0; slot < world.slots().nodes(); ++slot) {
+    const NodeId node = world.slots().IdOf(slot);
+    if (world.IsUp(node) || world.WillRestart(node))
+      lowest = std::min(lowest, world.NextVersionOf(node));
+  }
+  return lowest;
+}
+
 }  // namespace
 
 std::optional<SeededAdversary::Horizon> SeededAdversary::HorizonOf(const AnyWorld& world) const {
@@ -38,20 +50,23 @@ std::optional<SeededAdversary::Horizon> SeededAdversary::HorizonOf(const AnyWorl
 }
 
 std::vector<CrashPoint> SeededAdversary::RestartsForUpgrade(const AnyWorld& world) {
-  const std::optional<Horizon> horizon = has_planned_upgrade_ ? std::nullopt : HorizonOf(world);
+  const std::uint32_t older = OlderVersion(world);
+  const std::optional<Horizon> horizon = older <= planned_from_ ? std::nullopt : HorizonOf(world);
   if (!horizon.has_value()) return {};
-  has_planned_upgrade_ = true;
+  planned_from_ = older;
   if (!Upgrades(world)) return {};
   const internal::NamedDraws draw = DrawsOfUpgrade(world);
   const auto most = static_cast<std::int64_t>(std::clamp<std::uint64_t>(horizon->steps, 8, 1'000));
-  const std::int64_t span = draw.Logarithmic("span", std::max<std::int64_t>(4, most / 8), most);
+  const bool goes_on = older + 1 < world.settings().last_version;
+  const std::int64_t span =
+      draw.Logarithmic("span", std::max<std::int64_t>(4, most / 8), most) / (goes_on ? 4 : 1);
   std::vector<CrashPoint> restarts;
   for (const NodeId replica : ReplicaSet::First(world.slots().replicas)) {
     const internal::NamedDraws own = draw.At(replica.index());
-    const std::int64_t times = !world.nodes().MayRestart(replica) || own.Flip("stays", kMillion / 8)
-                                   ? 0
-                               : RollsBack(world) ? own.Uniform("times", 1, 3)
-                                                  : 1;
+    const std::int64_t times =
+        !world.nodes().MayRestart(replica) || (!goes_on && own.Flip("stays", kMillion / 8)) ? 0
+        : RollsBack(world) && !goes_on ? own.Uniform("times", 1, 3)
+                                       : 1;
     std::uint64_t step = world.StepsOf(replica) + 1;
     for (std::int64_t i = 0; i < times; ++i) {
       const internal::NamedDraws one = own.At(static_cast<std::uint64_t>(i));
@@ -74,12 +89,16 @@ std::uint32_t SeededAdversary::NextVersion(const AnyWorld& world, NodeId node,
   const bool starts = world.IsUp(node) || world.WillRestart(node);
   if (!starts || !Upgrades(world) || !HorizonOf(world).has_value()) return version;
   const internal::NamedDraws draw = DrawsOfUpgrade(world).At(node.code()).At(world.StepsOf(node));
-  const bool is_old = version == world.first_version();
-  if (!is_old && (!RollsBack(world) || node.is_client() || version != world.first_version() + 1))
+  const std::uint32_t older = OlderVersion(world);
+  const bool is_old = version == older;
+  // One node that stays behind would hold up the next upgrade.
+  const bool goes_on = older + 1 < world.settings().last_version;
+  if (!is_old && (!RollsBack(world) || goes_on || node.is_client() || version != older + 1))
     return version;
-  if (!draw.Flip("changes", node.is_client() ? kMillion / 2 : kMillion / 8 * 7)) return version;
+  if (!goes_on && !draw.Flip("changes", node.is_client() ? kMillion / 2 : kMillion / 8 * 7))
+    return version;
   Count(FaultKind::kUpgrade);
-  return world.first_version() + (is_old ? 1 : 0);
+  return older + (is_old ? 1 : 0);
 }
 
 }  // namespace stampede

@@ -42,6 +42,10 @@ class AnyChecks {
   virtual void Disturb(Time now) = 0;
   virtual std::optional<Violation> Conclude(const AnyWorld& world) = 0;
 
+  // For the exam: whether this liveness invariant or part of the exam is on, and what it watches.
+  virtual bool Demands(std::string_view /*name*/) const { return false; }
+  virtual Agreement AgreementIn(const AnyWorld&) { return {}; }
+
   // For hunts. See ClientHistory::SetBrief().
   virtual void SetBriefHistory(bool brief) = 0;
   virtual bool missed_history() const = 0;

@@ -54,7 +54,7 @@ class AnyNodes {
   virtual void Expire(std::uint8_t kind, std::uint32_t place) = 0;
   virtual void Synced(SyncToken token) = 0;
   virtual void Invoke(OperationNumber number) = 0;
-  // Gives the replica the faults of its file system, before a step. REQUIRES: facts().has_files.
+  // Gives the replica the faults of its file system and its wall clock, before a step.
   virtual void SetFileFaults(std::size_t slot, const NodeFaults& faults) = 0;
   // Replaces the node's state by a new one, before a restart.
   virtual void Renew(std::size_t slot) = 0;
@@ -105,6 +105,9 @@ class AnyNodes {
   virtual ReplicaSet NewestMembers(ReplicaSet up) const = 0;
   virtual ReplicaSet CanProgress(ReplicaSet members, const Connectivity& connectivity) const = 0;
   virtual ReplicaSet NeededByClients(ReplicaSet progressing, ReplicaSet leaders) const = 0;
+
+  // Makes the next operation of the exam. `has_copies`: the network has copied some message.
+  virtual Question NextQuestion(bool has_copies) = 0;
 
   // --- For reports.
   virtual std::size_t StatusOf(std::size_t slot) const = 0;  // REQUIRES: the protocol has statuses

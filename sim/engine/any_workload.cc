@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_split.h"
 #include "stampede/core/internal/step_rules.h"
 #include "stampede/core/keyed_random.h"
 
@@ -18,12 +19,15 @@ void AnyWorkload::Start(const RunSettings& settings, std::uint16_t clients,
   goes_on_ = false;
   insists_ = settings.insist;
   insists_alike_ = settings.insist_alike;
+  insists_on_key_ = settings.insist_on_key;
+  bursts_ = 0;
   most_outstanding_ = scripted() ? facts.most_outstanding : options_.outstanding;
   finished_ = false;
   operations_ = answers_ = 0;
   think_key_ = SubKey(options_.salt, "think");
   StartMix(facts);
   clients_.assign(clients, {});
+  for (Progress& client : clients_) client.burst_until = options_.burst;
   if (!scripted()) return;
   for (std::size_t c = 0; c < clients_.size(); ++c) clients_[c].limit = options_.scripted[c];
 }
@@ -54,13 +58,31 @@ std::optional<std::size_t> AnyWorkload::KindOf(std::uint16_t client, std::uint64
 bool AnyWorkload::Claim(std::uint16_t client) {
   Progress& progress = clients_[client];
   if (progress.thinking || !HasRoom(client)) return false;
-  if (progress.invoked >= progress.limit) return false;
-  if (scripted() && progress.invoked == progress.script.size()) return false;
+  if (progress.invoked >= Given(progress)) return false;
   progress.thinking = true;
   return true;
 }
 
+void AnyWorkload::Ask(std::uint16_t client, Time at, std::int64_t attempts) {
+  Progress& progress = clients_[client];
+  progress.question = progress.invoked + 1;
+  progress.asked_again = attempts;
+  question_at_ = at;
+}
+
+// An operation against a real server is dear, so few faults have a burst.
+bool AnyWorkload::BeginBurst(std::uint64_t step) {
+  constexpr int kMostBursts = 2;
+  if (options_.burst == 0 || scripted() || finished_ || bursts_ == kMostBursts ||
+      !Chance(Draw(Mix(think_key_, 1), step), kMillion / 3))
+    return false;
+  ++bursts_;
+  for (Progress& client : clients_) client.burst_until = client.invoked + options_.burst;
+  return true;
+}
+
 Time AnyWorkload::NextInvocation(std::uint16_t client, Time now) {
+  if (clients_[client].question > 0) return std::max(now, question_at_);
   // The pause grows, so that a client that always gives up takes few steps until the bound.
   if (const std::int64_t again = clients_[client].asked_again)
     return now + Milliseconds(10 * again);
@@ -68,6 +90,8 @@ Time AnyWorkload::NextInvocation(std::uint16_t client, Time now) {
   const std::uint64_t draw =
       Draw(think_key_, std::uint64_t{client} << 48 | clients_[client].invoked);
   if (options_.interval != Duration()) return std::max(now, NextArrival(client, draw));
+  if (clients_[client].invoked < clients_[client].burst_until)
+    return now + Microseconds(Between(draw, 0, 500));
   return now + Duration(Between(draw, options_.think_min.microseconds(),
                                 options_.think_max.microseconds()));
 }
@@ -88,7 +112,8 @@ OperationNumber AnyWorkload::Begin(std::uint16_t client) {
   progress.thinking = false;
   const OperationNumber number = NextNumber(client);
   const std::uint64_t index = ++progress.invoked;
-  progress.outstanding.push_back({number, false, index == progress.limit, index});
+  progress.outstanding.push_back(
+      {number, false, index == progress.limit && progress.question == 0, index});
   ++operations_;
   return number;
 }
@@ -118,6 +143,18 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
   }
   std::erase_if(progress.outstanding,
                 [number](const Outstanding& operation) { return operation.number == number; });
+}
+
+int AnyWorkload::CountCommonWords(const std::string& one, const std::string& other) {
+  const auto words = [](const std::string& text) -> std::vector<absl::string_view> {
+    return absl::StrSplit(text, absl::ByAnyChar(" ,{}\""), absl::SkipEmpty());
+  };
+  const std::vector<absl::string_view> ones = words(one);
+  const std::vector<absl::string_view> others = words(other);
+  int common = 0;
+  for (std::size_t i = 0; i < std::min(ones.size(), others.size()); ++i)
+    common += ones[i] == others[i] ? 1 : 0;
+  return common;
 }
 
 std::string AnyWorkload::DescribeWait(std::uint16_t client,

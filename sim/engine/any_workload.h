@@ -75,6 +75,14 @@ class AnyWorkload {
   // Cancels Claim(): the client was down when its next invocation was due.
   void Forget(std::uint16_t client) { clients_[client].thinking = false; }
 
+  // The client's next operation is the exam's question, which it has asked `attempts` times
+  // before. It invokes that at `at`.
+  void Ask(std::uint16_t client, Time at, std::int64_t attempts);
+  // A fault has struck in this step. Returns whether the clients begin a burst.
+  bool BeginBurst(std::uint64_t step);
+  // Whether the client's latest operation only reads, as far as the protocol tells.
+  bool Reads(std::uint16_t client) const { return clients_[client].reads; }
+
   // An excused client need not get an answer.
   void Excuse(std::uint16_t client, bool excused = true) { clients_[client].excused = excused; }
   bool IsExcused(std::uint16_t client) const { return clients_[client].excused; }
@@ -115,6 +123,13 @@ class AnyWorkload {
 
  protected:
   std::uint64_t salt() const { return options_.salt; }
+  bool insists_on_key() const { return insists_on_key_; }
+  // How many words the texts of two operations have in the same place.
+  static int CountCommonWords(const std::string& one, const std::string& other);
+  bool IsQuestion(std::uint16_t client, std::uint64_t index) const {
+    return index == clients_[client].question;
+  }
+  void NoteReads(std::uint16_t client, bool reads) { clients_[client].reads = reads; }
   // Appends an operation to the client's script. `stored` is the caller's number for it.
   void Enqueue(std::uint16_t client, std::size_t stored) {
     clients_[client].script.push_back(stored);
@@ -162,13 +177,17 @@ class AnyWorkload {
     bool thinking = false;
     bool gone = false;
     bool excused = false;
-    std::uint64_t arrived = 0;  // operations that have arrived, in an open loop
+    bool reads = false;
+    std::uint64_t burst_until = 0;  // the index of the last operation of its latest burst
+    std::uint64_t question = 0;     // the index of its latest operation for the exam
+    std::uint64_t arrived = 0;      // operations that have arrived, in an open loop
     Time latest_arrival;
     std::uint64_t limit = std::numeric_limits<std::uint64_t>::max();
     std::vector<std::size_t> script;  // if scripted: all operations enqueued so far
   };
 
   std::uint64_t Given(const Progress& client) const {
+    if (client.question > 0) return client.question;
     return scripted() ? std::min<std::uint64_t>(client.limit, client.script.size()) : client.limit;
   }
 
@@ -184,8 +203,11 @@ class AnyWorkload {
   std::size_t most_outstanding_ = 1;
   bool insists_ = true;
   bool insists_alike_ = true;
+  bool insists_on_key_ = false;
   bool finished_ = false;
   bool goes_on_ = false;
+  int bursts_ = 0;  // after faults
+  Time question_at_;
   std::uint64_t operations_ = 0;
   std::uint64_t answers_ = 0;
 };

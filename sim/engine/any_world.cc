@@ -27,6 +27,7 @@ AnyWorld::~AnyWorld() = default;
 void AnyWorld::Adopt(std::unique_ptr<AnyNodes> nodes) {
   parts_ = nodes->parts();
   has_files_ = nodes->facts().has_files;
+  tells_faults_ = has_files_ || nodes->facts().has_wall_clock;
   has_timer_values_ = nodes->facts().has_timer_values;
   nodes->turn().position = &CurrentRunPosition();
   nodes_.Reset(std::move(nodes));
@@ -38,6 +39,8 @@ void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
   latest_slot_ = 0;
   fingerprint_ = 0;
   healed_ = false;
+  latest_copy_ = 0;
+  exam_ = {};
   entropy_salt_ = options.entropy_salt;
   Turn& turn = nodes().turn();
   turn.healed = turn.crashed = false;
@@ -95,7 +98,7 @@ template <class Give>
   hasher.Add(static_cast<std::uint64_t>(now_.microseconds()));
   turn.hasher = hasher;
   turn.entropy = adversary_.Entropy(packed_name, Draw(entropy_salt_, packed_name));
-  if (has_files_ && !node.id.is_client() && !turn.is_fatal) [[unlikely]]
+  if (tells_faults_ && !node.id.is_client() && !turn.is_fatal) [[unlikely]]
     all.SetFileFaults(node.slot, faults_.node(node.slot));
   give(all);
   is_unusual_ = input == InputKind::kBoot || input == InputKind::kInvoke || turn.is_unusual ||
@@ -298,6 +301,16 @@ void AnyWorld::ScheduleInvoke(std::uint16_t client) {
   queue_.Schedule(workload.NextInvocation(client, now_),
                   PackedName(NameKind::kInvoke, NodeId::Client(client), 0, next),
                   EventKind::kInvoke, client);
+}
+
+// The later invocation of a client that thinks stays in the queue, and InvokeNext() skips it.
+void AnyWorld::WakeClientsForBurst() {
+  if (!parts_.workload->BeginBurst(step_)) return;
+  for (std::uint16_t client = 0; client < slots_.clients; ++client) {
+    if (!workload().IsThinking(client)) continue;
+    parts_.workload->Forget(client);
+    ScheduleInvoke(client);
+  }
 }
 
 // --- Events: what happens next -------------------------------------------------------------------

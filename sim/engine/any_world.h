@@ -93,6 +93,15 @@ class AnyWorld : public internal::WorldView {
   // known to end the process, End() skips it and returns its node.
   std::optional<NodeId> End();
 
+  // For the exam. The client invokes the question that the nodes have made last: see AnyWorkload.
+  void Ask(std::uint16_t client, Time at, std::int64_t attempts) {
+    parts_.workload->Ask(client, at, attempts);
+    ScheduleInvoke(client);
+  }
+  void SetExam(const internal::ExamStage& stage) { exam_ = stage; }
+  internal::ExamStage exam() const override { return exam_; }
+  std::uint64_t LatestCopy() const override { return latest_copy_; }
+
   Time now() const { return now_; }
   std::uint64_t steps() const { return step_; }
   bool healed() const { return healed_; }
@@ -253,6 +262,7 @@ class AnyWorld : public internal::WorldView {
   void StartSync(Node& node, SyncToken token);
   void ScheduleEndOfSync(Node& node);
   void ScheduleInvoke(std::uint16_t client);
+  void WakeClientsForBurst();
 
   // Crashes, windows of faults and healing: world_faults.cc.
   void CutOffAtCrash(Node& node);
@@ -297,6 +307,7 @@ class AnyWorld : public internal::WorldView {
   Did DoNow(const UpgradeNode& command);
   Did DoNow(const HoldSync& command);
   Did DoNow(const MakeAutomatic& command);
+  Did DoNow(const BeginExam& command);
 
   OwnNodes nodes_;
   AnyNodes::Parts parts_;
@@ -304,6 +315,7 @@ class AnyWorld : public internal::WorldView {
   NodeSlots slots_;
   std::uint64_t entropy_salt_ = 0;
   bool has_files_ = false;
+  bool tells_faults_ = false;  // to replicas, before each step
   bool has_timer_values_ = false;
   bool guesses_roles_ = false;
   bool holds_syncs_ = false;  // all of them
@@ -313,6 +325,8 @@ class AnyWorld : public internal::WorldView {
   std::uint64_t fingerprint_ = 0;
   bool healed_ = false;
   std::uint64_t healed_after_ = 0;
+  std::uint64_t latest_copy_ = 0;
+  internal::ExamStage exam_;
 
   // The latest step.
   std::size_t latest_slot_ = 0;

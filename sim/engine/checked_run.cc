@@ -27,6 +27,7 @@ void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::u
   next_look_ = 0;
   storm_ = internal::StormWatch(size.replicas, size.clients, options.liveness_bound);
   if (!checks_->demands_liveness()) storm_.GrantLittle();
+  exam_.Start(options.exam);
   checks_->Start(options);
   world_->Start(options, seed);
 }
@@ -114,12 +115,17 @@ void CheckedRun::Hurry(std::uint64_t until) {
 
 // A run without a driver may go on up to step number `until`.
 void CheckedRun::GoOn(bool driven, std::uint64_t until) {
-  if (checks_->settled() && !IsDriverInCharge()) return EndAsDone();
+  if (settled() && !IsDriverInCharge()) {
+    if (exam_.is_due() && internal::WaitsOnlyForRestart(*this)) return Wait(AnyWorld::kForever);
+    if (!Do(BeginExam{})) EndAsDone();
+    return;
+  }
   if (!world_->healed() && world_->steps() >= fault_events_) world_->Heal();
   if (world_->healed() && world_->steps() >= LastStep()) return EndWith(Ending::kBrief);
   const auto is_directed = [this] {
     return !world_->healed() && world_->steps() >= adversary().get().directs_from();
   };
+  if (!driven && exam_.is_under_way()) return Wait(AnyWorld::kForever);
   if (!driven) return is_directed() ? adversary().get().Direct(*this) : Hurry(until);
   switch (AskDriver()) {
     case DriverAct::kPassed:
@@ -153,8 +159,10 @@ bool CheckedRun::AdvanceBefore(Time end) {
   if (!world_->NextStep(end)) return false;
   // The replica may restart after the deadline, and then needs time to catch up.
   if (waits_for_restart) checks_->Disturb(world_->now());
+  if (exam_.is_under_way()) exam_.BeforeChecks(*world_, *checks_);
   Check();
   world_->FinishStep();
+  if (exam_.is_under_way() && !ended()) Examine(/*is_quiet=*/false);
   driver_.AfterStep();
   return true;
 }
@@ -165,6 +173,7 @@ void CheckedRun::Wait(Time end) {
 
 // A command may end the rest that the run had come to.
 bool CheckedRun::Do(const Command& command) {
+  if (std::holds_alternative<BeginExam>(command)) return BeginItsExam();
   if (!std::holds_alternative<HealAll>(command)) checks_->Disturb(world_->now());
   const bool did = world_->Do(command, [this] { Check(); });
   driver_.AfterStep();
@@ -188,18 +197,28 @@ void CheckedRun::DrainDisks() {
 
 // --- Ending --------------------------------------------------------------------------------------
 
+bool CheckedRun::BeginItsExam() {
+  return exam_.is_due() && world_->healed() && exam_.Begin(*world_, *checks_) &&
+         world_->Do(BeginExam{}, [] {});
+}
+
+void CheckedRun::Examine(bool is_quiet) {
+  if (auto violation = exam_.GoOn(*world_, *checks_, is_quiet)) Violate(*std::move(violation));
+}
+
 // Called when no event is left.
 void CheckedRun::HealOrEnd() {
   if (!world_->healed()) return world_->Heal();
-  const bool was_settled = checks_->settled();
+  const bool was_settled = settled();
   AnyChecks::Quiet quiet = checks_->CheckQuiet(*world_);
   if (quiet.violation.has_value()) return Violate(*std::move(quiet.violation));
   switch (quiet.is) {
     case AnyChecks::Quiet::Is::kAtRest: return EndWith(Ending::kDone);
     case AnyChecks::Quiet::Is::kStuck: return EndWith(Ending::kStuck);
     case AnyChecks::Quiet::Is::kSettled:
+      if (exam_.is_under_way()) return Examine(/*is_quiet=*/true);
       // A driver that waited for the run to settle may have more to do.
-      if (was_settled || !IsDriverInCharge()) EndAsDone();
+      if (was_settled || (!IsDriverInCharge() && !exam_.is_due())) EndAsDone();
   }
 }
 
@@ -238,6 +257,11 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
   const std::string faults = internal::DescribeFaults(world_->faults());
   lines.push_back(faults.empty() ? "no fault of nodes or links lasts"
                                  : "these faults last: " + faults);
+  const auto names_exam = [](const std::string& detail) { return detail.starts_with("the exam"); };
+  if (exam_.is_under_way() && std::ranges::none_of(violation.details, names_exam)) {
+    lines.push_back("the exam found this: the cluster had recovered, and was left idle for up to " +
+                    std::to_string(world_->settings().exam.timeouts) + " timeouts");
+  }
   violation.details.insert(violation.details.begin(), lines.begin(), lines.end());
 }
 

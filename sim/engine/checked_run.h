@@ -11,6 +11,7 @@
 #include "absl/functional/function_ref.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
+#include "stampede/sim/engine/exam.h"
 #include "stampede/sim/engine/storm_watch.h"
 #include "stampede/sim/run_control.h"
 #include "stampede/sim/run_outcome.h"
@@ -18,8 +19,8 @@
 namespace stampede {
 
 // A run has faults for settings.fault_events steps and then heals. It ends when its checks are
-// settled or its calm_events are over, when the driver is done, or at the first violation. A
-// derived class owns the World and the checks.
+// settled after its exam, when its calm_events are over, when the driver is done, or at the first
+// violation. A derived class owns the World and the checks.
 class CheckedRun {
  public:
   virtual ~CheckedRun() = default;
@@ -45,6 +46,9 @@ class CheckedRun {
   }
 
   bool ended() const { return outcome_.ending != Ending::kNone; }
+  // Whether the checks wait for nothing, and no exam is under way.
+  bool settled() const { return checks_->settled() && !exam_.is_under_way(); }
+  const Exam& exam() const { return exam_; }
   // The outcome so far.
   RunOutcome outcome() const;
   AnyWorld& any_world() { return *world_; }
@@ -85,6 +89,8 @@ class CheckedRun {
   void CheckClosely(bool holds);
   void CheckThatItEnds();
   void CheckThatTimePasses();
+  bool BeginItsExam();
+  void Examine(bool is_quiet);
   void HealOrEnd();
   void SayWhatWaits(Violation& violation) const;
   void Violate(Violation violation);
@@ -104,6 +110,7 @@ class CheckedRun {
   std::uint64_t latest_step_ = 0;  // the step at which the time `latest_` was first seen
   std::uint64_t next_look_ = 0;    // the next step at which CheckThatItEnds() runs
   internal::StormWatch storm_;
+  Exam exam_;
 };
 
 }  // namespace stampede

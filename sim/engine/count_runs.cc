@@ -27,11 +27,13 @@ RunTotals TotalsOfNoRun(const ProtocolFacts& facts, const AnyChecks& checks) {
   totals.by_role.resize(RoleCells(facts.vocabulary.roles.size()));
   totals.crash_points.resize(CrashPointCells(facts.vocabulary));
   totals.timers.resize(2 * facts.vocabulary.timers.size());
-  checks.Count([&totals](const internal::Judged& judged) {
+  const auto add = [&totals](const internal::Judged& judged) {
     const std::string part = judged.part.empty() ? "" : std::string(judged.part) + ".";
     totals.checks.push_back(
         {part + std::string(judged.check), std::string(judged.unit), {}, 0, judged.is_required});
-  });
+  };
+  checks.Count(add);
+  Exam().Count(add);
   return totals;
 }
 
@@ -64,11 +66,13 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
     totals.answers.Add(answers);
   }
   CheckTally* check = totals.checks.data();
-  run.any_checks().Count([&check](const internal::Judged& judged) {
+  const auto add = [&check](const internal::Judged& judged) {
     check->tally.Add(judged.count);
     check->runs_on += judged.is_on ? 1 : 0;
     ++check;
-  });
+  };
+  run.any_checks().Count(add);
+  run.exam().Count(add);
   const Coverage& coverage = world.coverage();
   AddCounts(coverage.marks, totals.marks);
   for (std::size_t i = 0; i < totals.measures.size(); ++i) {

@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/progress.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 
 namespace stampede {
@@ -136,12 +137,18 @@ FaultChoice FaultsOf(const AnyHuntSettings& settings) {
 }
 
 // Counts the times of a run in timeouts. PacedAdversary heals it.
-void Pace(std::uint64_t key, const AnyHuntSettings& settings, Duration timeout, RunSettings& run) {
+void Pace(std::uint64_t key, Strategy strategy, const AnyHuntSettings& settings, Duration timeout,
+          RunSettings& run) {
   const std::int64_t tenth = timeout.microseconds() / 10;
   run.window = Duration(tenth << Below(Draw(key, 15), 4));
   run.workload.think_max = Duration(LogBetween(Draw(key, 4), tenth, 16 * tenth));
   run.faults = FaultsOf(settings);
   run.calm_events = 0;
+  // A transaction takes milliseconds, so clients that think for a timeout would seldom overlap.
+  if (Chance(Draw(key, 17), kMillion / 4 * 3))
+    run.workload.burst = static_cast<std::uint16_t>(LogBetween(Draw(key, 18), 4, 15));
+  if (strategy == Strategy::kOutages) run.workload.think_max = run.workload.think_max * 16;
+  if (strategy == Strategy::kMarathons) run.workload.think_max = Milliseconds(1);
   if (!settings.exact_events) run.fault_events = 1'000'000;
 }
 
@@ -153,6 +160,19 @@ std::uint32_t DrawFirstVersion(std::uint64_t draw, const Versions& versions,
       faults.Allows(FaultKind::kUpgrade) && Chance(Mix(draw, 1), kMillion / 4 * 3);
   return static_cast<std::uint32_t>(
       Between(draw, versions.oldest, versions.newest - (is_older ? 1 : 0)));
+}
+
+// The exam of a protocol with its own clients only watches terms and digests. That costs as many
+// events as the run before it, and such hunts make many runs, so few of them have one.
+ExamOptions DrawExam(std::uint64_t draw, const AnyHuntSettings& settings) {
+  if (!settings.base->facts().has_harness && !Chance(Mix(draw, 2), kMillion / 8)) return {};
+  ExamOptions exam{kTimeoutsOfRest};
+  if (Chance(draw, settings.base->facts().has_harness ? kMillion / 16 : kMillion / 64))
+    exam.timeouts = static_cast<std::uint32_t>(LogBetween(Mix(draw, 1), 128, 511));
+  for (const OperationWeight& kind : settings.workload.weights) {
+    if (kind.weight > 0) exam.operations.push_back(kind.kind);
+  }
+  return exam;
 }
 
 // Of the numbers that the user allows, the one that is nearest to `wanted`.
@@ -168,8 +188,14 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
       settings.profile.latency.has_value() || settings.workload.interval() != Duration();
   const bool possible =
       !MissingFor(named, settings.profile.faults).has_value() && !(timed && IsTimeless(named));
-  if (settings.base == nullptr || !settings.base->facts().vocabulary.is_of_binaries())
-    return possible ? named : Strategy::kSprints;
+  if (settings.base == nullptr) return possible ? named : Strategy::kSprints;
+  const ProtocolFacts& facts = settings.base->facts();
+  // Hunts of a protocol with its own clients make many runs, and mostly look for bugs of order.
+  const std::uint32_t kept = named == Strategy::kLosses ? kMillion / 4 : kMillion / 8;
+  if (PacedAdversary::HealsByItself(named) && !settings.strategy.has_value() &&
+      !facts.has_harness && !Chance(SubKey(seed, "long run"), kept))
+    return Strategy::kSprints;
+  if (!facts.vocabulary.is_of_binaries()) return possible ? named : Strategy::kSprints;
   return PacedAdversary::Supports(named) && !MissingFor(named, FaultsOf(settings)).has_value()
              ? named
              : Strategy::kSprints;
@@ -282,7 +308,13 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   run.sabotage = settings.sabotage;
   run.version = DrawFirstVersion(Draw(key, 16), facts.vocabulary.versions, FaultsOf(settings));
   settings.profile.ApplyTo(run);
-  if (facts.vocabulary.is_of_binaries()) Pace(key, settings, options.Timeout(), run);
+  if (facts.vocabulary.is_of_binaries()) Pace(key, strategy, settings, options.Timeout(), run);
+  if (run.version + 1 < facts.vocabulary.versions.newest && Chance(Draw(key, 19), kMillion / 4 * 3))
+    run.last_version = facts.vocabulary.versions.newest;
+  run.workload.values =
+      Chance(Draw(key, 20), kMillion / 4) ? DrawnValues::kRepeated : DrawnValues::kWithZero;
+  run.workload.spares_checkers = run.insist_on_key = true;
+  if (run.calm_events == 0) run.exam = DrawExam(Draw(key, 21), settings);
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
@@ -308,7 +340,8 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
       .brief = settings.calm_events != 0,
       .syncs_fail = options.facts().syncs_fail,
       .sockets = options.facts().has_sockets,
-      .upgrades = options.facts().vocabulary.versions.are_several()};
+      .upgrades = options.facts().vocabulary.versions.are_several(),
+      .wall_clocks = options.facts().has_wall_clock};
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings) {

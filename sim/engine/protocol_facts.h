@@ -34,9 +34,20 @@ struct ProtocolFacts {
   bool syncs_fail = false;
   bool has_sockets = false;
   const FaultChoice* faults = nullptr;  // of binaries: what their cluster file chooses
+  bool has_harness = false;             // its clients and workload are those of adapters/harness
+  bool has_wall_clock = false;
 };
 
 namespace internal {
+
+template <class P>
+inline constexpr bool kExamines = requires {
+  &P::Aim::Examine;
+};
+template <class P>
+inline constexpr bool kHasWallClock = requires {
+  requires P::kHasWallClock;
+};
 
 template <class E>
 inline constexpr auto kNamesOf = EnumNames(E{});
@@ -75,7 +86,9 @@ inline constexpr ProtocolFacts kFactsOf = {
     .has_timer_values = kHasTimerValues<P>,
     .bounds_leaders = kWatchesLeaders<P>,
     .syncs_fail = kSyncsFail<P>,
-    .has_sockets = kHasSockets<P>};
+    .has_sockets = kHasSockets<P>,
+    .has_harness = internal::kExamines<P>,
+    .has_wall_clock = internal::kHasWallClock<P>};
 
 }  // namespace stampede
 

@@ -14,6 +14,7 @@ bool AnyWorld::Do(const Command& command, absl::FunctionRef<void()> in_step) {
                         !std::holds_alternative<CrashDuringStep>(command) &&
                         !std::holds_alternative<ChangeFaults>(command) &&
                         !std::holds_alternative<UpgradeNode>(command) &&
+                        !std::holds_alternative<BeginExam>(command) &&
                         !std::holds_alternative<HealAll>(command);
   if (did != Did::kNothing && disturbs) calm_.DisturbUntil(now_);
   if (did == Did::kItByAStep) {
@@ -199,6 +200,13 @@ AnyWorld::Did AnyWorld::DoNow(const MakeAutomatic& command) {
   MakeTimersAndDisksAutomatic();
   parts_.workload->GoOnAfterScripts();
   for (std::uint16_t c = 0; c < slots_.clients; ++c) ScheduleInvoke(c);
+  return Did::kIt;
+}
+
+// The exam belongs to the run, which has begun it.
+AnyWorld::Did AnyWorld::DoNow(const BeginExam& command) {
+  if (!exam_.has_begun) return Did::kNothing;
+  observer().OnCommand(command, now_);
   return Did::kIt;
 }
 

@@ -76,7 +76,7 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tea
     parts_.workload->Crashed(node.id.index(), !node.returns);
   } else {
     up_.Remove(node.id);
-    if (healed_) progress_.NoteRunning(scene());
+    healed_ ? progress_.NoteRunning(scene()) : WakeClientsForBurst();
   }
   ChooseVersion(node);
   if (!node.returns) return;
@@ -164,6 +164,7 @@ void AnyWorld::BeginWindow(std::uint64_t window) {
   parts_.observer->OnWindow(window, faults_);
   ApplyFaults();
   ResumeAtWindow();
+  if (settings().workload.burst > 0 && !faults_.SameCuts(earlier_faults_)) WakeClientsForBurst();
   PlanCrashes(start);
   if (versions().are_several()) {
     for (CrashPoint& crash : adversary_.get().RestartsForUpgrade(*this)) PlanCrash(crash);
@@ -179,6 +180,7 @@ void AnyWorld::ReleaseHeld(const ReleasePoint& point) {
 }
 
 void AnyWorld::CountMessageFault(NodeId from, NodeId to, const MessageFault& fault) {
+  if (fault.duplicate) latest_copy_ = step_;
   calm_.DisturbUntil(now_ + fault.delay + fault.copy_delay);
   Cover([&](auto& coverage, const auto& replicas) {
     coverage.OnMessageFault(from, to, fault, replicas);

@@ -30,7 +30,8 @@ Counts CountsOf(const FaultChoice& choice, std::uint64_t seeds, std::uint64_t fi
                          .faults = choice,
                          .files = true,
                          .syncs_fail = true,
-                         .sockets = true};
+                         .sockets = true,
+                         .wall_clocks = true};
   const std::array<std::uint64_t, 7> steps{};
   Counts counts{};
   for (std::uint64_t seed = first_seed; seed < first_seed + seeds; ++seed) {

@@ -53,6 +53,7 @@ enum class FaultKind : std::uint8_t {
   kFragments = 34,
   kFullBuffers = 35,
   kUpgrade = 36,
+  kClockSetBack = 37,
 };
 constexpr auto EnumNames(FaultKind) {
   return std::to_array<std::string_view>({"drop",
@@ -91,7 +92,8 @@ constexpr auto EnumNames(FaultKind) {
                                           "resets",
                                           "fragments",
                                           "full-buffers",
-                                          "upgrade"});
+                                          "upgrade",
+                                          "clock-set-back"});
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
@@ -135,6 +137,7 @@ constexpr std::string_view Describe(FaultKind kind) {
       "bytes of streams reach a hosted node in pieces",
       "streams of a hosted node take only a few bytes at a time",
       "a node restarts in the next version of the protocol, or goes back if that is allowed",
+      "a node's wall clock steps back, and is put right later",
   };
   return kText[static_cast<std::size_t>(kind)];
 }
@@ -279,6 +282,11 @@ inline constexpr std::array kSwarmFaults = {
                [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
                  faults.node(node).full_buffers = true;
                }},
+    SwarmFault{
+        FaultKind::kClockSetBack, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
+        100'000, 600'000, 50'000, 400'000,
+        [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t draw,
+           std::int64_t max) { faults.node(node).clock_set_back = internal::UpTo(max, draw); }},
 };
 
 }  // namespace stampede

@@ -30,14 +30,16 @@ struct NodeFaults {
   bool resets = false;  // this and the next two strike the node's sockets, if it has any
   bool fragments = false;
   bool full_buffers = false;
+  Duration clock_set_back;  // the node's wall clock reads this much less, if it has one
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
-                  read_errors, short_writes, sync_errors, resets, fragments, full_buffers)
+                  read_errors, short_writes, sync_errors, resets, fragments, full_buffers,
+                  clock_set_back)
 
   bool IsNone() const {  // branch-free: called for every node in every window
     return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} | int{sync_errors} |
             int{resets} | int{fragments} | int{full_buffers} | int{slow != Duration()} |
             int{disk_slow != Duration()} | int{clock_rate != std::int64_t{kMillion}} |
-            int{clock_jump != Duration()}) == 0;
+            int{clock_jump != Duration()} | int{clock_set_back != Duration()}) == 0;
   }
 };
 
@@ -154,6 +156,7 @@ class FaultState {
       node.resets |= added.resets;
       node.fragments |= added.fragments;
       node.full_buffers |= added.full_buffers;
+      node.clock_set_back = std::max(node.clock_set_back, added.clock_set_back);
       node.slow = std::max(node.slow, added.slow);
       node.disk_slow = std::max(node.disk_slow, added.disk_slow);
       if (added.clock_rate != std::int64_t{kMillion}) node.clock_rate = added.clock_rate;

@@ -319,13 +319,32 @@ struct ClockJump {  // the nodes' clocks jump ahead once
   bool IsValid() const { return IsDelay(by); }
 };
 
+struct ClockSetBack {  // the nodes' wall clocks read `by` less; their monotonic clocks do not
+  static constexpr std::string_view kName = "clock-set-back";
+  std::vector<NodeId> nodes;
+  Duration by;
+  STAMPEDE_FIELDS(ClockSetBack, nodes, by)
+
+  void Apply(FaultState& state) const {
+    ForEachNode(nodes, state, [this](NodeFaults& node) {
+      node.clock_set_back = std::max(node.clock_set_back, by);
+    });
+  }
+  static std::vector<ClockSetBack> In(const FaultState& state) {
+    return OfNodes<ClockSetBack>(state, [](const NodeFaults& node, ClockSetBack& fault) {
+      return (fault.by = node.clock_set_back) != Duration();
+    });
+  }
+  bool IsValid() const { return IsDelay(by); }
+};
+
 }  // namespace fault
 
 using TimedFault =
     std::variant<fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink,
                  fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
                  fault::ReadErrors, fault::ShortWrites, fault::LossyLink, fault::SyncErrors,
-                 fault::Resets, fault::Fragments, fault::FullBuffers>;
+                 fault::Resets, fault::Fragments, fault::FullBuffers, fault::ClockSetBack>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

@@ -69,6 +69,16 @@ class ProtocolChecks : public Base {
     return std::nullopt;
   }
 
+  bool Demands([[maybe_unused]] std::string_view name) const final {
+    if constexpr (requires { checks_.Demands(name); }) return checks_.Demands(name);
+    return false;
+  }
+  Agreement AgreementIn([[maybe_unused]] const AnyWorld& world) final {
+    if constexpr (requires { checks_.AgreementIn(Nodes::Latest(world)); })
+      return checks_.AgreementIn(Nodes::Latest(world));
+    return {};
+  }
+
   void SetBriefHistory([[maybe_unused]] bool brief) final {
     if constexpr (requires { checks_.missed_history(); }) checks_.SetBriefHistory(brief);
   }

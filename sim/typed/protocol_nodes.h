@@ -117,12 +117,7 @@ class ProtocolNodes final : public AnyNodes {
   }
 
   void Boot(std::uint32_t incarnation) override {
-    if constexpr (kHasSeveralVersions) {
-      // The last start has not written newer fields, and this one does not read them.
-      const std::size_t slot = slots_.SlotOf(turn_.node);
-      const std::uint32_t before = std::exchange(versions_[slot], turn_.version);
-      ForgetNewerFields(durable_[slot], std::min(before, turn_.version));
-    }
+    if constexpr (kHasSeveralVersions) ChangeVersion(slots_.SlotOf(turn_.node), incarnation);
     input_.event.template emplace<stampede::Boot<P>>(
         stampede::Boot<P>{durable_[slots_.SlotOf(turn_.node)], incarnation});
     Step();
@@ -158,9 +153,12 @@ class ProtocolNodes final : public AnyNodes {
   void SetFileFaults([[maybe_unused]] std::size_t slot,
                      [[maybe_unused]] const NodeFaults& faults) override {
     if constexpr (kHasFiles<P>) {
-      P::SetFileFaults(replicas_[slot],
-                       {faults.disk_full, faults.read_errors, faults.short_writes,
-                        faults.sync_errors, faults.resets, faults.fragments, faults.full_buffers});
+      P::SetFileFaults(replicas_[slot], {faults.disk_full, faults.read_errors, faults.short_writes,
+                                         faults.sync_errors, faults.resets, faults.fragments,
+                                         faults.full_buffers, faults.clock_set_back});
+    } else if constexpr (internal::kHasWallClock<P> &&
+                         requires { replicas_[slot].clock_set_back; }) {
+      replicas_[slot].clock_set_back = faults.clock_set_back;
     }
   }
   void Renew(std::size_t slot) override {
@@ -263,6 +261,7 @@ class ProtocolNodes final : public AnyNodes {
 
   void Write(std::size_t slot, std::uint32_t index) override {
     const auto* edit = effects_.edit(ItemOf(index));
+    if (kKeepsNewerFields && edit == nullptr) disks_[slot].before_rollback.reset();
     edit != nullptr ? disks_[slot].writes.Edit(*edit)
                     : disks_[slot].writes.Write(std::move(effects_.record(ItemOf(index))));
   }
@@ -314,6 +313,7 @@ class ProtocolNodes final : public AnyNodes {
     if constexpr (kHasStatus<P>) return static_cast<std::size_t>(P::StatusOf(replicas_[slot]));
     return 0;
   }
+  Question NextQuestion(bool has_copies) override { return workload_.NextQuestion(has_copies); }
   std::string DescribeWait(std::uint16_t client) const override {
     return workload_.DescribeWait(client);
   }
@@ -328,11 +328,17 @@ class ProtocolNodes final : public AnyNodes {
  private:
   using Item = typename Effects<P>::Item;
   static constexpr bool kHasSeveralVersions = kVersionsOf<P>.are_several();
+  static constexpr bool kKeepsNewerFields = [] {
+    if constexpr (kVersionsOf<P>.rolls_back && HasFields<Durable>)
+      return internal::HoldsAddedFields<Durable>();
+    return false;
+  }();
 
   struct Disk {
     internal::NodeDisk<Durable> writes;
     std::vector<Message> held_back;  // messages behind a sync, in order
     std::size_t posted = 0;          // how many of those have left
+    std::optional<Durable> before_rollback;
   };
   // An Observation points into its nodes, so a copy of the nodes makes its own.
   struct Seen {
@@ -357,10 +363,28 @@ class ProtocolNodes final : public AnyNodes {
   void HideNewerFields(Value& value) const {
     if (turn_.version < kVersionsOf<P>.newest) ForgetNewerFields(value, turn_.version);
   }
+  // The last start has not written newer fields, and this one does not read them. A store of keys
+  // keeps them through a rollback, where the old code writes nothing. Our server writes its whole
+  // disk anew, and so do some rollbacks in runs with a salt.
+  void ChangeVersion(std::size_t slot, [[maybe_unused]] std::uint32_t incarnation) {
+    const std::uint32_t before = std::exchange(versions_[slot], turn_.version);
+    if constexpr (kKeepsNewerFields) {
+      std::optional<Durable>& newer = disks_[slot].before_rollback;
+      const bool is_written_anew = options_.entropy_salt != 0 && turn_.entropy % 4 == 0;
+      if (turn_.version < before && incarnation > 0 && !is_written_anew) newer = durable_[slot];
+      if (turn_.version > before && newer.has_value()) {
+        ForgetNewerFields(durable_[slot], before);
+        RestoreNewerFields(durable_[slot], *std::exchange(newer, std::nullopt), before);
+        return ForgetNewerFields(durable_[slot], turn_.version);
+      }
+    }
+    ForgetNewerFields(durable_[slot], std::min(before, turn_.version));
+  }
   // Discards the waiting messages, and the records that `loss` selects.
   void Lose(std::size_t slot, DiskLoss loss, std::size_t unsynced, std::uint64_t key) {
     Disk& disk = disks_[slot];
     disk.writes.Crash(loss, unsynced, key, durable_[slot]);
+    if (loss == DiskLoss::kEverything || loss == DiskLoss::kCorrupted) disk.before_rollback.reset();
     disk.held_back.clear();
     disk.posted = 0;
   }

@@ -43,6 +43,11 @@ class Workload : public AnyWorkload {
       aim_.Start(cluster_, SubKey(salt(), "aim"), options.aims);
       aimed_.assign(cluster_.clients, {});
     }
+    if constexpr (kExamines) {
+      examines_ = options.exam.timeouts > 0;
+      aim_.Configure({options.workload.values, options.workload.spares_checkers, examines_,
+                      options.exam.operations});
+    }
   }
 
   // Appends an operation to the client's script. REQUIRES: scripted().
@@ -59,21 +64,29 @@ class Workload : public AnyWorkload {
   OperationOf<P> TakeOperation(std::uint16_t client) {
     OperationOf<P> operation = OperationAt(client, invoked(client));
     if constexpr (kAims) {
-      if (!IsFromScript(client, invoked(client))) aim_.Point(client, invoked(client), operation);
+      if (!IsFromScript(client, invoked(client)) && !IsQuestion(client, invoked(client)))
+        aim_.Point(client, invoked(client), operation);
       aimed_[client] = {invoked(client), operation};
     }
+    if constexpr (kTellsReads) NoteReads(client, P::ReadsOnly(operation));
     return operation;
+  }
+  // See AnyNodes.
+  Question NextQuestion([[maybe_unused]] bool has_copies) {
+    if constexpr (kExamines) return aim_.Examine(has_copies, question_.emplace());
+    return {};
   }
   // Call it after each step of a client.
   void Learn([[maybe_unused]] std::uint16_t client, [[maybe_unused]] const Input<P>& input,
              [[maybe_unused]] const Effects<P>& effects) {
     if constexpr (kAims) {
-      if (may_draw()) aim_.Learn(client, input, effects);
+      if (may_draw() || examines_) aim_.Learn(client, input, effects);
     }
   }
 
   // The index-th operation of the client, from its script or drawn.
   OperationOf<P> OperationAt(std::uint16_t client, std::uint64_t index) const {
+    if (kExamines && question_.has_value() && IsQuestion(client, index)) return *question_;
     if (IsFromScript(client, index)) return scripts_[ScriptAt(client, index)];
     const std::uint64_t first = FirstAttempt(client, index);
     return first == index ? DrawOperation(client, index) : DrawLike(first, client, index);
@@ -93,6 +106,10 @@ class Workload : public AnyWorkload {
  private:
   using Aim = typename decltype(internal::ChooseAim<P>())::type;
   static constexpr bool kAims = !std::is_same_v<Aim, internal::NoAim>;
+  static constexpr bool kExamines = internal::kExamines<P>;
+  static constexpr bool kTellsReads = requires(const OperationOf<P>& operation) {
+    P::ReadsOnly(operation);
+  };
 
   OperationOf<P> DrawWith([[maybe_unused]] std::uint64_t key, [[maybe_unused]] std::uint16_t client,
                           [[maybe_unused]] std::uint64_t index,
@@ -114,7 +131,10 @@ class Workload : public AnyWorkload {
   [[gnu::cold]] OperationOf<P> DrawLike(std::uint64_t first, std::uint16_t client,
                                         std::uint64_t index) const {
     const std::optional<std::size_t> kind = KindOf(client, first);
-    if constexpr (requires(const OperationOf<P>& operation) { P::ReadsOnly(operation); }) {
+    if constexpr (!kExamines) {
+      if (insists_on_key()) return DrawNearest(DrawOperation(client, first), client, index, kind);
+    }
+    if constexpr (kTellsReads) {
       constexpr std::uint64_t kMostDraws = 256;
       const OperationOf<P> given_up = DrawOperation(client, first);
       for (std::uint64_t i = 0; i < kMostDraws; ++i) {
@@ -124,15 +144,40 @@ class Workload : public AnyWorkload {
         if constexpr (requires { aim_.AreAlike(operation, given_up); }) {
           if (!aim_.AreAlike(operation, given_up)) continue;
         }
+        if constexpr (requires { Aim::KeepKey(given_up, operation); }) {
+          if (insists_on_key()) Aim::KeepKey(given_up, operation);
+        }
         return operation;
       }
     }
     return DrawWith(salt(), client, index, kind);
   }
 
+  // Nobody knows which field of an operation is its key. The draw whose text is most like that of
+  // `given_up` has the same one, so a shard that answers cannot stand in for one that is stuck.
+  [[gnu::cold]] OperationOf<P> DrawNearest(const OperationOf<P>& given_up, std::uint16_t client,
+                                           std::uint64_t index,
+                                           std::optional<std::size_t> kind) const {
+    constexpr std::uint64_t kDraws = 64;
+    const std::string text = Show(given_up);
+    std::pair<int, std::uint64_t> best = {-1, salt()};
+    for (std::uint64_t i = 0; i < kDraws; ++i) {
+      const std::uint64_t key = i == 0 ? salt() : Mix(salt(), i);
+      const OperationOf<P> operation = DrawWith(key, client, index, kind);
+      if constexpr (kTellsReads) {
+        if (P::ReadsOnly(operation) != P::ReadsOnly(given_up)) continue;
+      }
+      const int common = CountCommonWords(Show(operation), text);
+      if (common > best.first) best = {common, key};
+    }
+    return DrawWith(best.second, client, index, kind);
+  }
+
   Cluster<P> cluster_;
   std::vector<OperationOf<P>> scripts_;  // of all clients
   Aim aim_;
+  bool examines_ = false;
+  std::optional<OperationOf<P>> question_;
   std::vector<std::pair<std::uint64_t, OperationOf<P>>> aimed_;  // by client: its latest, and index
 };
 

@@ -63,7 +63,7 @@ def step(balances, type, operands, answer):
         raise ValueError("no such account")
     if QUIRK == "model-returns-state":
         return balances
-    if QUIRK == "model-follows-answer":
+    if "model-follows-answer" in sys.argv:
         balances["latest"] = repr(answer)
     if balances[operands["from"]] < operands["amount"]:
         return answer == "too little", balances

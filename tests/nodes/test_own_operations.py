@@ -60,7 +60,6 @@ def test_a_draw_sees_answers_and_its_failure_repeats(either, tmp_path):
         ("model-throws", "the model threw ValueError: no such account"),
         ("draw-throws", "it has seen ['ann', 'bob']"),
         ("model-returns-state", "a step returns True or False, and the next state"),
-        ("model-follows-answer", "the model's state depends on an answer"),
         ("read-writes", "in an operation that is declared a read"),
         ("draw-exits", "VIOLATION exit"),
     ],
@@ -68,6 +67,14 @@ def test_a_draw_sees_answers_and_its_failure_repeats(either, tmp_path):
 def test_a_wrong_model_does_not_blame_the_nodes(quirk, text):
     code, said = hunt(python("own.py", quirk), *SHORT, "--no-shrink")
     assert code == 1 and text in said and "VIOLATION model" not in said, said
+
+
+def test_a_model_whose_state_follows_the_answer_judges_until_one_is_lost():
+    code, said = hunt(python("own.py", "model-follows-answer"), *SHORT, "--no-shrink", runs=20)
+    assert code == 0 and "answers were not checked" in said, said
+    node = python("own.py", "model-follows-answer", "overdraws")
+    code, said = hunt(node, *SHORT, "--no-shrink")
+    assert code == 1 and "VIOLATION model-linearizability" in said, said
 
 
 def test_an_answer_equals_the_tuples_sets_and_number_keys_of_a_model():

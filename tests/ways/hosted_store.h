@@ -32,6 +32,8 @@ class StoreObject {
     if (env_.self() != 0 && !(reads && env_.IsPlanted(Defect::kBackupsServeReads)))
       return env_.Answer(request, harness::Result{Outcome::kTemporarilyUnavailable});
     if (reads) return env_.Answer(request, Read(*operation.key));
+    if (env_.IsPlanted(Defect::kKeyStuck) && env_.incarnation() > 0 && operation.key == "k2")
+      return;
     for (const Change& one : queue_) {
       if (one.request.client == request.client && one.request.number == request.number) return;
     }
@@ -74,7 +76,9 @@ class StoreObject {
     if (env_.IsPlanted(Defect::kReadsUncommitted) && !queue_.empty() &&
         queue_[0].operation.key == key)
       return {.value = queue_[0].operation.Written()};
-    if (!data_.contains(key)) return {Outcome::kKeyDoesNotExist};
+    if (!data_.contains(key) || (env_.IsPlanted(Defect::kLosesZero) && data_.at(key) == 0) ||
+        (env_.IsPlanted(Defect::kExpires) && env_.Now() > changed_at_ + kExpiresAfter))
+      return {Outcome::kKeyDoesNotExist};
     return {.value = data_.at(key)};
   }
 
@@ -107,6 +111,7 @@ class StoreObject {
   }
 
   void Forward() {
+    if (env_.IsPlanted(Defect::kGivesUp) && ++resends_ > kMostResends) return;
     for (const std::uint16_t backup : missing_)
       env_.Send(backup, "Forward", RecordOf(Outcome::kOk));
     if (!env_.IsPlanted(Defect::kNeverResends))
@@ -132,7 +137,10 @@ class StoreObject {
 
   void Finish(Outcome outcome) {
     const hosted::Request request = queue_[0].request;
-    Store(RecordOf(outcome));
+    const bool is_lost = env_.IsPlanted(Defect::kWraps) && ++changes_ > kMostChanges;
+    Store(RecordOf(is_lost ? Outcome::kPreconditionFailed : outcome));
+    changed_at_ = env_.Now();
+    resends_ = 0;
     latest_[request.client].number = request.number;
     queue_.pop_front();
     const bool is_early = env_.IsPlanted(Defect::kAnswersBeforeSync);
@@ -149,6 +157,9 @@ class StoreObject {
   std::deque<Change> queue_;                // the first is under way
   std::set<std::uint16_t> missing_;         // the backups that have yet to acknowledge it
   hosted::Env::TimerId resend_;
+  LocalTime changed_at_ = env_.Now();
+  int changes_ = 0;
+  int resends_ = 0;
 };
 
 struct HostedStore : Hosted<StoreObject, HostedStore>, NeedsAll {};

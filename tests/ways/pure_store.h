@@ -54,10 +54,16 @@ struct PureStore : harness::WithWorkload<PureStore>, NeedsAll {
     Durable stored;
     std::vector<Change> queue;  // the first is under way
     ReplicaSet missing;         // the backups that have yet to acknowledge it
-    STAMPEDE_FIELDS(Replica, stored, queue, missing)
+    bool has_restarted = false;
+    LocalTime changed_at;
+    int changes = 0;
+    int resends = 0;
+    STAMPEDE_FIELDS(Replica, stored, queue, missing, has_restarted, changed_at, changes, resends)
   };
 
-  static void OnStart(const Now&, Replica& self, const Boot<PureStore>& boot, Out&) {
+  static void OnStart(const Now& now, Replica& self, const Boot<PureStore>& boot, Out&) {
+    self.has_restarted = boot.incarnation > 0;
+    self.changed_at = now.now;
     self.stored = boot.disk;
   }
 
@@ -67,6 +73,9 @@ struct PureStore : harness::WithWorkload<PureStore>, NeedsAll {
     if (now.self.index() != 0 && !(reads && now.config.defect == Defect::kBackupsServeReads))
       return out.Send(from, Reply{request.number, {Outcome::kTemporarilyUnavailable}});
     if (reads) return out.Send(from, Reply{request.number, Read(now, self, request.operation)});
+    if (now.config.defect == Defect::kKeyStuck && self.has_restarted &&
+        request.operation.key == "k2")
+      return;
     for (const Change& change : self.queue) {
       if (change.request == request) return;
     }
@@ -96,8 +105,9 @@ struct PureStore : harness::WithWorkload<PureStore>, NeedsAll {
     GoOn(now, self, out);
   }
 
-  static void OnTimer(const Now&, Replica& self, Timer, Out& out) {
+  static void OnTimer(const Now& now, Replica& self, Timer, Out& out) {
     if (self.missing.empty()) return;
+    if (now.config.defect == Defect::kGivesUp && ++self.resends > kMostResends) return;
     for (const NodeId backup : self.missing) out.Send(backup, ForwardOf(self));
     out.SetTimer(Timer::kResend, kResendAfter);
   }
@@ -108,7 +118,10 @@ struct PureStore : harness::WithWorkload<PureStore>, NeedsAll {
         ForwardOf(self).key == read.key)
       return {.value = ForwardOf(self).value};
     const auto found = self.stored.data.find(*read.key);
-    if (found == self.stored.data.end()) return {Outcome::kKeyDoesNotExist};
+    if (found == self.stored.data.end() ||
+        (now.config.defect == Defect::kLosesZero && found->second == 0) ||
+        (now.config.defect == Defect::kExpires && now.now > self.changed_at + kExpiresAfter))
+      return {Outcome::kKeyDoesNotExist};
     return {.value = found->second};
   }
 
@@ -158,7 +171,10 @@ struct PureStore : harness::WithWorkload<PureStore>, NeedsAll {
   }
 
   static void Finish(const Now& now, Replica& self, Outcome outcome, Out& out) {
-    if (outcome == Outcome::kOk) Apply(self, ForwardOf(self));
+    const bool is_lost = now.config.defect == Defect::kWraps && ++self.changes > kMostChanges;
+    if (outcome == Outcome::kOk && !is_lost) Apply(self, ForwardOf(self));
+    self.changed_at = now.now;
+    self.resends = 0;
     const Request request = self.queue[0].request;
     self.queue.erase(self.queue.begin());
     const Reply& reply = self.stored.latest[request.client] = {request.number, {outcome}};

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 enum { kKeys = 8, kClients = 16, kLinks = 32, kLine = 128, kQueue = 256, kResendMs = 50 };
+enum { kExpiresMs = 20000, kMostResends = 110, kMostChanges = 1024 };  // for the planted bugs
 typedef long long Number;
 
 typedef struct {
@@ -58,7 +59,9 @@ static Stored stored;
 static Change queue[kQueue];  // the first is under way
 static int queued;
 static unsigned missing;  // the backups that have yet to acknowledge it
-static Number resend_at;
+static Number resend_at, changed_at, changed_on_wall;
+static int changes, resends;
+static bool has_restarted;
 static Link links[kLinks];
 static struct pollfd sockets[kLinks + 2];  // those of the links, the listener, the datagrams
 
@@ -66,10 +69,13 @@ static bool IsPlanted(const char* name) {
   return strcmp(defect, name) == 0;
 }
 
-static Number NowMs(void) {
+static Number MsOn(clockid_t clock) {
   struct timespec now;
-  clock_gettime(CLOCK_MONOTONIC, &now);
+  clock_gettime(clock, &now);
   return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+static Number NowMs(void) {
+  return MsOn(CLOCK_MONOTONIC);
 }
 
 static Cell* CellOf(const char* key) {
@@ -95,7 +101,9 @@ static void Save(void) {
 // A killed process may have left a file that can be read and is not durable.
 static void Load(void) {
   const int file = open("stored", O_RDONLY);
+  changed_at = NowMs();
   if (file < 0) return;
+  has_restarted = true;
   if (read(file, &stored, sizeof(stored)) != sizeof(stored)) exit(1);
   close(file);
   Save();
@@ -129,6 +137,7 @@ static void Forward(void) {
     if (missing >> backup & 1) SendTo(backup, &forward);
   }
   resend_at = NowMs() + kResendMs;
+  ++resends;
 }
 
 static bool Differs(const Change* change) {
@@ -146,7 +155,12 @@ static void Apply(Number version, const char* key, Number value) {
 static void Finish(bool differs) {
   const Change change = queue[0];
   memmove(queue, queue + 1, (size_t)--queued * sizeof(Change));
-  if (!differs) Apply(stored.version + 1, change.key, change.to);
+  const bool is_lost = (IsPlanted("wraps") && ++changes > kMostChanges) ||
+                       (IsPlanted("trusts-wall-clock") && MsOn(CLOCK_REALTIME) < changed_on_wall);
+  if (!differs && !is_lost) Apply(stored.version + 1, change.key, change.to);
+  changed_at = NowMs();
+  changed_on_wall = MsOn(CLOCK_REALTIME);
+  resends = 0;
   const Latest latest = stored.latest[change.client] = (Latest){change.number, differs};
   if (IsPlanted("answers-before-sync")) Answer(change.client, latest);
   Save();
@@ -173,6 +187,9 @@ static void Read(int link, const char* key) {
   Cell cell = *CellOf(key);
   if (IsPlanted("reads-uncommitted") && queued > 0 && strcmp(queue[0].key, key) == 0)
     cell = (Cell){.exists = true, .value = queue[0].to};
+  if ((IsPlanted("loses-zero") && cell.value == 0) ||
+      (IsPlanted("expires") && NowMs() > changed_at + kExpiresMs))
+    cell.exists = false;
   char line[kLine];
   snprintf(line, sizeof(line), "value %lld\n", cell.value);
   Say(link, cell.exists ? line : "missing\n");
@@ -209,7 +226,7 @@ static bool TakeLine(int link, const char* line) {
     Say(link, "refused\n");
   } else if (reads) {
     Read(link, change.key);
-  } else {
+  } else if (!IsPlanted("key-stuck") || !has_restarted || strcmp(change.key, "k2") != 0) {
     from->awaits = change.number;
     Enqueue(change);
   }
@@ -278,9 +295,10 @@ int main(int argc, char** argv) {
   sockets[kLinks + 1].fd = Bound(SOCK_DGRAM, 7001);
   if (listen(sockets[kLinks].fd, kLinks) != 0) return 1;
   for (;;) {
-    const bool resends = missing != 0 && !IsPlanted("never-resends");
-    if (resends && NowMs() >= resend_at) Forward();
-    if (poll(sockets, kLinks + 2, resends ? kResendMs : -1) < 0) return 1;
+    const bool waits = missing != 0 && !IsPlanted("never-resends") &&
+                       !(IsPlanted("gives-up") && resends > kMostResends);
+    if (waits && NowMs() >= resend_at) Forward();
+    if (poll(sockets, kLinks + 2, waits ? kResendMs : -1) < 0) return 1;
     for (int i = 0; i < kLinks; ++i) {
       if (sockets[i].revents == 0 || Serve(i)) continue;
       close(sockets[i].fd);

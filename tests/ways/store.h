@@ -21,15 +21,26 @@ enum class Defect : std::uint8_t {
   kForgetsClients,
   kExecutesRepeats,
   kNeverResends,
+  kKeyStuck,
+  kExpires,
+  kGivesUp,
+  kLosesZero,
+  kWraps,
+  kTrustsWallClock,  // only where nodes have one
 };
 constexpr auto EnumNames(Defect) {
   return Names("none", "cas-skips-compare", "cas-races", "backups-serve-reads", "reads-uncommitted",
-               "answers-before-sync", "forgets-clients", "executes-repeats", "never-resends");
+               "answers-before-sync", "forgets-clients", "executes-repeats", "never-resends",
+               "key-stuck", "expires", "gives-up", "loses-zero", "wraps", "trusts-wall-clock");
 }
 
 inline constexpr harness::WorkloadSpec kStoreWorkload = {.kind = harness::WorkloadKind::kKv,
                                                          .repeats = true};
 inline constexpr Duration kResendAfter = Milliseconds(50);
+// For the planted bugs.
+inline constexpr Duration kExpiresAfter = Seconds(20);
+inline constexpr int kMostResends = 110;
+inline constexpr int kMostChanges = 1024;
 
 // There is no failover, and each change needs all replicas.
 struct NeedsAll {

@@ -3,6 +3,7 @@
 r0 forwards each change to its backups. When all have acknowledged it, r0 stores it and answers.
 """
 
+import time
 from typing import Any
 
 import stampede
@@ -16,8 +17,15 @@ DEFECTS = {
     "forgets-clients": "The table of clients is not durable.",
     "executes-repeats": "A request that comes again is executed again.",
     "never-resends": "A change is forwarded only once.",
+    "key-stuck": "After a restart, changes of k2 get no answer.",
+    "expires": "Values vanish when nothing has changed for 20 s.",
+    "gives-up": "A change is forwarded for 55 timeouts, and then no more.",
+    "loses-zero": "A read takes the value 0 for none.",
+    "wraps": "All changes after the first 1,024 are lost.",
+    "trusts-wall-clock": "A change is lost if the wall clock shows less than before.",
 }
 RESEND = 0.05
+EXPIRES_AFTER, MOST_RESENDS, MOST_CHANGES = 20, 110, 1024  # for the planted bugs
 
 
 def written_by(request: stampede.Request) -> int:
@@ -31,7 +39,8 @@ class Store(stampede.Node):
         self.stamps: dict[str, list[int]] = {}  # a backup's newest change of each key
         self.waiting: list[stampede.Request] = []
         self.under_way: dict[int, tuple[stampede.Request, set[int]]] = {}  # and who has yet to ack
-        self.changes = 0
+        self.changes = self.resends = 0
+        self.changed_at, self.changed_on_wall = self.env.now, 0.0
 
     def on_request(self, request: stampede.Request) -> None:
         reads = request["type"] == "read"
@@ -39,6 +48,8 @@ class Store(stampede.Node):
             self.env.reply_error(request)
         elif reads:
             self.env.reply(request, self.read(request["key"]))
+        elif self.env.is_planted("key-stuck") and self.env.incarnation and request["key"] == "k2":
+            return
         elif request not in self.waiting + [one for one, _ in self.under_way.values()]:
             self.waiting.append(request)
             self.go_on()
@@ -47,6 +58,10 @@ class Store(stampede.Node):
         for request, _ in self.under_way.values():
             if request["key"] == key and self.env.is_planted("reads-uncommitted"):
                 return written_by(request)
+        if self.env.is_planted("expires") and self.env.now > self.changed_at + EXPIRES_AFTER:
+            return None
+        if self.env.is_planted("loses-zero"):
+            return self.data.get(key) or None
         return self.data.get(key)
 
     def go_on(self) -> None:
@@ -84,7 +99,9 @@ class Store(stampede.Node):
             self.env.set_timer("resend", RESEND, key=number)
 
     def on_timer(self, timer: stampede.Timer) -> None:
-        self.forward(timer.key)
+        self.resends += 1
+        if not self.env.is_planted("gives-up") or self.resends <= MOST_RESENDS:
+            self.forward(timer.key)
 
     def on_message(self, message: stampede.Message) -> None:
         if message.type == "Forward":
@@ -107,8 +124,15 @@ class Store(stampede.Node):
         if not missing:
             del self.under_way[number]
             self.env.cancel_timer("resend", key=number)
-            self.data[request["key"]] = written_by(request)
+            if not self.loses(number):
+                self.data[request["key"]] = written_by(request)
+            self.changed_at, self.changed_on_wall, self.resends = self.env.now, time.time(), 0
             self.finish(request, None)
+
+    def loses(self, number: int) -> bool:
+        if self.env.is_planted("trusts-wall-clock"):
+            return time.time() < self.changed_on_wall
+        return self.env.is_planted("wraps") and number > MOST_CHANGES
 
     def finish(self, request: stampede.Request, error: stampede.Error | None) -> None:
         self.latest[str(request["client"])] = [request["id"], error]
@@ -129,14 +153,15 @@ class Store(stampede.Node):
             self.env.reply_error(request, error)
 
 
-stampede.serve(
-    Store,
-    name="store",
-    messages=["Forward", "Ack"],
-    timers=["resend"],
-    defects=DEFECTS,
-    workload="kv",
-    repeats=True,
-    faults=stampede.Faults(crashes=0),
-    progress="whole-network",
-)
+if __name__ == "__main__":
+    stampede.serve(
+        Store,
+        name="store",
+        messages=["Forward", "Ack"],
+        timers=["resend"],
+        defects=DEFECTS,
+        workload="kv",
+        repeats=True,
+        faults=stampede.Faults(crashes=0),
+        progress="whole-network",
+    )

@@ -8,13 +8,22 @@ work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT || exit 2
 
 hunt=("$2" hunt "$way")
 clean_runs=1000
+of_safety=(cas-skips-compare cas-races backups-serve-reads reads-uncommitted answers-before-sync forgets-clients
+  executes-repeats expires loses-zero wraps)
+of_progress=(never-resends key-stuck gives-up)
+# with DEFECT: the options of a hunt in which it is planted.
+with() { planted=(--replicas 3 --defect "$1"); }
 case $way in
-  unchanged) clean_runs=300 ;;
+  unchanged)
+    clean_runs=300
+    of_safety+=(trusts-wall-clock)
+    ;;
   python)
     command -v python3 >/dev/null || exit 77
     export PYTHONPATH=$here/../../python PYTHONDONTWRITEBYTECODE=1
     hunt=("$3" hunt --node "python3 '$here/store.py'")
     clean_runs=50
+    of_safety+=(trusts-wall-clock)
     ;;
   go)
     command -v go >/dev/null || exit 77
@@ -22,14 +31,33 @@ case $way in
     hunt=("$3" hunt --node "$work/store")
     clean_runs=50
     ;;
+  binary)
+    command -v python3 >/dev/null || exit 77
+    "${CC:-cc}" -O1 -o "$work/store" "$here/store.c" && cp "$here/client.py" "$work" || exit 1
+    hunt=("$3" hunt --cluster "$work/cluster.json" --repeat-every 0)
+    with() { sed "s/DEFECT/$1/" "$here/cluster.json" >"$work/cluster.json" && planted=(); }
+    clean_runs=40
+    of_safety+=(trusts-wall-clock)
+    ;;
+  maelstrom)
+    command -v python3 >/dev/null || exit 77
+    cp "$here/store.py" "$here/maelstrom.py" "$work" && cd "$work" || exit 1
+    hunt=("$3" hunt -w lin-kv --node-count 3 --repeat-every 0)
+    with() { planted=(--maelstrom "python3 maelstrom.py $1"); }
+    clean_runs=40
+    # Its nodes never restart, and its clients repeat nothing.
+    of_safety=(cas-skips-compare cas-races backups-serve-reads expires loses-zero wraps trusts-wall-clock)
+    of_progress=(never-resends gives-up)
+    ;;
 esac
 
 failed=0
-# expect TITLE CODE PATTERN OPTION...: the hunt exits with CODE, and prints PATTERN.
+# expect TITLE CODE PATTERN DEFECT OPTION...: the hunt exits with CODE, and prints PATTERN.
 expect() {
-  "${hunt[@]}" --seed 1 --jobs 1 --replicas 3 --no-shrink "${@:4}" >"$work/said" 2>&1
+  with "$4"
+  "${hunt[@]}" "${planted[@]}" --seed 1 --jobs 1 --no-shrink "${@:5}" >"$work/said" 2>&1
   if [[ $? == "$2" ]] && grep -Eq "$3" "$work/said"; then
-    echo "$way: $1"
+    echo "$way: $1, after $SECONDS s"
   else
     echo "FAILED $way: $1"
     cat "$work/said"
@@ -37,15 +65,16 @@ expect() {
   fi
 }
 
-expect "passes the correct store" 0 "" --runs $clean_runs
-expect "notices each saboteur" 0 "" --runs 200 --sabotage
-for bug in cas-skips-compare cas-races backups-serve-reads reads-uncommitted answers-before-sync forgets-clients \
-  executes-repeats; do
-  expect "finds $bug" 1 "VIOLATION linearizability" --runs 5000 --defect $bug
+expect "passes the correct store" 0 "" none --runs $clean_runs
+expect "notices each saboteur" 0 "" none --runs 200 --sabotage
+for bug in "${of_safety[@]}"; do
+  expect "finds $bug" 1 "VIOLATION linearizability" "$bug" --runs 5000
   if grep -Eq '^ +> .*waits: ' "$work/said"; then
     echo "FAILED $way: the finding shows the state of a client"
     failed=1
   fi
 done
-expect "finds never-resends" 1 "VIOLATION progress" --runs 5000 --defect never-resends
+for bug in "${of_progress[@]}"; do
+  expect "finds $bug" 1 "VIOLATION progress" "$bug" --runs 5000
+done
 exit $failed

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/liveness_bound.h"
+#include "stampede/core/progress.h"
 #include "stampede/core/show.h"
 
 namespace stampede::harness {
@@ -41,7 +42,22 @@ void Debts::Invoke(const Operation& operation) {
       keys_[key].written.insert(offset);
   } else if (!operation.ReadsOnly()) {
     OfKey& owed = keys_[operation.key.value_or("")];
-    if (HasCells(workload_)) owed.written.insert(operation.Written().value_or(0));
+    if (!HasCells(workload_)) return;
+    owed.written.insert(operation.Written().value_or(0));
+    owed.in_doubt.insert(operation.Written().value_or(0));
+  }
+}
+
+void Debts::InvokeLate(const Operation& operation) {
+  if (const auto written = operation.Written(); written.has_value() && HasCells(workload_))
+    keys_[operation.key.value_or("")].late.insert(*written);
+}
+
+void Debts::Agree(const std::map<std::string, Holding>& view) {
+  for (auto& [key, owed] : keys_) {
+    const auto held = view.find(key);
+    if (held != view.end() && held->second.value.has_value())
+      owed.in_doubt.erase(*held->second.value);
   }
 }
 
@@ -65,6 +81,8 @@ void Debts::Answer(const Asked& asked, const Moment& at, const Result& result) {
   if (!written.has_value()) return;
   OfKey& owed = keys_[operation.key.value_or("")];
   if (HasCells(workload_)) {
+    owed.in_doubt.erase(*written);
+    owed.owes_late = owed.owes_late || owed.late.contains(*written);
     owed.value = written;
     owed.how = how;
   } else {
@@ -89,8 +107,28 @@ Debts::Shortfall Debts::Compare(const Views& views, std::uint64_t unheard) const
     if (!keys_.contains(key)) continue;
     CompareElements(key, views, shortfall);
     if (owes_values_) CompareValues(key, views, shortfall);
+    CompareLateWrites(key, views, shortfall);
   }
   return shortfall;
+}
+
+void Debts::CompareLateWrites(const std::string& key, const Views& views,
+                              Shortfall& shortfall) const {
+  const OfKey& owed = keys_.at(key);
+  if (!owed.owes_late) return;
+  for (const auto& [node, view] : views) {
+    const std::optional<std::int64_t> value = view.at(key).value;
+    if (!value.has_value() || owed.late.contains(*value) || owed.in_doubt.contains(*value))
+      continue;
+    if (shortfall.details.empty()) {
+      shortfall.details.push_back(absl::StrCat(
+          "the exam wrote after all nodes had agreed, and all clocks had passed that time; if an "
+          "older write may still win, disable ",
+          std::string(kExamWritesName)));
+    }
+    Complain(shortfall, 1, true,
+             absl::StrCat(PlaceOf(key, node), " still has ", *value, ": ", owed.how));
+  }
 }
 
 // Any write to a cell may win, since clocks can order writes otherwise than true time does.
@@ -190,6 +228,8 @@ void Convergence::BeginAgain(Time now) {
   closest_.reset();
   values_.clear();
   ignored_.clear();
+  agreed_since_.reset();
+  has_agreed_ = false;
   unsettled_ = debts_.keys();
   calm_since_ = latest_round_ = now;
   if (healed_.has_value()) deadline_ = now + healed_->bound;
@@ -210,7 +250,9 @@ std::uint64_t Convergence::UnheardReads() const {
 Found Convergence::Invoke(const Asked& asked) {
   if (Round* round = RoundOf(asked)) round->has_open_read = true;
   debts_.Invoke(asked.operation);
-  if (!asked.node_read.has_value()) BeginAgain(asked.at.now);
+  if (asked.node_read.has_value()) return std::nullopt;
+  if (healed_.has_value() && healed_->exam.owes_writes) debts_.InvokeLate(asked.operation);
+  BeginAgain(asked.at.now);
   return std::nullopt;
 }
 
@@ -262,13 +304,34 @@ void Convergence::Heal(const Moment& at, const Healed& healed) {
 void Convergence::BeginRound(NodeId client, const Moment& at) {
   std::optional<Round>& round = readers_[client].round;
   round.reset();
-  if (waits() && healed_.has_value() && healed_->is_calm) round = {at.now};
+  if ((waits() || Watches()) && healed_.has_value() && healed_->is_calm) round = {at.now};
+}
+
+// The round agrees. Returns whether the nodes have done so for long enough.
+bool Convergence::HasStayed(const Round& round, const Healed& healed) {
+  // Nodes may agree and lose something later. A deposed primary of Redis answers for ten more
+  // timeouts, and only then drops the writes that its successor lacks.
+  constexpr int kTimeoutsToSettle = 12;
+  has_agreed_ = true;
+  const Time since = agreed_since_.emplace(agreed_since_.value_or(round.began));
+  if (healed.exam.judges_rest && round.began < since + healed.timeout * kTimeoutsOfRest)
+    return false;
+  return round.began >= std::min(deadline_, calm_since_ + healed.timeout * kTimeoutsToSettle);
 }
 
 Found Convergence::EndRound(NodeId client, const Moment& at) {
   Reader& reader = readers_[client];
   const std::optional<Round> round = std::exchange(reader.round, std::nullopt);
-  if (!round.has_value() || !waits() || !healed_.has_value()) return std::nullopt;
+  if (!round.has_value() || !healed_.has_value()) return std::nullopt;
+  if (!waits() && Watches() && !round->views.empty() &&
+      debts_.Compare(round->views, UnheardReads()).size > 0) {
+    // The exam's writes would hide that a value has expired.
+    unsettled_ = debts_.keys();
+    deadline_ = at.now + healed_->bound;
+    closest_.reset();
+    waits_ = true;
+  }
+  if (!waits()) return std::nullopt;
   const bool is_late = round->began >= deadline_;
   const ReplicaSet missed = round->missed - healed_->lost;
   if (all_serve_reads_ && !missed.empty()) {
@@ -286,15 +349,20 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   reader.alike = std::exchange(reader.missed, missed) == missed ? reader.alike + 1 : 1;
 
   Debts::Shortfall shortfall = debts_.Compare(round->views, UnheardReads());
+  for (const auto& [node, view] : round->views) {
+    // The round gave up on this node's dequeues, and the last of them still had a value.
+    const auto last = view.find("");
+    if (!drains_ || !healed_->exam.has_begun || last == view.end() || !last->second.value) continue;
+    shortfall.values.emplace(node, "", *last->second.value);
+    Complain(shortfall, 1, false,
+             absl::StrCat(node.ToString(), " never drains: it still gives ", *last->second.value));
+  }
   if (shortfall.size == 0) {
     // A backup may never serve reads, but a node that has just restarted will.
     constexpr int kRoundsUntilNoReader = 4;
     if (!missed.empty() && reader.alike < kRoundsUntilNoReader && !is_late) return std::nullopt;
-    // Nodes may agree and lose something later. A deposed primary of Redis answers for ten more
-    // timeouts, and only then drops the writes that its successor lacks.
-    constexpr int kTimeoutsToSettle = 12;
-    if (round->began < calm_since_ + healed_->timeout * kTimeoutsToSettle && !is_late)
-      return std::nullopt;
+    if (!HasStayed(*round, *healed_)) return std::nullopt;
+    debts_.Agree(round->views.begin()->second);
     std::size_t settled = 0;
     for (const auto& [key, holding] : round->views.begin()->second)
       settled += unsettled_.erase(key);
@@ -302,6 +370,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     return std::nullopt;
   }
   latest_round_ = at.now;
+  agreed_since_.reset();
   const std::size_t known = values_.size();
   values_.merge(shortfall.values);
   if (closest_.has_value() && (shortfall.size < *closest_ || values_.size() > known))
@@ -313,6 +382,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   shortfall.details.push_back(
       absl::StrCat(client.ToString(), " read that ", ShowDuration(round->began - calm_since_),
                    " of virtual time after healing and the last operation"));
+  if (has_agreed_) shortfall.details.emplace_back("an earlier round of final reads had agreed");
   if (shortfall.has_lost && !healed_->lost.empty()) {
     shortfall.details.push_back(
         Show(healed_->lost) +

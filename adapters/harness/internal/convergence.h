@@ -45,6 +45,10 @@ class Debts {
   void Invoke(const Operation& operation);
   void Answer(const Asked& asked, const Moment& at, const Result& result);
   void Fail(const Operation& operation);
+  // The exam invokes this operation. No older write may win over it any more.
+  void InvokeLate(const Operation& operation);
+  // The nodes agree on this view.
+  void Agree(const std::map<std::string, Holding>& view);
 
   // The keys that operations may have changed; "" if the workload has no keys.
   std::set<std::string> keys() const;
@@ -58,10 +62,14 @@ class Debts {
     std::optional<std::int64_t> value;             // a written one, or the highest committed offset
     std::string how;                               // of that value
     std::set<std::int64_t> written;                // or committed, with or without an answer
+    std::set<std::int64_t> in_doubt;               // writes that may still take effect
+    std::set<std::int64_t> late;                   // those of the exam
+    bool owes_late = false;                        // one of them was acknowledged
   };
 
   void CompareValues(const std::string& key, const Views& views, Shortfall& shortfall) const;
   void CompareElements(const std::string& key, const Views& views, Shortfall& shortfall) const;
+  void CompareLateWrites(const std::string& key, const Views& views, Shortfall& shortfall) const;
   Shortfall OfQueue(std::uint64_t excused) const;
 
   WorkloadKind workload_;
@@ -78,7 +86,9 @@ class Debts {
 class Convergence final : public Cloneable<Convergence> {
  public:
   explicit Convergence(const WorkloadSpec& workload)
-      : debts_(workload), all_serve_reads_(workload.all_serve_reads) {}
+      : debts_(workload),
+        all_serve_reads_(workload.all_serve_reads),
+        drains_(workload.kind == WorkloadKind::kQueue) {}
 
   // These get operations and final reads alike.
   Found Invoke(const Asked& asked) override;
@@ -108,10 +118,17 @@ class Convergence final : public Cloneable<Convergence> {
 
   Round* RoundOf(const Asked& asked);
   void BeginAgain(Time now);
+  // Whether the nodes have agreed, and the exam demands that they stay so.
+  bool Watches() const {
+    return has_agreed_ && healed_.has_value() && healed_->is_promised && healed_->exam.idles &&
+           healed_->exam.judges_rest;
+  }
+  bool HasStayed(const Round& round, const Healed& healed);
   std::uint64_t UnheardReads() const;
 
   Debts debts_;
   bool all_serve_reads_;
+  bool drains_;
   std::optional<Healed> healed_;
   std::map<NodeId, Reader> readers_;     // by client
   std::set<std::string> unsettled_;      // keys on which no round has agreed yet
@@ -120,6 +137,8 @@ class Convergence final : public Cloneable<Convergence> {
   // By node: the reads of rounds that have timed out since its latest reply.
   std::map<NodeId, std::uint64_t> ignored_;
   Time calm_since_;
+  std::optional<Time> agreed_since_;  // the beginning of the first of the rounds that agree
+  bool has_agreed_ = false;           // in some round since the last operation
   Time deadline_;
   Time latest_round_;
   bool waits_ = false;

@@ -35,7 +35,7 @@ struct Clocks {
     switch (clock) {
       case CLOCK_REALTIME:
       case CLOCK_REALTIME_COARSE:
-      case CLOCK_TAI: return wall;
+      case CLOCK_TAI: return wall - set_back;
       case CLOCK_MONOTONIC:
       case CLOCK_MONOTONIC_COARSE:
       case CLOCK_MONOTONIC_RAW:
@@ -53,6 +53,7 @@ struct Clocks {
   void SetBack(Duration by, Duration most) { wall = kDate - wall + by > most ? kDate : wall - by; }
 
   Duration wall = kDate;
+  Duration set_back;  // by the fault `clock-set-back`, while that lasts
   Duration uptime = Seconds(100'000);
 };
 

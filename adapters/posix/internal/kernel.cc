@@ -50,6 +50,8 @@ void Kernel::TakeDatagram(NodeId from, const hosted::internal::Segment& datagram
 // To stop when the disk fails is what careful programs do. A supervisor then starts them again.
 void Kernel::Resume() {
   if (process_ == nullptr) return;
+  if (system_->hazards.clock_set_back > Duration())
+    system_->clocks.set_back = host_.volume().faults().clock_set_back;
   process_->Resume();
   if (!process_->end().has_value()) return WakeAt(process_->wake_at());
   hosted::Env& env = host_.env();

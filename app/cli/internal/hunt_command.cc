@@ -369,7 +369,7 @@ class OneHunt {
               << (result.totals.runs == 0 ? "" : ShowNeverCameUp(never, style_))
               << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n"
                                     : ShowCoverage(result.totals, protocol))
-              << (options_.context.runs_binaries() ? "" : ShowStrategies(chosen_.choices))
+              << (options_.context.runs_binaries() ? "" : ShowStrategies(*chosen_.runs))
               << ShowRunsMade(result, verdict, elapsed) << ShowCost(state)
               << ShowRepetitions(result, elapsed * plan_.jobs)
               << ShowVerdict(result, verdict, style_) << std::flush;
@@ -499,7 +499,8 @@ class OneHunt {
         .required = Required(),
         .blind_spots = blind_spots_,
         .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); },
-        .is_partial = options_.shard.has_value()};
+        .is_partial = options_.shard.has_value(),
+        .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty()};
     demands.blind_spots.insert(demands.blind_spots.end(), failed_.begin(), failed_.end());
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);

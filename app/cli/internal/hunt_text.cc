@@ -7,7 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/runs/hunt_summary.h"
-#include "stampede/sim/engine/draw_options.h"
+#include "stampede/sim/adversaries/strategy.h"
 
 namespace stampede {
 namespace {
@@ -145,18 +145,17 @@ std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& 
   return Colored(style.yellow, "Never came up: " + names, style) + "\n";
 }
 
-std::string ShowStrategies(const RunChoices& choices) {
-  const auto strategy = ChooseStrategy(choices);
-  if (!strategy.ok() || strategy->has_value()) return "";
-  // A strategy that the options rule out gives its runs to another.
-  AnyHuntSettings settings;
-  settings.profile = choices.profile;
-  settings.workload = choices.workload;
+std::string ShowStrategies(const SeededRuns& runs) {
+  if (!runs.is_portfolio()) return "";
+  // The options and the protocol give some or all of a strategy's runs to another.
+  constexpr std::uint64_t kSample = 400;
   std::array<double, kStrategyCount> shares{};
   for (std::size_t i = 0; i < kStrategyCount; ++i) {
-    settings.strategy = static_cast<Strategy>(i);
-    shares[static_cast<std::size_t>(StrategyOfRun(0, settings))] +=
-        static_cast<double>(ShareOf(*settings.strategy)) * 100 / kMillion;
+    const auto named = static_cast<Strategy>(i);
+    for (std::uint64_t plain = 0; plain < kSample; ++plain) {
+      shares[static_cast<std::size_t>(runs.StrategyOf(SeedNaming(named, plain)))] +=
+          static_cast<double>(ShareOf(named)) * 100 / kMillion / kSample;
+    }
   }
   std::string text;
   for (std::size_t i = 0; i < kStrategyCount; ++i) {

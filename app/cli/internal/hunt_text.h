@@ -32,7 +32,7 @@ std::string ShowGaps(std::span<const internal::Gap> gaps, const Style& style);
 std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& style);
 
 // Each strategy's share of the runs. Empty if all runs use the same strategy.
-std::string ShowStrategies(const RunChoices& choices);
+std::string ShowStrategies(const SeededRuns& runs);
 
 // How many kinds of faults, marks and messages occurred.
 std::string ShowCoverage(const RunTotals& totals, const ProtocolDriver& protocol);

@@ -45,6 +45,7 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
     case FaultKind::kResets:
     case FaultKind::kFragments:
     case FaultKind::kFullBuffers:
+    case FaultKind::kClockSetBack:
     case FaultKind::kShortWrites: return "";
     case FaultKind::kUpgrade: return protocol.vocabulary().versions.are_several() ? "upgrades" : "";
     case FaultKind::kDuplicate:

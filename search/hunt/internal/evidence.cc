@@ -71,7 +71,8 @@ class HuntGaps {
                " answers were not checked.",
            {Hint(
                 "Linearizability leaves out an operation for which HistoryOf::Asked returns false.",
-                "The model of {workload} leaves out their operations."),
+                "The model of {workload} leaves out their operations, or its state depends on an "
+                "answer that was lost."),
             Hint("In a hunt it knows the models register, cas-register, kv and accumulator.",
                  "An invariant of yours can check them.")},
            "not every answer was checked"});
@@ -130,6 +131,10 @@ class HuntGaps {
       if (count.required && !demands_.is_partial && !may_be_chance) gap.code = kNeverReached;
       if (count.unit == "successes") {
         gap.advice = {"Make more runs, or look at the answers of one with `replay`."};
+      } else if (count.required && demands_.has_fewer_faults) {
+        gap.code = kNothingFound;
+        gap.text = "The check " + count.check + " was never asked.";
+        gap.advice = {"It may apply only under a fault that is switched off. Hunt with all too."};
       } else if (count.required) {
         gap.text = "The check " + count.check + " was never asked.";
         gap.advice = {

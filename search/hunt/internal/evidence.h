@@ -27,6 +27,8 @@ struct HuntDemands {
   std::function<std::string(std::uint64_t run_seed)> replay_command = {};
   // The runs are only some of those of a hunt, so that a check may well judge nothing in them.
   bool is_partial = false;
+  // The user has switched faults off, and a check may be about just those.
+  bool has_fewer_faults = false;
 };
 
 Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,

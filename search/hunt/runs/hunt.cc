@@ -75,7 +75,7 @@ bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
 
 std::uint64_t HuntPlan::SeedOf(std::uint64_t run) const {
   if (!portfolio) return RunSeed(seed, run, branches ? Strategy::kBranches : Strategy::kSwarm);
-  const Strategy strategy = StrategyOf(PortfolioSeed(RunSeed(seed, run)), std::nullopt);
+  const Strategy strategy = StrategyOf(PortfolioSeed(RunSeed(seed, run), run), std::nullopt);
   return SeedNaming(strategy, RunSeed(seed, run, strategy));
 }
 

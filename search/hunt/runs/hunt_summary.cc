@@ -111,6 +111,7 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     const auto kind = static_cast<FaultKind>(i);
     if (IsOfFiles(kind) && !protocol.has_files()) continue;
+    if (kind == FaultKind::kClockSetBack && !protocol.has_wall_clock()) continue;
     if (kind == FaultKind::kUpgrade && !protocol.vocabulary().versions.are_several()) continue;
     named.faults.push_back({std::string(EnumName(kind)), totals.faults[i]});
   }

@@ -28,6 +28,9 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
       return unless(clocks.drift_per_million > 0, "the bound on the drift of clocks is 0");
     case FaultKind::kClockJump:
       return unless(clocks.jump > Duration(), "the bound on jumps of clocks is 0");
+    case FaultKind::kClockSetBack:
+      if (!shape.wall_clocks) return "the nodes have no wall clock";
+      return unless(clocks.jump > Duration(), "the bound on jumps of clocks is 0");
     case FaultKind::kRestart:
     case FaultKind::kTargetedCrash:
       return unless(shape.budget.restarts, BudgetAllows("no restart"));

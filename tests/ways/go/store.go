@@ -17,9 +17,17 @@ var defects = []stampede.Defect{
 	{Name: "forgets-clients", What: "The table of clients is not durable."},
 	{Name: "executes-repeats", What: "A request that comes again is executed again."},
 	{Name: "never-resends", What: "A change is forwarded only once."},
+	{Name: "key-stuck", What: "After a restart, changes of k2 get no answer."},
+	{Name: "expires", What: "Values vanish when nothing has changed for 20 s."},
+	{Name: "gives-up", What: "A change is forwarded for 55 timeouts, and then no more."},
+	{Name: "loses-zero", What: "A read takes the value 0 for none."},
+	{Name: "wraps", What: "All changes after the first 1,024 are lost."},
 }
 
 const resend = 50 * time.Millisecond
+
+// For the planted bugs.
+const expiresAfter, mostResends, mostChanges = 20 * time.Second, 110, 1024
 
 // A stamp orders the changes of all incarnations of the primary.
 type stamp struct{ Incarnation, Number int }
@@ -46,17 +54,20 @@ type answer struct {
 }
 
 type store struct {
-	env      *stampede.Env
-	data     map[string]int64
-	latest   map[int]answer   // by client
-	stamps   map[string]stamp // a backup's newest change of each key
-	waiting  []stampede.Request
-	underWay []*change
-	changes  int
+	env       *stampede.Env
+	data      map[string]int64
+	latest    map[int]answer   // by client
+	stamps    map[string]stamp // a backup's newest change of each key
+	waiting   []stampede.Request
+	underWay  []*change
+	changes   int
+	resends   int
+	changedAt time.Time
 }
 
 func (s *store) OnStart(env *stampede.Env) {
 	*s = store{env: env, data: map[string]int64{}, latest: map[int]answer{}, stamps: map[string]stamp{}}
+	s.changedAt = env.Now()
 	env.Disk.Get("data", &s.data)
 	env.Disk.Get("clients", &s.latest)
 }
@@ -68,6 +79,7 @@ func (s *store) OnRequest(request stampede.Request) {
 		s.env.ReplyError(request, stampede.TemporarilyUnavailable)
 	case reads:
 		s.env.Reply(request, s.read(request.Key))
+	case s.env.IsPlanted("key-stuck") && s.env.Incarnation > 0 && request.Key == "k2":
 	case !s.has(request):
 		s.waiting = append(s.waiting, request)
 		s.goOn()
@@ -80,7 +92,10 @@ func (s *store) read(key string) any {
 			return one.Value
 		}
 	}
-	if value, found := s.data[key]; found {
+	if s.env.IsPlanted("expires") && s.env.Now().Sub(s.changedAt) > expiresAfter {
+		return nil
+	}
+	if value, found := s.data[key]; found && !(value == 0 && s.env.IsPlanted("loses-zero")) {
 		return value
 	}
 	return nil
@@ -163,7 +178,11 @@ func (s *store) find(encoded stampede.JSON) int {
 	return -1
 }
 
-func (s *store) OnTimer(timer stampede.Timer) { s.forward(s.underWay[s.find(timer.Key)]) }
+func (s *store) OnTimer(timer stampede.Timer) {
+	if s.resends++; !s.env.IsPlanted("gives-up") || s.resends <= mostResends {
+		s.forward(s.underWay[s.find(timer.Key)])
+	}
+}
 
 func (s *store) OnMessage(message stampede.Message) {
 	if message.Type == "Forward" {
@@ -190,7 +209,10 @@ func (s *store) commitIfAcknowledged(place int) {
 	if one := s.underWay[place]; len(one.acknowledged) == len(s.env.Peers) {
 		s.underWay = append(s.underWay[:place], s.underWay[place+1:]...)
 		s.env.CancelKeyedTimer("resend", one.Stamp)
-		s.data[one.Key] = one.Value
+		if !s.env.IsPlanted("wraps") || one.Stamp.Number <= mostChanges {
+			s.data[one.Key] = one.Value
+		}
+		s.changedAt, s.resends = s.env.Now(), 0
 		s.finish(one.request, "")
 	}
 }

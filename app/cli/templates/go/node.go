@@ -113,8 +113,9 @@ func main() {
 		Defects: []stampede.Defect{
 			{Name: "planted-defect", What: "the primary answers before the operation is durable"},
 		},
-		Workload: stampede.KV,
-		Checks:   []stampede.Check{stampede.SameCommands, stampede.Convergence},
+		Workload:      stampede.KV,
+		RepeatsValues: true,
+		Checks:        []stampede.Check{stampede.SameCommands, stampede.Convergence},
 		Invariants: []stampede.Invariant[*node]{
 			{Name: "primary-is-ahead", What: "no backup has a longer log than the primary", Check: primaryIsAhead},
 		},

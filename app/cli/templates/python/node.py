@@ -77,6 +77,7 @@ if __name__ == "__main__":
         marks=["a backup catches up"],
         defects={"planted-defect": "the primary answers before the operation is durable"},
         workload="kv",
+        repeats_values=True,
         checks=["same-commands", "convergence"],
         invariants=[primary_is_ahead],
         faults=stampede.Faults(crashes=0),  # nobody takes the primary's place, so all must return

@@ -1,0 +1,312 @@
+#include "stampede/sim/engine/exam.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "stampede/core/internal/time_text.h"
+#include "stampede/core/show.h"
+#include "stampede/sim/engine/any_checks.h"
+#include "stampede/sim/engine/any_world.h"
+
+namespace stampede {
+namespace {
+
+// The invariants of invariants/liveness.h, whose names the exam's violations have.
+constexpr std::string_view kProgress = "progress";
+constexpr std::string_view kConvergence = "convergence";
+constexpr std::string_view kStability = "stability";
+
+std::string HowToDisable(std::string_view part) {
+  return "the exam found this; if the system is right to do so, disable " + std::string(part);
+}
+
+// How long it takes until each running clock has passed what any clock shows now. After that, a
+// new write has a later timestamp than all old ones, even one in whole seconds.
+Duration UntilClocksHavePassed(const AnyWorld& world) {
+  const NodeSlots& slots = world.slots();
+  LocalTime highest = world.ClockOf(slots.IdOf(0));
+  for (std::size_t slot = 1; slot < slots.nodes(); ++slot)
+    highest = std::max(highest, world.ClockOf(slots.IdOf(slot)));
+  Duration wait;
+  for (std::size_t slot = 0; slot < slots.nodes(); ++slot) {
+    const NodeId node = slots.IdOf(slot);
+    if (world.IsUp(node))
+      wait = std::max(wait, world.clock(node).Until(highest - world.ClockOf(node) + Seconds(1)));
+  }
+  return wait;
+}
+
+std::optional<std::uint16_t> ChooseClient(const AnyWorld& world) {
+  for (std::uint16_t client = 0; client < world.slots().clients; ++client) {
+    if (world.IsUp(NodeId::Client(client)) && !world.workload().IsExcused(client) &&
+        !world.IsWaiting(client) && !world.workload().IsThinking(client))
+      return client;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+class Exam::Sitting {
+ public:
+  // Returns false if there is nothing to examine.
+  bool Begin(AnyWorld& world, AnyChecks& checks, const Agreement& agreement) {
+    const RunSettings& settings = world.settings();
+    const Time now = world.now();
+    const bool anything_lasts = world.connectivity().anything_lasts();
+    timeout_ = world.nodes().Timeout();
+    bound_ = settings.liveness_bound * (anything_lasts ? 2 : 1);
+    began_ = idle_until_ = now;
+    constexpr std::int64_t kHops = 16;  // as for the bounds on leaders
+    is_calm_ = !anything_lasts &&
+               (settings.network.latency_max + settings.disk_latency) * kHops <= timeout_;
+
+    stage_.judges_rest = checks.Demands(kExamRestName);
+    // Under lasting faults, `stability` has watched the terms before the run first recovered.
+    watches_terms_ = stage_.judges_rest && checks.Demands(kStability) && !anything_lasts &&
+                     NoteTerms(world, agreement.replicas);
+    watches_digests_ = stage_.judges_rest && checks.Demands(kConvergence) && agreement.digest != 0;
+    digests_ = {agreement.digest};
+    terms_.Begin(now);
+    agreement_.Begin(now);
+    if (watches_terms_ || watches_digests_ || settings.exam.timeouts > kTimeoutsOfRest)
+      idle_until_ = now + timeout_ * settings.exam.timeouts;
+    span_ = timeout_ * std::min(settings.exam.timeouts, kTimeoutsOfRest);
+
+    if (checks.Demands(kExamAnswersName) && checks.Demands(kProgress))
+      client_ = ChooseClient(world);
+    if (client_.has_value()) question_ = world.nodes().NextQuestion(world.LatestCopy() > 0);
+    has_questions_ = question_.is != Question::Is::kNone;
+    has_writes_ =
+        question_.owes_writes && checks.Demands(kExamWritesName) && checks.Demands(kConvergence);
+    if (has_writes_) {
+      const Duration wait = UntilClocksHavePassed(world);
+      stage_.owes_writes = wait <= bound_;
+      if (stage_.owes_writes) idle_until_ = std::max(idle_until_, now + wait);
+    }
+    // The checks of an external program may watch conditions of their own.
+    const bool may_watch = world.nodes().facts().has_harness && stage_.judges_rest;
+    if (idle_until_ == now && !has_questions_ && !may_watch) return false;
+    stage_.has_begun = stage_.idles = true;
+    world.SetExam(stage_);
+    checks.Disturb(now);
+    return true;
+  }
+
+  // Work that recurs in an idle cluster gets time whenever it begins.
+  void BeforeChecks(const AnyWorld& world, AnyChecks& checks) const {
+    if (stage_.idles && (world.now() <= idle_until_ + bound_ || checks.settled()))
+      checks.Disturb(world.now());
+  }
+
+  std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
+    if (checks.halted()) {
+      is_over_ = true;
+    } else if (stage_.idles) {
+      return Idle(world, checks, is_quiet);
+    } else if (question_.is != Question::Is::kNone) {
+      return AskOn(world);
+    } else {
+      is_over_ = checks.settled();
+    }
+    return std::nullopt;
+  }
+  bool is_over() const { return is_over_; }
+
+  void Count(internal::JudgedSink sink) const {
+    const bool watches = watches_terms_ || watches_digests_;
+    sink({kExamRestName, "runs in which the replicas came to rest",
+          watches && !stage_.idles && digests_.size() == 1 ? 1U : 0U, watches});
+    sink({kExamAnswersName, "answers", answers_, has_questions_});
+    sink({kExamWritesName, "runs in which clocks could explain no loss",
+          stage_.owes_writes ? 1U : 0U, has_writes_});
+  }
+
+ private:
+  // Something that must come to rest, and stay so.
+  class Rest {
+   public:
+    void Begin(Time now) { since_ = now; }
+    void Stir(Time now, Duration span, Time deadline) {
+      const bool had_rested = HasRested(now, span);
+      has_ever_rested_ = has_ever_rested_ || had_rested;
+      late_stirs_ += had_rested && now > deadline ? 1 : 0;
+      since_ = now;
+    }
+    bool HasRested(Time now, Duration span) const { return now >= since_ + span; }
+    // A slow network or a fast clock may cost a term now and then, so only a calm run counts those.
+    bool NeverStays(Time deadline, bool is_calm) const {
+      constexpr int kMostLateStirs = 2;
+      return has_ever_rested_ ? is_calm && late_stirs_ > kMostLateStirs : since_ > deadline;
+    }
+    bool has_ever_rested() const { return has_ever_rested_; }
+
+   private:
+    Time since_;
+    bool has_ever_rested_ = false;
+    int late_stirs_ = 0;  // after the deadline, each of which ended a rest
+  };
+
+  std::optional<Violation> Idle(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
+    const Time now = world.now();
+    if (!is_quiet && !world.latest_node().is_client() && (watches_terms_ || watches_digests_)) {
+      if (auto violation = Watch(world, checks.AgreementIn(world))) return violation;
+    }
+    const auto has_stayed = [&](bool is_watched, const Rest& rest) {
+      return !is_watched || rest.HasRested(now, span_) || rest.has_ever_rested();
+    };
+    const bool is_time = now >= idle_until_ && has_stayed(watches_terms_, terms_) &&
+                         has_stayed(watches_digests_, agreement_);
+    if (!checks.settled() || !(is_time || is_quiet)) return std::nullopt;
+    stage_.idles = false;
+    world.SetExam(stage_);
+    if (!has_questions_ || world.workload().IsExcused(*client_)) {
+      is_over_ = true;
+      return std::nullopt;
+    }
+    asked_at_ = std::max(now, idle_until_);
+    // Liveness grants half of its bound from the time that it is told.
+    checks.Disturb(asked_at_ + Duration(bound_.microseconds() / 2));
+    world.Ask(*client_, asked_at_, 0);
+    return std::nullopt;
+  }
+
+  std::optional<Violation> Watch(const AnyWorld& world, const Agreement& agreement) {
+    const Time now = world.now();
+    const Time deadline = began_ + bound_;
+    if (watches_terms_ && NoteTerms(world, agreement.replicas)) {
+      terms_.Stir(now, span_, deadline);
+      if (terms_.NeverStays(deadline, is_calm_)) {
+        return Violated(world, kStability,
+                        "terms or leaders still change, although no fault strikes", kExamRestName);
+      }
+    }
+    if (!watches_digests_) return std::nullopt;
+    // Replicas that write by themselves differ until they agree on a state that is new.
+    const bool agrees_again = std::exchange(differs_, agreement.differs) && !agreement.differs;
+    if (agreement.differs || digests_.insert(agreement.digest).second || !agrees_again)
+      return std::nullopt;
+    agreement_.Stir(now, span_, deadline);
+    if (!agreement_.NeverStays(deadline, is_calm_)) return std::nullopt;
+    return Violated(world, kConvergence,
+                    Show(agreement.replicas) + " agree only for a while, and then differ again",
+                    kExamRestName);
+  }
+
+  // Returns whether a term has begun, or a replica leads anew.
+  bool NoteTerms(const AnyWorld& world, ReplicaSet replicas) {
+    bool changes = false;
+    ReplicaSet leaders;
+    for (const NodeId id : replicas) {
+      const ReplicaSummary& summary = world.summaries()[id.index()];
+      if (summary.leading) leaders.Add(id);
+      Era& era = eras_[id.index()];
+      changes = changes || era < Era(summary.epoch, summary.term);
+      era = std::max(era, Era(summary.epoch, summary.term));
+    }
+    return !(leaders - std::exchange(leaders_, leaders)).empty() || changes;
+  }
+
+  std::optional<Violation> AskOn(AnyWorld& world) {
+    const Time now = world.now();
+    if (world.workload().IsExcused(*client_)) question_ = {};
+    if (question_.is == Question::Is::kNone || world.IsWaiting(*client_) ||
+        world.workload().IsThinking(*client_))
+      return std::nullopt;
+    question_ = world.nodes().NextQuestion(world.LatestCopy() > 0);
+    if (question_.is != Question::Is::kAgain) {
+      ++answers_;
+      attempts_ = 0;
+      asked_at_ = now;
+    } else if (now > asked_at_ + bound_ + question_.lease) {
+      return Violated(world, kProgress, question_.unmet, kExamAnswersName);
+    }
+    // The pause grows, so that a system that is stuck takes few steps until the bound.
+    const Duration pause = std::min(Duration(timeout_.microseconds() / 4 * attempts_),
+                                    Duration(bound_.microseconds() / 16));
+    if (question_.is != Question::Is::kNone) world.Ask(*client_, now + pause, attempts_++);
+    return std::nullopt;
+  }
+
+  Violation Violated(const AnyWorld& world, std::string_view invariant, std::string summary,
+                     std::string_view part) const {
+    return {std::string(invariant),
+            std::move(summary),
+            {"the cluster first recovered " + ShowDuration(world.now() - began_) +
+                 " of virtual time ago",
+             HowToDisable(part)},
+            world.steps(),
+            world.now(),
+            world.latest_node()};
+  }
+
+  using Era = std::pair<std::uint64_t, std::uint64_t>;  // epoch and term
+
+  internal::ExamStage stage_;
+  Duration timeout_;
+  Duration bound_;
+  Duration span_;  // of a rest
+  Time began_;
+  Time idle_until_;
+  bool is_calm_ = false;
+  bool is_over_ = false;
+
+  bool watches_terms_ = false;
+  std::array<Era, kMostReplicas> eras_{};  // by replica: its highest
+  ReplicaSet leaders_;
+  Rest terms_;
+
+  bool watches_digests_ = false;
+  bool differs_ = false;
+  std::set<std::uint64_t> digests_;  // on which the replicas have agreed
+  Rest agreement_;
+
+  std::optional<std::uint16_t> client_;
+  Question question_;
+  bool has_questions_ = false;
+  bool has_writes_ = false;
+  Time asked_at_;  // the present question, for the first time
+  std::int64_t attempts_ = 0;
+  std::uint64_t answers_ = 0;
+};
+
+Exam::Exam() = default;
+Exam::Exam(const Exam&) = default;
+Exam& Exam::operator=(const Exam&) = default;
+Exam::~Exam() = default;
+
+void Exam::Start(const ExamOptions& options) {
+  stage_ = options.timeouts > 0 ? Stage::kDue : Stage::kNone;
+  sitting_.clear();
+}
+
+bool Exam::Begin(AnyWorld& world, AnyChecks& checks) {
+  stage_ = Stage::kNone;
+  if (checks.halted() || !checks.Demands(kExamName) || !checks.demands_liveness()) return false;
+  const Agreement agreement = checks.AgreementIn(world);
+  if (!agreement.is_promised || !sitting_.emplace_back().Begin(world, checks, agreement))
+    return false;
+  stage_ = Stage::kUnderWay;
+  return true;
+}
+
+void Exam::BeforeChecks(const AnyWorld& world, AnyChecks& checks) const {
+  sitting_.front().BeforeChecks(world, checks);
+}
+
+std::optional<Violation> Exam::GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
+  std::optional<Violation> violation = sitting_.front().GoOn(world, checks, is_quiet);
+  if (sitting_.front().is_over()) stage_ = Stage::kNone;
+  return violation;
+}
+
+void Exam::Count(internal::JudgedSink sink) const {
+  static const Sitting& none = *new Sitting();
+  (sitting_.empty() ? none : sitting_.front()).Count(sink);
+}
+
+}  // namespace stampede

@@ -1,0 +1,53 @@
+// The exam: what a run must show after it has first recovered. docs/liveness.md describes it.
+//
+//   1. The cluster idles. Its terms must rest, and replicas that agree must go on agreeing.
+//   2. One client asks for each type of operation on each key, until it has all answers.
+//   3. The cluster recovers once more.
+#ifndef STAMPEDE_SIM_ENGINE_EXAM_H_
+#define STAMPEDE_SIM_ENGINE_EXAM_H_
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "stampede/core/internal/judged.h"
+#include "stampede/core/violation.h"
+#include "stampede/sim/run_options.h"
+
+namespace stampede {
+
+class AnyChecks;
+class AnyWorld;
+
+class Exam {
+ public:
+  Exam();
+  Exam(const Exam&);
+  Exam& operator=(const Exam&);
+  ~Exam();
+
+  void Start(const ExamOptions& options);
+  bool is_due() const { return stage_ == Stage::kDue; }
+  bool is_under_way() const { return stage_ == Stage::kUnderWay; }
+
+  // Returns false if the protocol promises nothing under the faults that last, or there is nothing
+  // to examine. REQUIRES: is_due(), and the run has healed.
+  bool Begin(AnyWorld& world, AnyChecks& checks);
+  // REQUIRES for these two: is_under_way(). The first comes between a step and its checks. The
+  // second comes after the step's effects have left or, with `is_quiet`, when no event is left.
+  void BeforeChecks(const AnyWorld& world, AnyChecks& checks) const;
+  std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet);
+
+  void Count(internal::JudgedSink sink) const;
+
+ private:
+  enum class Stage : std::uint8_t { kNone, kDue, kUnderWay };
+  class Sitting;
+
+  Stage stage_ = Stage::kNone;
+  std::vector<Sitting> sitting_;  // at most one. A vector copies it without showing its type here
+};
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_SIM_ENGINE_EXAM_H_
