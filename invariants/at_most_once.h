@@ -22,6 +22,7 @@ class AtMostOnce {
                                           "a request has at most one place in the log"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "new entries";
   static constexpr bool kFollowsGhostState = true;
 
   void Start(const Cluster<P>&) {
@@ -31,6 +32,10 @@ class AtMostOnce {
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>& ghost) const {
     return seen_rows_ < ghost.decided.size() || seen.summary().last != seen.before.last;
+  }
+
+  bool Counts(const Observation<P>& seen, const GhostState<P>& ghost) const {
+    return seen_rows_ < ghost.decided.size() || seen.summary().last > seen.before.last;
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {

@@ -20,12 +20,17 @@ class ElectionSafety {
   static constexpr InvariantInfo kInfo = {"election-safety", "no term is ever led by two replicas"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "new leaders";
   static constexpr bool kAsks = kHasSummary<P>;
 
   void Start(const Cluster<P>&) { leaders_.clear(); }
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
     return seen.summary().leading;
+  }
+
+  bool Counts(const Observation<P>& seen, const GhostState<P>&) const {
+    return leaders_.empty() || !seen.before.leading || seen.summary().term != seen.before.term;
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {

@@ -19,9 +19,16 @@ class MonotoneNumbers {
       "a replica's term and commit number never go back, and it executes only what it holds"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "changes of a term or an index";
   static constexpr bool kAsks = kHasSummary<P>;
 
   void Start(const Cluster<P>&) {}
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    const ReplicaSummary& now = seen.summary();
+    return now.term != seen.before.term || now.epoch != seen.before.epoch ||
+           now.committed != seen.before.committed || now.last != seen.before.last;
+  }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     const ReplicaSummary& now = seen.summary();

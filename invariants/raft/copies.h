@@ -1,6 +1,7 @@
 #ifndef STAMPEDE_INVARIANTS_RAFT_COPIES_H_
 #define STAMPEDE_INVARIANTS_RAFT_COPIES_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -38,8 +39,14 @@ class Copies {
       "entries that a leader counts as copies are on the follower's disk, and stay there"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "copies that a leader counts";
 
   void Start(const Cluster<P>& cluster) { known_.assign(cluster.replicas, {}); }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    const auto is_counted = [](const auto& peer) { return peer.match > Index(); };
+    return seen.summary().leading && std::ranges::any_of(seen.replica().lead.peers, is_counted);
+  }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     if (seen.summary().leading) return CheckLeader(seen);

@@ -22,6 +22,7 @@ class HealthyLeader {
       "a leader that is heard stays, unless it hands over to a replica with the whole log"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "answers to leaders and candidates";
 
   void Start(const Cluster<P>&) {}
 
@@ -30,6 +31,10 @@ class HealthyLeader {
     return (receive != nullptr && std::holds_alternative<AppendEntries>(receive->message)) ||
            seen.effects.template SendsAnyOf<Vote, TimeoutNow>() ||
            (seen.before.leading && seen.replica().role != Role::kLeader);
+  }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return seen.effects.template SendsAnyOf<Appended, Vote, TimeoutNow>();
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {

@@ -36,12 +36,17 @@ class LeaderCompleteness {
       "every leader and every electable replica holds all committed entries"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "logs held against committed entries";
 
   void Start(const Cluster<P>& cluster) {
     decided_ = 0;
     decided_in_.clear();
     held_.assign(cluster.replicas, 0);
     committed_.assign(cluster.replicas, Index());
+  }
+
+  static bool Counts(const Observation<P>&, const GhostState<P>& ghost) {
+    return ghost.decided.size() > 0;
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {

@@ -23,8 +23,13 @@ class LogMatching {
       "log-matching", "two logs that hold an entry of one term at one index are equal up to there"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "logs with entries";
 
   void Start(const Cluster<P>&) { first_.clear(); }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return !seen.replica().log.empty();
+  }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     const Replica& replica = seen.replica();

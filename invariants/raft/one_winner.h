@@ -21,8 +21,13 @@ class OneWinner {
       "one-winner", "no two replicas could win the same election, whatever groups they know"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "groups held against those of others";
 
   void Start(const Cluster<P>&) {}
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return seen.up.size() > 1;
+  }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     for (const NodeId other : seen.up) {

@@ -24,6 +24,7 @@ class Votes {
       "in a term each replica votes for one candidate, and a leader has votes of a majority"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "votes and elections";
 
   void Start(const Cluster<P>&) { given_.clear(); }
 
@@ -32,6 +33,10 @@ class Votes {
     return IsElected(seen) ||
            (receive != nullptr && (std::holds_alternative<Vote>(receive->message) ||
                                    std::holds_alternative<RequestVote>(receive->message)));
+  }
+
+  static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
+    return IsElected(seen) || seen.effects.template SendsAnyOf<Vote>();
   }
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {

@@ -22,8 +22,13 @@ class Checkpoints {
       "checkpoints", "checkpoints of one operation are equal, and stand for all that logs drop"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "checkpoints compared";
 
   void Start(const Cluster<Vsr>&) { first_.clear(); }
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.replica().checkpoint.op() != OpNumber(0);
+  }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
     const Replica& replica = seen.replica();

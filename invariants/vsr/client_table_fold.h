@@ -19,8 +19,13 @@ class ClientTableFold {
                                           "a client table records exactly the executed operations"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "client tables compared";
 
   void Start(const Cluster<Vsr>&) {}
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.replica().executed > OpNumber(0);
+  }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
     const Replica& replica = seen.replica();

@@ -23,11 +23,16 @@ class Epochs {
       "epochs", "operations belong to their epochs, and epochs to their members"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "groups held against the decided ones";
 
   void Start(const Cluster<Vsr>& cluster) {
     epochs_.assign(1, {});
     epochs_[0].group.members = Members::First(cluster.config.first_members(cluster.replicas));
     seen_rows_ = 0;
+  }
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.replica().status != Status::kFresh;
   }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {

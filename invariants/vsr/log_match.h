@@ -27,8 +27,13 @@ class LogMatch {
       "log-match", "of two logs of the same last normal view, one is a prefix of the other"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "logs with entries";
 
   void Start(const Cluster<Vsr>&) { views_.clear(); }
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.replica().last_normal >= View(0) && !seen.replica().log.empty();
+  }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
     if (std::holds_alternative<Boot<Vsr>>(seen.input.event)) Forget(seen);

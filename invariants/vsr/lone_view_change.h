@@ -20,11 +20,16 @@ class LoneViewChange {
       "lone-view-change", "a replica that hears from no other changes its view once at most"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "view changes";
 
   void Start(const Cluster<Vsr>&) { left_alone_.Clear(); }
 
   bool Concerns(const Observation<Vsr>& seen, const GhostState<Vsr>&) const {
     return left_alone_.Contains(seen.node) || seen.summary().term > seen.before.term;
+  }
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.summary().term > seen.before.term;
   }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>&) {

@@ -18,8 +18,13 @@ class NormalView {
       "normal-view", "a normal replica's last normal view is its view; otherwise it is not later"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "views of normal replicas";
 
   void Start(const Cluster<Vsr>&) {}
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.replica().status == Status::kNormal;
+  }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
     const Replica& replica = seen.replica();

@@ -26,6 +26,7 @@ class Promise {
       "a replica that sent DoViewChange for a view never serves or acknowledges in a lower one"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "acknowledgements";
 
   void Start(const Cluster<Vsr>& cluster) { promises_.assign(cluster.replicas, {}); }
 
@@ -33,6 +34,10 @@ class Promise {
     return seen.effects.SendsAnyOf<DoViewChange, StartView, PrepareOk>() ||
            DurableMax<EpochAndView>::ConcernsDisk(seen) ||
            IsNormalBelow(seen, promises_[seen.node.index()].latest());
+  }
+
+  static bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) {
+    return seen.effects.SendsAnyOf<PrepareOk>();
   }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>&) {

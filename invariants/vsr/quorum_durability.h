@@ -26,12 +26,17 @@ class QuorumDurability {
       "quorum-durability", "the best log of every quorum holds all that was decided"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "logs held against decided operations";
 
   void Start(const Cluster<Vsr>& cluster) {
     decided_ = 0;
     lacking_.Clear();
     newest_ = Epoch(0);
     members_ = Members::First(cluster.config.first_members(cluster.replicas));
+  }
+
+  static bool Counts(const Observation<Vsr>&, const GhostState<Vsr>& ghost) {
+    return ghost.decided.size() > 0;
   }
 
   // Tracks for each replica whether its log lacks a decided operation. A step updates only the

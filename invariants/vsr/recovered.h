@@ -30,6 +30,7 @@ class Recovered {
                                           "acknowledged and that this helped to decide"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
+  static constexpr std::string_view kUnit = "starts that reached status normal";
 
   void Start(const Cluster<Vsr>& cluster) {
     pasts_.assign(cluster.replicas, {});
@@ -40,6 +41,11 @@ class Recovered {
     return seen.effects.SendsAnyOf<PrepareOk>() || DurableMax<Acknowledged>::ConcernsDisk(seen) ||
            (!pasts_[seen.node.index()].back && seen.replica().status == Status::kNormal) ||
            ghost.decided.size() > DecidedSoFar();
+  }
+
+  bool Counts(const Observation<Vsr>& seen, const GhostState<Vsr>&) const {
+    const bool boots = std::holds_alternative<Boot<Vsr>>(seen.input.event);
+    return (boots || !pasts_[seen.node.index()].back) && seen.replica().status == Status::kNormal;
   }
 
   std::optional<Violation> After(const Observation<Vsr>& seen, const GhostState<Vsr>& ghost) {
