@@ -42,6 +42,14 @@ struct Agreement {
   ReplicaSet replicas = {};  // that must make progress
   bool differs = false;      // the digests of some of them. Logs may differ, and have their checks
   std::uint64_t digest = 0;  // of all of them; 0 if they are not compared
+
+  // Adds replicas that must agree with each other.
+  void Add(ReplicaSet members, const auto& digest_of) {
+    if (members.size() < 2) return;
+    const std::uint64_t first = digest_of(*members.begin());
+    for (const NodeId id : members) differs = differs || digest_of(id) != first;
+    digest = digest * 0x9E37'79B9'7F4A'7C15 + first;
+  }
 };
 
 // The members of the newest epoch known to a replica in `up`. A protocol with changing membership

@@ -149,14 +149,14 @@ class Liveness {
     if (!healed_at_.has_value()) Begin(seen);
     // Only the exam's first look needs it, and the protocol's CanProgress may be slow.
     Agreement agreement{seen.world->exam().has_begun || !PromisesNothing(seen), core_};
-    if constexpr (!kHasLog<P> && requires { P::StateDigest(seen.replicas[0]); }) {
+    if constexpr (!kHasLog<P> && kHasDigest) {
       if (excuses_ || !compares_) return agreement;
       for (const ReplicaGroup group : seen.cluster.layout()) {
         const ReplicaSet members = core_ & group.members();
-        if (members.size() < 2) continue;
-        agreement.differs = agreement.differs || !StatesConverged(seen, members);
-        const std::uint64_t digest = P::StateDigest(seen.replica(*members.begin()));
-        agreement.digest = agreement.digest * 0x9E37'79B9'7F4A'7C15 + digest;
+        if constexpr (requires { P::StateDigest(seen.replicas[0]); })
+          agreement.Add(members, [&](NodeId id) { return P::StateDigest(seen.replica(id)); });
+        if constexpr (kHasParts<P>)
+          P::AddDigestsOfParts(seen.cluster, group, seen.replicas, members, agreement);
       }
     }
     return agreement;

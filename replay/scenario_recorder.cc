@@ -38,7 +38,11 @@ void ScenarioRecorder::OnStep(const StepView& step) {
     for (Waiting& one : waiting_) {
       if (one.client == step.node) one.since = now_;
     }
+    if (step.node.is_client()) latest_[step.node] = {step.text->Operation()};
   }
+  if (healed_at_.has_value() && latest_.contains(step.node) &&
+      std::ranges::count(step.effects, EffectKind::kGiveUp, &EffectView::kind) > 0)
+    latest_[step.node].is_given_up = true;
   if (!step.crashed) return;
   Add(now_, scenario::InOrder{},
       scenario::Crash{step.node, last_input_, crash_.effect, crash_.loss, SpanOfCrash(crash_.down),
@@ -276,6 +280,13 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
     if (healed_at_.has_value()) append(scenario::Run{*healed_at_ + Microseconds(1) - Time()});
     append(scenario::Settle{});
   } else {
+    // The run has ended while these clients thought. Without a later operation they would ask
+    // again in the scenario, and sooner.
+    for (const auto& [client, latest] : latest_) {
+      if (!latest.is_given_up) continue;
+      scenario.steps.push_back({"", "", scenario::AtTime{outcome.end + Microseconds(2)},
+                                scenario::Invoke{client, latest.operation, std::nullopt, {}}});
+    }
     append(scenario::Run{outcome.end + Microseconds(1) - Time()});
   }
   const bool no_progress = violated && outcome.violation->invariant == kProgressName;

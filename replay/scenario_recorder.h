@@ -4,6 +4,7 @@
 #define STAMPEDE_REPLAY_SCENARIO_RECORDER_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -97,6 +98,11 @@ class ScenarioRecorder final : public RunObserver {
   FaultSpans holding_;
   std::vector<BegunBehind> begun_behind_;
   std::vector<Waiting> waiting_;
+  struct Latest {
+    std::string operation;
+    bool is_given_up = false;  // after healing
+  };
+  std::map<NodeId, Latest> latest_;  // by client
   std::size_t sequence_ = 0;
   std::vector<std::pair<std::pair<Time, std::size_t>, scenario::Step>> steps_;
 };

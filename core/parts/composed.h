@@ -311,6 +311,12 @@ struct Composed : Own {
                              std::span<const Replica> replicas, ReplicaSet among) {
     return Promises<P>(cluster).Converged(group, replicas, among);
   }
+  template <class P>
+  static void AddDigestsOfParts(const stampede::Cluster<P>& cluster, const ReplicaGroup& group,
+                                std::span<const Replica> replicas, ReplicaSet among,
+                                Agreement& agreement) {
+    Promises<P>(cluster).AddDigests(group, replicas, among, agreement);
+  }
 
  private:
   static KnobSet<Own> OwnKnobs(const auto& context) {

@@ -190,6 +190,20 @@ class ComposedPromises {
     return converged;
   }
 
+  // Adds the digests of each part in the group that has no log.
+  void AddDigests(const ReplicaGroup& group, std::span<const Replica> replicas, ReplicaSet among,
+                  Agreement& agreement) const {
+    ForEachPartIn(group, [&]<class Part>(const ReplicaGroup&, const auto&) {
+      using Inner = typename Part::Protocol;
+      if constexpr (!kHasLog<Inner> &&
+                    requires(const typename Inner::Replica& state) { Inner::StateDigest(state); }) {
+        agreement.Add(among, [&](NodeId id) {
+          return Inner::StateDigest(StateOfMember<Part>(replicas[id.index()]));
+        });
+      }
+    });
+  }
+
  private:
   using Types = ComposedTypes<Own, Parts...>;
 

@@ -28,6 +28,10 @@ Round ReplicaStep::RoundForRead() {
 }
 
 void ReplicaStep::AnswerReads() {
+  // Reads pile up at a leader that is cut off. Without leases their rounds only grow.
+  const auto& reads = self_.lead.reads;
+  if (config_.reads != ReadMode::kLease && !reads.empty() && !IsConfirmed(reads.front().round))
+    return;
   std::erase_if(self_.lead.reads, [this](const Read& read) {
     if (self_.applied < read.index || !IsConfirmed(read.round)) return false;
     if (read.round > Round(0)) out_.Note(Mark::kReadByQuorum);
