@@ -45,8 +45,8 @@ case $way in
     hunt=("$3" hunt -w lin-kv --node-count 3 --repeat-every 0)
     with() { planted=(--maelstrom "python3 maelstrom.py $1"); }
     clean_runs=40
-    # Its nodes never restart, and its clients repeat nothing.
-    of_safety=(cas-skips-compare cas-races backups-serve-reads expires loses-zero wraps trusts-wall-clock)
+    # Its nodes never restart and share one clock, and its clients repeat nothing.
+    of_safety=(cas-skips-compare cas-races backups-serve-reads expires loses-zero wraps)
     of_progress=(never-resends gives-up)
     ;;
 esac
