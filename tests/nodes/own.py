@@ -58,7 +58,8 @@ def step(balances, type, operands, answer):
             return answer == {1: set(balances.items())}, balances
         if QUIRK == "read-writes":
             balances["ann"] += 1
-        return answer == balances or QUIRK == "read-writes", balances
+        shown = {name: balances[name] for name in ACCOUNTS}
+        return answer == shown or QUIRK == "read-writes", balances
     if QUIRK == "model-throws":
         raise ValueError("no such account")
     if QUIRK == "model-returns-state":

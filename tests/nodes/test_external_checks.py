@@ -282,5 +282,8 @@ def step(given):
     return [{"do": "reply", "client": request["client"], "id": request["id"], **answer}]
 """
     node = program(source, workload="kv", **ONE_SERVER)
-    code, said = hunt(node, "--replicas", 1, "--faults", "none", "--strategy", "swarm", runs=3)
+    calm = "--replicas", 1, "--faults", "none", "--strategy", "swarm", "--no-shrink"
+    code, said = hunt(node, *calm, runs=3)
+    assert code == 1 and "waits for the answer to cas" in said, said
+    code, said = hunt(node, *calm, "--disable", "exam", runs=3)
     assert code == 5 and "successful-cas" in said, said

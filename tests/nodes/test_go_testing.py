@@ -95,7 +95,8 @@ def test_a_new_project_takes_no_panic_for_its_defect(tmp_path):
 
 def test_expect_takes_a_claim_of_one_word(tmp_path: Path) -> None:
     project = new_project(tmp_path, "go")
-    edit(project / "node.go", OPENING, OPENING + 'env.Assert(false, "sound")\n')
+    claim = 'env.Assert(!env.IsPlanted("answers-before-sync"), "sound")\n'
+    edit(project / "node.go", OPENING, OPENING + claim)
     options = 'stampedetest.Expect("sound"), "--jobs", "1", "--no-shrink", "--defect"'
     edit(project / "node_test.go", '"--defect"', options)
     code, said = go_test(project, "PlantedDefect")

@@ -101,8 +101,13 @@ def test_a_planted_bug_is_found(workload, bug, invariant):
     ],
 )
 def test_what_never_succeeds_does_not_pass(workload: str, bug: str, check: str) -> None:
-    code, said = hunt(node(workload, bug), runs=3)
+    code, said = hunt(node(workload, bug), "--disable", "exam", runs=3)
     assert code == 5 and f"The check {check} " in said, said
+
+
+def test_the_exam_finds_an_operation_that_is_always_aborted() -> None:
+    code, said = hunt(node("txn-rw-register", "aborts-mixed"), "--no-shrink", runs=3)
+    assert code == 1 and "the exam found this" in said, said
 
 
 def test_a_store_may_have_a_node_that_serves_nobody() -> None:
