@@ -45,8 +45,8 @@ std::uint32_t OlderVersion(const AnyWorld& world) {
 
 std::optional<SeededAdversary::Horizon> SeededAdversary::HorizonOf(const AnyWorld& world) const {
   const std::uint64_t events = world.settings().fault_events;
-  return Horizon{(events - std::min(events, world.steps())) / world.slots().nodes(),
-                 world.nodes().Timeout() * 2};
+  const std::size_t nodes = std::max<std::size_t>(1, world.slots().nodes());
+  return Horizon{(events - std::min(events, world.steps())) / nodes, world.nodes().Timeout() * 2};
 }
 
 std::vector<CrashPoint> SeededAdversary::RestartsForUpgrade(const AnyWorld& world) {

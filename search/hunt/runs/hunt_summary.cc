@@ -48,7 +48,7 @@ std::string TransitionName(const std::vector<std::string_view>& statuses, std::s
 }
 
 std::string StruckName(const std::vector<std::string_view>& statuses, std::size_t index) {
-  const std::size_t columns = StruckColumns(statuses.size());
+  const std::size_t columns = std::max<std::size_t>(1, StruckColumns(statuses.size()));
   const std::size_t status = index % columns;
   return std::string(EnumName(static_cast<StruckBy>(index / columns))) + std::string(kStruckIn) +
          std::string(status < statuses.size() ? statuses[status] : kStruckLeading);
