@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "stampede/core/fields.h"
+
 namespace stampede {
 
 enum class Network : std::uint8_t {
@@ -15,6 +17,17 @@ enum class Network : std::uint8_t {
 constexpr auto EnumNames(Network) {
   return std::to_array<std::string_view>({"unordered", "ordered"});
 }
+
+// A protocol that has this type in its Message is told when a connection of an ordered network
+// breaks, or its peer crashes. Each end receives it from the other, before all that the next
+// connection carries. Several breaks in a row may be told once.
+struct ConnectionBroke {
+  STAMPEDE_NO_FIELDS(ConnectionBroke)
+};
+template <class Message>
+inline constexpr bool kHearsOfBreaks = requires(Message& message) {
+  message.template emplace<ConnectionBroke>();
+};
 
 }  // namespace stampede
 

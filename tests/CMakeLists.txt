@@ -94,7 +94,7 @@ if(TARGET stampede::posix AND NOT STAMPEDE_SANITIZE MATCHES "thread")
   stampede_test(posix_test SOURCES ../adapters/posix/tests/posix_test.cc ../adapters/posix/tests/random_calls.cc
     ../adapters/posix/tests/workload_test.cc DEPENDS probe_program stampede::cli stampede::testing)
 endif()
-stampede_test(exam_test SOURCES exam_test.cc DEPENDS stampede::harness stampede::testing)
+stampede_test(exam_test SOURCES broken_connection_test.cc exam_test.cc DEPENDS stampede::harness stampede::testing)
 stampede_test(hostile_test SOURCES hostile_test.cc DEPENDS stampede::cli stampede::shipped_protocols)
 stampede_test(option_swarm_test LONG SOURCES ../app/cli/option_swarm_test.cc DEPENDS stampede::json stampede::sim)
 stampede_test(chaos_test LONG SOURCES chaos_test.cc DEPENDS stampede::json)

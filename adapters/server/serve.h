@@ -21,6 +21,8 @@ int ServeHost(int argc, const char* const* argv, std::unique_ptr<AnyHost> host);
 // Returns 0 after SIGINT or SIGTERM, 2 for a wrong command line, and 1 for any other error.
 template <Protocol P>
 int Serve(int argc, const char* const* argv) {
+  static_assert(!kHearsOfBreaks<typename P::Message>,
+                "the server does not send ConnectionBroke, on which this protocol counts");
   return internal::ServeHost(argc, argv, std::make_unique<internal::ProtocolHost<P>>());
 }
 

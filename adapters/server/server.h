@@ -27,6 +27,9 @@ namespace stampede {
 
 template <Protocol P>
 class Server final : public AnyServer {
+  static_assert(!kHearsOfBreaks<typename P::Message>,
+                "the server does not send ConnectionBroke, on which this protocol counts");
+
  public:
   // Reads the log, and listens. See has_booted().
   static absl::StatusOr<std::unique_ptr<Server>> Start(ServerOptions options) {

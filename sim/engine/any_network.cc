@@ -38,10 +38,11 @@ bool AnyNetwork::IsLostByChance(const MessageName& name, const FaultState& fault
   return one_in != 0 && Between(Draw(Mix(options_.salt, 1), name.Packed()), 1, one_in) == 1;
 }
 
-void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer) {
+void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer,
+                               EventQueue& queue) {
   observer.OnSent(name, MessageFault(), now);
   observer.OnLost(name, Loss::kCut);
-  if (options_.ordered) Break(name.from, name.to, observer);
+  if (options_.ordered) Break(name, now, observer, queue);
 }
 
 // Send() for a message with a fault, on an ordered network, or in a run that is observed.
@@ -81,12 +82,12 @@ void AnyNetwork::TakeOut(std::uint32_t index) {
   Free(index);
 }
 
-void AnyNetwork::Lose(std::uint32_t index, ObserverRef& observer) {
+void AnyNetwork::Lose(std::uint32_t index, Time now, ObserverRef& observer, EventQueue& queue) {
   if (options_.ordered) {
     const MessageName name = envelopes_[index].name;
     std::erase(LinkOf(name).in_flight, index);
     TakeOut(index);
-    return Break(name.from, name.to, observer);
+    return Break(name, now, observer, queue);
   }
   TakeOut(index);
 }
@@ -173,15 +174,38 @@ void AnyNetwork::TakeOutOldest(std::uint32_t index, Time now, EventQueue& queue)
   SendFollowers(name, now, queue);
 }
 
-void AnyNetwork::Break(NodeId a, NodeId b, ObserverRef& observer) {
-  LoseAll(a, b, observer);
-  if (a != b) LoseAll(b, a, observer);
+// A notice to a node that is down is lost, and must not cause the next one.
+void AnyNetwork::Break(MessageName lost, Time now, ObserverRef& observer, EventQueue& queue) {
+  if (IsNotice(lost)) return;
+  LoseAll(lost.from, lost.to, observer);
+  if (lost.from == lost.to) return;
+  LoseAll(lost.to, lost.from, observer);
+  SendNotice(lost.from, lost.to, now, queue);
+  SendNotice(lost.to, lost.from, now, queue);
 }
 
-void AnyNetwork::LoseAllTo(NodeId node, ObserverRef& observer) {
+void AnyNetwork::LoseAllTo(NodeId node, Time now, ObserverRef& observer, EventQueue& queue) {
+  const std::size_t own = slots_.SlotOf(node);
+  const auto is_open = [this](std::size_t from, std::size_t to) {
+    return connections_.Has(from, to) && connections_(from, to).is_open;
+  };
   for (std::size_t slot = 0; slot < slots_.nodes(); ++slot) {
+    const bool is_told = slot != own && (is_open(slot, own) || is_open(own, slot));
     LoseAll(slots_.IdOf(slot), node, observer);
+    if (is_told) SendNotice(node, slots_.IdOf(slot), now, queue);
   }
+}
+
+// A node learns it from its own kernel, so no fault strikes it. It takes a millisecond, or a node
+// that answers each notice by sending over a cut link would let no time pass.
+void AnyNetwork::SendNotice(NodeId from, NodeId to, Time now, EventQueue& queue) {
+  if (post_notice_ == nullptr) return;
+  MessageName name{notice_type_, from, to, 0, 0};
+  const Connections::Link& link = LinkOf(name);
+  if (!link.in_flight.empty() && IsNotice(envelopes_[link.in_flight.back()].name)) return;
+  name.count = sends_.Next(slots_.SlotOf(from), slots_.SlotOf(to), notice_type_);
+  const Time arrival = std::max(now + Milliseconds(1), link.last_arrival);
+  post_notice_(*this, Append(name, /*hold=*/false, arrival, 0, queue));
 }
 
 Connections::Link& AnyNetwork::LinkOf(const MessageName& name) {
@@ -197,13 +221,20 @@ std::uint32_t AnyNetwork::SendInOrder(const MessageName& name, const MessageFaul
   observer.OnSent(name, fault, arrival);
   if (fault.drop) {
     observer.OnLost(name, Loss::kDropped);
-    Break(name.from, name.to, observer);
+    Break(name, arrival, observer, queue);
     return kNone;
   }
+  link.is_open = true;
+  return Append(name, fault.hold, arrival, step, queue);
+}
+
+std::uint32_t AnyNetwork::Append(const MessageName& name, bool hold, Time arrival,
+                                 std::uint64_t step, EventQueue& queue) {
+  Connections::Link& link = LinkOf(name);
   const bool follows = !link.in_flight.empty() && envelopes_[link.in_flight.back()].held;
-  const bool held = fault.hold || follows;
+  const bool held = hold || follows;
   const std::uint32_t index = Enclose(name, step, held);
-  envelopes_[index].follows = !fault.hold;
+  envelopes_[index].follows = !hold;
   link.in_flight.push_back(index);
   if (!held) {
     link.last_arrival = arrival;
@@ -232,11 +263,17 @@ void AnyNetwork::SendFollowers(const MessageName& name, Time now, EventQueue& qu
 void AnyNetwork::LoseAll(NodeId from, NodeId to, ObserverRef& observer) {
   if (!connections_.Has(slots_.SlotOf(from), slots_.SlotOf(to))) return;
   Connections::Link& link = connections_(slots_.SlotOf(from), slots_.SlotOf(to));
+  // A notice stays, or breaks in quick succession would put it off for ever.
+  Connections::Link left;
   for (const std::uint32_t index : link.in_flight) {
+    if (IsNotice(envelopes_[index].name) && !envelopes_[index].held) {
+      left.in_flight.push_back(index);
+      continue;
+    }
     observer.OnLost(envelopes_[index].name, Loss::kConnectionBroken);
     TakeOut(index);
   }
-  link = Connections::Link();
+  link = std::move(left);
 }
 
 }  // namespace stampede

@@ -6,7 +6,8 @@
 // connection breaks if a message is dropped, is sent over a cut link, or finds its receiver down.
 // Then all its messages in flight are lost, in both directions, and the next message opens a new
 // connection. A crash loses the messages on their way to the node. Messages that the node had sent
-// still arrive, before those of its next incarnation.
+// still arrive, before those of its next incarnation. A protocol can ask to be told of both:
+// ConnectionBroke in core/network.h.
 #ifndef STAMPEDE_SIM_ENGINE_ANY_NETWORK_H_
 #define STAMPEDE_SIM_ENGINE_ANY_NETWORK_H_
 
@@ -81,7 +82,7 @@ class AnyNetwork {
     if (at.faults_strike) {
       if (at.faults.IsCut(sender, receiver) ||
           (!at.faults.lossy_links().empty() && IsLostByChance(name, at.faults))) {
-        LoseOnCutLink(name, at.now, observer);
+        LoseOnCutLink(name, at.now, observer, queue);
         return {};
       }
       arrival = arrival + at.faults.node(sender).slow + at.faults.node(receiver).slow +
@@ -116,7 +117,7 @@ class AnyNetwork {
   // freed now. Any other is freed by Arrive().
   void TakeOut(std::uint32_t index);
   // Like TakeOut(), for a message that a command drops. Breaks an ordered connection.
-  void Lose(std::uint32_t index, ObserverRef& observer);
+  void Lose(std::uint32_t index, Time now, ObserverRef& observer, EventQueue& queue);
 
   // For ordered networks:
 
@@ -130,10 +131,11 @@ class AnyNetwork {
   // Like TakeOut(), for the oldest message of a link when a command delivers it. Releases the
   // messages that it blocked.
   void TakeOutOldest(std::uint32_t index, Time now, EventQueue& queue);
-  // Breaks the connection: its messages in flight are lost, in both directions.
-  void Break(NodeId a, NodeId b, ObserverRef& observer);
+  // Breaks the connection that has lost this message: those in flight are lost too, in both
+  // directions.
+  void Break(MessageName lost, Time now, ObserverRef& observer, EventQueue& queue);
   // Loses all messages in flight to a node that crashes.
-  void LoseAllTo(NodeId node, ObserverRef& observer);
+  void LoseAllTo(NodeId node, Time now, ObserverRef& observer, EventQueue& queue);
 
   // Releases all held messages if the run has healed, else those that the adversary releases.
   void ReleaseHeld(const ReleasePoint& point, bool healed, Time now, AnyAdversary& adversary,
@@ -161,6 +163,10 @@ class AnyNetwork {
 
  protected:
   Envelope& envelope(std::uint32_t index) { return envelopes_[index]; }
+
+  // Set if the protocol has ConnectionBroke: its type, and a function that stores one as `body`.
+  std::uint8_t notice_type_ = 0;
+  void (*post_notice_)(AnyNetwork& network, std::uint32_t body) = nullptr;
 
  private:
   // Envelopes are used again, last freed first. Indices order events whose ties are equal, so
@@ -190,7 +196,7 @@ class AnyNetwork {
   }
   std::uint32_t Enclose(const MessageName& name, std::uint64_t step, bool held);
   bool IsLostByChance(const MessageName& name, const FaultState& faults) const;
-  void LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer);
+  void LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer, EventQueue& queue);
   Sent SendUnusually(MessageName name, MessageFault fault, Time arrival, std::uint64_t step,
                      ObserverRef& observer, EventQueue& queue);
   void SendOff(std::uint32_t index, Time now, EventQueue& queue);
@@ -200,6 +206,12 @@ class AnyNetwork {
   Connections::Link& LinkOf(const MessageName& name);
   std::uint32_t SendInOrder(const MessageName& name, const MessageFault& fault, Time arrival,
                             std::uint64_t step, ObserverRef& observer, EventQueue& queue);
+  std::uint32_t Append(const MessageName& name, bool hold, Time arrival, std::uint64_t step,
+                       EventQueue& queue);
+  bool IsNotice(const MessageName& name) const {
+    return post_notice_ != nullptr && name.type == notice_type_;
+  }
+  void SendNotice(NodeId from, NodeId to, Time now, EventQueue& queue);
   // Whether an earlier message on this held message's link is held.
   bool IsKeptBack(std::uint32_t index);
   // Releases the messages on the link that are no longer blocked by a held message.

@@ -363,7 +363,7 @@ void AnyWorld::TakeTimer(Node& node, std::uint32_t place) {
   if (!network.Arrive(event.index())) return false;
   if (!node.up) {
     parts_.observer->OnLost(envelope.name, Loss::kReceiverDown);
-    if (network.ordered()) network.Break(envelope.name.from, envelope.name.to, *parts_.observer);
+    if (network.ordered()) network.Break(envelope.name, now_, *parts_.observer, queue_);
     return false;
   }
   StepWithMessage(node, envelope);

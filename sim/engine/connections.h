@@ -17,6 +17,7 @@ class Connections {
   struct Link {
     std::vector<std::uint32_t> in_flight;  // oldest first; held messages come last
     Time last_arrival;                     // the latest scheduled arrival
+    bool is_open = false;                  // it has carried a message
 
     std::size_t PlaceOf(std::uint32_t message) const {
       return static_cast<std::size_t>(std::find(in_flight.begin(), in_flight.end(), message) -

@@ -109,7 +109,7 @@ AnyWorld::Did AnyWorld::DoNow(const DropMessage& command) {
   const auto index = network().Find(command.message);
   if (!index.has_value()) return Did::kNothing;
   observer().OnCommand(command, now_);
-  parts_.network->Lose(*index, observer());
+  parts_.network->Lose(*index, now_, observer(), queue_);
   return Did::kIt;
 }
 

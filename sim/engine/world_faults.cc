@@ -67,7 +67,7 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tea
   nodes().Crash(node.slot, loss, std::exchange(node.disk.unsynced, 0), tear);
   if (node.returns) calm_.DisturbUntil(node.returns_at);
   if (!node.returns && !node.id.is_client()) calm_.OnLoss(now_);
-  if (network().ordered()) parts_.network->LoseAllTo(node.id, *parts_.observer);
+  if (network().ordered()) parts_.network->LoseAllTo(node.id, now_, *parts_.observer, queue_);
   // Planned crashes that waited for a sync to finish do not apply to the next incarnation.
   std::erase_if(node.crashes, [&](const CrashPoint& planned) {
     return planned.settled && planned.step <= node.steps;

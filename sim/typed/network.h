@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/network.h"
 #include "stampede/sim/engine/any_network.h"
 
 namespace stampede {
@@ -18,6 +19,12 @@ class SimulatedNetwork : public AnyNetwork {
     AnyNetwork::Start(slots, types, options);
     bodies_.clear();
     body_count_ = 0;
+    if constexpr (kHearsOfBreaks<Message>) {
+      notice_type_ = static_cast<std::uint8_t>(Message(ConnectionBroke()).index());
+      post_notice_ = [](AnyNetwork& network, std::uint32_t place) {
+        static_cast<SimulatedNetwork&>(network).NewBody(place) = ConnectionBroke();
+      };
+    }
   }
 
   // The value of the message whose envelope has this `body`.
