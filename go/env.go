@@ -16,6 +16,7 @@ import (
 type step struct {
 	effects  []byte
 	now      int64
+	setBack  int64 // microseconds by which the wall clock of the node lags behind
 	verbose  bool
 	node     *Env   // that takes the step
 	checking bool   // an invariant, a draw or the model is asked instead
@@ -137,6 +138,15 @@ func (e *Env) Now() time.Time {
 	}
 	e.mustBeChecked("Now")
 	return timeOf(e.clock)
+}
+
+// WallClock is Now as a wall clock shows it: it steps back under the fault clock-set-back. Use it
+// wherever the real program sends, stores or compares what its wall clock says.
+func (e *Env) WallClock() time.Time {
+	if current.checking {
+		current.refuse("an invariant calls Env.WallClock, which only a step can read", "Call Now.")
+	}
+	return timeOf(current.now - current.setBack)
 }
 
 func timeOf(clock int64) time.Time { return time.UnixMicro(1_700_000_000e6 + clock).UTC() }

@@ -20,6 +20,7 @@ type input struct {
 	Run     int64   `json:"run"`
 	Node    int     `json:"node"`
 	Now     int64   `json:"now"`
+	SetBack int64   `json:"clock_set_back"`
 	Random  uint64  `json:"random"`
 	Verbose bool    `json:"verbose"`
 	From    int     `json:"from"`
@@ -141,7 +142,7 @@ func (s *server[N]) take(given *input) {
 }
 
 func (s *server[N]) step(given *input) {
-	current.now, current.verbose = given.Now, given.Verbose
+	current.now, current.setBack, current.verbose = given.Now, given.SetBack, given.Verbose
 	current.rand.Seed(int64(given.Random))
 	if given.Input == "start" {
 		s.start(given)

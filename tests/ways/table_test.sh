@@ -30,6 +30,7 @@ case $way in
     (cd "$here/go" && go build -buildvcs=false -o "$work/store" .) || exit 1
     hunt=("$3" hunt --node "$work/store")
     clean_runs=50
+    of_safety+=(trusts-wall-clock)
     ;;
   binary)
     command -v python3 >/dev/null || exit 77

@@ -22,6 +22,7 @@ var defects = []stampede.Defect{
 	{Name: "gives-up", What: "A change is forwarded for 55 timeouts, and then no more."},
 	{Name: "loses-zero", What: "A read takes the value 0 for none."},
 	{Name: "wraps", What: "All changes after the first 1,024 are lost."},
+	{Name: "trusts-wall-clock", What: "A change is lost if the wall clock shows less than before."},
 }
 
 const resend = 50 * time.Millisecond
@@ -63,6 +64,7 @@ type store struct {
 	changes   int
 	resends   int
 	changedAt time.Time
+	onWall    time.Time // the same, by the wall clock
 }
 
 func (s *store) OnStart(env *stampede.Env) {
@@ -209,10 +211,12 @@ func (s *store) commitIfAcknowledged(place int) {
 	if one := s.underWay[place]; len(one.acknowledged) == len(s.env.Peers) {
 		s.underWay = append(s.underWay[:place], s.underWay[place+1:]...)
 		s.env.CancelKeyedTimer("resend", one.Stamp)
-		if !s.env.IsPlanted("wraps") || one.Stamp.Number <= mostChanges {
+		wraps := s.env.IsPlanted("wraps") && one.Stamp.Number > mostChanges
+		looksOld := s.env.IsPlanted("trusts-wall-clock") && s.env.WallClock().Before(s.onWall)
+		if !wraps && !looksOld {
 			s.data[one.Key] = one.Value
 		}
-		s.changedAt, s.resends = s.env.Now(), 0
+		s.changedAt, s.onWall, s.resends = s.env.Now(), s.env.WallClock(), 0
 		s.finish(one.request, "")
 	}
 }
