@@ -168,7 +168,16 @@ bool CheckedRun::AdvanceBefore(Time end) {
 }
 
 void CheckedRun::Wait(Time end) {
-  if (!AdvanceBefore(end) && end == AnyWorld::kForever) HealOrEnd();
+  const Time begin = world_->now();
+  if (AdvanceBefore(end)) return;
+  if (end == AnyWorld::kForever) return HealOrEnd();
+  // The checks see a client's answer only in the next step. If none comes, and the driver gives an
+  // operation long after healing, that would get no time to be answered.
+  if (world_->healed() && !checks_->settled() && world_->latest_node().is_client() &&
+      world_->workload().AllDone() && (end - begin) * 4 > world_->settings().liveness_bound) {
+    checks_->CheckQuiet(*world_);
+    checks_->Disturb(end);
+  }
 }
 
 // A command may end the rest that the run had come to.
