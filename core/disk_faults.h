@@ -3,6 +3,7 @@
 #define STAMPEDE_CORE_DISK_FAULTS_H_
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -31,6 +32,21 @@ constexpr auto EnumNames(DiskLoss) {
                                           "corrupted", "killed", "garbled", "rotten",
                                           "misdirected"});
 }
+
+namespace internal {
+
+// The `tear` of a crash is a key for random draws, or else has this mark above a bit for each of
+// the first 32 unsynced writes, which says whether the crash keeps it.
+inline constexpr std::uint64_t kNamedTear = std::uint64_t{0x7EA2'7EA2} << 32;
+constexpr bool IsNamedTear(std::uint64_t tear) {
+  return tear >> 32 == kNamedTear >> 32;
+}
+// `write` counts from 0.
+constexpr bool TearNames(std::uint64_t tear, std::size_t write) {
+  return write < 32 && (tear >> write & 1) != 0;
+}
+
+}  // namespace internal
 
 // The faults that calls of files and sockets suffer during one step. Only hosted nodes make them.
 struct FileFaults {

@@ -8,22 +8,24 @@ stampede_library(replay
     driver/described_protocol.h driver/driver_history.h driver/history_source.h driver/new_protocol_driver.h
     driver/protocol_driver.h driver/protocol_registry.h driver/protocol_run.h driver/protocol_table.h
     driver/run_spec.h driver/setting_text.h driver/step_text.h driver/swarm_runs.h driver/typed_protocol_driver.h
-    internal/abridger.h internal/expander.h internal/promise_watch.h
+    internal/abridger.h internal/expander.h internal/promise_watch.h internal/unsynced_writes.h
     internal/json_difference.h internal/replayer.h internal/scenario_run.h internal/verdict.h
     records/cluster_records.h records/record_reader.h records/record_replay.h
     shrink/drops_as_cuts.h shrink/scenario_edits.h shrink/scenario_faults.h shrink/schedule_events.h
-    shrink/schedule_reducer.h shrink/shrink.h shrink/shrink_guard.h shrink/subsets.h shrink/walk_search.h
+    shrink/schedule_reducer.h shrink/shrink.h shrink/shrink_guard.h shrink/small_plans.h shrink/subsets.h
+    shrink/walk_search.h
   SOURCES
     compression.cc readable.cc recording.cc run_difference.cc run_recorder.cc same_finding.cc scenario_recorder.cc
     state_text.cc story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
     debug/by_hand.cc debug/debugger.cc debug/looking.cc debug/moving.cc debug/run_timeline.cc debug/stop_condition.cc
     driver/client_history_text.cc driver/described_protocol.cc driver/driver_history.cc driver/protocol_driver.cc
     driver/continued_runs.cc driver/protocol_registry.cc driver/protocol_run.cc driver/step_text.cc
-    internal/abridger.cc internal/expander.cc internal/promise_watch.cc
+    internal/abridger.cc internal/expander.cc internal/promise_watch.cc internal/unsynced_writes.cc
     internal/json_difference.cc internal/replayer.cc internal/verdict.cc
     records/cluster_records.cc records/record_reader.cc records/record_replay.cc
     shrink/drops_as_cuts.cc shrink/scenario_edits.cc shrink/scenario_faults.cc shrink/schedule_reducer.cc
-    shrink/shrink.cc shrink/shrink_guard.cc shrink/subsets.cc shrink/walk_search.cc shrink/without_nodes.cc
+    shrink/shrink.cc shrink/shrink_guard.cc shrink/small_plans.cc shrink/subsets.cc shrink/walk_search.cc
+    shrink/without_nodes.cc
   DEPENDS
     stampede::json stampede::sim stampede::scenarios stampede::invariants
   PRIVATE_DEPENDS

@@ -31,13 +31,23 @@ bool IsDelivery(const Step& step) {
          std::holds_alternative<InOrder>(step.trigger);
 }
 
+// Whether one step can list the messages of both.
+bool Joins(const Step& first, const Step& second) {
+  const auto is_copy = [](const Step& step) {
+    const auto* on = std::get_if<OnMessages>(&step.action);
+    return on != nullptr && on->verb == OnMessages::Verb::kDuplicate && on->by == Duration() &&
+           on->messages[0].IsName() && std::holds_alternative<InOrder>(step.trigger);
+  };
+  return (IsDelivery(first) && IsDelivery(second)) || (is_copy(first) && is_copy(second));
+}
+
 }  // namespace
 
 std::size_t CountRows(const Scenario& schedule) {
   const std::vector<Step>& steps = schedule.steps;
   std::size_t rows = 0;
   for (std::size_t i = 0; i < steps.size(); ++i)
-    rows += i > 0 && IsDelivery(steps[i]) && IsDelivery(steps[i - 1]) ? 0 : 1;
+    rows += i > 0 && Joins(steps[i - 1], steps[i]) ? 0 : 1;
   return rows;
 }
 
@@ -81,7 +91,7 @@ Scenario ReadableSchedule(Scenario schedule,
   }
   std::vector<Step> steps;
   for (Step& step : schedule.steps) {
-    if (!steps.empty() && IsDelivery(step) && IsDelivery(steps.back())) {
+    if (!steps.empty() && Joins(steps.back(), step)) {
       auto& messages = std::get<OnMessages>(steps.back().action).messages;
       const auto& more = std::get<OnMessages>(step.action).messages;
       messages.insert(messages.end(), more.begin(), more.end());

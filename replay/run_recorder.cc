@@ -31,7 +31,7 @@ RunRecorder::RunRecorder(const ProtocolDriver& protocol, const RunSpec& spec,
                          const RunOutputs& outputs, const TraceOrigin& origin, Also also)
     : outputs_(outputs), also_(std::move(also)) {
   if (outputs.trace != nullptr) {
-    trace_.emplace(*outputs.trace, protocol.vocabulary(), outputs.states);
+    trace_.emplace(*outputs.trace, protocol.vocabulary(), outputs.states, outputs.whole_values);
     TraceOrigin of_protocol = origin;
     of_protocol.behaviour = protocol.behaviour();
     trace_->Begin(spec, of_protocol);

@@ -88,31 +88,6 @@ std::optional<std::size_t> EndOfQuoted(std::string_view text, std::size_t begin)
   return std::nullopt;
 }
 
-// Data becomes "#", and a list of data one "#". Nodes stay "r#" and "c#".
-std::string WithoutData(std::string_view text) {
-  std::string plain;
-  for (std::size_t i = 0, end = 0; i < text.size(); i = end) {
-    const auto quoted = EndOfQuoted(text, i);
-    for (end = quoted.value_or(i + 1); !quoted && end < text.size(); ++end) {
-      if (!IsOfToken(text[i]) || !IsOfToken(text[end])) break;
-    }
-    const std::string_view word = text.substr(i, end - i);
-    if (!quoted && std::ranges::none_of(word, IsDigitChar)) {
-      plain += word;
-      continue;
-    }
-    const std::string mask = NodeId::Parse(word).has_value() ? std::string{word[0], '#'} : "#";
-    if (plain.ends_with(mask + ", ")) {
-      plain.resize(plain.size() - 2);
-    } else if (plain.ends_with(mask + " ")) {
-      plain.pop_back();
-    } else {
-      plain += mask;
-    }
-  }
-  return plain;
-}
-
 // The end of the first "NAME.EXTENSION:LINE" in the text.
 std::optional<std::size_t> EndOfPlace(std::string_view text) {
   for (std::size_t colon = text.find(':'); colon != text.npos; colon = text.find(':', colon + 1)) {
@@ -155,8 +130,50 @@ std::string PlaceIn(const std::vector<std::string>& details) {
 
 }  // namespace
 
+namespace internal {
+
+std::string WithoutData(std::string_view text) {
+  std::string plain;
+  for (std::size_t i = 0, end = 0; i < text.size(); i = end) {
+    const auto quoted = EndOfQuoted(text, i);
+    for (end = quoted.value_or(i + 1); !quoted && end < text.size(); ++end) {
+      if (!IsOfToken(text[i]) || !IsOfToken(text[end])) break;
+    }
+    const std::string_view word = text.substr(i, end - i);
+    if (!quoted && std::ranges::none_of(word, IsDigitChar)) {
+      plain += word;
+      continue;
+    }
+    const std::string mask = NodeId::Parse(word).has_value() ? std::string{word[0], '#'} : "#";
+    if (plain.ends_with(mask + ", ")) {
+      plain.resize(plain.size() - 2);
+    } else if (plain.ends_with(mask + " ")) {
+      plain.pop_back();
+    } else {
+      plain += mask;
+    }
+  }
+  return plain;
+}
+
+bool IsClaim(const Violation& violation) {
+  return violation.summary.starts_with("this does not hold at ") &&
+         violation.summary.ends_with(": " + violation.invariant);
+}
+
+std::string NameOfKind(const Violation& violation) {
+  return IsClaim(violation) ? WithoutData(violation.invariant) : violation.invariant;
+}
+
+std::string HeadlineOf(const Violation& violation) {
+  return IsClaim(violation) ? violation.summary : violation.invariant + ": " + violation.summary;
+}
+
+}  // namespace internal
+
 std::string SignatureOf(const Violation& violation) {
-  const std::string head = violation.invariant + ": ";
+  using internal::WithoutData;
+  const std::string head = internal::NameOfKind(violation) + ": ";
   const std::string_view summary = violation.summary;
   if (IsFatal(violation.invariant)) {
     // A failed check names its place first, and then its values.
@@ -228,7 +245,8 @@ std::string StorySignature(const ProtocolDriver& protocol, const scenario::Scena
   const RunOutcome outcome = (*run)->Finish();
   if (!outcome.violation.has_value()) return "";
   const Violation& violation = *outcome.violation;
-  std::string signature = violation.invariant + " at a " + RoleOf(violation.node, **run);
+  std::string signature =
+      internal::NameOfKind(violation) + " at a " + RoleOf(violation.node, **run);
   std::string_view before = " in ";
   for (const std::string& type : causes.TypesOf(violation.step, protocol.vocabulary())) {
     signature += std::string(before) + type;

@@ -9,6 +9,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "stampede/core/violation.h"
@@ -40,6 +41,18 @@ std::string StorySignature(const ProtocolDriver& protocol, const scenario::Scena
 // Twelve hexadecimal digits that name the group of `signature`.
 std::string GroupId(const std::string& signature);
 
+namespace internal {
+
+// Data becomes "#", and a list of data one "#". Nodes stay "r#" and "c#".
+std::string WithoutData(std::string_view text);
+// Whether it is a failed assertion, whose name is its claim.
+bool IsClaim(const Violation& violation);
+// The invariant's name. A claim may hold data, which differ between runs with one bug.
+std::string NameOfKind(const Violation& violation);
+// The invariant and the summary in one line.
+std::string HeadlineOf(const Violation& violation);
+
+}  // namespace internal
 }  // namespace stampede
 
 #endif  // STAMPEDE_REPLAY_SAME_FINDING_H_

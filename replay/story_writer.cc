@@ -46,6 +46,11 @@ std::string ShowFaults(const std::vector<TimedFault>& faults, const NodeSlots& s
   return text;
 }
 
+std::string ShowCrash(DiskLoss loss) {
+  return loss == DiskLoss::kUnsynced ? "crashes"
+                                     : "crashes, disk loss " + std::string(EnumName(loss));
+}
+
 }  // namespace
 
 void StoryWriter::Between(const std::string& at, const std::string& who,
@@ -53,6 +58,14 @@ void StoryWriter::Between(const std::string& at, const std::string& who,
   char head[64];
   std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", "", at.c_str(), who.c_str());
   line_(head + what);
+}
+
+void StoryWriter::OnStep(const StepView& step) {
+  if (with_steps_) line_(step.Show());
+  unsynced_.OnStep(step);
+  if (!step.crashed) return;
+  const std::string text = ShowCrash(loss_in_step_) + unsynced_.TellCrash(step.node, loss_in_step_);
+  Between(ShowMilliseconds(step.at), step.node.ToString(), text);
 }
 
 void StoryWriter::OnLost(const MessageName& name, Loss why) {
@@ -72,11 +85,9 @@ void StoryWriter::OnHeal(const FaultState& lasting) {
 
 void StoryWriter::OnCommand(const Command& command, Time now) {
   if (const auto* crash = std::get_if<CrashNode>(&command)) {
-    std::string text = "crashes";
-    if (crash->loss != DiskLoss::kUnsynced) {
-      text += ", disk loss " + std::string(EnumName(crash->loss));
-    }
+    std::string text = ShowCrash(crash->loss);
     if (crash->down != Duration()) text += ", restarts after " + ShowDuration(crash->down);
+    text += unsynced_.TellCrash(crash->node, crash->loss);
     Between(ShowMilliseconds(now), crash->node.ToString(), text);
   } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
     Between(ShowMilliseconds(now), upgrade->node.ToString(),

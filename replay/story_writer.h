@@ -6,13 +6,14 @@
 #include <string>
 #include <utility>
 
+#include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/sim/faults/fault_spans.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
 
 // Writes a line for each step (a restart is a step), each lost message with the reason, each crash
-// between steps, the start and end of each node or link fault, and healing.
+// with what it loses, the start and end of each node or link fault, and healing.
 class StoryWriter final : public RunObserver {
  public:
   using Line = std::function<void(const std::string& line)>;
@@ -21,9 +22,8 @@ class StoryWriter final : public RunObserver {
   StoryWriter(const Vocabulary& vocabulary, Duration window, Line line, bool with_steps = true)
       : vocabulary_(vocabulary), window_(window), line_(std::move(line)), with_steps_(with_steps) {}
 
-  void OnStep(const StepView& step) override {
-    if (with_steps_) line_(step.Show());
-  }
+  void OnStep(const StepView& step) override;
+  void OnCrash(const CrashPoint& crash) override { loss_in_step_ = crash.loss; }
   void OnLost(const MessageName& name, Loss why) override;
   void OnWindow(std::uint64_t window, const FaultState& faults) override;
   void OnHeal(const FaultState& lasting) override;
@@ -39,6 +39,8 @@ class StoryWriter final : public RunObserver {
   const Line line_;
   const bool with_steps_;
   FaultSpans faults_;
+  internal::UnsyncedWrites unsynced_;
+  DiskLoss loss_in_step_{};
 };
 
 }  // namespace stampede

@@ -90,6 +90,7 @@ class CommandWriter {
 void TraceWriter::Begin(const RunSpec& spec, const TraceOrigin& origin) {
   Json header = Json::object();
   header["stampede_trace"] = kTraceVersion;
+  if (whole_values_) header["whole_values"] = true;
   header["protocol"] = origin.protocol;
   header["behaviour"] = ToJson(Behaviour{kWorldBehaviour, origin.behaviour});
   header["strategy"] = origin.strategy;
@@ -114,12 +115,13 @@ void TraceWriter::OnStep(const StepView& step) {
     Write(JsonLine(Json{{"entropy", ShowInputName(step.cause.packed_name, vocabulary_)},
                         {"bits", ToJson(step.entropy)}}));
   }
-  if (const auto* text = dynamic_cast<const internal::StepText*>(step.text)) {
+  if (const auto* text = dynamic_cast<const internal::StepText*>(step.text);
+      text != nullptr && !whole_values_) {
     return Write(
         abridger_.Line(step, [&](internal::ValueWriter& out) { text->Write(step, states_, out); }));
   }
-  std::string line = step.TraceLine();  // of a Text that can give only the whole line
-  if (states_) {                        // as the object's last field
+  std::string line = step.TraceLine();
+  if (states_) {  // as the object's last field
     line.pop_back();
     line += ",\"state\":" + step.text->State() + "}";
   }

@@ -26,10 +26,11 @@ struct TraceOrigin {
 
 class TraceWriter final : public RunObserver {
  public:
-  // With `states`, each step's line holds its node's state after the step. REQUIRES: `out` outlives
-  // this.
-  TraceWriter(std::ostream& out, const Vocabulary& vocabulary, bool states)
-      : out_(out), vocabulary_(vocabulary), states_(states) {}
+  // With `states`, each step's line holds its node's state after the step. With `whole_values`, no
+  // value is abridged. REQUIRES: `out` outlives this.
+  TraceWriter(std::ostream& out, const Vocabulary& vocabulary, bool states,
+              bool whole_values = false)
+      : out_(out), vocabulary_(vocabulary), states_(states), whole_values_(whole_values) {}
 
   void Begin(const RunSpec& spec, const TraceOrigin& origin);
   void End(const RunOutcome& outcome);
@@ -49,6 +50,7 @@ class TraceWriter final : public RunObserver {
   std::ostream& out_;
   const Vocabulary vocabulary_;
   const bool states_;
+  const bool whole_values_;
   std::uint64_t step_ = 0;
   std::uint64_t window_ = 0;
   std::uint64_t entropy_salt_ = 0;

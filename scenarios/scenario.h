@@ -106,6 +106,8 @@ struct Resume {
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(Resume, nodes)
 };
+// As Crash::effects: more than any step has.
+inline constexpr std::uint32_t kAllEffects = 65'535;
 // Crashes a node in the step that `input` causes or, without an input, between two steps.
 struct Crash {
   NodeId node;

@@ -56,10 +56,18 @@ class ActionWriter {
     json_["crash"] = action.node.ToString();
     if (action.input.has_value()) {
       json_["in"] = ShowInputName(*action.input, vocabulary_);
-      json_["effects"] = action.effects;
+      if (action.effects > 0)
+        json_["effects"] = action.effects < kAllEffects ? Json(action.effects) : Json("all");
     }
     if (action.loss != DiskLoss::kUnsynced) json_["loss"] = ToJson(action.loss);
-    if (action.tear != 0) json_["tear"] = ToJson(action.tear);
+    if (internal::IsNamedTear(action.tear)) {
+      Json& kept = json_["tear"] = Json::array();
+      for (std::size_t write = 0; write < 32; ++write) {
+        if (internal::TearNames(action.tear, write)) kept.push_back(write + 1);
+      }
+    } else if (action.tear != 0) {
+      json_["tear"] = ToJson(action.tear);
+    }
     For(action.span);
   }
   void operator()(const Entropy& action) {

@@ -75,7 +75,9 @@ class RunControl {
   virtual ClusterLayout layout() const { return {{}, {}, slots().replicas}; }
   // The node's state as JSON.
   virtual std::string StateOf(NodeId node) const = 0;
-  // The same, for a writer that picks some of it; and the input of the latest step.
+  // What a restart of the node would find if no further write reached its disk, as JSON.
+  virtual std::string DiskOf(NodeId) const { return "null"; }
+  // Its state, for a writer that picks some of it; and the input of the latest step.
   virtual void WriteState(NodeId node, internal::ValueWriter& out) const = 0;
   virtual void WriteInput(internal::ValueWriter& out) const = 0;
   // A message of this type with its default values, if it has such.
@@ -183,6 +185,8 @@ struct StepView {
     virtual std::string State() const = 0;                 // of the node, after the step: JSON
     // Mix() of the fingerprints of the input and of the effects. Other steps do not change it.
     virtual std::uint64_t Digest() const { return 0; }
+    // Whether the node has a file system, which logs its own writes, syncs and losses.
+    virtual bool has_files() const { return false; }
   };
   const Text* text = nullptr;
   LocalTime local;  // the time on the node's own clock

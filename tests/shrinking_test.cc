@@ -23,9 +23,9 @@ class Diary {
  public:
   static constexpr auto kName = "diary";
   static constexpr auto kMessages = Names("Unused");
-  enum class Defect { kNone, kNoSync, kIgnoresErrors, kBoth, kThrows };
+  enum class Defect { kNone, kNoSync, kIgnoresErrors, kBoth, kThrows, kCounts };
   friend constexpr auto EnumNames(Defect) {
-    return Names("none", "no-sync", "ignores-errors", "both", "throws");
+    return Names("none", "no-sync", "ignores-errors", "both", "throws", "counts");
   }
 
   explicit Diary(hosted::Env& env) : env_(env), files_(env.file_system()) {
@@ -51,6 +51,8 @@ class Diary {
       while (key.size() < 6) key += static_cast<char>('a' + env_.Random() % 26);
       throw std::out_of_range("no page " + key + " among " + std::to_string(env_.Random() % 99));
     }
+    if (env_.IsPlanted(Defect::kCounts))
+      return env_.Fail("page " + std::to_string(env_.Random() % 99) + " is the first");
     if (files_.Write("page", 0, "text").value_or(0) != 4) return;
     const auto finish = [this] {
       if (files_.Write("finished", 0, "!").ok()) files_.SyncFolder("", [] {});
@@ -108,7 +110,10 @@ std::map<std::string, double> FaultsInFile(const Json& scenario) {
   std::map<std::string, double> faults;
   for (const Json& step : scenario["steps"]) {
     for (const auto& [key, value] : step.items()) {
-      if (no_faults.contains(key)) continue;
+      // A schedule orders the ends of syncs as it orders messages.
+      const bool is_of_sync =
+          key == "sync" || (key == "hold" && value.dump().starts_with("\"sync"));
+      if (no_faults.contains(key) || is_of_sync) continue;
       const bool has_amount = step.contains("by") && key != "duplicate";
       double amount = has_amount ? MicrosecondsIn(step["by"]) : 1;
       if (key == "clock-drift") amount = std::abs(step["rate"].get<double>() - 1e6);
@@ -254,6 +259,36 @@ TEST(Kinds, KeysInAMessageMakeNoKinds) {
       "--no-shrink");
   ASSERT_EQ(findings.size(), 1u);
   EXPECT_EQ(findings[0]["count"], 12);
+}
+
+TEST(Kinds, NumbersInAClaimMakeNoKinds) {
+  const auto findings = FindingsOf(
+      "diary --replicas 1 --seed 1 --runs 12 --keep-going --defect counts --faults none");
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0]["count"], 12);
+  const Json& scenario = findings[0]["scenario"];
+  const std::string title = scenario["title"];
+  EXPECT_EQ(title.find("is the first"), title.rfind("is the first"));
+  const std::string file = NewFolder() + "/counts.json";
+  std::ofstream(file) << scenario;
+  EXPECT_EQ(Stampede("run " + file, ShippedAndDiary()).code, 0);
+}
+
+// The page's name, its text, the note's name and its text are the four writes.
+TEST(Tear, KeepsTheWritesThatItNames) {
+  const std::string file = NewFolder() + "/tear.json";
+  const auto run = [&](const std::string& kept) {
+    std::ofstream(file) << R"({"protocol": "diary", "defect": "no-sync", "disk_latency": "2ms",
+        "cluster": {"replicas": 1, "clients": 0}, "expect": "pass",
+        "steps": [{"at": "6ms", "crash": "r0", "for": "1ms", "tear": )"
+                        << kept << R"(}, {"run": "9ms"}]})";
+    return Stampede("run " + file, ShippedAndDiary()).code;
+  };
+  for (const char* harmless : {"[]", "[1, 2]", "[1, 2, 3]", "[1, 4]"})
+    EXPECT_EQ(run(harmless), 0) << harmless;
+  for (const char* harmful : {"[3]", "[1, 3, 4]"}) EXPECT_EQ(run(harmful), 1) << harmful;
+  for (const char* wrong : {"[0]", "[33]", R"(["1"])", R"([1], "loss": "nothing")"})
+    EXPECT_EQ(run(wrong), 2) << wrong;
 }
 
 // An earlier version left the faults out of the signature, whose hash names the entry.

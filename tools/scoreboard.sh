@@ -9,7 +9,8 @@ program=$1
 shift
 kept=$(dirname "$program")
 tables=$(mktemp)
-trap 'rm -f "$tables"' EXIT
+lengths=$(mktemp)
+trap 'rm -f "$tables" "$lengths"' EXIT
 
 # The defects of the protocol $2 in the program $1, with commas, without the harmless and the hard ones.
 defects_of() {
@@ -31,6 +32,13 @@ table() {
     --format markdown -o "$kept/scoreboard-$protocol.json"
 }
 
+# lengths PROGRAM PROTOCOL [options]
+lengths() {
+  command=$1 protocol=$2
+  shift 2
+  tools/scenario_lengths.sh "$command" "$protocol" "$(defects_of "$command" "$protocol")" "$@"
+}
+
 # An example is a project of its own, and is built as a user would: against the installed tree.
 build=$(cd "$kept/../.." && pwd)
 cmake --build "$build/release" -j "$(nproc)" --target stampede_installed
@@ -47,4 +55,15 @@ done
   # Raft's defects are planted in one group. An event costs four times as much here, so the cap is lower.
   table "$build/shards/shards" shards 5000000 --set=defect_in=shard1 "$@"
 } >"$tables"
+{
+  for shipped in vsr abd raft; do lengths "$program" "$shipped"; done
+  lengths "$build/paxos/paxos" paxos
+  lengths "$build/shards/shards" shards --set=defect_in=shard1
+} | sort -n >"$lengths"
+median=$(awk '{ steps[NR] = $1 } END { print steps[int(NR / 2) + 1] }' "$lengths")
+{
+  printf '\n## Shrunk scenarios\n\nOf %s findings, the median scenario has %s steps. ' "$(wc -l <"$lengths")" "$median"
+  tail -n 1 "$lengths" | awk '{ print "The longest has " $1 ", for `" $3 "` of " $2 "." }'
+} >>"$tables"
 cat "$tables" >"${SCOREBOARD_DOC:-tools/bench/scoreboard.md}"
+[ "$median" -le 10 ] || { echo "The median scenario has more than 10 steps." >&2; exit 1; }

@@ -108,7 +108,10 @@ class Asker {
                            " is no answer: " + std::string(result.status().message()));
       return out_.Assert(false, "the client prints one answer for each request");
     }
-    Node::Tell(out_, self_.operation.ToString() + ": " + result->ToString());
+    const NodeId server =
+        self_.final_reads.open.has_value() ? self_.final_reads.open->node : self_.asked;
+    Node::Tell(out_, self_.operation.ToString() + ": " + result->ToString() + " (asked " +
+                         ThePlan().servers[server.index()].host + ")");
     if (self_.final_reads.open.has_value()) {
       self_.final_reads.End(Binaries::Harness().kind, settings_.servers, *result);
       ReadOn();

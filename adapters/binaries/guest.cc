@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <fstream>
 #include <linux/futex.h>
 #include <sched.h>
 #include <string>
@@ -227,7 +228,23 @@ void Guest::AwaitTurn() {
     siginfo_t ended{};
     is_gone_ = waitid(P_PID, static_cast<id_t>(id_), &ended, WEXITED | WNOHANG | WNOWAIT) != 0 ||
                ended.si_pid != 0;
+    if (!is_gone_ && on_long_turn) Sample();
   }
+}
+
+// Of a stopped process that is in no call, /proc/PID/syscall has "-1 STACK INSTRUCTION": proc(5).
+void Guest::Sample() {
+  kill(id_, SIGSTOP);
+  for (int tries = 0; tries < 100; ++tries, usleep(2'000)) {
+    std::ifstream file("/proc/" + std::to_string(id_) + "/syscall");
+    int call = 0;
+    Address stack = 0;
+    Address instruction = 0;
+    if (!(file >> call >> std::hex >> stack >> instruction)) continue;
+    if (call == -1) on_long_turn(instruction, stack);
+    break;
+  }
+  kill(id_, SIGCONT);
 }
 
 // NOLINTBEGIN(performance-no-int-to-ptr)

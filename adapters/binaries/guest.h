@@ -3,6 +3,7 @@
 #define STAMPEDE_BINARIES_GUEST_H_
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <memory>
 #include <span>
@@ -56,6 +57,9 @@ class Guest {
   // Makes one of those two. `call` has its number and its arguments.
   std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
 
+  // If set, it gets the instruction and the stack of a thread that computes for long.
+  std::function<void(Address instruction, Address stack)> on_long_turn;
+
   // These return how many bytes there were before the first bad address.
   std::size_t Read(Address from, std::span<char> bytes) const;
   std::size_t Write(Address to, std::string_view bytes) const;
@@ -69,6 +73,7 @@ class Guest {
   Guest(Stage& stage, int slot, pid_t id);
   std::int64_t Give(Order order, std::initializer_list<std::int64_t> call = {});
   void AwaitTurn();
+  void Sample();
   void FollowCore();
 
   Stage& stage_;

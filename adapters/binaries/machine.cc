@@ -11,7 +11,10 @@
 #include <utility>
 
 #include "stampede/binaries/marshal.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/run_position.h"
+#include "stampede/hunt/process/helpers.h"
 #include "stampede/posix/internal/open_file.h"
 
 namespace stampede::binaries {
@@ -101,6 +104,10 @@ const char* Machine::latest_call() const {
 
 void Machine::OnLine(const std::string& line) {
   settings_.on_line(line);
+  if (internal::StepThatHangs() == 0) return;
+  constexpr std::size_t kLastLines = 5;
+  if (last_lines_.size() == kLastLines) last_lines_.erase(last_lines_.begin());
+  last_lines_.push_back(internal::AsAscii(internal::Clipped(line, 200)));
 }
 
 std::uint64_t Machine::Random() {
@@ -305,6 +312,11 @@ void Machine::ReleaseRobustLocks(const Thread& owner) {
 void Machine::RunProgram() {
   // While it loads, a program that must not see the clock yields at its first look.
   clocks_.looks = is_loading_ && clocks_.wall_ahead == 0 ? 0 : kLooksAtAClock;
+  if (const std::uint64_t step = internal::StepThatHangs(); step != 0) {
+    guest().on_long_turn = nullptr;
+    if (step == CurrentRunPosition().step)
+      guest().on_long_turn = std::bind_front(&Machine::TellWhereItHangs, this);
+  }
   do {
     thread_->context.trap =
         guest().Run(thread_->context.registers, clocks_, !task().program.mapped_files.empty());

@@ -126,7 +126,8 @@ class Machine final : public posix::internal::Process {
   void DeliverSignals(bool restarts);
   bool EnterHandler(const siginfo_t& info, const Action& action, Signals blocked);
   void JudgeEndOfChild(int signal, const siginfo_t& info);
-  void TellBacktrace();
+  std::vector<std::string> Backtrace(Address instruction, Address stack);
+  void TellWhereItHangs(Address instruction, Address stack);
 
   // start.cc
   struct Loaded;
@@ -150,6 +151,7 @@ class Machine final : public posix::internal::Process {
   std::uint64_t draws_ = 0;  // while it loads
   std::int64_t latest_number_ = -1;
   std::uint64_t digest_ = 0;
+  std::vector<std::string> last_lines_;  // kept only for TellWhereItHangs()
 };
 
 }  // namespace stampede::binaries

@@ -1,9 +1,11 @@
 // How signals reach threads: signal(7). A handler gets the frame that Linux builds on x86-64.
 #include <algorithm>
+#include <cstdio>
 #include <cstring>
 
 #include "stampede/binaries/machine.h"
 #include "stampede/binaries/marshal.h"
+#include "stampede/hunt/process/helpers.h"
 
 namespace stampede::binaries {
 namespace {
@@ -141,7 +143,10 @@ void Machine::DeliverSignals(bool restarts) {
         std::exchange(self.blocked_afterwards, std::nullopt).value_or(self.context.blocked);
     if (action.handler == Action::kDefault || !EnterHandler(*info, action, blocked)) {
       const int cause = action.handler == Action::kDefault ? signal : SIGSEGV;
-      if (IsCrash(cause) && env().Logs()) TellBacktrace();
+      if (IsCrash(cause) && env().Logs()) {
+        for (const std::string& frame : Backtrace(self.general(REG_RIP), self.general(REG_RSP)))
+          env().Log("{}", frame);
+      }
       if (task().id != id) JudgeEndOfChild(cause, *info);
       EndTask(task(), cause);
     }
@@ -211,18 +216,18 @@ void Machine::ReturnFromHandler() {
 
 // Most binaries keep no frame pointers. So this takes each word of the stack that points behind a
 // call, as the kernel does in its own reports. Some of those are left from earlier calls.
-void Machine::TellBacktrace() {
-  constexpr int kMostFrames = 16;
+std::vector<std::string> Machine::Backtrace(Address instruction, Address stack) {
+  constexpr std::size_t kMostFrames = 16;
   std::vector<Address> words(4'096, 0);
-  words[0] = thread_->general(REG_RIP);
+  words[0] = instruction;
   for (std::size_t i = 1; i < words.size(); ++i) {
-    if (guest().Read(thread_->general(REG_RSP) + (i - 1) * sizeof(Address),
+    if (guest().Read(stack + (i - 1) * sizeof(Address),
                      {reinterpret_cast<char*>(&words[i]), sizeof(Address)}) == 0)
       break;
   }
   const std::vector<Mapping>& mappings = task().program.mappings;
-  int frames = 0;
-  for (std::size_t i = 0; i < words.size() && frames < kMostFrames; ++i) {
+  std::vector<std::string> frames;
+  for (std::size_t i = 0; i < words.size() && frames.size() < kMostFrames; ++i) {
     const auto holds = [&](const Mapping& one) {
       return one.begin <= words[i] && words[i] < one.end;
     };
@@ -233,9 +238,21 @@ void Machine::TellBacktrace() {
     if (Executable file;
         (i == 0 || EndsWithCall(code)) && OpenExecutable(mapping->path, file) == 0) {
       const std::uint64_t offset = words[i] - (i == 0 ? 0 : 1) - mapping->begin + mapping->offset;
-      env().Log("#{} {} in {}", frames++, SymbolAt(*file.file, offset), mapping->path);
+      frames.push_back("#" + std::to_string(frames.size()) + " " + SymbolAt(*file.file, offset) +
+                       " in " + mapping->path);
     }
   }
+  return frames;
+}
+
+void Machine::TellWhereItHangs(Address instruction, Address stack) {
+  constexpr std::size_t kMostFrames = 8;
+  std::string text(internal::kHangReport);
+  const std::vector<std::string> frames = Backtrace(instruction, stack);
+  for (const std::string& frame : std::span(frames).first(std::min(frames.size(), kMostFrames)))
+    text += frame + "\n";
+  for (const std::string& line : last_lines_) text += "it printed: " + line + "\n";
+  std::fputs(text.c_str(), stderr);
 }
 
 }  // namespace stampede::binaries

@@ -3,11 +3,13 @@
 #include <cstdlib>
 #include <fstream>
 #include <regex>
+#include <sstream>
 #include <string>
 #include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "stampede/core/json.h"
 #include "stampede/invariants/invariant.h"
 #include "tests/command.h"
 #include "tests/paths.h"
@@ -22,9 +24,22 @@ std::string PartOf(const std::string& text, const std::string& from, const std::
   return end == std::string::npos ? "" : text.substr(begin, end + to.size() - begin);
 }
 
-// On a busy machine the usual --shrink-for would cut shrinking short, and so change the text.
 Result HuntOfDefect(const std::string& words) {
-  return Stampede("hunt --seed 1 --jobs 1 --runs 100000 --shrink-for 600s " + words);
+  return Stampede("hunt --seed 1 --jobs 1 --runs 100000 " + words);
+}
+
+// The lines that a terminal of 120 columns needs for the text.
+std::size_t RowsOnTerminal(const std::string& text) {
+  std::size_t rows = 0;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);)
+    rows += (line.size() + 119) / 120 + line.empty();
+  return rows;
+}
+
+Json ScenarioOfDefect(const std::string& words) {
+  const std::string out = HuntOfDefect(words + " --format json").out;
+  return (*ParseJson(out.substr(0, out.find('\n'))))["finding"]["scenario"];
 }
 
 class PastedScenarioTest : public testing::TestWithParam<const char*> {};
@@ -38,16 +53,21 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
   for (std::size_t i = 0; i < defects.size(); i += all || defects.size() < 10 ? 1 : 9) {
     if (defects[i].invariant.empty()) continue;
     const std::string defect(defects[i].name);
-    const Result hunt = Stampede("hunt --seed 1 " + protocol + " --defect " + defect +
-                                 (all ? " --runs 1000000" : " --runs 300 --shrink-runs 1000"));
+    const std::string words = "hunt --seed 1 " + protocol + " --defect " + defect +
+                              (all ? " --runs 1000000" : " --runs 300 --shrink-runs 1000");
+    Result hunt = Stampede(words);
     if (hunt.code == 0) continue;
     ++pasted;
+    EXPECT_LE(RowsOnTerminal(hunt.out), 60u) << hunt.out;
+    if (hunt.out.find(" more lines\n") != std::string::npos) hunt = Stampede(words + " --whole");
     const std::string scenario = PartOf(hunt.out, "\n    {\n", "\n    }\n");
     std::ofstream(file) << scenario;
     EXPECT_EQ(Stampede("run " + file).code, 0) << defect << scenario;
     Stampede("run " + file + " --trace " + file + "l");
     const std::string head = PartOf(hunt.out, "VIOLATION", "of virtual time\n");
-    EXPECT_THAT(Stampede("replay " + file + "l").out, testing::HasSubstr(head)) << defect;
+    EXPECT_THAT(Stampede("replay " + file + "l").out + Stampede("replay --whole " + file + "l").out,
+                testing::HasSubstr(head))
+        << defect;
     EXPECT_NE(head, "") << defect;
   }
   EXPECT_GE(pasted, 3);
@@ -74,7 +94,7 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
 }
 
 TEST(FindingText, ReachesBackToTheCauseAndShowsWhatChanged) {
-  const std::string steps = PartOf(HuntOfDefect("--defect stale-read --strategy swarm").out,
+  const std::string steps = PartOf(HuntOfDefect("--defect stale-read --strategy swarm --whole").out,
                                    "Steps that led", "Replay it");
   EXPECT_THAT(steps, testing::HasSubstr("view started by its primary"));
   EXPECT_THAT(steps, testing::HasSubstr("view: 0 -> 1"));
@@ -87,14 +107,64 @@ TEST(FindingText, OfProgressNamesOperationFaultsAndPromise) {
   const std::string out = HuntOfDefect("raft --defect compares-term-and-index-apart").out;
   EXPECT_THAT(out, testing::ContainsRegex("c[0-9] waits for the answer to \"[a-z]"));
   EXPECT_THAT(out, testing::HasSubstr("these faults last: "));
+  const std::string loop = PartOf(out, "These steps repeat", "Replay it");
+  EXPECT_THAT(loop, testing::ContainsRegex("RequestVote#[0-9]{4}[^\n]*\n?[^\n]* times\\)"));
+  EXPECT_LE(RowsOnTerminal(out), 60u);
   EXPECT_THAT(out, testing::ContainsRegex("promises that \\{r[^\n]*CanProgress"));
 }
 
 TEST(FindingText, SaysShortestOnlyWhereShrinkingEnded) {
-  EXPECT_THAT(HuntOfDefect("--defect stale-read").out, testing::HasSubstr("The shortest scenario"));
+  EXPECT_THAT(HuntOfDefect("--defect stale-read").out, testing::HasSubstr("the shortest found"));
   const std::string cut = HuntOfDefect("--defect stale-read --shrink-runs 5").out;
   EXPECT_THAT(cut, testing::HasSubstr("shrinking stopped at its limit"));
   EXPECT_THAT(cut, testing::Not(testing::HasSubstr("shortest")));
+}
+
+TEST(FindingText, SaysWhereTheRestIs) {
+  const std::string hunt = "abd --defect phases-confused";
+  const std::string whole = HuntOfDefect(hunt + " --whole").out;
+  ASSERT_GT(RowsOnTerminal(whole), 60u);
+  EXPECT_THAT(HuntOfDefect(hunt).out, testing::HasSubstr("Cut to fit:  --whole prints the rest\n"));
+  const std::string kept = HuntOfDefect(hunt + " --out " + NewFolder() + "/hunt").out;
+  EXPECT_LE(RowsOnTerminal(kept), 60u);
+  std::smatch file;
+  ASSERT_TRUE(std::regex_search(kept, file, std::regex("the rest is in (.*)\n")));
+  EXPECT_THAT(TextOf(file[1].str()),
+              testing::HasSubstr(PartOf(whole.substr(whole.find("Steps that")), "Steps", "\n\n")));
+}
+
+TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
+  const std::string out = HuntOfDefect("raft --defect answers-vote-before-it-is-durable").out;
+  std::smatch lost;
+  ASSERT_TRUE(
+      std::regex_search(out, lost, std::regex("crashes.* loses the writes of step ([0-9]+)")))
+      << out;
+  EXPECT_THAT(
+      out, testing::ContainsRegex("\n +" + lost[1].str() + " [^\n]*\n?[^\n]*writes[ \n]+\\(term"));
+}
+
+TEST(ShrunkScenario, HoldsASyncThatMustBeUnderWay) {
+  const Json scenario = ScenarioOfDefect("raft --defect acknowledges-before-write");
+  EXPECT_EQ(scenario["timers"], "manual");
+  EXPECT_LE(scenario["steps"].size(), 4u);
+  EXPECT_THAT(scenario["steps"].dump(), testing::HasSubstr(R"({"hold":"sync r)"));
+}
+
+// The run that the hunt finds first keeps 45 steps.
+TEST(ShrunkScenario, ComesFromAnotherRunIfTheFirstStaysLong) {
+  EXPECT_LE(ScenarioOfDefect("raft --defect reads-without-quorum")["steps"].size(), 20u);
+}
+
+TEST(WholeTrace, HasNoReferencesAndTheValuesOfTheAbridgedOne) {
+  const std::string folder = NewFolder();
+  const std::string run = "replay 5 --protocol raft --states --trace " + folder;
+  Stampede(run + "/abridged.jsonl");
+  ASSERT_THAT(TextOf(folder + "/abridged.jsonl"), testing::HasSubstr("$kept"));
+  Stampede("replay " + folder + "/abridged.jsonl --whole --states --trace " + folder +
+           "/whole.jsonl");
+  EXPECT_THAT(TextOf(folder + "/whole.jsonl"), testing::Not(testing::HasSubstr("$kept")));
+  EXPECT_EQ(Stampede("diff " + folder + "/abridged.jsonl " + folder + "/whole.jsonl").code, 0);
+  EXPECT_EQ(Stampede("replay " + folder + "/whole.jsonl").code, 0);
 }
 
 TEST(FindingText, ANodeThatContradictsItselfIsNotTwoNodes) {

@@ -29,8 +29,9 @@ TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
   EXPECT_THAT(counted.out, testing::ContainsRegex("view change started +never"));
   EXPECT_THAT(counted.out, HasSubstr("% of runs"));
   const Result brief = Stampede("hunt abd --runs 1 --seed 1 --events 1");
-  EXPECT_THAT(brief.out, testing::ContainsRegex("Came up: [0-9]+ of 8 marks, [0-9]+ of 4 types of "
-                                                "messages, [0-9]+ of 27 kinds of faults"));
+  EXPECT_THAT(Stampede("hunt abd --runs 1 --seed 1 --events 1 --coverage").out,
+              testing::ContainsRegex("Came up: [0-9]+ of 8 marks, [0-9]+ of 4 types of "
+                                     "messages, [0-9]+ of 27 kinds of faults"));
   EXPECT_THAT(brief.out, testing::ContainsRegex("Never came up: .*client restarted"));
   EXPECT_THAT(brief.out, testing::Not(HasSubstr("% of runs")));
 }
@@ -124,7 +125,7 @@ TEST(HuntCommand, AFindingCanBeReplayedByItsSeedAndByItsTrace) {
   const Result hunt = Stampede("hunt --defect start-view-keeps-tail --seed 4 --out " + folder);
   EXPECT_EQ(hunt.code, 1);
   EXPECT_THAT(hunt.out, HasSubstr("VIOLATION log-match"));
-  EXPECT_THAT(hunt.out, HasSubstr("The shortest scenario that fails like this:"));
+  EXPECT_THAT(hunt.out, HasSubstr("A scenario that fails like this (the shortest found):"));
   const std::string marker = "Replay it:   stampede ";
   const std::size_t at = hunt.out.find(marker);
   ASSERT_NE(at, std::string::npos);

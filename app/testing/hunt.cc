@@ -97,8 +97,10 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   }
   FindingReportOptions reporting;
   reporting.folder = options.folder;
-  if (options.shrink_for.count() > 0)
-    reporting.shrink = ShrinkLimits{.time = options.shrink_for, .choices = options.choices};
+  if (options.shrink_for.count() > 0) {
+    reporting.shrink = ShrinkLimits{.choices = options.choices};
+    if (options.shrink_for != HuntOptions().shrink_for) reporting.shrink->time = options.shrink_for;
+  }
   reporting.replay_command = options.replay_command;
   if (!reporting.replay_command) {
     reporting.replay_command = [](std::uint64_t run_seed) {

@@ -34,8 +34,9 @@ struct HuntOptions {
   RunChoices choices = {};                             // sizes of the group, defect, settings ...
   unsigned jobs = 1;                                   // child processes; 0: one for each core
   bool keep_going = false;                             // do not stop at the first violation
-  // Time limit for shrinking one finding of each signature; 0: do not shrink.
-  std::chrono::milliseconds shrink_for = std::chrono::seconds(20);
+  // Time limit for shrinking one finding of each signature; 0: do not shrink. By default the
+  // limit is a number of events, so that a busy machine gives the same scenario.
+  std::chrono::milliseconds shrink_for = std::chrono::milliseconds::max();
   std::string folder = {};  // for traces and scenarios of findings; empty: none are written
   // Execute only the run with this run seed, as `replay` does.
   std::optional<std::uint64_t> only_run = {};

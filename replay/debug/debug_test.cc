@@ -41,6 +41,18 @@ const ProtocolDriver& VsrProtocol() {
   return driver;
 }
 
+TEST(Debugger, ShowsADiskAndWhatIsNotSyncedYet) {
+  const std::string file = NewFolder() + "/held.json";
+  std::ofstream(file) << R"({"protocol": "raft", "network": {"delivery": "manual"},
+      "timers": "manual", "steps": [{"hold": "sync r1"}, {"deliver": "AppendEntries r0->r1"},
+                                    {"release": "sync r1"}], "expect": "pass"})";
+  const std::string out =
+      Debug(file, "until message AppendEntries r0->r1\ndisk r1.log.size\nrun\ndisk r1.log.size\n")
+          .out;
+  EXPECT_THAT(out,
+              testing::ContainsRegex(":\n0\nnot synced: the writes of step [0-9]+\n.*:\n1\n$"));
+}
+
 // --- The run of a seed ---------------------------------------------------------------------------
 
 class DebuggedSeed : public testing::TestWithParam<std::uint64_t> {

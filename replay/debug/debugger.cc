@@ -41,6 +41,8 @@ std::span<const Debugger::CommandInfo> Debugger::Commands() {
        &Debugger::DoWhy},
       {"state", "NODE[.FIELD]", "the state of a node, or a part of it", Offers::kNodes,
        &Debugger::DoState},
+      {"disk", "NODE[.FIELD]", "what is synced on the disk of a node, and what is not",
+       Offers::kNodes, &Debugger::DoDisk},
       {"diff", "[NODE]", "what the last step changed; of a node, what its last one did",
        Offers::kNodes, &Debugger::DoDiff},
       {"invariants", "", "what the invariants keep of the run, such as what is decided",

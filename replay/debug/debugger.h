@@ -102,6 +102,7 @@ class Debugger {
   Answer DoShow(const std::string& arguments);
   Answer DoWhy(const std::string& arguments);
   Answer DoState(const std::string& arguments);
+  Answer DoDisk(const std::string& arguments);
   Answer DoDiff(const std::string& arguments);
   Answer DoInvariants(const std::string& arguments);
   Answer DoFlight(const std::string& arguments);

@@ -5,6 +5,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/replay/debug/debugger.h"
 #include "stampede/replay/internal/replayer.h"
+#include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/state_text.h"
 
 namespace stampede {
@@ -177,6 +178,23 @@ Debugger::Answer Debugger::DoState(const std::string& arguments) {
   const auto shown = ShowState(state, path);
   if (!shown.ok()) return shown.status();
   return arguments + " after " + StepName(position()) + ":\n" + *shown;
+}
+
+Debugger::Answer Debugger::DoDisk(const std::string& arguments) {
+  const std::size_t dot = std::min(arguments.find('.'), arguments.size());
+  const auto node = ParseNode(arguments.substr(0, dot));
+  if (!node.ok()) return node.status();
+  const auto shown =
+      ShowState(here_.run->DiskOf(*node), dot < arguments.size() ? arguments.substr(dot + 1) : "");
+  if (!shown.ok()) return shown.status();
+  internal::UnsyncedWrites unsynced;
+  RunTimeline::Point point = timeline_.At(0);
+  point.run->Observe(&unsynced);
+  while (point.step() < position() && timeline_.Step(point)) {
+  }
+  const std::string waiting = here_.run->IsUp(*node) ? unsynced.Show(*node) : "";
+  return "the disk of " + arguments + " after " + StepName(position()) + ":\n" + *shown +
+         (waiting.empty() ? "" : "not synced: " + waiting + "\n");
 }
 
 Debugger::Answer Debugger::DoDiff(const std::string& arguments) {

@@ -103,6 +103,9 @@ class ProtocolValues final : public AnyValues {
     node.is_client() ? WriteValue(out, Nodes::Of(nodes).clients()[node.index()])
                      : WriteValue(out, Nodes::Of(nodes).replicas()[node.index()]);
   }
+  void WriteDisk(const AnyNodes& nodes, NodeId node, ValueWriter& out) const override {
+    WriteValue(out, Nodes::Of(nodes).disk(node));
+  }
 
   void WriteExample(std::size_t type, ValueWriter& out) const override {
     WriteExampleAmong(static_cast<typename P::Message*>(nullptr), type, out);

@@ -92,6 +92,7 @@ struct RunOutputs {
   WholeRunObserver* observer = nullptr;
   // Like `story`, but without the lines of steps, which take most of the time. Not with `story`.
   std::function<void(const std::string& line)> between_steps = nullptr;
+  bool whole_values = false;  // no value in the trace refers to an earlier one
 };
 
 // How a trace is replayed.

@@ -111,6 +111,11 @@ std::string ProtocolRun::StateOf(NodeId node) const {
   return WrittenAsText([&](ValueWriter& out) { WriteState(node, out); });
 }
 
+std::string ProtocolRun::DiskOf(NodeId node) const {
+  return WrittenAsText(
+      [&](ValueWriter& out) { table_->values->WriteDisk(world().nodes(), node, out); });
+}
+
 void ProtocolRun::WriteMessage(std::optional<MessageName> name, ValueWriter& out) const {
   MessagePlace place = world().sending();
   if (name.has_value()) {

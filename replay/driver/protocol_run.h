@@ -102,6 +102,7 @@ class ProtocolRun : public AnyRun {
   std::string TimerValue(std::uint64_t packed_name) const override;
   ClusterLayout layout() const override { return world().nodes().layout(); }
   std::string StateOf(NodeId node) const override;
+  std::string DiskOf(NodeId node) const override;
   void WriteState(NodeId node, ValueWriter& out) const override {
     table_->values->WriteState(world().nodes(), node, out);
   }

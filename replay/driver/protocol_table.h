@@ -45,6 +45,7 @@ class AnyValues {
   virtual absl::Status GiveDisks(ValueReader& in, AnyNodes* nodes) const = 0;
 
   virtual void WriteState(const AnyNodes& nodes, NodeId node, ValueWriter& out) const = 0;
+  virtual void WriteDisk(const AnyNodes& nodes, NodeId node, ValueWriter& out) const = 0;
 
   // A message of this type with its default values, if it has such.
   virtual void WriteExample(std::size_t type, ValueWriter& out) const = 0;

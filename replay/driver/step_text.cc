@@ -110,6 +110,7 @@ std::string StepText::ShowEffects(const StepView& step) const {
   std::string done;
   const auto add = [&done](const std::string& what) { done += (done.empty() ? "" : ", ") + what; };
   std::string_view previous;
+  bool syncs = false;
   for (std::size_t i = 0; i < step.effects.size(); ++i) {
     const EffectView& effect = step.effects[i];
     // The operation's number, such as " #3", if a client can have several outstanding.
@@ -118,12 +119,19 @@ std::string StepText::ShowEffects(const StepView& step) const {
     if (effect.kind == EffectKind::kReturn)
       add("answers" + number + " " + values_.ShowAnswer(nodes_, i));
     if (effect.kind == EffectKind::kGiveUp) add("gives up" + number);
+    if (const bool writes = effect.kind == EffectKind::kWrite;
+        !facts.has_files && (writes || effect.kind == EffectKind::kSync)) {
+      const std::string_view verb = writes ? "writes" : "syncs";
+      syncs |= !writes;
+      if (std::exchange(previous, verb) != verb) add(std::string(verb));
+    }
     if (effect.kind != EffectKind::kSend) continue;
     const std::string_view type = facts.vocabulary.messages[effect.type];
     if (std::exchange(previous, type) == type) {
       done += " " + effect.to.ToString();
     } else {
-      add(std::string(type) + " to " + effect.to.ToString());
+      const bool overtakes = effect.at_once && syncs;
+      add(std::string(type) + (overtakes ? " at once to " : " to ") + effect.to.ToString());
     }
   }
   for (const std::uint8_t mark : step.marks) add(std::string(facts.marks[mark]));

@@ -19,12 +19,13 @@ class StepText final : public StepView::Text {
   // Writes what TraceLine() returns, and the node's state as its last field if `with_state`.
   void Write(const StepView& step, bool with_state, ValueWriter& out) const;
   std::string TraceLine(const StepView& step) const override;
-  // Its input, sends, answers, marks and log lines.
+  // Its input, sends, writes, syncs, answers, marks and log lines.
   std::string Show(const StepView& step) const override;
   std::string Operation() const override;
   std::string TimerValue() const override;
   std::string State() const override;
   std::uint64_t Digest() const override { return values_.DigestOfStep(nodes_); }
+  bool has_files() const override { return nodes_.facts().has_files; }
 
  private:
   std::string ShowEffects(const StepView& step) const;

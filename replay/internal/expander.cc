@@ -38,7 +38,8 @@ std::string Expanded::ToText() const {
 }
 
 Expander::Expander(const Json& header)
-    : is_abridged_(header.is_object() && header.value("stampede_trace", Json()) >= 3) {}
+    : is_abridged_(header.is_object() && header.value("stampede_trace", Json()) >= 3 &&
+                   !header.contains("whole_values")) {}
 
 absl::StatusOr<std::shared_ptr<const Expanded>> Expander::Expand(const Json& json,
                                                                  const std::string& key) {

@@ -9,6 +9,7 @@
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede::report {
 namespace {
@@ -208,8 +209,7 @@ std::string MermaidDiagram(const RecordedRun& run, const std::vector<std::uint64
              Escaped(name.substr(0, name.find(' '))) + " is lost\n";
     }
     if (run.outcome.violation.has_value() && run.outcome.violation->step == number) {
-      out += NoteOver(node, "VIOLATION " + run.outcome.violation->invariant + ": " +
-                                run.outcome.violation->summary);
+      out += NoteOver(node, "VIOLATION " + stampede::internal::HeadlineOf(*run.outcome.violation));
     }
   }
   return out;

@@ -207,6 +207,10 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
   AddMessages(run, object.Raw("messages"));
   object.Add("spans", SpansOf(run));
   object.Add("moments", NotesOf(run));
+  Json told = Json::array();
+  for (const ToldLine& line : run.told)
+    told.push_back({{"step", line.step}, {"text", line.text}, {"worth", line.worth}});
+  object.Add("told", told);
   object.Add("violation", ViolationOf(run));
   object.Add("scenario", ScenarioOf(run));
   object.Add("ended", EnumName(run.outcome.ending));

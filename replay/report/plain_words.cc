@@ -106,13 +106,24 @@ std::string Does(const scenario::Crash& crash, const Vocabulary& vocabulary) {
                                         : ", and stays down");
 }
 
+// An operation of a workload, such as {"type": "add", "element": 3}, reads "add 3".
+std::string ShowOperation(const std::string& operation) {
+  const Json json = ParseJson(operation).value_or(Json());
+  if (!json.is_object() || !json.contains("type")) return ShowJson(operation);
+  std::string words;
+  for (const Json& value : json)
+    words += (words.empty() ? "" : " ") +
+             (value.is_string() ? value.get<std::string>() : JsonLine(value));
+  return words;
+}
+
 std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
   return internal::Visit(
       Overloaded{
           [](const scenario::Invoke& invoke) {
             return invoke.client.ToString() + " asks " +
                    (invoke.to.has_value() ? invoke.to->ToString() + " " : "") + "for " +
-                   ShowJson(invoke.operation);
+                   ShowOperation(invoke.operation);
           },
           [&](const scenario::Fire& fire) {
             return "the " + std::string(vocabulary.timers[fire.timer]) + " timer of " +

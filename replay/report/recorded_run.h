@@ -16,6 +16,7 @@
 #include "stampede/core/violation.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/run_spec.h"
+#include "stampede/replay/report/internal/line_chooser.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/run_control.h"
@@ -141,7 +142,8 @@ struct RecordedRun {
                ? NodeId::Replica(static_cast<std::uint16_t>(index))
                : NodeId::Client(static_cast<std::uint16_t>(index - spec.replicas));
   }
-  Vocabulary vocabulary = {};  // REQUIRES: the protocol's driver outlives this
+  std::vector<ToldLine> told = {};  // of binaries: the lines that a finding shows
+  Vocabulary vocabulary = {};       // REQUIRES: the protocol's driver outlives this
 };
 
 }  // namespace stampede::report

@@ -128,6 +128,7 @@ void ReportRecorder::OnStep(const StepView& view) {
     step.summary = any_run_->summaries()[view.node.index()];
   }
   AddOperations(view);
+  if (run_.vocabulary.is_of_binaries()) chooser_.OnStep(view);
   if (number >= details_from_) AddDetails(view, step);
   run_.steps.push_back(std::move(step));
 }
@@ -302,6 +303,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
 
 void ReportRecorder::OnEnd(const RunOutcome& outcome) {
   run_.outcome = outcome;
+  run_.told = chooser_.Choose(outcome.violation, {run_.spec.replicas, run_.spec.clients});
   Close(faults_.Clear(), std::nullopt);
   for (auto& [node, span] : down_) run_.spans.push_back(std::move(span));
   down_.clear();

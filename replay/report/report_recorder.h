@@ -61,6 +61,7 @@ class ReportRecorder final : public WholeRunObserver {
   const AnyRun* any_run_ = nullptr;
   std::unique_ptr<States> states_;
   FaultSpans faults_;
+  LineChooser chooser_;
   std::map<NodeId, Span> down_;
   std::map<std::uint64_t, std::size_t> under_way_;  // by packed name
   // The sending step of each message that has not left yet, by link and type. They leave in order.

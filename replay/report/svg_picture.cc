@@ -13,23 +13,40 @@
 #include "stampede/replay/report/internal/text_width.h"
 #include "stampede/replay/report/markup.h"
 #include "stampede/replay/report/named_in_text.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede::report {
 namespace {
 
-// Colours have a contrast of at least 4.5 with the background, in both schemes.
-constexpr const char* kStyle = R"(<style>
-svg{--ground:#fff;--ink:#1c1f24;--faint:#c9ced6;--muted:#5a6270;--message:#35558a;--lost:#a3341f;--bad:#a3341f;--shade:#8a6d1f;font:12px ui-sans-serif,system-ui,sans-serif}
-@media(prefers-color-scheme:dark){svg{--ground:#16181d;--ink:#e6e8ec;--faint:#3a404a;--muted:#a2aab8;--message:#8fb0e8;--lost:#ff9a86;--bad:#ff9a86;--shade:#d9b65a}}
-.ground{fill:var(--ground)}.lane{stroke:var(--faint);stroke-width:1}.head{fill:var(--ink);font-weight:600;text-anchor:middle}
-.label{fill:var(--muted);font-size:10.5px;paint-order:stroke;stroke:var(--ground);stroke-width:3px;stroke-linejoin:round}
-.time{fill:var(--muted);font-size:10px;text-anchor:end}.note{fill:var(--ink);font-size:10.5px}
-.step{fill:var(--ink)}.timer{fill:var(--ground);stroke:var(--ink);stroke-width:1.4}.arrow{stroke:var(--message);stroke-width:1.2;fill:none}
-.tip{fill:var(--message)}.lost{stroke:var(--lost);stroke-width:1.4;stroke-dasharray:4 3;fill:none}.cross{stroke:var(--lost);stroke-width:1.8}
-.late{stroke-dasharray:7 3}.bad{fill:none;stroke:var(--bad);stroke-width:2}.badtext{fill:var(--bad);font-weight:600}
-.down{stroke:var(--lost);stroke-width:5;opacity:.35}.fault{stroke:var(--shade);stroke-width:5;opacity:.35}.cut{fill:var(--shade);opacity:.16}
-</style>
+// Colours have a contrast of at least 4.5 with the background, in both schemes. They are no CSS
+// variables, for which librsvg paints black.
+constexpr std::string_view kColours[][3] = {
+    {"$ground", "#fff", "#16181d"},     {"$ink", "#1c1f24", "#e6e8ec"},
+    {"$faint", "#c9ced6", "#3a404a"},   {"$muted", "#5a6270", "#a2aab8"},
+    {"$message", "#35558a", "#8fb0e8"}, {"$bad", "#a3341f", "#ff9a86"},
+    {"$shade", "#8a6d1f", "#d9b65a"}};
+constexpr const char* kStyle = R"(
+.ground{fill:$ground}.lane{stroke:$faint;stroke-width:1}.head{fill:$ink;font-weight:600;text-anchor:middle}
+.label{fill:$muted;font-size:10.5px;paint-order:stroke;stroke:$ground;stroke-width:3px;stroke-linejoin:round}
+.time{fill:$muted;font-size:10px;text-anchor:end}.note{fill:$ink;font-size:10.5px}
+.step{fill:$ink}.timer{fill:$ground;stroke:$ink;stroke-width:1.4}.arrow{stroke:$message;stroke-width:1.2;fill:none}
+.tip{fill:$message}.lost{stroke:$bad;stroke-width:1.4;stroke-dasharray:4 3;fill:none}.cross{stroke:$bad;stroke-width:1.8}
+.late{stroke-dasharray:7 3}.bad{fill:none;stroke:$bad;stroke-width:2}.badtext{fill:$bad;font-weight:600}
+.down{stroke:$bad;stroke-width:5;opacity:.35}.fault{stroke:$shade;stroke-width:5;opacity:.35}.cut{fill:$shade;opacity:.16}
 )";
+
+std::string StyleSheet() {
+  const auto painted = [](std::size_t scheme) {
+    std::string rules = kStyle;
+    for (const auto& colour : kColours) {
+      for (std::size_t at = 0; (at = rules.find(colour[0], at)) != std::string::npos;)
+        rules.replace(at, colour[0].size(), colour[scheme]);
+    }
+    return rules;
+  };
+  return "<style>\nsvg{font-size:12px;font-family:ui-sans-serif,system-ui,sans-serif}" +
+         painted(1) + "@media(prefers-color-scheme:dark){" + painted(2) + "}\n</style>\n";
+}
 
 // The fonts of kStyle, and the distances between their lines.
 constexpr internal::Font kTimeFont = {.size = 10};
@@ -89,7 +106,7 @@ class Picture {
     out_ += std::string(small_ ? "" : " role=\"img\"") + ">\n<title>" + EscapedForMarkup(Title()) +
             "</title>\n";
     if (!small_) {
-      out_ += kStyle;
+      out_ += StyleSheet();
       Rect("ground", 0, 0, Width(), Height());
     }
     DrawLanes();
@@ -221,7 +238,7 @@ class Picture {
 
   std::string Title() const {
     if (!run_.outcome.violation.has_value()) return run_.title + ": a run without a violation";
-    return run_.outcome.violation->invariant + ": " + run_.outcome.violation->summary;
+    return stampede::internal::HeadlineOf(*run_.outcome.violation);
   }
 
   // The attributes that style an element: a class, or inline attributes in a preview.

@@ -171,7 +171,12 @@ Cost CostOf(const Scenario& scenario) {
     if (const auto* rate = RateOf(action)) times += CostOfTime(Duration(*rate));
     if (const auto* crash = std::get_if<Crash>(&action)) {
       items += crash->loss == DiskLoss::kUnsynced ? 0 : crash->loss == DiskLoss::kGarbled ? 2 : 1;
-      times += static_cast<std::uint64_t>(std::bit_width(crash->tear));
+      items += crash->input.has_value();
+      // In some cases a torn crash without a tear draws one, which a reader cannot see.
+      const bool tears = crash->loss == DiskLoss::kTorn || crash->loss == DiskLoss::kGarbled;
+      times += static_cast<std::uint64_t>(internal::IsNamedTear(crash->tear)
+                                              ? std::popcount(crash->tear - internal::kNamedTear)
+                                              : std::bit_width(crash->tear) + (tears ? 8 : 0));
     }
   }
   return {scenario.steps.size(), items, settings, times};

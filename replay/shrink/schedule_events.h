@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -25,7 +25,16 @@ struct SentMessage {
 };
 
 struct ScheduleEvent {
-  enum class Kind : std::uint8_t { kInvoke, kFire, kDeliver, kCrash, kRestart, kDrop };
+  enum class Kind : std::uint8_t {
+    kInvoke,
+    kFire,
+    kDeliver,
+    kCrash,
+    kRestart,
+    kDrop,
+    kHold,  // the node's next sync does not end by itself
+    kSync,  // the held sync ends
+  };
   // The pseudo event index of a node's first boot.
   static constexpr std::size_t kBoot = ~std::size_t{0};
 
@@ -44,6 +53,7 @@ struct ScheduleEvent {
   // For kCrash: the node crashed during a step or with a sync pending. Of the preceding event's
   // syncs, only those already reported to the node are durable.
   bool unsynced = false;
+  bool is_needless = false;  // of kHold and kSync: nothing has happened during the sync
   // The random bits of the event's step, then of each step that reports one of its syncs as done.
   std::vector<std::uint64_t> entropy;
 
@@ -53,14 +63,77 @@ struct ScheduleEvent {
   NodeId taker() const { return kind == Kind::kDeliver ? sent.to : node; }
 };
 
-// Records a run as events. A message that waits for a sync may leave long after its event. A
-// completed sync is not a separate event, because syncs complete at once in a schedule. The node's
-// reaction belongs to the event that began the sync.
+// Finds the event that has made each message. One that waits for a sync may leave long after it.
+class SendOrigins {
+ public:
+  struct Origin {
+    std::size_t event = 0;
+    SentMessage sent;
+  };
+
+  // The event to which the step belongs: `own`, or the one that began the sync that has ended.
+  // REQUIRES: Produced() follows.
+  std::size_t EventOf(const StepView& step, std::size_t own) {
+    Node& node = nodes_[step.node.code()];
+    if (step.input == InputKind::kBoot) node = {};
+    if (step.input != InputKind::kSynced || node.syncing.empty()) return own;
+    const std::size_t event = node.syncing.front();
+    node.syncing.erase(node.syncing.begin());
+    return event;
+  }
+  // Records the step's syncs and sends under `event`. No effect has left the node yet.
+  void Produced(const StepView& step, std::size_t event) {
+    Node& node = nodes_[step.node.code()];
+    node.leaving.clear();
+    for (const EffectView& effect : step.effects) {
+      const bool leaves = effect.at_once || node.syncing.empty();
+      if (effect.kind == EffectKind::kSync) node.syncing.push_back(event);
+      if (effect.kind != EffectKind::kSend) continue;
+      const std::uint32_t ordinal =
+          sent_[{event, step.node.code(), effect.to.code(), effect.type}]++;
+      (leaves ? node.leaving : node.waiting).push_back({event, {effect.type, effect.to, ordinal}});
+    }
+  }
+
+  // Of the next message that leaves the node; nullopt if no observed step has sent one.
+  std::optional<Origin> Peek(NodeId from) {
+    const std::vector<Origin>& next = NextOf(from);
+    return next.empty() ? std::nullopt : std::optional(next.front());
+  }
+  std::optional<Origin> Take(NodeId from) {
+    const std::optional<Origin> origin = Peek(from);
+    if (origin.has_value()) NextOf(from).erase(NextOf(from).begin());
+    return origin;
+  }
+  // The events whose syncs have not ended, in order.
+  const std::vector<std::size_t>& Syncing(NodeId node) { return nodes_[node.code()].syncing; }
+
+ private:
+  struct Node {
+    std::vector<Origin> leaving;  // of the latest step
+    std::vector<Origin> waiting;  // for a sync
+    std::vector<std::size_t> syncing;
+  };
+  std::vector<Origin>& NextOf(NodeId from) {
+    Node& node = nodes_[from.code()];
+    return node.leaving.empty() ? node.waiting : node.leaving;
+  }
+
+  absl::flat_hash_map<std::uint16_t, Node> nodes_;
+  // By event, sender, receiver and type: the messages so far.
+  absl::flat_hash_map<std::tuple<std::size_t, std::uint16_t, std::uint16_t, std::uint8_t>,
+                      std::uint32_t>
+      sent_;
+};
+
+// Records a run as events. What a node does after a sync belongs to the event that began the sync.
 class EventObserver final : public RunObserver {
  public:
   // On an `ordered` network a lost message is an event, because it breaks its connection.
   // With `keeps_writes`, a crash that loses nothing stays so: see CrashedIn().
-  EventObserver(bool ordered, bool keeps_writes) : ordered_(ordered), keeps_writes_(keeps_writes) {}
+  // With `holds`, the end of each sync is an event.
+  EventObserver(bool ordered, bool keeps_writes, bool holds)
+      : ordered_(ordered), keeps_writes_(keeps_writes), holds_(holds) {}
 
   // The events so far, and for each crash the pair (index of the event to follow, own index).
   std::vector<ScheduleEvent> events;
@@ -85,6 +158,7 @@ class EventObserver final : public RunObserver {
     ScheduleEvent event;
     event.elapsed = step.local - started.try_emplace(step.node.code(), step.local).first->second;
     event.node = step.node;
+    if (holds_) NoteSyncs(step, event);
     std::size_t event_of_step = events.size();  // a new event, unless changed below
     switch (step.input) {
       case InputKind::kInvoke:
@@ -100,7 +174,9 @@ class EventObserver final : public RunObserver {
         MessageName name = MessageName::Unpack(step.cause.packed_name);
         event.copy = std::exchange(name.copy, std::uint8_t{0});
         event.node = name.from;
-        const Origin& origin = origins_[name.Packed()];
+        // No event has made a ConnectionBroke.
+        const Origin unmade{ScheduleEvent::kBoot, {name.type, name.to, 0}};
+        const Origin& origin = origins_.try_emplace(name.Packed(), unmade).first->second;
         event.producer = origin.event;
         event.sent = origin.sent;
         break;
@@ -112,28 +188,25 @@ class EventObserver final : public RunObserver {
         }
         event.kind = ScheduleEvent::Kind::kRestart;
         event.version = versions_[step.node.code()];
-        leaving_[step.node.code()].clear();
-        waiting_[step.node.code()].clear();
-        syncing_[step.node.code()].clear();
         break;
-      case InputKind::kSynced:  // not a separate event
-        event_of_step = FinishSync(step.node);
+      case InputKind::kSynced:
+        schedulable &= IsSyncing(step.node);  // else the sync began in an unobserved step
+        event_of_step = ScheduleEvent::kBoot;
         break;
     }
+    event_of_step = sends_.EventOf(step, event_of_step);
     if (event_of_step == events.size()) events.push_back(std::move(event));
-    Produced(step, event_of_step);
+    const bool boots = event_of_step == ScheduleEvent::kBoot;
+    (boots ? boot_entropy[step.node.code()] : events[event_of_step].entropy)
+        .push_back(step.entropy);
+    sends_.Produced(step, event_of_step);
     if (step.crashed) CrashedIn(step);
   }
 
   void OnSent(const MessageName& name, const MessageFault&, Time) override {
-    auto& leaving = leaving_[name.from.code()];
-    auto& sent = leaving.empty() ? waiting_[name.from.code()] : leaving;
-    if (sent.empty()) {  // sent by a step that belongs to no event
-      schedulable = false;
-      return;
-    }
-    origins_[name.Packed()] = sent.front();
-    sent.pop_front();
+    const std::optional<Origin> origin = sends_.Take(name.from);
+    schedulable &= origin.has_value();
+    origins_[name.Packed()] = origin.value_or(Origin());
   }
 
   void OnLost(const MessageName& name, Loss why) override {
@@ -158,31 +231,52 @@ class EventObserver final : public RunObserver {
     AddCrash(node, crash->loss, crash->tear, IsSyncing(node), FirstUnsynced(node, LastEvent()));
   }
 
+  // Call it when the run has ended: an invariant may have seen what is not on a disk yet.
+  void Finish() {
+    for (auto& [node, held] : held_) Need(held);
+  }
+
  private:
-  struct Origin {
-    std::size_t event = 0;
-    SentMessage sent;
+  using Origin = SendOrigins::Origin;
+  // The events of the node's syncs that have followed each other without a break. A later one can
+  // be held only if the earlier ones were, since it begins when those end.
+  struct Held {
+    std::vector<std::size_t> events;
+    bool is_needed = false;  // the latest is
   };
 
-  // Records the step's random bits, syncs and sends under `event`. No effect has left the node yet.
-  void Produced(const StepView& step, std::size_t event) {
-    const bool boot = event == ScheduleEvent::kBoot;
-    (boot ? boot_entropy[step.node.code()] : events[event].entropy).push_back(step.entropy);
-    std::vector<SentMessage>& sends = sent_[{step.node.code(), event}];
-    auto& leaving = leaving_[step.node.code()];
-    leaving.clear();
-    for (const EffectView& effect : step.effects) {
-      const bool leaves = effect.at_once || !IsSyncing(step.node);
-      if (effect.kind == EffectKind::kSync) {
-        syncing_[step.node.code()].push_back(event);
-      }
-      if (effect.kind != EffectKind::kSend) continue;
-      SentMessage sent{effect.type, effect.to, 0};
-      for (const SentMessage& other : sends) {
-        sent.ordinal += other.type == sent.type && other.to == sent.to;
-      }
-      sends.push_back(sent);
-      (leaves ? leaving : waiting_[step.node.code()]).push_back({event, sent});
+  void Need(Held& held) {
+    for (const std::size_t event : held.events) events[event].is_needless = false;
+    held.is_needed = !held.events.empty();
+    if (held.is_needed) held.events.erase(held.events.begin(), held.events.end() - 1);
+  }
+
+  // Adds the events that hold a sync which begins in this step, and that end one. `like` has the
+  // node and its clock.
+  void NoteSyncs(const StepView& step, ScheduleEvent like) {
+    Held& held = held_[step.node.code()];
+    const bool ends = step.input == InputKind::kSynced;
+    if (!ends) Need(held);
+    if (step.input == InputKind::kBoot) held = {};
+    const std::size_t before =
+        step.input == InputKind::kBoot ? 0 : sends_.Syncing(step.node).size();
+    const bool syncs = std::ranges::count(step.effects, EffectKind::kSync, &EffectView::kind) > 0;
+    const bool begins = ends ? before > 1 || syncs : before == 0 && syncs;
+    const bool was_held = !held.events.empty();
+    const bool is_first = step.cause.packed_name == PackedName(NameKind::kBoot, step.node, 0, 1);
+    const auto add = [&](ScheduleEvent::Kind kind, bool is_needless) {
+      like.kind = kind;
+      like.is_needless = is_needless;
+      held.events.push_back(events.size());
+      events.push_back(like);
+    };
+    if (begins && !is_first && (!ends || was_held)) add(ScheduleEvent::Kind::kHold, true);
+    if (!ends || !was_held) return;
+    add(ScheduleEvent::Kind::kSync, !std::exchange(held.is_needed, false));
+    if (!begins) {
+      held = {};
+    } else {  // Need() keeps the last event, which must be the hold
+      std::iter_swap(held.events.end() - 1, held.events.end() - 2);
     }
   }
 
@@ -213,24 +307,11 @@ class EventObserver final : public RunObserver {
     events.push_back(std::move(crash));
   }
 
-  // Completes the node's oldest sync, and returns the event that began it.
-  std::size_t FinishSync(NodeId node) {
-    auto& syncing = syncing_[node.code()];
-    if (syncing.empty()) {  // the sync began in an unobserved step
-      schedulable = false;
-      return ScheduleEvent::kBoot;
-    }
-    const std::size_t event = syncing.front();
-    syncing.pop_front();
-    return event;
-  }
-
-  // Whether the node has a pending sync.
-  bool IsSyncing(NodeId node) { return !syncing_[node.code()].empty(); }
+  bool IsSyncing(NodeId node) { return !sends_.Syncing(node).empty(); }
   // The node's first event with a pending sync: its waiting effects are lost if the node crashes
   // now. Returns `otherwise` if there is no such event.
   std::size_t FirstUnsynced(NodeId node, std::size_t otherwise) {
-    const auto& syncing = syncing_[node.code()];
+    const auto& syncing = sends_.Syncing(node);
     return syncing.empty() || syncing.front() == ScheduleEvent::kBoot ? otherwise : syncing.front();
   }
   std::size_t LastEvent() const { return events.empty() ? 0 : events.size() - 1; }
@@ -242,18 +323,14 @@ class EventObserver final : public RunObserver {
     return LastEvent();
   }
 
-  // By node, in order: messages that have not left yet. leaving_ holds those of the latest step,
-  // and waiting_ those that wait for a sync.
-  absl::flat_hash_map<std::uint16_t, std::deque<Origin>> leaving_;
-  absl::flat_hash_map<std::uint16_t, std::deque<Origin>> waiting_;
-  absl::flat_hash_map<std::uint16_t, std::deque<std::size_t>> syncing_;  // events, by node
-  // The messages sent so far, by node and event (or kBoot).
-  absl::flat_hash_map<std::pair<std::uint16_t, std::size_t>, std::vector<SentMessage>> sent_;
+  SendOrigins sends_;
+  absl::flat_hash_map<std::uint16_t, Held> held_;               // by node
   absl::flat_hash_map<std::uint64_t, Origin> origins_;          // by message
   absl::flat_hash_map<std::uint16_t, std::uint32_t> versions_;  // by node: of its next start
   CrashPoint crash_;                                            // the latest in a step
   bool ordered_;
   bool keeps_writes_;
+  bool holds_;
 };
 
 }  // namespace stampede::internal

@@ -10,6 +10,9 @@
 // ticks, a node's clock may leap ahead before an event. Under a guard, time passes instead if that
 // does as well: a leap is a clock jump, which the run may not have had.
 //
+// Syncs end at once. If the violation needs one to be under way, the schedule holds it, and its end
+// is an event.
+//
 // For a liveness violation, the schedule ends at healing. Then the messages in flight are dropped,
 // the lasting faults begin, and the run continues on its own.
 #include "stampede/replay/shrink/schedule_reducer.h"
@@ -52,29 +55,23 @@ class SendObserver final : public RunObserver {
     MessageName name;
   };
 
-  // Starts a new event.
-  void Begin() { sends_.clear(); }
-  void OnStep(const StepView& step) override { effects_ = step.effects.size(); }
+  void Begin(std::size_t event) { event_ = event; }
+  void OnStep(const StepView& step) override {
+    effects_ = step.effects.size();
+    origins.Produced(step, origins.EventOf(step, event_));
+  }
+  void OnSent(const MessageName& name, const MessageFault&, Time) override {
+    if (const auto origin = origins.Take(name.from))
+      sends[origin->event].push_back({origin->sent, name});
+  }
   // The number of effects of the latest step.
   std::size_t effects() const { return effects_; }
-  const std::vector<Send>& sends() const { return sends_; }
-  // How many messages of its type `name`'s sender has sent to its receiver in this event so far.
-  std::uint32_t OrdinalOf(const MessageName& name) const {
-    std::uint32_t ordinal = 0;
-    for (const Send& send : sends_) {
-      ordinal +=
-          send.name.type == name.type && send.name.to == name.to && send.name.from == name.from;
-    }
-    return ordinal;
-  }
 
-  void OnSent(const MessageName& name, const MessageFault&, Time) override {
-    const std::uint32_t ordinal = OrdinalOf(name);
-    sends_.push_back({{name.type, name.to, ordinal}, name});
-  }
+  internal::SendOrigins origins;
+  absl::flat_hash_map<std::size_t, std::vector<Send>> sends;  // by event
 
  private:
-  std::vector<Send> sends_;
+  std::size_t event_ = ScheduleEvent::kBoot;
   std::size_t effects_ = 0;
 };
 
@@ -119,9 +116,9 @@ class ScheduleReducer {
       : protocol_(protocol), scenario_(scenario), spec_(std::move(spec)), guard_(guard) {}
 
   // Returns nullopt if no schedule reproduces the violation, because it depends on time or does not
-  // repeat. `stop` is polled between runs.
-  std::optional<scenario::Scenario> Reduce(const std::function<bool()>& stop) {
-    if (!Record()) return std::nullopt;
+  // repeat. With `holds`, the schedule may hold syncs. `stop` is polled between runs.
+  std::optional<scenario::Scenario> Reduce(bool holds, const std::function<bool()>& stop) {
+    if (!Record(holds)) return std::nullopt;
     const std::uint16_t whole = spec_.replicas;
     std::optional<Schedule> best = Shortest(stop);
     if (!best.has_value() || Ticks(best->keep)) {
@@ -142,6 +139,7 @@ class ScheduleReducer {
     spec_.replicas = best->replicas;
     leaps_ = best->leaps;
     stand_in_ = best->stand_in;
+    RemoveCopies(best->keep);
     return Concrete(best->keep);
   }
 
@@ -178,11 +176,11 @@ class ScheduleReducer {
   };
 
   // Runs the scenario and records its events.
-  bool Record() {
+  bool Record(bool holds) {
     // Files have unsynced changes of earlier steps, which a power failure would lose.
-    EventObserver observer(
-        spec_.settings.network.ordered,
-        guard_ != nullptr && (protocol_.has_files() || !guard_->Has("unsynced")));
+    EventObserver observer(spec_.settings.network.ordered,
+                           guard_ != nullptr && (protocol_.has_files() || !guard_->Has("unsynced")),
+                           holds);
     auto run = BeginScenario(protocol_, spec_, std::make_shared<scenario::Scenario>(scenario_),
                              false, &observer);
     if (!run.ok()) return false;
@@ -192,11 +190,17 @@ class ScheduleReducer {
       const bool invokes = event.kind == ScheduleEvent::Kind::kInvoke;
       if (invokes && !protocol_.CheckOperation(spec_, event.operation, "").ok()) return false;
     }
+    observer.Finish();
+    if (holds && std::ranges::none_of(observer.events, [](const ScheduleEvent& event) {
+          return event.kind == ScheduleEvent::Kind::kHold && !event.is_needless;
+        })) {
+      return false;
+    }
     signature_ = SignatureOf(*outcome.violation);
     events_ = std::move(observer.events);
     boot_entropy_ = std::move(observer.boot_entropy);
     upgraded_before_boot_ = std::move(observer.upgraded_before_boot);
-    MoveCrashes(observer.crashes);
+    if (!holds) MoveCrashes(observer.crashes);
     if (IsOfLiveness(outcome.violation->invariant) && observer.healed_after.has_value()) {
       EndAtHealing(*observer.healed_after, observer.lasting);
     }
@@ -225,7 +229,7 @@ class ScheduleReducer {
     keeps_entropy_ = false;
   }
 
-  // In a schedule, syncs complete at once. So a crash in a step, or with unsynced writes, moves to
+  // Where syncs complete at once, a crash in a step, or with unsynced writes, moves to
   // right after the node's first event that is not durable. No later effect had left the node.
   void MoveCrashes(const std::vector<std::pair<std::size_t, std::size_t>>& crashes) {
     std::vector<std::pair<std::size_t, std::size_t>> order;  // (event to follow, own index)
@@ -245,7 +249,8 @@ class ScheduleReducer {
 
   // The shortest schedule found; nullopt if even the full list of events does not fail.
   std::optional<Schedule> Shortest(const std::function<bool()>& stop) {
-    std::vector<bool> all(events_.size(), true);
+    std::vector<bool> all;
+    for (const ScheduleEvent& event : events_) all.push_back(!event.is_needless);
     leaps_.assign(events_.size(), Duration());
     stand_in_ = first_stand_in_;
     if (!Fails(all)) return std::nullopt;
@@ -279,6 +284,15 @@ class ScheduleReducer {
     if (!Fails(best.keep)) return std::nullopt;
     best.leaps = leaps_;  // Fails() has set them
     return best;
+  }
+
+  // A copy that arrives in place of its original needs no fault.
+  void RemoveCopies(const std::vector<bool>& keep) {
+    for (std::size_t i = 0; i < keep.size(); ++i) {
+      if (!keep[i] || events_[i].copy == 0) continue;
+      const std::uint8_t copy = std::exchange(events_[i].copy, 0);
+      if (!Fails(keep)) events_[i].copy = copy;
+    }
   }
 
   // Whether the kept events fire one timer of a node repeatedly.
@@ -345,9 +359,9 @@ class ScheduleReducer {
     }
     SendObserver sends;
     const auto is_copied = [&](const MessageName& name) {
-      const std::pair sent(name.from, SentMessage{name.type, name.to, sends.OrdinalOf(name)});
-      const auto& now = copied[current_];
-      return std::find(now.begin(), now.end(), sent) != now.end();
+      const auto origin = sends.origins.Peek(name.from);
+      return origin.has_value() &&
+             std::ranges::count(copied[origin->event], std::pair(name.from, origin->sent)) > 0;
     };
     auto holding = std::make_unique<HoldingAdversary>(
         is_copied,
@@ -357,7 +371,6 @@ class ScheduleReducer {
     ahead_.clear();
     crash_in_ = {};
     entropy_.clear();
-    sent_.assign(events_.size(), {});
     current_ = ScheduleEvent::kBoot;
     steps_in_current_.clear();
     const auto begun = protocol_.Begin(spec, {0, std::move(holding), nullptr, &sends}, "");
@@ -367,17 +380,15 @@ class ScheduleReducer {
     while (!run.ended() && run.AdvanceBefore(Time(1))) {
     }
     run.DrainDisks();
-    sent_at_boot_ = sends.sends();
     for (std::size_t i = 0; i < events_.size() && !run.ended(); ++i) {
       if (!keep[i]) continue;
       LeapBefore(i, run);
-      sends.Begin();
+      sends.Begin(i);
       current_ = i;
       steps_in_current_.clear();
       Done done{i};
-      if (!DoEvent(i, run, done)) continue;
+      if (!DoEvent(i, run, sends, done)) continue;
       DrainDisks(CrashesNext(keep, i), i, run, sends);
-      sent_[i] = sends.sends();
       done_.push_back(done);
     }
     if (!ending_.empty() && !run.ended()) return FailsAsWritten(Written(Leaps::kJump));
@@ -392,12 +403,12 @@ class ScheduleReducer {
   }
 
   // Executes one event. Returns false if the event is not possible.
-  bool DoEvent(std::size_t index, AnyRun& run, Done& done) {
+  bool DoEvent(std::size_t index, AnyRun& run, SendObserver& sends, Done& done) {
     const ScheduleEvent& event = events_[index];
     switch (event.kind) {
       case ScheduleEvent::Kind::kDrop:
       case ScheduleEvent::Kind::kDeliver: {
-        const auto message = MessageOf(event, run);
+        const auto message = MessageOf(event, sends.sends[event.producer], run);
         if (!message.has_value()) return false;
         done.name = *message;
         return event.kind == ScheduleEvent::Kind::kDrop ? run.Do(DropMessage{done.name})
@@ -405,6 +416,8 @@ class ScheduleReducer {
       }
       case ScheduleEvent::Kind::kFire:
         return run.Do(FireTimer{event.node, event.timer, event.timer_value});
+      case ScheduleEvent::Kind::kHold: return run.Do(HoldSync{event.node, 0});
+      case ScheduleEvent::Kind::kSync: return run.Do(FinishSync{event.node});
       case ScheduleEvent::Kind::kCrash:
         if (guard_ != nullptr && !guard_->AdmitsCrash(run, event.node, lost_)) return false;
         done.crash_in = crash_in_;
@@ -422,9 +435,9 @@ class ScheduleReducer {
     return false;
   }
 
-  std::optional<MessageName> MessageOf(const ScheduleEvent& event, const AnyRun& run) const {
-    const auto& sends =
-        event.producer == ScheduleEvent::kBoot ? sent_at_boot_ : sent_[event.producer];
+  std::optional<MessageName> MessageOf(const ScheduleEvent& event,
+                                       const std::vector<SendObserver::Send>& sends,
+                                       const AnyRun& run) const {
     const auto send =
         std::find_if(sends.begin(), sends.end(), [&](const SendObserver::Send& candidate) {
           return candidate.sent == event.sent && candidate.name.from == event.node;
@@ -605,6 +618,8 @@ class ScheduleReducer {
         case ScheduleEvent::Kind::kFire:
           add(scenario::Fire{event.node, event.timer, event.timer_value});
           break;
+        case ScheduleEvent::Kind::kHold: add(scenario::Hold{event.node, 0}); break;
+        case ScheduleEvent::Kind::kSync: add(scenario::Sync{event.node}); break;
         case ScheduleEvent::Kind::kCrash:
           // Let pending syncs complete, unless the crash must interrupt the node's own last event.
           if (!event.unsynced || last_taker != event.node) add(scenario::Run{Milliseconds(1)});
@@ -646,14 +661,20 @@ class ScheduleReducer {
   bool keeps_entropy_ = true;  // steps get their recorded random bits; else those from the salt
   std::vector<scenario::Action> ending_;  // for liveness: the actions after the events
   std::vector<Done> done_;
-  CrashIn crash_in_;  // the crash point, if the next event is a crash
-  // During Fails(): the messages that each event sent, and those sent at boot.
-  std::vector<std::vector<SendObserver::Send>> sent_;
-  std::vector<SendObserver::Send> sent_at_boot_;
-  std::size_t current_ = ScheduleEvent::kBoot;                        // the event being executed
+  CrashIn crash_in_;                            // the crash point, if the next event is a crash
+  std::size_t current_ = ScheduleEvent::kBoot;  // the event being executed
   absl::flat_hash_map<std::uint16_t, std::size_t> steps_in_current_;  // its steps so far, by node
   std::vector<scenario::Entropy> entropy_;  // the random bits that differ from the salt's
 };
+
+std::optional<scenario::Scenario> ReduceToSchedule(const ProtocolDriver& protocol,
+                                                   const scenario::Scenario& scenario,
+                                                   const RunSpec& spec, const ShrinkGuard* guard,
+                                                   const std::function<bool()>& stop) {
+  auto schedule = ScheduleReducer(protocol, scenario, spec, guard).Reduce(/*holds=*/false, stop);
+  if (schedule.has_value()) return schedule;
+  return ScheduleReducer(protocol, scenario, spec, guard).Reduce(/*holds=*/true, stop);
+}
 
 }  // namespace
 
@@ -661,7 +682,7 @@ std::optional<scenario::Scenario> ProtocolDriver::Schedule(
     const scenario::Scenario& scenario, const std::function<bool()>& stop) const {
   auto spec = SpecOfScenario(*this, scenario);
   if (!spec.ok()) return std::nullopt;
-  return ScheduleReducer(*this, scenario, *std::move(spec), nullptr).Reduce(stop);
+  return ReduceToSchedule(*this, scenario, *spec, nullptr, stop);
 }
 
 std::optional<scenario::Scenario> GuardedSchedule(const ProtocolDriver& protocol,
@@ -670,7 +691,7 @@ std::optional<scenario::Scenario> GuardedSchedule(const ProtocolDriver& protocol
                                                   const std::function<bool()>& stop) {
   auto spec = SpecOfScenario(protocol, scenario);
   if (!spec.ok() || !guard.AdmitsScheduleOf(scenario)) return std::nullopt;
-  return ScheduleReducer(protocol, scenario, *std::move(spec), &guard).Reduce(stop);
+  return ReduceToSchedule(protocol, scenario, *spec, &guard, stop);
 }
 
 }  // namespace stampede

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "stampede/core/json.h"
+#include "stampede/core/keyed_random.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede {
@@ -38,7 +39,6 @@ class Shrinker {
     ++runs_;
     if (!result.run.violation.has_value()) return;
     signature_ = SignatureOf(*result.run.violation);
-    best_.expect.violation = result.run.violation->invariant;
     Tidy(result);
   }
 
@@ -46,6 +46,7 @@ class Shrinker {
     if (signature_.empty()) return {std::move(best_), runs_, false};
     Try(WithoutIdle());
     options_.coarse.has_value() ? RemoveKinds() : SaltForEntropy();
+    if (options_.coarse.has_value()) RemoveOperations();
     bool better = true;
     while (better && !stopped_) {
       better = TryOneVersion();
@@ -115,6 +116,7 @@ class Shrinker {
   // Notes in idle_ the steps that had no effect or were not reached, and shortens `run` steps to
   // end at the violation.
   void Tidy(const ScenarioResult& result) {
+    best_.expect.violation = result.run.violation->invariant;
     idle_ = result.idle;
     idle_.insert(idle_.end(), result.not_reached.begin(), result.not_reached.end());
     std::sort(idle_.begin(), idle_.end());
@@ -178,6 +180,31 @@ class Shrinker {
     }
     for (std::uint16_t client = best_.clients; client-- > 0 && best_.clients > 1;)
       Try(WithoutNodes(best_, NodeId::Client(client), 1));
+  }
+
+  // The node that a client asks follows from the number of its operation, so without an earlier
+  // operation it asks another. So each try takes many away at once, and has a new salt.
+  void RemoveOperations() {
+    constexpr int kMostInVain = 24;
+    constexpr std::size_t kFew = 2;
+    const auto is_operation = [](const Step& step) {
+      return std::holds_alternative<Invoke>(step.action);
+    };
+    std::uint64_t salt = 0;
+    for (int in_vain = 0; in_vain < kMostInVain && !stopped_; ++in_vain) {
+      const auto count = static_cast<std::size_t>(std::ranges::count_if(best_.steps, is_operation));
+      if (count <= kFew) return;
+      // A half or a quarter goes. It may wrap around, so that the middle stays.
+      const std::size_t gone = std::max<std::size_t>(1, count / (in_vain % 3 == 2 ? 4 : 2));
+      const std::size_t first = Below(Draw(++salt, 0), count);
+      Scenario candidate = best_;
+      std::size_t place = 0;
+      std::erase_if(candidate.steps, [&](const Step& step) {
+        return is_operation(step) && (place++ + count - first) % count < gone;
+      });
+      if (in_vain > 1) candidate.entropy_salt = salt;
+      if (Try(std::move(candidate))) in_vain = -1;
+    }
   }
 
   // An upgrade is also a restart. So it must go before the crashes do, or it would stand in for
@@ -360,8 +387,7 @@ class Shrinker {
       better |= TryWithAction<Crash>(i, [](Crash& crash) {
         if (crash.loss == DiskLoss::kGarbled) crash.loss = DiskLoss::kTorn;
       });
-      for (std::uint64_t tear = 0; tear < 8; ++tear)
-        better |= TryWithAction<Crash>(i, [tear](Crash& crash) { crash.tear = tear; });
+      better |= SimplifyCrash(i);
       better |= TryHoldAsDelay(i);
       better |= TryWithAction<OnMessages>(i, [](OnMessages& on) {
         if (on.verb == OnMessages::Verb::kHold) on.verb = OnMessages::Verb::kDrop;
@@ -376,6 +402,26 @@ class Shrinker {
           if (std::int64_t* rate = RateOf(step.action)) *rate -= (*rate - kTrue) % unit;
         });
       }
+    }
+    return better;
+  }
+
+  // A crash after a step is plainer than one in it, and a tear that names its writes than a number.
+  bool SimplifyCrash(std::size_t i) {
+    bool better = TryWithStep(i, [](Step& step) {
+      auto* crash = std::get_if<Crash>(&step.action);
+      if (crash == nullptr || !crash->input.has_value()) return;
+      step.trigger = AfterInput{*std::exchange(crash->input, std::nullopt), {}};
+      crash->effects = 0;
+    });
+    const std::uint64_t tries = options_.coarse.has_value() ? 1 : 8;
+    for (std::uint64_t tear = 0; tear < tries; ++tear)
+      better |= TryWithAction<Crash>(i, [tear](Crash& crash) { crash.tear = tear; });
+    for (std::uint64_t kept = 0; kept < 2 * tries; ++kept) {
+      better |= TryWithAction<Crash>(i, [kept](Crash& crash) {
+        if (crash.loss == DiskLoss::kTorn || crash.loss == DiskLoss::kGarbled)
+          crash.tear = internal::kNamedTear | kept;
+      });
     }
     return better;
   }
@@ -435,7 +481,8 @@ class Shrinker {
   // Shortens the gaps between timed steps by moving all later steps earlier.
   bool CloseGaps() {
     bool better = false;
-    std::vector<Time> times = {Time()};
+    // Real servers need their first seconds to start.
+    std::vector<Time> times(options_.coarse.has_value() ? 0 : 1);
     for (const Step& step : best_.steps) {
       if (const auto* at = std::get_if<AtTime>(&step.trigger)) times.push_back(at->at);
     }

@@ -290,12 +290,34 @@ class StepReader {
     fields_.Get("crash", crash.node, ParseNode);
     if (std::uint64_t input = 0; ReadIn(input)) {
       crash.input = input;
-      fields_.Get("effects", crash.effects);
+      if (const Json* effects = fields_.Find("effects"); effects != nullptr && *effects == "all") {
+        crash.effects = scenario::kAllEffects;
+      } else {
+        fields_.Get("effects", crash.effects);
+      }
     }
     fields_.Get("loss", crash.loss);
-    fields_.Get("tear", crash.tear);
+    ReadTear(crash);
     ReadSpan(crash.span);
     step_.action = crash;
+  }
+
+  void ReadTear(scenario::Crash& crash) {
+    const Json* tear = fields_.Find("tear");
+    if (tear == nullptr || !tear->is_array()) return void(fields_.Get("tear", crash.tear));
+    if (fields_.Find("loss") == nullptr) crash.loss = DiskLoss::kTorn;
+    if (crash.loss != DiskLoss::kTorn && crash.loss != DiskLoss::kGarbled) {
+      fields_.ReportError(JsonMisfit(
+          fields_.At("tear"), R"(a number, since the loss is not "torn" or "garbled")", *tear));
+    }
+    crash.tear = internal::kNamedTear;
+    for (const Json& write : *tear) {
+      if (!write.is_number_integer() || write < 1 || write > 32) {
+        return fields_.ReportError(
+            JsonMisfit(fields_.At("tear"), "a list of unsynced writes, from 1 to 32", write));
+      }
+      crash.tear |= std::uint64_t{1} << (write.get<int>() - 1);
+    }
   }
 
   // Whether the step names an input.

@@ -57,8 +57,8 @@ class NodeDisk {
       durable = before_;
       is_behind_ = false;
     }
-    const bool tears =
-        (loss == DiskLoss::kTorn || loss == DiskLoss::kGarbled) && key != 0 && !edits_.empty();
+    const bool tears = (loss == DiskLoss::kTorn || loss == DiskLoss::kGarbled) && key != 0 &&
+                       (!edits_.empty() || IsNamedTear(key));
     if (loss == DiskLoss::kKilled) unsynced = written_.size() - std::min(key, written_.size());
     if (const std::size_t kept = tears ? Tear(unsynced, key) : WritesKept(loss, unsynced); kept > 0)
       Persist(kept, durable);
@@ -132,7 +132,7 @@ class NodeDisk {
     for (std::size_t i = 0; i < unsynced; ++i) {
       std::vector<EditOrder> orders;
       edits_[i] ? edits_[i].AddOrders(orders) : orders.push_back({0, kWholeDisk});
-      bool keeps = (Draw(key, i) & 1) == 0;
+      bool keeps = IsNamedTear(key) ? TearNames(key, i) : (Draw(key, i) & 1) == 0;
       const std::size_t replaced_before = replaced.size();
       for (const auto& [order, replaces] : orders) {
         bool is_stale = false;

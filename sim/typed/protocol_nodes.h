@@ -46,6 +46,7 @@ class ProtocolNodes final : public AnyNodes {
   const RunOptions<P>& options() const { return options_; }
   std::span<const Replica> replicas() const { return replicas_; }
   std::span<const ClientOf<P>> clients() const { return clients_; }
+  const Durable& disk(NodeId node) const { return durable_[slots_.SlotOf(node)]; }
   const Input<P>& input() const { return input_; }
   const Effects<P>& effects() const { return effects_; }
   const SimulatedNetwork<Message>& network() const { return network_; }

@@ -93,6 +93,22 @@ test('the text of a small picture stays apart', async () => {
   await page.close();
 });
 
+test('a finding of binaries opens on its chosen lines', async () => {
+  const script = 'for i in 1 2 3 4 5 6 7 8 9; do sleep 0.01; done; echo ERROR the lease is gone; sleep 0.01; exit 7';
+  const cluster = join(folder, 'cluster.json');
+  writeFileSync(cluster, JSON.stringify({name: 't', timeout: '100ms', roles: [{name: 'node', command: script}]}));
+  const out = join(folder, 'binaries');
+  execFileSync(command, ['hunt', '--cluster', cluster, '--runs', '1', '--seed', '1', '--expect-finding', '--out', out], {stdio: 'pipe'});
+  const [group] = readdirSync(join(out, 'groups'));
+  const page = await browser.open(readFileSync(join(out, 'groups', group, 'story.html'), 'utf8'));
+  assert.match(await page.locator('.story-panel').innerText(), /ERROR the lease is gone/);
+  const labels = (await page.locator('.label.step').allTextContents()).join('\n');
+  assert.match(labels, /ERROR the lease/);
+  assert.ok(labels.split('wake#').length <= 2, labels);
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+});
+
 test('with the defect and without', async () => {
   const page = await browser.open(reportOf(scenario('vsr/transfer-truncates-log-to-the-end'), '--without-defect'));
   const text = await page.locator('body').innerText();

@@ -213,3 +213,10 @@ def test_go_gets_the_module_from_git(repository, go_project, tmp_path):
         "build .",
     ):
         run("go", *words.split(), cwd=tmp_path, **offline)
+
+
+def test_a_clean_hunt_ends_with_three_lines():
+    code, said = stampede("hunt", "abd", "--seed=1", "--runs=1000")
+    tried, unchecked, verdict = said.splitlines()[1:]
+    assert code == 0 and tried.startswith("1,000 runs, ") and verdict == "Nothing found."
+    assert "judged for safety only" in unchecked

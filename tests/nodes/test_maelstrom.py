@@ -195,7 +195,9 @@ def test_a_finding_shrinks_and_every_tool_takes_it(tmp_path):
 
 
 def test_runs_repeat():
-    code, said = stampede("hunt", *node("kafka"), "--runs", 5, "--jobs", 2, "--check-determinism")
+    code, said = stampede(
+        "hunt", *node("kafka"), "--runs", 5, "--jobs", 2, "--check-determinism", "--coverage"
+    )
     assert code == 0 and "All repetitions came out the same" in said, said
 
 

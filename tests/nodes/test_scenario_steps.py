@@ -6,7 +6,7 @@ import shlex
 
 import pytest
 
-from conftest import ROOT, stampede
+from conftest import ROOT, python, stampede
 
 WRITTEN = [{"invoke": "put x 1"}, {"until": "clients done and all committed >= 2"}]
 
@@ -214,3 +214,36 @@ def test_a_hunt_does_not_resume_from_another_scenario(tmp_path):
     assert hunt_from(scenario(tmp_path, WRITTEN), *options)[0] == 0
     assert hunt_from(scenario(tmp_path, WRITTEN), *options)[0] == 0
     assert hunt_from(scenario(tmp_path, [*WRITTEN, {"crash": "r2"}]), *options)[0] == 2
+
+
+QUIET = """
+import stampede
+class Node(stampede.Node):
+    def on_request(self, request):
+        if request["type"] == "write":
+            for key in "ab":
+                self.env.disk.put(key, 1)
+                self.env.disk.sync()
+        self.env.reply(request, None)
+stampede.serve(Node, name="t", workload="register", progress="whole-network")
+"""
+
+
+def run_quiet_node(folder, steps):
+    (folder / "node.py").write_text(QUIET)
+    scenario = {"protocol": "t", "cluster": {"replicas": 1}, "steps": steps, "expect": "pass"}
+    (folder / "run.json").write_text(json.dumps(scenario))
+    return stampede("run", folder / "run.json", "--log=debug", node=python(folder / "node.py"))
+
+
+def test_an_operation_long_after_healing_gets_time_for_its_answer(tmp_path):
+    reads = [{"at": at, "invoke": {"type": "read"}} for at in ("0ms", "40s", "54.9999s", "200s")]
+    code, said = run_quiet_node(tmp_path, [*reads, {"settle": True}])
+    assert code == 0 and "c0#4" in said, said
+
+
+def test_a_crash_between_two_syncs_of_a_step_loses_only_the_second_write(tmp_path):
+    crash = {"after": "sync#1 r0", "crash": "r0"}
+    write = {"invoke": {"type": "write", "value": 1}}
+    _, said = run_quiet_node(tmp_path, [crash, write, {"run": "5ms"}])
+    assert "crashes; it loses write 2 of step" in said, said

@@ -109,13 +109,15 @@ def test_a_node_that_declares_nothing_is_told_so():
 
 
 def test_the_package_owns_clocks_and_chance():
-    code, said = hunt(python("server.py", "kv", "draws"), "--repeat-every", 1, *SHORT, runs=4)
+    code, said = hunt(
+        python("server.py", "kv", "draws"), "--repeat-every", 1, "--coverage", *SHORT, runs=4
+    )
     assert code == 0 and "in a second process.\nAll repetitions came out the same" in said, said
 
 
 def test_a_global_that_is_declared_as_shared_is_nondeterminism():
     node = python("server.py", "kv", "counts-in-a-global")
-    code, said = hunt(node, "--repeat-every", 1, *SHORT, runs=4)
+    code, said = hunt(node, "--repeat-every", 1, "--coverage", *SHORT, runs=4)
     assert code == 3, said
 
 

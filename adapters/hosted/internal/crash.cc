@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -58,6 +59,7 @@ class Crasher {
     FindAppends();
     FindSynced();
     FindRewritten();
+    FindNamed();
     if (crash.loss == DiskLoss::kKilled) {
       Kill();
     } else {
@@ -105,6 +107,7 @@ class Crasher {
     bool replaces = false;   // a rename onto a file that exists
     bool synced = false;     // a completed sync covers it
     bool dropped = false;    // a sync of it has failed, and nothing has written its page since
+    std::optional<bool> named = {};  // whether the crash keeps it, if its tear names writes
     Fate fate = Fate::kDurable;
 
     bool changes() const { return change->kind <= Does::kName; }
@@ -178,6 +181,15 @@ class Crasher {
     }
   }
 
+  void FindNamed() {
+    if (!stampede::internal::IsNamedTear(crash_.key)) return;
+    std::size_t unsynced = 0;
+    for (Row& row : rows_) {
+      if (row.changes() && !row.synced && !row.dropped)
+        row.named = stampede::internal::TearNames(crash_.key, unsynced++);
+    }
+  }
+
   // The pages of a failed sync are clean, so the kernel may evict them or not (Rebello et al., "Can
   // Applications Recover from fsync Failures?", ATC 2020).
   void Kill() {
@@ -205,9 +217,9 @@ class Crasher {
     return crash_.loss == DiskLoss::kGarbled ? Fate::kGarbage : Fate::kZeros;
   }
   // A sector holds one of its earlier states: after one lost write, its later writes are lost too.
-  bool KeepsSector(const Change& write, std::uint64_t draw) {
-    const std::pair sector(write.inode, write.offset / kSectorSize);
-    if (Chance(draw, kMillion / 2) && !stale_.contains(sector)) return true;
+  bool KeepsSector(const Row& row, std::uint64_t draw) {
+    const std::pair sector(row.change->inode, row.change->offset / kSectorSize);
+    if (row.named.value_or(Chance(draw, kMillion / 2)) && !stale_.contains(sector)) return true;
     stale_.insert(sector);
     return false;
   }
@@ -220,7 +232,7 @@ class Crasher {
       row.fate = crash_.loss == DiskLoss::kNothing ? Fate::kKept : Fate::kLost;
       if (!tears()) continue;
       const std::uint64_t draw = Draw(crash_.key, ++unsynced);
-      if (row.writes() ? KeepsSector(*row.change, draw) : Chance(draw, kMillion / 2)) {
+      if (row.writes() ? KeepsSector(row, draw) : row.named.value_or(Chance(draw, kMillion / 2))) {
         row.fate = Fate::kKept;
       } else if (row.writes() && Chance(Mix(draw, 1), kMillion / 2)) {
         // The size of a file may reach the disk before its data (Pillai et al., OSDI 2014).
@@ -237,7 +249,11 @@ class Crasher {
       if (rows_[i].synced && (!rows_[i].writes() || rows_[i].appends())) committed = i + 1;
     }
     std::size_t kept = crash_.loss == DiskLoss::kNothing ? rows_.size() : committed;
-    if (tears()) kept += Below(Draw(crash_.key, 0), rows_.size() - committed + 1);
+    if (tears() && !stampede::internal::IsNamedTear(crash_.key))
+      kept += Below(Draw(crash_.key, 0), rows_.size() - committed + 1);
+    for (std::size_t i = kept; tears() && i < rows_.size(); ++i) {
+      if (rows_[i].named.value_or(false)) kept = i + 1;
+    }
     // The data of a file that replaces another precede the rename: auto_da_alloc in ext4(5).
     std::map<std::uint64_t, std::size_t> flushed;
     for (std::size_t i = 0; i < kept; ++i) {
@@ -263,10 +279,10 @@ class Crasher {
       const std::uint64_t draw = Draw(crash_.key, i + 1);
       bool keeps = i < kept;
       if (row.writes() && i >= flushed[inode] && crash_.loss != DiskLoss::kNothing) {
-        keeps =
-            tears() && !elsewhere.contains(inode) && (keeps || !row.appends()) &&
-            (row.appends() ? !cut.contains(inode) && Chance(draw, kMillion / 4 * 3)
-                           : !IsBeyondEnd(inode, *row.change) && KeepsSector(*row.change, draw));
+        keeps = tears() && !elsewhere.contains(inode) && (keeps || !row.appends()) &&
+                (row.appends()
+                     ? !cut.contains(inode) && row.named.value_or(Chance(draw, kMillion / 4 * 3))
+                     : !IsBeyondEnd(inode, *row.change) && KeepsSector(row, draw));
       }
       if (!keeps && row.appends() && cut.insert(inode).second) sizes_[inode] = row.size;
       if (!keeps && row.change->kind == Does::kResize) elsewhere.insert(inode);

@@ -58,6 +58,7 @@ struct HuntOptions {
   std::uint64_t core_hours = 0;
   std::string history;
   bool coverage = false;
+  bool whole_findings = false;
   bool expect_finding = false;
   bool no_shrink = false;
   bool check_determinism = false;
@@ -108,11 +109,7 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
     plan.time = errors.Take(ParseSpan(options.time.empty() ? "60s" : options.time));
   }
   errors.Note(options.children.Parse());
-  if (!options.shrink_for.empty() || options.out.empty()) {
-    const char* const usual = options.context.runs_binaries() ? "5m" : "20s";
-    options.shrink_time =
-        errors.Take(ParseSpan(options.shrink_for.empty() ? usual : options.shrink_for));
-  }
+  if (!options.shrink_for.empty()) options.shrink_time = errors.Take(ParseSpan(options.shrink_for));
   options.allowance = errors.Take(ParseAllowance(options.allow_undecided), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);
   std::vector<std::string> require = options.context.required;
@@ -315,9 +312,7 @@ class OneHunt {
     };
     if (!options_.no_shrink) {
       how.shrink = ShrinkLimitsOf(options_.shrink_time, shrinking_);
-      constexpr std::uint64_t kRunsWithoutTimeLimit = 10'000;
-      how.shrink->runs = options_.shrink_runs.value_or(
-          options_.shrink_time.has_value() ? ShrinkLimits().runs : kRunsWithoutTimeLimit);
+      how.shrink->runs = options_.shrink_runs.value_or(ShrinkLimits().runs);
       how.shrink->choices = chosen_.choices;
     }
     return how;
@@ -367,12 +362,26 @@ class OneHunt {
     }
     std::cout << ShowGaps(gaps, style_)
               << (result.totals.runs == 0 ? "" : ShowNeverCameUp(never, style_))
-              << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n"
-                                    : ShowCoverage(result.totals, protocol))
-              << (options_.context.runs_binaries() ? "" : ShowStrategies(*chosen_.runs))
-              << ShowRunsMade(result, verdict, elapsed) << ShowCost(state)
-              << ShowRepetitions(result, elapsed * plan_.jobs)
+              << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "");
+    if (options_.coverage) {
+      std::cout << ShowCoverage(result.totals, protocol)
+                << (options_.context.runs_binaries() ? "" : ShowStrategies(*chosen_.runs))
+                << ShowCost(result, state);
+    }
+    if (options_.coverage || !result.repetitions.no_second_process.empty())
+      std::cout << ShowRepetitions(result, elapsed * plan_.jobs);
+    std::cout << ShowRunsMade(result, verdict, elapsed) << ShowUnrepeated(result)
               << ShowVerdict(result, verdict, style_) << std::flush;
+  }
+
+  std::string Shown(const FindingReport& report) const {
+    if (options_.whole_findings) return ShowFinding(report, style_);
+    const std::string& trace = report.trace_file;
+    return ShowFindingOnScreen(
+        report, style_,
+        trace.empty() || !report.not_written.empty()
+            ? "--whole prints the rest"
+            : "the rest is in " + trace.substr(0, trace.rfind("trace.jsonl")) + "txt");
   }
 
   // Writes to --history the history of the first finding's run, or else of the hunt's first run.
@@ -424,7 +433,7 @@ class OneHunt {
       if (options_.human()) {
         std::cout << "\n"
                   << (known ? "Known, as " + group.id + " of the corpus:\n" : "")
-                  << ShowFinding(group.report, style_);
+                  << Shown(group.report);
       } else if (options_.format == "json") {
         Json json = FindingToJson(group.report);
         json["group"] = group.id;
@@ -600,16 +609,17 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
            "Write the clients' operations and answers to this file, for `check`: those of the "
            "first finding's run, or of the hunt's first run")
       .IsOutputFile(options.history);
-  command.AddFlag("--coverage", options.coverage,
-                  "Count each fault, mark, message and change of status");
+  command.AddFlag(
+      "--coverage", options.coverage,
+      "Count each fault, mark, message and change of status, and the strategies and repetitions");
+  command.AddFlag("--whole", options.whole_findings,
+                  "Print findings whole, not cut to fit a screen");
   command.AddFlag("--no-shrink", options.no_shrink, "Do not shrink findings");
   command.Add("--shrink-runs", options.shrink_runs,
-              "Shrink each kind of finding in at most N runs. Default: 10000 if there is no limit "
-              "of time, else no limit");
+              "Shrink each kind of finding in at most N runs");
   command.Add("--shrink-for", options.shrink_for,
-              "Shrink each kind of finding for at most this time. Default: 20s, with --cluster 5m, "
-              "and with "
-              "--out no limit");
+              "Shrink each kind of finding for at most this time. Without this and --shrink-runs "
+              "the limit is a number of events, so that a busy machine gives the same scenario");
 }
 
 void AddVerdict(Subcommand& command, HuntOptions& options) {

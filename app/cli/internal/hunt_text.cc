@@ -181,7 +181,7 @@ std::string ShowCoverage(const RunTotals& totals, const ProtocolDriver& protocol
   add("types of messages", named.received);
   add("kinds of faults", named.faults);
   add("pairs of fault and status", named.struck);
-  return "Came up: " + counts + " (hunt --coverage lists each)\n";
+  return "Came up: " + counts + "\n";
 }
 
 std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
@@ -231,14 +231,14 @@ std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verd
     text += Counted(totals.brief, "run was", "runs were") + " brief, and judged for safety only.\n";
   }
   if (result.interrupted) text += "Interrupted.\n";
-  if (!result.findings.empty()) return text;
-  return text + "The shortest run had " + WithCommas(totals.fewest_events) + " events.\n";
+  return text;
 }
 
 std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
                         const Style& style) {
   const RunTotals& totals = result.totals;
-  if (totals.runs == 0) return "No run was finished, so the hunt is undecided.\n";
+  if (totals.runs == 0 && result.findings.empty())
+    return "No run was finished, so the hunt is undecided.\n";
   if (!result.findings.empty()) {
     const std::string violating = Counted(result.findings.size(), "run violates", "runs violate");
     std::string text = Colored(style.red, violating + " an invariant.", style);
@@ -265,17 +265,11 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
   return Colored(style.yellow, "Nothing found, but " + but + ": see above.", style) + "\n";
 }
 
-std::string ShowCost(const HuntState& state) {
+std::string ShowCost(const HuntResult& result, const HuntState& state) {
   if (state.counts.runs == 0) return "";
-  const std::string text = "It took " +
-                           ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) +
-                           " of processor time.";
-  if (state.growth.empty()) return text + "\n";
-  // Coverage is sampled, and a hunt with only one sample shows nothing of its growth.
-  if (state.growth.back().first == state.counts.runs)
-    return text + (state.growth.size() > 1 ? " Coverage was still growing.\n" : "\n");
-  return text + " Coverage last grew within the first " +
-         Counted(state.growth.back().first, "run", "runs") + ".\n";
+  return "It took " + ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) +
+         " of processor time. The shortest run had " + WithCommas(result.totals.fewest_events) +
+         " events.\n";
 }
 
 std::string ShowCheckpoint(const ExploreCheckpoint& checkpoint) {
@@ -310,12 +304,22 @@ std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint
   return text;
 }
 
-std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<double> threads_time) {
-  const Repetitions& repetitions = result.repetitions;
+std::string ShowUnrepeated(const HuntResult& result) {
   if (result.totals.runs == 0) return "";
-  if (repetitions.same_process == 0) {
+  if (result.repetitions.same_process == 0) {
     return "No run was repeated: whether the protocol is deterministic was not looked at.\n";
   }
+  std::string text;
+  for (const std::string& unseen : result.repetitions.unseen) {
+    text += "What depends on " + unseen + " was not seen: a second process has the same (address " +
+            "randomization is off, or the program is not position-independent).\n";
+  }
+  return text;
+}
+
+std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<double> threads_time) {
+  const Repetitions& repetitions = result.repetitions;
+  if (repetitions.same_process == 0) return "";
   const auto share = [](double part, double whole) {
     return Decimal("%.1f%%", whole > 0 ? 100 * part / whole : 0.0);
   };
@@ -334,10 +338,6 @@ std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<doub
   }
   if (!repetitions.no_second_process.empty()) text += ": " + repetitions.no_second_process;
   text += ".\n";
-  for (const std::string& unseen : repetitions.unseen) {
-    text += "What depends on " + unseen + " was not seen: there, too, they are the same (address " +
-            "randomization is off, or the program is not position-independent).\n";
-  }
   if (!result.nondeterministic.empty()) return text;
   text += "All repetitions came out the same.\n";
   if (repetitions.second_opinions == 0) return text;

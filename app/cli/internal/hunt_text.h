@@ -49,12 +49,14 @@ std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verd
 std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
                         const Style& style);
 
-// The hunt's processor time, and when its coverage (marks, messages, faults, changes of status)
-// last grew. This shows when more runs stop paying off.
-std::string ShowCost(const HuntState& state);
+// The hunt's processor time, and its shortest run.
+std::string ShowCost(const HuntResult& result, const HuntState& state);
 
 // Estimates how many runs and events `core_hours` would cover. If 0, shows several budgets.
 std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint64_t core_hours);
+
+// What the repetitions of runs have not shown.
+std::string ShowUnrepeated(const HuntResult& result);
 
 // How many runs were repeated, in which process, and their share of `threads_time`, the total time
 // of all jobs.

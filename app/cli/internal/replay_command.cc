@@ -32,6 +32,7 @@ struct ReplayOptions : RunsOptions {
   std::string scenario;
   std::string history;
   bool states = false;
+  bool whole = false;
   std::string state;
   std::optional<std::uint64_t> at;
   std::string disks;
@@ -206,6 +207,7 @@ class ReplayOutput {
     report_.replay_command = options.context.program.Typed(arguments);
     outputs_.command = options.context.program.Recorded(arguments);
     outputs_.states = options.states;
+    outputs_.whole_values = options.whole;
     if (!options.of_traces.then_random.has_value() && options.until.has_value()) {
       outputs_.until_step = *options.until;
     }
@@ -283,7 +285,9 @@ class ReplayOutput {
     std::cout << states_.text();
     if (outcome.violation.has_value()) {
       report_.rule = RuleOf(outcome.violation->invariant, protocol);
-      std::cout << ShowFinding(report_, StyleOfOutput());
+      std::cout << (options_.whole
+                        ? ShowFinding(report_, StyleOfOutput())
+                        : ShowFindingOnScreen(report_, StyleOfOutput(), "--whole prints the rest"));
     } else {
       ShowEnd();
     }
@@ -476,6 +480,8 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--seed", options->then_seed, "The run seed of --then random");
   command.AddFlag("--states", options->states,
                   "Write the node's state after each step into the traces");
+  command.AddFlag("--whole", options->whole,
+                  "Print a finding whole, and write traces with whole values, which jq can read");
   command.Add("--state", options->state,
               "Print what each step of these nodes, such as r0,r1, changes in their states");
   command.Add("--at", options->at,

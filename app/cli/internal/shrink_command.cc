@@ -21,11 +21,11 @@ struct ShrinkCommandOptions : RunsOptions {
   using RunsOptions::RunsOptions;
 
   std::string out;
-  std::string time = "60s";
+  std::string time;
   bool any_setup = false;
   // Parsed from the options above.
-  std::chrono::milliseconds most_time{};  // for each run
-  std::vector<std::string> outputs;       // the output file of each run; "": print the scenario
+  std::optional<std::chrono::milliseconds> most_time;  // for each run
+  std::vector<std::string> outputs;  // the output file of each run; "": print the scenario
 };
 
 absl::StatusOr<std::vector<std::string>> OutputsOf(const ShrinkCommandOptions& options) {
@@ -55,7 +55,7 @@ absl::StatusOr<std::vector<std::string>> OutputsOf(const ShrinkCommandOptions& o
 absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
   options.GatherRecords();
   OptionErrors errors;
-  options.most_time = errors.Take(ParseSpan(options.time), "--for");
+  if (!options.time.empty()) options.most_time = errors.Take(ParseSpan(options.time), "--for");
   errors.Note(options.children.Parse());
   errors.Note(CheckInputs(options.runs));
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
@@ -143,6 +143,7 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   limits.stop = &ListenForInterrupts();
   limits.children = variants.children();
   limits.choices = ChoicesOf(run, *failing, options);
+  if (run.seed.has_value()) limits.found_by = options.chosen->runs->StrategyOf(*run.seed);
   const auto report = ShrinkWithin(limits, *failing->protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
@@ -211,9 +212,9 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   command.Add("-o,--out", options->out,
               "The scenario file to write, or a folder for NAME.shrunk.json. Default: print the "
               "scenario; of several runs, write each beside its file");
-  if (context.runs_binaries()) options->time = "10m";
   command.Add("--for,--timeout,--shrink-for", options->time,
-              "Stop after this time for each run and keep the shortest scenario");
+              "Stop after this time for each run and keep the shortest scenario found. Default: a "
+              "number of events, so that a busy machine gives the same scenario");
   command.AddFlag("--any-setup", options->any_setup,
                   "Also try default settings, knobs and latencies, and fewer nodes, than a file "
                   "or the options give");

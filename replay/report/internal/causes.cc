@@ -1,6 +1,7 @@
 #include "stampede/replay/report/internal/causes.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
 #include <numeric>
 #include <set>
@@ -12,10 +13,13 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/message_text.h"
+#include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/json_difference.h"
+#include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/report/causal_past.h"
+#include "stampede/replay/report/internal/line_chooser.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/state_text.h"
 
@@ -23,6 +27,7 @@ namespace stampede::report {
 namespace {
 
 using ::stampede::internal::Clipped;
+using ::stampede::internal::WithCommas;
 
 constexpr std::size_t kMostToldSteps = 24;
 constexpr std::size_t kLastSteps = 4;  // of the causal past: these are always told
@@ -31,6 +36,8 @@ constexpr std::size_t kMostToldLosses = 6;
 // States are compared only at the end of a long run: each comparison writes a whole state.
 constexpr std::uint64_t kComparedSteps = 1'000;
 constexpr std::size_t kLineWidth = 130;
+constexpr int kWorthOfMust = 200;
+constexpr int kWorthOfLoop = 210;
 constexpr std::string_view kUnderStep = "                         ";
 
 // How much a step tells, in ascending order.
@@ -38,7 +45,13 @@ enum class Weight : std::uint8_t { kNothing, kPlain, kChange, kMark, kTurn };
 
 struct Sketch {
   Weight weight = Weight::kPlain;
-  std::uint64_t kind = 0;  // equal for steps of one node with the same types of input and effects
+  std::uint64_t kind = 0;   // equal for steps of one node with the same types of input and effects
+  std::uint32_t input = 0;  // equal for steps of all nodes with the same type of input
+};
+
+struct Chosen {
+  int worth = 0;
+  std::uint64_t times = 0;  // if it stands for a step of a loop: how often that was taken
 };
 
 struct Outline {
@@ -71,24 +84,44 @@ class Sketcher {
     sketches_.push_back({is_first && view.step < run_.outcome.steps
                              ? Weight::kNothing
                              : WeightOf(view, step.changed, known.summary, now),
-                         KindOf(view)});
+                         KindOf(view), TypeOfInput(view)});
     known.summary = now;
+
+    // The step that lacks a sync may be far from the violation. What never reaches a disk is as
+    // guilty as what a crash takes from it, so the last write counts too.
+    if (view.input == InputKind::kBoot) NoteUnsynced(view.node, /*has_crashed=*/true);
+    if (view.input == InputKind::kBoot && !is_first) writes_.push_back(view.step);
+    unsynced_.OnStep(view);
+    if (!is_first && std::ranges::count(view.effects, EffectKind::kWrite, &EffectView::kind) > 0)
+      known.latest_write = view.step;
+    if (!control.healed()) healed_after_ = view.step;
+    if (view.step != run_.outcome.steps) return;
+    for (const NodeId node : run_.Named().nodes) NoteUnsynced(node, /*has_crashed=*/false);
   }
 
   const Outline& run() const { return run_; }
 
   // The steps to tell.
-  std::set<std::uint64_t> Choose() const {
+  std::map<std::uint64_t, Chosen> Choose() const {
     const Violation& violation = *run_.outcome.violation;
     std::vector<std::uint64_t> past = CausalPast(run_.steps, run_.nodes, &violation);
     // What does not happen has no causal past, and the step at the deadline is any step.
     const bool waits = IsOfLiveness(violation.invariant) || violation.invariant == kStormName;
+    std::map<std::uint64_t, Chosen> chosen;
     if (waits) {
-      past.resize(run_.steps.size());
+      chosen = Loop();
+      past.resize(chosen.empty() ? run_.steps.size() : chosen.begin()->first - 1);
       std::iota(past.begin(), past.end(), 1);
     }
+    const bool loops = !chosen.empty();
     std::erase_if(past, [this](std::uint64_t step) { return At(step).weight == Weight::kNothing; });
-    const std::vector<std::uint64_t> named = run_.Named().steps;
+    std::vector<std::uint64_t> named = run_.Named().steps;
+    // Of a stuck run, restarts and writes that were synced rarely matter.
+    constexpr std::size_t kMostWrites = 5;
+    const std::vector<std::uint64_t>& writes = waits ? unsynced_writes_ : writes_;
+    for (const std::uint64_t step : std::span(writes).last(std::min(writes.size(), kMostWrites)))
+      named.push_back(step);
+    for (const std::uint64_t step : named) chosen.try_emplace(step, Chosen{kWorthOfMust});
 
     // A step that repeats an earlier one of its kind tells less. Of two equal steps a violation of
     // safety needs the later one, and a violation of liveness the earlier one.
@@ -97,19 +130,21 @@ class Sketcher {
     if (!waits) std::reverse(past.begin(), past.end());
     for (std::size_t i = 0; i < past.size(); ++i) {
       const Sketch& sketch = At(past[i]);
-      const bool is_last = (waits ? past.size() - 1 - i : i) < kLastSteps;
+      const bool is_last = !loops && (waits ? past.size() - 1 - i : i) < kLastSteps;
       const bool must = is_last || std::ranges::find(named, past[i]) != named.end();
       const int time = ++times[sketch.kind];
       const bool turns = sketch.weight == Weight::kTurn;
       constexpr int kMostTurns = 16;
       if (!must && time > (turns ? kMostTurns : 2)) continue;
       const bool is_news = time <= (turns ? 2 : 1);
-      ranked.emplace_back(must, is_news, sketch.weight, -static_cast<std::int64_t>(i), past[i]);
+      // What leads into a loop comes shortly before it.
+      const auto place = static_cast<std::int64_t>(i);
+      ranked.emplace_back(must, is_news, sketch.weight, loops ? place : -place, past[i]);
     }
     std::sort(ranked.rbegin(), ranked.rend());
-    std::set<std::uint64_t> chosen(named.begin(), named.end());
     for (std::size_t i = 0; i < std::min(ranked.size(), kMostToldSteps); ++i) {
-      chosen.insert(std::get<4>(ranked[i]));
+      const int worth = std::get<0>(ranked[i]) ? kWorthOfMust : 190 - 3 * static_cast<int>(i);
+      chosen.try_emplace(std::get<4>(ranked[i]), Chosen{worth});
     }
     return chosen;
   }
@@ -119,7 +154,47 @@ class Sketcher {
     bool has_booted = false;
     std::string state;
     ReplicaSummary summary;
+    std::uint64_t latest_write = 0;
   };
+
+  void NoteUnsynced(NodeId node, bool has_crashed) {
+    const std::vector<std::uint64_t> steps = unsynced_.StepsOf(node);
+    const std::uint64_t latest = std::exchange(known_[node].latest_write, 0);
+    if (!steps.empty()) writes_.push_back(steps.front());
+    if (!steps.empty() && has_crashed) unsynced_writes_.push_back(steps.front());
+    if (steps.empty() && has_crashed && latest != 0) writes_.push_back(latest);
+  }
+
+  // The last step of each kind that repeats in the second half of the healed run.
+  std::map<std::uint64_t, Chosen> Loop() const {
+    constexpr std::size_t kMostKinds = 10;
+    constexpr std::uint64_t kOften = 3;
+    const std::uint64_t end = run_.steps.size();
+    const std::uint64_t begin = healed_after_ == end ? end / 2 : (healed_after_ + end) / 2;
+    std::map<std::uint64_t, std::pair<std::uint64_t, std::uint64_t>> kinds;  // times, last step
+    for (std::uint64_t step = begin + 1; step <= end; ++step) {
+      if (At(step).weight == Weight::kNothing) continue;
+      auto& [times, last] = kinds[At(step).kind];
+      ++times;
+      last = step;
+    }
+    std::vector<std::pair<std::uint64_t, std::uint64_t>> often;
+    for (const auto& [kind, seen] : kinds) {
+      if (seen.first >= kOften) often.push_back(seen);
+    }
+    std::ranges::sort(often, std::greater());
+    // Each type of input is shown once before any is shown for a second node.
+    std::map<std::uint32_t, int> seen_before;
+    std::vector<std::pair<int, std::size_t>> order;
+    for (std::size_t i = 0; i < often.size(); ++i)
+      order.emplace_back(seen_before[At(often[i].second).input]++, i);
+    std::ranges::sort(order);
+    order.resize(std::min(order.size(), kMostKinds));
+    std::map<std::uint64_t, Chosen> loop;
+    for (const auto& [before, i] : order)
+      loop[often[i].second] = {kWorthOfLoop - 35 * std::min(before, 3), often[i].first};
+    return loop;
+  }
 
   const Sketch& At(std::uint64_t step) const { return sketches_[step - 1]; }
 
@@ -141,6 +216,13 @@ class Sketcher {
     return changed ? Weight::kChange : Weight::kPlain;
   }
 
+  static std::uint32_t TypeOfInput(const StepView& view) {
+    const std::uint8_t type = view.input == InputKind::kReceive
+                                  ? MessageName::Unpack(view.cause.packed_name).type
+                                  : view.timer;
+    return static_cast<std::uint32_t>(view.input) << 8 | type;
+  }
+
   static std::uint64_t KindOf(const StepView& view) {
     constexpr int kNumberBits = 32;  // of the input's name
     std::uint64_t kind = view.cause.packed_name >> kNumberBits;
@@ -154,6 +236,11 @@ class Sketcher {
   Outline run_;
   std::vector<Sketch> sketches_;
   std::map<NodeId, Known> known_;
+  stampede::internal::UnsyncedWrites unsynced_;
+  std::vector<std::uint64_t>
+      writes_;  // steps whose writes a crash or the violation has met; restarts
+  std::vector<std::uint64_t> unsynced_writes_;  // those of them that a crash has met
+  std::uint64_t healed_after_ = 0;
 };
 
 // The short changes are the terms, roles and counters. The step's own line shows its entries.
@@ -179,6 +266,24 @@ std::string ShowDifference(const std::string& key, const Json& first, const Json
          Clipped(places[0].second, kLineWidth / 2);
 }
 
+// What the step writes: of a whole record, where it differs from the one on the disk.
+std::string ShowWrites(const StepView& view, const RunControl& control) {
+  const Json disk = ParseJson(control.DiskOf(view.node)).value_or(Json());
+  const Json step = ParseJson(view.TraceLine()).value_or(Json::object());
+  std::vector<std::string> edits;
+  for (const Json& effect : step.value("effects", Json::array())) {
+    if (!effect.contains("write")) continue;
+    const Json& write = effect["write"];
+    const bool is_record = write.is_object() && disk.is_object() && !disk.empty() &&
+                           write.size() == disk.size() && write.contains(disk.begin().key());
+    if (is_record) edits.clear();
+    edits.push_back(is_record ? ChangesInOneLine(StateChanges(JsonLine(disk), JsonLine(write)))
+                              : JsonLine(write));
+  }
+  const std::string text = absl::StrJoin(edits, " ");
+  return "(" + (text.empty() ? "no change" : Clipped(text, kLineWidth)) + ")";
+}
+
 // The user has not written the harness's client, whose state has this field.
 bool IsBuiltInClient(NodeId node, const std::string& state) {
   if (!node.is_client()) return false;
@@ -192,7 +297,7 @@ bool IsLoss(const std::string& line) {
 // A second pass, which tells the chosen steps.
 class Teller {
  public:
-  Teller(const Outline& run, std::set<std::uint64_t> chosen)
+  Teller(const Outline& run, std::map<std::uint64_t, Chosen> chosen)
       : run_(run), chosen_(std::move(chosen)) {
     std::map<NodeId, std::uint64_t> latest;
     for (std::uint64_t step = 1; step <= run.steps.size(); ++step) {
@@ -204,36 +309,63 @@ class Teller {
   void OnLine(const std::string& line) {
     const bool is_loss = IsLoss(line);
     if (is_loss && !chosen_.contains(step_) && !line.ends_with("dropped")) return;
-    if (is_loss ? ++losses_ <= kMostToldLosses : ++faults_ <= kMostToldFaults)
-      AddAside(Clipped(line, 2 * kLineWidth));
+    const bool is_crash = line.find(" crashes") != line.npos;
+    if (!is_crash && (is_loss ? ++losses_ > kMostToldLosses : ++faults_ > kMostToldFaults)) return;
+    if (is_crash && ++crashes_ > kMostToldFaults) return;
+    const bool heals = line.find("all faults end") != line.npos;
+    told_.Add(Clipped(line, 2 * kLineWidth),
+              is_crash || heals ? kWorthOfMust
+              : is_loss         ? 110
+                                : 150 - 3 * static_cast<int>(faults_),
+              true);
   }
 
   void OnStep(const StepView& view, const RunControl& control) {
     step_ = view.step;
-    const bool is_chosen = chosen_.contains(step_);
-    if (!is_chosen && !precede_chosen_.contains(step_)) return;
+    unsynced_.OnStep(view);
+    const auto chosen = chosen_.find(step_);
+    if (chosen == chosen_.end() && !precede_chosen_.contains(step_)) return;
     const std::string before = std::exchange(states_[view.node], control.StateOf(view.node));
-    if (!is_chosen) return;
-    told_.lines.push_back(view.Show());
-    const bool is_last = step_ == run_.outcome.violation->step;
+    if (chosen == chosen_.end()) return;
+    const auto [worth, times] = chosen->second;
+    if (times > 0 && !std::exchange(has_told_loop_, true))
+      told_.Add("These steps repeat to the end; here is the last of each:", kWorthOfLoop + 1);
+    std::string line = view.Show();
+    if (times > 0)
+      line.insert(std::min(line.find('\n'), line.size()), " (" + WithCommas(times) + " times)");
+    const std::size_t writes = line.find(" writes", line.find("  =>  "));
+    if (writes < line.find('\n') && !view.text->has_files() &&
+        std::ranges::count(view.effects, EffectKind::kWrite, &EffectView::kind) > 0) {
+      line.insert(writes + sizeof(" writes") - 1, " " + ShowWrites(view, control));
+    }
+    told_.Add(std::move(line), worth);
+    // The line of a crash in this step has come first.
+    if (const std::size_t size = told_.lines.size();
+        view.crashed && size > 1 && told_.lines[size - 2].find(" crashes") != std::string::npos &&
+        !told_.asides.empty() && told_.asides.back() == size - 2) {
+      std::swap(told_.lines[size - 2], told_.lines[size - 1]);
+      std::swap(told_.worths[size - 2], told_.worths[size - 1]);
+      ++told_.asides.back();
+    }
     if (!before.empty() && !IsBuiltInClient(view.node, before)) {
       const std::vector<std::string> changes = stampede::StateChanges(before, states_[view.node]);
-      if (!changes.empty()) AddAside(std::string(kUnderStep) + "> " + ChangesInOneLine(changes));
+      if (!changes.empty())
+        told_.Add(std::string(kUnderStep) + "> " + ChangesInOneLine(changes), worth - 35, true);
     }
-    if (is_last) TellDifferences(control);
+    if (step_ != run_.outcome.violation->step) return;
+    for (const NodeId node : run_.Named().nodes) {
+      if (const std::string waiting = unsynced_.Show(node); !waiting.empty() && control.IsUp(node))
+        end_.Add(control.layout().NameOf(node) + " has not synced " + waiting + ".", kWorthOfMust);
+    }
+    TellDifferences(control);
   }
 
   Causes Told() && {
-    told_.lines.insert(told_.lines.end(), differences_.begin(), differences_.end());
+    for (std::size_t i = 0; i < end_.lines.size(); ++i) told_.Add(end_.lines[i], end_.worths[i]);
     return std::move(told_);
   }
 
  private:
-  void AddAside(std::string line) {
-    told_.asides.push_back(told_.lines.size());
-    told_.lines.push_back(std::move(line));
-  }
-
   void TellDifferences(const RunControl& control) {
     std::vector<NodeId> nodes = run_.Named().nodes;
     std::erase_if(nodes, [](NodeId node) { return node.is_client(); });
@@ -241,72 +373,58 @@ class Teller {
     const Json first = ParseJson(control.StateOf(nodes[0])).value_or(Json());
     const Json second = ParseJson(control.StateOf(nodes[1])).value_or(Json());
     if (!first.is_object() || !second.is_object()) return;
-    constexpr std::size_t kMostFields = 8;
+    constexpr int kMostFields = 8;
+    int fields = 0;
     for (const auto& [key, value] : first.items()) {
       if (!second.contains(key) || second[key] == value) continue;
-      if (differences_.empty()) {
-        differences_.push_back("Then the states of " + nodes[0].ToString() + " and " +
-                               nodes[1].ToString() + " differ in:");
+      if (fields == 0) {
+        end_.Add("Then the states of " + nodes[0].ToString() + " and " + nodes[1].ToString() +
+                     " differ in:",
+                 150);
       }
-      if (differences_.size() > kMostFields) return;
-      differences_.push_back("  " + ShowDifference(key, value, second[key]));
+      end_.Add("  " + ShowDifference(key, value, second[key]), 150 - 6 * fields);
+      if (++fields == kMostFields) return;
     }
   }
 
   const Outline& run_;
-  const std::set<std::uint64_t> chosen_;
+  const std::map<std::uint64_t, Chosen> chosen_;
   std::set<std::uint64_t> precede_chosen_;  // the steps that leave the states which those find
   std::map<NodeId, std::string> states_;
   std::uint64_t step_ = 0;
   std::size_t losses_ = 0;
   std::size_t faults_ = 0;
+  std::size_t crashes_ = 0;
+  bool has_told_loop_ = false;
+  stampede::internal::UnsyncedWrites unsynced_;
   Causes told_;
-  std::vector<std::string> differences_;
+  Causes end_;  // the lines after the last step
 };
 
-// Segments and wake-ups say nothing to a reader. The steps that have something to tell have a mark,
-// and their indented lines are details.
 Causes TellLines(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make) {
-  constexpr std::size_t kFirstLines = 100;
-  constexpr std::size_t kLastLines = 40;
-  constexpr std::size_t kHead = sizeof("    123      0.000 ms  r0  ") - 1;
-  std::vector<std::pair<std::string, bool>> lines;  // and whether it is of a fault
-  std::optional<std::size_t> first;                 // of the first fault or operation
+  LineChooser chooser;
+  NodeSlots nodes;
   RunOutputs outputs;
-  outputs.on_step = [&](const StepView& step, const RunControl&) {
-    if (step.marks.empty() && !step.crashed && step.step != outcome.violation->step) return;
-    if (step.crashed || step.node.is_client()) first = first.value_or(lines.size());
-    const std::vector<std::string> shown = absl::StrSplit(step.Show(), '\n');
-    const std::string head =
-        shown[0].substr(0, std::max(kHead, shown[0].find(step.node.ToString()) + 4));
-    for (const std::string& line : std::span(shown).subspan(1)) {
-      const std::string text = line.substr(std::min(line.find('|') + 2, line.size()));
-      if (!text.starts_with(' ')) lines.emplace_back(head + Clipped(text, 2 * kLineWidth), false);
-    }
-    if (step.crashed) lines.emplace_back(head + "crashes", true);
+  outputs.on_step = [&](const StepView& step, const RunControl& run) {
+    nodes = run.slots();
+    chooser.OnStep(step);
   };
   outputs.between_steps = [&](const std::string& line) {
-    if (IsLoss(line)) return;
-    first = first.value_or(lines.size());
-    lines.emplace_back(Clipped(line, 2 * kLineWidth), true);
+    if (!IsLoss(line)) chooser.OnFault(line);
   };
   make(outputs);
   Causes told;
-  std::size_t left_out = 0;
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const bool is_early = i >= first.value_or(0) && i < first.value_or(0) + kFirstLines;
-    const bool is_fault = lines[i].second;
-    if (!is_early && i + kLastLines < lines.size() &&
-        (!is_fault || told.asides.size() >= kMostToldFaults)) {
-      ++left_out;
-      continue;
+  for (const ToldLine& line : chooser.Choose(outcome.violation, nodes)) {
+    char head[64] = "";
+    if (line.node.has_value()) {
+      std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", std::to_string(line.step).c_str(),
+                    ShowMilliseconds(line.at).c_str(), line.node->ToString().c_str());
     }
-    if (left_out > 0)
-      told.lines.push_back("... " + std::to_string(left_out) + " more; `--log debug` shows all");
-    left_out = 0;
-    if (is_fault) told.asides.push_back(told.lines.size());
-    told.lines.push_back(std::move(lines[i].first));
+    told.Add(head + line.text, line.worth, !line.node.has_value());
   }
+  if (const std::size_t more = chooser.size() - told.lines.size(); more > 0)
+    told.Add("... and " + WithCommas(more) + " more lines; `replay --log debug` shows all", 0);
+  for (auto& [node, log] : chooser.Logs()) told.logs[node.ToString()] = std::move(log);
   return told;
 }
 

@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "stampede/replay/driver/protocol_driver.h"
@@ -14,11 +16,21 @@ namespace stampede::report {
 struct Causes {
   std::vector<std::string> lines;
   std::vector<std::uint64_t> asides = {};  // indexes of the lines of faults and of changes
+  // By line: where not all fit, the lines of higher worth stay. Steps have 100 to 200.
+  std::vector<int> worths = {};
+  std::map<std::string, std::string> logs = {};  // of binaries: all that each node has printed
+  STAMPEDE_FIELDS(Causes, lines, asides, worths, logs)
+
+  void Add(std::string line, int worth, bool is_aside = false) {
+    if (is_aside) asides.push_back(lines.size());
+    lines.push_back(std::move(line));
+    worths.push_back(worth);
+  }
 };
 
 // The lines of StoryWriter for the most telling steps of the violation's causal past, each with
-// what it changed in its node, and the faults between them. Last come the fields in which the
-// replicas that the violation names differ.
+// what it changed in its node, and the faults between them. A stuck run shows its loop. Last come
+// the fields in which the replicas that the violation names differ.
 //
 // Of binaries it tells faults, operations and what the programs have printed instead.
 //

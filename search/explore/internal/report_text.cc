@@ -11,6 +11,7 @@
 #include "stampede/core/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/internal/evidence.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede {
 namespace {
@@ -75,8 +76,7 @@ std::string ShowHead(const ExploreReport& report) {
            report.not_repeated + "\n";
   }
   if (report.violation.has_value()) {
-    std::string text =
-        "VIOLATION " + report.violation->invariant + ": " + report.violation->summary + "\n";
+    std::string text = "VIOLATION " + stampede::internal::HeadlineOf(*report.violation) + "\n";
     for (const std::string& detail : report.violation->details) text += "  " + detail + "\n";
     return text;
   }

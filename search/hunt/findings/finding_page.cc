@@ -5,12 +5,13 @@
 #include "stampede/hunt/findings/history_page.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/svg_picture.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede {
 
 std::string TitleOf(const report::RecordedRun& run) {
   if (!run.outcome.violation.has_value()) return run.title + ": nothing found";
-  return run.outcome.violation->invariant + ": " + run.outcome.violation->summary;
+  return internal::HeadlineOf(*run.outcome.violation);
 }
 
 std::string PreviewOf(const report::RecordedRun& run) {

@@ -5,9 +5,7 @@
 #include <system_error>
 #include <utility>
 
-#include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
-#include "stampede/core/internal/time_text.h"
+#include "absl/strings/str_cat.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/files/output_file.h"
@@ -18,13 +16,14 @@ namespace stampede {
 namespace {
 
 // Shrinks `scenario`, the recording of the run that `command` replays. Stores the result, or the
-// reason for a failure, in `report`.
-void AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protocol,
-               const ShrinkLimits& limits, const std::string& command, FindingReport& report) {
+// reason for a failure, in `report`. Returns the causes of the shrunk run.
+report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protocol,
+                         const ShrinkLimits& limits, const std::string& command,
+                         FindingReport& report) {
   const auto shrunk = ShrinkWithin(limits, protocol, scenario);
   if (!shrunk.ok()) {
     report.not_shrunk = std::string(shrunk.status().message());
-    return;
+    return {};
   }
   report.scenario = ShrunkFile(*shrunk, protocol, command);
   // A finding that is known by its place has its violation's signature, however far it was shrunk.
@@ -39,12 +38,13 @@ void AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protoco
     report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
   }
   report.last_events = shrunk->last_events;
-  report.SetCauses({shrunk->causes, shrunk->asides});
+  report.is_small_plan = shrunk->is_small_plan;
   if (!shrunk->violation.invariant.empty()) report.scenario_violation = shrunk->violation;
   const ClusterLayout layout(protocol.vocabulary().roles, shrunk->shrunk.scenario.groups,
                              shrunk->shrunk.scenario.replicas);
   if (layout.is_declared()) report.node_name = layout.NameOf(report.shown_violation().node);
   report.shortest = shrunk->shrunk.finished;
+  return {shrunk->causes, shrunk->asides, shrunk->worths, shrunk->logs};
 }
 
 // Writes NAME.html and NAME.svg. For a run that ends its process, the page stops at the fatal step.
@@ -130,14 +130,21 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
                               " did not repeat: the protocol is not deterministic");
   }
   keep(report.trace_file, traced.ok() ? trace.Close() : traced);
-  if (options.shrink.has_value()) {
-    AddShrunk(scenario, protocol, *options.shrink, outputs.command, report);
+  report::Causes causes;
+  if (std::optional<ShrinkLimits> limits = options.shrink; limits.has_value()) {
+    limits->found_by = runs.StrategyOf(seed);
+    causes = AddShrunk(scenario, protocol, *limits, outputs.command, report);
   }
   if (report.scenario.empty() && !is_fatal && again.violation.has_value()) {
-    report.SetCauses(
-        report::TellCauses(again, protocol.vocabulary(),
-                           [&](const RunOutputs& wanted) { runs.Record(seed, wanted); }));
+    causes = report::TellCauses(again, protocol.vocabulary(),
+                                [&](const RunOutputs& wanted) { runs.Record(seed, wanted); });
   }
+  for (const auto& [node, log] : causes.logs) {
+    std::string file = absl::StrCat(name, ".", node, ".log");
+    if (writes) keep(file, WriteFile(file, log));
+    report.has_logs = writes && !file.empty();
+  }
+  report.SetCauses(std::move(causes));
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";
     keep(report.scenario_file, WriteFile(report.scenario_file, report.scenario));
@@ -201,83 +208,6 @@ std::string RuleOf(const std::string& invariant, const ProtocolDriver& protocol)
   return "";
 }
 
-std::vector<std::string> ScenarioToPaste(const FindingReport& report) {
-  constexpr std::size_t kWidth = 110;
-  std::vector<std::string> lines;
-  bool in_head = true;
-  for (const absl::string_view piece : absl::StrSplit(report.scenario, '\n', absl::SkipEmpty())) {
-    const std::string line(piece);
-    if (line.starts_with("  \"title\"") || line.starts_with("  \"why\"")) continue;
-    in_head = in_head && !line.starts_with("  \"steps\"");
-    if (in_head && lines.size() > 1 && lines.back().size() + line.size() < kWidth) {
-      lines.back() += line.substr(1);
-    } else {
-      lines.push_back(line);
-    }
-  }
-  return lines;
-}
-
-std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
-  const Violation& violation = report.shown_violation();
-  std::string text;
-  const auto line = [&text](const std::string& content) { text += content + "\n"; };
-  // A folder from elsewhere may contain any text. Escape newlines so that it cannot fake our lines.
-  const auto plain = [](const std::string& from_file) {
-    return absl::StrReplaceAll(from_file, {{"\n", "\\n"}});
-  };
-  const std::string node = report.node_name.empty() ? violation.node.ToString() : report.node_name;
-  // An assertion is named by what should hold, which alone would read as good news. The packages
-  // for Python and Go read this line.
-  const bool is_claim = violation.summary.starts_with("this does not hold at ") &&
-                        violation.summary.ends_with(": " + violation.invariant);
-  line(std::string(style.bold) + std::string(style.red) + "VIOLATION" +
-       (is_claim ? " by " + plain(node) + ": it broke the rule that " : " ") +
-       plain(violation.invariant) + std::string(style.plain));
-  if (!is_claim) line("  " + plain(violation.summary));
-  for (const std::string& detail : violation.details) line("    " + plain(detail));
-  // A report of an earlier version has a scenario, but not its violation.
-  const bool of_two_runs = !report.scenario.empty() && !report.scenario_violation.has_value();
-  if (!report.rule.empty()) line("  the rule: " + plain(report.rule));
-  line("  seen after step " + std::to_string(violation.step) + " of the run" +
-       (of_two_runs ? " as it was found" : "") + ", taken by " + plain(node) + " at " +
-       ShowMilliseconds(violation.at) + " of virtual time");
-  if (report.count > 1) line("  " + std::to_string(report.count) + " runs failed like this one");
-  if (!report.scenario.empty()) {
-    line(report.shortest ? "\n  The shortest scenario that fails like this:"
-                         : "\n  A scenario that fails like this (shrinking stopped at its limit, "
-                           "which --shrink-for and --shrink-runs raise):");
-    for (const std::string& part : ScenarioToPaste(report)) line("    " + part);
-  }
-  if (!report.not_shrunk.empty()) line("\n  It could not be shrunk: " + report.not_shrunk);
-  const std::vector<std::string>& events =
-      report.causes.empty() ? report.last_events.lines() : report.causes;
-  if (!events.empty()) {
-    line(report.causes.empty()
-             ? "\n  The last events (step, virtual time, node, input => what the node did):"
-             : "\n  Steps that led to it (step, virtual time, node, input => what the node did, > "
-               "what changed):");
-  }
-  for (std::size_t i = 0; i < events.size(); ++i) {
-    const TextStyle own = std::ranges::count(report.asides, i) > 0 ? style : TextStyle();
-    // Indent the step's log lines as far as the step.
-    line(std::string(own.dim) + "  " + absl::StrReplaceAll(events[i], {{"\n", "\n  "}}) +
-         std::string(own.plain));
-  }
-  line("");
-  if (!report.page_file.empty()) line("  Look at it:  " + report.page_file);
-  if (!report.scenario_file.empty()) line("  Scenario:    " + report.scenario_file);
-  if (!report.trace_file.empty()) line("  Its trace:   " + report.trace_file);
-  if (!report.not_written.empty()) line("  Not written: " + report.not_written);
-  if (!report.strategy.empty()) line("  Found by:    --strategy " + plain(report.strategy));
-  line("  Replay it:   " + report.replay_command);
-  if (report.scenario_violation.has_value()) {
-    line("               (the run as it was found, with " + std::to_string(report.outcome.steps) +
-         " steps)");
-  }
-  return text;
-}
-
 Json FindingToJson(const FindingReport& report) {
   Json json = Json::object();
   json["run_seed"] = std::to_string(report.outcome.seed);
@@ -296,6 +226,7 @@ Json FindingToJson(const FindingReport& report) {
   if (report.scenario_violation.has_value()) {
     json["scenario_violation"] = ToJson(*report.scenario_violation);
     json["shortest"] = report.shortest;
+    if (report.is_small_plan) json["small_plan"] = true;
   }
   if (!report.scenario_file.empty()) json["scenario_file"] = report.scenario_file;
   if (!report.page_file.empty()) json["page_file"] = report.page_file;

@@ -48,11 +48,15 @@ struct FindingReport {
   // See ShrinkReport. A provisional report, and one of an earlier version, has neither.
   std::string story_signature = {};
   std::optional<std::vector<std::string>> needs = {};
-  std::string strategy = {};  // that made the run; empty if not known
+  std::string strategy = {};     // that made the run; empty if not known
+  std::vector<int> worths = {};  // of `causes`
+  bool is_small_plan = false;    // see ShrinkReport
+  bool has_logs = false;         // they are beside `trace_file`
 
   void SetCauses(report::Causes told) {
     causes = std::move(told.lines);
     asides = std::move(told.asides);
+    worths = std::move(told.worths);
   }
 
   // The violation of the run whose steps the report shows.
@@ -63,7 +67,7 @@ struct FindingReport {
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
-                  asides, story_signature, needs, strategy)
+                  asides, story_signature, needs, strategy, worths, is_small_plan, has_logs)
 };
 
 struct FindingReportOptions {
@@ -114,6 +118,10 @@ std::vector<std::string> ScenarioToPaste(const FindingReport& report);
 
 // The report as human-readable text.
 std::string ShowFinding(const FindingReport& report, const TextStyle& style = {});
+// As much of that as fits a screen of 120 columns and 60 lines, with a hunt's summary. If anything
+// is left out, a line says so and ends with `rest`, which tells where to find it.
+std::string ShowFindingOnScreen(const FindingReport& report, const TextStyle& style,
+                                const std::string& rest);
 nlohmann::ordered_json FindingToJson(const FindingReport& report);
 
 }  // namespace stampede

@@ -5,8 +5,12 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/findings/shrink_budget.h"
+#include "stampede/hunt/process/helpers.h"
 #include "stampede/hunt/process/run_executor.h"
+#include "stampede/hunt/runs/hunt.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/readable.h"
@@ -14,6 +18,7 @@
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
 #include "stampede/replay/shrink/schedule_reducer.h"
+#include "stampede/replay/shrink/small_plans.h"
 #include "stampede/replay/shrink/walk_search.h"
 
 namespace stampede {
@@ -37,61 +42,163 @@ constexpr std::size_t kFewSteps = 10;
 struct LastRun {
   RunOutcome outcome;
   LastEvents events;
-  STAMPEDE_FIELDS(LastRun, outcome, events)
+  report::Causes causes;
+  STAMPEDE_FIELDS(LastRun, outcome, events, causes)
 };
 
 // Shrinks one run. Run() lists the phases in order.
 class LimitedShrinker {
  public:
   LimitedShrinker(const ShrinkLimits& limits, const ProtocolDriver& protocol,
-                  const Scenario& scenario)
-      : limits_(limits), protocol_(protocol), scenario_(scenario), executor_(limits.children) {}
+                  const Scenario& scenario, internal::ShrinkBudget& budget)
+      : limits_(limits),
+        protocol_(protocol),
+        scenario_(scenario),
+        budget_(budget),
+        executor_(limits.children) {}
 
   absl::StatusOr<ShrinkReport> Run() {
-    if (auto status = MakeFirstRun(); !status.ok()) return status;
-    original_ = WithAllAsSteps();
-    guard_.emplace(protocol_, original_, limits_.choices, executor_.in_process());
-    const Scenario whole = WithCuts(original_);
-    ShortenPatience(whole);
-    if (is_of_binaries()) {
+    if (auto status = Begin(); !status.ok()) return status;
+    if (!is_of_binaries()) {
+      const Scenario whole = WithCuts(original_);
+      const Scenario timed = ShrinkBothWays(whole, /*shares=*/true);
+      SearchShorter(whole);
+      if (!report_.shrunk.finished && report_.shrunk.scenario == timed)
+        report_.shrunk = ShrinkFurther(timed);
+      HuntOn();
+    } else if (!ShrinkSmallPlan()) {
+      const Scenario whole = WithCuts(original_);
+      ShortenPatience(whole);
       report_.shrunk = ShrinkFurther(whole);
-    } else {
-      ShrinkInEveryWay(whole);
     }
-    report_.shrunk.finished &= !reached_limit_;
+    if (invariant_ == kHangName) ConfirmHang();
+    report_.shrunk.finished &= !budget_.reached_limit;
     report_.shrunk.runs = runs_;
     MakeLastRun();
     SignKind();
-    report_.seconds = Clock::now() - start_;
+    report_.cut_short = budget_.cut_short;
+    report_.seconds = budget_.elapsed();
     return std::move(report_);
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
+  absl::Status Begin() {
+    if (auto status = MakeFirstRun(); !status.ok()) return status;
+    original_ = WithAllAsSteps();
+    guard_.emplace(protocol_, original_, limits_.choices, executor_.in_process());
+    return absl::OkStatus();
+  }
 
+  bool is_short() const { return report_.shrunk.scenario.steps.size() <= kFewSteps; }
   // Their runs take seconds, and a schedule of their segments would tell a reader nothing.
   bool is_of_binaries() const { return protocol_.vocabulary().is_of_binaries(); }
 
-  void ShrinkInEveryWay(const Scenario& whole) {
+  // Shrinks the run as a scenario and as a schedule, and returns the former. With `shares`, each
+  // phase leaves some of the limits to the next.
+  Scenario ShrinkBothWays(const Scenario& whole, bool shares) {
+    const auto use_up_to = [&](double share) { budget_.share = shares ? share : 1; };
+    ShortenPatience(whole);
     // Shrink the whole run's schedule first: its runs are the shortest, so there is a readable
     // result when time is up. A schedule of the shrunk scenario may be shorter still, since its
     // failure can have other causes.
-    share_ = 0.25;
+    use_up_to(0.25);
     const auto of_whole = ScheduleOf(whole);
-    share_ = of_whole.has_value() ? 0.45 : 0.6;
+    // A short schedule leaves little to gain.
+    const bool is_enough =
+        of_whole.has_value() && CountRows(*of_whole) <= kFewSteps && !budget_.reached_limit;
+    use_up_to(is_enough ? 0.15 : of_whole.has_value() ? 0.45 : 0.6);
     report_.shrunk = ShrinkFurther(whole);
     // Holds have become drops by now.
     if (const Scenario cut = WithCuts(report_.shrunk.scenario); cut != report_.shrunk.scenario) {
       report_.shrunk = ShrinkFurther(cut);
     }
-    share_ = 0.7;
-    const Scenario timed = report_.shrunk.scenario;
+    use_up_to(0.7);
+    Scenario timed = report_.shrunk.scenario;
     KeepIfBetter(ScheduleOf(timed));
     KeepIfBetter(of_whole);
-    share_ = 1;
-    SearchShorter(whole);
-    if (!report_.shrunk.finished && report_.shrunk.scenario == timed)
-      report_.shrunk = ShrinkFurther(timed);
+    if (is_enough && is_short() && !budget_.cut_short && report_.shrunk.scenario != timed) {
+      budget_.reached_limit = false;
+      report_.shrunk.finished = true;
+    }
+    use_up_to(1);
+    return timed;
+  }
+
+  // Returns false if no plan fails.
+  bool ShrinkSmallPlan() {
+    constexpr std::uint64_t kMostPlans = 60;
+    if (original_.steps.size() <= kFewSteps || !executor_.in_process()) return false;
+    const internal::SmallPlans plans(protocol_, original_);
+    const ShrinkGuard of_run = *guard_;
+    budget_.share = 0.7;
+    for (std::uint64_t number = 0; number < kMostPlans && !budget_.IsOver(); ++number) {
+      const Scenario plan = plans.Draw(number);
+      guard_ = of_run.WithFaultsOf(plan);
+      if (limits_.progress) limits_.progress(scenario_.steps.size(), {runs_, fewest_steps_});
+      if (!FailsAlike(plan)) continue;
+      budget_.share = 1;
+      ShortenPatience(plan);
+      report_.shrunk = ShrinkFurther(plan);
+      return report_.is_small_plan = true;
+    }
+    guard_ = of_run;
+    budget_.share = 1;
+    return false;
+  }
+
+  // Makes further runs of the hunt, and shrinks those that fail alike. It ends when a quarter of
+  // the usual events has brought nothing shorter.
+  void HuntOn() {
+    if (is_short() || is_storm_ || !executor_.in_process() || !original_.disks.empty()) return;
+    RunChoices choices = limits_.choices;
+    choices.defect = original_.defect;
+    const auto runs = protocol_.Open(choices);
+    if (!runs.ok()) return;
+    HuntPlan plan;
+    plan.seed = SubKey(0, "another of its kind");
+    plan.portfolio = (*runs)->is_portfolio();
+    plan.branches = (*runs)->StrategyOf(0) == Strategy::kBranches;
+    const auto worker = (*runs)->NewWorker();
+    const bool had_reached_limit = budget_.reached_limit;
+    const std::uint64_t patience = budget_.usual_events() / 4;
+    std::uint64_t end = budget_.Spent() + patience;
+    for (std::uint64_t run = 0; !is_short() && budget_.Spent() < end && !budget_.IsOver(); ++run) {
+      const auto by = plan.portfolio && run % 4 != 0 ? limits_.found_by : std::nullopt;
+      const std::uint64_t seed =
+          by.has_value() ? SeedNaming(*by, RunSeed(plan.seed, run, *by)) : plan.SeedOf(run);
+      ++runs_;
+      const RunOutcome outcome = worker->Run(seed);
+      if (!outcome.violation.has_value() || SignatureOf(*outcome.violation) != signature_) continue;
+      Scenario other;
+      RunOutputs outputs;
+      outputs.scenario = &other;
+      (*runs)->Record(seed, outputs);
+      if (TakeIfShorter(std::move(other))) end = budget_.Spent() + patience;
+    }
+    budget_.reached_limit = had_reached_limit;
+  }
+
+  // The other run must do with the causes that this one has, or it may show another bug.
+  bool TakeIfShorter(Scenario other) {
+    std::vector<std::string> causes;
+    for (const auto& [name, strength] : internal::FaultsOf(report_.shrunk.scenario))
+      causes.push_back(name);
+    other = internal::WithOnlyCauses(std::move(other), causes, protocol_.has_files());
+    other.title = original_.title;
+    other.why = original_.why;
+    ShrinkLimits silent = limits_;
+    silent.progress = {};
+    LimitedShrinker shrinker(silent, protocol_, other, budget_);
+    if (!shrinker.Begin().ok() || shrinker.signature_ != signature_) return false;
+    shrinker.ShrinkBothWays(shrinker.WithCuts(other), /*shares=*/false);
+    runs_ += shrinker.runs_;
+    Shrunk& shrunk = shrinker.report_.shrunk;
+    if (shrunk.scenario.steps.size() >= report_.shrunk.scenario.steps.size() ||
+        !FailsAlike(shrunk.scenario)) {
+      return false;
+    }
+    report_.shrunk = std::move(shrunk);
+    return true;
   }
 
   absl::Status MakeFirstRun() {
@@ -103,19 +210,19 @@ class LimitedShrinker {
     }
     const Violation& violation = *first->run.violation;
     invariant_ = violation.invariant;
+    kind_ = internal::NameOfKind(violation);
     signature_ = SignatureOf(violation);
     is_fatal_ = IsFatal(violation.invariant);
     is_known_by_place_ = IsKnownByPlace(violation);
     is_storm_ = violation.invariant == kStormName;
     waits_ = is_storm_ || IsOfLiveness(violation.invariant);
-    time_ = limits_.time;
-    if (!time_.has_value() && (is_fatal_ || is_storm_)) time_ = std::chrono::seconds(20);
+    if (is_fatal_ || is_storm_) budget_.NoteDearRuns();
     // Of the variants of a run that hangs, many hang, too.
     if (!executor_.in_process() && violation.invariant == kHangName) {
-      constexpr std::chrono::milliseconds kLeast{100};
+      const std::chrono::milliseconds least{is_of_binaries() ? 1'000 : 100};  // a start is a step
       ChildLimits shorter = *executor_.children();
       shorter.step_timeout =
-          std::min(shorter.step_timeout, std::max(kLeast, shorter.step_timeout / 20));
+          std::min(shorter.step_timeout, std::max(least, shorter.step_timeout / 20));
       executor_ = RunExecutor(shorter);
     }
     // A variant may never end, and one that is much longer is not better to read.
@@ -182,13 +289,13 @@ class LimitedShrinker {
   // Walks have no times, so they are no way to a violation of liveness.
   void SearchShorter(const Scenario& whole) {
     constexpr std::size_t kMostFound = 4;
-    const auto is_short = [this] { return report_.shrunk.scenario.steps.size() <= kFewSteps; };
     if (is_short() || waits_ || IsOfTime(invariant_) || !executor_.in_process()) return;
     constexpr std::uint64_t kMostWalks = 2'000;
     std::uint64_t walks = 0;
     const auto stop = [&] {
       ++runs_;
-      return ++walks > std::min(kMostWalks, limits_.runs / 4) || IsStopped();
+      return ++walks > std::min(kMostWalks, limits_.runs / 4) || IsStopped() ||
+             budget_.Spent() > budget_.usual_events();
     };
     // Another run must do with the faults that this one has turned out to need, or it may show
     // another bug. Until it is shrunk it has more, so it is held against its own.
@@ -275,6 +382,13 @@ class LimitedShrinker {
                                                         others + run_(scenario).run.steps);
   }
 
+  // With the shorter timeout of the variants, a step that is only slow looks like the hang.
+  void ConfirmHang() {
+    executor_ = RunExecutor(limits_.children);
+    if (report_.shrunk.scenario != original_ && !FailsUnguarded(report_.shrunk.scenario))
+      report_.shrunk = {original_, 0, false};
+  }
+
   void MakeLastRun() {
     const Scenario& best = report_.shrunk.scenario;
     LastRun last = executor_.in_process() ? LastRun() : TellInChild(best);
@@ -282,18 +396,45 @@ class LimitedShrinker {
       last.outcome = executor_.RunScenario(protocol_, best, {}).value_or(ScenarioResult()).run;
     }
     // A run near the memory limit may end otherwise each time.
-    if (last.outcome.violation.has_value() && last.outcome.violation->invariant == invariant_) {
-      report_.violation = *last.outcome.violation;
-      report_.steps = last.outcome.steps;
-      report_.last_events = std::move(last.events);
-      if (executor_.in_process()) {
-        report::Causes causes =
-            report::TellCauses(last.outcome, protocol_.vocabulary(), [&](const RunOutputs& wanted) {
-              executor_.RunScenario(protocol_, best, wanted).status().IgnoreError();
-            });
-        report_.causes = std::move(causes.lines);
-        report_.asides = std::move(causes.asides);
-      }
+    if (!last.outcome.violation.has_value() ||
+        internal::NameOfKind(*last.outcome.violation) != kind_)
+      return;
+    report_.violation = *last.outcome.violation;
+    report_.shrunk.scenario.expect.violation = report_.violation.invariant;
+    report_.steps = last.outcome.steps;
+    report_.last_events = std::move(last.events);
+    if (executor_.in_process()) last.causes = CausesOf(last.outcome, best);
+    report_.causes = std::move(last.causes.lines);
+    report_.asides = std::move(last.causes.asides);
+    report_.worths = std::move(last.causes.worths);
+    report_.logs = std::move(last.causes.logs);
+    if (invariant_ == kHangName && is_of_binaries() && !executor_.in_process()) LookAtHang();
+  }
+
+  report::Causes CausesOf(const RunOutcome& outcome, const Scenario& scenario) const {
+    return report::TellCauses(outcome, protocol_.vocabulary(), [&](const RunOutputs& wanted) {
+      protocol_.RunScenario(scenario, false, wanted).status().IgnoreError();
+    });
+  }
+
+  // Lets the step hang once more, and adds to the violation where it does.
+  void LookAtHang() {
+    CallOptions options;
+    options.limits = *executor_.children();
+    options.limits.step_timeout =
+        std::max(options.limits.step_timeout, std::chrono::milliseconds(1'000));
+    const auto called = CallInChild(
+        [this] {
+          internal::StepThatHangs() = report_.violation.step;
+          protocol_.RunScenario(report_.shrunk.scenario, false, {}).status().IgnoreError();
+          return std::string();
+        },
+        options);
+    if (!called.ok() || !called->death.has_value()) return;
+    const std::string& said = called->death->said;
+    if (const std::size_t at = said.rfind(internal::kHangReport); at != said.npos) {
+      report_.violation.details =
+          absl::StrSplit(said.substr(at + internal::kHangReport.size()), '\n', absl::SkipEmpty());
     }
   }
 
@@ -322,6 +463,8 @@ class LimitedShrinker {
       auto result = protocol_.RunScenario(scenario, false, outputs);
       if (!result.ok()) return result.status();
       last.outcome = std::move(result->run);
+      if (is_of_binaries() && last.outcome.violation.has_value())
+        last.causes = CausesOf(last.outcome, scenario);
       return last;
     };
     CallOptions options;
@@ -341,50 +484,38 @@ class LimitedShrinker {
   // For a variant that is never shown.
   bool FailsUnguarded(const Scenario& variant) {
     ++runs_;
-    return IsAlike(
-        executor_.RunScenario(protocol_, variant, short_runs_).value_or(ScenarioResult()));
+    return IsAlike(RunVariant(variant));
+  }
+  ScenarioResult RunVariant(const Scenario& variant) {
+    auto result = executor_.RunScenario(protocol_, variant, short_runs_).value_or(ScenarioResult());
+    if (!executor_.in_process()) budget_.NoteRunInChild(result.run);
+    budget_.NoteScenario(variant);
+    return result;
   }
 
-  // Whether no further phase may begin.
-  bool IsStopped() {
-    if (time_.has_value() && Clock::now() - start_ > *time_)
-      report_.cut_short = reached_limit_ = true;
-    return (time_.has_value() && Clock::now() - start_ > *time_) || ChildStop().load() ||
-           (limits_.stop != nullptr && limits_.stop->load());
-  }
-
-  // Whether the current phase has used its share of the limits. Called before every run.
-  bool IsOver() {
-    const std::chrono::duration<double> elapsed = Clock::now() - start_;
-    if (IsStopped() || (time_.has_value() && elapsed > share_ * *time_)) {
-      report_.cut_short = true;
-      reached_limit_ = true;
-      return true;
-    }
-    const bool enough = static_cast<double>(++tried_) > share_ * static_cast<double>(limits_.runs);
-    reached_limit_ |= enough;
-    return enough;
-  }
+  bool IsStopped() { return budget_.IsStopped(); }
+  bool IsOver() { return budget_.IsOver(); }
 
   const ShrinkLimits& limits_;
   const ProtocolDriver& protocol_;
   const Scenario& scenario_;
+  internal::ShrinkBudget& budget_;
   RunExecutor executor_;
   RunOutputs short_runs_;
   // Runs a variant. Every stage gets its verdicts from here. The result is empty if the variant
   // cannot run, or if the guard refuses it.
   const std::function<ScenarioResult(const Scenario&)> run_ = [this](const Scenario& variant) {
     if (!guard_->Admits(variant)) return ScenarioResult();
-    auto result = executor_.RunScenario(protocol_, variant, short_runs_);
-    if (!result.ok() || (IsAlike(*result) && !guard_->KeepsPromise(variant)))
-      return ScenarioResult();
-    return *std::move(result);
+    ScenarioResult result = RunVariant(variant);
+    if (IsAlike(result) && !guard_->KeepsPromise(variant)) return ScenarioResult();
+    return result;
   };
 
   // Properties of the original run.
   Scenario original_;  // with all its faults as steps
   std::optional<ShrinkGuard> guard_;
   std::string invariant_;
+  std::string kind_;  // see NameOfKind()
   std::string signature_;
   bool is_fatal_ = false;
   bool is_known_by_place_ = false;
@@ -392,11 +523,6 @@ class LimitedShrinker {
   bool waits_ = false;                // it violates liveness or is a storm
   std::optional<Duration> patience_;  // the shorter liveness bound for variants
 
-  std::optional<std::chrono::milliseconds> time_;
-  const Clock::time_point start_ = Clock::now();
-  double share_ = 1;  // the fraction of the limits usable by the end of the current phase
-  bool reached_limit_ = false;
-  std::uint64_t tried_ = 0;
   std::uint64_t runs_ = 0;  // runs so far, without those of the current Shrink()
   std::size_t fewest_steps_ = 0;
   ShrinkReport report_;
@@ -407,18 +533,21 @@ class LimitedShrinker {
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
                                           const ProtocolDriver& protocol,
                                           const Scenario& scenario) {
-  return LimitedShrinker(limits, protocol, scenario).Run();
+  internal::ShrinkBudget budget(limits, protocol);
+  return LimitedShrinker(limits, protocol, scenario, budget).Run();
 }
 
 std::string ShrunkFile(const ShrinkReport& report, const ProtocolDriver& protocol,
                        const std::string& source) {
   Scenario scenario = report.shrunk.scenario;
   if (scenario.title.empty() && !report.violation.invariant.empty()) {
-    scenario.title = report.violation.invariant + ": " + report.violation.summary;
+    scenario.title = internal::HeadlineOf(report.violation);
   }
   if (scenario.why.empty()) {
     scenario.why = "Shrunk from " + source + ": " + std::to_string(report.actions_before) +
                    " actions to " + std::to_string(CountActions(scenario)) + ".";
+    if (report.is_small_plan)
+      scenario.why += " It is a new run with some of its faults, and may show another bug.";
   }
   return WriteScenario(scenario, protocol.vocabulary(), "");
 }

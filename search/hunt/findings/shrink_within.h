@@ -1,4 +1,4 @@
-// Shrinks a failing run to the shortest scenario found within a time limit.
+// Shrinks a failing run to the shortest scenario found within limits.
 #ifndef STAMPEDE_HUNT_FINDINGS_SHRINK_WITHIN_H_
 #define STAMPEDE_HUNT_FINDINGS_SHRINK_WITHIN_H_
 
@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -19,9 +20,10 @@
 
 namespace stampede {
 
+// With neither `time` nor `runs`, the limit is a number of events, which does not depend on the
+// machine's load. It also applies without `time` to a run that ends its process or never ends.
 struct ShrinkLimits {
-  // Real time. If unset, a run that ends its process is shrunk for 20 s, since each candidate may
-  // take a whole --step-timeout. The same limit applies to a run that never ends (a storm).
+  // Real time.
   std::optional<std::chrono::milliseconds> time = {};
   // The maximum number of candidate runs. Unlike `time`, it does not depend on the machine's load.
   std::uint64_t runs = ~std::uint64_t{0};
@@ -34,6 +36,7 @@ struct ShrinkLimits {
   std::optional<ChildLimits> children = {};
   // The choices that led to the run; for a file, ChoicesOfFile(). Shrinking keeps what they fix.
   RunChoices choices = {};
+  std::optional<Strategy> found_by = {};  // it is likely to find the failure again
 };
 
 struct ShrinkReport {
@@ -55,11 +58,15 @@ struct ShrinkReport {
   // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
   // place, or if the scenario is still so long that taking any fault away upsets it.
   std::optional<std::vector<std::string>> needs;
+  std::vector<int> worths;                  // of `causes`
+  std::map<std::string, std::string> logs;  // see report::Causes
+  bool is_small_plan = false;               // see small_plans.h
 };
 
 // Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is
-// shorter to read. Each candidate passes a ShrinkGuard. At a limit, returns the best result so far.
-// Fails if the scenario does not fit the protocol or violates no invariant.
+// shorter to read. If that is long, looks for other runs that fail alike. Each candidate passes a
+// ShrinkGuard. At a limit, returns the best result so far. Fails if the scenario does not fit the
+// protocol or violates no invariant.
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
                                           const ProtocolDriver& protocol,
                                           const scenario::Scenario& scenario);

@@ -26,6 +26,11 @@ HelperTable& OwnHelpers() {
   return *own_helpers;
 }
 
+std::uint64_t& StepThatHangs() {
+  static std::uint64_t step = 0;
+  return step;
+}
+
 void KeepHelpersIn(HelperTable& shared) {
   own_helpers = &shared;
 }

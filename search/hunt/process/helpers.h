@@ -52,6 +52,11 @@ class HelperTable {
 HelperTable& OwnHelpers();
 void KeepHelpersIn(HelperTable& shared);
 
+// Set in a child that repeats a run in order to see where this step hangs; else 0. Whoever runs a
+// helper then writes to standard error, again and again, a line of kHangReport and what it sees.
+std::uint64_t& StepThatHangs();
+inline constexpr std::string_view kHangReport = "-- where it hangs\n";
+
 // The folder of the package for nodes in `language` that came with this program.
 std::string PackageFolder(std::string_view language);
 

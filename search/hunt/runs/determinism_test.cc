@@ -246,7 +246,8 @@ TEST(Determinism, SaysWhatASecondProcessDoesNotShow) {
 class DeterministicTest : public testing::TestWithParam<const char*> {};
 
 TEST_P(DeterministicTest, IsNotAccused) {
-  const Result result = Command("hunt " + std::string(GetParam()) + kOrdinary + "--jobs 2");
+  const Result result =
+      Command("hunt " + std::string(GetParam()) + kOrdinary + "--jobs 2 --coverage");
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_THAT(result.out, HasSubstr("4 runs were repeated (2.0% of all, in "));
   EXPECT_THAT(result.out, HasSubstr("of the time), after another run and in a second process."));
@@ -259,9 +260,10 @@ INSTANTIATE_TEST_SUITE_P(Protocols, DeterministicTest,
 
 TEST(Determinism, IsLookedForInEveryRunOrInNone) {
   const std::string hunt = "hunt gossip --runs 20 --seed 1 ";
-  EXPECT_THAT(Command(hunt + "--check-determinism").out,
+  EXPECT_THAT(Command(hunt + "--check-determinism --coverage").out,
               HasSubstr("20 runs were repeated (100.0%"));
-  EXPECT_THAT(Command(hunt + "--repeat-every 5").out, HasSubstr("4 runs were repeated (20.0%"));
+  EXPECT_THAT(Command(hunt + "--repeat-every 5 --coverage").out,
+              HasSubstr("4 runs were repeated (20.0%"));
   const Result none = Command(hunt + "--repeat-every 0 --defect rand");
   EXPECT_EQ(none.code, 0) << none.out;
   EXPECT_THAT(none.out, HasSubstr("No run was repeated"));

@@ -37,6 +37,7 @@ export interface Run {
   messages: Messages;
   spans: Span[];
   moments: Moment[];
+  told: {step: number; text: string; worth: number}[]; // of binaries: the lines that a finding shows
   violation: Violation | null;
   scenario: Scenario | null;
   ended: string; // how the run ended: done, violation, halted, stuck, interrupted

@@ -21,7 +21,6 @@ export function huntView(hunt: Hunt): HTMLElement {
     h('h2', {}, 'What was found'),
     groups.length === 0 ? h('p', {class: 'quiet'}, 'No invariant was violated.') : h('div', {class: 'groups'}, ...groups.map(groupCard)),
     h('h2', {}, 'How it went'),
-    h('p', {}, plateau(hunt)),
     charts(hunt),
     h('h2', {}, 'What was reached, and what never'),
     ...hunt.coverage.map(coverage),
@@ -76,22 +75,6 @@ function groupCard(group: HuntGroup): HTMLElement {
   );
 }
 
-// The run in which coverage last grew; 0 if it never did.
-function lastGrowth(hunt: Hunt): number {
-  const {growth} = hunt;
-  for (let i = growth.length - 1; i > 0; --i) if (growth[i][1] > growth[i - 1][1]) return growth[i][0];
-  return 0;
-}
-
-function plateau(hunt: Hunt): string {
-  const last = lastGrowth(hunt);
-  if (last === 0 || hunt.runs === 0) return '';
-  const since = hunt.runs - last;
-  const part = Math.round((since / hunt.runs) * 100);
-  if (part < 10) return `Coverage last grew in run ${count(last)}: it still grows, and more runs are likely to reach more.`;
-  return `Coverage last grew in run ${count(last)}. The ${count(since)} runs since (${part}%) reached nothing new.`;
-}
-
 function charts(hunt: Hunt): HTMLElement {
   const progress = [{seconds: 0, runs: 0, events: 0, covered: 0, findings: 0}, ...hunt.progress.filter((one) => one.seconds > 0)];
   const rates: [number, number][] = [];
@@ -99,13 +82,12 @@ function charts(hunt: Hunt): HTMLElement {
     const seconds = progress[i].seconds - progress[i - 1].seconds;
     if (seconds > 0) rates.push([progress[i].seconds, (progress[i].events - progress[i - 1].events) / seconds]);
   }
-  const last = lastGrowth(hunt);
   const all = [
     chart({title: 'Runs', across: 'time', points: progress.map((one) => [one.seconds, one.runs]), sayX: duration, sayY: rounded}),
     chart({title: 'Events', across: 'time', points: progress.map((one) => [one.seconds, one.events]), sayX: duration, sayY: rounded}),
     chart({title: 'Events a second', across: 'time', points: rates, sayX: duration, sayY: rounded}),
     chart({title: 'Findings', across: 'time', points: progress.map((one) => [one.seconds, one.findings]), sayX: duration, sayY: rounded}),
-    chart({title: 'Points covered', across: 'runs', points: hunt.growth, sayX: rounded, sayY: rounded, mark: last > 0 ? {x: last, text: 'last new one'} : undefined}),
+    chart({title: 'Points covered', across: 'runs', points: hunt.growth, sayX: rounded, sayY: rounded}),
   ];
   return h('div', {class: 'charts'}, ...all);
 }
@@ -142,7 +124,6 @@ interface Chart {
   points: [number, number][];
   sayX: (value: number) => string;
   sayY: (value: number) => string;
-  mark?: {x: number; text: string};
 }
 
 const WIDTH = 420;
@@ -150,7 +131,7 @@ const HEIGHT = 170;
 const LEFT = 72;
 const BOTTOM = 30;
 
-function chart({title, across, points, sayX, sayY, mark}: Chart): HTMLElement | null {
+function chart({title, across, points, sayX, sayY}: Chart): HTMLElement | null {
   if (points.length < 2) return null;
   const most = points.reduce((best, [, y]) => Math.max(best, y), 0) || 1;
   const first = points[0][0];
@@ -172,12 +153,6 @@ function chart({title, across, points, sayX, sayY, mark}: Chart): HTMLElement | 
     s('text', {class: 'quiet', x: (LEFT + WIDTH - 14) / 2, y: HEIGHT - 10, 'text-anchor': 'middle'}, across),
     s('path', {class: 'curve', d: `M${drawn.map(([a, b]) => `${x(a).toFixed(1)} ${y(b).toFixed(1)}`).join('L')}`}),
   );
-  if (mark && mark.x > first) {
-    svg.append(
-      s('line', {class: 'plateau', x1: x(mark.x), x2: x(mark.x), y1: 10, y2: HEIGHT - BOTTOM}),
-      s('text', {x: x(mark.x) + (x(mark.x) > WIDTH * 0.6 ? -5 : 5), y: HEIGHT - BOTTOM - 6, 'text-anchor': x(mark.x) > WIDTH * 0.6 ? 'end' : 'start'}, mark.text),
-    );
-  }
   return h('figure', {class: 'chart'}, h('figcaption', {}, title), svg);
 }
 

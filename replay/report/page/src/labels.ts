@@ -228,6 +228,8 @@ function inputOf({model, texts, signs}: Drawing, step: number): Piece[] {
   const pieces: Piece[] = [];
   const input = model.run.steps.input[step - 1];
   if (signs.has(step)) pieces.push(['only', signs.get(step) === 'only' ? '\u2260 ' : '\u2248 ']);
+  const told = model.told.get(step);
+  if (told) return [...pieces, ['said', oneLine(told)]];
   if (input === 0) pieces.push(['quiet', 'starts']);
   else if (input === 3) pieces.push(['quiet', 'synced']);
   else pieces.push(['name', oneLine(shortName(model.name(step)))]);

@@ -53,7 +53,7 @@ export function legend(): HTMLElement {
           ['\u2190 \u2192', 'the same on the same node'],
           ['Enter', 'follow the message: where it was sent'],
           ['Home, End', 'the first, the last step'],
-          ['g', 'the guilty step'],
+          ['g', 'the step of the violation'],
           ['w', 'only what led to it'],
           ['t', 'rows or time'],
         ].map(([key, does]) => h('div', {}, h('dt', {}, h('kbd', {}, key)), h('dd', {}, does))),

@@ -9,6 +9,8 @@ interface Band {
   role: number;
 }
 
+const MOST_TOLD = 30;
+
 export class RunModel {
   readonly length: number;
   readonly nodes: number;
@@ -21,6 +23,8 @@ export class RunModel {
   readonly bands: Band[][] = [];
   // Whether most messages were held. That suggests manual delivery, in which a hold is no fault.
   readonly manual: boolean;
+  // Of binaries, whose steps are segments and wake-ups: by step, its most telling line.
+  readonly told = new Map<number, string>();
   readonly past: Uint8Array | null = null; // by step: whether it led to the violation
 
   private readonly sentFirst: Int32Array;
@@ -70,6 +74,12 @@ export class RunModel {
     if (run.violation) {
       this.past = new Uint8Array(this.length + 1);
       for (const step of run.violation.past) this.past[step] = 1;
+    }
+    const best = [...run.told].sort((a, b) => b.worth - a.worth).slice(0, MOST_TOLD);
+    for (const {step, text} of best) if (!this.told.has(step)) this.told.set(step, text);
+    if (this.past && this.told.size > 0) {
+      this.past.fill(0);
+      for (const step of [...this.told.keys(), Math.min(this.guilty(), this.length)]) this.past[step] = 1;
     }
   }
 

@@ -41,6 +41,7 @@ export class RunView {
     const model = new RunModel(run);
     this.model = model;
     this.filter = new Filter(model);
+    if (model.told.size > 0) this.filter.why = model.past;
     const texts = clientTexts(history);
     const onStep = (step: number): void => this.select(step, -1, true);
     const links = {
@@ -167,7 +168,7 @@ export class RunView {
     const changed = (): void => this.rearrange();
     this.menus.push(menu('Nodes', nodes, this.filter.nodes, changed));
     if (types.length > 0) this.menus.push(menu('Messages', types, this.filter.types, changed));
-    const guilty = model.guilty() > 0 && h('button', {class: 'small guilty', click: () => this.go(model.guilty())}, '\u2717 Guilty step');
+    const guilty = model.guilty() > 0 && h('button', {class: 'small guilty', click: () => this.go(model.guilty())}, '\u2717 Violation');
     if (model.past) this.whyButton = h('button', {class: 'small', 'aria-pressed': 'false', click: () => void this.toggleWhy()}, 'Why: only its causes');
     const find = h('input', {type: 'search', class: 'find', placeholder: 'step or name', 'aria-label': 'Find a step by number or name', size: 14});
     find.addEventListener('keydown', (event) => {

@@ -66,7 +66,8 @@ export class Story {
     this.silence = new Silence(model);
     for (const moment of model.run.moments) if (moment.kind === 'fire') this.fired.add(`${moment.afterStep + 1} ${moment.node}`);
     this.addFaults();
-    for (let step = 1; step <= model.length; ++step) this.addStep(step);
+    for (const {step, text, worth} of model.run.told) this.add(step, model.at(step), `${model.names[model.nodeOf(step)]}: ${text}`, worth / 5 - 20);
+    for (let step = 1; step <= model.length && model.told.size === 0; ++step) this.addStep(step);
     this.sentences.sort((a, b) => a.place - b.place);
     this.addEnd();
   }
@@ -210,7 +211,7 @@ export class Story {
       step: violation.step,
       place: violation.step,
       at: violation.at,
-      text: `Here ${violation.invariant} is violated: ${violation.summary}.${details}`,
+      text: violation.summary.endsWith(`: ${violation.invariant}`) ? `${capital(violation.summary)}.${details}` : `Here ${violation.invariant} is violated: ${violation.summary}.${details}`,
       also: violation.steps.filter((step) => step !== violation.step),
       weight: 1000,
       fault: false,

@@ -1,0 +1,168 @@
+#include "stampede/replay/report/internal/line_chooser.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/message_text.h"
+#include "stampede/core/internal/time_text.h"
+#include "stampede/replay/report/named_in_text.h"
+#include "stampede/replay/same_finding.h"
+
+namespace stampede::report {
+namespace {
+
+bool HasAnyOf(const std::string& text, std::initializer_list<const char*> words) {
+  return std::ranges::any_of(words, [&](const char* word) { return text.find(word) != text.npos; });
+}
+
+// The values in a text: its words that begin with a digit, but for the numbers of steps.
+std::set<std::string> NumbersIn(const std::string& text) {
+  std::set<std::string> numbers;
+  std::string before;
+  for (const absl::string_view word :
+       absl::StrSplit(text, absl::ByAnyChar(" ,:[]{}()\""), absl::SkipEmpty())) {
+    if (absl::ascii_isdigit(static_cast<unsigned char>(word[0])) && !before.starts_with("step") &&
+        before != "to") {
+      numbers.emplace(word);
+    }
+    before = std::string(word);
+  }
+  return numbers;
+}
+
+int WorthOfServerLine(const std::string& text) {
+  if (text.starts_with("the crash ")) return text.starts_with("the crash kept") ? 100 : 200;
+  if (text.starts_with('#')) return 205;  // a frame of a backtrace
+  // The name of its host comes first.
+  const std::size_t host = text.find(' ');
+  const std::string lower = absl::AsciiStrToLower(text.substr(host == text.npos ? 0 : host));
+  if (HasAnyOf(lower, {"fatal", "panic", "assert", "exception", "traceback", "corrupt"}))
+    return 190;
+  if (HasAnyOf(lower, {"error", "\"s\":\"e\"", "\"s\":\"f\"", " e | "})) return 160;
+  if (HasAnyOf(lower, {"switch", "elected", "became", "becom", "promot", "demot", "convert"}))
+    return 150;
+  if (HasAnyOf(lower, {"leader", "master", "primary", "elect", "failover", "down"})) return 105;
+  if (text.ends_with(" starts") || HasAnyOf(lower, {"fail", "warn", "cannot", "lost"})) return 90;
+  return 40;
+}
+
+}  // namespace
+
+// Only steps with a mark have something to tell. Their indented lines are details.
+void LineChooser::OnStep(const StepView& step) {
+  step_ = step.step;
+  if (step.marks.empty() &&
+      std::ranges::count(step.effects, EffectKind::kWrite, &EffectView::kind) == 0)
+    return;
+  const std::vector<std::string> shown = absl::StrSplit(step.Show(), '\n');
+  for (const std::string& line : std::span(shown).subspan(1)) {
+    std::string text = line.substr(std::min(line.find('|') + 2, line.size()));
+    if (text.starts_with("  write"))
+      latest_write_[step.node] = {step_, step.at, step.node, text.substr(2), 195};
+    if (text.starts_with(' ')) continue;
+    // The write that no sync has followed is the guilty step.
+    if (const auto write = latest_write_.find(step.node);
+        write != latest_write_.end() && text.starts_with("the crash lost")) {
+      lines_.insert(std::ranges::upper_bound(lines_, write->second.step, {}, &ToldLine::step),
+                    write->second);
+      latest_write_.erase(write);
+    }
+    const int worth = !step.node.is_client() ? WorthOfServerLine(text)
+                      : text.starts_with("asks ") || text.ends_with(" starts") ? 60
+                                                                               : 115;
+    lines_.push_back({step_, step.at, step.node, std::move(text), worth});
+  }
+}
+
+void LineChooser::OnFault(const std::string& line) {
+  if (step_ == 0 && line.ends_with("all faults end")) return;
+  lines_.push_back({step_, {}, std::nullopt, line, HasAnyOf(line, {" crashes"}) ? 210 : 185});
+}
+
+std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violation,
+                                          const NodeSlots& nodes) const {
+  constexpr std::size_t kMostLines = 100;
+  constexpr std::size_t kLongestLine = 260;
+  const NamedInText named =
+      violation.has_value() ? NamedIn(*violation, step_, nodes) : NamedInText();
+  std::set<std::string> values;
+  for (const std::string& detail : violation.value_or(Violation()).details)
+    values.merge(NumbersIn(detail));
+  values.merge(NumbersIn(violation.value_or(Violation()).summary));
+  // Whatever servers print until they are ready, they print in good runs too.
+  const auto begins = std::ranges::find_if(lines_, [](const ToldLine& line) {
+    return line.text == "the cluster is ready" ||
+           (line.node.has_value() && line.node->is_client() && !line.text.ends_with(" starts"));
+  });
+  const auto first = static_cast<std::size_t>(begins == lines_.end() ? 0 : begins - lines_.begin());
+
+  std::vector<ToldLine> lines = lines_;
+  std::map<std::string, int> times_seen;                                       // on any node
+  std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> repeats;  // since `first`
+  std::map<std::string, int> times_said;  // by a client, with the same data
+  int faults = 0;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    ToldLine& line = lines[i];
+    line.text = stampede::internal::Clipped(line.text, kLongestLine);
+    if (!line.node.has_value()) {
+      line.worth -= 4 * faults++;
+      continue;
+    }
+    const std::string shape = stampede::internal::WithoutData(line.text);
+    const int seen = times_seen[line.node->is_client()
+                                    ? shape
+                                    : shape.substr(std::min(shape.find(' '), shape.size()))]++;
+    const bool is_named = std::ranges::count(named.steps, line.step) > 0;
+    if (line.node->is_client()) {
+      const bool has_value = std::ranges::any_of(
+          NumbersIn(line.text), [&](const std::string& number) { return values.contains(number); });
+      // Final reads come again and again. Each round says less, but for the last.
+      const int again = times_said[line.text]++;
+      const bool is_last = i + 2 * std::size_t{nodes.replicas} >= lines.size();
+      line.worth += (is_named ? 100 : 0) + (has_value ? 60 : 0) + (is_last ? 70 : 0) -
+                    std::min(8 * seen, 50) - (is_last ? 0 : std::min(60 * again, 120));
+      continue;
+    }
+    line.worth += i < first ? -120 : static_cast<int>(10 * i / lines.size());
+    if (!line.text.starts_with('#')) line.worth -= std::min(30 * seen, 120);
+    if (std::ranges::count(named.nodes, *line.node) > 0) line.worth += is_named ? 30 : 10;
+    if (i >= first) repeats[{*line.node, shape}].push_back(i);
+  }
+  for (const auto& [what, places] : repeats) {
+    if (places.size() < 3 || lines[places[0]].text.starts_with('#')) continue;
+    lines[places[0]].text += " (and " + std::to_string(places.size() - 1) + " more like it)";
+    for (const std::size_t place : std::span(places).subspan(1)) lines[place].worth -= 60;
+  }
+  // A node that ends says why in its last lines.
+  for (int i = static_cast<int>(lines.size()), bonus = 100; i-- > 0 && bonus > 0;) {
+    ToldLine& line = lines[static_cast<std::size_t>(i)];
+    if (violation.has_value() && line.node == violation->node && !violation->node.is_client())
+      line.worth += std::exchange(bonus, bonus - 15);
+  }
+
+  std::vector<std::size_t> order(lines.size());
+  std::iota(order.rbegin(), order.rend(), 0);
+  std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) { return lines[i].worth; });
+  order.resize(std::min(order.size(), kMostLines));
+  std::erase_if(order, [&](std::size_t i) { return lines[i].worth <= 0; });
+  std::ranges::sort(order);
+  std::vector<ToldLine> chosen;
+  for (const std::size_t i : order) chosen.push_back(std::move(lines[i]));
+  return chosen;
+}
+
+std::map<NodeId, std::string> LineChooser::Logs() const {
+  std::map<NodeId, std::string> logs;
+  for (const ToldLine& line : lines_) {
+    if (line.node.has_value())
+      logs[*line.node] += ShowMilliseconds(line.at) + "  " + line.text + "\n";
+  }
+  return logs;
+}
+
+}  // namespace stampede::report
