@@ -323,7 +323,7 @@ TEST(IdleChecks, ATornCrashSaysWhichWritesItKept) {
   std::string findings;
   for (int seed = 1; seed <= 10; ++seed) {
     findings += Stampede("hunt --jobs 1 --runs 300 --set diary_is_short=true --no-shrink --seed " +
-                             std::to_string(seed),
+                             std::to_string(seed) + " --whole",
                          Protocols())
                     .out;
   }

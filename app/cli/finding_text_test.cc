@@ -137,7 +137,7 @@ TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
   const std::string out = HuntOfDefect("raft --defect answers-vote-before-it-is-durable").out;
   std::smatch lost;
   ASSERT_TRUE(
-      std::regex_search(out, lost, std::regex("crashes.* loses the writes of step ([0-9]+)")))
+      std::regex_search(out, lost, std::regex("crashes.* loses the writes of steps? ([0-9]+)")))
       << out;
   EXPECT_THAT(
       out, testing::ContainsRegex("\n +" + lost[1].str() + " [^\n]*\n?[^\n]*writes[ \n]+\\(term"));

@@ -9,6 +9,7 @@ namespace stampede::internal {
 std::string UnsyncedWrites::ShowWrites(const Queue::const_iterator& begin,
                                        const Queue::const_iterator& end) {
   std::vector<std::string> parts;
+  std::vector<std::string> whole;  // steps with all their writes
   for (auto first = begin; first != end; ++first) {
     if (first->step == 0) continue;
     const Entry from = *first;
@@ -16,13 +17,19 @@ std::string UnsyncedWrites::ShowWrites(const Queue::const_iterator& begin,
       if (next->step != 0) first = next;
     }
     const std::size_t last = first->number;
-    const std::string which = from.number == 1 && last == from.of ? "the writes"
-                              : from.number == last               ? "write " + std::to_string(last)
-                                                    : "writes " + std::to_string(from.number) +
-                                                          " to " + std::to_string(last);
+    if (from.number == 1 && last == from.of) {
+      whole.push_back(std::to_string(from.step));
+      continue;
+    }
+    const std::string which = from.number == last ? "write " + std::to_string(last)
+                                                  : "writes " + std::to_string(from.number) +
+                                                        " to " + std::to_string(last);
     parts.push_back(which + " of step " + std::to_string(from.step));
   }
-  return ListOf(parts, " and ", 3);
+  if (!whole.empty())
+    parts.push_back((whole.size() == 1 ? "the writes of step " : "the writes of steps ") +
+                    ListOf(whole, " and ", 3));
+  return ListOf(parts, " and ");
 }
 
 void UnsyncedWrites::OnStep(const StepView& step) {

@@ -239,7 +239,7 @@ def step(given):
         reply["error"] = "key-does-not-exist" if {denies} else "precondition-failed"
     return [reply]
 """
-    code, said = quick(program(source, workload="kv"), "--repeat-every", 1, runs=10)
+    code, said = quick(program(source, workload="kv"), "--repeat-every", 1, "--coverage", runs=10)
     assert code == expected and "disagree" not in said, said
     assert ("the key exists: " if expected else "again, and agrees") in said, said
 

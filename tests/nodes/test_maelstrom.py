@@ -191,7 +191,7 @@ def test_a_finding_shrinks_and_every_tool_takes_it(tmp_path):
     assert stampede("run", *program, shrunk)[0] == 0
     stampede("report", *program, shrunk, "--out", tmp_path / "picture.svg")
     assert "gossip#1" in (tmp_path / "picture.svg").read_text()
-    assert "gossip#1" in stampede("debug", *program, shrunk, stdin="step 12\n")[1]
+    assert "gossip#1" in stampede("debug", *program, shrunk, stdin="run\nlist 1000\n")[1]
 
 
 def test_runs_repeat():

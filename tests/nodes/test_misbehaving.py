@@ -53,7 +53,7 @@ def test_memory_counts():
 def test_time_counts_once(where):
     # The shell stays, so the node is a grandchild. It burns half a second in each run.
     node = python("server.py", "kv", "burns") + "; true"
-    code, said = hunt(node, "--repeat-every", 0, "--events", 50, *where, runs=2)
+    code, said = hunt(node, "--repeat-every", 0, "--events", 50, "--coverage", *where, runs=2)
     assert code == 0 and 1.0 <= float(re.search(r"It took ([0-9.]+) s", said)[1]) < 1.9, said
 
 

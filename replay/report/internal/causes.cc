@@ -58,6 +58,7 @@ struct Outline {
   RunOutcome outcome;
   NodeSlots nodes;
   std::vector<CausalLink> steps;
+  std::vector<std::uint64_t> before_restarts;  // the last step of each node that then restarts
 
   NamedInText Named() const { return NamedIn(*outcome.violation, steps.size(), nodes); }
 };
@@ -90,7 +91,11 @@ class Sketcher {
     // The step that lacks a sync may be far from the violation. What never reaches a disk is as
     // guilty as what a crash takes from it, so the last write counts too.
     if (view.input == InputKind::kBoot) NoteUnsynced(view.node, /*has_crashed=*/true);
-    if (view.input == InputKind::kBoot && !is_first) writes_.push_back(view.step);
+    if (view.input == InputKind::kBoot && !is_first) {
+      writes_.push_back(view.step);
+      run_.before_restarts.push_back(known.latest_step);
+    }
+    known.latest_step = view.step;
     unsynced_.OnStep(view);
     if (!is_first && std::ranges::count(view.effects, EffectKind::kWrite, &EffectView::kind) > 0)
       known.latest_write = view.step;
@@ -154,6 +159,7 @@ class Sketcher {
     bool has_booted = false;
     std::string state;
     ReplicaSummary summary;
+    std::uint64_t latest_step = 0;
     std::uint64_t latest_write = 0;
   };
 
@@ -304,6 +310,9 @@ class Teller {
       const std::uint64_t before = std::exchange(latest[run.steps[step - 1].node], step);
       if (chosen_.contains(step)) precede_chosen_.insert(before);
     }
+    constexpr std::size_t kLateCrashes = 3;
+    if (run.before_restarts.size() > kLateCrashes)
+      late_crashes_from_ = std::ranges::min(std::span(run.before_restarts).last(kLateCrashes));
   }
 
   void OnLine(const std::string& line) {
@@ -311,13 +320,12 @@ class Teller {
     if (is_loss && !chosen_.contains(step_) && !line.ends_with("dropped")) return;
     const bool is_crash = line.find(" crashes") != line.npos;
     if (!is_crash && (is_loss ? ++losses_ > kMostToldLosses : ++faults_ > kMostToldFaults)) return;
-    if (is_crash && ++crashes_ > kMostToldFaults) return;
+    // Of many crashes, the last ones tell most.
+    const bool is_late = is_crash && step_ + 1 >= late_crashes_from_;
+    if (is_crash && !is_late && ++crashes_ > kMostToldFaults) return;
     const bool heals = line.find("all faults end") != line.npos;
-    told_.Add(Clipped(line, 2 * kLineWidth),
-              is_crash || heals ? kWorthOfMust
-              : is_loss         ? 110
-                                : 150 - 3 * static_cast<int>(faults_),
-              true);
+    const int worth = is_loss ? 110 : 150 - 3 * static_cast<int>(faults_ + crashes_);
+    told_.Add(Clipped(line, 2 * kLineWidth), is_late || heals ? kWorthOfMust : worth, true);
   }
 
   void OnStep(const StepView& view, const RunControl& control) {
@@ -395,6 +403,7 @@ class Teller {
   std::size_t losses_ = 0;
   std::size_t faults_ = 0;
   std::size_t crashes_ = 0;
+  std::uint64_t late_crashes_from_ = 0;  // a step
   bool has_told_loop_ = false;
   stampede::internal::UnsyncedWrites unsynced_;
   Causes told_;
