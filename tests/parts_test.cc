@@ -434,7 +434,7 @@ TEST(Parts, BringTheirNamesAlong) {
 }
 
 TEST(Parts, PassWithoutADefectAndReachTheirMarks) {
-  EXPECT_THAT(HuntBuilt("--runs 3000"), Ends(0, "3 of 3 marks"));
+  EXPECT_THAT(HuntBuilt("--runs 3000 --coverage"), Ends(0, "3 of 3 marks"));
 }
 
 TEST(Parts, AreCheckedInEachGroup) {
