@@ -33,7 +33,7 @@ std::string UnsyncedWrites::ShowWrites(const Queue::const_iterator& begin,
 }
 
 void UnsyncedWrites::OnStep(const StepView& step) {
-  if (step.text == nullptr || step.text->has_files()) return;
+  if (step.text->has_files()) return;
   if (step.input == InputKind::kBoot) disks_[step.node].queue.clear();
   const auto known = disks_.find(step.node);
   if (known == disks_.end()) return;

@@ -176,7 +176,8 @@ Cost CostOf(const Scenario& scenario) {
       const bool tears = crash->loss == DiskLoss::kTorn || crash->loss == DiskLoss::kGarbled;
       times += static_cast<std::uint64_t>(internal::IsNamedTear(crash->tear)
                                               ? std::popcount(crash->tear - internal::kNamedTear)
-                                              : std::bit_width(crash->tear) + (tears ? 8 : 0));
+                                              : static_cast<int>(std::bit_width(crash->tear)) +
+                                                    (tears ? 8 : 0));
     }
   }
   return {scenario.steps.size(), items, settings, times};
