@@ -22,7 +22,7 @@ export class RunWriter {
       steps: {at: [], node: [], input: [], name: [], because: [], message: [], marks: [], crashed: [], wrote: [], text: [], epoch: [], term: [], role: [], last: [], committed: [], changed: []},
       blocks: {first: 1, size},
       messages: {name: [], type: [], from: [], to: [], sentIn: [], left: [], received: [], ended: [], fate: [], delay: [], held: [], copy: []},
-      spans: [], moments: [], violation: null, scenario: null, ended: 'done', states: true, statesFrom: 1, healed: 0,
+      spans: [], moments: [], told: [], violation: null, scenario: null, ended: 'done', states: true, statesFrom: 1, healed: 0,
     };
   }
 
