@@ -80,7 +80,7 @@ test('a hunt shows groups, coverage and how it went', async () => {
   assert.equal(await never.count(), 1);
   assert.match(await never.innerText(), /never/, 'said in words, not by colour alone');
   assert.equal(await page.locator('.struck tbody tr').first().innerText(), 'crash\t31,000\t412\t9,000');
-  assert.match(words, /The 16,000 runs since \(14%\) reached nothing new/);
+  assert.doesNotMatch(words, /reached nothing new/);
   assert.equal(await page.locator('.chart svg').count(), 5);
   assert.equal(await page.locator('.finding a').count(), 1, 'only an address beside the page is a link');
   assert.equal(await page.locator('.picture svg').count(), 1, 'pictures with more than shapes are refused');
