@@ -115,15 +115,16 @@ void TraceWriter::OnStep(const StepView& step) {
     Write(JsonLine(Json{{"entropy", ShowInputName(step.cause.packed_name, vocabulary_)},
                         {"bits", ToJson(step.entropy)}}));
   }
-  if (const auto* text = dynamic_cast<const internal::StepText*>(step.text);
+  const StepView::Text& any_text = *step.text;
+  if (const auto* text = dynamic_cast<const internal::StepText*>(&any_text);
       text != nullptr && !whole_values_) {
     return Write(
         abridger_.Line(step, [&](internal::ValueWriter& out) { text->Write(step, states_, out); }));
   }
-  std::string line = step.TraceLine();
+  std::string line = any_text.TraceLine(step);
   if (states_) {  // as the object's last field
     line.pop_back();
-    line += ",\"state\":" + step.text->State() + "}";
+    line += ",\"state\":" + any_text.State() + "}";
   }
   Write(line);
 }
