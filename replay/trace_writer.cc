@@ -1,5 +1,6 @@
 #include "stampede/replay/trace_writer.h"
 
+#include <typeinfo>
 #include <variant>
 
 #include "stampede/core/internal/visit.h"
@@ -116,8 +117,8 @@ void TraceWriter::OnStep(const StepView& step) {
                         {"bits", ToJson(step.entropy)}}));
   }
   const StepView::Text& any_text = *step.text;
-  if (const auto* text = dynamic_cast<const internal::StepText*>(&any_text);
-      text != nullptr && !whole_values_) {
+  if (!whole_values_ && typeid(any_text) == typeid(internal::StepText)) {
+    const auto* text = static_cast<const internal::StepText*>(&any_text);
     return Write(
         abridger_.Line(step, [&](internal::ValueWriter& out) { text->Write(step, states_, out); }));
   }
