@@ -59,15 +59,14 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     if (hunt.code == 0) continue;
     ++pasted;
     EXPECT_LE(RowsOnTerminal(hunt.out), 60u) << hunt.out;
-    if (hunt.out.find(" more lines\n") != std::string::npos) hunt = Stampede(words + " --whole");
+    const char* const whole = hunt.out.find(" more lines\n") == std::string::npos ? "" : " --whole";
+    if (*whole != '\0') hunt = Stampede(words + whole);
     const std::string scenario = PartOf(hunt.out, "\n    {\n", "\n    }\n");
     std::ofstream(file) << scenario;
     EXPECT_EQ(Stampede("run " + file).code, 0) << defect << scenario;
     Stampede("run " + file + " --trace " + file + "l");
     const std::string head = PartOf(hunt.out, "VIOLATION", "of virtual time\n");
-    EXPECT_THAT(Stampede("replay " + file + "l").out + Stampede("replay --whole " + file + "l").out,
-                testing::HasSubstr(head))
-        << defect;
+    EXPECT_THAT(Stampede("replay " + file + "l" + whole).out, testing::HasSubstr(head)) << defect;
     EXPECT_NE(head, "") << defect;
   }
   EXPECT_GE(pasted, 3);
