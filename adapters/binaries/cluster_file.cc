@@ -14,11 +14,16 @@
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/posix/internal/socket.h"
+#include "stampede/kernel/net/socket.h"
 #include "stampede/sim/run_options.h"
 
 namespace stampede::binaries {
 namespace {
+
+using kernel::HostFiles;
+using kernel::kProjectFolder;
+using kernel::Launch;
+using kernel::Normalized;
 
 using Words = std::vector<std::string>;
 using Texts = std::map<std::string, std::string>;
@@ -77,7 +82,7 @@ struct ClusterKeys {
   FaultKeys faults;
   ProgressKey progress{};
   hosted::FileSystemKind file_system = hosted::FileSystemKind::kExt4;
-  posix::Hazards hazards;
+  kernel::Hazards hazards;
   Words paths;
   STAMPEDE_FIELDS(ClusterKeys, version, name, timeout, roles, setup, client, workload, promise,
                   repeats_values, all_serve_reads, lease, faults, progress, file_system, hazards,
@@ -124,7 +129,7 @@ bool IsName(const std::string& name) {
 }
 
 std::string AddressOf(NodeId node) {
-  const std::string endpoint = posix::internal::Endpoint{posix::internal::HostOf(node)}.ToString();
+  const std::string endpoint = kernel::Endpoint{kernel::HostOf(node)}.ToString();
   return endpoint.substr(0, endpoint.find(':'));
 }
 

@@ -9,13 +9,13 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/binaries/host_files.h"
-#include "stampede/binaries/machine.h"
 #include "stampede/core/replica_summary.h"
 #include "stampede/core/versions.h"
 #include "stampede/harness/workload.h"
 #include "stampede/hosted/file_system_kind.h"
-#include "stampede/posix/command.h"
+#include "stampede/kernel/command.h"
+#include "stampede/kernel/tasks/host_files.h"
+#include "stampede/kernel/tasks/machine.h"
 #include "stampede/sim/faults/fault_choice.h"
 
 namespace stampede::binaries {
@@ -30,10 +30,10 @@ struct Readiness {
 // A node, with all placeholders filled in.
 struct NodePlan {
   std::string host;  // "primary-0"
-  Launch launch;
-  std::optional<Launch> upgraded = {};  // in version 2
-  posix::Command command;               // its files, folders and hazards
-  HostFiles files;
+  kernel::Launch launch;
+  std::optional<kernel::Launch> upgraded = {};  // in version 2
+  kernel::Command command;                      // its files, folders and hazards
+  kernel::HostFiles files;
   Readiness ready;
   bool may_exit = false;
   bool has_pipes = false;  // as standard input and output. A client always has them
@@ -45,8 +45,8 @@ struct ClusterPlan {
   std::string name;
   Duration timeout;
   std::vector<NodePlan> servers;
-  std::vector<NodePlan> clients;  // kMostClientPrograms, or none
-  std::vector<Launch> setup;      // on the first server
+  std::vector<NodePlan> clients;      // kMostClientPrograms, or none
+  std::vector<kernel::Launch> setup;  // on the first server
   ReplicaSet serving_clients;
   harness::WorkloadSpec workload;
   hosted::FileSystemKind file_system{};

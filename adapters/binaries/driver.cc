@@ -3,10 +3,10 @@
 #include <filesystem>
 
 #include "absl/strings/str_join.h"
-#include "stampede/binaries/marshal.h"
 #include "stampede/binaries/protocol.h"
 #include "stampede/core/internal/caveats.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/kernel/tasks/marshal.h"
 #include "stampede/replay/driver/define_checks.h"
 #include "stampede/replay/driver/define_driver.h"
 
@@ -22,7 +22,7 @@ void AddCaveats(std::vector<internal::Caveat>& caveats) {
          "whether they use it.",
          "the processor was not hidden", false});
   }
-  if (const std::vector<std::string> refused = RefusedCalls(); !refused.empty()) {
+  if (const std::vector<std::string> refused = kernel::RefusedCalls(); !refused.empty()) {
     caveats.push_back(
         {"These calls got ENOSYS, as on an older kernel: " + absl::StrJoin(refused, ", ") + ".",
          "some calls got ENOSYS", false});
@@ -57,10 +57,10 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
 }  // namespace
 
 absl::Status PrepareToRunPrograms() {
-  if (const auto guest = Guest::Blank(*std::make_unique<Registers>()); !guest.ok())
+  if (const auto guest = kernel::Guest::Blank(*std::make_unique<kernel::Registers>()); !guest.ok())
     return guest.status();
-  hides_processor = Guest::HidesProcessor();
-  RefusedCalls();
+  hides_processor = kernel::Guest::HidesProcessor();
+  kernel::RefusedCalls();
   [[maybe_unused]] static const bool has_caveats = internal::AddSourceOfCaveats(AddCaveats);
   return absl::OkStatus();
 }

@@ -8,14 +8,14 @@
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/posix/internal/socket.h"
+#include "stampede/kernel/net/socket.h"
 
 namespace stampede::binaries {
 namespace {
 
 using hosted::internal::Transport;
 
-constexpr auto kKernelTimers = posix::internal::Kernel::kTimers;
+constexpr auto kKernelTimers = kernel::Kernel::kTimers;
 // A cluster must be ready and set up within so many timeouts.
 constexpr int kTimeoutsToStart = 100;
 
@@ -119,8 +119,8 @@ Node::~Node() {
   kernel_.reset();
 }
 
-Machine* Node::machine() const {
-  return kernel_.has_value() ? static_cast<Machine*>(kernel_->process()) : nullptr;
+kernel::Machine* Node::machine() const {
+  return kernel_.has_value() ? static_cast<kernel::Machine*>(kernel_->process()) : nullptr;
 }
 
 void Node::Run(const Input<Binaries>& input, FileFaults faults, Effects<Binaries>& out,
@@ -156,19 +156,18 @@ void Node::Take(const Input<Binaries>& input) {
 
 void Node::StartProgram() {
   if (kernel_.has_value()) return kernel_->Start();
-  const auto start = [this](posix::internal::System& system, const posix::Command&) {
+  const auto start = [this](kernel::System& system, const kernel::Command&) {
     return NewMachine(system);
   };
-  kernel_.emplace(host_,
-                  posix::internal::Kernel::Service{start, plan_.command, plan_.may_exit,
-                                                   Duration(ThePlan().timeout.microseconds() / 2)});
+  kernel_.emplace(host_, kernel::Kernel::Service{start, plan_.command, plan_.may_exit,
+                                                 Duration(ThePlan().timeout.microseconds() / 2)});
 }
 
-std::unique_ptr<posix::internal::Process> Node::NewMachine(posix::internal::System& system) {
+std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system) {
   const bool is_client = host_.node().is_client();
   if (is_client || plan_.has_pipes) {
-    input_ = std::make_shared<posix::internal::Pipe>();
-    output_ = std::make_shared<posix::internal::Pipe>();
+    input_ = std::make_shared<kernel::Pipe>();
+    output_ = std::make_shared<kernel::Pipe>();
     printed_.clear();
   }
   command_.reset();
@@ -177,11 +176,11 @@ std::unique_ptr<posix::internal::Process> Node::NewMachine(posix::internal::Syst
   const Duration slack =
       std::min(Duration(ThePlan().timeout.microseconds() / 100), Milliseconds(10));
   const bool starts_alike = is_client && host_.env().incarnation() == 0 && starts_++ == 0;
-  return std::make_unique<Machine>(
+  return std::make_unique<kernel::Machine>(
       system,
-      Machine::Settings{plan_.files, slack, input_, output_, starts_alike,
-                        [this](const std::string& line) { OnLine(WithoutColours(line)); },
-                        input_ == nullptr ? plan_.host : "", plan_.may_exit},
+      kernel::Machine::Settings{plan_.files, slack, input_, output_, starts_alike,
+                                [this](const std::string& line) { OnLine(WithoutColours(line)); },
+                                input_ == nullptr ? plan_.host : "", plan_.may_exit},
       host_.env().version() == 2 && plan_.upgraded.has_value() ? *plan_.upgraded : plan_.launch);
 }
 
@@ -215,7 +214,7 @@ std::optional<std::string> Node::TakeLine() {
 
 bool Node::DrainOutput() {
   if (output_ == nullptr || output_->bytes.empty()) return false;
-  const bool was_full = output_->bytes.size() + PIPE_BUF > posix::internal::Pipe::kCapacity;
+  const bool was_full = output_->bytes.size() + PIPE_BUF > kernel::Pipe::kCapacity;
   printed_ += std::exchange(output_->bytes, {});
   ++output_->edges.out;
   return was_full;
@@ -230,11 +229,11 @@ void Node::Tick() {
 void Node::Prepare() {
   hosted::Env& env = host_.env();
   if (startup_->is_set_up || will_prepare_) return;
-  const auto listens = [this](const posix::internal::Socket& one) {
+  const auto listens = [this](const kernel::Socket& one) {
     return (one.is_listening() || one.type == SOCK_DGRAM) && one.own.port == plan_.ready.port;
   };
   if (machine() != nullptr && (plan_.ready.line.empty() || has_printed_ready_) &&
-      (plan_.ready.port == 0 || machine()->FindAny<posix::internal::Socket>(listens) != nullptr))
+      (plan_.ready.port == 0 || machine()->FindAny<kernel::Socket>(listens) != nullptr))
     startup_->ready.Add(host_.node());
   const bool is_ready = startup_->ready.Contains(host_.node());
   if (is_ready && env.self() != 0) return;
@@ -263,7 +262,7 @@ void Node::Prepare() {
 
 // Each command is repeated until it succeeds, so it can also wait for something.
 void Node::SetUp() {
-  const std::vector<Launch>& setup = ThePlan().setup;
+  const std::vector<kernel::Launch>& setup = ThePlan().setup;
   if (command_ != nullptr && !command_->has_ended()) return;
   if (command_ != nullptr && std::exchange(command_, nullptr)->status == 0) ++commands_done_;
   startup_->is_set_up = commands_done_ == setup.size();

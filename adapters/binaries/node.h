@@ -7,10 +7,10 @@
 #include <string>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/binaries/machine.h"
 #include "stampede/binaries/protocol.h"
 #include "stampede/hosted/internal/host.h"
-#include "stampede/posix/internal/kernel.h"
+#include "stampede/kernel/kernel.h"
+#include "stampede/kernel/tasks/machine.h"
 
 namespace stampede::binaries {
 
@@ -47,8 +47,8 @@ class Node {
   Startup& startup() const { return *startup_; }
 
  private:
-  Machine* machine() const;
-  std::unique_ptr<posix::internal::Process> NewMachine(posix::internal::System& system);
+  kernel::Machine* machine() const;
+  std::unique_ptr<kernel::Process> NewMachine(kernel::System& system);
   void OnLine(const std::string& line);
   void SetUp();
 
@@ -62,13 +62,13 @@ class Node {
   bool has_printed_ready_ = false;
   bool will_prepare_ = false;  // a timer is set
   std::size_t commands_done_ = 0;
-  std::shared_ptr<const Task> command_;  // of the setup
+  std::shared_ptr<const kernel::Task> command_;  // of the setup
 
-  std::shared_ptr<posix::internal::Pipe> input_;
-  std::shared_ptr<posix::internal::Pipe> output_;
+  std::shared_ptr<kernel::Pipe> input_;
+  std::shared_ptr<kernel::Pipe> output_;
   std::string printed_;
 
-  std::optional<posix::internal::Kernel> kernel_;
+  std::optional<kernel::Kernel> kernel_;
 };
 
 }  // namespace stampede::binaries

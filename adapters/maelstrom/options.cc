@@ -115,11 +115,11 @@ Words CommandOf(const std::string& command, fs::path& project, Words& paths) {
     if (&word == &words.front()) AddEnvironmentOf(InterpreterOf(file), paths);
     const bool is_listed =
         &word != &words.back() && std::ranges::any_of(paths, [&](const std::string& path) {
-          return file == path || lies_in(file, binaries::Normalized(path));
+          return file == path || lies_in(file, kernel::Normalized(path));
         });
     if ((is_listed || lies_in(file, "/usr")) && !lies_in(file, here)) continue;
     if (project.empty()) project = lies_in(file, here) ? here : file.parent_path();
-    if (lies_in(file, project)) word = binaries::kProjectFolder / file.lexically_relative(project);
+    if (lies_in(file, project)) word = kernel::kProjectFolder / file.lexically_relative(project);
   }
   if (project.empty()) project = here;
   return words;

@@ -1,29 +1,11 @@
-find_package(Boost QUIET CONFIG COMPONENTS context)
-if(NOT TARGET Boost::context OR NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
-  message(STATUS "stampede::posix is left out: it needs Boost.Context (Debian's libboost-context-dev) on x86-64 or ARM64")
+if(NOT TARGET stampede::kernel)
   return()
 endif()
-
-# The simulated kernel, for programs that are linked in and for binaries.
-stampede_library(kernel APART
-  HEADERS
-    command.h internal/kernel.h
-  SOURCES
-    internal/datagram_socket.cc internal/devices.cc internal/excuses.cc internal/fiber.cc internal/kernel.cc
-    internal/open_file.cc internal/paths.cc internal/pipe.cc internal/process.cc internal/shared_calls.cc
-    internal/socket.cc internal/stream_socket.cc internal/unix_socket.cc
-    internal/calls/descriptor_calls.cc internal/calls/event_calls.cc internal/calls/file_calls.cc
-    internal/calls/machine_calls.cc internal/calls/poll_calls.cc internal/calls/socket_calls.cc
-    internal/calls/time_calls.cc
-  DEPENDS
-    stampede::hosted
-  PRIVATE_DEPENDS
-    $<BUILD_INTERFACE:Boost::context> $<INSTALL_INTERFACE:boost_context>)
 
 # Only what hunts a program that is linked in links this library: it overrides malloc and much of libc.
 stampede_library(posix APART
   HEADERS
-    client.h posix.h internal/carrier.h internal/verbs.h
+    client.h posix.h command.h internal/carrier.h internal/linked_service.h internal/verbs.h
   SOURCES
     client.cc
     internal/arena.cc internal/carrier.cc internal/console.cc internal/image.cc internal/library_heap.cc

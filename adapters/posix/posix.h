@@ -56,7 +56,7 @@
 #include "stampede/posix/client.h"
 #include "stampede/posix/command.h"
 #include "stampede/posix/internal/carrier.h"
-#include "stampede/posix/internal/kernel.h"
+#include "stampede/posix/internal/linked_service.h"
 #include "stampede/posix/internal/verbs.h"
 
 namespace stampede {
@@ -67,7 +67,7 @@ struct Posix;
 namespace posix::internal {
 
 template <class Program>
-class KernelOf : public Kernel,
+class KernelOf : public kernel::Kernel,
                  public hosted::internal::KnobOf<Program>,
                  public hosted::internal::DefectOf<Program> {
  public:

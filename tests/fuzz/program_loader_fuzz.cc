@@ -4,21 +4,21 @@
 #include <sys/mman.h>
 #include <vector>
 
-#include "stampede/binaries/elf_file.h"
 #include "stampede/core/check.h"
+#include "stampede/kernel/tasks/elf_file.h"
 #include "tests/fuzz/fuzz_input.h"
 
 bool stampede::ReadFuzzInput(std::string_view text) {
-  binaries::ProgramStart start;
-  start.program = {binaries::RealFile::InMemory(text), "/program"};
+  kernel::ProgramStart start;
+  start.program = {kernel::RealFile::InMemory(text), "/program"};
   STAMPEDE_CHECK(!SymbolAt(*start.program.file, text.size() / 2).empty(), "each place has a name");
   const auto linker = LinkerOf(*start.program.file);
   if (!linker.has_value()) return false;
   if (!linker->empty()) start.linker = start.program;
-  binaries::Registers registers{};
-  const auto guest = binaries::Guest::Blank(registers);
+  kernel::Registers registers{};
+  const auto guest = kernel::Guest::Blank(registers);
   STAMPEDE_CHECK(guest.ok(), "binaries can run on this machine");
-  std::vector<binaries::Mapping> mappings;
+  std::vector<kernel::Mapping> mappings;
   const bool is_loaded = LoadProgram(start, **guest, registers, mappings);
   STAMPEDE_CHECK((*guest)->Map(0, 1, PROT_READ, MAP_PRIVATE) > 0, "the stub still answers");
   return is_loaded;

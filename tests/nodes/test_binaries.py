@@ -390,7 +390,7 @@ def test_the_schema_has_the_keys_that_the_command_reads():
     for example in (SENTINEL, SCHEMA.parent):
         jsonschema.validate(json.loads((example / "cluster.json").read_text()), schema)
     source = (ROOT / "adapters/binaries/cluster_file.cc").read_text()
-    source += (ROOT / "adapters/posix/command.h").read_text()
+    source += (ROOT / "adapters/kernel/command.h").read_text()
     parts = schema["definitions"]
     for struct, part in {
         "ClusterKeys": schema,

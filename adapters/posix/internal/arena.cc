@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "stampede/core/check.h"
-#include "stampede/posix/internal/sanitizer.h"
+#include "stampede/posix/internal/kernel_names.h"
 
 namespace stampede::posix::internal {
 namespace {

@@ -13,8 +13,8 @@
 #include <string_view>
 
 #include "stampede/hosted/real_world.h"
+#include "stampede/posix/internal/kernel_names.h"
 #include "stampede/posix/internal/loader.h"
-#include "stampede/posix/internal/sanitizer.h"
 
 namespace stampede::posix::internal {
 namespace {

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/posix/internal/kernel_names.h"
 #include "stampede/posix/internal/loader.h"
-#include "stampede/posix/internal/sanitizer.h"
 
 namespace stampede::posix::internal {
 namespace {

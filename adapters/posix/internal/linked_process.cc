@@ -8,10 +8,10 @@
 #include <typeinfo>
 #include <unistd.h>
 
-#include "stampede/posix/internal/call_table.h"
-#include "stampede/posix/internal/kernel.h"
+#include "stampede/kernel/calls/call_table.h"
+#include "stampede/posix/internal/kernel_names.h"
 #include "stampede/posix/internal/library_heap.h"
-#include "stampede/posix/internal/sanitizer.h"
+#include "stampede/posix/internal/linked_service.h"
 
 namespace stampede::posix::internal {
 namespace {

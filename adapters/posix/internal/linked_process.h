@@ -21,13 +21,15 @@
 #include "absl/functional/function_ref.h"
 #include "stampede/hosted/internal/calls.h"
 #include "stampede/hosted/internal/host.h"
+#include "stampede/kernel/calls/call_table.h"
+#include "stampede/kernel/fiber.h"
+#include "stampede/kernel/process.h"
 #include "stampede/posix/command.h"
 #include "stampede/posix/internal/arena.h"
 #include "stampede/posix/internal/console.h"
-#include "stampede/posix/internal/fiber.h"
 #include "stampede/posix/internal/image.h"
+#include "stampede/posix/internal/kernel_names.h"
 #include "stampede/posix/internal/library_state.h"
-#include "stampede/posix/internal/process.h"
 
 namespace stampede::posix::internal {
 
@@ -142,6 +144,12 @@ class Outside {
 
 // Takes over a FILE of fopencookie or fmemopen, which the hunt would flush otherwise.
 void KeepOwnFile(LinkedProcess& process, std::FILE* file);
+
+// Each is in the source of its name.
+void AddLibraryCalls(CallTable& table);
+void AddLookupCalls(CallTable& table);
+void AddProcessCalls(CallTable& table);
+void AddStdioCalls(CallTable& table);
 
 void LinkComposedCalls();
 void LinkOverrides();

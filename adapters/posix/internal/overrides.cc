@@ -10,9 +10,9 @@
 
 #include "stampede/hosted/internal/call_list.h"
 #include "stampede/posix/internal/arena.h"
+#include "stampede/posix/internal/kernel_names.h"
 #include "stampede/posix/internal/library_heap.h"
 #include "stampede/posix/internal/linked_process.h"
-#include "stampede/posix/internal/sanitizer.h"
 
 // They are strong, unlike those of hosted/, so that they win over a sanitizer that is linked in.
 #define STAMPEDE_OVERRIDE_STRONGLY(name, kind) \

@@ -12,7 +12,7 @@
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/posix/internal/call_table.h"
+#include "stampede/kernel/calls/call_table.h"
 #include "stampede/posix/internal/linked_process.h"
 
 namespace stampede::posix::internal {
@@ -57,31 +57,31 @@ Result SetLocale(LinkedProcess& process, int category, const char* name) {
     library.locale = changed;
     if (is_used) uselocale(changed);
   }
-  return ResultOf(
+  return AsResult(
       library.locale_names.insert(NameOfLocale(library.locale, category)).first->c_str());
 }
 Result UseLocale(LinkedProcess& process, locale_t locale) {
   const locale_t old = uselocale(locale == LC_GLOBAL_LOCALE ? process.library.locale : locale);
-  return ResultOf(old == process.library.locale ? LC_GLOBAL_LOCALE : old);
+  return AsResult(old == process.library.locale ? LC_GLOBAL_LOCALE : old);
 }
 Result CopyLocale(LinkedProcess& process, locale_t locale) {
   if (locale == LC_GLOBAL_LOCALE) locale = process.library.locale;
   Result copy = 0;
   process.CallBack(
-      [&] { copy = hosted::internal::CallLibrary(Call::k_duplocale, {ResultOf(locale)}); });
+      [&] { copy = hosted::internal::CallLibrary(Call::k_duplocale, {AsResult(locale)}); });
   return copy;
 }
 // NOLINTEND(performance-no-int-to-ptr)
 Result Conventions(LinkedProcess& process) {
   process.library.conventions = *localeconv();  // NOLINT(concurrency-mt-unsafe)
-  return ResultOf(&process.library.conventions);
+  return AsResult(&process.library.conventions);
 }
 
 // --- Parsing -------------------------------------------------------------------------------------
 
 Result NextToken(LinkedProcess& process, char* text, const char* separators) {
   char*& next = process.library.next_token;
-  return text == nullptr && next == nullptr ? 0 : ResultOf(strtok_r(text, separators, &next));
+  return text == nullptr && next == nullptr ? 0 : AsResult(strtok_r(text, separators, &next));
 }
 
 std::uint64_t calls_of_getopt = 0;
@@ -92,7 +92,7 @@ Result NextOption(LinkedProcess& process, int count, char** words, std::int64_t 
                   std::int64_t long_options, std::int64_t index) {
   const auto call = [&](int of_words) {
     return static_cast<int>(hosted::internal::CallLibrary(
-        kCall, {of_words, ResultOf(words), letters, long_options, index}));
+        kCall, {of_words, AsResult(words), letters, long_options, index}));
   };
   LibraryState::Parse& parse = process.library.parse;
   if (optind == 0 || std::ssize(parse.words) != count) parse.starts.clear();
@@ -128,7 +128,7 @@ Result KeepResult(LinkedProcess& process, std::int64_t argument) {
   const auto* const result = reinterpret_cast<const char*>(address);
   if (result == nullptr) return 0;
   auto& kept = process.library.small_results[kCall];
-  return ResultOf(std::memcpy(kept.data(), result,
+  return AsResult(std::memcpy(kept.data(), result,
                               kSize != 0 ? kSize : std::min(std::strlen(result) + 1, kept.size())));
 }
 
@@ -143,7 +143,7 @@ Result SearchTable(LinkedProcess& process, char* key, void* data, unsigned actio
   ENTRY* found = nullptr;
   return hsearch_r({key, data}, static_cast<ACTION>(action), &found, &process.library.table) == 0
              ? -errno
-             : ResultOf(found);
+             : AsResult(found);
 }
 Result DestroyTable(LinkedProcess& process) {
   hdestroy_r(&process.library.table);
@@ -154,17 +154,17 @@ Result DestroyTable(LinkedProcess& process) {
 
 // The time zone is UTC, whatever that of the hunt.
 Result LocalDateInto(LinkedProcess&, const time_t* time, tm* date) {
-  return ResultOf(gmtime_r(time, date));
+  return AsResult(gmtime_r(time, date));
 }
 Result LocalDate(LinkedProcess& process, const time_t* time) {
   return LocalDateInto(process, time, &process.library.date);
 }
 Result ShowDate(LinkedProcess& process, const tm* date) {
-  return ResultOf(date == nullptr ? nullptr : asctime_r(date, process.library.text_of_date.data()));
+  return AsResult(date == nullptr ? nullptr : asctime_r(date, process.library.text_of_date.data()));
 }
 Result ShowTimeIn(LinkedProcess&, const time_t* time, char* text) {
   tm date{};
-  return ResultOf(gmtime_r(time, &date) == nullptr ? nullptr : asctime_r(&date, text));
+  return AsResult(gmtime_r(time, &date) == nullptr ? nullptr : asctime_r(&date, text));
 }
 Result ShowTime(LinkedProcess& process, const time_t* time) {
   return ShowDate(process, gmtime_r(time, &process.library.date));
@@ -184,11 +184,11 @@ Result SeedRandom(LinkedProcess& process, unsigned seed) {
 }
 // The word before the state tells its size.
 Result NewRandomState(LinkedProcess& process, unsigned seed, char* state, std::size_t size) {
-  const Result old = ResultOf(process.random.state - 1);
+  const Result old = AsResult(process.random.state - 1);
   return initstate_r(seed, state, size, &process.random) == 0 ? old : -EINVAL;
 }
 Result UseRandomState(LinkedProcess& process, char* state) {
-  const Result old = ResultOf(process.random.state - 1);
+  const Result old = AsResult(process.random.state - 1);
   return setstate_r(state, &process.random) == 0 ? old : -EINVAL;
 }
 template <class Number, int (*kDraw)(drand48_data*, Number*)>

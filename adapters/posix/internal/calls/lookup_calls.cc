@@ -10,9 +10,9 @@
 #include <pwd.h>
 #include <strings.h>
 
-#include "stampede/posix/internal/call_table.h"
+#include "stampede/kernel/calls/call_table.h"
+#include "stampede/kernel/net/socket.h"
 #include "stampede/posix/internal/linked_process.h"
-#include "stampede/posix/internal/socket.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -106,7 +106,7 @@ Result FindProtocol(absl::FunctionRef<bool(const protoent&)> is_wanted) {
                                        line("tcp", IPPROTO_TCP), line("udp", IPPROTO_UDP),
                                        line("ipv6", IPPROTO_IPV6)};
   const auto* const found = std::ranges::find_if(protocols, is_wanted);
-  return found == protocols.end() ? 0 : ResultOf(found);
+  return found == protocols.end() ? 0 : AsResult(found);
 }
 Result ProtocolNamed(LinkedProcess&, const char* name) {
   return FindProtocol([name](const protoent& one) { return strcasecmp(one.p_name, name) == 0; });
@@ -130,7 +130,7 @@ Result HostByName(LinkedProcess& process, const char* name) {
   entry->addresses[0] = reinterpret_cast<char*>(&entry->address);
   entry->host = {std::strncpy(entry->name, name, sizeof(entry->name) - 1), &entry->addresses[1],
                  AF_INET, sizeof(in_addr), entry->addresses};
-  return ResultOf(&entry->host);
+  return AsResult(&entry->host);
 }
 Result HostInFamily(LinkedProcess& process, const char* name, int family) {
   h_errno = HOST_NOT_FOUND;
@@ -157,11 +157,11 @@ Result FindAccount(LinkedProcess&, Key key) {
   static const Entry root = account("root", 0);
   static const Entry own = account("user", Process::kUser);
   if constexpr (std::is_pointer_v<Key>) {
-    return ResultOf(std::strcmp(key, "root") == 0   ? &root
+    return AsResult(std::strcmp(key, "root") == 0   ? &root
                     : std::strcmp(key, "user") == 0 ? &own
                                                     : nullptr);
   } else {
-    return ResultOf(key == 0 ? &root : key == Process::kUser ? &own : nullptr);
+    return AsResult(key == 0 ? &root : key == Process::kUser ? &own : nullptr);
   }
 }
 template <class Entry, class Key>

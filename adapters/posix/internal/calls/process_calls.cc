@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "stampede/hosted/internal/system_calls.h"
-#include "stampede/posix/internal/call_table.h"
+#include "stampede/kernel/calls/call_table.h"
+#include "stampede/kernel/calls/shared_calls.h"
 #include "stampede/posix/internal/linked_process.h"
-#include "stampede/posix/internal/shared_calls.h"
 
 namespace stampede::posix::internal {
 namespace {
@@ -140,7 +140,7 @@ Result CreateKey(LinkedProcess& process, pthread_key_t* key) {
   return 0;
 }
 Result GetOfKey(LinkedProcess& process, pthread_key_t key) {
-  return ResultOf(process.keys[key]);
+  return AsResult(process.keys[key]);
 }
 Result SetOfKey(LinkedProcess& process, pthread_key_t key, void* value) {
   process.keys[key] = value;
@@ -152,7 +152,7 @@ Result SetOfKey(LinkedProcess& process, pthread_key_t key, void* value) {
 Result CopyAtMost(LinkedProcess& process, const char* text, std::size_t most) {
   const std::size_t size = strnlen(text, most);
   void* const copy = process.arena().Allocate(size + 1);
-  return copy == nullptr ? -ENOMEM : ResultOf(std::memcpy(copy, text, size));
+  return copy == nullptr ? -ENOMEM : AsResult(std::memcpy(copy, text, size));
 }
 Result CopyText(LinkedProcess& process, const char* text) {
   return CopyAtMost(process, text, std::strlen(text));
@@ -174,7 +174,7 @@ Result NotePages(LinkedProcess& process, void* mapped, std::size_t size) {
   char* const begin = static_cast<char*>(mapped);
   ForgetPages(process, begin, size);
   process.mappings[begin] = EndOfPages(begin, size);
-  return ResultOf(mapped);
+  return AsResult(mapped);
 }
 Result MapPages(LinkedProcess& process, void* at, std::size_t size, int protection, int flags) {
   if ((flags & MAP_ANONYMOUS) == 0) process.Lacks("of a file");

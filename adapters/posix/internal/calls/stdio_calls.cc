@@ -10,10 +10,10 @@
 #include <unistd.h>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/posix/internal/call_table.h"
+#include "stampede/kernel/calls/call_table.h"
+#include "stampede/kernel/disk/open_file.h"
+#include "stampede/kernel/disk/paths.h"
 #include "stampede/posix/internal/linked_process.h"
-#include "stampede/posix/internal/open_file.h"
-#include "stampede/posix/internal/paths.h"
 
 // Takes a FILE from the list that fflush(NULL) and exit() go through.
 extern "C" void _IO_un_link(std::FILE* file);  // NOLINT
@@ -98,7 +98,7 @@ class OwnFile final : public Resource {
  public:
   OwnFile(LinkedProcess& process, std::FILE* file) : process_(process), file_(file) {}
   Result Flush() override {
-    return __fpending(file_) == 0 || CallAsProgram(process_, Call::k_fflush, {ResultOf(file_)}) == 0
+    return __fpending(file_) == 0 || CallAsProgram(process_, Call::k_fflush, {AsResult(file_)}) == 0
                ? 0
                : -EIO;
   }
@@ -110,7 +110,7 @@ class OwnFile final : public Resource {
 
 Result OpenMemory(LinkedProcess& process, void* bytes, std::int64_t size, const char* mode) {
   const auto file =
-      CallAsProgram<Result>(process, Call::k_fmemopen, {ResultOf(bytes), size, ResultOf(mode)});
+      CallAsProgram<Result>(process, Call::k_fmemopen, {AsResult(bytes), size, AsResult(mode)});
   if (file == 0) return -errno;
   KeepOwnFile(process, reinterpret_cast<std::FILE*>(file));  // NOLINT(performance-no-int-to-ptr)
   return file;
@@ -128,7 +128,7 @@ Result OpenStdioOn(LinkedProcess& process, int number, const char* mode) {
     if (plain[1] != '+') open->Seek(0, SEEK_END);
   }
   process.Keep(file, std::move(made));
-  return ResultOf(file);
+  return AsResult(file);
 }
 
 Result OpenInMode(LinkedProcess& process, const char* path, const char* mode) {
@@ -161,7 +161,7 @@ Result Reopen(LinkedProcess& process, const char* path, const char* mode, std::F
   LinkedProcess::Descriptor opened =
       std::exchange(process.descriptor(static_cast<int>(number)), {});
   process.descriptor(own) = std::move(opened);
-  return ResultOf(file);
+  return AsResult(file);
 }
 
 Result CloseStdio(LinkedProcess& process, std::FILE* file) {
@@ -169,7 +169,7 @@ Result CloseStdio(LinkedProcess& process, std::FILE* file) {
     process.descriptor(own) = {};
     return 0;
   }
-  const int result = CallAsProgram(process, Call::k_fclose, {ResultOf(file)});
+  const int result = CallAsProgram(process, Call::k_fclose, {AsResult(file)});
   const int error = errno;
   process.resources.erase(file);
   return result == 0 ? 0 : -error;
@@ -180,12 +180,12 @@ Result SetBuffer(LinkedProcess& process, std::FILE* file, std::int64_t a, std::i
                  std::int64_t c) {
   return Console::DescriptorOf(file) >= 0
              ? 0
-             : CallAsProgram(process, kCall, {ResultOf(file), a, b, c});
+             : CallAsProgram(process, kCall, {AsResult(file), a, b, c});
 }
 
 Result FlushStdio(LinkedProcess& process, std::FILE* file) {
   if (file == nullptr) return process.FlushResources();
-  return CallAsProgram(process, Call::k_fflush, {ResultOf(file)}) == 0 ? 0 : -errno;
+  return CallAsProgram(process, Call::k_fflush, {AsResult(file)}) == 0 ? 0 : -errno;
 }
 Result FlushAll(LinkedProcess& process) {
   return FlushStdio(process, nullptr);
@@ -232,14 +232,14 @@ Result OpenListingOn(LinkedProcess& process, int number) {
   auto listing = std::make_unique<Listing>(process, number);
   const Listing* const held = listing.get();
   process.Keep(held, std::move(listing));
-  return ResultOf(held);
+  return AsResult(held);
 }
 Result OpenListing(LinkedProcess& process, const char* path) {
   const Result number = OpenAt(process, AT_FDCWD, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   return number < 0 ? number : OpenListingOn(process, static_cast<int>(number));
 }
 Result ReadListing(LinkedProcess&, Listing* listing) {
-  return ResultOf(listing->Next());
+  return AsResult(listing->Next());
 }
 Result ReadListingInto(LinkedProcess&, Listing* listing, dirent* entry, dirent** found) {
   const dirent* const next = listing->Next();

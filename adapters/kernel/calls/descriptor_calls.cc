@@ -1,0 +1,221 @@
+// The calls that work on any descriptor.
+#include <algorithm>
+#include <climits>
+#include <cstring>
+#include <sys/ioctl.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "stampede/kernel/calls/buffers.h"
+#include "stampede/kernel/calls/call_table.h"
+#include "stampede/kernel/disk/open_file.h"
+#include "stampede/kernel/net/pipe.h"
+#include "stampede/kernel/process.h"
+
+namespace stampede::kernel {
+namespace {
+
+Result Read(Process& process, int number, char* bytes, std::size_t size) {
+  Description* const description = process.Find(number);
+  if (description == nullptr || !description->may_read()) return -EBADF;
+  return description->Read({bytes, size});
+}
+Result Write(Process& process, int number, const char* bytes, std::size_t size) {
+  Description* const description = process.Find(number);
+  if (description == nullptr || !description->may_write()) return -EBADF;
+  if (bytes == nullptr && size > 0) return -EFAULT;
+  return description->Write({bytes, size});
+}
+
+Result ReadAt(Process& process, int number, char* bytes, std::size_t size, std::int64_t offset) {
+  if (offset < 0) return -EINVAL;
+  auto* const file = process.Find<OpenFile>(number);
+  if (file == nullptr) return process.IsOpen(number) ? -ESPIPE : -EBADF;
+  return file->may_read() ? file->ReadAt(offset, {bytes, size}) : -EBADF;
+}
+Result WriteAt(Process& process, int number, const char* bytes, std::size_t size,
+               std::int64_t offset) {
+  if (offset < 0) return -EINVAL;
+  auto* const file = process.Find<OpenFile>(number);
+  if (file == nullptr) return process.IsOpen(number) ? -ESPIPE : -EBADF;
+  if (bytes == nullptr && size > 0) return -EFAULT;
+  return file->may_write() ? file->WriteAt(offset, {bytes, size}) : -EBADF;
+}
+
+Result ReadChecked(Process& process, int number, char* bytes, std::size_t size, std::size_t room) {
+  process.CheckBuffer(size, room);
+  return Read(process, number, bytes, size);
+}
+Result ReadAtChecked(Process& process, int number, char* bytes, std::size_t size,
+                     std::int64_t offset, std::size_t room) {
+  process.CheckBuffer(size, room);
+  return ReadAt(process, number, bytes, size, offset);
+}
+
+bool IsCount(int count) {
+  return 0 <= count && count <= IOV_MAX;
+}
+Result ReadParts(Process& process, int number, const iovec* parts, int count) {
+  if (!IsCount(count)) return -EINVAL;
+  return Scatter(process, {parts, static_cast<std::size_t>(count)}, [&](std::span<char> bytes) {
+    return Read(process, number, bytes.data(), bytes.size());
+  });
+}
+Result WriteParts(Process& process, int number, const iovec* parts, int count) {
+  if (!IsCount(count)) return -EINVAL;
+  const std::string_view bytes = Gather(process, {parts, static_cast<std::size_t>(count)});
+  return Write(process, number, bytes.data(), bytes.size());
+}
+Result ReadPartsAt(Process& process, int number, const iovec* parts, int count,
+                   std::int64_t offset) {
+  if (!IsCount(count)) return -EINVAL;
+  return Scatter(process, {parts, static_cast<std::size_t>(count)}, [&](std::span<char> bytes) {
+    return ReadAt(process, number, bytes.data(), bytes.size(), offset);
+  });
+}
+Result WritePartsAt(Process& process, int number, const iovec* parts, int count,
+                    std::int64_t offset) {
+  if (!IsCount(count)) return -EINVAL;
+  const std::string_view bytes = Gather(process, {parts, static_cast<std::size_t>(count)});
+  return WriteAt(process, number, bytes.data(), bytes.size(), offset);
+}
+
+Result Seek(Process& process, int number, std::int64_t offset, int whence) {
+  if (auto* const file = process.Find<OpenFile>(number)) return file->Seek(offset, whence);
+  return process.IsOpen(number) ? -ESPIPE : -EBADF;
+}
+
+Result SendFile(Process& process, int to, int from, std::int64_t* offset, std::size_t size) {
+  auto* const file = process.Find<OpenFile>(from);
+  if (file == nullptr) return process.IsOpen(from) ? -EINVAL : -EBADF;
+  const std::int64_t at = offset != nullptr ? *offset : file->Seek(0, SEEK_CUR);
+  process.gathered().resize(std::min(size, static_cast<std::size_t>(file->size())));
+  Result moved = ReadAt(process, from, process.gathered().data(), process.gathered().size(), at);
+  if (moved > 0)
+    moved = Write(process, to, process.gathered().data(), static_cast<std::size_t>(moved));
+  if (moved > 0 && offset != nullptr) *offset += moved;
+  if (moved > 0 && offset == nullptr) file->Seek(moved, SEEK_CUR);
+  return moved;
+}
+
+Result Close(Process& process, int number) {
+  if (!process.IsOpen(number)) return -EBADF;
+  const Process::Descriptor closed = std::exchange(process.descriptor(number), {});
+  return 0;
+}
+
+Result CloseRange(Process& process, unsigned first, unsigned last, unsigned flags) {
+  if (first > last) return -EINVAL;
+  for (int number = 0; number < process.descriptors(); ++number) {
+    if (static_cast<unsigned>(number) < first || static_cast<unsigned>(number) > last) continue;
+    process.descriptor(number).closes_on_exec = true;
+    if ((flags & CLOSE_RANGE_CLOEXEC) == 0) Close(process, number);
+  }
+  return 0;
+}
+Result CloseFrom(Process& process, int first) {
+  return CloseRange(process, static_cast<unsigned>(std::max(first, 0)), UINT_MAX, 0);
+}
+
+Result DuplicateFrom(Process& process, int number, int least, bool closes_on_exec) {
+  if (!process.IsOpen(number)) return -EBADF;
+  if (least < 0 || least >= process.own().most_descriptors) return -EINVAL;
+  return process.Open(process.descriptor(number).description, closes_on_exec, least);
+}
+Result Duplicate(Process& process, int number) {
+  return DuplicateFrom(process, number, 0, false);
+}
+Result DuplicateWith(Process& process, int number, int to, int flags) {
+  if (number == to || (flags & ~O_CLOEXEC) != 0) return -EINVAL;
+  if (!process.IsOpen(number) || to < 0 || to >= process.own().most_descriptors) return -EBADF;
+  Close(process, to);
+  return DuplicateFrom(process, number, to, flags != 0);
+}
+Result DuplicateTo(Process& process, int number, int to) {
+  if (number == to) return process.IsOpen(number) ? to : -EBADF;
+  return DuplicateWith(process, number, to, 0);
+}
+
+// The locks of fcntl are always granted: a node runs one server.
+Result Control(Process& process, int number, int command, std::int64_t argument) {
+  Description* const description = process.Find(number);
+  if (description == nullptr) return -EBADF;
+  constexpr int kChangeable = O_APPEND | O_NONBLOCK;
+  const int value = static_cast<int>(argument);
+  switch (command) {
+    case F_DUPFD:
+    case F_DUPFD_CLOEXEC: return DuplicateFrom(process, number, value, command != F_DUPFD);
+    case F_GETFD: return process.descriptor(number).closes_on_exec ? FD_CLOEXEC : 0;
+    case F_SETFD: process.descriptor(number).closes_on_exec = (value & FD_CLOEXEC) != 0; return 0;
+    case F_GETFL: return description->flags;
+    case F_SETFL:
+      description->flags = (description->flags & ~kChangeable) | (value & kChangeable);
+      return 0;
+    case F_GETLK:
+    case F_OFD_GETLK:
+      // NOLINTNEXTLINE(performance-no-int-to-ptr)
+      reinterpret_cast<struct flock*>(argument)->l_type = F_UNLCK;
+      return 0;
+    case F_SETLK:
+    case F_SETLKW:
+    case F_OFD_SETLK:
+    case F_OFD_SETLKW:
+    case F_SETOWN: return 0;
+    case F_GETPIPE_SZ:
+    case F_SETPIPE_SZ: return Pipe::kCapacity;
+    default: process.Lacks("with the command " + std::to_string(command));
+  }
+}
+
+Result ControlDevice(Process& process, int number, unsigned request, int* argument) {
+  Description* const description = process.Find(number);
+  if (description == nullptr) return -EBADF;
+  switch (request) {
+    case FIONBIO:
+      description->flags = (description->flags & ~O_NONBLOCK) | (*argument != 0 ? O_NONBLOCK : 0);
+      return 0;
+    case FIONREAD: {
+      const Result readable = description->Readable();
+      if (readable >= 0) *argument = static_cast<int>(readable);
+      return std::min<Result>(readable, 0);
+    }
+    case FIOCLEX:
+    case FIONCLEX: process.descriptor(number).closes_on_exec = request == FIOCLEX; return 0;
+    case TCGETS:
+    case TIOCGPGRP:
+    case TIOCGWINSZ: return -ENOTTY;
+    default: process.Lacks("with the request " + std::to_string(request));
+  }
+}
+Result IsTerminal(Process& process, int number) {
+  return process.IsOpen(number) ? -ENOTTY : -EBADF;
+}
+
+}  // namespace
+
+void AddDescriptorCalls(CallTable& table) {
+  using enum Call;
+  table.Add<Read>(k_read);
+  table.Add<ReadChecked>(k___read_chk);
+  table.Add<Write>(k_write);
+  table.Add<ReadAt>(k_pread, k_pread64);
+  table.Add<ReadAtChecked>(k___pread_chk, k___pread64_chk);
+  table.Add<WriteAt>(k_pwrite, k_pwrite64);
+  table.Add<ReadParts>(k_readv);
+  table.Add<WriteParts>(k_writev);
+  table.Add<ReadPartsAt>(k_preadv, k_preadv64);
+  table.Add<WritePartsAt>(k_pwritev, k_pwritev64);
+  table.Add<Seek>(k_lseek, k_lseek64);
+  table.Add<SendFile>(k_sendfile, k_sendfile64);
+  table.Add<Close>(k_close);
+  table.Add<CloseRange>(k_close_range);
+  table.Add<CloseFrom>(k_closefrom);
+  table.Add<Duplicate>(k_dup);
+  table.Add<DuplicateTo>(k_dup2);
+  table.Add<DuplicateWith>(k_dup3);
+  table.Add<Control>(k_fcntl, k_fcntl64);
+  table.Add<ControlDevice>(k_ioctl);
+  table.Add<IsTerminal, Fails::kWithNull>(k_isatty);
+}
+
+}  // namespace stampede::kernel

@@ -1,0 +1,59 @@
+// A file or a folder that a process has opened.
+#ifndef STAMPEDE_KERNEL_DISK_OPEN_FILE_H_
+#define STAMPEDE_KERNEL_DISK_OPEN_FILE_H_
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <sys/file.h>
+
+#include "stampede/hosted/internal/journal.h"
+#include "stampede/kernel/description.h"
+
+namespace stampede::kernel {
+
+class OpenFile final : public Description {
+ public:
+  OpenFile(Process& process, int initial_flags, std::uint64_t inode)
+      : Description(process, initial_flags), inode_(inode) {}
+
+  ~OpenFile() override;
+
+  std::uint64_t inode() const { return inode_; }
+  bool is_folder() const { return hosted::internal::IsFolder(inode_); }
+  std::int64_t size() const;
+
+  Result Read(std::span<char> bytes) override;
+  Result Write(std::string_view bytes) override;
+  bool can_be_polled() const override { return false; }
+  Result Readable() override { return size() - offset_; }
+  void Stat(struct stat& status) const override { StatInode(process_, inode_, status); }
+
+  Result ReadAt(std::int64_t offset, std::span<char> bytes);
+  Result WriteAt(std::int64_t offset, std::string_view bytes, bool advances = false);
+  Result Seek(std::int64_t offset, int whence);
+  Result Sync();
+
+  static void StatInode(Process& process, std::uint64_t inode, struct stat& status);
+  // `allocates` needs room on the disk.
+  static Result Resize(Process& process, std::uint64_t inode, std::int64_t size,
+                       bool allocates = false);
+
+  int lock = LOCK_UN;     // of flock
+  bool replaces = false;  // opening has cut the file to nothing
+
+ private:
+  const std::uint64_t inode_;
+  std::int64_t offset_ = 0;
+};
+
+// openat(2).
+Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode = 0666);
+// Whether the path is that of a device, such as /dev/null.
+bool IsDevice(const char* path);
+// The error of a call that would add a name to a folder, or 0.
+Result CheckRoomForName(Process& process, std::string_view call, std::string_view name);
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_DISK_OPEN_FILE_H_

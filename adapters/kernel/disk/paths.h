@@ -1,0 +1,43 @@
+// Paths of the simulated libc, as path_resolution(7) has them. There are no links.
+#ifndef STAMPEDE_KERNEL_DISK_PATHS_H_
+#define STAMPEDE_KERNEL_DISK_PATHS_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "stampede/hosted/internal/volume.h"
+#include "stampede/kernel/command.h"
+#include "stampede/kernel/description.h"
+
+namespace stampede::kernel {
+
+// Where a path leads.
+struct Place {
+  Result error = 0;           // if the folder that would hold it cannot be reached
+  std::string name;           // in the volume; empty if the path ends in ".", ".." or is "/"
+  std::uint64_t inode = 0;    // 0 if there is nothing of that name
+  bool wants_folder = false;  // the path ends in a slash
+
+  bool is_folder() const { return hosted::internal::IsFolder(inode); }
+  // The error of a call that needs something there.
+  Result Missing() const;
+};
+Place Resolve(const hosted::internal::Image& image, std::uint64_t from, std::string_view path);
+// `folder` is a descriptor or AT_FDCWD.
+Place Resolve(Process& process, int folder, const char* path);
+
+// The names in a folder, without its prefix, and their inodes.
+std::vector<std::pair<std::string, std::uint64_t>> List(const hosted::internal::Image& image,
+                                                        std::uint64_t folder);
+// Such as "/data/log"; empty if the inode was removed.
+std::string AbsolutePathOf(const hosted::internal::Image& image, std::uint64_t inode);
+
+// Makes the folders and files that the disk holds before the run.
+void GiveFiles(hosted::internal::Volume& volume, const Command& command);
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_DISK_PATHS_H_

@@ -1,0 +1,96 @@
+// What all sockets of a process have in common, and the addresses of the simulated network.
+#ifndef STAMPEDE_KERNEL_NET_SOCKET_H_
+#define STAMPEDE_KERNEL_NET_SOCKET_H_
+
+#include <cstdint>
+#include <map>
+#include <netinet/in.h>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <sys/socket.h>
+#include <utility>
+
+#include "absl/functional/function_ref.h"
+#include "stampede/core/node_id.h"
+#include "stampede/kernel/description.h"
+
+namespace stampede::kernel {
+
+// An address of IPv4 and a port, in the byte order of the host.
+struct Endpoint {
+  std::uint32_t host = INADDR_ANY;
+  std::uint16_t port = 0;
+
+  bool is_loopback() const { return host >> 24 == 127; }
+  // Whether sockets at the two would get the same messages.
+  bool Overlaps(const Endpoint& other) const {
+    return port == other.port &&
+           (host == other.host || host == INADDR_ANY || other.host == INADDR_ANY);
+  }
+  std::string ToString() const;
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
+};
+std::uint32_t HostOf(NodeId node);
+Result ReadAddress(const void* address, socklen_t size, Endpoint& endpoint);
+sockaddr_in SocketAddressOf(const Endpoint& endpoint);
+
+// read and write are Receive and Send without flags.
+class Socket : public Description {
+ public:
+  Socket(Process& process, int initial_flags, int of_type)
+      : Description(process, initial_flags), type(of_type) {}
+
+  Result Read(std::span<char> bytes) override {
+    return bytes.empty() ? 0 : Receive(bytes, 0, nullptr);
+  }
+  Result Write(std::string_view bytes) override { return Send(bytes, 0, nullptr); }
+  void Stat(struct stat& status) const override { status.st_mode = S_IFSOCK | 0777; }
+
+  // `from` and `to` may be null.
+  virtual Result Receive(std::span<char> bytes, int how, Endpoint* from) = 0;
+  virtual Result Send(std::string_view bytes, int how, const Endpoint* to) = 0;
+  virtual Result Connect(const Endpoint&) { return -EISCONN; }
+  virtual Result Shutdown(int how) = 0;
+  // Returns the pending error, and clears it.
+  virtual int TakeError() { return 0; }
+  virtual std::optional<Endpoint> peer() const { return std::nullopt; }
+  virtual bool is_listening() const { return false; }
+  virtual void OnOption() {}
+  virtual int family() const { return AF_INET; }
+
+  // Port 0 stands for a free one.
+  Result Bind(Endpoint endpoint);
+  // Zero if the option was never set.
+  template <class T>
+  T Option(int level, int name) const {
+    T value{};
+    const auto found = options.find({level, name});
+    if (found != options.end()) found->second.copy(reinterpret_cast<char*>(&value), sizeof(value));
+    return value;
+  }
+
+  const int type;
+  Endpoint own;
+  std::map<std::pair<int, int>, std::string> options;  // by level and name
+
+ protected:
+  // Waits as the flags and the option SO_RCVTIMEO or SO_SNDTIMEO say.
+  bool Await(absl::FunctionRef<bool()> holds, int how, int timeout_option);
+  // The two ends of what the socket sends to an address, as Linux chooses them.
+  struct Route {
+    Result error = 0;
+    NodeId node = {};
+    Endpoint from = {};
+    Endpoint to = {};
+  };
+  // Gives the socket a port, unless it has one.
+  Route RouteTo(Endpoint to);
+  // Returns the error of a write to a stream that has ended.
+  Result Broken(int how);
+};
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_NET_SOCKET_H_

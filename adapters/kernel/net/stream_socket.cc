@@ -1,0 +1,198 @@
+#include "stampede/kernel/net/stream_socket.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "stampede/kernel/process.h"
+
+namespace stampede::kernel {
+
+using hosted::StreamState;
+
+StreamSocket::~StreamSocket() {
+  const auto lingers = Option<linger>(SOL_SOCKET, SO_LINGER);
+  if (listens_) process_.transport().StopListening(place());
+  process_.transport().Close(id_, lingers.l_onoff != 0 && lingers.l_linger == 0);
+}
+
+const StreamSocket::Transport::Connection* StreamSocket::connection() const {
+  return process_.transport().Find(id_);
+}
+
+// TCP's state CLOSE.
+bool StreamSocket::is_over() const {
+  return connection() == nullptr || connection()->failed() ||
+         (connection()->ended() && connection()->end_acked);
+}
+
+std::optional<Endpoint> StreamSocket::peer() const {
+  return is_over() || connection()->state != StreamState::kOpen ? std::nullopt
+                                                                : std::optional(peer_);
+}
+
+void StreamSocket::OnOption() {
+  process_.transport().KeepAlive(id_, Option<int>(SOL_SOCKET, SO_KEEPALIVE) != 0);
+}
+
+int StreamSocket::TakeError() {
+  if (connection() == nullptr || !connection()->failed() || std::exchange(error_taken_, true))
+    return 0;
+  if (connection()->state == StreamState::kRefused) return ECONNREFUSED;
+  if (connection()->state == StreamState::kTimedOut) return ETIMEDOUT;
+  return connection()->ended() ? EPIPE : ECONNRESET;
+}
+
+// --- Opening -------------------------------------------------------------------------------------
+
+Result StreamSocket::Listen() {
+  if (id_ != 0) return -EINVAL;
+  if (own.port == 0) Bind({});
+  const auto is_in_the_way = [this](const StreamSocket& other) {
+    return &other != this && other.listens_ && other.own.Overlaps(own);
+  };
+  if (process_.FindAny<StreamSocket>(is_in_the_way) != nullptr) return -EADDRINUSE;
+  listens_ = true;
+  process_.transport().Listen(place(), /*queues=*/true);
+  if (own.is_loopback())
+    process_.env().Log("listens on {}, which no other node reaches", own.ToString());
+  return 0;
+}
+
+Result StreamSocket::Accept(int how, Endpoint& from) {
+  if (!listens_) return -EINVAL;
+  if (!process_.HasFreeDescriptor()) return -EMFILE;
+  Transport& transport = process_.transport();
+  if (!Await([&] { return !listens_ || !transport.ListenerOf(place()).waiting.empty(); }, 0,
+             SO_RCVTIMEO))
+    return -EAGAIN;
+  if (!listens_) return -EINVAL;  // another thread has shut it down
+  if (process_.system().hazards.failing_calls && process_.volume().faults().resets) {
+    transport.Close(transport.Accept(place()), /*resets=*/true);
+    process_.env().Log("accept fails: the connection was reset");
+    return -ECONNABORTED;
+  }
+  auto accepted = std::make_shared<StreamSocket>(process_, O_RDWR | (how & SOCK_NONBLOCK));
+  accepted->id_ = transport.Accept(place());
+  const Transport::Connection& opened = *accepted->connection();
+  const bool is_own = opened.peer == process_.node();
+  from = accepted->peer_ = {is_own ? opened.caller_address : HostOf(opened.peer),
+                            opened.head.caller_port};
+  accepted->own = {opened.called_address, own.port};
+  accepted->has_connected_ = true;
+  accepted->options = options;
+  accepted->OnOption();
+  return process_.Open(std::move(accepted), (how & SOCK_CLOEXEC) != 0);
+}
+
+// After a failure the socket is as new, once connect has reported it.
+Result StreamSocket::Connect(const Endpoint& to) {
+  if (has_connected_ || listens_) return -EISCONN;
+  const bool begins = id_ == 0;
+  if (begins) {
+    const Route route = RouteTo(to);
+    if (route.error != 0) return route.error;
+    own = route.from;
+    peer_ = route.to;
+    id_ = process_.transport().Connect(route.node, {peer_.port, peer_.host}, place());
+    OnOption();
+    if (!blocks()) return -EINPROGRESS;
+  }
+  if (!Await([this] { return connection()->state != StreamState::kConnecting; }, 0, SO_SNDTIMEO))
+    return begins ? -EINPROGRESS : -EALREADY;
+  has_connected_ = !connection()->failed();
+  if (has_connected_) return 0;
+  const int error = TakeError();
+  process_.transport().Close(std::exchange(id_, 0));
+  error_taken_ = false;
+  return error != 0 ? -error : -ECONNABORTED;
+}
+
+// --- Bytes ---------------------------------------------------------------------------------------
+
+// What arrived before a reset is read first. MSG_TRUNC discards the bytes: tcp(7).
+Result StreamSocket::ReceiveSome(std::span<char> bytes, int how) {
+  const Transport::Connection& open = *connection();
+  if (!Await([&] { return open.readable() > 0 || open.ended() || open.failed() || !reads_; }, how,
+             SO_RCVTIMEO))
+    return -EAGAIN;
+  if (open.readable() == 0) return open.ended() ? 0 : -TakeError();
+  const std::size_t size = std::min(bytes.size(), open.readable());
+  if ((how & MSG_TRUNC) == 0) open.inbox.copy(bytes.data(), size);
+  if ((how & MSG_PEEK) == 0) process_.transport().Consume(id_, size);
+  return static_cast<Result>(size);
+}
+
+Result StreamSocket::Receive(std::span<char> bytes, int how, Endpoint*) {
+  if (connection() == nullptr) return -ENOTCONN;
+  Result done = ReceiveSome(bytes, how);
+  while ((how & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && 0 < done && done < std::ssize(bytes)) {
+    const bool was_taken = error_taken_;
+    const Result more = ReceiveSome(bytes.subspan(static_cast<std::size_t>(done)), how);
+    error_taken_ = was_taken;
+    if (more <= 0) break;
+    done += more;
+  }
+  return done;
+}
+
+Result StreamSocket::Send(std::string_view bytes, int how, const Endpoint*) {
+  if (connection() == nullptr) return Broken(how);
+  Transport& transport = process_.transport();
+  const Transport::Connection& open = *connection();
+  std::size_t done = 0;
+  do {
+    const bool can = Await([&] { return open.failed() || open.shut || transport.AwaitRoom(id_); },
+                           how, SO_SNDTIMEO);
+    if (done > 0 && (!can || open.failed())) break;
+    if (!can) return -EAGAIN;
+    if (open.failed() || open.shut) {
+      const int error = TakeError();
+      return error == 0 || error == EPIPE ? Broken(how) : -error;
+    }
+    done += transport.Write(id_, bytes.substr(done));
+  } while (done < bytes.size() && blocks() && (how & MSG_DONTWAIT) == 0);
+  return static_cast<Result>(done);
+}
+
+Result StreamSocket::Shutdown(int how) {
+  if (listens_) {
+    if (how != SHUT_WR) process_.transport().StopListening(place());
+    listens_ = how == SHUT_WR;
+    return 0;
+  }
+  const bool was_over = is_over();
+  if (connection() != nullptr && how != SHUT_WR) reads_ = false;
+  if (was_over) return -ENOTCONN;
+  has_connected_ = true;
+  if (how != SHUT_RD || connection()->shut) process_.transport().Shutdown(id_, !reads_);
+  ++shutdowns_;
+  return 0;
+}
+
+// --- Events --------------------------------------------------------------------------------------
+
+std::uint32_t StreamSocket::Events(std::uint32_t wanted) {
+  if (listens_) return process_.transport().ListenerOf(place()).waiting.empty() ? 0 : POLLIN;
+  if (connection() == nullptr) return POLLOUT | POLLHUP;
+  const Transport::Connection& open = *connection();
+  if (open.failed()) return POLLIN | POLLOUT | POLLHUP | POLLRDHUP | (error_taken_ ? 0u : POLLERR);
+  const bool in_ended = open.ended() || !reads_;
+  const bool has_room =
+      open.shut || ((wanted & POLLOUT) != 0 && process_.transport().AwaitRoom(id_));
+  return (open.readable() > 0 ? POLLIN : 0u) | (in_ended ? POLLIN | POLLRDHUP : 0u) |
+         (has_room ? POLLOUT : 0u) | (in_ended && open.shut ? POLLHUP : 0u);
+}
+
+Description::Edges StreamSocket::edges() {
+  if (listens_) return {process_.transport().ListenerOf(place()).arrivals, 0};
+  if (connection() == nullptr) return {};
+  return {connection()->arrivals + shutdowns_,
+          connection()->departures + shutdowns_ + (connection()->ended() ? 1 : 0)};
+}
+
+Result StreamSocket::Readable() {
+  if (listens_) return -EINVAL;
+  return connection() == nullptr ? 0 : static_cast<Result>(connection()->readable());
+}
+
+}  // namespace stampede::kernel

@@ -1,0 +1,296 @@
+// The calls about processes and threads, and what they know of themselves.
+#include <algorithm>
+#include <asm/prctl.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/times.h>
+#include <sys/utsname.h>
+#include <sys/wait.h>
+
+#include "stampede/kernel/tasks/marshal.h"
+
+namespace stampede::kernel {
+namespace {
+
+// --- Beginning and ending ------------------------------------------------------------------------
+
+// The child of vfork gets a copy of the memory too, so its parent need not wait.
+Result CloneThread(Machine& machine, std::uint64_t flags, Address stack, Pointer<int> for_parent,
+                   Address for_child, Address tls) {
+  const bool is_thread = (flags & CLONE_THREAD) != 0;
+  if (!is_thread && (flags & (CLONE_VM | CLONE_VFORK)) == CLONE_VM)
+    machine.Lacks("for a process that shares memory");
+  if ((flags & (CLONE_NEWNS | CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET)) != 0) return -EPERM;
+  Thread* const copy = machine.Clone(is_thread ? machine.thread().task : nullptr);
+  if (copy == nullptr) return -EAGAIN;
+  if (stack != 0) copy->general(REG_RSP) = stack;
+  if (is_thread) copy->context.signal_stack = Thread::Context().signal_stack;
+  if ((flags & CLONE_SETTLS) != 0) copy->context.registers.tls = tls;
+  if ((flags & CLONE_CHILD_CLEARTID) != 0) copy->context.clears = for_child;
+  if ((flags & CLONE_CHILD_SETTID) != 0)
+    Pointer<int>{copy->task->guest.get(), for_child}.Set(copy->id);
+  if ((flags & CLONE_PARENT_SETTID) != 0) for_parent.Set(copy->id);
+  return copy->id;
+}
+Result ForkTask(Machine& machine) {
+  return CloneThread(machine, 0, 0, {}, 0, 0);
+}
+
+std::vector<std::string> TextsAt(Pointer<Address> list) {
+  std::vector<std::string> texts;
+  for (; list && list.Get() != 0; list.address += sizeof(Address))
+    texts.push_back(TextAt(*list.guest, list.Get()));
+  return texts;
+}
+Result Execute(Machine& machine, Address path, Pointer<Address> arguments,
+               Pointer<Address> environment) {
+  return machine.Exec(
+      {TextAt(machine.guest(), path), TextsAt(arguments), TextsAt(environment), ""});
+}
+
+Result ExitThread(Machine& machine, int status) {
+  machine.EndThread(W_EXITCODE(status & 255, 0));
+}
+Result ExitTask(Machine& machine, int status) {
+  machine.EndTask(machine.task(), W_EXITCODE(status & 255, 0));
+  return 0;
+}
+
+// `which` is as in waitpid. Returns the child's id, 0 if none has ended, or minus an errno.
+Result AwaitChild(Machine& machine, int which, int options, int& status) {
+  const Task& self = machine.task();
+  const auto fits = [&](const auto& one) {
+    return one->parent == self.id &&
+           (which == -1 || which == one->id || (which == 0 ? self.group : -which) == one->group);
+  };
+  auto& tasks = machine.tasks();
+  const auto ended = [&] {
+    return std::ranges::find_if(tasks,
+                                [&](const auto& one) { return fits(one) && one->has_ended(); });
+  };
+  const bool waits = (options & WNOHANG) == 0;
+  if (!machine.Await([&] { return ended() != tasks.end() || std::ranges::none_of(tasks, fits); },
+                     waits))
+    return waits ? -EAGAIN : 0;
+  const auto child = ended();
+  if (child == tasks.end()) return -ECHILD;
+  status = (*child)->status;
+  const int id = (*child)->id;
+  if ((options & WNOWAIT) == 0) tasks.erase(child);
+  return id;
+}
+Result Wait4(Machine& machine, int which, Pointer<int> told, int options, Pointer<rusage> usage) {
+  int status = 0;
+  const Result child = AwaitChild(machine, which, options, status);
+  if (child > 0) told.Set(status);
+  if (child > 0) usage.Set({});
+  return child;
+}
+Result WaitId(Machine& machine, int type, int which, Pointer<siginfo_t> told, int options) {
+  if (type != P_ALL && type != P_PID && type != P_PGID) return -EINVAL;
+  int status = 0;
+  const Result child = AwaitChild(machine,
+                                  type == P_ALL   ? -1
+                                  : type == P_PID ? which
+                                                  : -which,
+                                  options, status);
+  if (child < 0) return child;
+  siginfo_t info{};
+  info.si_signo = child > 0 ? SIGCHLD : 0;
+  info.si_pid = static_cast<pid_t>(child);
+  info.si_code = WIFEXITED(status) ? CLD_EXITED : CLD_KILLED;
+  info.si_status = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
+  told.Set(info);
+  return 0;
+}
+
+// --- Ids -----------------------------------------------------------------------------------------
+
+Result TaskId(Machine& machine) {
+  return machine.task().id;
+}
+Result ThreadId(Machine& machine) {
+  return machine.thread().id;
+}
+Result ParentId(Machine& machine) {
+  return std::max(machine.task().parent, 1);
+}
+Result GroupId(Machine& machine) {
+  return machine.task().group;
+}
+Result SetGroup(Machine& machine, int which, int group) {
+  for (const auto& one : machine.tasks()) {
+    if (one->id != (which == 0 ? machine.task().id : which)) continue;
+    one->group = group == 0 ? one->id : group;
+    return 0;
+  }
+  return -ESRCH;
+}
+Result NewSession(Machine& machine) {
+  return machine.task().group = machine.task().id;
+}
+Result SetClearedId(Machine& machine, Address at) {
+  machine.thread().context.clears = at;
+  return machine.thread().id;
+}
+Result SetRobustList(Machine& machine, Address head) {
+  machine.thread().context.robust_list = head;
+  return 0;
+}
+
+Result NameMachine(Machine& machine, Pointer<utsname> told) {
+  const Result result = CallShared(machine);
+  if (result != 0 || machine.host().empty()) return result;
+  utsname names = told.Get();
+  names.nodename[machine.host().copy(names.nodename, sizeof(names.nodename) - 1)] = 0;
+  told.Set(names);
+  return 0;
+}
+
+Result Users(Machine&, Pointer<uid_t> real, Pointer<uid_t> effective, Pointer<uid_t> saved) {
+  for (const Pointer<uid_t>& each : {real, effective, saved}) each.Set(Machine::kUser);
+  return 0;
+}
+Result SetUser(Machine&, uid_t user) {
+  return user == Machine::kUser || user == ~uid_t{0} ? 0 : -EPERM;
+}
+
+// --- Settings ------------------------------------------------------------------------------------
+
+Result SetTls(Machine& machine, int what, Address address) {
+  std::uint64_t& tls = machine.thread().context.registers.tls;
+  if (what == ARCH_SET_FS) tls = address;
+  if (what == ARCH_GET_FS) Pointer<Address>{&machine.guest(), address}.Set(tls);
+  return what == ARCH_SET_FS || what == ARCH_GET_FS ? 0 : -EINVAL;
+}
+
+Result ControlTask(Machine& machine, int what, Address argument) {
+  if (what == PR_GET_NAME) Pointer<std::array<char, 16>>{&machine.guest(), argument}.Set({});
+  if (what == PR_SET_PDEATHSIG) {
+    if (argument > kLastSignal) return -EINVAL;
+    machine.task().parent_death_signal = static_cast<int>(argument);
+  }
+  const bool is_known = what == PR_GET_NAME || what == PR_SET_NAME || what == PR_SET_PDEATHSIG ||
+                        what == PR_SET_DUMPABLE || what == PR_SET_THP_DISABLE ||
+                        what == PR_SET_TIMERSLACK;
+  return is_known ? 0 : -EINVAL;
+}
+
+// Only the limit of descriptors acts. If the user has lowered it, that is its hard limit too.
+Result Limit(Machine& machine, int, int what, Pointer<rlimit> given, Pointer<rlimit> old) {
+  const int first = machine.system().hazards.descriptors;
+  const auto hard =
+      static_cast<rlim_t>(first < Hazards().descriptors ? first : std::max(first, 1 << 16));
+  const std::optional<rlimit> wanted = given ? std::optional(given.Get()) : std::nullopt;
+  int& soft = machine.own().most_descriptors;
+  old.Set(what == RLIMIT_NOFILE
+              ? rlimit{static_cast<rlim_t>(soft), hard}
+              : rlimit{what == RLIMIT_STACK ? kStackSize : RLIM_INFINITY, RLIM_INFINITY});
+  if (what != RLIMIT_NOFILE || !wanted.has_value()) return 0;
+  if (wanted->rlim_max > hard) return -EPERM;
+  if (wanted->rlim_cur > wanted->rlim_max) return -EINVAL;
+  soft = static_cast<int>(wanted->rlim_cur);
+  return 0;
+}
+Result GetLimit(Machine& machine, int what, Pointer<rlimit> old) {
+  return Limit(machine, 0, what, {}, old);
+}
+Result SetLimit(Machine& machine, int what, Pointer<rlimit> given) {
+  return Limit(machine, 0, what, given, {});
+}
+
+Result Usage(Machine&, int, Pointer<rusage> usage) {
+  usage.Set({});
+  return 0;
+}
+Result Times(Machine& machine, Pointer<tms> times) {
+  times.Set({});
+  return machine.ReadClock(false) / 10'000'000;
+}
+
+// There is one processor.
+Result Processors(Machine&, int, std::size_t size, Pointer<std::uint64_t> set) {
+  if (size < sizeof(std::uint64_t)) return -EINVAL;
+  set.Set(1);
+  return sizeof(std::uint64_t);
+}
+Result Processor(Machine&, Pointer<unsigned> core, Pointer<unsigned> node) {
+  core.Set(0);
+  node.Set(0);
+  return 0;
+}
+Result Priority(Machine&, int, Pointer<int> priority) {
+  priority.Set(0);
+  return 0;
+}
+
+Result RandomBytes(Machine& machine, Address to, std::size_t size) {
+  const std::span<char> bytes = BufferFor(machine.thread(), size);
+  std::uint64_t bits = 0;
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    bits = i % sizeof(bits) == 0 ? machine.Random() : bits >> 8;
+    bytes[i] = static_cast<char>(bits);
+  }
+  CopyOut(machine.guest(), to, {bytes.data(), bytes.size()});
+  return std::ssize(bytes);
+}
+
+}  // namespace
+
+void AddTaskCalls(OwnCalls& calls) {
+  STAMPEDE_OWN_CALL(clone, CloneThread);
+  STAMPEDE_OWN_CALL(fork, ForkTask);
+  STAMPEDE_OWN_CALL(vfork, ForkTask);
+  STAMPEDE_OWN_CALL(execve, Execute);
+  STAMPEDE_OWN_CALL(exit, ExitThread);
+  STAMPEDE_OWN_CALL(exit_group, ExitTask);
+  STAMPEDE_OWN_CALL(wait4, Wait4);
+  STAMPEDE_OWN_CALL(waitid, WaitId);
+  STAMPEDE_OWN_CALL(getpid, TaskId);
+  STAMPEDE_OWN_CALL(gettid, ThreadId);
+  STAMPEDE_OWN_CALL(getppid, ParentId);
+  STAMPEDE_OWN_CALL(getpgrp, GroupId);
+  STAMPEDE_OWN_CALL(getpgid, GroupId);
+  STAMPEDE_OWN_CALL(getsid, GroupId);
+  STAMPEDE_OWN_CALL(setpgid, SetGroup);
+  STAMPEDE_OWN_CALL(setsid, NewSession);
+  STAMPEDE_OWN_CALL(set_tid_address, SetClearedId);
+  STAMPEDE_OWN_CALL(getresuid, Users);
+  STAMPEDE_OWN_CALL(getresgid, Users);
+  STAMPEDE_OWN_CALL(setuid, SetUser);
+  STAMPEDE_OWN_CALL(setgid, SetUser);
+  STAMPEDE_OWN_CALL(setreuid, SetUser);
+  STAMPEDE_OWN_CALL(setregid, SetUser);
+  STAMPEDE_OWN_CALL(setresuid, SetUser);
+  STAMPEDE_OWN_CALL(setresgid, SetUser);
+  STAMPEDE_OWN_CALL(setgroups, Answer<-EPERM>);
+  STAMPEDE_OWN_CALL(arch_prctl, SetTls);
+  STAMPEDE_OWN_CALL(prctl, ControlTask);
+  STAMPEDE_OWN_CALL(prlimit64, Limit);
+  STAMPEDE_OWN_CALL(getrlimit, GetLimit);
+  STAMPEDE_OWN_CALL(setrlimit, SetLimit);
+  STAMPEDE_OWN_CALL(getrusage, Usage);
+  STAMPEDE_OWN_CALL(times, Times);
+  STAMPEDE_OWN_CALL(sched_getaffinity, Processors);
+  STAMPEDE_OWN_CALL(getcpu, Processor);
+  STAMPEDE_OWN_CALL(sched_getparam, Priority);
+  STAMPEDE_OWN_CALL(getpriority, Answer<20>);
+  STAMPEDE_OWN_CALL(getrandom, RandomBytes);
+  STAMPEDE_OWN_CALL(getgroups, Answer<0>);
+  STAMPEDE_OWN_CALL(set_robust_list, SetRobustList);
+  STAMPEDE_OWN_CALL(uname, NameMachine);
+  STAMPEDE_OWN_CALL(setpriority, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_setaffinity, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_getscheduler, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_setscheduler, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_get_priority_min, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_get_priority_max, Answer<0>);
+  STAMPEDE_OWN_CALL(mlock, Answer<0>);
+  STAMPEDE_OWN_CALL(munlock, Answer<0>);
+  STAMPEDE_OWN_CALL(mlockall, Answer<0>);
+  STAMPEDE_OWN_CALL(munlockall, Answer<0>);
+}
+
+}  // namespace stampede::kernel

@@ -1,0 +1,98 @@
+// Guest: a real process that holds the stub, and the memory of one process of a program.
+#ifndef STAMPEDE_KERNEL_TASKS_GUEST_H_
+#define STAMPEDE_KERNEL_TASKS_GUEST_H_
+
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <sys/types.h>
+
+#include "absl/status/statusor.h"
+#include "stampede/kernel/tasks/stub/channel.h"
+
+namespace stampede::kernel {
+
+using Address = std::uint64_t;
+
+// A descriptor of the simulator.
+class RealFile {
+ public:
+  explicit RealFile(int number) : number_(number) {}
+  RealFile(const RealFile&) = delete;
+  RealFile& operator=(const RealFile&) = delete;
+  ~RealFile();
+
+  // A file without a name.
+  static std::shared_ptr<RealFile> InMemory(std::string_view bytes);
+  int number() const { return number_; }
+
+ private:
+  int number_;
+};
+
+void CopyRegisters(const Registers& from, Registers& to);
+
+class Stage;
+
+class Guest {
+ public:
+  // Its memory is empty. `registers` get the state of a new program. An error says what this
+  // machine lacks.
+  static absl::StatusOr<std::unique_ptr<Guest>> Blank(Registers& registers);
+  // Whether cpuid faults. If not, programs find rdrand. REQUIRES: Blank() has succeeded.
+  static bool HidesProcessor();
+
+  Guest(const Guest&) = delete;
+  Guest& operator=(const Guest&) = delete;
+  ~Guest();
+
+  // Null if the machine has no room for another process.
+  std::unique_ptr<Guest> Fork();
+  // Runs the thread until it makes a call or faults. The signal is SIGKILL if the process is gone.
+  // The stub makes the calls about memory itself; with `traps_remaps`, not mprotect and mremap.
+  Trap Run(Registers& registers, ClockPage& clocks, bool traps_remaps);
+  // Makes one of those two. `call` has its number and its arguments.
+  std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
+
+  // If set, it gets the instruction and the stack of a thread that computes for long.
+  std::function<void(Address instruction, Address stack)> on_long_turn;
+
+  // These return how many bytes there were before the first bad address.
+  std::size_t Read(Address from, std::span<char> bytes) const;
+  std::size_t Write(Address to, std::string_view bytes) const;
+  // As mmap(2); without a file the memory is anonymous. Returns the address, or minus an errno.
+  std::int64_t Map(Address at, std::uint64_t size, int protection, int flags,
+                   const RealFile* file = nullptr, std::uint64_t offset = 0);
+
+ private:
+  friend class Stage;
+
+  Guest(Stage& stage, int slot, pid_t id);
+  std::int64_t Give(Order order, std::initializer_list<std::int64_t> call = {});
+  void AwaitTurn();
+  void Sample();
+  void FollowCore();
+
+  Stage& stage_;
+  const int slot_;
+  const pid_t id_;
+  bool is_gone_ = false;
+  int core_ = -1;
+};
+
+// While one exists, this thread and its guests stay on one core, which no other hunt has claimed.
+// A turn that goes to another core takes three times as long.
+class OnOneCore {
+ public:
+  OnOneCore();
+  OnOneCore(const OnOneCore&) = delete;
+  OnOneCore& operator=(const OnOneCore&) = delete;
+  ~OnOneCore();
+};
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_TASKS_GUEST_H_

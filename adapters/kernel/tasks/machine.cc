@@ -1,0 +1,509 @@
+#include "stampede/kernel/tasks/machine.h"
+
+#include <algorithm>
+#include <cpuid.h>
+#include <cstring>
+#include <linux/futex.h>
+#include <map>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <utility>
+
+#include "stampede/core/internal/message_text.h"
+#include "stampede/core/keyed_random.h"
+#include "stampede/core/run_position.h"
+#include "stampede/hunt/process/helpers.h"
+#include "stampede/kernel/disk/open_file.h"
+#include "stampede/kernel/tasks/marshal.h"
+
+namespace stampede::kernel {
+namespace {
+
+// Time stands still within a step. So a program that never waits goes on in a later one.
+constexpr int kCallsInAStep = 2'000;
+// A thread that looks so often without waiting is taken to spin, and sleeps.
+constexpr int kMostPolls = 64;
+constexpr std::int64_t kLooksAtAClock = 256;
+constexpr std::size_t kFiberStack = 256 << 10;
+
+// rdrand, rdseed, rdpid and transactions cannot be made to fault, so cpuid denies that they exist.
+std::array<unsigned, 4> Cpuid(unsigned leaf, unsigned part) {
+  thread_local std::map<std::pair<unsigned, unsigned>, std::array<unsigned, 4>> known;
+  const auto [entry, is_new] = known.try_emplace({leaf, part});
+  auto& [a, b, c, d] = entry->second;
+  if (!is_new) return entry->second;
+  __cpuid_count(leaf, part, a, b, c, d);
+  if (leaf == 1) b &= 0xFFFFFF;  // the rest is the number of the core
+  if (leaf == 1) c &= ~unsigned{bit_RDRND};
+  if (leaf == 7 && part == 0) b &= ~unsigned{bit_RDSEED | bit_RTM | bit_HLE};
+  if (leaf == 7 && part == 0) c &= ~unsigned{bit_RDPID};
+  if (leaf == 0xB || leaf == 0x1F || leaf == 0x8000'0026) d = 0;
+  if (leaf == 0x8000'001E) a = b = c = 0;
+  return entry->second;
+}
+
+std::string HowItEnds(int status) {
+  if (WIFEXITED(status)) return "it exits with status " + std::to_string(WEXITSTATUS(status));
+  const char* const name = sigabbrev_np(WTERMSIG(status));
+  return name != nullptr ? "SIG" + std::string(name) + " ends it" : "a signal ends it";
+}
+
+bool IsWrite(std::int64_t number) {
+  constexpr std::int64_t kWrites[] = {SYS_write,  SYS_writev,  SYS_pwrite64, SYS_pwritev,
+                                      SYS_sendto, SYS_sendmsg, SYS_sendfile};
+  return std::ranges::count(kWrites, number) > 0;
+}
+
+bool WaitsForAllBytes(const Thread& caller) {
+  return (caller.number == SYS_recvfrom && (caller.arguments[3] & MSG_WAITALL) != 0) ||
+         (caller.number == SYS_recvmsg && (caller.arguments[2] & MSG_WAITALL) != 0);
+}
+
+// Whether the disk or another node learns of the thread's call.
+bool OutlastsAKill(const Thread& caller) {
+  constexpr std::int64_t kOnTheDisk[] = {
+      SYS_rename, SYS_renameat, SYS_renameat2, SYS_unlink,    SYS_unlinkat,  SYS_mkdir, SYS_mkdirat,
+      SYS_rmdir,  SYS_creat,    SYS_truncate,  SYS_ftruncate, SYS_fallocate, SYS_sync,  SYS_syncfs};
+  const std::int64_t number = caller.number;
+  if (number == SYS_open || number == SYS_openat)
+    return (caller.arguments[number == SYS_open ? 1 : 2] & (O_CREAT | O_TRUNC)) != 0;
+  if (!IsWrite(number)) return std::ranges::count(kOnTheDisk, number) > 0;
+  if (const auto* const socket = dynamic_cast<Socket*>(caller.used.get()))
+    return socket->family() == AF_INET;
+  return dynamic_cast<OpenFile*>(caller.used.get()) != nullptr;
+}
+
+}  // namespace
+
+// Programs seed their random numbers with the id of their process, so each node has others.
+Machine::Machine(System& system, Settings settings, const Launch& launch)
+    : Process(system), settings_(std::move(settings)), mirrors_(env(), volume()) {
+  latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
+  id = latest_id_ + 1;
+  ports = static_cast<int>(env().Random(0, 20'000));
+  switch_one_in_ = std::uint64_t{2} << env().Random(0, 4);
+  Start(launch, /*is_first=*/true);
+}
+
+Machine::~Machine() {
+  for (const auto& each : tasks_) {
+    each->own.descriptors.clear();
+    each->guest.reset();
+  }
+  threads_.clear();
+}
+
+std::shared_ptr<const Task> Machine::Spawn(const Launch& launch) {
+  return Start(launch, /*is_first=*/false);
+}
+
+const char* Machine::latest_call() const {
+  return NameOfCall(latest_number_);
+}
+
+void Machine::OnLine(const std::string& line) {
+  settings_.on_line(line);
+  if (internal::StepThatHangs() == 0) return;
+  constexpr std::size_t kLastLines = 5;
+  if (last_lines_.size() == kLastLines) last_lines_.erase(last_lines_.begin());
+  last_lines_.push_back(internal::AsAscii(internal::Clipped(line, 200)));
+}
+
+std::uint64_t Machine::Random() {
+  return is_loading_ ? Draw(static_cast<std::uint64_t>(task().id), ++draws_) : env().Random();
+}
+
+// --- Who runs ------------------------------------------------------------------------------------
+
+Thread& Machine::AddThread(std::shared_ptr<Task> owner, int thread_id) {
+  Thread& added = *threads_.emplace_back(std::make_shared<Thread>());
+  added.task = std::move(owner);
+  added.id = thread_id;
+  added.stack = std::make_unique_for_overwrite<char[]>(kFiberStack);
+  added.fiber.emplace(std::span(added.stack.get(), kFiberStack), Serve, this);
+  return added;
+}
+
+void Machine::Enter(Thread& next) {
+  thread_ = &next;
+  own_ = &next.task->own;
+  gathered_ = &next.gathered;
+}
+
+// A thread that waits is resumed to look for itself, because a look can have effects: epoll takes
+// its edges.
+bool Machine::MayGoOn(const Thread& one) const {
+  if (one.looked_at == changes_ || one.syncs) return false;
+  return one.futex == 0 || (one.deadline.has_value() && *one.deadline <= env().Now()) ||
+         (PendingFor(one) & ~one.context.blocked) != 0;
+}
+
+void Machine::Resume() {
+  if (end_.has_value()) return;
+  ++changes_;
+  calls_left_ = kCallsInAStep;
+  const Clocks& origins = system().clocks;
+  clocks_.uptime =
+      std::max(clocks_.uptime, (env().Now() - LocalTime() + origins.uptime).microseconds() * 1'000);
+  clocks_.wall_ahead = (origins.wall - origins.set_back - origins.uptime).microseconds() * 1'000;
+  thread_ = nullptr;
+  RingAlarms();
+  for (std::vector<Thread*> ready; !end_.has_value() && calls_left_ > 0; ready.clear()) {
+    thread_ = nullptr;
+    if (std::erase_if(threads_, [](const auto& one) { return one->has_ended; }) > 0) ++changes_;
+    for (const auto& one : threads_) {
+      if (MayGoOn(*one)) ready.push_back(one.get());
+    }
+    if (ready.empty()) break;
+    Enter(*ready[ready.size() == 1 ? 0 : Below(env().Random(), ready.size())]);
+    thread_->fiber->Resume();
+  }
+  thread_ = nullptr;
+  mirrors_.WriteAllBack();
+  if (end_.has_value()) return;
+
+  std::optional<LocalTime> first;
+  const auto note = [&first](std::optional<LocalTime> at) {
+    if (at.has_value()) first = std::min(first.value_or(*at), *at);
+  };
+  if (calls_left_ <= 0) note(env().Now() + Microseconds(1));
+  for (const auto& one : threads_) note(one->deadline);
+  for (const auto& one : tasks_) note(one->alarm_at);
+  wake_at_ = EarliestOf(first);
+  if (!wake_at_.has_value()) return;
+  const std::int64_t slack = settings_.slack.microseconds();
+  wake_at_ =
+      *wake_at_ + Duration((slack - (*wake_at_ - LocalTime()).microseconds() % slack) % slack);
+}
+
+void Machine::Yield() {
+  if (is_loading_) return;
+  thread_->looked_at = 0;
+  thread_->fiber->Suspend();
+}
+
+void Machine::Abandon() {
+  while (true) thread_->fiber->Suspend();
+}
+
+// Another thread may run before a call, and between the call and the code after it.
+void Machine::Serve(void* machine) {
+  Machine& self = *static_cast<Machine*>(machine);
+  const auto perhaps_yield = [&self] {
+    if (self.calls_left_ <= 0 ||
+        (self.threads_.size() > 1 && self.env().Random() % self.switch_one_in_ == 0))
+      self.Yield();
+  };
+  while (true) {
+    if (self.thread_->context.trap.has_value()) {
+      self.HandleTrap();
+      ++self.changes_;
+      --self.calls_left_;
+      perhaps_yield();
+    }
+    self.DeliverSignals(/*restarts=*/false);
+    self.RunProgram();
+    perhaps_yield();
+  }
+}
+
+// --- Waiting -------------------------------------------------------------------------------------
+
+void Machine::Sleep(std::optional<LocalTime> deadline) {
+  Thread& self = *thread_;
+  self.deadline = deadline;
+  self.looked_at = changes_;
+  self.polls = 0;
+  self.fiber->Suspend();
+  self.deadline.reset();
+}
+
+bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime> deadline) {
+  // Each look has put the program's clock a little ahead. By that clock no wait may be too short.
+  const Duration ahead = Duration((clocks_.uptime + 999) / 1'000) - system().clocks.uptime -
+                         (env().Now() - LocalTime());
+  if (deadline.has_value() && *deadline > env().Now()) deadline = *deadline + ahead;
+  // A write that waits for room in a pipe may have filled it first, and a read emptied it.
+  if ((IsWrite(thread_->number) || WaitsForAllBytes(*thread_)) &&
+      dynamic_cast<PipeEnd*>(thread_->used.get()) != nullptr)
+    ++changes_;
+  while (!holds()) {
+    if (deadline.has_value() && *deadline <= env().Now()) return false;
+    thread_->was_interrupted = (PendingFor(*thread_) & ~thread_->context.blocked) != 0;
+    if (thread_->was_interrupted) {
+      thread_->deadline = deadline;  // MakeCall() reads and clears it
+      return false;
+    }
+    Sleep(deadline);
+  }
+  return true;
+}
+
+// A client's disk lasts no longer than the client.
+bool Machine::WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync) {
+  if (node().is_client()) return true;
+  const auto self = std::ranges::find(threads_, thread_, &std::shared_ptr<Thread>::get);
+  // Another thread may end the process before the sync is done.
+  const auto done = [&kernel = system(), waiting = std::weak_ptr(*self)] {
+    if (waiting.expired()) return;
+    waiting.lock()->syncs = false;
+    kernel.resume();
+  };
+  if (!sync(done)) return false;
+  thread_->syncs = true;
+  Sleep(std::nullopt);
+  return true;
+}
+
+void Machine::NotePolling() {
+  if (is_loading_ || ++thread_->polls < kMostPolls) return;
+  ++changes_;  // the call may have done something before
+  for (const LocalTime until = env().Now() + Microseconds(1); env().Now() < until;) Sleep(until);
+}
+
+int Machine::WakeFutex(Address futex, int most, bool is_shared) {
+  int woken = 0;
+  const std::uint64_t file = is_shared ? task().FileAt(futex) : 0;
+  for (const auto& other : threads_) {
+    // A file may be mapped at several addresses.
+    if (file != 0 && other->futex != futex && (other->futex - futex) % kPageBytes == 0 &&
+        other->task->FileAt(other->futex) == file)
+      other->futex = 0;
+    // Whether two processes share this address is not known. A futex may wake for no reason.
+    const bool is_own = other->task == thread_->task;
+    if (other->has_ended || other->futex != futex || (is_own ? woken == most : !is_shared))
+      continue;
+    other->futex = 0;
+    woken += is_own ? 1 : 0;
+  }
+  return woken;
+}
+
+// The next thread that takes one of these mutexes gets EOWNERDEAD: get_robust_list(2).
+void Machine::ReleaseRobustLocks(const Thread& owner) {
+  const Guest& memory = *owner.task->guest;
+  const auto read = [&memory](Address from, auto& value) {
+    return from != 0 &&
+           memory.Read(from, {reinterpret_cast<char*>(&value), sizeof(value)}) == sizeof(value);
+  };
+  struct {
+    Address first, to_futex, pending;
+  } head{};
+  if (!read(owner.context.robust_list, head)) return;
+  const auto release = [&](Address entry) {
+    std::uint32_t word = 0;
+    if (!read(entry + head.to_futex, word)) return;
+    for (const auto& other : threads_) other->futex = 0;
+    if (static_cast<int>(word & FUTEX_TID_MASK) != owner.id) return;
+    word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+    memory.Write(entry + head.to_futex, {reinterpret_cast<const char*>(&word), sizeof(word)});
+  };
+  if (head.pending != 0) release(head.pending);
+  Address entry = head.first;
+  for (int i = 0; i < ROBUST_LIST_LIMIT && entry != owner.context.robust_list; ++i) {
+    release(entry);
+    if (!read(entry, entry)) return;
+  }
+}
+
+// --- Calls ---------------------------------------------------------------------------------------
+
+void Machine::RunProgram() {
+  // While it loads, a program that must not see the clock yields at its first look.
+  clocks_.looks = is_loading_ && clocks_.wall_ahead == 0 ? 0 : kLooksAtAClock;
+  if (const std::uint64_t step = internal::StepThatHangs(); step != 0) {
+    guest().on_long_turn = nullptr;
+    if (step == CurrentRunPosition().step)
+      guest().on_long_turn = std::bind_front(&Machine::TellWhereItHangs, this);
+  }
+  do {
+    thread_->context.trap =
+        guest().Run(thread_->context.registers, clocks_, !task().program.mapped_files.empty());
+  } while (FollowRemap());
+}
+
+// mremap may move a mapped file, and mprotect may make it writable. As at all calls about memory,
+// no other thread runs. Returns false if the thread has stopped for something else.
+bool Machine::FollowRemap() {
+  Thread& self = *thread_;
+  const auto word = [&self](int place) { return static_cast<std::int64_t>(self.general(place)); };
+  const std::int64_t number = word(REG_RAX);
+  if (self.context.trap->signal != SIGSYS || (number != SYS_mprotect && number != SYS_mremap))
+    return false;
+  const Result result = guest().Remap(
+      {number, word(REG_RDI), word(REG_RSI), word(REG_RDX), word(REG_R10), word(REG_R8)});
+  const Address from = self.general(REG_RDI);
+  const Address to = self.general(REG_RAX) = static_cast<Address>(result);
+  if (result < 0) return true;
+  std::vector<MappedFile>& files = task().program.mapped_files;
+  if (number == SYS_mremap) {
+    if (const std::uint64_t inode = task().FileAt(from))
+      files.push_back({to, to + self.general(REG_RDX), inode});
+  } else if ((word(REG_RDX) & PROT_WRITE) != 0) {
+    for (const MappedFile& one : files) {
+      if (from < one.end && one.begin < from + self.general(REG_RSI))
+        mirrors_.Of(one.inode, /*is_written=*/true);
+    }
+  }
+  return true;
+}
+
+std::int64_t Machine::ReadClock(bool is_wall) {
+  NotePolling();
+  clocks_.uptime += kNanosecondsOfALook;
+  return clocks_.uptime + (is_wall ? clocks_.wall_ahead : 0);
+}
+
+void Machine::HandleTrap() {
+  const Trap trap = *std::exchange(thread_->context.trap, std::nullopt);
+  if (trap.signal == SIGSYS) return MakeCall();
+  if (trap.signal != SIGSEGV || trap.code != SI_KERNEL || !Emulate()) Fault(trap);
+}
+
+void Machine::MakeCall() {
+  Thread& self = *thread_;
+  const auto word = [&self](int number) { return static_cast<std::int64_t>(self.general(number)); };
+  latest_number_ = self.number = word(REG_RAX);
+  self.arguments = {word(REG_RDI), word(REG_RSI), word(REG_RDX),
+                    word(REG_R10), word(REG_R8),  word(REG_R9)};
+  const int first = static_cast<int>(self.arguments[0]);
+  if (IsOpen(first)) self.used = descriptor(first).description;
+  if (OutlastsAKill(self)) mirrors_.WriteAllBack();
+  Result result = Dispatch(*this);
+  self.used.reset();
+  self.buffers.clear();
+
+  // To a handler, a signal looks like the end of its timeout.
+  const bool was_interrupted = std::exchange(self.was_interrupted, false);
+  // SA_RESTART repeats no call that has a timeout: signal(7).
+  const bool had_timeout = std::exchange(self.deadline, std::nullopt).has_value();
+  const bool restarts = was_interrupted && result == -EAGAIN;
+  if (was_interrupted && (restarts || result == 0 || result == -EINPROGRESS || result == -EALREADY))
+    result = -EINTR;
+  self.general(REG_RAX) = static_cast<std::uint64_t>(result);
+  if (is_loading_) return;
+  for (const std::int64_t each : {self.number, self.arguments[0], result})
+    digest_ = Mix(digest_, static_cast<std::uint64_t>(each));
+  DeliverSignals(restarts && !had_timeout);
+}
+
+// cpuid, rdtsc and rdtscp fault.
+bool Machine::Emulate() {
+  Thread& self = *thread_;
+  std::array<char, 3> code{};
+  guest().Read(self.general(REG_RIP), code);
+  const std::string_view bytes(code.data(), code.size());
+  if (bytes.starts_with("\x0F\xA2")) {
+    const auto [a, b, c, d] = Cpuid(static_cast<unsigned>(self.general(REG_RAX)),
+                                    static_cast<unsigned>(self.general(REG_RCX)));
+    self.general(REG_RAX) = a;
+    self.general(REG_RBX) = b;
+    self.general(REG_RCX) = c;
+    self.general(REG_RDX) = d;
+    self.general(REG_RIP) += 2;
+    ++calls_left_;
+    return true;
+  }
+  const bool tells_core = bytes == "\x0F\x01\xF9";
+  if (!tells_core && !bytes.starts_with("\x0F\x31")) return false;
+  const auto ticks = static_cast<std::uint64_t>(ReadClock(false));
+  self.general(REG_RAX) = ticks & 0xFFFF'FFFF;
+  self.general(REG_RDX) = ticks >> 32;
+  if (tells_core) self.general(REG_RCX) = 0;
+  self.general(REG_RIP) += tells_core ? 3 : 2;
+  return true;
+}
+
+// --- Beginnings and ends -------------------------------------------------------------------------
+
+Thread* Machine::Clone(std::shared_ptr<Task> owner) {
+  constexpr std::size_t kMostThreads = 1'000;
+  if (threads_.size() >= kMostThreads) return nullptr;
+  const int new_id = ++latest_id_;
+  if (owner == nullptr) {
+    const Task& parent = task();
+    owner = std::make_shared<Task>(Task{new_id,
+                                        parent.id,
+                                        parent.group,
+                                        0,
+                                        guest().Fork(),
+                                        parent.program,
+                                        parent.own,
+                                        parent.host_folder,
+                                        {},
+                                        {},
+                                        {}});
+    if (owner->guest == nullptr) return nullptr;
+    tasks_.push_back(owner);
+  }
+  Thread& copy = AddThread(std::move(owner), new_id);
+  copy.context = thread_->context;
+  copy.context.clears = copy.context.robust_list = 0;
+  copy.general(REG_RAX) = 0;
+  return &copy;
+}
+
+void Machine::EndThread(int status) {
+  Thread& self = *thread_;
+  const auto is_sibling = [&self](const auto& one) {
+    return one.get() != &self && one->task == self.task && !one->has_ended;
+  };
+  if (std::ranges::none_of(threads_, is_sibling)) EndTask(task(), status);
+  ReleaseRobustLocks(self);
+  if (self.context.clears != 0) {
+    guest().Write(self.context.clears, std::string(sizeof(int), 0));
+    WakeFutex(self.context.clears, 1, false);
+  }
+  self.has_ended = true;
+  Abandon();
+  std::abort();
+}
+
+void Machine::EndTask(Task& ended, int status) {
+  const bool is_own = thread_ != nullptr && &task() == &ended;
+  for (const auto& one : threads_) {
+    if (one->task.get() == &ended && !std::exchange(one->has_ended, true)) ReleaseRobustLocks(*one);
+  }
+  for (const auto& one : tasks_) {
+    if (one->parent != ended.id) continue;
+    one->parent = 0;
+    siginfo_t info{};
+    info.si_signo = one->parent_death_signal;
+    info.si_pid = ended.id;
+    // Signal() would end the child at once, and so change this list.
+    if (info.si_signo == SIGKILL) {
+      one->pending.emplace(SIGKILL, info);
+    } else if (info.si_signo != 0) {
+      Signal(*one, nullptr, info);
+    }
+  }
+  ended.guest.reset();
+  ended.own.descriptors.clear();
+  ended.alarm_at.reset();
+  ended.status = status;
+  ++changes_;
+  if (ended.id == id) {
+    Print("\n");
+    // A failed call of the disk excuses an exit or an abort, but no bad pointer.
+    const bool is_fault = WIFSIGNALED(status) && (kFaultSignals & SignalBit(WTERMSIG(status))) != 0;
+    end_ = {(is_fault ? "the program keeps running: " : "") + HowItEnds(status), is_fault};
+    wake_at_.reset();
+  }
+  const auto parent =
+      std::ranges::find(tasks_, ended.parent, [](const auto& one) { return one->id; });
+  if (parent != tasks_.end()) {
+    siginfo_t info{};
+    info.si_signo = SIGCHLD;
+    info.si_code = WIFEXITED(status) ? CLD_EXITED : CLD_KILLED;
+    info.si_pid = ended.id;
+    info.si_status = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
+    const Action& action = (*parent)->program.actions[SIGCHLD];
+    if (action.handler == Action::kIgnores || (action.flags & SA_NOCLDWAIT) != 0) ended.parent = 0;
+    Signal(**parent, nullptr, info);
+  }
+  std::erase_if(tasks_, [](const auto& one) { return one->has_ended() && one->parent == 0; });
+  if (is_own) Abandon();
+}
+
+}  // namespace stampede::kernel

@@ -1,0 +1,159 @@
+// Machine: all processes and threads of a program on one node, from its start to its end or the
+// node's crash. Only one thread runs at a time. Threads change only at calls, as the seed chooses.
+// Each has a fiber in the simulator, on which the handlers of its calls wait.
+#ifndef STAMPEDE_KERNEL_TASKS_MACHINE_H_
+#define STAMPEDE_KERNEL_TASKS_MACHINE_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "stampede/kernel/net/pipe.h"
+#include "stampede/kernel/process.h"
+#include "stampede/kernel/tasks/host_files.h"
+#include "stampede/kernel/tasks/mirrors.h"
+#include "stampede/kernel/tasks/record_locks.h"
+#include "stampede/kernel/tasks/task.h"
+
+namespace stampede::kernel {
+
+// How a process is started.
+struct Launch {
+  std::string path;
+  std::vector<std::string> arguments;  // with the program's name
+  std::vector<std::string> environment;
+  std::string folder;
+};
+
+class Machine final : public Process {
+ public:
+  struct Settings {
+    const HostFiles& files;
+    Duration slack;  // timers expire at multiples of it, because each wake-up is a step of the run
+    // With these, the program's standard input and output are pipes.
+    std::shared_ptr<Pipe> input = {};
+    std::shared_ptr<Pipe> output = {};
+    // The program may begin as it has in other runs, with the same random numbers: start.cc.
+    bool starts_alike = false;
+    std::function<void(const std::string& line)> on_line = {};
+    std::string host = {};  // for uname; if empty, the node's id
+    bool may_exit = false;
+  };
+
+  Machine(System& system, Settings settings, const Launch& launch);
+  ~Machine() override;
+
+  // Starts another process, whose end is no finding. It runs from the next Resume() on.
+  std::shared_ptr<const Task> Spawn(const Launch& launch);
+  // A hash of all calls and their results.
+  std::uint64_t digest() const { return digest_; }
+
+  void Resume() override;
+  const char* latest_call() const override;
+  bool WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime> deadline) override;
+  bool WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync) override;
+  void NotePolling() override;
+  bool is_alone() const override { return false; }
+  Result BrokenPipe() override;
+  void BeforeUseOf(std::uint64_t inode) override { mirrors_.WriteBack(inode); }
+  void AfterChangeOf(std::uint64_t inode, std::int64_t offset, std::string_view bytes) override {
+    mirrors_.Follow(inode, offset, bytes);
+  }
+
+  // --- For calls.
+
+  Thread& thread() const { return *thread_; }
+  Task& task() const { return *thread_->task; }
+  Guest& guest() const { return *thread_->task->guest; }
+  const std::vector<std::shared_ptr<Thread>>& threads() const { return threads_; }
+  std::vector<std::shared_ptr<Task>>& tasks() { return tasks_; }
+  Mirrors& mirrors() { return mirrors_; }
+  RecordLocks& locks() { return locks_; }
+  const std::string& host() const { return settings_.host; }
+  bool is_loading() const { return is_loading_; }
+  std::uint64_t Random();
+  // In nanoseconds, as the vDSO would say.
+  std::int64_t ReadClock(bool is_wall);
+  // Lets another thread run, if one can.
+  void Yield();
+
+  // The absolute path of what a call names, or "" if `folder` is no folder.
+  std::string AbsolutePath(int folder, std::string_view path);
+  // Nothing if the path is on the disk.
+  std::optional<HostPlace> FindOnHost(const std::string& absolute) const;
+  // Opens a file of the host or of the disk, in order to map it.
+  Result OpenExecutable(const std::string& absolute, Executable& opened);
+
+  // A copy of the current thread, in `owner`. With no owner it is the first thread of a fork.
+  Thread* Clone(std::shared_ptr<Task> owner);
+  // On success the thread stands at the start of the new program.
+  Result Exec(Launch launch);
+  [[noreturn]] void EndThread(int status);
+  // `status` is as wait(2) gives it. Does not return if the current thread belongs to the task.
+  void EndTask(Task& ended, int status);
+  // Returns how many threads it has woken.
+  int WakeFutex(Address futex, int most, bool is_shared);
+
+  // Without `to`, any thread of the task may take the signal. signals.cc has these.
+  void Signal(Task& target, Thread* to, const siginfo_t& info);
+  // Takes one of these signals that is pending for the current thread.
+  std::optional<siginfo_t> TakeSignal(Signals wanted);
+  static Signals PendingFor(const Thread& one);
+  void ReturnFromHandler();
+
+ private:
+  static void Serve(void* machine);
+  Thread& AddThread(std::shared_ptr<Task> owner, int thread_id);
+  void Enter(Thread& next);
+  bool MayGoOn(const Thread& one) const;
+  void Sleep(std::optional<LocalTime> deadline);
+  void RunProgram();
+  bool FollowRemap();
+  void HandleTrap();
+  void MakeCall();
+  bool Emulate();
+  void RingAlarms();
+  void ReleaseRobustLocks(const Thread& owner);
+  void Abandon() override;
+  void OnLine(const std::string& line) override;
+
+  // signals.cc
+  void Fault(const Trap& trap);
+  // `restarts`: the thread's call was interrupted, and SA_RESTART would repeat it.
+  void DeliverSignals(bool restarts);
+  bool EnterHandler(const siginfo_t& info, const Action& action, Signals blocked);
+  void JudgeEndOfChild(int signal, const siginfo_t& info);
+  std::vector<std::string> Backtrace(Address instruction, Address stack);
+  void TellWhereItHangs(Address instruction, Address stack);
+
+  // start.cc
+  struct Loaded;
+  std::shared_ptr<Task> Start(const Launch& launch, bool is_first);
+  absl::Status Load(const Launch& launch, bool starts_alike, Loaded& loaded);
+  bool IsOnlyLoading(bool starts_alike);
+
+  const Settings settings_;
+  const OnOneCore on_one_core_;
+  Mirrors mirrors_;
+  RecordLocks locks_;
+  std::vector<std::shared_ptr<Task>> tasks_;  // until they are waited for
+  std::vector<std::shared_ptr<Thread>> threads_;
+  Thread* thread_ = nullptr;  // the current one
+  int latest_id_ = 0;
+  std::uint64_t changes_ = 1;  // grows with all that may end a wait
+  int calls_left_ = 0;         // in this step
+  std::uint64_t switch_one_in_ = 1;
+  ClockPage clocks_{};
+  bool is_loading_ = false;
+  std::uint64_t draws_ = 0;  // while it loads
+  std::int64_t latest_number_ = -1;
+  std::uint64_t digest_ = 0;
+  std::vector<std::string> last_lines_;  // kept only for TellWhereItHangs()
+};
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_TASKS_MACHINE_H_

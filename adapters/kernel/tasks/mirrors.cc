@@ -1,0 +1,74 @@
+#include "stampede/kernel/tasks/mirrors.h"
+
+#include <algorithm>
+#include <string>
+#include <unistd.h>
+
+#include "stampede/core/check.h"
+#include "stampede/hosted/file_system.h"
+
+namespace stampede::kernel {
+
+std::shared_ptr<RealFile> Mirrors::Of(std::uint64_t inode, bool is_written) {
+  Mirror& mirror = mirrors_[inode];
+  mirror.is_written |= is_written;
+  if (mirror.file == nullptr) {
+    mirror.file = RealFile::InMemory(volume_.image().contents.at(inode).stored());
+    Follow(inode, 0, {});
+  }
+  return mirror.file;
+}
+
+void Mirrors::Follow(std::uint64_t inode, std::int64_t offset, std::string_view bytes) {
+  const auto found = mirrors_.find(inode);
+  if (found == mirrors_.end()) return;
+  const int file = found->second.file->number();
+  const bool follows = bytes.empty()
+                           ? ftruncate(file, std::ssize(volume_.image().contents.at(inode))) == 0
+                           : pwrite(file, bytes.data(), bytes.size(), offset) == std::ssize(bytes);
+  STAMPEDE_CHECK(follows, "there is memory for the copy of a mapped file");
+}
+
+// Pages that nobody has touched are holes, and cost nothing.
+void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
+                                std::vector<hosted::internal::Change>& changes) {
+  constexpr std::size_t kSector = hosted::internal::kSectorSize;
+  constexpr off_t kMostRead = 1 << 20;
+  for (off_t at = lseek(file, 0, SEEK_DATA); at >= 0; at = lseek(file, at, SEEK_DATA)) {
+    std::string now(static_cast<std::size_t>(std::min(lseek(file, at, SEEK_HOLE) - at, kMostRead)),
+                    0);
+    if (pread(file, now.data(), now.size(), at) != std::ssize(now)) return;
+    const auto begin = static_cast<std::uint64_t>(at);
+    const std::string before = volume_.image().contents.at(inode).Read(begin, now.size());
+    for (std::size_t i = 0; i < before.size(); i += kSector) {
+      const std::string_view sector = std::string_view(now).substr(i, kSector);
+      if (sector == std::string_view(before).substr(i, kSector)) continue;
+      if (begin + i >= hosted::FileSystem::kLargestFile)
+        return env_.Fail("a simulated file holds at most 64 MiB");
+      changes.push_back({hosted::internal::Change::Kind::kWrite, inode, begin + i,
+                         hosted::Bytes(std::string(sector))});
+    }
+    at += std::ssize(now);
+  }
+}
+
+// What is only noted reaches the World with the next write, as one effect.
+void Mirrors::WriteAllBack() {
+  std::vector<hosted::internal::Change> changes;
+  for (const auto& [inode, mirror] : mirrors_) {
+    if (mirror.is_written) AddChangedSectors(inode, mirror.file->number(), changes);
+  }
+  if (changes.empty()) return;
+  for (const auto& change : std::span(changes).first(changes.size() - 1)) {
+    if (env_.Logs()) env_.Log("  {}", volume_.image().Show(change, change.data.view().size()));
+    volume_.Note(change);
+  }
+  volume_.Write(changes.back().inode, changes.back().offset, changes.back().data.view());
+}
+
+void Mirrors::WriteBack(std::uint64_t inode) {
+  const auto found = mirrors_.find(inode);
+  if (found != mirrors_.end() && found->second.is_written) WriteAllBack();
+}
+
+}  // namespace stampede::kernel

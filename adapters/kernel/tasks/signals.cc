@@ -1,0 +1,258 @@
+// How signals reach threads: signal(7). A handler gets the frame that Linux builds on x86-64.
+#include <algorithm>
+#include <cstdio>
+#include <cstring>
+
+#include "stampede/hunt/process/helpers.h"
+#include "stampede/kernel/tasks/machine.h"
+#include "stampede/kernel/tasks/marshal.h"
+
+namespace stampede::kernel {
+namespace {
+
+struct Frame {
+  Address restorer = 0;
+  // The kernel's ucontext_t.
+  std::uint64_t flags = 0;
+  Address link = 0;
+  stack_t stack = {};
+  mcontext_t registers = {};
+  Signals blocked = 0;
+
+  siginfo_t info = {};
+};
+
+// No terminal stops a process here, and no SIGCONT would come.
+bool IsIgnored(int signal, const Action& action) {
+  constexpr Signals kByDefault = SignalBit(SIGCHLD) | SignalBit(SIGURG) | SignalBit(SIGWINCH) |
+                                 SignalBit(SIGCONT) | SignalBit(SIGTSTP) | SignalBit(SIGTTIN) |
+                                 SignalBit(SIGTTOU) | SignalBit(SIGSTOP);
+  return action.handler == Action::kIgnores ||
+         (action.handler == Action::kDefault && (kByDefault & SignalBit(signal)) != 0);
+}
+
+bool IsCrash(int signal) {
+  return (kFaultSignals & SignalBit(signal)) != 0 || signal == SIGABRT || signal == SIGTRAP;
+}
+
+bool IsFromAnother(const siginfo_t& info, const Task& receiver) {
+  return info.si_code <= 0 && info.si_pid != receiver.id;
+}
+
+// Whether these bytes end with an instruction that calls.
+bool EndsWithCall(std::string_view code) {
+  if (code[code.size() - 5] == '\xE8') return true;
+  return std::ranges::any_of(std::array<std::size_t, 5>{2, 3, 4, 6, 7}, [code](std::size_t size) {
+    return code[code.size() - size] == '\xFF' && (code[code.size() - size + 1] & 0x38) == 0x10;
+  });
+}
+
+}  // namespace
+
+Signals Machine::PendingFor(const Thread& one) {
+  Signals all = 0;
+  for (const auto* pending : {&one.pending, &std::as_const(one.task->pending)}) {
+    for (const auto& [signal, info] : *pending) all |= SignalBit(signal);
+  }
+  return all;
+}
+
+// Linux prefers the first thread, and Python relies on that.
+void Machine::Signal(Task& target, Thread* to, const siginfo_t& info) {
+  const int signal = info.si_signo;
+  if (target.has_ended()) return;
+  if (signal == SIGKILL) return EndTask(target, SIGKILL);
+  const auto takes = [signal](const Thread& one) {
+    return (one.context.blocked & SignalBit(signal)) == 0;
+  };
+  for (const auto& one : threads_) {
+    if (to == nullptr && !one->has_ended && one->task.get() == &target && takes(*one))
+      to = one.get();
+  }
+  if (to != nullptr && takes(*to) &&
+      IsIgnored(signal, target.program.actions[static_cast<std::size_t>(signal)]))
+    return;
+  auto& pending = to != nullptr ? to->pending : target.pending;
+  if (signal >= kFirstRealTimeSignal || !pending.contains(signal)) {
+    siginfo_t& queued = pending.emplace(signal, info)->second;
+    // A handler that logs a fatal signal raises it again. It still comes from its first sender.
+    if (thread_ != nullptr && &target == &task() && thread_->foreign_signal == signal)
+      queued.si_pid = 0;
+  }
+  ++changes_;
+}
+
+std::optional<siginfo_t> Machine::TakeSignal(Signals wanted) {
+  for (auto* const pending : {&thread_->pending, &task().pending}) {
+    const auto first = std::ranges::find_if(
+        *pending, [wanted](const auto& one) { return (wanted & SignalBit(one.first)) != 0; });
+    if (first != pending->end()) return pending->extract(first).mapped();
+  }
+  return std::nullopt;
+}
+
+Result Machine::BrokenPipe() {
+  siginfo_t info{};
+  info.si_signo = SIGPIPE;
+  Signal(task(), thread_, info);
+  return -EPIPE;
+}
+
+void Machine::RingAlarms() {
+  for (const auto& one : tasks_) {
+    if (!one->alarm_at.has_value() || env().Now() < *one->alarm_at) continue;
+    one->alarm_at.reset();
+    if (one->alarm_interval != Duration()) one->alarm_at = env().Now() + one->alarm_interval;
+    siginfo_t info{};
+    info.si_signo = SIGALRM;
+    info.si_code = SI_KERNEL;
+    Signal(*one, nullptr, info);
+  }
+}
+
+// A fault can be neither blocked nor ignored.
+void Machine::Fault(const Trap& trap) {
+  if (trap.signal == SIGKILL)
+    Fail("the host lets the program's processes live: one was killed, perhaps for lack of memory");
+  Action& action = task().program.actions[static_cast<std::size_t>(trap.signal)];
+  if (action.handler == Action::kIgnores ||
+      (thread_->context.blocked & SignalBit(trap.signal)) != 0)
+    action = {};
+  thread_->context.blocked &= ~SignalBit(trap.signal);
+  thread_->pending.erase(trap.signal);
+  siginfo_t& info = thread_->pending.emplace(trap.signal, siginfo_t{})->second;
+  info.si_signo = trap.signal;
+  info.si_code = trap.code;
+  info.si_addr = reinterpret_cast<void*>(trap.address);  // NOLINT(performance-no-int-to-ptr)
+}
+
+void Machine::DeliverSignals(bool restarts) {
+  Thread& self = *thread_;
+  const auto repeat_call = [&] {
+    if (!std::exchange(restarts, false)) return;
+    self.general(REG_RAX) = static_cast<std::uint64_t>(self.number);
+    self.general(REG_RIP) -= 2;
+  };
+  while (const std::optional<siginfo_t> info = TakeSignal(~self.context.blocked)) {
+    const int signal = info->si_signo;
+    Action& action = task().program.actions[static_cast<std::size_t>(signal)];
+    if (IsIgnored(signal, action)) continue;
+    if (action.handler != Action::kDefault && (action.flags & SA_RESTART) != 0) repeat_call();
+    restarts = false;
+    const Signals blocked =
+        std::exchange(self.blocked_afterwards, std::nullopt).value_or(self.context.blocked);
+    if (action.handler == Action::kDefault || !EnterHandler(*info, action, blocked)) {
+      const int cause = action.handler == Action::kDefault ? signal : SIGSEGV;
+      if (IsCrash(cause) && env().Logs()) {
+        for (const std::string& frame : Backtrace(self.general(REG_RIP), self.general(REG_RSP)))
+          env().Log("{}", frame);
+      }
+      if (task().id != id) JudgeEndOfChild(cause, *info);
+      EndTask(task(), cause);
+    }
+    self.foreign_signal = IsCrash(signal) && IsFromAnother(*info, task()) ? signal : 0;
+    self.context.blocked |=
+        (action.mask | ((action.flags & SA_NODEFER) != 0 ? 0 : SignalBit(signal))) & ~kUnblockable;
+    if ((action.flags & SA_RESETHAND) != 0) action = {};
+  }
+  repeat_call();
+  self.context.blocked =
+      std::exchange(self.blocked_afterwards, std::nullopt).value_or(self.context.blocked);
+}
+
+// A master that replaces its workers, or a shell around the server, would hide their crashes. The
+// commands of the setup have the group `id - 1`, and may fail in any way.
+void Machine::JudgeEndOfChild(int signal, const siginfo_t& info) {
+  if (!IsCrash(signal) || IsFromAnother(info, task()) || task().group == id - 1) return;
+  const bool may_abort = settings_.may_exit || excuses.HoldAt(env().Now());
+  if (may_abort && (kFaultSignals & SignalBit(signal)) == 0) return;
+  Fail(std::string("the program keeps running: SIG") + sigabbrev_np(signal) +
+       " ends a child process");
+}
+
+// Returns false if the stack has no room.
+bool Machine::EnterHandler(const siginfo_t& info, const Action& action, Signals blocked) {
+  constexpr Address kRedZone = 128;
+  Thread& self = *thread_;
+  const Registers& registers = self.context.registers;
+  const stack_t& other = self.context.signal_stack;
+  const auto other_begin = reinterpret_cast<Address>(other.ss_sp);
+  Address top = self.general(REG_RSP) - kRedZone;
+  if ((action.flags & SA_ONSTACK) != 0 && other.ss_size != 0 &&
+      self.general(REG_RSP) - other_begin >= other.ss_size)
+    top = other_begin + other.ss_size;
+  const Address vectors = (top - registers.vector_bytes) & -Address{64};
+  const Address at = ((vectors - sizeof(Frame)) & -Address{16}) - sizeof(Address);
+
+  Frame frame = {.restorer = action.restorer, .stack = other, .blocked = blocked, .info = info};
+  std::memcpy(frame.registers.gregs, registers.general, sizeof(registers.general));
+  frame.registers.fpregs =
+      reinterpret_cast<fpregset_t>(vectors);  // NOLINT(performance-no-int-to-ptr)
+  if (guest().Write(vectors, {registers.vectors, registers.vector_bytes}) !=
+          registers.vector_bytes ||
+      guest().Write(at, {reinterpret_cast<const char*>(&frame), sizeof(frame)}) != sizeof(frame))
+    return false;
+  constexpr std::uint64_t kDirectionFlag = 0x400;
+  self.general(REG_EFL) &= ~kDirectionFlag;
+  self.general(REG_RAX) = 0;
+  self.general(REG_RDI) = static_cast<std::uint64_t>(info.si_signo);
+  self.general(REG_RSI) = at + offsetof(Frame, info);
+  self.general(REG_RDX) = at + offsetof(Frame, flags);
+  self.general(REG_RSP) = at;
+  self.general(REG_RIP) = action.handler;
+  return true;
+}
+
+// A handler may have changed the frame: Go preempts a goroutine that way.
+void Machine::ReturnFromHandler() {
+  Registers& registers = thread_->context.registers;
+  const Frame frame = Pointer<Frame>{&guest(), thread_->general(REG_RSP) - sizeof(Address)}.Get();
+  std::memcpy(registers.general, frame.registers.gregs, sizeof(registers.general));
+  guest().Read(reinterpret_cast<Address>(frame.registers.fpregs),
+               {registers.vectors, registers.vector_bytes});
+  thread_->context.blocked = frame.blocked & ~kUnblockable;
+  thread_->foreign_signal = 0;
+}
+
+// Most binaries keep no frame pointers. So this takes each word of the stack that points behind a
+// call, as the kernel does in its own reports. Some of those are left from earlier calls.
+std::vector<std::string> Machine::Backtrace(Address instruction, Address stack) {
+  constexpr std::size_t kMostFrames = 16;
+  std::vector<Address> words(4'096, 0);
+  words[0] = instruction;
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (guest().Read(stack + (i - 1) * sizeof(Address),
+                     {reinterpret_cast<char*>(&words[i]), sizeof(Address)}) == 0)
+      break;
+  }
+  const std::vector<Mapping>& mappings = task().program.mappings;
+  std::vector<std::string> frames;
+  for (std::size_t i = 0; i < words.size() && frames.size() < kMostFrames; ++i) {
+    const auto holds = [&](const Mapping& one) {
+      return one.begin <= words[i] && words[i] < one.end;
+    };
+    const auto mapping = std::find_if(mappings.rbegin(), mappings.rend(), holds);
+    std::string code(8, 0);
+    if (mapping == mappings.rend() || !mapping->is_code) continue;
+    guest().Read(words[i] - code.size(), code);
+    if (Executable file;
+        (i == 0 || EndsWithCall(code)) && OpenExecutable(mapping->path, file) == 0) {
+      const std::uint64_t offset = words[i] - (i == 0 ? 0 : 1) - mapping->begin + mapping->offset;
+      frames.push_back("#" + std::to_string(frames.size()) + " " + SymbolAt(*file.file, offset) +
+                       " in " + mapping->path);
+    }
+  }
+  return frames;
+}
+
+void Machine::TellWhereItHangs(Address instruction, Address stack) {
+  constexpr std::size_t kMostFrames = 8;
+  std::string text(internal::kHangReport);
+  const std::vector<std::string> frames = Backtrace(instruction, stack);
+  for (const std::string& frame : std::span(frames).first(std::min(frames.size(), kMostFrames)))
+    text += frame + "\n";
+  for (const std::string& line : last_lines_) text += "it printed: " + line + "\n";
+  std::fputs(text.c_str(), stderr);
+}
+
+}  // namespace stampede::kernel

@@ -1,0 +1,245 @@
+// How programs start. Linking Redis takes as long as a thousand of its calls, and Python's imports
+// far longer. So the first start of a command on a node runs it for as long as it only loads
+// itself, and sees nothing that differs from run to run. All starts are forks of that process.
+#include <algorithm>
+#include <filesystem>
+#include <linux/futex.h>
+#include <map>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "absl/strings/ascii.h"
+#include "stampede/kernel/disk/devices.h"
+#include "stampede/kernel/disk/open_file.h"
+#include "stampede/kernel/disk/paths.h"
+#include "stampede/kernel/tasks/machine.h"
+#include "stampede/kernel/tasks/marshal.h"
+
+namespace stampede::kernel {
+
+struct Machine::Loaded {
+  struct Open {
+    int number = 0;
+    bool closes_on_exec = false;
+    HostFile::State state;
+  };
+  std::unique_ptr<Guest> guest;
+  Task::Program program;
+  Thread::Context context{};
+  std::vector<Open> files;
+  int most_descriptors = 0;
+};
+
+// --- exec ----------------------------------------------------------------------------------------
+
+Result Machine::OpenExecutable(const std::string& absolute, Executable& opened) {
+  opened.path = absolute;
+  if (const auto place = FindOnHost(absolute)) {
+    HostFile::State state;
+    if (const Result error = HostFile::Open(*place, state); error != 0) return error;
+    opened.file = state.real;
+    opened.path = place->path;  // never /proc/self/exe
+    std::error_code error;
+    if (place->real == absolute) opened.path = std::filesystem::canonical(absolute, error);
+    return opened.file != nullptr && S_ISREG(state.status.st_mode) ? 0 : -EACCES;
+  }
+  const Place place = Resolve(*this, AT_FDCWD, absolute.c_str());
+  if (place.Missing() != 0 || place.is_folder())
+    return place.Missing() != 0 ? place.Missing() : -EACCES;
+  opened.file = mirrors_.Of(place.inode, false);
+  return 0;
+}
+
+Result Machine::Exec(Launch launch) {
+  ProgramStart start = {.program = {},
+                        .linker = {},
+                        .arguments = std::move(launch.arguments),
+                        .environment = std::move(launch.environment),
+                        .random = Random()};
+  // A script names its interpreter, and perhaps one argument: execve(2).
+  constexpr int kMostInterpreters = 4;
+  for (int depth = 0;; ++depth) {
+    if (const Result error = OpenExecutable(AbsolutePath(AT_FDCWD, launch.path), start.program))
+      return error;
+    std::string line(255, 0);
+    if (pread(start.program.file->number(), line.data(), line.size(), 0) < 2 ||
+        !line.starts_with("#!"))
+      break;
+    if (depth == kMostInterpreters) return -ELOOP;
+    line = std::string(
+        absl::StripAsciiWhitespace(line.substr(2, std::min(line.find('\n'), line.find('\0')) - 2)));
+    const std::size_t blank = std::min(line.find_first_of(" \t"), line.size());
+    start.arguments.resize(std::max<std::size_t>(start.arguments.size(), 1));
+    start.arguments[0] = std::exchange(launch.path, line.substr(0, blank));
+    if (blank < line.size())
+      start.arguments.emplace(start.arguments.begin(),
+                              absl::StripAsciiWhitespace(line.substr(blank)));
+    start.arguments.insert(start.arguments.begin(), launch.path);
+  }
+  const std::optional<std::string> linker = LinkerOf(*start.program.file);
+  if (!linker.has_value()) return -ENOEXEC;
+  if (const Result error =
+          linker->empty() ? 0 : OpenExecutable(AbsolutePath(AT_FDCWD, *linker), start.linker))
+    return error;
+
+  Thread::Context context{};
+  context.blocked = thread_->context.blocked;
+  Task::Program program = {start.program.path, start.arguments, {}, {}};
+  auto blank = Guest::Blank(context.registers);
+  if (!blank.ok() || !LoadProgram(start, **blank, context.registers, program.mappings))
+    return -ENOMEM;
+
+  Task& self = task();
+  for (std::size_t signal = 0; signal < program.actions.size(); ++signal) {
+    if (self.program.actions[signal].handler == Action::kIgnores)
+      program.actions[signal].handler = Action::kIgnores;
+  }
+  for (const auto& other : threads_)
+    other->has_ended |= other.get() != thread_ && other->task.get() == &self;
+  for (Descriptor& each : self.own.descriptors) {
+    if (each.closes_on_exec) each = {};
+  }
+  self.guest = *std::move(blank);
+  self.program = std::move(program);
+  thread_->context = context;
+  thread_->id = self.id;
+  return 0;
+}
+
+// --- The first process ---------------------------------------------------------------------------
+
+// A client's first start may also draw random numbers, read the clock and look at its disk, which
+// is the same in all runs. A restart must not: it would choose the same ids again.
+bool Machine::IsOnlyLoading(bool starts_alike) {
+  Thread& self = *thread_;
+  if (self.context.trap->signal != SIGSYS)
+    return self.context.trap->signal == SIGSEGV && self.context.trap->code == SI_KERNEL;
+  const auto number = static_cast<std::int64_t>(self.general(REG_RAX));
+  const int first = static_cast<int>(self.general(REG_RDI));
+  const std::uint64_t second = self.general(REG_RSI);
+  const auto only_looks = [&](int folder, Address at, bool opens) {
+    const std::string given = TextAt(guest(), at);
+    const std::string path = given.empty() ? "" : AbsolutePath(folder, given);
+    if (opens && DescriptorNamedBy(given).has_value()) return false;
+    if (given.empty() || FindOnHost(path).has_value()) return true;
+    return starts_alike && !IsDevice(path.c_str()) &&
+           (!opens || Resolve(*this, AT_FDCWD, path.c_str()).Missing() != 0);
+  };
+  const bool is_of_host = Find<HostFile>(first) != nullptr;
+  switch (number) {
+    case SYS_openat:
+      return (self.general(REG_RDX) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 &&
+             only_looks(first, second, true);
+    case SYS_newfstatat:
+    case SYS_readlinkat: return only_looks(first, second, false);
+    case SYS_access:
+    case SYS_stat:
+    case SYS_lstat:
+    case SYS_readlink: return only_looks(AT_FDCWD, self.general(REG_RDI), false);
+    case SYS_read:
+    case SYS_pread64:
+    case SYS_getdents64:
+    case SYS_close: return is_of_host;
+    case SYS_mmap: return Find<HostFile>(static_cast<int>(self.general(REG_R8))) != nullptr;
+    case SYS_fcntl:
+      return second == F_GETFD || second == F_GETFL || (is_of_host && second == F_SETFD);
+    case SYS_ioctl:
+      return second == TCGETS || second == TIOCGWINSZ || (is_of_host && second == FIOCLEX);
+    case SYS_futex: return (static_cast<int>(second) & FUTEX_CMD_MASK) == FUTEX_WAKE;
+    case SYS_getrandom:
+    case SYS_sched_yield:
+    case SYS_getcwd: return starts_alike;
+    default: break;
+  }
+  constexpr std::int64_t kAlways[] = {
+      SYS_arch_prctl, SYS_set_tid_address, SYS_set_robust_list,  SYS_rseq,           SYS_prlimit64,
+      SYS_fstat,      SYS_lseek,           SYS_rt_sigaction,     SYS_rt_sigprocmask, SYS_getpid,
+      SYS_gettid,     SYS_getuid,          SYS_geteuid,          SYS_getgid,         SYS_getegid,
+      SYS_sysinfo,    SYS_uname,           SYS_sched_getaffinity};
+  return std::ranges::count(kAlways, number) > 0;
+}
+
+absl::Status Machine::Load(const Launch& launch, bool starts_alike, Loaded& loaded) {
+  // No clock of a node is ever earlier.
+  constexpr Duration kBefore = Seconds(3'601);
+  const Clocks first;
+  const ClockPage clocks = std::exchange(
+      clocks_, {(first.uptime - kBefore).microseconds() * 1'000 + task().id * std::int64_t{1'000},
+                starts_alike ? (first.wall - first.uptime).microseconds() * 1'000 : 0, 0});
+  is_loading_ = true;
+  draws_ = 0;
+  const Result error = Exec(launch);
+  constexpr int kMostCalls = 100'000;
+  for (int calls = 0; error == 0; ++calls) {
+    RunProgram();
+    try {
+      if (calls == kMostCalls || !IsOnlyLoading(starts_alike)) break;
+    } catch (const BadCall&) {
+      break;
+    }
+    if (thread_->context.trap->signal == SIGSYS) {
+      MakeCall();
+    } else if (!Emulate()) {
+      break;
+    }
+  }
+  is_loading_ = false;
+  clocks_ = clocks;
+  if (error != 0) return absl::ErrnoToStatus(static_cast<int>(-error), launch.path);
+  loaded = {std::move(task().guest), task().program, thread_->context, {}, own().most_descriptors};
+  for (int number = 0; number < descriptors(); ++number) {
+    if (const auto* const file = Find<HostFile>(number))
+      loaded.files.push_back({number, descriptor(number).closes_on_exec, file->state});
+  }
+  return absl::OkStatus();
+}
+
+std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
+  std::shared_ptr<Task> made = tasks_.emplace_back(std::make_shared<Task>());
+  made->id = made->group = is_first ? ++latest_id_ : id - 1;
+  Enter(AddThread(made, made->id));
+  const bool has_pipes = is_first && settings_.input != nullptr;
+  OpenStandardStreams(
+      has_pipes ? std::make_shared<PipeEnd>(*this, O_RDONLY, settings_.input, nullptr) : nullptr);
+  if (has_pipes)
+    descriptor(STDOUT_FILENO) = {
+        std::make_shared<PipeEnd>(*this, O_WRONLY, nullptr, settings_.output)};
+  if (FindOnHost(launch.folder).has_value()) {
+    made->host_folder = launch.folder;
+  } else if (const Place place = Resolve(*this, AT_FDCWD, launch.folder.c_str());
+             place.is_folder()) {
+    made->own.folder = place.inode;
+  }
+
+  // The kept processes of a parent are not those of its child, and are never ended.
+  using Key = std::tuple<pid_t, int, bool, std::vector<std::string>>;
+  thread_local auto& kept = *new std::map<Key, Loaded>();
+  const bool starts_alike = is_first && settings_.starts_alike;
+  // A program on the disk may differ from start to start.
+  Loaded once;
+  Loaded& loaded = FindOnHost(launch.path).has_value()
+                       ? kept[{getpid(), made->id, starts_alike, launch.arguments}]
+                       : once;
+  const absl::Status status =
+      loaded.guest != nullptr ? absl::OkStatus() : Load(launch, starts_alike, loaded);
+  if (status.ok()) made->guest = loaded.guest->Fork();
+  if (made->guest == nullptr) {
+    end_ = {
+        "the program can be started: " +
+            std::string(status.ok() ? "there is no room for another process" : status.message()),
+        true};
+    return made;
+  }
+  made->program = loaded.program;
+  made->own.most_descriptors = loaded.most_descriptors;
+  thread_->context = loaded.context;
+  for (const Loaded::Open& file : loaded.files)
+    descriptor(file.number) = {std::make_shared<HostFile>(*this, file.state), file.closes_on_exec};
+  latest_number_ = -1;
+  thread_ = nullptr;
+  return made;
+}
+
+}  // namespace stampede::kernel

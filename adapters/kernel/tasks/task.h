@@ -1,0 +1,130 @@
+// The processes and threads of a program, as the simulated kernel sees them.
+#ifndef STAMPEDE_KERNEL_TASKS_TASK_H_
+#define STAMPEDE_KERNEL_TASKS_TASK_H_
+
+#include <array>
+#include <csignal>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <sys/ucontext.h>
+#include <vector>
+
+#include "stampede/kernel/fiber.h"
+#include "stampede/kernel/process.h"
+#include "stampede/kernel/tasks/elf_file.h"
+#include "stampede/kernel/tasks/guest.h"
+
+namespace stampede::kernel {
+
+// Bit n - 1 stands for signal n.
+using Signals = std::uint64_t;
+constexpr Signals SignalBit(int signal) {
+  return Signals{1} << (signal - 1);
+}
+inline constexpr int kFirstRealTimeSignal = 32;
+inline constexpr int kLastSignal = 64;
+inline constexpr Signals kUnblockable = SignalBit(SIGKILL) | SignalBit(SIGSTOP);
+inline constexpr Signals kFaultSignals =
+    SignalBit(SIGSEGV) | SignalBit(SIGBUS) | SignalBit(SIGILL) | SignalBit(SIGFPE);
+
+// The kernel's struct sigaction.
+struct Action {
+  static constexpr Address kDefault = 0;
+  static constexpr Address kIgnores = 1;
+  Address handler = kDefault;
+  std::uint64_t flags = 0;
+  Address restorer = 0;
+  Signals mask = 0;
+};
+
+inline constexpr Address kPageBytes = 4'096;
+
+// A shared mapping of a file on the disk.
+struct MappedFile {
+  Address begin = 0;
+  Address end = 0;
+  std::uint64_t inode = 0;
+};
+
+// A process.
+struct Task {
+  // What exec replaces.
+  struct Program {
+    std::string path;
+    std::vector<std::string> arguments;
+    std::vector<Mapping> mappings;
+    std::array<Action, kLastSignal + 1> actions;
+    std::vector<MappedFile> mapped_files = {};
+  };
+
+  bool has_ended() const { return guest == nullptr; }
+  // The inode of the file that is shared at this address, or 0.
+  std::uint64_t FileAt(Address at) const {
+    for (auto one = program.mapped_files.rbegin(); one != program.mapped_files.rend(); ++one) {
+      if (one->begin <= at && at < one->end) return one->inode;
+    }
+    return 0;
+  }
+
+  int id = 0;
+  int parent = 0;  // 0: nobody waits for it
+  int group = 0;
+  int status = 0;  // as wait(2) gives it
+  std::unique_ptr<Guest> guest;
+  Program program;
+  Process::Own own;
+  std::string host_folder;                // the current one, if it is not on the disk
+  std::multimap<int, siginfo_t> pending;  // signals that all threads have blocked
+  std::optional<LocalTime> alarm_at;
+  Duration alarm_interval;
+  int parent_death_signal = 0;  // PR_SET_PDEATHSIG
+};
+
+struct RecordLock;
+
+struct Thread {
+  // What a fork copies.
+  struct Context {
+    Registers registers;
+    std::optional<Trap> trap;  // that has yet to be handled
+    Signals blocked = 0;
+    stack_t signal_stack = {nullptr, SS_DISABLE, 0};
+    Address clears = 0;       // a futex that its end clears and wakes
+    Address robust_list = 0;  // set_robust_list(2)
+  };
+
+  std::uint64_t& general(int place) { return context.registers.general[place]; }
+
+  std::shared_ptr<Task> task;
+  int id = 0;
+  Context context{};
+  std::multimap<int, siginfo_t> pending;
+  int foreign_signal = 0;  // sent by another process; its handler is running
+  bool has_ended = false;
+
+  // The current call. Its handler owns no memory while it waits, so all that it needs is here.
+  std::int64_t number = -1;
+  std::array<std::int64_t, 6> arguments{};
+  std::vector<std::unique_ptr<char[]>> buffers;
+  std::string gathered;
+  std::shared_ptr<Description> used;  // another thread may close its descriptor
+  std::optional<Signals> blocked_afterwards;
+  bool was_interrupted = false;
+
+  // How it waits.
+  std::optional<LocalTime> deadline;
+  std::uint64_t looked_at = 0;  // the count of changes at which it last could not go on
+  Address futex = 0;
+  const RecordLock* lock = nullptr;
+  bool syncs = false;
+  int polls = 0;
+  std::unique_ptr<char[]> stack;
+  std::optional<Fiber> fiber;
+};
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_TASKS_TASK_H_
