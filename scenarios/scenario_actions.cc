@@ -8,6 +8,7 @@
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
 #include "stampede/scenarios/scenario_driver.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -61,7 +62,7 @@ bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
 }
 
 bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, RunControl& run) {
-  if (action.to.has_value() && vocabulary_.is_of_binaries()) {
+  if (action.to.has_value() && StepsAreOpaque(vocabulary_)) {
     why_ = "a client that is a binary makes its own connections, so `invoke` takes no `to`";
     return false;
   }

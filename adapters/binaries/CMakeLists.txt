@@ -5,6 +5,6 @@ endif()
 
 add_library(stampede_binaries STATIC client.cc cluster_file.cc driver.cc node.cc)
 set_target_properties(stampede_binaries PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD_MODE GROUP)
-target_link_libraries(stampede_binaries PUBLIC stampede_tasks PRIVATE stampede_external stampede_build_flags)
+target_link_libraries(stampede_binaries PUBLIC stampede_tasks PRIVATE absl::time stampede_external stampede_build_flags)
 target_compile_definitions(stampede_binaries INTERFACE STAMPEDE_HAS_BINARIES)
 set_source_files_properties(client.cc cluster_file.cc node.cc PROPERTIES UNITY_GROUP protocol)

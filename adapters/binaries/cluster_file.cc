@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/time/civil_time.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/hunt/files/files.h"
@@ -27,6 +28,9 @@ using kernel::Normalized;
 
 using Words = std::vector<std::string>;
 using Texts = std::map<std::string, std::string>;
+
+// It grows when a change of the kernel gives seeds other runs, as a change of programs does.
+constexpr std::uint64_t kKernelVersion = 1;
 
 struct RoleKeys {
   std::string name;
@@ -84,9 +88,12 @@ struct ClusterKeys {
   hosted::FileSystemKind file_system = hosted::FileSystemKind::kExt4;
   kernel::Hazards hazards;
   Words paths;
+  std::optional<std::uint8_t> processors;
+  std::optional<std::string> date;
+  Words optional_calls;
   STAMPEDE_FIELDS(ClusterKeys, version, name, timeout, roles, setup, client, workload, promise,
                   repeats_values, all_serve_reads, lease, faults, progress, file_system, hazards,
-                  paths)
+                  paths, processors, date, optional_calls)
 };
 
 absl::Status Wrong(const std::string& key, const std::string& why) {
@@ -133,6 +140,49 @@ std::string AddressOf(NodeId node) {
   return endpoint.substr(0, endpoint.find(':'));
 }
 
+// Noon of that day, since a node's clock may be an hour early.
+std::optional<Duration> ReadDate(const std::string& text) {
+  absl::CivilDay day;
+  if (!absl::ParseCivilTime(text, &day) || day.year() < 1971 || day.year() > 2200)
+    return std::nullopt;
+  return Seconds(absl::CivilSecond(day) - absl::CivilSecond(1970) + std::int64_t{12} * 3'600);
+}
+
+bool IsCode(const std::filesystem::path& path) {
+  constexpr std::string_view kEndings[] = {".py", ".pyc", ".so",  ".jar", ".class", ".beam",
+                                           ".ez", ".js",  ".mjs", ".rb",  ".pm",    ".lua"};
+  return std::ranges::count(kEndings, path.extension().string()) > 0;
+}
+bool HoldsCode(const std::filesystem::path& path, int depth) {
+  std::error_code error;
+  const std::string name = path.filename();
+  if (name.starts_with('.') || name == "__pycache__") return false;
+  if (!std::filesystem::is_directory(path, error)) return IsCode(path);
+  for (auto at = std::filesystem::directory_iterator(path, error);
+       depth > 0 && at != decltype(at)(); at.increment(error)) {
+    if (HoldsCode(at->path(), depth - 1)) return true;
+  }
+  return false;
+}
+
+// Python lists the folder of its script to import from it, and each name moves its objects. So
+// notes, logs and findings beside the cluster file would change its runs. A listing shows code, and
+// what the cluster file names, also as "*.conf".
+std::set<std::string> ListedIn(const std::string& project, const std::string& cluster_file) {
+  const std::set<std::string> words = absl::StrSplit(cluster_file, absl::ByAnyChar(" ;:,='\"/\\"));
+  std::set<std::string> names;
+  std::error_code error;
+  for (auto at = std::filesystem::directory_iterator(project, error); at != decltype(at)();
+       at.increment(error)) {
+    const std::string name = at->path().filename();
+    if (words.contains(name) ||
+        (at->path().has_extension() && words.contains("*" + at->path().extension().string())) ||
+        HoldsCode(at->path(), 3))
+      names.insert(name);
+  }
+  return names;
+}
+
 absl::Status CheckKeys(const ClusterKeys& keys) {
   const std::string name =
       "a name begins with a small letter, and has at most 40 of them, digits, - and _";
@@ -154,6 +204,10 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
   if (keys.faults.crashes >= nodes) return Wrong("faults/crashes", "fewer than there are nodes");
   if (keys.hazards.descriptors < 8 || keys.hazards.descriptors > 1 << 20)
     return Wrong("hazards/descriptors", "from 8 to 1048576");
+  if (keys.processors.value_or(1) < 1 || keys.processors > kMostProcessors)
+    return Wrong("processors", "from 1 to 64");
+  if (keys.date.has_value() && !ReadDate(*keys.date).has_value())
+    return Wrong("date", R"(a day such as "2030-01-31", from 1971 to 2200)");
   if (keys.client.has_value() == (keys.workload == "none"))
     return Wrong("client", "a workload needs a client, and a client a workload");
   if (keys.client.has_value() && std::ranges::none_of(keys.roles, &RoleKeys::serves_clients))
@@ -169,7 +223,8 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
 // Makes the plans of nodes. It keeps the first error.
 class Planner {
  public:
-  Planner(const ClusterKeys& keys, const std::string& project) : keys_(keys), project_(project) {
+  Planner(const ClusterKeys& keys, const std::string& project, const std::set<std::string>& listed)
+      : keys_(keys), project_(project) {
     std::string hosts = "127.0.0.1 localhost\n";
     std::uint16_t next = 0;
     for (const RoleKeys& role : keys.roles) {
@@ -185,7 +240,7 @@ class Planner {
     for (std::uint16_t i = 0; i < kMostClientPrograms; ++i)
       absl::StrAppend(&hosts, AddressOf(NodeId::Client(i)), " c", i, "\n");
     for (const std::string& path : keys.paths) paths_.push_back(Normalized(path));
-    files_ = HostFiles(project, paths_, hosts);
+    files_ = HostFiles(project, listed, paths_, hosts);
   }
 
   template <class Keys>
@@ -207,12 +262,13 @@ class Planner {
     plan.command.folders = {"/etc", "/dev/shm", "/run", "/var/tmp"};
     // realpath(3) looks at each folder above a path.
     for (const std::string& path : paths_) plan.command.folders.push_back(Normalized(path + "/.."));
-    if (!files_.Find(folder).has_value()) plan.command.folders.push_back(folder);
+    if (!files_.Holds(folder)) plan.command.folders.push_back(folder);
     for (const auto& [name, content] : program.files) {
       const std::string path =
           Normalized((name.starts_with('/') ? "" : folder + "/") + Filled(name));
       plan.files.Yield(path);
-      if (plan.files.Find(path).has_value())
+      if (plan.files.Holds(path) || kernel::IsAtOrBelow(path, "/proc") ||
+          kernel::IsAtOrBelow(path, "/sys"))
         status_.Update(
             Wrong(key + "/files", path + " is read from the host; give a path such as /data/NAME"));
       NoteFilesIn(plan.command.files[path] = Filled(content), plan);
@@ -276,11 +332,10 @@ class Planner {
  private:
   // Returns whether it is a file of the host, which then counts for the hash.
   bool NoteFile(const std::string& path, const NodePlan& plan) {
-    struct stat status = {};
-    const auto found = plan.files.Find(path);
-    if (!found.has_value() || StatOf(*found, true, status) != 0 || !S_ISREG(status.st_mode))
-      return false;
-    programs_.insert(found->real);
+    std::error_code error;
+    const std::string real = plan.files.RealPathOf(path);
+    if (!std::filesystem::is_regular_file(real, error)) return false;
+    programs_.insert(real);
     return true;
   }
   // Scripts and configurations decide what a seed does, as binaries do.
@@ -375,7 +430,12 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
     return Wrong("repeats_values", std::string(status.message()));
   PlanFaults(keys, plan);
 
-  Planner planner(keys, project);
+  plan.processors = keys.processors;
+  if (keys.date.has_value()) plan.date = *ReadDate(*keys.date);
+  plan.optional_calls = keys.optional_calls;
+
+  const std::set<std::string> listed = ListedIn(project, JsonLine(*json));
+  Planner planner(keys, project, listed);
   for (const RoleKeys& role : keys.roles) {
     for (std::uint16_t i = 0; i < role.count; ++i) {
       const NodeId node = NodeId::Replica(static_cast<std::uint16_t>(plan.servers.size()));
@@ -400,7 +460,8 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
   if (keys.faults.rollbacks && !plan.versions.are_several())
     return Wrong("faults/rollbacks", "no role has an \"upgraded_command\"");
   if (!planner.status().ok()) return planner.status();
-  plan.programs = planner.HashOfPrograms(SubKey(0, JsonLine(*json)));
+  plan.programs =
+      planner.HashOfPrograms(SubKey(kKernelVersion, JsonLine(*json) + absl::StrJoin(listed, "/")));
   return plan;
 }
 

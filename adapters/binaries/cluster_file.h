@@ -40,6 +40,9 @@ struct NodePlan {
 };
 
 inline constexpr std::uint16_t kMostClientPrograms = 16;
+// On one, a runtime with a thread for each processor starves when a task blocks.
+inline constexpr std::uint8_t kUsualProcessors = 2;
+inline constexpr std::uint8_t kMostProcessors = 64;
 
 struct ClusterPlan {
   std::string name;
@@ -54,6 +57,9 @@ struct ClusterPlan {
   Versions versions;
   FaultChoice faults;
   bool majority_progresses = false;
+  std::optional<std::uint8_t> processors;
+  Duration date = kernel::Traits().date;
+  std::vector<std::string> optional_calls;
   std::string programs;  // a hash of the file, of those that it names, and of the processor
 };
 

@@ -1,12 +1,14 @@
 #include "stampede/binaries/driver.h"
 
 #include <filesystem>
+#include <fstream>
+#include <sys/resource.h>
 
 #include "absl/strings/str_join.h"
 #include "stampede/binaries/protocol.h"
 #include "stampede/core/internal/caveats.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/kernel/tasks/marshal.h"
+#include "stampede/kernel/tasks/refusals.h"
 #include "stampede/replay/driver/define_checks.h"
 #include "stampede/replay/driver/define_driver.h"
 
@@ -22,11 +24,21 @@ void AddCaveats(std::vector<internal::Caveat>& caveats) {
          "whether they use it.",
          "the processor was not hidden", false});
   }
-  if (const std::vector<std::string> refused = kernel::RefusedCalls(); !refused.empty()) {
-    caveats.push_back(
-        {"These calls got ENOSYS, as on an older kernel: " + absl::StrJoin(refused, ", ") + ".",
-         "some calls got ENOSYS", false});
-  }
+  const auto list = [](kernel::Refusal kind) { return absl::StrJoin(RefusalsOf(kind), ", "); };
+  using enum kernel::Refusal;
+  std::string refused;
+  if (!list(kAsLinuxMay).empty())
+    refused = "The kernel refused these, as Linux may: " + list(kAsLinuxMay) + ".";
+  if (!list(kIgnored).empty())
+    refused += (refused.empty() ? "" : " ") + ("It ignored these: " + list(kIgnored) + ".");
+  if (!refused.empty()) caveats.push_back({refused, "the kernel refused some calls", false});
+  if (list(kLacked).empty()) return;
+  std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
+  if (!list(kFailure).empty())
+    lacked +=
+        " What failed after that is not blamed on the programs: " + list(kFailure) +
+        ". If they can do without a call, name it under \"optional_calls\" in the cluster file.";
+  caveats.push_back({lacked, "the kernel lacks some calls", false});
 }
 
 // Strategies guess who leads.
@@ -60,7 +72,12 @@ absl::Status PrepareToRunPrograms() {
   if (const auto guest = kernel::Guest::Blank(*std::make_unique<kernel::Registers>()); !guest.ok())
     return guest.status();
   hides_processor = kernel::Guest::HidesProcessor();
-  kernel::RefusedCalls();
+  RefusalsOf(kernel::Refusal::kLacked);
+  // Each file that a program maps from its disk takes a descriptor of ours.
+  if (rlimit limit{}; getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+    limit.rlim_cur = std::max(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 1 << 16));
+    setrlimit(RLIMIT_NOFILE, &limit);
+  }
   [[maybe_unused]] static const bool has_caveats = internal::AddSourceOfCaveats(AddCaveats);
   return absl::OkStatus();
 }
@@ -96,9 +113,16 @@ absl::Status WriteDisks(const std::string& folder) {
     for (const auto& [name, inode] : image.inodes) {
       if (hosted::internal::IsFolder(inode) || !image.Reaches(name)) continue;
       const std::filesystem::path path = top / host / image.PathOf(name);
-      status.Update(WriteFile(path, image.contents.at(inode).stored()));
+      // A link might lead to a file of the host, so it becomes a file that holds its target.
+      status.Update(WriteFile(path, image.targets.contains(inode) ? image.targets.at(inode) : ""));
+      if (image.targets.contains(inode)) continue;
       std::error_code error;
       std::filesystem::resize_file(path, image.contents.at(inode).size(), error);
+      std::ofstream file(path, std::ios::in | std::ios::binary);
+      for (const auto& [offset, bytes] : image.contents.at(inode).extents())
+        file.seekp(static_cast<std::streamoff>(offset)) << bytes;
+      if (!file.flush())
+        status.Update(absl::UnavailableError("--disks: cannot write " + path.string()));
     }
   }
   return status;

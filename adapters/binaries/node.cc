@@ -108,6 +108,10 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
     : plan_(
           (context.self.is_client() ? ThePlan().clients : ThePlan().servers)[context.self.index()]),
       startup_(context.config.startup.get()),
+      traits_{context.self.is_client() || plan_.has_pipes ? "" : plan_.host,
+              std::clamp<int>(context.config.processors, 1, kMostProcessors), ThePlan().date,
+              context.config.keeps_alive_as_linux,
+              context.config.renames_fail && plan_.command.hazards.failing_calls},
       host_(StartOf(context, boot)) {
   host_.transport().SetPace(
       std::clamp<std::int64_t>(ThePlan().timeout.microseconds() / 100'000, 1, 50));
@@ -159,15 +163,16 @@ void Node::StartProgram() {
   const auto start = [this](kernel::System& system, const kernel::Command&) {
     return NewMachine(system);
   };
-  kernel_.emplace(host_, kernel::Kernel::Service{start, plan_.command, plan_.may_exit,
-                                                 Duration(ThePlan().timeout.microseconds() / 2)});
+  kernel_.emplace(host_,
+                  kernel::Kernel::Service{start, plan_.command, plan_.may_exit,
+                                          Duration(ThePlan().timeout.microseconds() / 2), traits_});
 }
 
 std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system) {
   const bool is_client = host_.node().is_client();
   if (is_client || plan_.has_pipes) {
-    input_ = std::make_shared<kernel::Pipe>();
-    output_ = std::make_shared<kernel::Pipe>();
+    input_ = std::make_shared<kernel::Pipe>(kernel::Pipe{.writers = 1});
+    output_ = std::make_shared<kernel::Pipe>(kernel::Pipe{.readers = 1});
     printed_.clear();
   }
   command_.reset();
@@ -176,11 +181,17 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system) {
   const Duration slack =
       std::min(Duration(ThePlan().timeout.microseconds() / 100), Milliseconds(10));
   const bool starts_alike = is_client && host_.env().incarnation() == 0 && starts_++ == 0;
+  const auto on_lack = [this](const std::string& call) {
+    const bool is_optional = std::ranges::count(ThePlan().optional_calls, call) > 0;
+    startup_->lacks_a_call |= !is_optional;
+    if (!is_optional) host_.env().Note(Binaries::Mark::kTells);
+    return is_optional;
+  };
   return std::make_unique<kernel::Machine>(
       system,
       kernel::Machine::Settings{plan_.files, slack, input_, output_, starts_alike,
                                 [this](const std::string& line) { OnLine(WithoutColours(line)); },
-                                input_ == nullptr ? plan_.host : "", plan_.may_exit},
+                                on_lack, plan_.may_exit},
       host_.env().version() == 2 && plan_.upgraded.has_value() ? *plan_.upgraded : plan_.launch);
 }
 

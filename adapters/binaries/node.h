@@ -54,6 +54,7 @@ class Node {
 
   const NodePlan& plan_;
   const std::shared_ptr<Startup> startup_;
+  kernel::Traits traits_;
   hosted::internal::Host host_;
   std::uint64_t runs_ = 0;  // of Run()
   int starts_ = 0;

@@ -10,12 +10,15 @@
 #include <vector>
 
 #include "stampede/binaries/cluster_file.h"
+#include "stampede/core/keyed_random.h"
 #include "stampede/core/protocol.h"
 #include "stampede/harness/checks.h"
 #include "stampede/harness/final_reads.h"
 #include "stampede/hosted/internal/disk.h"
 #include "stampede/hosted/internal/node_traits.h"
+#include "stampede/kernel/tasks/refusals.h"
 #include "stampede/sim/engine/protocol_facts.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::binaries {
 
@@ -26,6 +29,7 @@ ClusterPlan& ThePlan();
 struct Startup {
   ReplicaSet ready;
   bool is_set_up = false;
+  bool lacks_a_call = false;  // a program has made one that the kernel lacks
   // For WriteDisks(), by replica.
   std::map<std::uint16_t, hosted::internal::Disk> disks;
   std::map<std::uint16_t, std::string> logs;
@@ -53,6 +57,35 @@ class OfRun {
 // Of the run that has taken the latest step on this thread; null if it has ended.
 std::shared_ptr<const Startup> LatestStartup();
 
+// The checks `Set`. A failure after a call that the kernel lacks is not the program's, so the run
+// ends undecided.
+template <class Set>
+class UnlessCallsLack : public Set {
+ public:
+  bool CheckAfterStep(const auto& seen) {
+    if (Set::CheckAfterStep(seen)) return true;
+    failure_ = Set::violation().invariant;
+    return false;
+  }
+  bool Demands(std::string_view name) const {
+    if (name != kExcuseName) return Set::Demands(name);
+    is_excused_ = LatestStartup() != nullptr && LatestStartup()->lacks_a_call;
+    if (is_excused_)
+      NoteRefusal(kernel::Refusal::kFailure, failure_.empty() ? "liveness" : failure_);
+    return is_excused_;
+  }
+  bool undecided() const { return is_excused_ || Set::undecided(); }
+  void Start(const auto& cluster, const LivenessDemand& demand) {
+    is_excused_ = false;
+    failure_.clear();
+    Set::Start(cluster, demand);
+  }
+
+ private:
+  std::string failure_;
+  mutable bool is_excused_ = false;
+};
+
 class Node;
 struct EndNode {
   void operator()(Node* node) const;
@@ -75,8 +108,12 @@ struct Binaries {
   struct Config {
     hosted::FileSystemKind file_system = ThePlan().file_system;
     std::string programs;  // ClusterPlan::programs, so that scenarios and traces hold it
+    // As in kernel::Traits. A scenario without them is older than they are; hunts set them.
+    std::uint8_t processors = ThePlan().processors.value_or(1);
+    bool keeps_alive_as_linux = false;
+    bool renames_fail = false;
     OfRun<Startup> startup;
-    STAMPEDE_FIELDS(Config, file_system, programs)
+    STAMPEDE_FIELDS(Config, file_system, programs, processors, keeps_alive_as_linux, renames_fail)
     STAMPEDE_LEFT_OUT(startup)
   };
   struct Durable {
@@ -103,7 +140,7 @@ struct Binaries {
   using Operation = harness::Operation;
   using Result = harness::Result;
   using Aim = harness::AimOf<Binaries>;
-  using Invariants = harness::Checks<Binaries>;
+  using Invariants = UnlessCallsLack<harness::Checks<Binaries>>;
 
   static constexpr bool kHasSockets = true;
   static constexpr bool kSyncsFail = true;
@@ -132,11 +169,16 @@ struct Binaries {
   }
   static bool ReadsOnly(const Operation& operation) { return operation.ReadsOnly(); }
 
-  static void Vary(std::uint64_t, Cluster<Binaries>& cluster, const FixedSettings& fixed) {
+  static void Vary(std::uint64_t key, Cluster<Binaries>& cluster, const FixedSettings& fixed) {
     if (!fixed.replicas) cluster.replicas = static_cast<std::uint16_t>(ThePlan().servers.size());
     cluster.config.programs = ThePlan().programs;
+    cluster.config.processors = ThePlan().processors.value_or(kUsualProcessors);
+    cluster.config.keeps_alive_as_linux = Chance(SubKey(key, "keep-alive"), kMillion / 2);
+    cluster.config.renames_fail = Chance(SubKey(key, "renames"), kMillion / 2);
   }
   static absl::Status Validate(const Cluster<Binaries>& cluster) {
+    if (cluster.config.processors < 1 || cluster.config.processors > kMostProcessors)
+      return absl::InvalidArgumentError("processors: from 1 to 64");
     if (cluster.replicas == ThePlan().servers.size() && cluster.clients <= kMostClientPrograms)
       return absl::OkStatus();
     return absl::InvalidArgumentError("the cluster file has " +

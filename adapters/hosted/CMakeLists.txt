@@ -2,13 +2,13 @@ stampede_library(hosted
   HEADERS
     bytes.h coroutines.h env.h file.h file_system.h file_system_kind.h heap.h hosted.h real_world.h register.h sockets.h
     stream_state.h task.h text.h timer.h
-    internal/call_list.h internal/calls.h internal/crash.h internal/disk.h internal/host.h internal/journal.h
+    internal/call_list.h internal/calls.h internal/content.h internal/crash.h internal/disk.h internal/host.h internal/journal.h
     internal/node_traits.h internal/real_calls.h internal/sanitizers.h internal/segment.h internal/system_calls.h
     internal/transport.h internal/volume.h
   SOURCES
     bytes.cc coroutines.cc env.cc file.cc file_system.cc heap.cc real_world.cc sockets.cc
-    internal/calls.cc internal/crash.cc internal/disk.cc internal/host.cc internal/journal.cc internal/sanitizers.cc
-    internal/system_calls.cc internal/transport.cc internal/volume.cc
+    internal/calls.cc internal/content.cc internal/crash.cc internal/disk.cc internal/host.cc internal/journal.cc
+    internal/sanitizers.cc internal/system_calls.cc internal/transport.cc internal/volume.cc
   DEPENDS
     stampede::harness stampede::invariants absl::flat_hash_map absl::statusor)
 # A sanitizer calls them before it is set up, or while it holds its locks. They also read a seventh argument that the

@@ -11,13 +11,13 @@ stampede_library(kernel APART
   SOURCES
     excuses.cc fiber.cc kernel.cc process.cc
     calls/descriptor_calls.cc calls/event_calls.cc calls/file_calls.cc calls/machine_calls.cc calls/poll_calls.cc
-    calls/shared_calls.cc calls/socket_calls.cc calls/time_calls.cc
-    disk/devices.cc disk/open_file.cc disk/paths.cc
-    net/datagram_socket.cc net/pipe.cc net/socket.cc net/stream_socket.cc net/unix_socket.cc
+    calls/name_calls.cc calls/socket_calls.cc calls/time_calls.cc
+    disk/devices.cc disk/mount.cc disk/open_file.cc disk/paths.cc
+    net/datagram_socket.cc net/interfaces.cc net/pipe.cc net/socket.cc net/stream_socket.cc net/unix_socket.cc
   DEPENDS
     stampede::hosted
   PRIVATE_DEPENDS
-    $<BUILD_INTERFACE:Boost::context> $<INSTALL_INTERFACE:boost_context>)
+    absl::str_format $<BUILD_INTERFACE:Boost::context> $<INSTALL_INTERFACE:boost_context>)
 
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_subdirectory(tasks)

@@ -30,8 +30,14 @@ inline timespec TimespecOf(Duration span) {
 struct Clocks {
   static constexpr Duration kDate = Seconds(1'700'000'000);
 
+  // The negative ones come from clock_getcpuclockid(3) and pthread_getcpuclockid(3).
+  static bool IsOfProcessor(clockid_t clock) {
+    return clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID ||
+           (clock < 0 && (clock & 3) != 3);
+  }
   // Nothing if there is no such clock.
   std::optional<Duration> OriginOf(clockid_t clock) const {
+    if (IsOfProcessor(clock)) return uptime;
     switch (clock) {
       case CLOCK_REALTIME:
       case CLOCK_REALTIME_COARSE:
@@ -39,9 +45,7 @@ struct Clocks {
       case CLOCK_MONOTONIC:
       case CLOCK_MONOTONIC_COARSE:
       case CLOCK_MONOTONIC_RAW:
-      case CLOCK_BOOTTIME:
-      case CLOCK_PROCESS_CPUTIME_ID:
-      case CLOCK_THREAD_CPUTIME_ID: return uptime;
+      case CLOCK_BOOTTIME: return uptime;
       default: return std::nullopt;
     }
   }
@@ -50,10 +54,11 @@ struct Clocks {
     return LocalTime() + (SpanOf(time) - *OriginOf(clock));
   }
   // The wall clock never lags by more than `most`. If it would, it is put right instead.
-  void SetBack(Duration by, Duration most) { wall = kDate - wall + by > most ? kDate : wall - by; }
+  void SetBack(Duration by, Duration most) { wall = date - wall + by > most ? date : wall - by; }
 
-  Duration wall = kDate;
-  Duration set_back;  // by the fault `clock-set-back`, while that lasts
+  Duration date = kDate;
+  Duration wall = date;
+  Duration set_back = {};  // by the fault `clock-set-back`, while that lasts
   Duration uptime = Seconds(100'000);
 };
 

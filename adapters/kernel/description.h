@@ -8,6 +8,7 @@
 #include <optional>
 #include <poll.h>
 #include <span>
+#include <string>
 #include <string_view>
 #include <sys/stat.h>
 
@@ -36,6 +37,16 @@ class Description {
 
   virtual Result Read(std::span<char>) { return -EINVAL; }
   virtual Result Write(std::string_view) { return -EINVAL; }
+  virtual Result ReadAt(std::int64_t /*offset*/, std::span<char>) { return -ESPIPE; }
+  virtual Result WriteAt(std::int64_t /*offset*/, std::string_view) { return -ESPIPE; }
+  virtual Result Seek(std::int64_t /*offset*/, int /*whence*/) { return -ESPIPE; }
+  // For ftruncate and fallocate. REQUIRES: it may be written.
+  virtual Result Truncate(std::int64_t /*size*/) { return -EINVAL; }
+  virtual Result Reserve(std::int64_t /*begin*/, std::int64_t /*end*/, bool /*grows*/) {
+    return -ESPIPE;
+  }
+  // The absolute path that leads to it, or "".
+  virtual std::string Path() const { return ""; }
   // The events of poll(2) that hold. `wanted` are those that somebody will wait for.
   virtual std::uint32_t Events(std::uint32_t /*wanted*/) { return POLLIN | POLLOUT; }
   virtual Edges edges() { return {}; }
@@ -53,6 +64,9 @@ class Description {
   int flags;  // as F_GETFL gives them
 
  protected:
+  // Moves `at`, as lseek(2) does on a file system that knows no holes.
+  static Result SeekIn(std::int64_t& at, std::int64_t size, std::int64_t offset, int whence);
+
   Process& process_;
 };
 

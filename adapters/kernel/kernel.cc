@@ -13,7 +13,7 @@ namespace stampede::kernel {
 Kernel::Kernel(hosted::internal::Host& host, Service program)
     : host_(host),
       program_(std::move(program)),
-      system_(new System{host, program_.command.hazards}) {
+      system_(new System{host, program_.command.hazards, program_.traits, {program_.traits.date}}) {
   system_->resume = [this] { Resume(); };
   if (host_.was_killed()) {
     TakePorts();
@@ -52,6 +52,8 @@ void Kernel::Resume() {
   if (process_ == nullptr) return;
   if (system_->hazards.clock_set_back > Duration())
     system_->clocks.set_back = host_.volume().faults().clock_set_back;
+  const Duration date = host_.env().Now() - LocalTime() + *system_->clocks.OriginOf(CLOCK_REALTIME);
+  host_.volume().SetTime(static_cast<std::uint64_t>(date.microseconds()) * 1'000);
   process_->Resume();
   if (!process_->end().has_value()) return WakeAt(process_->wake_at());
   hosted::Env& env = host_.env();

@@ -28,6 +28,7 @@ class Kernel {
     Command command;
     bool may_exit = false;
     Duration until_restart = Milliseconds(10);
+    Traits traits = {};
   };
   // What reports and the debugger show of a node.
   class View {

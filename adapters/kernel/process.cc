@@ -16,6 +16,25 @@ Description::~Description() {
   std::erase(process_.descriptions_, this);
 }
 
+Result Description::SeekIn(std::int64_t& at, std::int64_t size, std::int64_t offset, int whence) {
+  if (whence == SEEK_DATA || whence == SEEK_HOLE) {
+    if (offset < 0 || offset >= size) return -ENXIO;
+    return at = whence == SEEK_DATA ? offset : size;
+  }
+  if (whence != SEEK_SET && whence != SEEK_CUR && whence != SEEK_END) return -EINVAL;
+  const std::int64_t from = whence == SEEK_SET ? 0 : whence == SEEK_CUR ? at : size;
+  if (__builtin_add_overflow(from, offset, &offset) || offset < 0) return -EINVAL;
+  return at = offset;
+}
+
+Process::Process(System& system) : mounts{&Devices()}, system_(system) {}
+
+const Mount* Process::MountOf(const std::string& path) const {
+  const auto found =
+      std::ranges::find_if(mounts, [&](const Mount* one) { return one->Holds(path); });
+  return found == mounts.end() ? nullptr : *found;
+}
+
 // --- Waiting and ending --------------------------------------------------------------------------
 
 bool Process::Await(absl::FunctionRef<bool()> holds, bool waits,
@@ -41,7 +60,7 @@ void Process::Stop(End end) {
   std::abort();
 }
 
-void Process::Lacks(std::string_view what) {
+Result Process::Lacks(std::string_view what, int) {
   Fail("the program makes only calls that are simulated: " + std::string(latest_call()) + "() " +
        std::string(what));
 }

@@ -1,6 +1,6 @@
 // Process: what the handlers of calls know of the program that makes the current call. It runs
-// inside the steps of its node, until a call has to wait. linked_process.h runs a program that is
-// linked into the hunt; stampede/binaries runs binaries, with all their processes and threads.
+// inside the steps of its node, until a call has to wait. stampede/posix runs a program that is
+// linked into the hunt; tasks/machine.h runs binaries, with all their processes and threads.
 #ifndef STAMPEDE_KERNEL_PROCESS_H_
 #define STAMPEDE_KERNEL_PROCESS_H_
 
@@ -17,6 +17,7 @@
 #include "stampede/kernel/clocks.h"
 #include "stampede/kernel/command.h"
 #include "stampede/kernel/description.h"
+#include "stampede/kernel/disk/mount.h"
 #include "stampede/kernel/excuses.h"
 
 namespace stampede::kernel {
@@ -25,6 +26,7 @@ namespace stampede::kernel {
 struct System {
   hosted::internal::Host& host;
   Hazards hazards;
+  Traits traits;
   Clocks clocks = {};
   std::optional<LocalTime> ports_taken_until = {};
   std::function<void()> resume = {};  // call it when a sync that the program waits for is done
@@ -46,11 +48,12 @@ class Process {
     std::vector<Descriptor> descriptors;
     int most_descriptors = 0;
     std::uint64_t folder = hosted::internal::kRootFolder;  // the current one
+    std::string mounted_folder;                            // takes its place, if it is not empty
     mode_t mask = 022;
   };
   static constexpr uid_t kUser = 1'000;  // also its group
 
-  explicit Process(System& system) : system_(system) {}
+  explicit Process(System& system);
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
   // REQUIRES: all descriptions are gone.
@@ -92,8 +95,13 @@ class Process {
 
   [[noreturn]] void Die(std::string how) { Stop({std::move(how), false}); }
   [[noreturn]] void Fail(std::string claim) { Stop({std::move(claim), true}); }
-  // The simulated kernel lacks this use of the current call.
-  [[noreturn]] void Lacks(std::string_view what);
+  // The simulated kernel lacks this use of the current call, though every Linux has it. A binary
+  // gets the error; for a linked program it is a finding.
+  virtual Result Lacks(std::string_view what, int error = EINVAL);
+  // Linux may refuse `what` too, or ignore it if the error is 0. A hunt of binaries lists it.
+  virtual Result Refuse(std::string_view /*what*/, int error) { return -error; }
+  // Of the process that makes the call.
+  virtual int own_id() const { return id; }
   // The check of _FORTIFY_SOURCE: fails the run if `size` exceeds the buffer's `room`.
   void CheckBuffer(std::size_t size, std::size_t room);
   // Raises SIGPIPE, and returns the error of the write if the program survives it.
@@ -132,8 +140,13 @@ class Process {
     return nullptr;
   }
 
-  int id = 0;     // of the first process
-  int ports = 0;  // that it was given
+  // The first that holds the path, or null. REQUIRES: the path is absolute and normalized.
+  const Mount* MountOf(const std::string& path) const;
+
+  std::vector<const Mount*> mounts;
+  std::uint64_t inodes = 0;  // that pipes and sockets were given
+  int id = 0;                // of the first process
+  int ports = 0;             // that it was given
   Excuses excuses;
 
  protected:

@@ -39,7 +39,8 @@ struct WireProtocol {
   }
 };
 
-struct AllChecks : harness::Checks<Maelstrom, WireProtocol, Availability> {
+struct AllChecks
+    : binaries::UnlessCallsLack<harness::Checks<Maelstrom, WireProtocol, Availability>> {
   void Count(internal::JudgedSink sink) const {
     // The set shows its invariants only to those who may change them.
     const auto& availability =

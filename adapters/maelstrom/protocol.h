@@ -50,8 +50,8 @@ struct Maelstrom {
   struct Config : Binaries::Config {
     Available availability = Available::kAfterFaults;
     binaries::OfRun<Services> services;
-    STAMPEDE_FIELDS(Config, file_system, programs, availability)
-    STAMPEDE_LEFT_OUT(startup, services)
+    STAMPEDE_FIELDS(Config, file_system, programs, availability, processors)
+    STAMPEDE_LEFT_OUT(keeps_alive_as_linux, renames_fail, startup, services)
   };
   using Durable = Binaries::Durable;
 

@@ -300,6 +300,7 @@ absl::Status Maelstrom::ValidateOperation(const Cluster<Maelstrom>&, const Opera
 void Maelstrom::Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSettings& fixed) {
   if (!fixed.replicas) cluster.replicas = TheOptions().node_count;
   cluster.config.programs = ThePlan().programs;
+  cluster.config.processors = binaries::kUsualProcessors;
 }
 
 void Message::AddTo(Hasher& hasher) const {

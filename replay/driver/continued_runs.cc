@@ -13,6 +13,7 @@
 #include "stampede/scenarios/internal/continuation.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/engine/count_runs.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 namespace {
@@ -94,8 +95,8 @@ class ContinuedRuns final : public SeededRuns {
     const Strategy strategy = StrategyOf(seed);
     auto adversary = std::make_unique<ContinuedAdversary>(
         start_->manual_delivery,
-        words.is_of_binaries() ? std::make_unique<PacedAdversary>(strategy)
-                               : NewAdversary(strategy, words.roles),
+        RunsAreSlow(words) ? std::make_unique<PacedAdversary>(strategy)
+                           : NewAdversary(strategy, words.roles),
         !IsTimeless(strategy));
     SwarmShape shape = protocol().ShapeOf(SpecOf(seed));
     shape.fault_events = ModelOf(seed).SpecOf(seed).settings.fault_events;
@@ -226,8 +227,8 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& 
   std::string possible;
   absl::Status refused;
   for (const auto& [strategy, share] : kContinuingStrategies) {
-    if (protocol.vocabulary().is_of_binaries() ? !PacedAdversary::Supports(strategy)
-                                               : IsTimeless(strategy) && has_lasting)
+    if (RunsAreSlow(protocol.vocabulary()) ? !PacedAdversary::Supports(strategy)
+                                           : IsTimeless(strategy) && has_lasting)
       continue;
     possible += (possible.empty() ? "" : ", ") + std::string(EnumName(strategy));
     RunChoices own = choices;

@@ -9,6 +9,7 @@
 #include "stampede/replay/report/facts.h"
 #include "stampede/replay/report/json_spans.h"
 #include "stampede/replay/report/plain_words.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::report {
 namespace {
@@ -128,7 +129,7 @@ void ReportRecorder::OnStep(const StepView& view) {
     step.summary = any_run_->summaries()[view.node.index()];
   }
   AddOperations(view);
-  if (run_.vocabulary.is_of_binaries()) chooser_.OnStep(view);
+  if (StepsAreOpaque(run_.vocabulary)) chooser_.OnStep(view);
   if (number >= details_from_) AddDetails(view, step);
   run_.steps.push_back(std::move(step));
 }

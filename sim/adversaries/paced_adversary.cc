@@ -5,6 +5,7 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/engine/checked_run.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -26,7 +27,7 @@ void MendLinksOfClients(std::size_t replicas, FaultState& faults) {
 }  // namespace
 
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy, const ProtocolFacts& facts) {
-  if (!facts.vocabulary.is_of_binaries()) return NewAdversary(strategy, facts.vocabulary.roles);
+  if (!RunsAreSlow(facts.vocabulary)) return NewAdversary(strategy, facts.vocabulary.roles);
   return std::make_unique<PacedAdversary>(PacedAdversary::Supports(strategy) ? strategy
                                                                              : Strategy::kSprints);
 }

@@ -84,9 +84,12 @@ void AnyNetwork::TakeOut(std::uint32_t index) {
 
 void AnyNetwork::Lose(std::uint32_t index, Time now, ObserverRef& observer, EventQueue& queue) {
   if (options_.ordered) {
-    const MessageName name = envelopes_[index].name;
+    MessageName name = envelopes_[index].name;
     std::erase(LinkOf(name).in_flight, index);
     TakeOut(index);
+    // A node's own kernel tells it. So the drop of a notice breaks the connection as any drop does,
+    // and a new notice comes.
+    if (IsNotice(name)) name.type = static_cast<std::uint8_t>(notice_type_ + 1);  // any other
     return Break(name, now, observer, queue);
   }
   TakeOut(index);

@@ -11,6 +11,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
 #include "stampede/sim/engine/waits.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 
@@ -244,6 +245,12 @@ void CheckedRun::ViolateNow(std::string_view invariant, std::string summary,
 }
 
 void CheckedRun::Violate(Violation violation) {
+  // The parent of a process expects a step that has ended it to be reported.
+  if (MayLackCalls(world_->nodes().facts().vocabulary) && !IsFatal(violation.invariant) &&
+      checks_->Demands(kExcuseName)) {
+    outcome_.ending = Ending::kBrief;
+    return;
+  }
   if (checks_->IsOfLiveness(violation.invariant)) SayWhatWaits(violation);
   const ClusterLayout& layout = world_->nodes().layout();
   violation.summary = layout.WithNames(violation.summary);

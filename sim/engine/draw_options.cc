@@ -11,6 +11,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/progress.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -195,7 +196,7 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
   if (PacedAdversary::HealsByItself(named) && !settings.strategy.has_value() &&
       !facts.has_harness && !Chance(SubKey(seed, "long run"), kept))
     return Strategy::kSprints;
-  if (!facts.vocabulary.is_of_binaries()) return possible ? named : Strategy::kSprints;
+  if (!RunsAreSlow(facts.vocabulary)) return possible ? named : Strategy::kSprints;
   return PacedAdversary::Supports(named) && !MissingFor(named, FaultsOf(settings)).has_value()
              ? named
              : Strategy::kSprints;
@@ -308,7 +309,7 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   run.sabotage = settings.sabotage;
   run.version = DrawFirstVersion(Draw(key, 16), facts.vocabulary.versions, FaultsOf(settings));
   settings.profile.ApplyTo(run);
-  if (facts.vocabulary.is_of_binaries()) Pace(key, strategy, settings, options.Timeout(), run);
+  if (RunsAreSlow(facts.vocabulary)) Pace(key, strategy, settings, options.Timeout(), run);
   if (run.version + 1 < facts.vocabulary.versions.newest && Chance(Draw(key, 19), kMillion / 4 * 3))
     run.last_version = facts.vocabulary.versions.newest;
   run.workload.values =

@@ -24,20 +24,35 @@ enum class Fate : std::uint8_t {
   kGarbage,
 };
 
+// The first write is there even if it has no bytes, and tells when the file was modified.
+void AddContent(const Content& content, std::uint64_t inode, std::uint64_t time, Journal& journal) {
+  if (!content.extents().contains(0)) journal.Append({.inode = inode, .time = time});
+  std::uint64_t end = 0;
+  for (const auto& [offset, bytes] : content.extents()) {
+    journal.Append({.inode = inode, .offset = offset, .data = Bytes(bytes), .time = time});
+    end = offset + bytes.size();
+  }
+  if (content.size() > end) journal.Append({Does::kResize, inode, content.size()});
+  for (const auto& [offset, to] : content.reserved())
+    journal.Append({.kind = Does::kReserve, .inode = inode, .offset = offset, .end = to});
+}
+
 // Returns a short, fully synced journal that produces the image. Files without a path are dropped.
 Journal JournalOf(const Image& image) {
   Journal journal;
+  std::set<std::uint64_t> added;
   for (const auto& [name, inode] : image.inodes) {
     if (!image.Reaches(name)) continue;
-    const auto mode = image.modes.find(inode);
     journal.Append({.kind = Does::kName,
                     .inode = inode,
                     .path = Bytes(name),
-                    .mode = mode == image.modes.end() ? 0 : mode->second});
-    const Content& content = image.contents.at(inode);
-    journal.Append({.kind = Does::kWrite, .inode = inode, .data = Bytes(content.stored())});
-    if (content.size() > content.stored().size())
-      journal.Append({Does::kResize, inode, content.size()});
+                    .mode = image.modes.contains(inode) ? image.modes.at(inode) : 0});
+    if (!added.insert(inode).second) continue;
+    if (image.targets.contains(inode))
+      journal.Append(
+          {.kind = Does::kTarget, .inode = inode, .data = Bytes(image.targets.at(inode))});
+    AddContent(image.contents.at(inode), inode,
+               image.times.contains(inode) ? image.times.at(inode).modified : 0, journal);
   }
   if (!journal.empty()) journal.Append({Does::kSyncAll});
   return journal;
@@ -206,7 +221,7 @@ class Crasher {
       const bool syncs = Does::kSyncFile <= change.kind && change.kind <= Does::kSyncAll;
       if (row.fate != Fate::kZeros && (!syncs || i < crash_.done)) left.Append(change);
       if (row.fate == Fate::kZeros && row.appends())
-        left.Append({Does::kResize, change.inode, EndOf(change)});
+        left.Append({Does::kResize, change.inode, EndOf(change), {}, {}, Change::kReserves});
     }
     return left;
   }
@@ -297,7 +312,7 @@ class Crasher {
   // Only what the write added to the file can be garbage: the other bytes have their old values.
   void Fill(const Row& row, Content& content) const {
     const Change& write = *row.change;
-    if (content.size() < EndOf(write)) content.Resize(EndOf(write));
+    if (content.size() < EndOf(write)) content.Resize(EndOf(write), /*reserves=*/true);
     if (row.fate != Fate::kGarbage) return;
     for (std::uint64_t at = std::max(row.size, write.offset); at < EndOf(write); ++at)
       content.Write(at, std::string(1, static_cast<char>(Draw(crash_.key, ~at))));
@@ -308,8 +323,10 @@ class Crasher {
   void Damage(Image& image, std::vector<std::string>& lines) const {
     std::vector<std::pair<std::uint64_t, std::uint64_t>> sectors;  // inode and offset
     for (const auto& [name, inode] : image.inodes) {
-      for (std::uint64_t at = 0; at < image.contents[inode].stored().size(); at += kSectorSize)
-        sectors.emplace_back(inode, at);
+      for (const auto& [begin, bytes] : image.contents[inode].extents()) {
+        for (auto at = begin - begin % kSectorSize; at < begin + bytes.size(); at += kSectorSize)
+          sectors.emplace_back(inode, at);
+      }
     }
     if (sectors.empty()) return;
     const std::size_t struck = Below(Draw(crash_.key, 1), sectors.size());
@@ -318,7 +335,7 @@ class Crasher {
     const std::uint64_t size = std::min(kSectorSize, content.size() - at);
     if (crash_.loss == DiskLoss::kRotten || sectors.size() == 1) {
       const std::uint64_t bit = Below(Draw(crash_.key, 2), 8 * size);
-      const auto flipped = static_cast<char>(content.stored()[at + bit / 8] ^ (1 << bit % 8));
+      const auto flipped = static_cast<char>(content.Read(at + bit / 8, 1)[0] ^ (1 << bit % 8));
       content.Write(at + bit / 8, {&flipped, 1});
       lines.push_back("the crash flipped a bit in byte " + std::to_string(at + bit / 8) + " of " +
                       image.Show(inode));

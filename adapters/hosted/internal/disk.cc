@@ -68,8 +68,9 @@ std::string Disk::ToString() const {
   const Image image = ImageOf(journal_);
   for (const auto& [name, inode] : image.inodes) {
     if (IsFolder(inode)) continue;
+    const Content& content = image.contents.at(inode);
     text += (text.empty() ? "" : "; ") + image.PathOf(name) + ": " +
-            Bytes(image.contents.at(inode).stored()).ToString();
+            Bytes(content.Read(0, std::max<std::uint64_t>(content.Used(), 1 << 20))).ToString();
   }
   return text.empty() ? "no files" : text;
 }

@@ -1,6 +1,7 @@
 #include "stampede/hosted/internal/journal.h"
 
 #include <charconv>
+#include <iterator>
 #include <utility>
 
 namespace stampede::hosted::internal {
@@ -10,6 +11,47 @@ using Kind = Change::Kind;
 
 std::string Quoted(std::string path) {
   return Bytes(std::move(path)).ToString();
+}
+
+void RemoveName(Image& image, std::string_view name) {
+  const auto found = image.inodes.find(name);
+  if (found == image.inodes.end()) return;
+  image.names.erase({found->second, found->first});
+  image.inodes.erase(found);
+}
+
+// After a crash the inode may have an older name than `data`. A file without links loses that one.
+void Rename(Image& image, const Change& change) {
+  const std::string_view from = change.data.view();
+  const auto named = image.inodes.find(from);
+  if (named != image.inodes.end() && named->second == change.inode) {
+    RemoveName(image, from);
+  } else if (!from.empty() && change.offset != Change::kOneOfSeveral) {
+    RemoveName(image, image.NameOf(change.inode));
+  }
+  if (const std::string to(change.path.view()); !to.empty()) {
+    RemoveName(image, to);
+    image.inodes[to] = change.inode;
+    image.names.emplace(change.inode, to);
+  }
+  image.contents.try_emplace(change.inode);
+}
+
+// As inode(7) has them.
+void Stamp(Image& image, const Change& change) {
+  const auto stamp = [&](std::uint64_t inode, bool modifies) {
+    Image::Times& times = image.times[inode];
+    times.changed = change.time;
+    if (modifies) times.modified = change.time;
+  };
+  if (change.kind <= Kind::kName || change.kind == Kind::kMode)
+    stamp(change.inode, change.kind < Kind::kName);
+  if (change.kind != Kind::kName) return;
+  if (image.NameOf(change.inode).empty())
+    image.times[change.inode] = {change.time, change.time, change.time};
+  for (const std::string_view name : {change.data.view(), change.path.view()}) {
+    if (!name.empty()) stamp(ParentOf(name), true);
+  }
 }
 
 }  // namespace
@@ -33,55 +75,32 @@ std::string_view FolderOf(std::string_view path) {
   return path.substr(0, slash == std::string_view::npos ? 0 : slash);
 }
 
-std::size_t Content::Read(std::uint64_t offset, std::span<char> bytes) const {
-  if (offset >= size()) return 0;
-  bytes = bytes.first(std::min<std::uint64_t>(bytes.size(), size() - offset));
-  const std::size_t copied =
-      offset < stored_.size() ? stored_.copy(bytes.data(), bytes.size(), offset) : 0;
-  std::ranges::fill(bytes.subspan(copied), 0);
-  return bytes.size();
-}
-std::string Content::Read(std::uint64_t offset, std::uint64_t most) const {
-  std::string bytes(std::min(most, size() - std::min(offset, size())), 0);
-  Read(offset, bytes);
-  return bytes;
-}
-
-void Content::Write(std::uint64_t offset, std::string_view bytes) {
-  if (stored_.size() < offset) stored_.resize(offset);
-  stored_.replace(offset, bytes.size(), bytes);
-}
-
-void Content::Resize(std::uint64_t size) {
-  constexpr std::uint64_t kLeastHole = 1 << 20;
-  const bool has_hole = size > stored_.size() + kLeastHole;
-  end_of_hole_ = has_hole ? size : 0;
-  if (!has_hole) stored_.resize(size);
-}
-
 void Image::Apply(const Change& change) {
-  const std::string_view data = change.data.view();
-  if (change.kind == Kind::kMode || (change.kind == Kind::kName && change.mode != 0))
-    modes[change.inode] = change.mode;
-  if (change.kind == Kind::kWrite) {
-    contents[change.inode].Write(change.offset, data);
-  } else if (change.kind == Kind::kResize) {
-    contents[change.inode].Resize(change.offset);
-  } else if (change.kind == Kind::kName) {
-    // After a crash the inode may have an older name than `data`. A file never has two names.
-    if (!data.empty()) {
-      std::erase_if(inodes, [&](const auto& named) { return named.second == change.inode; });
-    }
-    if (!change.path.view().empty()) inodes[std::string(change.path.view())] = change.inode;
-    contents.try_emplace(change.inode);
+  if (change.mode != 0 && change.kind != Kind::kResize) modes[change.inode] = change.mode;
+  if (change.time != 0) Stamp(*this, change);
+  switch (change.kind) {
+    case Kind::kWrite: return contents[change.inode].Write(change.offset, change.data.view());
+    case Kind::kResize:
+      return contents[change.inode].Resize(change.offset, change.mode == Change::kReserves);
+    case Kind::kReserve: return contents[change.inode].Reserve(change.offset, change.end);
+    case Kind::kName: return Rename(*this, change);
+    case Kind::kTarget:
+      targets[change.inode] = change.data.view();
+      contents.try_emplace(change.inode);
+      return;
+    case Kind::kTimes: times[change.inode] = {change.offset, change.end, change.time}; return;
+    default: return;
   }
 }
 
 std::string_view Image::NameOf(std::uint64_t inode) const {
-  for (const auto& [name, named] : inodes) {
-    if (named == inode) return name;
-  }
-  return {};
+  const auto first = names.lower_bound({inode, ""});
+  return first == names.end() || first->first != inode ? std::string_view() : first->second;
+}
+
+std::size_t Image::CountNames(std::uint64_t inode) const {
+  return static_cast<std::size_t>(
+      std::distance(names.lower_bound({inode, ""}), names.lower_bound({inode + 1, ""})));
 }
 
 // A crash that keeps only one of two renames can leave two folders inside each other.
@@ -122,6 +141,8 @@ std::string Image::Show(const Change& change, std::uint64_t bytes) const {
              " bytes";
     case Kind::kName:
       if (to.empty()) return "removal of " + Quoted(PathOf(from));
+      if (from.empty() && !NameOf(change.inode).empty())
+        return "link of " + Show(change.inode) + " as " + Quoted(PathOf(to));
       if (from.empty()) return "creation of " + Quoted(PathOf(to));
       return "rename of " + Quoted(PathOf(from)) + " to " + Quoted(PathOf(to));
     case Kind::kSyncFile:

@@ -2,17 +2,18 @@
 #ifndef STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 #define STAMPEDE_HOSTED_INTERNAL_JOURNAL_H_
 
-#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <span>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "stampede/core/fields.h"
 #include "stampede/core/log/shared_log.h"
 #include "stampede/hosted/bytes.h"
+#include "stampede/hosted/internal/content.h"
 
 namespace stampede::hosted::internal {
 
@@ -32,15 +33,24 @@ struct Change {
     kGiven,       // all that precedes was on the disk before the run
     kMode,        // gives the inode its `mode`, durably
     kReplaced,    // a file that was cut to nothing and written anew is closed
+    kTarget,      // makes the new inode a symbolic link to `data`; it comes with its name
+    kTimes,       // sets the times of access and modification to `offset` and `end`, durably
+    kReserve,     // reserves room for the bytes from `offset` to `end`, durably
   };
+  static constexpr std::uint32_t kReserves = 1;  // as the `mode` of a kResize
+  static constexpr std::uint64_t kOneOfSeveral =
+      1;  // as the `offset` of a kName: the inode has links
+
   Kind kind = Kind::kWrite;
   std::uint64_t inode = 0;
   std::uint64_t offset = 0;
   Bytes data = {};
   Bytes path = {};
   std::uint32_t mode = 0;  // as in stat(2), also of a new inode; 0: the usual one
+  std::uint64_t end = 0;
+  std::uint64_t time = 0;  // in nanoseconds since 1970; 0: it changes no time of a file
   STAMPEDE_FIELDS(Change, kind, inode, offset, data, path)
-  STAMPEDE_LEFT_OUT(mode)
+  STAMPEDE_LEFT_OUT(mode, end, time)
 };
 // Copying takes constant time, so every step can hand the journal to the World.
 using Journal = SharedLog<Change>;
@@ -59,32 +69,27 @@ std::uint64_t ParentOf(std::string_view name);
 // Returns "a/b" for "a/b/c", and "" for "c".
 std::string_view FolderOf(std::string_view path);
 
-// The bytes of a file. Servers reserve large files, so a long hole at the end takes no memory.
-class Content {
- public:
-  std::uint64_t size() const { return std::max<std::uint64_t>(stored_.size(), end_of_hole_); }
-  // What precedes the hole.
-  const std::string& stored() const { return stored_; }
-  std::string Read(std::uint64_t offset, std::uint64_t most) const;
-  // Returns the number of bytes that there were.
-  std::size_t Read(std::uint64_t offset, std::span<char> bytes) const;
-  void Write(std::uint64_t offset, std::string_view bytes);
-  void Resize(std::uint64_t size);
-
- private:
-  std::string stored_;
-  std::uint64_t end_of_hole_ = 0;
-};
-
 // The files that result from applying changes.
 struct Image {
+  // As Change::time. An access changes none, as under the option noatime of mount(8).
+  struct Times {
+    static constexpr std::uint64_t kBeforeTheRun = 1'699'900'000'000'000'000;
+    std::uint64_t accessed = kBeforeTheRun;
+    std::uint64_t modified = kBeforeTheRun;
+    std::uint64_t changed = kBeforeTheRun;
+  };
+
   std::map<std::string, std::uint64_t, std::less<>> inodes;  // by name
   std::map<std::uint64_t, Content> contents;                 // by inode
   std::map<std::uint64_t, std::uint32_t> modes;              // by inode; see Change::mode
+  std::map<std::uint64_t, std::string> targets;              // of symbolic links, by inode
+  std::map<std::uint64_t, Times> times;                      // by inode
+  std::set<std::pair<std::uint64_t, std::string>> names;     // `inodes`, the other way round
 
   void Apply(const Change& change);
-  // The name of the inode; empty if it has none. Linear in the number of files.
+  // The first name of the inode; empty if it has none.
   std::string_view NameOf(std::uint64_t inode) const;
+  std::size_t CountNames(std::uint64_t inode) const;
   // The whole path of a name. It begins with "?" if no path leads there.
   std::string PathOf(std::string_view name) const;
   // Whether a path leads to the name.

@@ -144,15 +144,17 @@ void Transport::Shutdown(Id id, bool both_directions) {
   Settle(*connection);
 }
 
-void Transport::KeepAlive(Id id, bool on) {
-  if (Connection* const connection = Owned(id)) connection->keeps_alive = on;
+void Transport::SetPatience(Id id, const Patience& patience) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr || std::exchange(connection->patience, patience) == patience) return;
+  if (!AwaitsAnswer(*connection)) connection->resend_at.reset();
 }
 
 void Transport::Close(Id id, bool resets) {
   Connection* const connection = Owned(id);
   if (connection == nullptr) return;
   connection->closed = connection->refuses = true;
-  connection->blocked = connection->keeps_alive = false;
+  connection->blocked = connection->patience.keeps_alive = false;
   if (connection->state == StreamState::kOpen && (resets || !connection->inbox.empty())) {
     FlushOne(*connection);
     Send(SegmentKind::kReset, *connection);
@@ -199,7 +201,25 @@ Duration Transport::PatienceWith(const Connection& connection) const {
   constexpr int kMostDoublings = 3;
   const int doublings =
       timeouts == timeouts_.end() ? 0 : std::min(timeouts->second, kMostDoublings);
-  return kFirstResend * (pace_ << (connection.tries + doublings));
+  return kFirstResend * (pace_ << (std::min(connection.tries, kMostTries) + doublings));
+}
+
+// Probes count from 0.
+Duration Transport::UntilProbe(const Connection& connection, int probe) const {
+  const Duration set = probe == 0 ? connection.patience.idle : connection.patience.interval;
+  return set != Duration() ? set : probe == 0 ? kKeepAlive * pace_ : PatienceWith(connection);
+}
+
+// The user timeout overrides the counts of tries and of probes: tcp(7).
+bool Transport::GivesUp(const Connection& connection, LocalTime now) const {
+  const Patience& patience = connection.patience;
+  const bool probes = !AwaitsAnswer(connection);
+  if (patience.user_timeout == Duration())
+    return connection.tries >= (probes && patience.probes != 0 ? patience.probes + 1 : kMostTries);
+  if (!probes) return now - connection.waits_since.value_or(now) >= patience.user_timeout;
+  return connection.tries > 1 &&
+         UntilProbe(connection, 0) + UntilProbe(connection, 1) * (connection.tries - 1) >=
+             patience.user_timeout;
 }
 
 void Transport::FlushOne(Connection& connection) {
@@ -215,11 +235,13 @@ void Transport::FlushOne(Connection& connection) {
     Send(SegmentKind::kAck, connection);
   }
   if (AwaitsAnswer(connection)) {
-    const LocalTime at = now_ + PatienceWith(connection);
+    LocalTime at = now_ + PatienceWith(connection);
+    connection.waits_since = connection.waits_since.value_or(now_);
+    if (const Duration most = connection.patience.user_timeout; most != Duration())
+      at = std::min(at, *connection.waits_since + most);
     connection.resend_at = std::min(connection.resend_at.value_or(at), at);
-  } else if (connection.keeps_alive && !connection.resend_at.has_value()) {
-    connection.resend_at =
-        now_ + (connection.tries == 0 ? kKeepAlive * pace_ : PatienceWith(connection));
+  } else if (connection.patience.keeps_alive && !connection.resend_at.has_value()) {
+    connection.resend_at = now_ + UntilProbe(connection, connection.tries);
   }
 }
 
@@ -275,7 +297,8 @@ void Transport::Expire() {
     connection.sends_now |= connection.ack_at.has_value() && *connection.ack_at <= due;
     if (!connection.resend_at.has_value() || due < *connection.resend_at) continue;
     connection.resend_at.reset();
-    if (++connection.tries >= kMostTries) {
+    ++connection.tries;
+    if (GivesUp(connection, due)) {
       ++timeouts_[connection.peer];
       Fail(id, connection, StreamState::kTimedOut);
       continue;
@@ -365,7 +388,7 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
     connection.state = StreamState::kOpen;
     connection.head.callee_boot = segment.callee_boot;
     connection.sends_now = true;
-    connection.resend_at.reset();
+    connection.resend_at = connection.waits_since = std::nullopt;
     connection.tries = 0;
     ++connection.departures;
     return Note(id);
@@ -397,7 +420,7 @@ void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
   const bool is_idle = connection.unacked.empty() && connection.shut == connection.end_acked;
   if (acked > connection.acked || (ends && !connection.end_acked) || is_idle) {
     connection.tries = 0;
-    connection.resend_at.reset();
+    connection.resend_at = connection.waits_since = std::nullopt;
   }
   connection.confirmed = true;
   connection.end_acked |= ends;

@@ -39,6 +39,17 @@ class Transport {
     friend auto operator<=>(const Place&, const Place&) = default;
   };
 
+  // The options of tcp(7) that say when a silent peer is given up. Each zero stands for our own
+  // value, which is much sooner than that of Linux.
+  struct Patience {
+    bool keeps_alive = false;
+    Duration idle = {};
+    Duration interval = {};
+    int probes = 0;
+    Duration user_timeout = {};
+    friend bool operator==(const Patience&, const Patience&) = default;
+  };
+
   struct Connection {
     NodeId peer;
     Address caller_address = kAnyAddress;  // known only if the node has called itself
@@ -47,7 +58,7 @@ class Transport {
     StreamState state = StreamState::kConnecting;
     bool closed = false;   // by its owner. It lasts until both directions have ended
     bool refuses = false;  // more bytes, as Linux does once both directions are shut down
-    bool keeps_alive = false;
+    Patience patience;
 
     std::string unacked;  // from `acked` on
     std::uint64_t acked = 0;
@@ -69,6 +80,7 @@ class Transport {
     bool sends_now = false;
     std::optional<LocalTime> ack_at;
     std::optional<LocalTime> resend_at;
+    std::optional<LocalTime> waits_since;  // for an answer
     int tries = 0;
 
     // They grow with each edge that epoll(7) would report.
@@ -121,7 +133,7 @@ class Transport {
   bool AwaitRoom(Id id);
   void Consume(Id id, std::size_t size);
   void Shutdown(Id id, bool both_directions = false);
-  void KeepAlive(Id id, bool on);
+  void SetPatience(Id id, const Patience& patience);
   // Resets the connection if it has bytes to read, as Linux does, or if `resets`.
   void Close(Id id, bool resets = false);
   void SendDatagram(NodeId to, std::uint16_t port, std::uint16_t own_port, std::string_view bytes);
@@ -158,6 +170,8 @@ class Transport {
   Listener* ListenerFor(NodeId from, const Segment& segment);
   std::size_t RoomOf(const Connection& connection) const;
   Duration PatienceWith(const Connection& connection) const;
+  Duration UntilProbe(const Connection& connection, int probe) const;
+  bool GivesUp(const Connection& connection, LocalTime now) const;
   void Note(Id id);
   void Fail(Id id, Connection& connection, StreamState how);
   void Answer(NodeId to, SegmentKind kind, Segment segment);

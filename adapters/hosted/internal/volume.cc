@@ -1,6 +1,7 @@
 #include "stampede/hosted/internal/volume.h"
 
 #include <iterator>
+#include <sys/stat.h>
 
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/host.h"
@@ -12,7 +13,8 @@ void Volume::Mount(const Journal& journal) {
   image_ = ImageOf(journal);
 }
 
-void Volume::Do(const Change& change) {
+void Volume::Do(Change change) {
+  change.time = time_;
   if (journal_.empty() && env_.barrier_ > env_.synced_) journal_.Append({Change::Kind::kBlock});
   journal_.Append(change);
   image_.Apply(change);
@@ -54,12 +56,24 @@ void Volume::Write(std::uint64_t inode, std::uint64_t offset, std::string_view b
   env_.AfterChangeOfFile();
 }
 
-void Volume::Resize(std::uint64_t inode, std::uint64_t size) {
-  DoAlone({Change::Kind::kResize, inode, size});
+// The target lies in the inode, so no crash leaves a link without it.
+void Volume::CreateSymbolicLink(std::string_view name, std::string_view target) {
+  const Change change = NewName(name, /*is_folder=*/false);
+  Do({Change::Kind::kTarget, change.inode, 0, Bytes(std::string(target)), {}, S_IFLNK | 0777});
+  DoAlone(change);
+}
+
+void Volume::Link(std::uint64_t inode, std::string_view name) {
+  DoAlone({.kind = Change::Kind::kName, .inode = inode, .path = Bytes(std::string(name))});
+}
+
+void Volume::Resize(std::uint64_t inode, std::uint64_t size, bool reserves) {
+  DoAlone({Change::Kind::kResize, inode, size, {}, {}, reserves ? Change::kReserves : 0});
 }
 
 void Volume::Rename(std::uint64_t inode, std::string_view from, std::string_view to) {
-  DoAlone({Change::Kind::kName, inode, 0, Bytes(std::string(from)), Bytes(std::string(to))});
+  DoAlone({Change::Kind::kName, inode, image_.CountNames(inode) > 1 ? Change::kOneOfSeveral : 0,
+           Bytes(std::string(from)), Bytes(std::string(to))});
 }
 
 std::uint64_t Volume::GiveName(std::string_view name, bool is_folder) {

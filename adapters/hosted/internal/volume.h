@@ -32,12 +32,18 @@ class Volume {
   const Image& image() const { return image_; }
   const FileFaults& faults() const { return faults_; }
   void SetFaults(const FileFaults& faults) { faults_ = faults; }
+  // The Change::time of what follows.
+  std::uint64_t time() const { return time_; }
+  void SetTime(std::uint64_t time) { time_ = time; }
 
   // Returns the new inode. REQUIRES: no inode has this name.
   std::uint64_t Create(std::string_view name, bool is_folder = false, std::uint32_t mode = 0);
+  // The same holds for the names of these two.
+  void CreateSymbolicLink(std::string_view name, std::string_view target);
+  void Link(std::uint64_t inode, std::string_view name);
   void Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes);
-  void Resize(std::uint64_t inode, std::uint64_t size);
-  // For a change of the kind kMode or kReplaced, and for the kWrite of a mapped file.
+  void Resize(std::uint64_t inode, std::uint64_t size, bool reserves = true);
+  // For a change that no crash can fall before, and for the kWrite of a mapped file.
   void Note(const Change& change) { Do(change); }
   // Removes the name if `to` is empty.
   void Rename(std::uint64_t inode, std::string_view from, std::string_view to);
@@ -58,7 +64,7 @@ class Volume {
 
  private:
   Change NewName(std::string_view name, bool is_folder) const;
-  void Do(const Change& change);
+  void Do(Change change);
   void DoAlone(const Change& change);
   void Sync(const Change& change, Done done);
 
@@ -66,6 +72,7 @@ class Volume {
   Journal journal_;
   Image image_;  // the result of applying the whole journal
   FileFaults faults_;
+  std::uint64_t time_ = 0;
   std::deque<std::pair<std::uint64_t, std::string>> syncing_;  // for the story, by number
 };
 

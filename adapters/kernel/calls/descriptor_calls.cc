@@ -8,7 +8,6 @@
 
 #include "stampede/kernel/calls/buffers.h"
 #include "stampede/kernel/calls/call_table.h"
-#include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"
 
@@ -29,17 +28,17 @@ Result Write(Process& process, int number, const char* bytes, std::size_t size) 
 
 Result ReadAt(Process& process, int number, char* bytes, std::size_t size, std::int64_t offset) {
   if (offset < 0) return -EINVAL;
-  auto* const file = process.Find<OpenFile>(number);
-  if (file == nullptr) return process.IsOpen(number) ? -ESPIPE : -EBADF;
-  return file->may_read() ? file->ReadAt(offset, {bytes, size}) : -EBADF;
+  Description* const file = process.Find(number);
+  if (file == nullptr) return -EBADF;
+  return file->may_read() || file->can_be_polled() ? file->ReadAt(offset, {bytes, size}) : -EBADF;
 }
 Result WriteAt(Process& process, int number, const char* bytes, std::size_t size,
                std::int64_t offset) {
   if (offset < 0) return -EINVAL;
-  auto* const file = process.Find<OpenFile>(number);
-  if (file == nullptr) return process.IsOpen(number) ? -ESPIPE : -EBADF;
+  Description* const file = process.Find(number);
+  if (file == nullptr) return -EBADF;
   if (bytes == nullptr && size > 0) return -EFAULT;
-  return file->may_write() ? file->WriteAt(offset, {bytes, size}) : -EBADF;
+  return file->may_write() || file->can_be_polled() ? file->WriteAt(offset, {bytes, size}) : -EBADF;
 }
 
 Result ReadChecked(Process& process, int number, char* bytes, std::size_t size, std::size_t room) {
@@ -81,20 +80,22 @@ Result WritePartsAt(Process& process, int number, const iovec* parts, int count,
 }
 
 Result Seek(Process& process, int number, std::int64_t offset, int whence) {
-  if (auto* const file = process.Find<OpenFile>(number)) return file->Seek(offset, whence);
-  return process.IsOpen(number) ? -ESPIPE : -EBADF;
+  return process.IsOpen(number) ? process.Find(number)->Seek(offset, whence) : -EBADF;
 }
 
+// It may send less than it was asked to: sendfile(2).
 Result SendFile(Process& process, int to, int from, std::int64_t* offset, std::size_t size) {
-  auto* const file = process.Find<OpenFile>(from);
-  if (file == nullptr) return process.IsOpen(from) ? -EINVAL : -EBADF;
-  const std::int64_t at = offset != nullptr ? *offset : file->Seek(0, SEEK_CUR);
-  process.gathered().resize(std::min(size, static_cast<std::size_t>(file->size())));
+  constexpr std::size_t kMost = 1 << 20;
+  if (!process.IsOpen(from) || !process.IsOpen(to)) return -EBADF;
+  if (process.Find(from)->can_be_polled() || (process.Find(to)->flags & O_APPEND) != 0)
+    return -EINVAL;
+  const std::int64_t at = offset != nullptr ? *offset : Seek(process, from, 0, SEEK_CUR);
+  process.gathered().resize(std::min(size, kMost));
   Result moved = ReadAt(process, from, process.gathered().data(), process.gathered().size(), at);
   if (moved > 0)
     moved = Write(process, to, process.gathered().data(), static_cast<std::size_t>(moved));
   if (moved > 0 && offset != nullptr) *offset += moved;
-  if (moved > 0 && offset == nullptr) file->Seek(moved, SEEK_CUR);
+  if (moved > 0 && offset == nullptr) Seek(process, from, moved, SEEK_CUR);
   return moved;
 }
 
@@ -160,10 +161,16 @@ Result Control(Process& process, int number, int command, std::int64_t argument)
     case F_SETLKW:
     case F_OFD_SETLK:
     case F_OFD_SETLKW:
+    case F_GETOWN:
     case F_SETOWN: return 0;
+    case F_SETLEASE:
+    case F_NOTIFY:
+    case F_ADD_SEALS:
+    case F_GET_SEALS:
+    case F_SET_RW_HINT: return process.Refuse("fcntl " + std::to_string(command), EINVAL);
     case F_GETPIPE_SZ:
     case F_SETPIPE_SZ: return Pipe::kCapacity;
-    default: process.Lacks("with the command " + std::to_string(command));
+    default: return process.Lacks("with the command " + std::to_string(command));
   }
 }
 
@@ -184,7 +191,7 @@ Result ControlDevice(Process& process, int number, unsigned request, int* argume
     case TCGETS:
     case TIOCGPGRP:
     case TIOCGWINSZ: return -ENOTTY;
-    default: process.Lacks("with the request " + std::to_string(request));
+    default: return process.Lacks("with the request " + std::to_string(request));
   }
 }
 Result IsTerminal(Process& process, int number) {
@@ -195,26 +202,27 @@ Result IsTerminal(Process& process, int number) {
 
 void AddDescriptorCalls(CallTable& table) {
   using enum Call;
-  table.Add<Read>(k_read);
+  table.Add<Read>(k_read).Is(STAMPEDE_CALL(read), {kAny, kBytesOut});
   table.Add<ReadChecked>(k___read_chk);
-  table.Add<Write>(k_write);
-  table.Add<ReadAt>(k_pread, k_pread64);
+  table.Add<Write>(k_write).Is(STAMPEDE_CALL(write), {kAny, kBytesIn});
+  table.Add<ReadAt>(k_pread, k_pread64).Is(STAMPEDE_CALL(pread64), {kAny, kBytesOut});
   table.Add<ReadAtChecked>(k___pread_chk, k___pread64_chk);
-  table.Add<WriteAt>(k_pwrite, k_pwrite64);
-  table.Add<ReadParts>(k_readv);
-  table.Add<WriteParts>(k_writev);
-  table.Add<ReadPartsAt>(k_preadv, k_preadv64);
-  table.Add<WritePartsAt>(k_pwritev, k_pwritev64);
-  table.Add<Seek>(k_lseek, k_lseek64);
-  table.Add<SendFile>(k_sendfile, k_sendfile64);
-  table.Add<Close>(k_close);
-  table.Add<CloseRange>(k_close_range);
+  table.Add<WriteAt>(k_pwrite, k_pwrite64).Is(STAMPEDE_CALL(pwrite64), {kAny, kBytesIn});
+  table.Add<ReadParts>(k_readv).Is(STAMPEDE_CALL(readv), {kAny, kPartsOut});
+  table.Add<WriteParts>(k_writev).Is(STAMPEDE_CALL(writev), {kAny, kPartsIn});
+  table.Add<ReadPartsAt>(k_preadv, k_preadv64).Is(STAMPEDE_CALL(preadv), {kAny, kPartsOut});
+  table.Add<WritePartsAt>(k_pwritev, k_pwritev64).Is(STAMPEDE_CALL(pwritev), {kAny, kPartsIn});
+  table.Add<Seek>(k_lseek, k_lseek64).Is(STAMPEDE_CALL(lseek));
+  table.Add<SendFile>(k_sendfile, k_sendfile64)
+      .Is(STAMPEDE_CALL(sendfile), {kAny, kAny, kOutOrNull<std::int64_t>});
+  table.Add<Close>(k_close).Is(STAMPEDE_CALL(close));
+  table.Add<CloseRange>(k_close_range).Is(STAMPEDE_CALL(close_range));
   table.Add<CloseFrom>(k_closefrom);
-  table.Add<Duplicate>(k_dup);
-  table.Add<DuplicateTo>(k_dup2);
-  table.Add<DuplicateWith>(k_dup3);
-  table.Add<Control>(k_fcntl, k_fcntl64);
-  table.Add<ControlDevice>(k_ioctl);
+  table.Add<Duplicate>(k_dup).Is(STAMPEDE_CALL(dup));
+  table.Add<DuplicateTo>(k_dup2).Is(STAMPEDE_OLD_CALL(dup2));
+  table.Add<DuplicateWith>(k_dup3).Is(STAMPEDE_CALL(dup3));
+  table.Add<Control>(k_fcntl, k_fcntl64).Is(STAMPEDE_CALL(fcntl));
+  table.Add<ControlDevice>(k_ioctl).Is(STAMPEDE_CALL(ioctl));
   table.Add<IsTerminal, Fails::kWithNull>(k_isatty);
 }
 

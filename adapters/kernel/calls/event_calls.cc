@@ -19,8 +19,8 @@ Result OpenPipeWith(Process& process, int* numbers, int flags) {
   if ((flags & ~(O_CLOEXEC | O_NONBLOCK)) != 0) return -EINVAL;
   const auto pipe = std::make_shared<Pipe>();
   const int kept = flags & O_NONBLOCK;
-  return OpenBoth(process, std::make_shared<PipeEnd>(process, kept | O_RDONLY, pipe, nullptr),
-                  std::make_shared<PipeEnd>(process, kept | O_WRONLY, nullptr, pipe),
+  return OpenBoth(process, std::make_shared<PipeEnd>(process, kept | O_RDONLY, pipe),
+                  std::make_shared<PipeEnd>(process, kept | O_WRONLY, pipe),
                   (flags & O_CLOEXEC) != 0, numbers);
 }
 Result OpenPipe(Process& process, int* numbers) {
@@ -167,14 +167,16 @@ Result OpenSignals(Process& process, int number, const void*, int flags) {
 
 void AddEventCalls(CallTable& table) {
   using enum Call;
-  table.Add<OpenPipe>(k_pipe);
-  table.Add<OpenPipeWith>(k_pipe2);
-  table.Add<OpenCounter>(k_eventfd);
+  table.Add<OpenPipe>(k_pipe).Is(STAMPEDE_OLD_CALL(pipe), {kOut<int[2]>});
+  table.Add<OpenPipeWith>(k_pipe2).Is(STAMPEDE_CALL(pipe2), {kOut<int[2]>});
+  table.Add<OpenCounter>(k_eventfd).Is(STAMPEDE_CALL(eventfd2));
   table.Add<ReadCounter>(k_eventfd_read);
   table.Add<WriteCounter>(k_eventfd_write);
-  table.Add<OpenTicker>(k_timerfd_create);
-  table.Add<GetTicker>(k_timerfd_gettime);
-  table.Add<SetTicker>(k_timerfd_settime);
+  table.Add<OpenTicker>(k_timerfd_create).Is(STAMPEDE_CALL(timerfd_create));
+  table.Add<GetTicker>(k_timerfd_gettime)
+      .Is(STAMPEDE_CALL(timerfd_gettime), {kAny, kOut<itimerspec>});
+  table.Add<SetTicker>(k_timerfd_settime)
+      .Is(STAMPEDE_CALL(timerfd_settime), {kAny, kAny, kIn<itimerspec>, kOutOrNull<itimerspec>});
   table.Add<OpenSignals>(k_signalfd);
 }
 

@@ -1,15 +1,19 @@
-// The calls about files and folders.
+// The calls that look at files, and change what they hold. name_calls.cc has those about names.
 #include <algorithm>
 #include <climits>
 #include <cstdio>
 #include <cstring>
+#include <dirent.h>
 #include <linux/magic.h>
+#include <map>
 #include <string_view>
 #include <sys/file.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+#include <utime.h>
 
+#include "stampede/core/keyed_random.h"
 #include "stampede/kernel/calls/call_table.h"
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/disk/paths.h"
@@ -18,164 +22,116 @@
 namespace stampede::kernel {
 namespace {
 
-// --- Names ---------------------------------------------------------------------------------------
-
-Result OpenPath(Process& process, const char* path, int flags, mode_t mode) {
-  return OpenAt(process, AT_FDCWD, path, flags, mode);
-}
-Result Creat(Process& process, const char* path, mode_t mode) {
-  return OpenPath(process, path, O_CREAT | O_WRONLY | O_TRUNC, mode);
-}
-
-Result MakeFolderAt(Process& process, int folder, const char* path, mode_t mode) {
-  const Place place = Resolve(process, folder, path);
-  if (place.error != 0) return place.error;
-  if (place.inode != 0) return -EEXIST;
-  if (const Result full = CheckRoomForName(process, "creation in a folder", place.name))
-    return full;
-  process.volume().Create(place.name, /*is_folder=*/true,
-                          S_IFDIR | (mode & 01777 & ~process.own().mask));
-  return 0;
-}
-Result MakeFolder(Process& process, const char* path, mode_t mode) {
-  return MakeFolderAt(process, AT_FDCWD, path, mode);
-}
-
-Result UnlinkAt(Process& process, int folder, const char* path, int flags) {
-  const Place place = Resolve(process, folder, path);
-  if (const Result missing = place.Missing(); missing != 0) return missing;
-  if ((flags & AT_REMOVEDIR) == 0) {
-    if (place.is_folder()) return -EISDIR;
-  } else if (!place.is_folder()) {
-    return -ENOTDIR;
-  } else if (place.name.empty()) {
-    return std::string_view(path).ends_with("..") ? -ENOTEMPTY : -EINVAL;
-  } else if (!List(process.volume().image(), place.inode).empty()) {
-    return -ENOTEMPTY;
-  }
-  process.volume().Rename(place.inode, place.name, "");
-  return 0;
-}
-Result Unlink(Process& process, const char* path) {
-  return UnlinkAt(process, AT_FDCWD, path, 0);
-}
-Result RemoveFolder(Process& process, const char* path) {
-  return UnlinkAt(process, AT_FDCWD, path, AT_REMOVEDIR);
-}
-Result Remove(Process& process, const char* path) {
-  const Result result = Unlink(process, path);
-  return result == -EISDIR ? RemoveFolder(process, path) : result;
-}
-
-// Whether the name is somewhere below this inode.
-bool IsBelow(const hosted::internal::Image& image, std::string_view name, std::uint64_t inode) {
-  for (; !name.empty(); name = image.NameOf(hosted::internal::ParentOf(name))) {
-    if (hosted::internal::ParentOf(name) == inode) return true;
-  }
-  return false;
-}
-
-Result RenameAtWith(Process& process, int from_folder, const char* from_path, int to_folder,
-                    const char* to_path, unsigned flags) {
-  if ((flags & ~unsigned{RENAME_NOREPLACE}) != 0)
-    process.Lacks("with RENAME_EXCHANGE or RENAME_WHITEOUT");
-  const hosted::internal::Image& image = process.volume().image();
-  const Place from = Resolve(process, from_folder, from_path);
-  const Place to = Resolve(process, to_folder, to_path);
-  if (from.error != 0 || to.error != 0) return from.error != 0 ? from.error : to.error;
-  if (from.name.empty() || to.name.empty()) return -EBUSY;
-  if (from.inode == 0) return -ENOENT;
-  if (flags != 0 && to.inode != 0) return -EEXIST;
-  if (!from.is_folder() && (from.wants_folder || to.wants_folder)) return -ENOTDIR;
-  if (IsBelow(image, to.name, from.inode)) return -EINVAL;
-  if (IsBelow(image, from.name, to.inode)) return -ENOTEMPTY;
-  if (from.inode == to.inode) return 0;
-  if (to.inode != 0 && from.is_folder() != to.is_folder())
-    return to.is_folder() ? -EISDIR : -ENOTDIR;
-  if (to.is_folder() && !List(image, to.inode).empty()) return -ENOTEMPTY;
-  if (const Result full =
-          to.inode != 0 ? 0 : CheckRoomForName(process, "rename into a folder", to.name))
-    return full;
-  process.volume().Rename(from.inode, from.name, to.name);
-  return 0;
-}
-Result RenameAt(Process& process, int from_folder, const char* from, int to_folder,
-                const char* to) {
-  return RenameAtWith(process, from_folder, from, to_folder, to, 0);
-}
-Result Rename(Process& process, const char* from, const char* to) {
-  return RenameAt(process, AT_FDCWD, from, AT_FDCWD, to);
-}
-
-// Replaces the six letters X that precede the last `suffix` letters of a template.
-bool NameTemporary(Process& process, char* path, int suffix = 0) {
-  const std::size_t size = std::strlen(path) - static_cast<std::size_t>(suffix);
-  if (suffix < 0 || size > std::strlen(path) ||
-      !std::string_view(path, size).ends_with(std::string(6, 'X')))
-    return false;
-  for (std::size_t i = size - 6; i < size; ++i)
-    path[i] = static_cast<char>(process.env().Random('a', 'z'));
-  return true;
-}
-Result MakeSuffixedWith(Process& process, char* path, int suffix, int flags) {
-  return NameTemporary(process, path, suffix)
-             ? OpenPath(process, path, flags | O_RDWR | O_CREAT | O_EXCL, 0600)
-             : -EINVAL;
-}
-Result MakeSuffixed(Process& process, char* path, int suffix) {
-  return MakeSuffixedWith(process, path, suffix, 0);
-}
-Result MakeTemporaryWith(Process& process, char* path, int flags) {
-  return MakeSuffixedWith(process, path, 0, flags);
-}
-Result MakeTemporary(Process& process, char* path) {
-  return MakeTemporaryWith(process, path, 0);
-}
-Result MakeTemporaryFolder(Process& process, char* path) {
-  const Result made = NameTemporary(process, path) ? MakeFolder(process, path, 0700) : -EINVAL;
-  return made != 0 ? made : AsResult(path);
-}
-
 // --- Looking -------------------------------------------------------------------------------------
 
-// All files belong to the program's user, who may do all with them. They have no times.
-Result ExistsAt(Process& process, int folder, const char* path) {
-  return IsDevice(path) ? 0 : Resolve(process, folder, path).Missing();
+// The file of a call that takes AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH. Without a path it is the
+// descriptor's; there is no inode if that is no file of the disk.
+Place PlaceAt(Process& process, int folder, const char* path, int flags) {
+  if (path != nullptr && (*path != 0 || (flags & AT_EMPTY_PATH) == 0))
+    return Resolve(process, folder, path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+  if (folder == AT_FDCWD) return Resolve(process, folder, path == nullptr ? path : ".");
+  const auto* const file = process.Find<OpenFile>(folder);
+  return {process.IsOpen(folder) ? 0 : -EBADF, {}, file == nullptr ? 0 : file->inode()};
+}
+
+// All files of the disk belong to the program's user, who may read and write them.
+Result AccessAt(Process& process, int folder, const char* path, int how) {
+  const Place place = Resolve(process, folder, path);
+  struct stat status = {};
+  if (const Result missing = StatOf(process, place, status)) return missing;
+  if ((how & W_OK) != 0 && place.mount != nullptr &&
+      (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)))
+    return -EROFS;
+  return (how & X_OK) != 0 && place.mount != nullptr && (status.st_mode & 0111) == 0 ? -EACCES : 0;
+}
+Result Access(Process& process, const char* path, int how) {
+  return AccessAt(process, AT_FDCWD, path, how);
 }
 Result Exists(Process& process, const char* path) {
-  return ExistsAt(process, AT_FDCWD, path);
-}
-Result ReadLink(Process& process, const char* path) {
-  const Result missing = Exists(process, path);
-  return missing != 0 ? missing : -EINVAL;
+  return Access(process, path, F_OK);
 }
 Result IsOpen(Process& process, int number) {
   return process.IsOpen(number) ? 0 : -EBADF;
 }
-
-Result TouchAt(Process& process, int folder, const char* path) {
-  return path == nullptr ? IsOpen(process, folder) : ExistsAt(process, folder, path);
+Result SetOwnerAt(Process& process, int folder, const char* path, uid_t, gid_t, int flags) {
+  return *path == 0 ? IsOpen(process, folder) : PlaceAt(process, folder, path, flags).Missing();
+}
+Result SetOwnerOfLink(Process& process, const char* path) {
+  return Resolve(process, AT_FDCWD, path, /*follows=*/false).Missing();
 }
 
-Result SetMode(Process& process, std::uint64_t inode, mode_t mode) {
-  struct stat status = {};
-  OpenFile::StatInode(process, inode, status);
-  mode = (status.st_mode & S_IFMT) | (mode & 07777);
-  if (mode != status.st_mode)
-    process.volume().Note(
-        {.kind = hosted::internal::Change::Kind::kMode, .inode = inode, .mode = mode});
+Result ReadLinkAt(Process& process, int folder, const char* path, char* bytes, std::size_t room) {
+  const Place place = PlaceAt(process, folder, path, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH);
+  const auto& targets = process.volume().image().targets;
+  std::string target = targets.contains(place.inode) ? targets.at(place.inode) : "";
+  if (const Result error =
+          place.mount != nullptr ? place.mount->ReadLink(place.path, target) : place.Missing())
+    return error;
+  return target.empty() || room == 0 ? -EINVAL : static_cast<Result>(target.copy(bytes, room));
+}
+Result ReadLink(Process& process, const char* path, char* bytes, std::size_t room) {
+  return *path == 0 ? -ENOENT : ReadLinkAt(process, AT_FDCWD, path, bytes, room);
+}
+
+Result SetTimesAt(Process& process, int folder, const char* path, const timespec* given,
+                  int flags) {
+  const Place place = PlaceAt(process, folder, path, flags);
+  if (path == nullptr && place.inode == 0) return place.error;
+  if (const Result error = place.Unchangeable()) return error;
+  struct stat old = {};
+  StatOf(process, place, old);
+  std::uint64_t times[2] = {};
+  for (int i = 0; i < 2; ++i) {
+    timespec time = given != nullptr ? given[i] : timespec{0, UTIME_NOW};
+    if (time.tv_nsec == UTIME_OMIT) time = i == 0 ? old.st_atim : old.st_mtim;
+    if (time.tv_nsec != UTIME_NOW && !IsValid({0, time.tv_nsec})) return -EINVAL;
+    times[i] = time.tv_nsec == UTIME_NOW ? process.volume().time()
+                                         : static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000 +
+                                               static_cast<std::uint64_t>(time.tv_nsec);
+  }
+  process.volume().Note({.kind = hosted::internal::Change::Kind::kTimes,
+                         .inode = place.inode,
+                         .offset = times[0],
+                         .end = times[1]});
   return 0;
 }
+Result SetTimesOfOpen(Process& process, int number, const timespec* given) {
+  return SetTimesAt(process, number, nullptr, given, 0);
+}
+Result SetRoughTimesAt(Process& process, int folder, const char* path, const timeval* given) {
+  if (given == nullptr) return SetTimesAt(process, folder, path, nullptr, 0);
+  const timespec times[] = {{given[0].tv_sec, given[0].tv_usec * 1'000},
+                            {given[1].tv_sec, given[1].tv_usec * 1'000}};
+  return SetTimesAt(process, folder, path, times, 0);
+}
+Result SetRoughTimes(Process& process, const char* path, const timeval* given) {
+  return SetRoughTimesAt(process, AT_FDCWD, path, given);
+}
+Result SetRoughTimesOfOpen(Process& process, int number, const timeval* given) {
+  return SetRoughTimesAt(process, number, nullptr, given);
+}
+Result SetSeconds(Process& process, const char* path, const utimbuf* given) {
+  if (given == nullptr) return SetRoughTimes(process, path, nullptr);
+  const timeval times[] = {{given->actime, 0}, {given->modtime, 0}};
+  return SetRoughTimes(process, path, times);
+}
+
 Result SetModeAt(Process& process, int folder, const char* path, mode_t mode) {
-  const Place place = Resolve(process, folder, path);
-  return place.Missing() != 0 ? place.Missing() : SetMode(process, place.inode, mode);
+  const Place place = PlaceAt(process, folder, path, 0);
+  if (path == nullptr && place.inode == 0) return place.error;
+  if (const Result error = place.Unchangeable()) return error;
+  const mode_t old = ModeOf(process.volume().image(), place.inode);
+  mode = (old & S_IFMT) | (mode & 07777);
+  if (mode != old)
+    process.volume().Note(
+        {.kind = hosted::internal::Change::Kind::kMode, .inode = place.inode, .mode = mode});
+  return 0;
 }
 Result SetModeOfPath(Process& process, const char* path, mode_t mode) {
   return SetModeAt(process, AT_FDCWD, path, mode);
 }
 Result SetModeOfOpen(Process& process, int number, mode_t mode) {
-  const auto* const file = process.Find<OpenFile>(number);
-  return file == nullptr ? IsOpen(process, number) : SetMode(process, file->inode(), mode);
+  return SetModeAt(process, number, nullptr, mode);
 }
 
 Result StatOpen(Process& process, int number, struct stat* status) {
@@ -185,20 +141,15 @@ Result StatOpen(Process& process, int number, struct stat* status) {
   return 0;
 }
 Result StatAt(Process& process, int folder, const char* path, struct stat* status, int flags) {
-  if ((flags & AT_EMPTY_PATH) != 0 && *path == 0) return StatOpen(process, folder, status);
-  if (IsDevice(path)) {
-    *status = {};
-    status->st_mode = S_IFCHR | 0666;
-    return 0;
-  }
-  const Place place = Resolve(process, folder, path);
-  if (const Result missing = place.Missing(); missing != 0) return missing;
-  *status = {};
-  OpenFile::StatInode(process, place.inode, *status);
-  return 0;
+  if ((flags & AT_EMPTY_PATH) != 0 && *path == 0 && folder != AT_FDCWD)
+    return StatOpen(process, folder, status);
+  return StatOf(process, PlaceAt(process, folder, path, flags), *status);
 }
 Result StatPath(Process& process, const char* path, struct stat* status) {
   return StatAt(process, AT_FDCWD, path, status, 0);
+}
+Result StatLink(Process& process, const char* path, struct stat* status) {
+  return StatAt(process, AT_FDCWD, path, status, AT_SYMLINK_NOFOLLOW);
 }
 // Before glibc 2.33 the headers chose these, which take the version of the struct first.
 Result OldStatOpen(Process& process, int, int number, struct stat* status) {
@@ -230,8 +181,10 @@ Result DescribeVolume(Process& process, Status* status) {
 }
 template <class Status>
 Result StatVolume(Process& process, const char* path, Status* status) {
-  const Result missing = Exists(process, path);
-  return missing != 0 ? missing : DescribeVolume(process, status);
+  const Place place = Resolve(process, AT_FDCWD, path);
+  if (const Result missing = place.Missing()) return missing;
+  *status = {};
+  return place.mount != nullptr ? 0 : DescribeVolume(process, status);
 }
 template <class Status>
 Result StatVolumeOf(Process& process, int number, Status* status) {
@@ -272,19 +225,70 @@ Result RealPath(Process& process, const char* path, char* buffer) {
 Result NewRealPath(Process& process, const char* path) {
   return RealPath(process, path, nullptr);
 }
-Result ChangeFolder(Process& process, const char* path) {
-  const Place place = Resolve(process, AT_FDCWD, path);
-  if (const Result missing = place.Missing(); missing != 0) return missing;
-  if (!place.is_folder()) return -ENOTDIR;
-  process.own().folder = place.inode;
+Result TellFolder(Process& process, char* buffer, std::size_t size) {
+  std::string path = process.own().mounted_folder;
+  if (path.empty()) path = AbsolutePathOf(process.volume().image(), process.own().folder);
+  if (path.empty() || path.size() >= size) return path.empty() ? -ENOENT : -ERANGE;
+  std::memcpy(buffer, path.c_str(), path.size() + 1);
+  return std::ssize(path) + 1;
+}
+Result EnterFolder(Process& process, const Place& place) {
+  struct stat status = {};
+  if (const Result missing = StatOf(process, place, status)) return missing;
+  if (!S_ISDIR(status.st_mode)) return -ENOTDIR;
+  process.own().mounted_folder = place.path;
+  if (place.mount == nullptr) process.own().folder = place.inode;
   return 0;
+}
+Result ChangeFolder(Process& process, const char* path) {
+  return EnterFolder(process, Resolve(process, AT_FDCWD, path));
 }
 Result ChangeToOpenFolder(Process& process, int number) {
-  const auto* const file = process.Find<OpenFile>(number);
-  if (file == nullptr || !file->is_folder()) return process.IsOpen(number) ? -ENOTDIR : -EBADF;
-  process.own().folder = file->inode();
-  return 0;
+  return number < 0 ? -EBADF : EnterFolder(process, Resolve(process, number, "."));
 }
+
+// The names in a folder, by the offset that follows each. On the disk that comes from the inode, so
+// that the removal of a name makes no other vanish.
+std::map<std::int64_t, FolderEntry> EntriesOf(Process& process, Description& folder) {
+  std::map<std::int64_t, FolderEntry> entries = {{1, {".", DT_DIR}}, {2, {"..", DT_DIR}}};
+  std::vector<FolderEntry> all;
+  if (const auto* const of_disk = dynamic_cast<OpenFile*>(&folder)) {
+    const hosted::internal::Image& image = process.volume().image();
+    for (const auto& [name, inode] : List(image, of_disk->inode())) {
+      all.push_back({name, static_cast<unsigned char>(IFTODT(ModeOf(image, inode))), inode});
+      entries[static_cast<std::int64_t>((inode & hosted::internal::kFolderBit) >> 2 | inode << 24 |
+                                        SubKey(0, name) >> 40)] = all.back();
+    }
+  }
+  const std::size_t first = all.size();
+  for (const Mount* const mount : process.mounts) {
+    if (const std::string path = folder.Path(); !path.empty()) mount->List(path, all);
+  }
+  for (std::size_t i = first; i < all.size(); ++i)
+    entries[(std::int64_t{1} << 61) + static_cast<std::int64_t>(i - first)] = all[i];
+  return entries;
+}
+Result ListFolder(Process& process, int number, char* bytes, std::size_t room) {
+  struct stat status = {};
+  if (const Result closed = StatOpen(process, number, &status)) return closed;
+  if (!S_ISDIR(status.st_mode) || status.st_nlink == 0)
+    return status.st_nlink == 0 && S_ISDIR(status.st_mode) ? -ENOENT : -ENOTDIR;
+  Description& folder = *process.Find(number);
+  const std::map<std::int64_t, FolderEntry> entries = EntriesOf(process, folder);
+  std::size_t size = 0;
+  for (auto at = entries.upper_bound(folder.Seek(0, SEEK_CUR)); at != entries.end(); ++at) {
+    const auto& [next, entry] = *at;
+    dirent64 told = {entry.inode, next, 0, entry.type, {}};
+    told.d_reclen = static_cast<std::uint16_t>(
+        (offsetof(dirent64, d_name) + entry.name.copy(told.d_name, NAME_MAX) + 8) / 8 * 8);
+    if (size + told.d_reclen > room) return size == 0 ? -EINVAL : static_cast<Result>(size);
+    std::memcpy(bytes + size, &told, told.d_reclen);
+    size += told.d_reclen;
+    folder.Seek(next, SEEK_SET);
+  }
+  return static_cast<Result>(size);
+}
+
 Result SetMask(Process& process, mode_t mask) {
   return std::exchange(process.own().mask, mask & 0777);
 }
@@ -294,25 +298,21 @@ Result SetMask(Process& process, mode_t mask) {
 Result Truncate(Process& process, const char* path, std::int64_t size) {
   if (size < 0) return -EINVAL;
   const Place place = Resolve(process, AT_FDCWD, path);
-  if (const Result missing = place.Missing(); missing != 0) return missing;
-  return place.is_folder() ? -EISDIR : OpenFile::Resize(process, place.inode, size);
+  if (const Result error = place.Unchangeable()) return error;
+  return place.is_folder() ? -EISDIR : OpenFile(process, O_WRONLY, place.inode).Truncate(size);
 }
 Result TruncateOpen(Process& process, int number, std::int64_t size) {
   if (size >= 0 && !process.IsOpen(number)) return -EBADF;
-  const auto* const file = process.Find<OpenFile>(number);
-  if (size < 0 || file == nullptr || !file->may_write()) return -EINVAL;
-  return OpenFile::Resize(process, file->inode(), size);
+  return size < 0 || !process.Find(number)->may_write() ? -EINVAL
+                                                        : process.Find(number)->Truncate(size);
 }
 Result Allocate(Process& process, int number, int mode, std::int64_t offset, std::int64_t size) {
   if (!process.IsOpen(number)) return -EBADF;
   if (offset < 0 || size <= 0 || __builtin_add_overflow(offset, size, &size)) return -EINVAL;
-  if ((mode & ~FALLOC_FL_KEEP_SIZE) != 0) return -EOPNOTSUPP;
-  if (!process.Find(number)->may_write()) return -EBADF;
-  const auto* const file = process.Find<OpenFile>(number);
-  if (file == nullptr) return -ESPIPE;
-  return mode != 0 || size <= file->size()
-             ? 0
-             : OpenFile::Resize(process, file->inode(), size, /*allocates=*/true);
+  if ((mode & ~FALLOC_FL_KEEP_SIZE) != 0)
+    return process.Refuse("fallocate that punches or zeroes", EOPNOTSUPP);
+  Description& file = *process.Find(number);
+  return file.may_write() ? file.Reserve(offset, size, mode == 0) : -EBADF;
 }
 Result AllocateAsPosix(Process& process, int number, std::int64_t offset, std::int64_t size) {
   return -Allocate(process, number, 0, offset, size);
@@ -357,41 +357,45 @@ Result Lock(Process& process, int number, int operation) {
 
 void AddFileCalls(CallTable& table) {
   using enum Call;
-  table.Add<OpenPath>(k_open, k_open64, k___open_2, k___open64_2);
-  table.Add<OpenAt>(k_openat, k_openat64, k___openat_2, k___openat64_2);
-  table.Add<Creat>(k_creat, k_creat64);
-  table.Add<MakeFolder>(k_mkdir);
-  table.Add<MakeFolderAt>(k_mkdirat);
-  table.Add<Unlink>(k_unlink);
-  table.Add<UnlinkAt>(k_unlinkat);
-  table.Add<RemoveFolder>(k_rmdir);
-  table.Add<Remove>(k_remove);
-  table.Add<Rename>(k_rename);
-  table.Add<RenameAt>(k_renameat);
-  table.Add<RenameAtWith>(k_renameat2);
-  table.Add<MakeTemporary>(k_mkstemp, k_mkstemp64);
-  table.Add<MakeTemporaryWith>(k_mkostemp, k_mkostemp64);
-  table.Add<MakeSuffixed>(k_mkstemps, k_mkstemps64);
-  table.Add<MakeSuffixedWith>(k_mkostemps, k_mkostemps64);
-  table.Add<MakeTemporaryFolder, Fails::kWithNull>(k_mkdtemp);
-  table.Add<Exists>(k_access, k_eaccess, k_euidaccess, k_chown, k_lchown, k_utime, k_utimes,
-                    k_lutimes);
-  table.Add<ExistsAt>(k_faccessat, k_fchownat);
-  table.Add<TouchAt>(k_utimensat);
-  table.Add<SetModeOfPath>(k_chmod, k_lchmod);
-  table.Add<SetModeAt>(k_fchmodat);
-  table.Add<SetModeOfOpen>(k_fchmod);
-  table.Add<ReadLink>(k_readlink, k___readlink_chk);
+  table.Add<Access>(k_access, k_eaccess, k_euidaccess).Is(STAMPEDE_OLD_CALL(access), {kText});
+  table.Add<AccessAt>(k_faccessat).Is(STAMPEDE_CALL(faccessat), {kAny, kText});
+  table.Add<Exists>(k_chown).Is(STAMPEDE_OLD_CALL(chown), {kText});
+  table.Add<SetOwnerOfLink>(k_lchown).Is(STAMPEDE_OLD_CALL(lchown), {kText});
+  table.Add<SetOwnerAt>(k_fchownat).Is(STAMPEDE_CALL(fchownat), {kAny, kText});
+  table.Add<SetTimesAt>(k_utimensat)
+      .Is(STAMPEDE_CALL(utimensat),
+          {kAny, {Argument::Kind::kString, 0, true}, kInOrNull<timespec[2]>});
+  table.Add<SetTimesOfOpen>(k_futimens);
+  table.Add<SetRoughTimesAt>(k_futimesat)
+      .Is(STAMPEDE_OLD_CALL(futimesat), {kAny, kText, kInOrNull<timeval[2]>});
+  table.Add<SetRoughTimes>(k_utimes, k_lutimes)
+      .Is(STAMPEDE_OLD_CALL(utimes), {kText, kInOrNull<timeval[2]>});
+  table.Add<SetRoughTimesOfOpen>(k_futimes);
+  table.Add<SetSeconds>(k_utime).Is(STAMPEDE_OLD_CALL(utime), {kText, kInOrNull<utimbuf>});
+  table.Add<ReadLinkAt>().Is(STAMPEDE_CALL(readlinkat), {kAny, kText, kBytesOut});
+  table.Add<ListFolder>().Is(STAMPEDE_CALL(getdents64), {kAny, kBytesOut});
+  table.Add<TellFolder>().Is(STAMPEDE_CALL(getcwd), {kBytesOut});
+  table.Add<SetModeOfPath>(k_chmod, k_lchmod).Is(STAMPEDE_OLD_CALL(chmod), {kText});
+  table.Add<SetModeAt>(k_fchmodat).Is(STAMPEDE_CALL(fchmodat), {kAny, kText});
+  table.Add<SetModeOfOpen>(k_fchmod).Is(STAMPEDE_CALL(fchmod));
+  table.Add<ReadLink>(k_readlink, k___readlink_chk)
+      .Is(STAMPEDE_OLD_CALL(readlink), {kText, kBytesOut});
   // The manual of sync_file_range warns that it makes nothing durable.
-  table.Add<IsOpen>(k_fchown, k_futimes, k_futimens, k_lockf, k_lockf64, k_sync_file_range);
-  table.Add<Succeed>(k_posix_fadvise, k_posix_fadvise64);
-  table.Add<StatOpen>(k_fstat, k_fstat64);
-  table.Add<StatAt>(k_fstatat, k_fstatat64);
-  table.Add<StatPath>(k_stat, k_stat64, k_lstat, k_lstat64);
+  table.Add<IsOpen>(k_fchown, k_lockf, k_lockf64, k_sync_file_range)
+      .Is(STAMPEDE_CALL(fchown))
+      .Is(STAMPEDE_CALL(sync_file_range));
+  table.Add<Succeed>(k_posix_fadvise, k_posix_fadvise64).Is(STAMPEDE_CALL(fadvise64));
+  table.Add<StatOpen>(k_fstat, k_fstat64).Is(STAMPEDE_CALL(fstat), {kAny, kOut<struct stat>});
+  table.Add<StatAt>(k_fstatat, k_fstatat64)
+      .Is(STAMPEDE_CALL(newfstatat), {kAny, kText, kOut<struct stat>});
+  table.Add<StatPath>(k_stat, k_stat64).Is(STAMPEDE_OLD_CALL(stat), {kText, kOut<struct stat>});
+  table.Add<StatLink>(k_lstat, k_lstat64).Is(STAMPEDE_OLD_CALL(lstat), {kText, kOut<struct stat>});
   table.Add<StatVolume<struct statvfs>>(k_statvfs, k_statvfs64);
   table.Add<StatVolumeOf<struct statvfs>>(k_fstatvfs, k_fstatvfs64);
-  table.Add<StatVolume<struct statfs>>(k_statfs, k_statfs64);
-  table.Add<StatVolumeOf<struct statfs>>(k_fstatfs, k_fstatfs64);
+  table.Add<StatVolume<struct statfs>>(k_statfs, k_statfs64)
+      .Is(STAMPEDE_CALL(statfs), {kText, kOut<struct statfs>});
+  table.Add<StatVolumeOf<struct statfs>>(k_fstatfs, k_fstatfs64)
+      .Is(STAMPEDE_CALL(fstatfs), {kAny, kOut<struct statfs>});
   table.Add<LimitOfPath>(k_pathconf);
   table.Add<LimitOfOpen>(k_fpathconf);
   table.Add<OldStatOpen>(k___fxstat, k___fxstat64);
@@ -400,16 +404,16 @@ void AddFileCalls(CallTable& table) {
   table.Add<NewRealPath, Fails::kWithNull>(k_canonicalize_file_name);
   table.Add<CurrentFolder, Fails::kWithNull>(k_getcwd, k___getcwd_chk);
   table.Add<RealPath, Fails::kWithNull>(k_realpath, k___realpath_chk);
-  table.Add<ChangeFolder>(k_chdir);
-  table.Add<ChangeToOpenFolder>(k_fchdir);
-  table.Add<SetMask>(k_umask);
-  table.Add<Truncate>(k_truncate, k_truncate64);
-  table.Add<TruncateOpen>(k_ftruncate, k_ftruncate64);
-  table.Add<Allocate>(k_fallocate, k_fallocate64);
+  table.Add<ChangeFolder>(k_chdir).Is(STAMPEDE_CALL(chdir), {kText});
+  table.Add<ChangeToOpenFolder>(k_fchdir).Is(STAMPEDE_CALL(fchdir));
+  table.Add<SetMask>(k_umask).Is(STAMPEDE_CALL(umask));
+  table.Add<Truncate>(k_truncate, k_truncate64).Is(STAMPEDE_CALL(truncate), {kText});
+  table.Add<TruncateOpen>(k_ftruncate, k_ftruncate64).Is(STAMPEDE_CALL(ftruncate));
+  table.Add<Allocate>(k_fallocate, k_fallocate64).Is(STAMPEDE_CALL(fallocate));
   table.Add<AllocateAsPosix, Fails::kNever>(k_posix_fallocate, k_posix_fallocate64);
-  table.Add<SyncOpen>(k_fsync, k_fdatasync);
-  table.Add<SyncAll>(k_sync, k_syncfs);
-  table.Add<Lock>(k_flock);
+  table.Add<SyncOpen>(k_fsync, k_fdatasync).Is(STAMPEDE_CALL(fsync)).Is(STAMPEDE_CALL(fdatasync));
+  table.Add<SyncAll>(k_sync, k_syncfs).Is(STAMPEDE_CALL(sync)).Is(STAMPEDE_CALL(syncfs));
+  table.Add<Lock>(k_flock).Is(STAMPEDE_CALL(flock));
 }
 
 }  // namespace stampede::kernel

@@ -17,7 +17,8 @@ namespace {
 constexpr Result kMemory = Result{1} << 30;
 
 std::string NameOfHost(Process& process) {
-  return process.node().ToString();
+  const std::string& host = process.system().traits.host;
+  return host.empty() ? process.node().ToString() : host;
 }
 Result HostName(Process& process, char* name, std::size_t size) {
   const std::string own = NameOfHost(process);
@@ -43,8 +44,8 @@ Result User(Process&) {
 Result BecomeUser(Process&, uid_t user) {
   return user == Process::kUser ? 0 : -EPERM;
 }
-Result Processors(Process&) {
-  return 1;
+Result Processors(Process& process) {
+  return process.system().traits.processors;
 }
 Result Affinity(Process&, pid_t, std::size_t size, cpu_set_t* set) {
   if (size < sizeof(std::uint64_t)) return -EINVAL;
@@ -87,14 +88,18 @@ Result Configuration(Process& process, int name) {
 void AddMachineCalls(CallTable& table) {
   using enum Call;
   table.Add<HostName>(k_gethostname, k___gethostname_chk);
-  table.Add<SystemName>(k_uname);
-  table.Add<User>(k_getuid, k_geteuid, k_getgid, k_getegid);
+  table.Add<SystemName>(k_uname).Is(STAMPEDE_CALL(uname), {kOut<utsname>});
+  table.Add<User>(k_getuid, k_geteuid, k_getgid, k_getegid)
+      .Is(STAMPEDE_CALL(getuid))
+      .Is(STAMPEDE_CALL(geteuid))
+      .Is(STAMPEDE_CALL(getgid))
+      .Is(STAMPEDE_CALL(getegid));
   table.Add<BecomeUser>(k_setuid, k_seteuid, k_setgid, k_setegid);
   table.Add<Processors>(k_get_nprocs, k_get_nprocs_conf);
   table.Add<Affinity>(k_sched_getaffinity);
   table.Add<Succeed>(k_sched_getcpu);
   table.Add<Pages>(k_get_phys_pages, k_get_avphys_pages);
-  table.Add<SystemInfo>(k_sysinfo);
+  table.Add<SystemInfo>(k_sysinfo).Is(STAMPEDE_CALL(sysinfo), {kOut<struct sysinfo>});
   table.Add<Configuration, Fails::kNever>(k_sysconf);
 }
 

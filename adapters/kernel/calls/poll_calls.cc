@@ -55,6 +55,7 @@ Result PollFor(Process& process, std::span<pollfd> entries, Duration timeout,
   return ready;
 }
 Result Poll(Process& process, pollfd* entries, nfds_t count, int milliseconds) {
+  if (count > static_cast<nfds_t>(process.own().most_descriptors)) return -EINVAL;
   return PollFor(process, {entries, count}, Milliseconds(milliseconds));
 }
 Result PollPrecisely(Process& process, pollfd* entries, nfds_t count, const timespec* timeout) {
@@ -145,6 +146,20 @@ class Epoll final : public Description {
     return static_cast<Result>(count);
   }
 
+  bool Watches(const Description& other) const {
+    return &other == this || std::ranges::any_of(items_, [&](const Item& item) {
+      const auto inner = std::dynamic_pointer_cast<Epoll>(item.description.lock());
+      return inner != nullptr && inner->Watches(other);
+    });
+  }
+  Edges edges() override {
+    Edges sum;
+    for (const Item& item : items_) {
+      if (const auto one = item.description.lock())
+        sum.in += one->edges().in + one->edges().out + 1;
+    }
+    return sum;
+  }
   std::uint32_t Events(std::uint32_t) override {
     return std::ranges::any_of(items_, [](Item& item) { return Ready(item) != 0; }) ? POLLIN : 0u;
   }
@@ -192,7 +207,9 @@ Result ControlEpoll(Process& process, int poller, int operation, int number,
   if (!process.Find(number)->can_be_polled()) return -EPERM;
   auto* const epoll = process.Find<Epoll>(poller);
   if (epoll == nullptr || epoll == process.Find(number)) return -EINVAL;
-  if (process.Find<Epoll>(number) != nullptr) process.Lacks("for a descriptor of epoll");
+  if (const auto* const inner = process.Find<Epoll>(number);
+      inner != nullptr && inner->Watches(*epoll))
+    return -ELOOP;
   return epoll->Control(operation, number, event);
 }
 Result WaitOnEpoll(Process& process, int poller, epoll_event* events, int most, int milliseconds) {
@@ -214,16 +231,29 @@ Result WaitOnEpoll(Process& process, int poller, epoll_event* events, int most, 
 
 }  // namespace
 
+std::shared_ptr<Description> NewEpoll(Process& process) {
+  return std::make_shared<Epoll>(process);
+}
+
 void AddPollCalls(CallTable& table) {
+  constexpr Argument kSet = {Argument::Kind::kBits, 0, true};
+  constexpr Argument kPolled = {Argument::Kind::kArrayInOut, sizeof(pollfd), true};
+  constexpr Argument kEvents = {Argument::Kind::kArrayOut, sizeof(epoll_event)};
   using enum Call;
-  table.Add<Poll>(k_poll, k___poll_chk);
-  table.Add<PollPrecisely>(k_ppoll, k___ppoll_chk);
-  table.Add<Select>(k_select);
-  table.Add<SelectPrecisely>(k_pselect);
-  table.Add<OpenEpoll>(k_epoll_create);
-  table.Add<OpenEpollWith>(k_epoll_create1);
-  table.Add<ControlEpoll>(k_epoll_ctl);
-  table.Add<WaitOnEpoll>(k_epoll_wait, k_epoll_pwait);
+  table.Add<Poll>(k_poll, k___poll_chk).Is(STAMPEDE_OLD_CALL(poll), {kPolled});
+  table.Add<PollPrecisely>(k_ppoll, k___ppoll_chk)
+      .Is(STAMPEDE_CALL(ppoll), {kPolled, kAny, kInOrNull<timespec>});
+  table.Add<Select>(k_select).Is(STAMPEDE_OLD_CALL(select),
+                                 {kAny, kSet, kSet, kSet, kOutOrNull<timeval>});
+  table.Add<SelectPrecisely>(k_pselect).Is(STAMPEDE_CALL(pselect6),
+                                           {kAny, kSet, kSet, kSet, kInOrNull<timespec>});
+  table.Add<OpenEpoll>(k_epoll_create).Is(STAMPEDE_OLD_CALL(epoll_create));
+  table.Add<OpenEpollWith>(k_epoll_create1).Is(STAMPEDE_CALL(epoll_create1));
+  table.Add<ControlEpoll>(k_epoll_ctl)
+      .Is(STAMPEDE_CALL(epoll_ctl), {kAny, kAny, kAny, kInOrNull<epoll_event>});
+  table.Add<WaitOnEpoll>(k_epoll_wait, k_epoll_pwait)
+      .Is(STAMPEDE_CALL(epoll_pwait), {kAny, kEvents})
+      .Is(STAMPEDE_OLD_CALL(epoll_wait), {kAny, kEvents});
 }
 
 }  // namespace stampede::kernel

@@ -1,14 +1,13 @@
 // The calls about sockets and their addresses.
 #include <algorithm>
-#include <arpa/inet.h>
 #include <cstring>
 #include <memory>
 #include <netinet/tcp.h>
-#include <sys/un.h>
 
 #include "stampede/kernel/calls/buffers.h"
 #include "stampede/kernel/calls/call_table.h"
 #include "stampede/kernel/net/datagram_socket.h"
+#include "stampede/kernel/net/interfaces.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/net/stream_socket.h"
 #include "stampede/kernel/net/unix_socket.h"
@@ -19,111 +18,86 @@ namespace {
 
 // Calls `use` with the socket of the descriptor.
 Result WithSocket(Process& process, int number, absl::FunctionRef<Result(Socket&)> use) {
-  auto* const socket = process.Find<Socket>(number);
-  const auto* const pipe = process.Find<PipeEnd>(number);
-  if (socket != nullptr && (pipe == nullptr || pipe->is_socket())) return use(*socket);
+  if (auto* const socket = process.Find<Socket>(number)) return use(*socket);
   return process.IsOpen(number) ? -ENOTSOCK : -EBADF;
 }
 
-Result WriteBytes(const void* whole, std::size_t whole_size, void* address, socklen_t* size) {
+Result WriteName(const SocketName& name, void* address, socklen_t* size) {
   if (address == nullptr || size == nullptr) return 0;
-  std::memcpy(address, whole, std::min<std::size_t>(*size, whole_size));
-  *size = static_cast<socklen_t>(whole_size);
+  std::memcpy(address, &name.bytes, std::min(*size, name.size));
+  *size = name.size;
   return 0;
-}
-Result WriteAddress(const Endpoint& endpoint, void* address, socklen_t* size) {
-  const sockaddr_in whole = SocketAddressOf(endpoint);
-  return WriteBytes(&whole, sizeof(whole), address, size);
-}
-
-Result WriteName(std::string_view name, void* address, socklen_t* size) {
-  sockaddr_un whole = {AF_UNIX, {}};
-  const std::size_t letters = name.copy(whole.sun_path, sizeof(whole.sun_path) - 1);
-  const std::size_t end = letters > 0 && name[0] != 0 ? 1 : 0;
-  return WriteBytes(&whole, sizeof(whole.sun_family) + letters + end, address, size);
-}
-std::string NameIn(const void* address, socklen_t size) {
-  if (address == nullptr || size <= sizeof(sa_family_t) || size > sizeof(sockaddr_un)) return "";
-  const std::string name(static_cast<const sockaddr_un*>(address)->sun_path,
-                         size - sizeof(sa_family_t));
-  return name[0] == 0 ? name : name.substr(0, name.find('\0'));
 }
 
 // --- Opening -------------------------------------------------------------------------------------
 
-// The simulated kernel is one without IPv6 and netlink.
-Result OpenSocket(Process& process, int family, int type, int protocol) {
+constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
+
+// The simulated kernel is one without IPv6, and its user is not root.
+Result NewSocket(Process& process, int family, int type, int protocol,
+                 std::shared_ptr<Socket>& made) {
+  const int flags = O_RDWR | (type & SOCK_NONBLOCK);
+  type &= ~kSocketFlags;
   if (family == AF_INET6 && process.is_alone())
     process.env().Log("a socket of IPv6 is refused: the simulated network has only IPv4");
-  const int flags = O_RDWR | (type & SOCK_NONBLOCK);
-  const int kind = type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (family == AF_UNIX) {
-    if (kind != SOCK_STREAM) return -ESOCKTNOSUPPORT;
-    return process.Open(std::make_shared<UnixSocket>(process, flags), (type & SOCK_CLOEXEC) != 0);
-  }
-  if (family != AF_INET) return -EAFNOSUPPORT;
-  if (kind != SOCK_STREAM && kind != SOCK_DGRAM)
-    process.Lacks("of another type than SOCK_STREAM and SOCK_DGRAM");
-  if (protocol != 0 && protocol != (kind == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
+    if (type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET)
+      return -ESOCKTNOSUPPORT;
+    made = std::make_shared<UnixSocket>(process, flags, type);
+  } else if (family == AF_NETLINK && !process.is_alone()) {
+    made = NewNetlinkSocket(process, flags, type, protocol);
+    if (made == nullptr)
+      return process.Refuse("netlink " + std::to_string(protocol), EPROTONOSUPPORT);
+  } else if (family == AF_PACKET || (family == AF_INET && type == SOCK_RAW)) {
+    return process.Refuse("raw sockets", EPERM);
+  } else if (family != AF_INET) {
+    return -EAFNOSUPPORT;
+  } else if (type != SOCK_STREAM && type != SOCK_DGRAM) {
+    return -ESOCKTNOSUPPORT;
+  } else if (protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP)) {
     return -EPROTONOSUPPORT;
-  if (kind == SOCK_DGRAM)
-    return process.Open(std::make_shared<DatagramSocket>(process, flags),
-                        (type & SOCK_CLOEXEC) != 0);
-  return process.Open(std::make_shared<StreamSocket>(process, flags), (type & SOCK_CLOEXEC) != 0);
+  } else if (type == SOCK_DGRAM) {
+    made = std::make_shared<DatagramSocket>(process, flags);
+  } else {
+    made = std::make_shared<StreamSocket>(process, flags);
+  }
+  return 0;
 }
-
-Result OpenPair(Process& process, int family, int type, int, int* numbers) {
+Result OpenSocket(Process& process, int family, int type, int protocol) {
+  std::shared_ptr<Socket> made;
+  if (const Result error = NewSocket(process, family, type, protocol, made)) return error;
+  return process.Open(std::move(made), (type & SOCK_CLOEXEC) != 0);
+}
+Result OpenPair(Process& process, int family, int type, int protocol, int* numbers) {
   if (family != AF_UNIX) return -EOPNOTSUPP;
-  if ((type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) != SOCK_STREAM)
-    process.Lacks("of another type than SOCK_STREAM");
-  const auto there = std::make_shared<Pipe>();
-  const auto back = std::make_shared<Pipe>();
-  const int flags = O_RDWR | (type & SOCK_NONBLOCK);
-  return OpenBoth(process, std::make_shared<PipeEnd>(process, flags, back, there),
-                  std::make_shared<PipeEnd>(process, flags, there, back),
-                  (type & SOCK_CLOEXEC) != 0, numbers);
+  std::shared_ptr<Socket> ends[2];
+  for (auto& end : ends) {
+    if (const Result error = NewSocket(process, family, type, protocol, end)) return error;
+  }
+  UnixSocket::Join(static_cast<UnixSocket&>(*ends[0]), static_cast<UnixSocket&>(*ends[1]));
+  return OpenBoth(process, ends[0], ends[1], (type & SOCK_CLOEXEC) != 0, numbers);
 }
 
 Result Bind(Process& process, int number, const void* address, socklen_t size) {
-  if (auto* const local = process.Find<UnixSocket>(number))
-    return local->BindTo(NameIn(address, size));
   return WithSocket(process, number, [&](Socket& socket) {
-    Endpoint endpoint;
-    const Result error = ReadAddress(address, size, endpoint);
-    // Linux forgives an address of zeros whose family was never set.
-    if (error == -EAFNOSUPPORT && endpoint.host == INADDR_ANY &&
-        static_cast<const sockaddr*>(address)->sa_family == AF_UNSPEC)
-      return socket.Bind(endpoint);
-    return error != 0 ? error : socket.Bind(endpoint);
+    return socket.BindTo({address, size});
   });
 }
 Result Connect(Process& process, int number, const void* address, socklen_t size) {
-  if (auto* const local = process.Find<UnixSocket>(number))
-    return local->ConnectTo(NameIn(address, size));
   return WithSocket(process, number, [&](Socket& socket) {
-    Endpoint endpoint;
-    const Result error = ReadAddress(address, size, endpoint);
-    return error != 0 ? error : socket.Connect(endpoint);
+    return socket.ConnectTo({address, size});
   });
 }
 Result Listen(Process& process, int number) {
-  if (auto* const local = process.Find<UnixSocket>(number)) return local->Listen();
-  if (auto* const stream = process.Find<StreamSocket>(number)) return stream->Listen();
-  return WithSocket(process, number, [](const Socket& socket) -> Result {
-    return socket.type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
-  });
+  return WithSocket(process, number, [](Socket& socket) { return socket.Listen(); });
 }
 Result AcceptWith(Process& process, int number, void* address, socklen_t* size, int flags) {
-  if (auto* const local = process.Find<UnixSocket>(number)) {
-    WriteName("", address, size);
-    return local->Accept(flags);
-  }
-  auto* const stream = process.Find<StreamSocket>(number);
-  if (stream == nullptr) return Listen(process, number);
-  Endpoint from;
-  const Result accepted = stream->Accept(flags, from);
-  if (accepted >= 0) WriteAddress(from, address, size);
-  return accepted;
+  return WithSocket(process, number, [&](Socket& socket) {
+    SocketName from;
+    const Result accepted = socket.Accept(flags, from);
+    if (accepted >= 0) WriteName(from, address, size);
+    return accepted;
+  });
 }
 Result Accept(Process& process, int number, void* address, socklen_t* size) {
   return AcceptWith(process, number, address, size, 0);
@@ -136,39 +110,44 @@ Result Shutdown(Process& process, int number, int how) {
 
 // --- Bytes ---------------------------------------------------------------------------------------
 
+Result SendWith(Process& process, int number, std::string_view bytes, int how,
+                const Envelope& envelope) {
+  if ((how & (MSG_OOB | MSG_FASTOPEN)) != 0)
+    return process.Lacks("with MSG_OOB or MSG_FASTOPEN", EOPNOTSUPP);
+  return WithSocket(process, number,
+                    [&](Socket& socket) { return socket.Send(bytes, how, envelope); });
+}
 Result SendTo(Process& process, int number, const char* bytes, std::size_t size, int how,
               const void* address, socklen_t address_size) {
   if (bytes == nullptr && size > 0) return -EFAULT;
-  if ((how & (MSG_OOB | MSG_ZEROCOPY | MSG_FASTOPEN)) != 0)
-    process.Lacks("with MSG_OOB, MSG_ZEROCOPY or MSG_FASTOPEN");
-  return WithSocket(process, number, [&](Socket& socket) {
-    if (address == nullptr || socket.type != SOCK_DGRAM)
-      return socket.Send({bytes, size}, how, nullptr);
-    Endpoint to;
-    const Result error = ReadAddress(address, address_size, to);
-    return error != 0 ? error : socket.Send({bytes, size}, how, &to);
-  });
+  return SendWith(process, number, {bytes, size}, how, {{address, address_size}});
 }
 Result Send(Process& process, int number, const char* bytes, std::size_t size, int how) {
   return SendTo(process, number, bytes, size, how, nullptr, 0);
 }
+std::span<char> ControlOf(const msghdr& message) {
+  return {static_cast<char*>(message.msg_control),
+          message.msg_control == nullptr ? 0 : message.msg_controllen};
+}
 Result SendMessage(Process& process, int number, const msghdr* message, int how) {
-  if (message->msg_controllen != 0) process.Lacks("with control data");
-  const std::string_view bytes = Gather(process, {message->msg_iov, message->msg_iovlen});
-  return SendTo(process, number, bytes.data(), bytes.size(), how, message->msg_name,
-                message->msg_namelen);
+  return SendWith(process, number, Gather(process, {message->msg_iov, message->msg_iovlen}), how,
+                  {{message->msg_name, message->msg_namelen}, ControlOf(*message)});
 }
 
+// No urgent byte and no error is ever queued.
+Result ReceiveWith(Process& process, int number, std::span<char> bytes, int how,
+                   Envelope& envelope) {
+  return WithSocket(process, number, [&](Socket& socket) -> Result {
+    if ((how & (MSG_OOB | MSG_ERRQUEUE)) != 0) return (how & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
+    return socket.Receive(bytes, how, envelope);
+  });
+}
 Result ReceiveFrom(Process& process, int number, char* bytes, std::size_t size, int how,
                    void* address, socklen_t* address_size) {
-  if ((how & (MSG_OOB | MSG_ERRQUEUE)) != 0) process.Lacks("with MSG_OOB or MSG_ERRQUEUE");
-  return WithSocket(process, number, [&](Socket& socket) {
-    Endpoint from;
-    const Result received = socket.Receive({bytes, size}, how, &from);
-    if (received >= 0 && socket.type == SOCK_DGRAM) WriteAddress(from, address, address_size);
-    if (received >= 0 && socket.type != SOCK_DGRAM && address != nullptr) *address_size = 0;
-    return received;
-  });
+  Envelope envelope;
+  const Result received = ReceiveWith(process, number, {bytes, size}, how, envelope);
+  if (received >= 0) WriteName(envelope.name, address, address_size);
+  return received;
 }
 Result Receive(Process& process, int number, char* bytes, std::size_t size, int how) {
   return ReceiveFrom(process, number, bytes, size, how, nullptr, nullptr);
@@ -184,70 +163,94 @@ Result ReceiveFromChecked(Process& process, int number, char* bytes, std::size_t
   return ReceiveFrom(process, number, bytes, size, how, address, address_size);
 }
 Result ReceiveMessage(Process& process, int number, msghdr* message, int how) {
-  const int whole = process.Find<DatagramSocket>(number) != nullptr ? MSG_TRUNC : 0;
-  message->msg_controllen = 0;
-  return Scatter(process, {message->msg_iov, message->msg_iovlen}, [&](std::span<char> bytes) {
-    const Result size =
-        ReceiveFrom(process, number, bytes.data(), bytes.size(), (how & ~MSG_TRUNC) | whole,
-                    message->msg_name, &message->msg_namelen);
-    message->msg_flags = size > std::ssize(bytes) ? MSG_TRUNC : 0;
-    return (how & MSG_TRUNC) != 0 ? size : std::min(size, std::ssize(bytes));
-  });
+  if (process.Find<StreamSocket>(number) != nullptr) how &= ~MSG_TRUNC;
+  Envelope envelope = {.control = ControlOf(*message), .flags = how & MSG_CMSG_CLOEXEC};
+  const Result received = Scatter(
+      process, {message->msg_iov, message->msg_iovlen},
+      [&](std::span<char> bytes) { return ReceiveWith(process, number, bytes, how, envelope); });
+  if (received < 0) return received;
+  WriteName(envelope.name, message->msg_name, &message->msg_namelen);
+  message->msg_controllen = envelope.control_size;
+  message->msg_flags = envelope.flags;
+  return received;
 }
 
 // --- Options and names ---------------------------------------------------------------------------
 
-// All options can be set and read. SO_KEEPALIVE, SO_LINGER, SO_REUSEADDR and the timeouts act.
+// All options can be set and read. docs/calls.md lists those that act.
 Result SetOption(Process& process, int number, int level, int name, const char* value,
                  socklen_t size) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {
     if (level == SOL_SOCKET && size < sizeof(int)) return -EINVAL;
     if (level == IPPROTO_TCP && socket.family() == AF_UNIX) return -EOPNOTSUPP;
     if (level == IPPROTO_TCP && socket.type != SOCK_STREAM) return -ENOPROTOOPT;
+    if (level == SOL_SOCKET && name == SO_ZEROCOPY)
+      return process.Refuse("SO_ZEROCOPY", EOPNOTSUPP);
+    if (level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF) &&
+        socket.family() != AF_NETLINK)
+      process.Refuse("another size of a socket's buffer", 0);
     socket.options[{level, name}].assign(value, size);
     socket.OnOption();
     return 0;
   });
 }
+
+template <class T>
+std::string BytesOfOption(const T& value) {
+  return {reinterpret_cast<const char*>(&value), sizeof(value)};
+}
+// The value of an option that was never set.
+std::string UsualOption(Socket& socket, int level, int name) {
+  const auto* const local = dynamic_cast<UnixSocket*>(&socket);
+  if (level == IPPROTO_TCP && name == TCP_INFO) {
+    tcp_info info{};
+    info.tcpi_state = socket.is_listening() ? TCP_LISTEN
+                      : socket.PeerName()   ? TCP_ESTABLISHED
+                                            : TCP_CLOSE;
+    return BytesOfOption(info);
+  }
+  if (level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO))
+    return BytesOfOption(timeval{});
+  if (level == SOL_SOCKET && name == SO_LINGER) return BytesOfOption(linger{});
+  if (level == SOL_SOCKET && name == SO_PEERCRED)
+    return BytesOfOption(
+        ucred{local != nullptr ? local->peer_process() : 0, Process::kUser, Process::kUser});
+  if (level == SOL_SOCKET && name == SO_ERROR) return BytesOfOption(socket.TakeError());
+  const std::map<std::pair<int, int>, int> numbers = {
+      {{SOL_SOCKET, SO_TYPE}, socket.type},
+      {{SOL_SOCKET, SO_DOMAIN}, socket.family()},
+      {{SOL_SOCKET, SO_PROTOCOL},
+       socket.family() != AF_INET   ? 0
+       : socket.type == SOCK_STREAM ? IPPROTO_TCP
+                                    : IPPROTO_UDP},
+      {{SOL_SOCKET, SO_ACCEPTCONN}, socket.is_listening() ? 1 : 0},
+      {{SOL_SOCKET, SO_SNDBUF}, hosted::internal::Transport::kBuffer / 2},
+      {{SOL_SOCKET, SO_RCVBUF}, hosted::internal::Transport::kBuffer / 2},
+      {{SOL_SOCKET, SO_RCVLOWAT}, 1},
+      {{IPPROTO_TCP, TCP_MAXSEG}, 1'448},
+      {{IPPROTO_TCP, TCP_KEEPIDLE}, kKeepIdleOfLinux},
+      {{IPPROTO_TCP, TCP_KEEPINTVL}, kKeepIntervalOfLinux},
+      {{IPPROTO_TCP, TCP_KEEPCNT}, kKeepCountOfLinux}};
+  return BytesOfOption(numbers.contains({level, name}) ? numbers.at({level, name}) : 0);
+}
 Result GetOption(Process& process, int number, int level, int name, char* value, socklen_t* size) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {
-    int usual = 0;
-    if (level == SOL_SOCKET && name == SO_ERROR) usual = socket.TakeError();
-    if (level == SOL_SOCKET && name == SO_TYPE) usual = socket.type;
-    if (level == SOL_SOCKET && name == SO_DOMAIN) usual = socket.family();
-    if (level == IPPROTO_TCP && name == TCP_MAXSEG) usual = 1'448;
-    // The first byte of tcp_info is the state.
-    if (level == IPPROTO_TCP && name == TCP_INFO)
-      usual = socket.is_listening() ? TCP_LISTEN : socket.peer() ? TCP_ESTABLISHED : TCP_CLOSE;
-    if (level == SOL_SOCKET && name == SO_PEERCRED) {
-      const ucred peer = {process.id, Process::kUser, Process::kUser};
-      return WriteBytes(&peer, sizeof(peer), value, size);
-    }
-    if (level == SOL_SOCKET && name == SO_ACCEPTCONN) usual = socket.is_listening() ? 1 : 0;
-    if (level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF))
-      usual = hosted::internal::Transport::kBuffer / 2;
     const auto set = socket.options.find({level, name});
-    const std::string_view bytes =
-        set != socket.options.end()
-            ? set->second
-            : std::string_view(reinterpret_cast<const char*>(&usual), sizeof(usual));
+    const std::string bytes =
+        set != socket.options.end() ? set->second : UsualOption(socket, level, name);
     std::memset(value, 0, *size);
     *size = static_cast<socklen_t>(bytes.copy(value, *size));
     return 0;
   });
 }
 Result OwnAddress(Process& process, int number, void* address, socklen_t* size) {
-  return WithSocket(process, number, [&](Socket& socket) {
-    const auto* const local = dynamic_cast<PipeEnd*>(&socket);
-    return local != nullptr ? WriteName(local->name, address, size)
-                            : WriteAddress(socket.own, address, size);
-  });
+  return WithSocket(process, number,
+                    [&](Socket& socket) { return WriteName(socket.OwnName(), address, size); });
 }
 Result PeerAddress(Process& process, int number, void* address, socklen_t* size) {
   return WithSocket(process, number, [&](Socket& socket) {
-    if (!socket.peer().has_value()) return Result{-ENOTCONN};
-    return socket.family() == AF_UNIX ? WriteName("", address, size)
-                                      : WriteAddress(*socket.peer(), address, size);
+    const std::optional<SocketName> name = socket.PeerName();
+    return name.has_value() ? WriteName(*name, address, size) : -ENOTCONN;
   });
 }
 
@@ -255,26 +258,30 @@ Result PeerAddress(Process& process, int number, void* address, socklen_t* size)
 
 void AddSocketCalls(CallTable& table) {
   using enum Call;
-  table.Add<OpenSocket>(k_socket);
-  table.Add<OpenPair>(k_socketpair);
-  table.Add<Bind>(k_bind);
-  table.Add<Connect>(k_connect);
-  table.Add<Listen>(k_listen);
-  table.Add<Accept>(k_accept);
-  table.Add<AcceptWith>(k_accept4);
-  table.Add<Shutdown>(k_shutdown);
+  table.Add<OpenSocket>(k_socket).Is(STAMPEDE_CALL(socket));
+  table.Add<OpenPair>(k_socketpair).Is(STAMPEDE_CALL(socketpair), {kAny, kAny, kAny, kOut<int[2]>});
+  table.Add<Bind>(k_bind).Is(STAMPEDE_CALL(bind), {kAny, kBytesIn});
+  table.Add<Connect>(k_connect).Is(STAMPEDE_CALL(connect), {kAny, kBytesIn});
+  table.Add<Listen>(k_listen).Is(STAMPEDE_CALL(listen));
+  table.Add<Accept>(k_accept).Is(STAMPEDE_CALL(accept), {kAny, kAddressOut});
+  table.Add<AcceptWith>(k_accept4).Is(STAMPEDE_CALL(accept4), {kAny, kAddressOut});
+  table.Add<Shutdown>(k_shutdown).Is(STAMPEDE_CALL(shutdown));
   table.Add<Send>(k_send);
-  table.Add<SendTo>(k_sendto);
-  table.Add<SendMessage>(k_sendmsg);
+  table.Add<SendTo>(k_sendto).Is(STAMPEDE_CALL(sendto), {kAny, kBytesIn, kAny, kAny, kBytesIn});
+  table.Add<SendMessage>(k_sendmsg).Is(STAMPEDE_CALL(sendmsg),
+                                       {kAny, {Argument::Kind::kMessageIn}});
   table.Add<Receive>(k_recv);
   table.Add<ReceiveChecked>(k___recv_chk);
-  table.Add<ReceiveFrom>(k_recvfrom);
+  table.Add<ReceiveFrom>(k_recvfrom)
+      .Is(STAMPEDE_CALL(recvfrom), {kAny, kBytesOut, kAny, kAny, kAddressOut});
   table.Add<ReceiveFromChecked>(k___recvfrom_chk);
-  table.Add<ReceiveMessage>(k_recvmsg);
-  table.Add<SetOption>(k_setsockopt);
-  table.Add<GetOption>(k_getsockopt);
-  table.Add<OwnAddress>(k_getsockname);
-  table.Add<PeerAddress>(k_getpeername);
+  table.Add<ReceiveMessage>(k_recvmsg).Is(STAMPEDE_CALL(recvmsg),
+                                          {kAny, {Argument::Kind::kMessageOut}});
+  table.Add<SetOption>(k_setsockopt).Is(STAMPEDE_CALL(setsockopt), {kAny, kAny, kAny, kBytesIn});
+  table.Add<GetOption>(k_getsockopt)
+      .Is(STAMPEDE_CALL(getsockopt), {kAny, kAny, kAny, {Argument::Kind::kSizedOut}});
+  table.Add<OwnAddress>(k_getsockname).Is(STAMPEDE_CALL(getsockname), {kAny, kAddressOut});
+  table.Add<PeerAddress>(k_getpeername).Is(STAMPEDE_CALL(getpeername), {kAny, kAddressOut});
 }
 
 }  // namespace stampede::kernel

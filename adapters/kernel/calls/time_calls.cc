@@ -18,9 +18,8 @@ Result ReadClock(Process& process, clockid_t clock, timespec* time) {
   if (!origin.has_value()) return -EINVAL;
   process.NotePolling();
   const Duration passed = process.env().Now() - LocalTime() + *origin;
-  const bool is_of_processor =
-      clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-  *time = TimespecOf(is_of_processor ? process.processor_time().value_or(passed) : passed);
+  *time =
+      TimespecOf(Clocks::IsOfProcessor(clock) ? process.processor_time().value_or(passed) : passed);
   return 0;
 }
 Result Resolution(Process& process, clockid_t clock, timespec* resolution) {
@@ -126,24 +125,25 @@ Result RandomBelow(Process& process, std::uint32_t bound) {
 
 void AddTimeCalls(CallTable& table) {
   using enum Call;
-  table.Add<ReadClock>(k_clock_gettime);
-  table.Add<Resolution>(k_clock_getres);
-  table.Add<TimeOfDay>(k_gettimeofday);
-  table.Add<TimeInSeconds>(k_time);
+  table.Add<ReadClock>(k_clock_gettime).Is(STAMPEDE_CALL(clock_gettime), {kAny, kOut<timespec>});
+  table.Add<Resolution>(k_clock_getres)
+      .Is(STAMPEDE_CALL(clock_getres), {kAny, kOutOrNull<timespec>});
+  table.Add<TimeOfDay>(k_gettimeofday).Is(STAMPEDE_CALL(gettimeofday), {kOutOrNull<timeval>});
+  table.Add<TimeInSeconds>(k_time).Is(STAMPEDE_OLD_CALL(time), {kOutOrNull<time_t>});
   table.Add<TimeOfC>(k_timespec_get);
   table.Add<ProcessorTime>(k_clock);
   table.Add<Ticks>(k_times);
   table.Add<SleepOn, Fails::kNever>(k_clock_nanosleep);
-  table.Add<SleepFor>(k_nanosleep, k_thrd_sleep);
+  table.Add<SleepFor>(k_nanosleep, k_thrd_sleep).Is(STAMPEDE_CALL(nanosleep), {kIn<timespec>});
   table.Add<SleepSeconds>(k_sleep);
   table.Add<SleepMicroseconds>(k_usleep);
   table.Add<AwaitSignal>(k_pause, k_sigwait, k_sigwaitinfo, k_sigsuspend);
   table.Add<AwaitSignalFor>(k_sigtimedwait);
-  table.Add<Yield>(k_sched_yield, k_thrd_yield);
+  table.Add<Yield>(k_sched_yield, k_thrd_yield).Is(STAMPEDE_CALL(sched_yield));
   table.Add<AwaitThread>(k_pthread_cond_wait);
   table.Add<AwaitThreadOn, Fails::kNever>(k_pthread_cond_clockwait);
   table.Add<AwaitThreadUntil, Fails::kNever>(k_pthread_cond_timedwait);
-  table.Add<RandomBytes>(k_getrandom, k_arc4random_buf);
+  table.Add<RandomBytes>(k_getrandom, k_arc4random_buf).Is(STAMPEDE_CALL(getrandom), {kBytesOut});
   table.Add<Entropy>(k_getentropy);
   table.Add<RandomWord>(k_arc4random, k_random_device);
   table.Add<RandomBelow>(k_arc4random_uniform);

@@ -3,20 +3,14 @@
 #include <algorithm>
 #include <unistd.h>
 
-#include "stampede/hosted/file_system.h"
-#include "stampede/kernel/disk/devices.h"
 #include "stampede/kernel/disk/paths.h"
+#include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"
 
 namespace stampede::kernel {
 namespace {
 
-void CheckSize(Process& process, std::int64_t offset, std::size_t more) {
-  constexpr std::uint64_t kLargest = hosted::FileSystem::kLargestFile;
-  if (static_cast<std::uint64_t>(offset) > kLargest ||
-      more > kLargest - static_cast<std::uint64_t>(offset))
-    process.Fail("a simulated file holds at most 64 MiB");
-}
+constexpr std::int64_t kLargestFile = std::int64_t{1} << 44;  // as on ext4
 
 Result Struck(Process& process, std::string_view call, std::uint64_t inode, int error) {
   process.volume().TellFailure(call, inode,
@@ -31,55 +25,62 @@ bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
          (static_cast<std::uint64_t>(offset) | size) % hosted::internal::kSectorSize == 0;
 }
 
-std::optional<Device> DeviceOf(std::string_view path) {
-  if (path == "/dev/null") return Device::kNull;
-  if (path == "/dev/zero") return Device::kZero;
-  if (path == "/dev/urandom" || path == "/dev/random") return Device::kRandom;
-  if (path == "/dev/stdout" || path == "/dev/stderr") return Device::kConsole;
-  return std::nullopt;
-}
-
 }  // namespace
-
-bool IsDevice(const char* path) {
-  return path != nullptr && DeviceOf(path).has_value();
-}
 
 Result CheckRoomForName(Process& process, std::string_view call, std::string_view name) {
   if (!process.volume().faults().full || !process.system().hazards.failing_calls) return 0;
   return Struck(process, call, hosted::internal::ParentOf(name), ENOSPC);
 }
 
+// On a full disk the temporary file fails first, so no rename would ever meet that.
+Result CheckRename(Process& process, std::uint64_t folder) {
+  const FileFaults& faults = process.volume().faults();
+  if (!process.system().traits.renames_fail || !(faults.short_writes || faults.read_errors))
+    return 0;
+  return Struck(process, "rename into a folder", folder, faults.short_writes ? ENOSPC : EIO);
+}
+
 Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode) {
   if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;  // as on NFS: open(2)
   if (!process.HasFreeDescriptor()) return -EMFILE;
+  if ((flags & O_PATH) != 0) flags &= O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW;
   const int kept = flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_CLOEXEC | O_NOCTTY);
   const bool closes_on_exec = (flags & O_CLOEXEC) != 0;
   const bool creates = (flags & O_CREAT) != 0;
-  if (const auto device = DeviceOf(path == nullptr ? "" : path))
-    return process.Open(NewDevice(process, *device, kept), closes_on_exec);
-  Place place = Resolve(process, folder, path);
-  if (place.error != 0) return place.error;
-  if (creates && place.wants_folder && !place.name.empty()) return -EISDIR;
-  if (creates && (flags & O_EXCL) != 0 && place.inode != 0) return -EEXIST;
-  bool replaces = false;
-  if (creates && place.inode == 0) {
-    if (const Result full = CheckRoomForName(process, "creation in a folder", place.name))
-      return full;
-    place.inode =
-        process.volume().Create(place.name, false, S_IFREG | (mode & 07777 & ~process.own().mask));
-  } else if (const Result missing = place.Missing(); missing != 0) {
-    return missing;
-  } else if (place.is_folder()) {
-    if (creates || (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY) return -EISDIR;
-  } else if ((flags & O_DIRECTORY) != 0) {
-    return -ENOTDIR;
-  } else if ((flags & O_TRUNC) != 0) {
-    replaces = process.volume().image().contents.at(place.inode).size() > 0;
-    OpenFile::Resize(process, place.inode, 0);
+  const bool must_create = creates && (flags & O_EXCL) != 0;
+  std::uint64_t inode = 0;
+  {  // A named pipe may wait, and nothing may own memory then.
+    const Place place = Resolve(process, folder, path, (flags & O_NOFOLLOW) == 0 && !must_create);
+    if (std::shared_ptr<Description> opened; place.mount != nullptr) {
+      const Result error = place.mount->Open(
+          process, place.path, flags | (place.wants_folder ? O_DIRECTORY : 0), opened);
+      return error != 0 ? error : process.Open(std::move(opened), closes_on_exec);
+    }
+    if (place.error != 0) return place.error;
+    if (creates && place.wants_folder && !place.name.empty()) return -EISDIR;
+    if (must_create && place.inode != 0) return -EEXIST;
+    if (creates && place.inode == 0) {
+      if (const Result full = CheckRoomForName(process, "creation in a folder", place.name))
+        return full;
+      inode = process.volume().Create(place.name, false,
+                                      S_IFREG | (mode & 07777 & ~process.own().mask));
+      return process.Open(std::make_shared<OpenFile>(process, kept, inode), closes_on_exec);
+    }
+    if (const Result missing = place.Missing()) return missing;
+    inode = place.inode;
   }
-  auto file = std::make_shared<OpenFile>(process, kept, place.inode);
-  file->replaces = replaces;
+  const mode_t type = ModeOf(process.volume().image(), inode) & S_IFMT;
+  if (type == S_IFDIR && (creates || (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY)) return -EISDIR;
+  if (type != S_IFDIR && (flags & O_DIRECTORY) != 0) return -ENOTDIR;
+  if ((flags & O_PATH) == 0) {
+    if (type == S_IFLNK || type == S_IFSOCK) return type == S_IFLNK ? -ELOOP : -ENXIO;
+    if (type == S_IFIFO) return OpenNamedPipe(process, inode, kept, closes_on_exec);
+  }
+  auto file = std::make_shared<OpenFile>(process, kept, inode);
+  if ((flags & O_TRUNC) != 0) {
+    file->replaces = file->size() > 0;
+    file->Truncate(0);
+  }
   return process.Open(std::move(file), closes_on_exec);
 }
 
@@ -103,19 +104,21 @@ Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
 }
 
 // With O_APPEND, Linux appends even in pwrite.
-Result OpenFile::WriteAt(std::int64_t offset, std::string_view bytes, bool advances) {
+Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances) {
   if (bytes.empty()) return 0;
   if ((flags & O_APPEND) != 0) offset = size();
   if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
-  CheckSize(process_, offset, bytes.size());
+  if (offset > kLargestFile - std::ssize(bytes)) return -EFBIG;
   hosted::internal::Volume& volume = process_.volume();
-  if (volume.faults().full && offset + std::ssize(bytes) > size())
+  const auto begin = static_cast<std::uint64_t>(offset);
+  if (volume.faults().full &&
+      !volume.image().contents.at(inode_).HasRoom(begin, begin + bytes.size()))
     return Struck(process_, "write", inode_, ENOSPC);
   const std::size_t taken = bytes.size() - (volume.faults().short_writes ? bytes.size() / 2 : 0);
   process_.excuses.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
   bytes = bytes.substr(0, taken);
   process_.BeforeUseOf(inode_);
-  volume.Write(inode_, static_cast<std::uint64_t>(offset), bytes);
+  volume.Write(inode_, begin, bytes);
   process_.AfterChangeOf(inode_, offset, bytes);
   // Another thread may write through this descriptor while the sync is under way.
   if (advances) offset_ = offset + std::ssize(bytes);
@@ -131,18 +134,7 @@ Result OpenFile::Read(std::span<char> bytes) {
 }
 
 Result OpenFile::Write(std::string_view bytes) {
-  return WriteAt(offset_, bytes, /*advances=*/true);
-}
-
-Result OpenFile::Seek(std::int64_t offset, int whence) {
-  if (whence == SEEK_DATA || whence == SEEK_HOLE) {  // as on a file system that knows no holes
-    if (offset < 0 || offset >= size()) return -ENXIO;
-    return offset_ = whence == SEEK_DATA ? offset : size();
-  }
-  if (whence != SEEK_SET && whence != SEEK_CUR && whence != SEEK_END) return -EINVAL;
-  const std::int64_t from = whence == SEEK_SET ? 0 : whence == SEEK_CUR ? offset_ : size();
-  if (__builtin_add_overflow(from, offset, &offset) || offset < 0) return -EINVAL;
-  return offset_ = offset;
+  return Put(offset_, bytes, /*advances=*/true);
 }
 
 Result OpenFile::Sync() {
@@ -159,34 +151,41 @@ Result OpenFile::Sync() {
   return -EIO;
 }
 
-Result OpenFile::Resize(Process& process, std::uint64_t inode, std::int64_t size, bool allocates) {
-  constexpr std::int64_t kLargestWithHole = std::int64_t{1} << 44;  // as on ext4
-  if (size > kLargestWithHole) return -EFBIG;
-  hosted::internal::Volume& volume = process.volume();
-  if (size == std::ssize(volume.image().contents.at(inode))) return 0;
-  if (allocates && volume.faults().full) return Struck(process, "fallocate", inode, ENOSPC);
-  process.BeforeUseOf(inode);
-  volume.Resize(inode, static_cast<std::uint64_t>(size));
-  process.AfterChangeOf(inode, 0, {});
+void OpenFile::Resize(std::int64_t size, bool reserves) {
+  process_.BeforeUseOf(inode_);
+  process_.volume().Resize(inode_, static_cast<std::uint64_t>(size), reserves);
+  process_.AfterChangeOf(inode_, 0, {});
+}
+
+Result OpenFile::Truncate(std::int64_t new_size) {
+  if (new_size > kLargestFile) return -EFBIG;
+  if (new_size != size()) Resize(new_size, /*reserves=*/false);
   return 0;
 }
 
-void OpenFile::StatInode(Process& process, std::uint64_t inode, struct stat& status) {
-  const hosted::internal::Image& image = process.volume().image();
-  const bool is_folder = hosted::internal::IsFolder(inode);
-  status.st_dev = 1;
-  status.st_ino = inode;
-  const auto mode = image.modes.find(inode);
-  status.st_mode = mode != image.modes.end() ? mode->second
-                   : is_folder               ? S_IFDIR | 0755
-                                             : S_IFREG | 0644;
-  status.st_uid = status.st_gid = Process::kUser;
-  status.st_nlink = inode != hosted::internal::kRootFolder && image.NameOf(inode).empty() ? 0
-                    : is_folder                                                           ? 2
-                                                                                          : 1;
-  status.st_blksize = 4'096;
-  status.st_size = is_folder ? status.st_blksize : std::ssize(image.contents.at(inode));
-  status.st_blocks = (status.st_size + 511) / 512;
+Result OpenFile::Reserve(std::int64_t begin, std::int64_t end, bool grows) {
+  if (end > kLargestFile) return -EFBIG;
+  const auto has_room = [&] {
+    return process_.volume().image().contents.at(inode_).HasRoom(static_cast<std::uint64_t>(begin),
+                                                                 static_cast<std::uint64_t>(end));
+  };
+  if (process_.volume().faults().full && !has_room())
+    return Struck(process_, "fallocate", inode_, ENOSPC);
+  if (grows && end > size()) Resize(end, /*reserves=*/begin <= size());
+  if (!has_room())
+    process_.volume().Note({.kind = hosted::internal::Change::Kind::kReserve,
+                            .inode = inode_,
+                            .offset = static_cast<std::uint64_t>(begin),
+                            .end = static_cast<std::uint64_t>(end)});
+  return 0;
+}
+
+void OpenFile::Stat(struct stat& status) const {
+  StatOf(process_, {.name = {}, .inode = inode_}, status);
+}
+
+std::string OpenFile::Path() const {
+  return AbsolutePathOf(process_.volume().image(), inode_);
 }
 
 }  // namespace stampede::kernel

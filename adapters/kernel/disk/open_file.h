@@ -27,32 +27,36 @@ class OpenFile final : public Description {
   Result Write(std::string_view bytes) override;
   bool can_be_polled() const override { return false; }
   Result Readable() override { return size() - offset_; }
-  void Stat(struct stat& status) const override { StatInode(process_, inode_, status); }
-
-  Result ReadAt(std::int64_t offset, std::span<char> bytes);
-  Result WriteAt(std::int64_t offset, std::string_view bytes, bool advances = false);
-  Result Seek(std::int64_t offset, int whence);
+  void Stat(struct stat& status) const override;
+  std::string Path() const override;
+  Result ReadAt(std::int64_t offset, std::span<char> bytes) override;
+  Result WriteAt(std::int64_t offset, std::string_view bytes) override {
+    return Put(offset, bytes, false);
+  }
+  Result Seek(std::int64_t offset, int whence) override {
+    return SeekIn(offset_, size(), offset, whence);
+  }
+  Result Truncate(std::int64_t size) override;
+  Result Reserve(std::int64_t begin, std::int64_t end, bool grows) override;
   Result Sync();
-
-  static void StatInode(Process& process, std::uint64_t inode, struct stat& status);
-  // `allocates` needs room on the disk.
-  static Result Resize(Process& process, std::uint64_t inode, std::int64_t size,
-                       bool allocates = false);
 
   int lock = LOCK_UN;     // of flock
   bool replaces = false;  // opening has cut the file to nothing
 
  private:
+  Result Put(std::int64_t offset, std::string_view bytes, bool advances);
+  void Resize(std::int64_t size, bool reserves);
+
   const std::uint64_t inode_;
   std::int64_t offset_ = 0;
 };
 
 // openat(2).
 Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode = 0666);
-// Whether the path is that of a device, such as /dev/null.
-bool IsDevice(const char* path);
 // The error of a call that would add a name to a folder, or 0.
 Result CheckRoomForName(Process& process, std::string_view call, std::string_view name);
+// That of a rename into this folder, if the disk has one of the lesser faults.
+Result CheckRename(Process& process, std::uint64_t folder);
 
 }  // namespace stampede::kernel
 

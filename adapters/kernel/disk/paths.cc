@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <climits>
+#include <cstdlib>
+#include <cstring>
 
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/process.h"
@@ -12,21 +14,18 @@ using hosted::internal::IsFolder;
 using hosted::internal::kRootFolder;
 using hosted::internal::PrefixOf;
 
-Result Place::Missing() const {
-  if (error != 0) return error;
-  if (inode == 0) return -ENOENT;
-  return wants_folder && !is_folder() ? -ENOTDIR : 0;
-}
+namespace {
 
-Place Resolve(const hosted::internal::Image& image, std::uint64_t from, std::string_view path) {
-  Place place{.error = path.empty()              ? -ENOENT
-                       : path.size() >= PATH_MAX ? -ENAMETOOLONG
-                                                 : 0,
-              .name = {},
+// Walks on the disk. At a link that it has to follow it stops: `inode` is then the link's folder,
+// and `path` what is left to walk from there.
+Place Walk(const hosted::internal::Image& image, std::uint64_t from, std::string_view path,
+           bool follows) {
+  Place place{.name = {},
               .inode = path.starts_with('/') ? kRootFolder : from,
               .wants_folder = path.ends_with('/')};
   while (!path.empty() && place.error == 0) {
     const std::string_view part = path.substr(0, path.find('/'));
+    const std::string_view rest = path.substr(part.size());
     path.remove_prefix(std::min(part.size() + 1, path.size()));
     if (part.empty()) continue;
     if (!place.is_folder()) {
@@ -41,30 +40,137 @@ Place Resolve(const hosted::internal::Image& image, std::uint64_t from, std::str
     } else {
       place.name = PrefixOf(place.inode).append(part);
       const auto found = image.inodes.find(place.name);
-      place.inode = found == image.inodes.end() ? 0 : found->second;
+      const std::uint64_t inode = found == image.inodes.end() ? 0 : found->second;
+      if (image.targets.contains(inode) && (follows || !rest.empty())) {
+        place.path = image.targets.at(inode) + std::string(rest);
+        break;
+      }
+      place.inode = inode;
     }
   }
   return place;
 }
 
-Place Resolve(Process& process, int folder, const char* path) {
-  if (path == nullptr) return {-EFAULT, {}};
-  std::uint64_t from = process.own().folder;
-  if (folder != AT_FDCWD && *path != '/') {
-    const auto* const open = process.Find<OpenFile>(folder);
-    if (open == nullptr || !open->is_folder())
-      return {process.IsOpen(folder) ? -ENOTDIR : -EBADF, {}};
-    from = open->inode();
+Place ResolveFrom(Process& process, std::uint64_t from, std::string path, bool follows) {
+  constexpr int kMostLinks = 40;
+  const hosted::internal::Image& image = process.volume().image();
+  for (int links = 0; links <= kMostLinks; ++links) {
+    Place place = Walk(image, from, path, follows);
+    if (!place.path.empty()) {
+      from = place.inode;
+      path = std::move(place.path);
+      continue;
+    }
+    const std::string base = path.starts_with('/') ? "/" : AbsolutePathOf(image, from);
+    if (base.empty()) return place;
+    path.insert(0, base + "/");
+    const std::string normal = Normalized(path);
+    follows |= place.wants_folder;
+    if (const Mount* const mount = process.MountOf(normal)) {
+      const std::optional<std::string> target = mount->Follow(normal, follows);
+      if (!target.has_value()) return {0, {}, 0, place.wants_folder, mount, normal, follows};
+      path = *target;
+    } else if (const std::size_t up = path.find("/..");
+               up != std::string::npos &&
+               process.MountOf(Normalized(path.substr(0, up))) != nullptr) {
+      path = normal;  // as for "/usr/../data"
+    } else {
+      return place;
+    }
+    if (place.wants_folder) path += '/';
   }
-  return Resolve(process.volume().image(), from, path);
+  return {-ELOOP, {}};
+}
+
+Result LookInMount(const Place& place, struct stat& status) {
+  Mount::File file = {place.path};
+  if (const Result missing = place.mount->Look(file, place.follows)) return missing;
+  status = file.status;
+  return place.wants_folder && !S_ISDIR(status.st_mode) ? -ENOTDIR : 0;
+}
+
+timespec TimeOfFile(std::uint64_t nanoseconds) {
+  const auto [seconds, rest] = std::lldiv(static_cast<std::int64_t>(nanoseconds), 1'000'000'000);
+  return rest < 0 ? timespec{seconds - 1, rest + 1'000'000'000} : timespec{seconds, rest};
+}
+
+}  // namespace
+
+Result Place::Missing() const {
+  if (struct stat status = {}; mount != nullptr) return LookInMount(*this, status);
+  if (error != 0) return error;
+  if (inode == 0) return -ENOENT;
+  return wants_folder && !is_folder() ? -ENOTDIR : 0;
+}
+Result Place::Unchangeable() const {
+  const Result missing = Missing();
+  return missing != 0 ? missing : mount != nullptr ? -EROFS : 0;
+}
+Result Place::Taken() const {
+  if (mount != nullptr) return Missing() == 0 ? -EEXIST : -EROFS;
+  return error != 0 ? error : inode != 0 ? -EEXIST : 0;
+}
+
+Place Resolve(Process& process, int folder, const char* path, bool follows) {
+  if (path == nullptr) return {-EFAULT, {}};
+  if (*path == 0 || std::strlen(path) >= PATH_MAX)
+    return {*path == 0 ? -ENOENT : -ENAMETOOLONG, {}};
+  if (*path == '/') return ResolveFrom(process, kRootFolder, path, follows);
+  std::uint64_t from = process.own().folder;
+  std::string mounted = process.own().mounted_folder;
+  if (folder != AT_FDCWD) {
+    if (!process.IsOpen(folder)) return {-EBADF, {}};
+    struct stat status = {};
+    process.Find(folder)->Stat(status);
+    if (!S_ISDIR(status.st_mode)) return {-ENOTDIR, {}};
+    from = status.st_ino;
+    mounted = process.Find<OpenFile>(folder) != nullptr ? "" : process.Find(folder)->Path();
+  }
+  return ResolveFrom(process, from, mounted.empty() ? path : mounted + "/" + path, follows);
+}
+
+mode_t ModeOf(const hosted::internal::Image& image, std::uint64_t inode) {
+  const auto mode = image.modes.find(inode);
+  return mode != image.modes.end() ? mode->second
+         : IsFolder(inode)         ? S_IFDIR | 0755
+                                   : S_IFREG | 0644;
+}
+
+Result StatOf(Process& process, const Place& place, struct stat& status) {
+  if (place.mount != nullptr) return LookInMount(place, status);
+  if (const Result missing = place.Missing()) return missing;
+  const hosted::internal::Image& image = process.volume().image();
+  const std::uint64_t inode = place.inode;
+  const auto times =
+      image.times.contains(inode) ? image.times.at(inode) : hosted::internal::Image::Times();
+  status = {};
+  status.st_dev = 1;
+  status.st_ino = inode;
+  status.st_mode = ModeOf(image, inode);
+  status.st_uid = status.st_gid = Process::kUser;
+  status.st_nlink =
+      inode == kRootFolder ? 2 : image.CountNames(inode) * (place.is_folder() ? 2 : 1);
+  status.st_atim = TimeOfFile(times.accessed);
+  status.st_mtim = TimeOfFile(times.modified);
+  status.st_ctim = TimeOfFile(times.changed);
+  status.st_size = status.st_blksize = 4'096;
+  status.st_blocks = status.st_size / 512;
+  if (place.is_folder()) return 0;
+  const hosted::internal::Content& content = image.contents.at(inode);
+  status.st_size =
+      S_ISLNK(status.st_mode) ? std::ssize(image.targets.at(inode)) : std::ssize(content);
+  status.st_blocks = static_cast<std::int64_t>((content.Used() + 511) / 512);
+  return 0;
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> List(const hosted::internal::Image& image,
                                                         std::uint64_t folder) {
   std::vector<std::pair<std::string, std::uint64_t>> names;
-  for (const auto& [name, inode] : image.inodes) {
-    if (hosted::internal::ParentOf(name) == folder)
-      names.emplace_back(name.substr(name.find('/') + 1), inode);
+  const std::string prefix = PrefixOf(folder);
+  for (auto at = image.inodes.lower_bound(prefix);
+       at != image.inodes.end() && at->first.starts_with(prefix); ++at) {
+    if (hosted::internal::ParentOf(at->first) == folder)
+      names.emplace_back(at->first.substr(prefix.size()), at->second);
   }
   return names;
 }
@@ -80,7 +186,7 @@ void GiveFiles(hosted::internal::Volume& volume, const Command& command) {
     std::uint64_t inode = 0;
     for (std::size_t end = 0; end != std::string_view::npos;) {
       end = path.find('/', end + 1);
-      const Place place = Resolve(volume.image(), kRootFolder, path.substr(0, end));
+      const Place place = Walk(volume.image(), kRootFolder, path.substr(0, end), false);
       if (place.error != 0) return std::uint64_t{0};
       inode = place.inode != 0
                   ? place.inode

@@ -1,4 +1,4 @@
-// Paths of the simulated libc, as path_resolution(7) has them. There are no links.
+// Paths, as path_resolution(7) has them. They lead to the disk, or into a mount.
 #ifndef STAMPEDE_KERNEL_DISK_PATHS_H_
 #define STAMPEDE_KERNEL_DISK_PATHS_H_
 
@@ -10,7 +10,7 @@
 
 #include "stampede/hosted/internal/volume.h"
 #include "stampede/kernel/command.h"
-#include "stampede/kernel/description.h"
+#include "stampede/kernel/disk/mount.h"
 
 namespace stampede::kernel {
 
@@ -21,13 +21,23 @@ struct Place {
   std::uint64_t inode = 0;    // 0 if there is nothing of that name
   bool wants_folder = false;  // the path ends in a slash
 
+  const Mount* mount = nullptr;  // with it, there is neither `name` nor `inode`
+  std::string path = {};         // in the mount
+  bool follows = true;           // a link at its end
+
+  // Of the disk.
   bool is_folder() const { return hosted::internal::IsFolder(inode); }
-  // The error of a call that needs something there.
+  // The error of a call that needs something there; of one that will change it; of one that will
+  // make it.
   Result Missing() const;
+  Result Unchangeable() const;
+  Result Taken() const;
 };
-Place Resolve(const hosted::internal::Image& image, std::uint64_t from, std::string_view path);
 // `folder` is a descriptor or AT_FDCWD.
-Place Resolve(Process& process, int folder, const char* path);
+Place Resolve(Process& process, int folder, const char* path, bool follows = true);
+Result StatOf(Process& process, const Place& place, struct stat& status);
+// As in stat(2).
+mode_t ModeOf(const hosted::internal::Image& image, std::uint64_t inode);
 
 // The names in a folder, without its prefix, and their inodes.
 std::vector<std::pair<std::string, std::uint64_t>> List(const hosted::internal::Image& image,

@@ -20,11 +20,20 @@ void DatagramSocket::Deliver(Process& process, const Endpoint& from, const Endpo
     return false;
   });
   if (best == nullptr) return;
-  if (best->queue_.size() < kMostQueued) best->queue_.emplace_back(from, bytes);
+  const Duration date =
+      process.env().Now() - LocalTime() + *process.system().clocks.OriginOf(CLOCK_REALTIME);
+  if (best->queue_.size() < kMostQueued)
+    best->queue_.push_back({from, to, date, std::string(bytes)});
   ++best->edges_.in;
 }
 
-Result DatagramSocket::Connect(const Endpoint& to) {
+Result DatagramSocket::ConnectTo(const SocketName& name) {
+  if (name.size >= sizeof(sa_family_t) && name.bytes.ss_family == AF_UNSPEC) {
+    peer_.reset();
+    return 0;
+  }
+  Endpoint to;
+  if (const Result error = name.Read(to)) return error;
   const Route route = RouteTo(to);
   if (route.error != 0) return route.error;
   own = route.from;
@@ -38,26 +47,37 @@ Result DatagramSocket::Shutdown(int how) {
   return peer_.has_value() ? 0 : -ENOTCONN;
 }
 
-Result DatagramSocket::Receive(std::span<char> bytes, int how, Endpoint* from) {
+Result DatagramSocket::Receive(std::span<char> bytes, int how, Envelope& envelope) {
   const bool waits = blocks() && (how & MSG_DONTWAIT) == 0;
   if (!Await([&] { return !queue_.empty() || (waits && !reads_); }, how, SO_RCVTIMEO))
     return -EAGAIN;
   if (queue_.empty()) return 0;
-  const auto& [sender, whole] = queue_.front();
-  if (from != nullptr) *from = sender;
-  const std::size_t copied = whole.copy(bytes.data(), bytes.size());
-  const std::size_t size = (how & MSG_TRUNC) != 0 ? whole.size() : copied;
+  const Datagram& first = queue_.front();
+  envelope.name = SocketName(first.from);
+  const timespec time = TimespecOf(first.arrival);
+  const timeval rough = {time.tv_sec, time.tv_nsec / 1'000};
+  const in_pktinfo route = {
+      first.to.is_loopback() ? 1 : 2, {htonl(first.to.host)}, {htonl(first.to.host)}};
+  if (Option<int>(SOL_SOCKET, SO_TIMESTAMP) != 0)
+    envelope.AddControl(SOL_SOCKET, SCM_TIMESTAMP, &rough, sizeof(rough));
+  if (Option<int>(SOL_SOCKET, SO_TIMESTAMPNS) != 0)
+    envelope.AddControl(SOL_SOCKET, SCM_TIMESTAMPNS, &time, sizeof(time));
+  if (Option<int>(IPPROTO_IP, IP_PKTINFO) != 0)
+    envelope.AddControl(IPPROTO_IP, IP_PKTINFO, &route, sizeof(route));
+  const Result size = CopyMessage(first.bytes, bytes, how, envelope);
   if ((how & MSG_PEEK) == 0) queue_.pop_front();
-  return static_cast<Result>(size);
+  return size;
 }
 
-Result DatagramSocket::Send(std::string_view bytes, int, const Endpoint* to) {
+// A node has one address for others, so control data cannot choose another source.
+Result DatagramSocket::Send(std::string_view bytes, int, const Envelope& envelope) {
+  Endpoint receiver = peer_.value_or(Endpoint());
+  if (const Result error = envelope.name.size > 0 ? envelope.name.Read(receiver) : 0) return error;
   if (own.port == 0) Bind({});
-  if (to == nullptr && !peer_.has_value()) return -EDESTADDRREQ;
-  const Endpoint receiver = to != nullptr ? *to : *peer_;
+  if (envelope.name.size == 0 && !peer_.has_value()) return -EDESTADDRREQ;
   if (receiver.port == 0) return -EINVAL;
   if (IN_MULTICAST(receiver.host) || (receiver.host & 255) == 255)
-    process_.Lacks("to a broadcast or multicast address");
+    return process_.Lacks("to a broadcast or multicast address", ENETUNREACH);
   const Route route = RouteTo(receiver);
   if (route.error != 0) return route.error;
   if (bytes.size() > hosted::internal::Transport::kLargestDatagram) return -EMSGSIZE;

@@ -5,7 +5,6 @@
 #include <deque>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "stampede/kernel/net/socket.h"
 
@@ -20,21 +19,29 @@ class DatagramSocket final : public Socket {
   static void Deliver(Process& process, const Endpoint& from, const Endpoint& to,
                       std::string_view bytes);
 
-  Result Connect(const Endpoint& to) override;
-  // With MSG_TRUNC it returns the whole size of the datagram.
-  Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
-  Result Send(std::string_view bytes, int how, const Endpoint* to) override;
+  Result ConnectTo(const SocketName& name) override;
+  Result Receive(std::span<char> bytes, int how, Envelope& envelope) override;
+  Result Send(std::string_view bytes, int how, const Envelope& envelope) override;
   Result Shutdown(int how) override;
-  std::optional<Endpoint> peer() const override { return peer_; }
+  std::optional<SocketName> PeerName() const override {
+    return peer_.has_value() ? std::optional(SocketName(*peer_)) : std::nullopt;
+  }
   std::uint32_t Events(std::uint32_t) override {
     return POLLOUT | (queue_.empty() && reads_ ? 0u : POLLIN);
   }
   Edges edges() override { return edges_; }
-  Result Readable() override { return queue_.empty() ? 0 : std::ssize(queue_.front().second); }
+  Result Readable() override { return queue_.empty() ? 0 : std::ssize(queue_.front().bytes); }
 
  private:
+  struct Datagram {
+    Endpoint from;
+    Endpoint to;
+    Duration arrival;  // on the wall clock
+    std::string bytes;
+  };
+
   std::optional<Endpoint> peer_;
-  std::deque<std::pair<Endpoint, std::string>> queue_;
+  std::deque<Datagram> queue_;
   Edges edges_;
   bool reads_ = true;
 };

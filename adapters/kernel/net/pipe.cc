@@ -3,77 +3,92 @@
 #include <algorithm>
 #include <climits>
 
+#include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/process.h"
 
 namespace stampede::kernel {
 
+PipeEnd::PipeEnd(Process& process, int initial_flags, std::shared_ptr<Pipe> of)
+    : Description(process, initial_flags),
+      pipe(std::move(of)),
+      earlier_writers_(pipe->is_named && pipe->writers == 0 ? pipe->all_writers : -1) {
+  if (pipe->inode == 0) pipe->inode = ++process.inodes;
+  for (int* const count : {&pipe->readers, &pipe->all_readers}) *count += may_read() ? 1 : 0;
+  for (int* const count : {&pipe->writers, &pipe->all_writers}) *count += may_write() ? 1 : 0;
+}
+
 PipeEnd::~PipeEnd() {
-  if (PipeEnd::is_socket()) out_->was_reset = !std::exchange(in_->bytes, {}).empty();
-  PipeEnd::Shutdown(SHUT_RDWR);
+  if (may_read() && --pipe->readers == 0) ++pipe->edges.out;
+  if (may_write() && --pipe->writers == 0) ++pipe->edges.in;
 }
 
-int PipeEnd::TakeError() {
-  return in_ != nullptr && std::exchange(in_->was_reset, false) ? ECONNRESET : 0;
+Result PipeEnd::Read(std::span<char> bytes) {
+  if (bytes.empty()) return 0;
+  if (!process_.Await([this] { return !pipe->bytes.empty() || pipe->writers == 0; }, blocks()))
+    return -EAGAIN;
+  if (Pipe::kCapacity - pipe->bytes.size() < PIPE_BUF) ++pipe->edges.out;
+  const std::size_t size = pipe->bytes.copy(bytes.data(), bytes.size());
+  pipe->bytes.erase(0, size);
+  return static_cast<Result>(size);
 }
 
-Result PipeEnd::Receive(std::span<char> bytes, int how, Endpoint*) {
-  std::size_t done = 0;
-  do {
-    const bool can =
-        Await([this] { return !in_->bytes.empty() || !in_->is_written || !in_->is_read; }, how,
-              SO_RCVTIMEO);
-    if (done > 0 && (!can || in_->bytes.empty())) break;
-    if (!can) return -EAGAIN;
-    if (in_->bytes.empty()) return -TakeError();
-    const std::size_t size = in_->bytes.copy(bytes.data() + done, bytes.size() - done);
-    done += size;
-    if ((how & MSG_PEEK) != 0) break;
-    if (Pipe::kCapacity - in_->bytes.size() < PIPE_BUF) ++in_->edges.out;
-    in_->bytes.erase(0, size);
-  } while ((how & MSG_WAITALL) != 0 && done < bytes.size());
-  return static_cast<Result>(done);
-}
-
-// A write of up to PIPE_BUF bytes is whole or nothing: pipe(7).
-Result PipeEnd::Send(std::string_view bytes, int how, const Endpoint*) {
+// A write of up to PIPE_BUF bytes is whole or nothing.
+Result PipeEnd::Write(std::string_view bytes) {
   const std::size_t least = bytes.size() <= PIPE_BUF ? bytes.size() : 1;
+  const auto can_go_on = [&] {
+    return Pipe::kCapacity - pipe->bytes.size() >= least || pipe->readers == 0;
+  };
   std::size_t done = 0;
-  if (is_socket() && (!out_->is_read || !out_->is_written)) return Broken(how);
-  while (done < bytes.size()) {
-    if (!out_->is_read || !out_->is_written)
-      return is_socket() && done > 0 ? static_cast<Result>(done) : Broken(how);
-    const auto has_room = [&] { return Pipe::kCapacity - out_->bytes.size() >= least; };
-    if (!Await([&] { return has_room() || !out_->is_read || !out_->is_written; }, how, SO_SNDTIMEO))
-      break;
-    if (!out_->is_read || !out_->is_written) continue;
-    const std::string_view part = bytes.substr(done, Pipe::kCapacity - out_->bytes.size());
-    out_->bytes += part;
-    ++out_->edges.in;
+  while (done < bytes.size() && process_.Await(can_go_on, blocks())) {
+    if (pipe->readers == 0) return process_.BrokenPipe();
+    const std::string_view part = bytes.substr(done, Pipe::kCapacity - pipe->bytes.size());
+    pipe->bytes += part;
+    ++pipe->edges.in;
     done += part.size();
   }
   return done == 0 && !bytes.empty() ? -EAGAIN : static_cast<Result>(done);
 }
 
-Result PipeEnd::Shutdown(int how) {
-  if (in_ != nullptr && how != SHUT_WR) {
-    in_->is_read = false;
-    ++in_->edges.out;
-  }
-  if (out_ != nullptr && how != SHUT_RD) {
-    out_->is_written = false;
-    ++out_->edges.in;
-  }
-  return 0;
+std::uint32_t PipeEnd::Events(std::uint32_t) {
+  std::uint32_t events = 0;
+  if (may_read() && !pipe->bytes.empty()) events |= POLLIN;
+  if (may_read() && pipe->writers == 0 && pipe->all_writers != earlier_writers_) events |= POLLHUP;
+  if (may_write() && Pipe::kCapacity - pipe->bytes.size() >= PIPE_BUF) events |= POLLOUT;
+  return events | (may_write() && pipe->readers == 0 ? POLLERR : 0u);
 }
 
-std::uint32_t PipeEnd::Events(std::uint32_t) {
-  const bool in_ended = in_ != nullptr && !(in_->is_written && in_->is_read);
-  const bool out_ended = out_ != nullptr && !(out_->is_written && out_->is_read);
-  std::uint32_t events = in_ != nullptr && !in_->bytes.empty() ? POLLIN : 0;
-  if (out_ != nullptr && Pipe::kCapacity - out_->bytes.size() >= PIPE_BUF) events |= POLLOUT;
-  if (!is_socket()) return events | (in_ended ? POLLHUP : 0u) | (out_ended ? POLLERR : 0u);
-  if (in_->was_reset) events |= POLLERR;
-  return events | (in_ended ? POLLIN | POLLRDHUP : 0u) | (in_ended && out_ended ? POLLHUP : 0u);
+void PipeEnd::Stat(struct stat& status) const {
+  status.st_mode = S_IFIFO | 0600;
+  status.st_ino = pipe->inode;
+  status.st_nlink = 1;
+  if (pipe->is_named) StatOf(process_, {.name = {}, .inode = pipe->inode}, status);
+}
+
+Result OpenNamedPipe(Process& process, std::uint64_t inode, int flags, bool closes_on_exec) {
+  const auto* const other = process.FindAny<PipeEnd>(
+      [inode](const PipeEnd& one) { return one.pipe->is_named && one.pipe->inode == inode; });
+  const bool writes = (flags & O_ACCMODE) == O_WRONLY;
+  if (writes && (flags & O_NONBLOCK) != 0 && (other == nullptr || other->pipe->readers == 0))
+    return -ENXIO;
+  const auto number = static_cast<int>(
+      process.Open(std::make_shared<PipeEnd>(
+                       process, flags,
+                       other != nullptr ? other->pipe : std::make_shared<Pipe>(Pipe{inode, true})),
+                   closes_on_exec));
+  if (number < 0 || (flags & O_NONBLOCK) != 0) return number;
+  const auto peers = [&](bool ever) {
+    const auto* const own = process.Find<PipeEnd>(number);  // another thread may have closed it
+    if (own == nullptr) return -1;
+    const Pipe& pipe = *own->pipe;
+    return writes ? (ever ? pipe.all_readers : pipe.readers)
+           : ever ? pipe.all_writers
+                  : pipe.writers;
+  };
+  const int before = peers(true);
+  if (process.WaitUntil([&] { return peers(false) != 0 || peers(true) != before; }, std::nullopt))
+    return number;
+  process.descriptor(number) = {};
+  return -EAGAIN;  // a signal has come
 }
 
 Result OpenBoth(Process& process, std::shared_ptr<Description> first,

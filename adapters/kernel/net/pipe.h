@@ -1,4 +1,4 @@
-// Pipes, and the pairs of sockets that are made of two.
+// Pipes, with and without a name: pipe(7), fifo(7).
 #ifndef STAMPEDE_KERNEL_NET_PIPE_H_
 #define STAMPEDE_KERNEL_NET_PIPE_H_
 
@@ -6,52 +6,49 @@
 #include <memory>
 #include <string>
 
-#include "stampede/kernel/net/socket.h"
+#include "stampede/kernel/description.h"
 
 namespace stampede::kernel {
 
 struct Pipe {
   static constexpr std::size_t kCapacity = 65'536;
 
-  std::string bytes;
-  bool is_read = true;  // whether an end that reads is open
-  bool is_written = true;
-  bool was_reset = false;  // the socket that writes to it was closed with bytes to read
-  Description::Edges edges;
+  std::uint64_t inode = 0;
+  bool is_named = false;  // the inode is one of the disk
+  std::string bytes = {};
+  // The ends that are open. Whoever uses the bytes without a description counts himself.
+  int readers = 0;
+  int writers = 0;
+  // How many ends of each kind were ever opened.
+  int all_readers = 0;
+  int all_writers = 0;
+  Description::Edges edges = {};
 };
 
-// With `in` and `out` it is a socket of socketpair(2). The end of a pipe has only one of them.
-class PipeEnd : public Socket {
+// The flags say which end it is. That of a named pipe may be both.
+class PipeEnd final : public Description {
  public:
-  PipeEnd(Process& process, int initial_flags, std::shared_ptr<Pipe> in, std::shared_ptr<Pipe> out)
-      : Socket(process, initial_flags, SOCK_STREAM), in_(std::move(in)), out_(std::move(out)) {}
+  PipeEnd(Process& process, int initial_flags, std::shared_ptr<Pipe> of);
   ~PipeEnd() override;
 
-  virtual bool is_socket() const { return in_ != nullptr && out_ != nullptr; }
-  int family() const override { return AF_UNIX; }
-
-  Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
-  Result Send(std::string_view bytes, int how, const Endpoint* to) override;
-  Result Shutdown(int how) override;
-  int TakeError() override;
-  std::optional<Endpoint> peer() const override {
-    return in_ == nullptr ? std::nullopt : std::optional(Endpoint());
-  }
+  Result Read(std::span<char> bytes) override;
+  Result Write(std::string_view bytes) override;
   std::uint32_t Events(std::uint32_t wanted) override;
   Edges edges() override {
-    return {in_ == nullptr ? 0 : in_->edges.in, out_ == nullptr ? 0 : out_->edges.out};
+    return {may_read() ? pipe->edges.in : 0, may_write() ? pipe->edges.out : 0};
   }
-  Result Readable() override { return std::ssize((in_ != nullptr ? in_ : out_)->bytes); }
-  void Stat(struct stat& status) const override {
-    status.st_mode = (is_socket() ? S_IFSOCK : S_IFIFO) | 0600;
-  }
+  Result Readable() override { return std::ssize(pipe->bytes); }
+  void Stat(struct stat& status) const override;
 
-  std::string name;  // of a socket that is bound
+  const std::shared_ptr<Pipe> pipe;
 
- protected:
-  std::shared_ptr<Pipe> in_;
-  std::shared_ptr<Pipe> out_;
+ private:
+  // A named pipe hangs up only on a reader that has met a writer.
+  const int earlier_writers_;
 };
+
+// Waits for the other end, as the flags say.
+Result OpenNamedPipe(Process& process, std::uint64_t inode, int flags, bool closes_on_exec);
 
 // Gives both descriptions a descriptor, or neither.
 Result OpenBoth(Process& process, std::shared_ptr<Description> first,

@@ -1,5 +1,6 @@
 #include "stampede/kernel/net/socket.h"
 
+#include <algorithm>
 #include <cstring>
 #include <sys/time.h>
 
@@ -24,15 +25,62 @@ std::uint32_t HostOf(NodeId node) {
   return (node.is_client() ? kFirstClient : kFirstReplica) + node.index();
 }
 
-Result ReadAddress(const void* address, socklen_t size, Endpoint& endpoint) {
-  sockaddr_in given{};
-  if (address == nullptr || size < sizeof(given)) return -EINVAL;
-  std::memcpy(&given, address, sizeof(given));
+sockaddr_in SocketAddressOf(const Endpoint& endpoint) {
+  return {AF_INET, htons(endpoint.port), {htonl(endpoint.host)}, {}};
+}
+
+SocketName::SocketName(const void* address, std::size_t of_size)
+    : size(address == nullptr ? 0 : static_cast<socklen_t>(std::min(of_size, sizeof(bytes)))) {
+  if (size > 0) std::memcpy(&bytes, address, size);
+}
+SocketName::SocketName(const Endpoint& endpoint) : size(sizeof(sockaddr_in)) {
+  const sockaddr_in address = SocketAddressOf(endpoint);
+  std::memcpy(&bytes, &address, size);
+}
+
+Result SocketName::Read(Endpoint& endpoint) const {
+  const auto given = As<sockaddr_in>();
+  if (size < sizeof(given)) return -EINVAL;
   endpoint = {ntohl(given.sin_addr.s_addr), ntohs(given.sin_port)};
   return given.sin_family == AF_INET ? 0 : -EAFNOSUPPORT;
 }
-sockaddr_in SocketAddressOf(const Endpoint& endpoint) {
-  return {AF_INET, htons(endpoint.port), {htonl(endpoint.host)}, {}};
+
+void Envelope::AddControl(int level, int type, const void* data, std::size_t size) {
+  const std::span<char> room = control.subspan(control_size);
+  if (room.size() < CMSG_LEN(size)) flags |= MSG_CTRUNC;
+  if (room.size() < CMSG_LEN(0)) return;
+  cmsghdr head{};
+  head.cmsg_len = std::min<std::size_t>(CMSG_LEN(size), room.size());
+  head.cmsg_level = level;
+  head.cmsg_type = type;
+  std::memcpy(room.data(), &head, sizeof(head));
+  std::memcpy(room.data() + sizeof(head), data, head.cmsg_len - sizeof(head));
+  control_size += std::min<std::size_t>(CMSG_SPACE(size), room.size());
+}
+
+Socket::Socket(Process& process, int initial_flags, int of_type)
+    : Description(process, initial_flags), type(of_type), inode(++process.inodes) {}
+
+void Socket::Stat(struct stat& status) const {
+  status.st_mode = S_IFSOCK | 0777;
+  status.st_ino = inode;
+  status.st_nlink = 1;
+}
+
+Result Socket::CopyMessage(std::string_view whole, std::span<char> bytes, int how,
+                           Envelope& envelope) {
+  const std::size_t copied = whole.copy(bytes.data(), bytes.size());
+  if (copied < whole.size()) envelope.flags |= MSG_TRUNC;
+  return static_cast<Result>((how & MSG_TRUNC) != 0 ? whole.size() : copied);
+}
+
+// Linux forgives an address of zeros whose family was never set.
+Result Socket::BindTo(const SocketName& name) {
+  Endpoint endpoint;
+  const Result error = name.Read(endpoint);
+  const bool is_forgiven =
+      error == -EAFNOSUPPORT && endpoint.host == INADDR_ANY && name.bytes.ss_family == AF_UNSPEC;
+  return error != 0 && !is_forgiven ? error : Bind(endpoint);
 }
 
 // With SO_REUSEADDR only a socket that listens stands in the way of a stream. Sockets of datagrams

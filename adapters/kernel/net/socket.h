@@ -3,6 +3,7 @@
 #define STAMPEDE_KERNEL_NET_SOCKET_H_
 
 #include <cstdint>
+#include <cstring>
 #include <map>
 #include <netinet/in.h>
 #include <optional>
@@ -33,29 +34,60 @@ struct Endpoint {
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 std::uint32_t HostOf(NodeId node);
-Result ReadAddress(const void* address, socklen_t size, Endpoint& endpoint);
 sockaddr_in SocketAddressOf(const Endpoint& endpoint);
 
-// read and write are Receive and Send without flags.
+// A sockaddr of any family.
+struct SocketName {
+  SocketName() = default;
+  SocketName(const void* address, std::size_t of_size);
+  explicit SocketName(const Endpoint& endpoint);
+  template <class T>
+  T As() const {
+    T address{};
+    std::memcpy(&address, &bytes, sizeof(address));
+    return address;
+  }
+  Result Read(Endpoint& endpoint) const;
+
+  sockaddr_storage bytes = {};
+  socklen_t size = 0;
+};
+
+// What goes with the bytes of a message.
+struct Envelope {
+  // Adds control data to what is received, as far as there is room: cmsg(3).
+  void AddControl(int level, int type, const void* data, std::size_t size);
+
+  SocketName name = {};          // of the other end
+  std::span<char> control = {};  // what is sent, or the room for what is received
+  std::size_t control_size = 0;  // that was received
+  int flags = 0;                 // as in msghdr
+};
+
+// read and write are Receive and Send without flags. The defaults are those of IPv4.
 class Socket : public Description {
  public:
-  Socket(Process& process, int initial_flags, int of_type)
-      : Description(process, initial_flags), type(of_type) {}
+  Socket(Process& process, int initial_flags, int of_type);
 
   Result Read(std::span<char> bytes) override {
-    return bytes.empty() ? 0 : Receive(bytes, 0, nullptr);
+    Envelope envelope;
+    return bytes.empty() ? 0 : Receive(bytes, 0, envelope);
   }
-  Result Write(std::string_view bytes) override { return Send(bytes, 0, nullptr); }
-  void Stat(struct stat& status) const override { status.st_mode = S_IFSOCK | 0777; }
+  Result Write(std::string_view bytes) override { return Send(bytes, 0, {}); }
+  void Stat(struct stat& status) const override;
 
-  // `from` and `to` may be null.
-  virtual Result Receive(std::span<char> bytes, int how, Endpoint* from) = 0;
-  virtual Result Send(std::string_view bytes, int how, const Endpoint* to) = 0;
-  virtual Result Connect(const Endpoint&) { return -EISCONN; }
+  virtual Result Receive(std::span<char> bytes, int how, Envelope& envelope) = 0;
+  virtual Result Send(std::string_view bytes, int how, const Envelope& envelope) = 0;
+  virtual Result BindTo(const SocketName& name);
+  virtual Result ConnectTo(const SocketName& name) = 0;
+  virtual Result Listen() { return -EOPNOTSUPP; }
+  // Returns the descriptor of the connection.
+  virtual Result Accept(int /*how*/, SocketName& /*from*/) { return -EOPNOTSUPP; }
   virtual Result Shutdown(int how) = 0;
   // Returns the pending error, and clears it.
   virtual int TakeError() { return 0; }
-  virtual std::optional<Endpoint> peer() const { return std::nullopt; }
+  virtual SocketName OwnName() const { return SocketName(own); }
+  virtual std::optional<SocketName> PeerName() const { return std::nullopt; }
   virtual bool is_listening() const { return false; }
   virtual void OnOption() {}
   virtual int family() const { return AF_INET; }
@@ -72,6 +104,7 @@ class Socket : public Description {
   }
 
   const int type;
+  const std::uint64_t inode;
   Endpoint own;
   std::map<std::pair<int, int>, std::string> options;  // by level and name
 
@@ -87,6 +120,9 @@ class Socket : public Description {
   };
   // Gives the socket a port, unless it has one.
   Route RouteTo(Endpoint to);
+  // Returns what a receive of one whole message does.
+  static Result CopyMessage(std::string_view whole, std::span<char> bytes, int how,
+                            Envelope& envelope);
   // Returns the error of a write to a stream that has ended.
   Result Broken(int how);
 };

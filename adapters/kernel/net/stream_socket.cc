@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <netinet/tcp.h>
 
 #include "stampede/kernel/process.h"
 
@@ -25,13 +26,26 @@ bool StreamSocket::is_over() const {
          (connection()->ended() && connection()->end_acked);
 }
 
-std::optional<Endpoint> StreamSocket::peer() const {
-  return is_over() || connection()->state != StreamState::kOpen ? std::nullopt
-                                                                : std::optional(peer_);
+std::size_t StreamSocket::least() const {
+  constexpr int kMost = Transport::kBuffer / 2;
+  return static_cast<std::size_t>(std::clamp(Option<int>(SOL_SOCKET, SO_RCVLOWAT), 1, kMost));
+}
+
+std::optional<SocketName> StreamSocket::PeerName() const {
+  if (is_over() || connection()->state != StreamState::kOpen) return std::nullopt;
+  return SocketName(peer_);
 }
 
 void StreamSocket::OnOption() {
-  process_.transport().KeepAlive(id_, Option<int>(SOL_SOCKET, SO_KEEPALIVE) != 0);
+  const auto option = [this](int name, int of_linux) {
+    const int set = Option<int>(IPPROTO_TCP, name);
+    return set != 0 || !process_.system().traits.keeps_alive_as_linux ? set : of_linux;
+  };
+  process_.transport().SetPatience(
+      id_,
+      {Option<int>(SOL_SOCKET, SO_KEEPALIVE) != 0, Seconds(option(TCP_KEEPIDLE, kKeepIdleOfLinux)),
+       Seconds(option(TCP_KEEPINTVL, kKeepIntervalOfLinux)), option(TCP_KEEPCNT, kKeepCountOfLinux),
+       Milliseconds(option(TCP_USER_TIMEOUT, 0))});
 }
 
 int StreamSocket::TakeError() {
@@ -58,7 +72,7 @@ Result StreamSocket::Listen() {
   return 0;
 }
 
-Result StreamSocket::Accept(int how, Endpoint& from) {
+Result StreamSocket::Accept(int how, SocketName& from) {
   if (!listens_) return -EINVAL;
   if (!process_.HasFreeDescriptor()) return -EMFILE;
   Transport& transport = process_.transport();
@@ -75,8 +89,8 @@ Result StreamSocket::Accept(int how, Endpoint& from) {
   accepted->id_ = transport.Accept(place());
   const Transport::Connection& opened = *accepted->connection();
   const bool is_own = opened.peer == process_.node();
-  from = accepted->peer_ = {is_own ? opened.caller_address : HostOf(opened.peer),
-                            opened.head.caller_port};
+  accepted->peer_ = {is_own ? opened.caller_address : HostOf(opened.peer), opened.head.caller_port};
+  from = SocketName(accepted->peer_);
   accepted->own = {opened.called_address, own.port};
   accepted->has_connected_ = true;
   accepted->options = options;
@@ -85,7 +99,9 @@ Result StreamSocket::Accept(int how, Endpoint& from) {
 }
 
 // After a failure the socket is as new, once connect has reported it.
-Result StreamSocket::Connect(const Endpoint& to) {
+Result StreamSocket::ConnectTo(const SocketName& name) {
+  Endpoint to;
+  if (const Result error = name.Read(to)) return error;
   if (has_connected_ || listens_) return -EISCONN;
   const bool begins = id_ == 0;
   if (begins) {
@@ -112,8 +128,11 @@ Result StreamSocket::Connect(const Endpoint& to) {
 // What arrived before a reset is read first. MSG_TRUNC discards the bytes: tcp(7).
 Result StreamSocket::ReceiveSome(std::span<char> bytes, int how) {
   const Transport::Connection& open = *connection();
-  if (!Await([&] { return open.readable() > 0 || open.ended() || open.failed() || !reads_; }, how,
-             SO_RCVTIMEO))
+  const std::size_t enough =
+      blocks() && (how & MSG_DONTWAIT) == 0 ? std::clamp<std::size_t>(bytes.size(), 1, least()) : 1;
+  if (!Await([&] { return open.readable() >= enough || open.ended() || open.failed() || !reads_; },
+             how, SO_RCVTIMEO) &&
+      open.readable() == 0)
     return -EAGAIN;
   if (open.readable() == 0) return open.ended() ? 0 : -TakeError();
   const std::size_t size = std::min(bytes.size(), open.readable());
@@ -122,7 +141,7 @@ Result StreamSocket::ReceiveSome(std::span<char> bytes, int how) {
   return static_cast<Result>(size);
 }
 
-Result StreamSocket::Receive(std::span<char> bytes, int how, Endpoint*) {
+Result StreamSocket::Receive(std::span<char> bytes, int how, Envelope&) {
   if (connection() == nullptr) return -ENOTCONN;
   Result done = ReceiveSome(bytes, how);
   while ((how & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && 0 < done && done < std::ssize(bytes)) {
@@ -135,7 +154,7 @@ Result StreamSocket::Receive(std::span<char> bytes, int how, Endpoint*) {
   return done;
 }
 
-Result StreamSocket::Send(std::string_view bytes, int how, const Endpoint*) {
+Result StreamSocket::Send(std::string_view bytes, int how, const Envelope&) {
   if (connection() == nullptr) return Broken(how);
   Transport& transport = process_.transport();
   const Transport::Connection& open = *connection();
@@ -179,7 +198,7 @@ std::uint32_t StreamSocket::Events(std::uint32_t wanted) {
   const bool in_ended = open.ended() || !reads_;
   const bool has_room =
       open.shut || ((wanted & POLLOUT) != 0 && process_.transport().AwaitRoom(id_));
-  return (open.readable() > 0 ? POLLIN : 0u) | (in_ended ? POLLIN | POLLRDHUP : 0u) |
+  return (open.readable() >= least() ? POLLIN : 0u) | (in_ended ? POLLIN | POLLRDHUP : 0u) |
          (has_room ? POLLOUT : 0u) | (in_ended && open.shut ? POLLHUP : 0u);
 }
 

@@ -9,20 +9,24 @@
 
 namespace stampede::kernel {
 
+// The defaults of tcp(7).
+inline constexpr int kKeepIdleOfLinux = 7'200;
+inline constexpr int kKeepIntervalOfLinux = 75;
+inline constexpr int kKeepCountOfLinux = 9;
+
 class StreamSocket final : public Socket {
  public:
   StreamSocket(Process& process, int initial_flags) : Socket(process, initial_flags, SOCK_STREAM) {}
   ~StreamSocket() override;
 
-  Result Listen();
-  // Returns the descriptor of the connection.
-  Result Accept(int how, Endpoint& from);
-  Result Connect(const Endpoint& to) override;
-  Result Receive(std::span<char> bytes, int how, Endpoint* from) override;
-  Result Send(std::string_view bytes, int how, const Endpoint* to) override;
+  Result Listen() override;
+  Result Accept(int how, SocketName& from) override;
+  Result ConnectTo(const SocketName& name) override;
+  Result Receive(std::span<char> bytes, int how, Envelope& envelope) override;
+  Result Send(std::string_view bytes, int how, const Envelope& envelope) override;
   Result Shutdown(int how) override;
   int TakeError() override;
-  std::optional<Endpoint> peer() const override;
+  std::optional<SocketName> PeerName() const override;
   bool is_listening() const override { return listens_; }
   void OnOption() override;
   std::uint32_t Events(std::uint32_t wanted) override;
@@ -36,6 +40,8 @@ class StreamSocket final : public Socket {
   const Transport::Connection* connection() const;
   Transport::Place place() const { return {own.port, own.host}; }
   bool is_over() const;
+  // How many bytes make it readable: SO_RCVLOWAT.
+  std::size_t least() const;
   Result ReceiveSome(std::span<char> bytes, int how);
 
   bool listens_ = false;

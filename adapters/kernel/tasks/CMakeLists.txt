@@ -13,11 +13,13 @@ add_custom_command(OUTPUT stub vdso
 add_custom_target(stampede_stub DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/stub ${CMAKE_CURRENT_BINARY_DIR}/vdso)
 
 add_library(stampede_tasks STATIC
-  elf_file.cc embedded.cc guest.cc host_files.cc machine.cc marshal.cc mirrors.cc record_locks.cc signals.cc start.cc
-  calls/file_calls.cc calls/signal_calls.cc calls/task_calls.cc calls/wait_calls.cc)
+  dispatch.cc elf_file.cc embedded.cc guest.cc host_files.cc machine.cc mirrors.cc proc_files.cc record_locks.cc
+  refusals.cc signals.cc start.cc
+  calls/absent_calls.cc calls/descriptor_calls.cc calls/memory_calls.cc calls/semaphore_calls.cc calls/signal_calls.cc
+  calls/task_calls.cc calls/timer_calls.cc calls/wait_calls.cc)
 set_target_properties(stampede_tasks PROPERTIES CXX_EXTENSIONS OFF)
 add_dependencies(stampede_tasks stampede_stub)
-target_link_libraries(stampede_tasks PUBLIC stampede::hunt stampede::kernel PRIVATE stampede_build_flags)
+target_link_libraries(stampede_tasks PUBLIC stampede::hunt stampede::kernel PRIVATE absl::str_format stampede_build_flags)
 set_source_files_properties(embedded.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "STAMPEDE_STUB_FOLDER=\"${CMAKE_CURRENT_BINARY_DIR}\""
   OBJECT_DEPENDS "${CMAKE_CURRENT_BINARY_DIR}/stub;${CMAKE_CURRENT_BINARY_DIR}/vdso")

@@ -120,11 +120,17 @@ std::optional<std::string> LinkerOf(const RealFile& program) {
   return "";
 }
 
+bool GiveRandomBytes(Guest& guest, std::uint64_t random) {
+  const std::uint64_t words[] = {Draw(random, 0), Draw(random, 1)};
+  return guest.Map(kRandomAt, kPageSize, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_FIXED) > 0 &&
+         guest.Write(kRandomAt, {reinterpret_cast<const char*>(words), sizeof(words)}) ==
+             sizeof(words);
+}
+
 // The stack is that of the System V ABI for x86-64, section 3.4.1.
 bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
                  std::vector<Mapping>& mappings) {
   constexpr Address kProgramAt = 0x5555'5555'4000;
-  constexpr Address kLinkerAt = 0x4E00'0000'0000;
   constexpr Address kVdsoAt = 0x4D00'0000'0000;
   const bool has_linker = start.linker.file != nullptr;
   const auto program = MapElf(start.program, kProgramAt, guest, mappings);
@@ -148,7 +154,6 @@ bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
   }
   const std::size_t name = texts.size();
   texts.append(start.program.path).push_back(0);
-  for (std::uint64_t i = 0; i < 16; ++i) texts.push_back(static_cast<char>(Draw(start.random, i)));
   const Address texts_at = kStackEnd - sizeof(Address) - texts.size();
   for (std::uint64_t& word : std::span(words).subspan(1)) word += word != 0 ? texts_at - 1 : 0;
   constexpr std::uint64_t kUser = Process::kUser;
@@ -157,7 +162,7 @@ bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
       AT_PHDR, program->headers, AT_PHENT, sizeof(Elf64_Phdr), AT_PHNUM, program->count, AT_PAGESZ, kPageSize,
       AT_BASE, has_linker ? kLinkerAt : 0, AT_ENTRY, program->entry, AT_SYSINFO_EHDR, kVdsoAt, AT_CLKTCK, 100,
       AT_UID, kUser, AT_EUID, kUser, AT_GID, kUser, AT_EGID, kUser, AT_SECURE, 0,
-      AT_EXECFN, texts_at + name, AT_RANDOM, texts_at + texts.size() - 16, AT_NULL, 0});
+      AT_EXECFN, texts_at + name, AT_RANDOM, kRandomAt, AT_NULL, 0});
   // clang-format on
   const std::string_view bytes(reinterpret_cast<const char*>(words.data()),
                                words.size() * sizeof(Address));
@@ -165,7 +170,8 @@ bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
   std::fill_n(registers.general, REG_RIP, 0);
   registers.general[REG_RSP] = top;
   registers.general[REG_RIP] = first->entry;
-  return guest.Write(texts_at, texts) == texts.size() && guest.Write(top, bytes) == bytes.size();
+  return GiveRandomBytes(guest, start.random) && guest.Write(texts_at, texts) == texts.size() &&
+         guest.Write(top, bytes) == bytes.size();
 }
 
 std::string SymbolAt(const RealFile& file, std::uint64_t offset) {

@@ -20,6 +20,9 @@ struct Mapping {
   std::string path;  // as the program knows it
 };
 
+// The bytes of AT_RANDOM have a page of their own, so that a look at them can be made to fault.
+inline constexpr Address kRandomAt = 0x4C00'0000'0000;
+inline constexpr Address kLinkerAt = 0x4E00'0000'0000;
 inline constexpr Address kStackEnd = 0x4F00'0000'0000;
 inline constexpr std::uint64_t kStackSize = 8 << 20;
 
@@ -42,6 +45,9 @@ struct ProgramStart {
 // Fills a blank guest. Returns false if a file does not fit into memory.
 bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
                  std::vector<Mapping>& mappings);
+
+// Makes the page of AT_RANDOM readable, with bytes that follow from `random`.
+bool GiveRandomBytes(Guest& guest, std::uint64_t random);
 
 // The function at this offset in the file, and its address for addr2line: "main+0x2a (0x11b3)".
 std::string SymbolAt(const RealFile& file, std::uint64_t offset);

@@ -54,7 +54,7 @@ class Guest {
   // Runs the thread until it makes a call or faults. The signal is SIGKILL if the process is gone.
   // The stub makes the calls about memory itself; with `traps_remaps`, not mprotect and mremap.
   Trap Run(Registers& registers, ClockPage& clocks, bool traps_remaps);
-  // Makes one of those two. `call` has its number and its arguments.
+  // Makes one of those two, or munmap. `call` has its number and its arguments.
   std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
 
   // If set, it gets the instruction and the stack of a thread that computes for long.

@@ -15,7 +15,9 @@
 #include "stampede/core/run_position.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/disk/open_file.h"
-#include "stampede/kernel/tasks/marshal.h"
+#include "stampede/kernel/net/socket.h"
+#include "stampede/kernel/tasks/dispatch.h"
+#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 namespace {
@@ -63,8 +65,9 @@ bool WaitsForAllBytes(const Thread& caller) {
 // Whether the disk or another node learns of the thread's call.
 bool OutlastsAKill(const Thread& caller) {
   constexpr std::int64_t kOnTheDisk[] = {
-      SYS_rename, SYS_renameat, SYS_renameat2, SYS_unlink,    SYS_unlinkat,  SYS_mkdir, SYS_mkdirat,
-      SYS_rmdir,  SYS_creat,    SYS_truncate,  SYS_ftruncate, SYS_fallocate, SYS_sync,  SYS_syncfs};
+      SYS_rename,  SYS_renameat, SYS_renameat2, SYS_unlink,   SYS_unlinkat,  SYS_mkdir,
+      SYS_mkdirat, SYS_rmdir,    SYS_creat,     SYS_truncate, SYS_ftruncate, SYS_fallocate,
+      SYS_sync,    SYS_syncfs,   SYS_link,      SYS_linkat,   SYS_symlink,   SYS_symlinkat};
   const std::int64_t number = caller.number;
   if (number == SYS_open || number == SYS_openat)
     return (caller.arguments[number == SYS_open ? 1 : 2] & (O_CREAT | O_TRUNC)) != 0;
@@ -78,7 +81,8 @@ bool OutlastsAKill(const Thread& caller) {
 
 // Programs seed their random numbers with the id of their process, so each node has others.
 Machine::Machine(System& system, Settings settings, const Launch& launch)
-    : Process(system), settings_(std::move(settings)), mirrors_(env(), volume()) {
+    : Process(system), settings_(std::move(settings)), mirrors_(*this) {
+  mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
   id = latest_id_ + 1;
   ports = static_cast<int>(env().Random(0, 20'000));
@@ -114,6 +118,48 @@ std::uint64_t Machine::Random() {
   return is_loading_ ? Draw(static_cast<std::uint64_t>(task().id), ++draws_) : env().Random();
 }
 
+int Machine::MostDescriptors() const {
+  const int first = system().hazards.descriptors;
+  return first < Hazards().descriptors ? first : std::max(first, 1 << 16);
+}
+
+// Code takes no time. But a program that computes until its clock of processor time has moved must
+// come to an end, so calls count there, and the waits of a thread that polls.
+void Machine::UseProcessor(std::int64_t nanoseconds) {
+  thread_->processor_time += nanoseconds;
+  task().processor_time += nanoseconds;
+}
+
+// --- What programs do not get --------------------------------------------------------------------
+
+Result Machine::Refuse(std::string_view what, int error) {
+  NoteRefusal(error == 0 ? Refusal::kIgnored : Refusal::kAsLinuxMay, what);
+  return -error;
+}
+
+Result Machine::Lacks(std::string_view what, int error) {
+  const std::string call = latest_call();
+  return NoteLack(call, what.empty() ? call : call + " " + std::string(what), error);
+}
+
+Result Machine::HostLacks(std::string_view what, int error) {
+  return NoteLack("", "more " + std::string(what), error);
+}
+
+Result Machine::NoteLack(const std::string& call, const std::string& what, int error) {
+  if (settings_.on_lack(call)) return Refuse(what, error);
+  env().Log("the simulated kernel lacks {}", what);
+  NoteRefusal(Refusal::kLacked, what);
+  return -error;
+}
+
+// Python takes about a hundred calls to print an exception and exit.
+void Machine::WeighDoubt() {
+  constexpr std::uint64_t kSoon = 300;
+  if (doubt_.has_value() && all_calls_ - doubt_->second < kSoon)
+    NoteLack(doubt_->first, doubt_->first, ENOSYS);
+}
+
 // --- Who runs ------------------------------------------------------------------------------------
 
 Thread& Machine::AddThread(std::shared_ptr<Task> owner, int thread_id) {
@@ -142,7 +188,8 @@ bool Machine::MayGoOn(const Thread& one) const {
 void Machine::Resume() {
   if (end_.has_value()) return;
   ++changes_;
-  calls_left_ = kCallsInAStep;
+  // Each segment that crosses loopback resumes the machine, within the same step.
+  if (std::exchange(latest_resume_, env().Now()) != env().Now()) calls_left_ = kCallsInAStep;
   const Clocks& origins = system().clocks;
   clocks_.uptime =
       std::max(clocks_.uptime, (env().Now() - LocalTime() + origins.uptime).microseconds() * 1'000);
@@ -169,7 +216,9 @@ void Machine::Resume() {
   };
   if (calls_left_ <= 0) note(env().Now() + Microseconds(1));
   for (const auto& one : threads_) note(one->deadline);
-  for (const auto& one : tasks_) note(one->alarm_at);
+  for (const auto& one : tasks_) {
+    for (const auto& [number, timer] : one->timers) note(timer.at);
+  }
   wake_at_ = EarliestOf(first);
   if (!wake_at_.has_value()) return;
   const std::int64_t slack = settings_.slack.microseconds();
@@ -224,17 +273,19 @@ bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime
   const Duration ahead = Duration((clocks_.uptime + 999) / 1'000) - system().clocks.uptime -
                          (env().Now() - LocalTime());
   if (deadline.has_value() && *deadline > env().Now()) deadline = *deadline + ahead;
-  // A write that waits for room in a pipe may have filled it first, and a read emptied it.
-  if ((IsWrite(thread_->number) || WaitsForAllBytes(*thread_)) &&
-      dynamic_cast<PipeEnd*>(thread_->used.get()) != nullptr)
-    ++changes_;
-  while (!holds()) {
+  for (bool is_first = true; !holds();) {
     if (deadline.has_value() && *deadline <= env().Now()) return false;
     thread_->was_interrupted = (PendingFor(*thread_) & ~thread_->context.blocked) != 0;
     if (thread_->was_interrupted) {
       thread_->deadline = deadline;  // MakeCall() reads and clears it
       return false;
     }
+    // A write that waits for room may have filled a buffer first, and a read emptied one. The open
+    // of a named pipe has made one of its ends.
+    if (std::exchange(is_first, false) &&
+        (IsWrite(thread_->number) || WaitsForAllBytes(*thread_) || thread_->number == SYS_open ||
+         thread_->number == SYS_openat))
+      ++changes_;
     Sleep(deadline);
   }
   return true;
@@ -259,16 +310,18 @@ bool Machine::WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync) {
 void Machine::NotePolling() {
   if (is_loading_ || ++thread_->polls < kMostPolls) return;
   ++changes_;  // the call may have done something before
-  for (const LocalTime until = env().Now() + Microseconds(1); env().Now() < until;) Sleep(until);
+  const LocalTime begin = env().Now();
+  while (env().Now() == begin) Sleep(begin + Microseconds(1));
+  UseProcessor(std::min(env().Now() - begin, settings_.slack).microseconds() * 1'000);
 }
 
 int Machine::WakeFutex(Address futex, int most, bool is_shared) {
   int woken = 0;
   const std::uint64_t file = is_shared ? task().FileAt(futex) : 0;
   for (const auto& other : threads_) {
-    // A file may be mapped at several addresses.
-    if (file != 0 && other->futex != futex && (other->futex - futex) % kPageBytes == 0 &&
-        other->task->FileAt(other->futex) == file)
+    // A file or a segment may be mapped at several addresses.
+    if (is_shared && other->futex != futex && (other->futex - futex) % kPageBytes == 0 &&
+        (other->task != thread_->task || (file != 0 && other->task->FileAt(other->futex) == file)))
       other->futex = 0;
     // Whether two processes share this address is not known. A futex may wake for no reason.
     const bool is_own = other->task == thread_->task;
@@ -383,6 +436,8 @@ void Machine::MakeCall() {
     result = -EINTR;
   self.general(REG_RAX) = static_cast<std::uint64_t>(result);
   if (is_loading_) return;
+  ++all_calls_;
+  UseProcessor(1'000);
   for (const std::int64_t each : {self.number, self.arguments[0], result})
     digest_ = Mix(digest_, static_cast<std::uint64_t>(each));
   DeliverSignals(restarts && !had_timeout);
@@ -419,22 +474,19 @@ bool Machine::Emulate() {
 
 Thread* Machine::Clone(std::shared_ptr<Task> owner) {
   constexpr std::size_t kMostThreads = 1'000;
-  if (threads_.size() >= kMostThreads) return nullptr;
+  if (threads_.size() >= kMostThreads) {
+    HostLacks("than 1,000 threads on a node", 0);
+    return nullptr;
+  }
   const int new_id = ++latest_id_;
   if (owner == nullptr) {
     const Task& parent = task();
-    owner = std::make_shared<Task>(Task{new_id,
-                                        parent.id,
-                                        parent.group,
-                                        0,
-                                        guest().Fork(),
-                                        parent.program,
-                                        parent.own,
-                                        parent.host_folder,
-                                        {},
-                                        {},
-                                        {}});
-    if (owner->guest == nullptr) return nullptr;
+    owner = std::make_shared<Task>(Task{
+        new_id, parent.id, parent.group, 0, guest().Fork(), parent.program, parent.own, {}, {}});
+    if (owner->guest == nullptr) {
+      HostLacks("processes", 0);
+      return nullptr;
+    }
     tasks_.push_back(owner);
   }
   Thread& copy = AddThread(std::move(owner), new_id);
@@ -480,11 +532,13 @@ void Machine::EndTask(Task& ended, int status) {
   }
   ended.guest.reset();
   ended.own.descriptors.clear();
-  ended.alarm_at.reset();
+  for (auto& [number, timer] : ended.timers) timer.at.reset();
+  system_v_.EndProcess(ended.id);
   ended.status = status;
   ++changes_;
   if (ended.id == id) {
     Print("\n");
+    WeighDoubt();
     // A failed call of the disk excuses an exit or an abort, but no bad pointer.
     const bool is_fault = WIFSIGNALED(status) && (kFaultSignals & SignalBit(WTERMSIG(status))) != 0;
     end_ = {(is_fault ? "the program keeps running: " : "") + HowItEnds(status), is_fault};

@@ -15,7 +15,9 @@
 #include "stampede/kernel/process.h"
 #include "stampede/kernel/tasks/host_files.h"
 #include "stampede/kernel/tasks/mirrors.h"
+#include "stampede/kernel/tasks/proc_files.h"
 #include "stampede/kernel/tasks/record_locks.h"
+#include "stampede/kernel/tasks/system_v.h"
 #include "stampede/kernel/tasks/task.h"
 
 namespace stampede::kernel {
@@ -39,7 +41,9 @@ class Machine final : public Process {
     // The program may begin as it has in other runs, with the same random numbers: start.cc.
     bool starts_alike = false;
     std::function<void(const std::string& line)> on_line = {};
-    std::string host = {};  // for uname; if empty, the node's id
+    // It gets the name of a call that every Linux has, and this kernel lacks. It returns whether
+    // the user has said that the program can do without.
+    std::function<bool(const std::string& call)> on_lack = {};
     bool may_exit = false;
   };
 
@@ -58,6 +62,9 @@ class Machine final : public Process {
   void NotePolling() override;
   bool is_alone() const override { return false; }
   Result BrokenPipe() override;
+  Result Lacks(std::string_view what, int error = EINVAL) override;
+  Result Refuse(std::string_view what, int error) override;
+  int own_id() const override { return task().id; }
   void BeforeUseOf(std::uint64_t inode) override { mirrors_.WriteBack(inode); }
   void AfterChangeOf(std::uint64_t inode, std::int64_t offset, std::string_view bytes) override {
     mirrors_.Follow(inode, offset, bytes);
@@ -72,20 +79,23 @@ class Machine final : public Process {
   std::vector<std::shared_ptr<Task>>& tasks() { return tasks_; }
   Mirrors& mirrors() { return mirrors_; }
   RecordLocks& locks() { return locks_; }
-  const std::string& host() const { return settings_.host; }
-  bool is_loading() const { return is_loading_; }
+  SystemV& system_v() { return system_v_; }
+  const HostFiles& host_files() const { return settings_.files; }
+  // The hard limit. If the user has lowered the soft one, it is that.
+  int MostDescriptors() const;
   std::uint64_t Random();
   // In nanoseconds, as the vDSO would say.
   std::int64_t ReadClock(bool is_wall);
   // Lets another thread run, if one can.
   void Yield();
 
-  // The absolute path of what a call names, or "" if `folder` is no folder.
-  std::string AbsolutePath(int folder, std::string_view path);
-  // Nothing if the path is on the disk.
-  std::optional<HostPlace> FindOnHost(const std::string& absolute) const;
+  // As Lacks(), for a limit of the host or of this kernel.
+  Result HostLacks(std::string_view what, int error);
+  // The current call is refused. If the program ends soon after, it counts as lacked.
+  void NoteDoubt() { doubt_ = {latest_call(), all_calls_}; }
+
   // Opens a file of the host or of the disk, in order to map it.
-  Result OpenExecutable(const std::string& absolute, Executable& opened);
+  Result OpenExecutable(const std::string& path, Executable& opened);
 
   // A copy of the current thread, in `owner`. With no owner it is the first thread of a fork.
   Thread* Clone(std::shared_ptr<Task> owner);
@@ -116,6 +126,9 @@ class Machine final : public Process {
   void MakeCall();
   bool Emulate();
   void RingAlarms();
+  void UseProcessor(std::int64_t nanoseconds);
+  Result NoteLack(const std::string& call, const std::string& what, int error);
+  void WeighDoubt();
   void ReleaseRobustLocks(const Thread& owner);
   void Abandon() override;
   void OnLine(const std::string& line) override;
@@ -134,17 +147,23 @@ class Machine final : public Process {
   std::shared_ptr<Task> Start(const Launch& launch, bool is_first);
   absl::Status Load(const Launch& launch, bool starts_alike, Loaded& loaded);
   bool IsOnlyLoading(bool starts_alike);
+  bool LoadOn(bool starts_alike, bool& may_read_random);
 
   const Settings settings_;
   const OnOneCore on_one_core_;
   Mirrors mirrors_;
   RecordLocks locks_;
+  SystemV system_v_;
+  ProcFiles proc_files_{*this};
   std::vector<std::shared_ptr<Task>> tasks_;  // until they are waited for
   std::vector<std::shared_ptr<Thread>> threads_;
   Thread* thread_ = nullptr;  // the current one
   int latest_id_ = 0;
   std::uint64_t changes_ = 1;  // grows with all that may end a wait
-  int calls_left_ = 0;         // in this step
+  int calls_left_ = 0;         // until time has passed
+  std::optional<LocalTime> latest_resume_;
+  std::uint64_t all_calls_ = 0;
+  std::optional<std::pair<const char*, std::uint64_t>> doubt_;  // a call, and all_calls_ then
   std::uint64_t switch_one_in_ = 1;
   ClockPage clocks_{};
   bool is_loading_ = false;

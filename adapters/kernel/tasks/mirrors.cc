@@ -5,17 +5,30 @@
 #include <unistd.h>
 
 #include "stampede/core/check.h"
-#include "stampede/hosted/file_system.h"
+#include "stampede/kernel/disk/open_file.h"
 
 namespace stampede::kernel {
 
 std::shared_ptr<RealFile> Mirrors::Of(std::uint64_t inode, bool is_written) {
-  Mirror& mirror = mirrors_[inode];
-  mirror.is_written |= is_written;
-  if (mirror.file == nullptr) {
-    mirror.file = RealFile::InMemory(volume_.image().contents.at(inode).stored());
+  if (!mirrors_.contains(inode)) {
+    // Only its maps can still see a file that has no name and is not open, and those keep the copy.
+    std::erase_if(mirrors_, [this](const auto& one) {
+      return volume_.image().NameOf(one.first).empty() &&
+             process_.FindAny<OpenFile>(
+                 [&](const OpenFile& file) { return file.inode() == one.first; }) == nullptr;
+    });
+    const std::shared_ptr<RealFile> file = RealFile::InMemory("");
+    if (file->number() < 0) return nullptr;
+    mirrors_[inode].file = file;
     Follow(inode, 0, {});
+    for (const auto& [offset, bytes] : volume_.image().contents.at(inode).extents()) {
+      const std::size_t end = bytes.find_last_not_of('\0') + 1;  // zeros may stay a hole
+      if (end > 0)
+        Follow(inode, static_cast<std::int64_t>(offset), std::string_view(bytes).substr(0, end));
+    }
   }
+  Mirror& mirror = mirrors_.at(inode);
+  mirror.is_written |= is_written;
   return mirror.file;
 }
 
@@ -43,8 +56,6 @@ void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
     for (std::size_t i = 0; i < before.size(); i += kSector) {
       const std::string_view sector = std::string_view(now).substr(i, kSector);
       if (sector == std::string_view(before).substr(i, kSector)) continue;
-      if (begin + i >= hosted::FileSystem::kLargestFile)
-        return env_.Fail("a simulated file holds at most 64 MiB");
       changes.push_back({hosted::internal::Change::Kind::kWrite, inode, begin + i,
                          hosted::Bytes(std::string(sector))});
     }
@@ -60,7 +71,8 @@ void Mirrors::WriteAllBack() {
   }
   if (changes.empty()) return;
   for (const auto& change : std::span(changes).first(changes.size() - 1)) {
-    if (env_.Logs()) env_.Log("  {}", volume_.image().Show(change, change.data.view().size()));
+    if (process_.env().Logs())
+      process_.env().Log("  {}", volume_.image().Show(change, change.data.view().size()));
     volume_.Note(change);
   }
   volume_.Write(changes.back().inode, changes.back().offset, changes.back().data.view());

@@ -8,17 +8,17 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/hosted/env.h"
-#include "stampede/hosted/internal/volume.h"
+#include "stampede/kernel/process.h"
 #include "stampede/kernel/tasks/guest.h"
 
 namespace stampede::kernel {
 
 class Mirrors {
  public:
-  Mirrors(hosted::Env& env, hosted::internal::Volume& volume) : env_(env), volume_(volume) {}
+  explicit Mirrors(Process& process) : process_(process), volume_(process.volume()) {}
 
-  // `is_written` says that a program can change the file through its memory.
+  // `is_written` says that a program can change the file through its memory. Null if the host has
+  // no descriptor left.
   std::shared_ptr<RealFile> Of(std::uint64_t inode, bool is_written);
   // The volume has got these bytes, or a new size.
   void Follow(std::uint64_t inode, std::int64_t offset, std::string_view bytes);
@@ -37,7 +37,7 @@ class Mirrors {
   void AddChangedSectors(std::uint64_t inode, int file,
                          std::vector<hosted::internal::Change>& changes);
 
-  hosted::Env& env_;
+  Process& process_;
   hosted::internal::Volume& volume_;
   std::map<std::uint64_t, Mirror> mirrors_;  // by inode
 };

@@ -1,11 +1,12 @@
 // How signals reach threads: signal(7). A handler gets the frame that Linux builds on x86-64.
 #include <algorithm>
+#include <climits>
 #include <cstdio>
 #include <cstring>
 
 #include "stampede/hunt/process/helpers.h"
+#include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/kernel/tasks/machine.h"
-#include "stampede/kernel/tasks/marshal.h"
 
 namespace stampede::kernel {
 namespace {
@@ -36,7 +37,7 @@ bool IsCrash(int signal) {
 }
 
 bool IsFromAnother(const siginfo_t& info, const Task& receiver) {
-  return info.si_code <= 0 && info.si_pid != receiver.id;
+  return info.si_code <= 0 && info.si_code != SI_TIMER && info.si_pid != receiver.id;
 }
 
 // Whether these bytes end with an instruction that calls.
@@ -98,22 +99,34 @@ Result Machine::BrokenPipe() {
   return -EPIPE;
 }
 
+// A signal may end a process, and so change the list.
 void Machine::RingAlarms() {
-  for (const auto& one : tasks_) {
-    if (!one->alarm_at.has_value() || env().Now() < *one->alarm_at) continue;
-    one->alarm_at.reset();
-    if (one->alarm_interval != Duration()) one->alarm_at = env().Now() + one->alarm_interval;
-    siginfo_t info{};
-    info.si_signo = SIGALRM;
-    info.si_code = SI_KERNEL;
-    Signal(*one, nullptr, info);
+  for (const auto& one : std::vector(tasks_)) {
+    for (auto& [number, timer] : one->timers) {
+      if (!timer.at.has_value() || env().Now() < *timer.at) continue;
+      const std::int64_t missed =
+          timer.interval == Duration()
+              ? 0
+              : (env().Now() - *timer.at).microseconds() / timer.interval.microseconds();
+      timer.at = timer.interval == Duration()
+                     ? std::nullopt
+                     : std::optional(*timer.at + timer.interval * (missed + 1));
+      if (number >= 0)
+        timer.info.si_overrun = static_cast<int>(std::min<std::int64_t>(missed, INT_MAX));
+      const auto to =
+          std::ranges::find(threads_, timer.thread, [](const auto& each) { return each->id; });
+      if (timer.info.si_signo != 0)
+        Signal(*one, to == threads_.end() ? nullptr : to->get(), timer.info);
+    }
   }
 }
 
 // A fault can be neither blocked nor ignored.
 void Machine::Fault(const Trap& trap) {
-  if (trap.signal == SIGKILL)
-    Fail("the host lets the program's processes live: one was killed, perhaps for lack of memory");
+  if (trap.signal == SIGKILL) {
+    HostLacks("memory, or has killed a process for another reason", 0);
+    Fail("the host lets the program's processes live");
+  }
   Action& action = task().program.actions[static_cast<std::size_t>(trap.signal)];
   if (action.handler == Action::kIgnores ||
       (thread_->context.blocked & SignalBit(trap.signal)) != 0)
@@ -166,6 +179,7 @@ void Machine::JudgeEndOfChild(int signal, const siginfo_t& info) {
   if (!IsCrash(signal) || IsFromAnother(info, task()) || task().group == id - 1) return;
   const bool may_abort = settings_.may_exit || excuses.HoldAt(env().Now());
   if (may_abort && (kFaultSignals & SignalBit(signal)) == 0) return;
+  WeighDoubt();
   Fail(std::string("the program keeps running: SIG") + sigabbrev_np(signal) +
        " ends a child process");
 }

@@ -11,11 +11,9 @@
 #include <unistd.h>
 
 #include "absl/strings/ascii.h"
-#include "stampede/kernel/disk/devices.h"
-#include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/disk/paths.h"
+#include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/kernel/tasks/machine.h"
-#include "stampede/kernel/tasks/marshal.h"
 
 namespace stampede::kernel {
 
@@ -23,7 +21,7 @@ struct Machine::Loaded {
   struct Open {
     int number = 0;
     bool closes_on_exec = false;
-    HostFile::State state;
+    std::optional<Mount::File> file;  // without one it is an empty epoll
   };
   std::unique_ptr<Guest> guest;
   Task::Program program;
@@ -34,22 +32,20 @@ struct Machine::Loaded {
 
 // --- exec ----------------------------------------------------------------------------------------
 
-Result Machine::OpenExecutable(const std::string& absolute, Executable& opened) {
-  opened.path = absolute;
-  if (const auto place = FindOnHost(absolute)) {
-    HostFile::State state;
-    if (const Result error = HostFile::Open(*place, state); error != 0) return error;
-    opened.file = state.real;
-    opened.path = place->path;  // never /proc/self/exe
-    std::error_code error;
-    if (place->real == absolute) opened.path = std::filesystem::canonical(absolute, error);
-    return opened.file != nullptr && S_ISREG(state.status.st_mode) ? 0 : -EACCES;
+Result Machine::OpenExecutable(const std::string& path, Executable& opened) {
+  const Place place = Resolve(*this, AT_FDCWD, path.c_str());
+  struct stat status = {};
+  if (const Result missing = StatOf(*this, place, status)) return missing;
+  if (!S_ISREG(status.st_mode)) return -EACCES;
+  if (place.mount == nullptr) {
+    opened = {mirrors_.Of(place.inode, false), AbsolutePathOf(volume().image(), place.inode)};
+    return opened.file != nullptr ? 0 : HostLacks("descriptors", ENOMEM);
   }
-  const Place place = Resolve(*this, AT_FDCWD, absolute.c_str());
-  if (place.Missing() != 0 || place.is_folder())
-    return place.Missing() != 0 ? place.Missing() : -EACCES;
-  opened.file = mirrors_.Of(place.inode, false);
-  return 0;
+  opened = {host_files().OpenReal(place.path), place.path};
+  std::error_code error;
+  if (host_files().RealPathOf(place.path) == place.path)
+    opened.path = std::filesystem::canonical(place.path, error);
+  return opened.file != nullptr ? 0 : -EACCES;
 }
 
 Result Machine::Exec(Launch launch) {
@@ -58,11 +54,11 @@ Result Machine::Exec(Launch launch) {
                         .arguments = std::move(launch.arguments),
                         .environment = std::move(launch.environment),
                         .random = Random()};
+  const std::string name = launch.path.substr(launch.path.rfind('/') + 1, 15);
   // A script names its interpreter, and perhaps one argument: execve(2).
   constexpr int kMostInterpreters = 4;
   for (int depth = 0;; ++depth) {
-    if (const Result error = OpenExecutable(AbsolutePath(AT_FDCWD, launch.path), start.program))
-      return error;
+    if (const Result error = OpenExecutable(launch.path, start.program)) return error;
     std::string line(255, 0);
     if (pread(start.program.file->number(), line.data(), line.size(), 0) < 2 ||
         !line.starts_with("#!"))
@@ -80,16 +76,15 @@ Result Machine::Exec(Launch launch) {
   }
   const std::optional<std::string> linker = LinkerOf(*start.program.file);
   if (!linker.has_value()) return -ENOEXEC;
-  if (const Result error =
-          linker->empty() ? 0 : OpenExecutable(AbsolutePath(AT_FDCWD, *linker), start.linker))
+  if (const Result error = linker->empty() ? 0 : OpenExecutable(*linker, start.linker))
     return error;
 
   Thread::Context context{};
   context.blocked = thread_->context.blocked;
-  Task::Program program = {start.program.path, start.arguments, {}, {}};
+  Task::Program program = {start.program.path, name, start.arguments, start.environment, {}, {}};
   auto blank = Guest::Blank(context.registers);
-  if (!blank.ok() || !LoadProgram(start, **blank, context.registers, program.mappings))
-    return -ENOMEM;
+  if (!blank.ok()) return HostLacks("processes", ENOMEM);
+  if (!LoadProgram(start, **blank, context.registers, program.mappings)) return -ENOMEM;
 
   Task& self = task();
   for (std::size_t signal = 0; signal < program.actions.size(); ++signal) {
@@ -101,6 +96,7 @@ Result Machine::Exec(Launch launch) {
   for (Descriptor& each : self.own.descriptors) {
     if (each.closes_on_exec) each = {};
   }
+  self.timers.erase(self.timers.lower_bound(0), self.timers.end());
   self.guest = *std::move(blank);
   self.program = std::move(program);
   thread_->context = context;
@@ -114,20 +110,17 @@ Result Machine::Exec(Launch launch) {
 // is the same in all runs. A restart must not: it would choose the same ids again.
 bool Machine::IsOnlyLoading(bool starts_alike) {
   Thread& self = *thread_;
-  if (self.context.trap->signal != SIGSYS)
-    return self.context.trap->signal == SIGSEGV && self.context.trap->code == SI_KERNEL;
   const auto number = static_cast<std::int64_t>(self.general(REG_RAX));
   const int first = static_cast<int>(self.general(REG_RDI));
   const std::uint64_t second = self.general(REG_RSI);
   const auto only_looks = [&](int folder, Address at, bool opens) {
     const std::string given = TextAt(guest(), at);
-    const std::string path = given.empty() ? "" : AbsolutePath(folder, given);
-    if (opens && DescriptorNamedBy(given).has_value()) return false;
-    if (given.empty() || FindOnHost(path).has_value()) return true;
-    return starts_alike && !IsDevice(path.c_str()) &&
-           (!opens || Resolve(*this, AT_FDCWD, path.c_str()).Missing() != 0);
+    if (given.empty()) return true;
+    const Place place = Resolve(*this, folder, given.c_str(), /*follows=*/opens);
+    if (place.mount != nullptr) return place.mount->IsSteady(place.path);
+    return starts_alike && (!opens || place.Missing() != 0);
   };
-  const bool is_of_host = Find<HostFile>(first) != nullptr;
+  const bool is_of_host = Find<MountedFile>(first) != nullptr;
   switch (number) {
     case SYS_openat:
       return (self.general(REG_RDX) & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0 &&
@@ -140,9 +133,13 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
     case SYS_readlink: return only_looks(AT_FDCWD, self.general(REG_RDI), false);
     case SYS_read:
     case SYS_pread64:
-    case SYS_getdents64:
-    case SYS_close: return is_of_host;
-    case SYS_mmap: return Find<HostFile>(static_cast<int>(self.general(REG_R8))) != nullptr;
+    case SYS_getdents64: return is_of_host;
+    // Python's `import socket` tries an epoll. Any use of one ends the loading.
+    case SYS_epoll_create1: return true;
+    case SYS_close: return first > STDERR_FILENO || is_of_host;
+    case SYS_mmap:
+      return (self.general(REG_R10) & MAP_ANONYMOUS) == 0 &&
+             Find<MountedFile>(static_cast<int>(self.general(REG_R8))) != nullptr;
     case SYS_fcntl:
       return second == F_GETFD || second == F_GETFL || (is_of_host && second == F_SETFD);
     case SYS_ioctl:
@@ -161,10 +158,43 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
   return std::ranges::count(kAlways, number) > 0;
 }
 
+// Handles the thread's trap, unless the loading must end there. The dynamic linker may take the
+// canary of the stack from AT_RANDOM, once, and may time itself with rdtsc. Go seeds its random
+// numbers with those bytes, and other programs may do so with that counter.
+bool Machine::LoadOn(bool starts_alike, bool& may_read_random) {
+  const Trap trap = *thread_->context.trap;
+  const auto protect = [this](int protection) {
+    guest().Remap({SYS_mprotect, kRandomAt, kPageBytes, protection});
+  };
+  const bool is_in_linker = thread_->general(REG_RIP) - kLinkerAt < (Address{1} << 32);
+  if (trap.signal == SIGSEGV && trap.address - kRandomAt < kPageBytes) {
+    thread_->context.trap.reset();  // the thread will try again
+    if (!is_in_linker || !std::exchange(may_read_random, false)) return false;
+    protect(PROT_READ);
+    RunProgram();
+    protect(PROT_NONE);
+    return LoadOn(starts_alike, may_read_random);
+  }
+  if (trap.signal != SIGSYS) {
+    std::array<char, 2> code{};
+    guest().Read(thread_->general(REG_RIP), code);
+    const bool is_cpuid = code[1] == '\xA2';
+    return trap.signal == SIGSEGV && trap.code == SI_KERNEL &&
+           (is_cpuid || is_in_linker || starts_alike) && Emulate();
+  }
+  try {
+    if (!IsOnlyLoading(starts_alike)) return false;
+  } catch (const BadCall&) {
+    return false;
+  }
+  MakeCall();
+  return true;
+}
+
 absl::Status Machine::Load(const Launch& launch, bool starts_alike, Loaded& loaded) {
   // No clock of a node is ever earlier.
   constexpr Duration kBefore = Seconds(3'601);
-  const Clocks first;
+  const Clocks first = {system().traits.date};
   const ClockPage clocks = std::exchange(
       clocks_, {(first.uptime - kBefore).microseconds() * 1'000 + task().id * std::int64_t{1'000},
                 starts_alike ? (first.wall - first.uptime).microseconds() * 1'000 : 0, 0});
@@ -172,26 +202,22 @@ absl::Status Machine::Load(const Launch& launch, bool starts_alike, Loaded& load
   draws_ = 0;
   const Result error = Exec(launch);
   constexpr int kMostCalls = 100'000;
+  if (error == 0) guest().Remap({SYS_mprotect, kRandomAt, kPageBytes, PROT_NONE});
+  bool may_read_random = true;
   for (int calls = 0; error == 0; ++calls) {
     RunProgram();
-    try {
-      if (calls == kMostCalls || !IsOnlyLoading(starts_alike)) break;
-    } catch (const BadCall&) {
-      break;
-    }
-    if (thread_->context.trap->signal == SIGSYS) {
-      MakeCall();
-    } else if (!Emulate()) {
-      break;
-    }
+    if (calls == kMostCalls || !LoadOn(starts_alike, may_read_random)) break;
   }
   is_loading_ = false;
   clocks_ = clocks;
   if (error != 0) return absl::ErrnoToStatus(static_cast<int>(-error), launch.path);
   loaded = {std::move(task().guest), task().program, thread_->context, {}, own().most_descriptors};
   for (int number = 0; number < descriptors(); ++number) {
-    if (const auto* const file = Find<HostFile>(number))
-      loaded.files.push_back({number, descriptor(number).closes_on_exec, file->state});
+    const auto* const file = Find<MountedFile>(number);
+    if (file != nullptr || (number > STDERR_FILENO && IsOpen(number)))
+      loaded.files.push_back({number, descriptor(number).closes_on_exec,
+                              file == nullptr ? std::nullopt : std::optional(file->file)});
+    if (number > STDERR_FILENO) descriptor(number) = {};
   }
   return absl::OkStatus();
 }
@@ -201,31 +227,29 @@ std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
   made->id = made->group = is_first ? ++latest_id_ : id - 1;
   Enter(AddThread(made, made->id));
   const bool has_pipes = is_first && settings_.input != nullptr;
-  OpenStandardStreams(
-      has_pipes ? std::make_shared<PipeEnd>(*this, O_RDONLY, settings_.input, nullptr) : nullptr);
+  OpenStandardStreams(has_pipes ? std::make_shared<PipeEnd>(*this, O_RDONLY, settings_.input)
+                                : nullptr);
   if (has_pipes)
-    descriptor(STDOUT_FILENO) = {
-        std::make_shared<PipeEnd>(*this, O_WRONLY, nullptr, settings_.output)};
-  if (FindOnHost(launch.folder).has_value()) {
-    made->host_folder = launch.folder;
-  } else if (const Place place = Resolve(*this, AT_FDCWD, launch.folder.c_str());
-             place.is_folder()) {
-    made->own.folder = place.inode;
-  }
+    descriptor(STDOUT_FILENO) = {std::make_shared<PipeEnd>(*this, O_WRONLY, settings_.output)};
+  const Place folder = Resolve(*this, AT_FDCWD, launch.folder.c_str());
+  made->own.mounted_folder = folder.path;
+  if (folder.is_folder()) made->own.folder = folder.inode;
 
   // The kept processes of a parent are not those of its child, and are never ended.
-  using Key = std::tuple<pid_t, int, bool, std::vector<std::string>>;
+  using Key = std::tuple<pid_t, int, int, bool, std::vector<std::string>>;
   thread_local auto& kept = *new std::map<Key, Loaded>();
   const bool starts_alike = is_first && settings_.starts_alike;
   // A program on the disk may differ from start to start.
   Loaded once;
-  Loaded& loaded = FindOnHost(launch.path).has_value()
-                       ? kept[{getpid(), made->id, starts_alike, launch.arguments}]
-                       : once;
+  Loaded& loaded =
+      MountOf(launch.path) != nullptr
+          ? kept[{getpid(), made->id, system().traits.processors, starts_alike, launch.arguments}]
+          : once;
   const absl::Status status =
       loaded.guest != nullptr ? absl::OkStatus() : Load(launch, starts_alike, loaded);
   if (status.ok()) made->guest = loaded.guest->Fork();
   if (made->guest == nullptr) {
+    if (status.ok()) HostLacks("processes", 0);
     end_ = {
         "the program can be started: " +
             std::string(status.ok() ? "there is no room for another process" : status.message()),
@@ -235,8 +259,14 @@ std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
   made->program = loaded.program;
   made->own.most_descriptors = loaded.most_descriptors;
   thread_->context = loaded.context;
-  for (const Loaded::Open& file : loaded.files)
-    descriptor(file.number) = {std::make_shared<HostFile>(*this, file.state), file.closes_on_exec};
+  GiveRandomBytes(*made->guest, env().Random());
+  UseProcessor(env().Random(0, 1'000'000));  // programs seed random numbers with clock()
+  for (const Loaded::Open& open : loaded.files) {
+    descriptor(open.number) = {open.file.has_value()
+                                   ? std::make_shared<MountedFile>(*this, O_RDONLY, *open.file)
+                                   : NewEpoll(*this),
+                               open.closes_on_exec};
+  }
   latest_number_ = -1;
   thread_ = nullptr;
   return made;

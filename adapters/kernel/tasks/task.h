@@ -54,10 +54,20 @@ struct Task {
   // What exec replaces.
   struct Program {
     std::string path;
+    std::string name;  // as ps shows it
     std::vector<std::string> arguments;
+    std::vector<std::string> environment;
     std::vector<Mapping> mappings;
     std::array<Action, kLastSignal + 1> actions;
     std::vector<MappedFile> mapped_files = {};
+    std::map<Address, int> segments = {};  // that shmat has attached
+  };
+  struct Timer {
+    std::optional<LocalTime> at;
+    Duration interval;
+    clockid_t clock = 0;
+    int thread = 0;  // that gets the signal; 0: any
+    siginfo_t info = {};
   };
 
   bool has_ended() const { return guest == nullptr; }
@@ -76,11 +86,10 @@ struct Task {
   std::unique_ptr<Guest> guest;
   Program program;
   Process::Own own;
-  std::string host_folder;                // the current one, if it is not on the disk
   std::multimap<int, siginfo_t> pending;  // signals that all threads have blocked
-  std::optional<LocalTime> alarm_at;
-  Duration alarm_interval;
-  int parent_death_signal = 0;  // PR_SET_PDEATHSIG
+  std::map<int, Timer> timers;            // by id; those of setitimer are negative
+  std::int64_t processor_time = 0;        // in nanoseconds
+  int parent_death_signal = 0;            // PR_SET_PDEATHSIG
 };
 
 struct RecordLock;
@@ -96,6 +105,14 @@ struct Thread {
     Address robust_list = 0;  // set_robust_list(2)
   };
 
+  // What it waits for in semop.
+  struct Semaphore {
+    int set = 0;
+    int number = 0;
+    bool is_for_zero = false;
+    friend bool operator==(const Semaphore&, const Semaphore&) = default;
+  };
+
   std::uint64_t& general(int place) { return context.registers.general[place]; }
 
   std::shared_ptr<Task> task;
@@ -104,6 +121,8 @@ struct Thread {
   std::multimap<int, siginfo_t> pending;
   int foreign_signal = 0;  // sent by another process; its handler is running
   bool has_ended = false;
+  std::int64_t processor_time = 0;  // as in Task
+  std::string name;                 // if it has set one
 
   // The current call. Its handler owns no memory while it waits, so all that it needs is here.
   std::int64_t number = -1;
@@ -119,6 +138,7 @@ struct Thread {
   std::uint64_t looked_at = 0;  // the count of changes at which it last could not go on
   Address futex = 0;
   const RecordLock* lock = nullptr;
+  std::optional<Semaphore> semaphore;
   bool syncs = false;
   int polls = 0;
   std::unique_ptr<char[]> stack;

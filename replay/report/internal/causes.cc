@@ -22,6 +22,7 @@
 #include "stampede/replay/report/internal/line_chooser.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/state_text.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::report {
 namespace {
@@ -441,7 +442,7 @@ Causes TellLines(const RunOutcome& outcome, const std::function<void(const RunOu
 
 Causes TellCauses(const RunOutcome& outcome, const Vocabulary& vocabulary,
                   const std::function<void(const RunOutputs&)>& make) {
-  if (vocabulary.is_of_binaries()) return TellLines(outcome, make);
+  if (StepsAreOpaque(vocabulary)) return TellLines(outcome, make);
   // An outline takes memory for each step, and a run may have any number.
   constexpr std::uint64_t kMostOutlined = 1'000'000;
   if (outcome.steps > kMostOutlined) {

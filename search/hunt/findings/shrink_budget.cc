@@ -4,13 +4,14 @@
 
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 namespace {
 
 // About 20 s of a processor, and for binaries two minutes.
 std::uint64_t UsualEventsOf(const ProtocolDriver& protocol) {
-  if (protocol.vocabulary().is_of_binaries()) return 650'000;
+  if (RunsAreSlow(protocol.vocabulary())) return 650'000;
   if (LanguageOfNodes() != NodeLanguage::kCpp) return 600'000;
   return protocol.has_files() ? 4'000'000 : 16'000'000;
 }
@@ -20,7 +21,7 @@ std::uint64_t UsualEventsOf(const ProtocolDriver& protocol) {
 ShrinkBudget::ShrinkBudget(const ShrinkLimits& limits, const ProtocolDriver& protocol)
     : limits_(limits),
       usual_events_(UsualEventsOf(protocol)),
-      events_of_start_(protocol.vocabulary().is_of_binaries() ? 1'000 : 100),
+      events_of_start_(RunsAreSlow(protocol.vocabulary()) ? 1'000 : 100),
       counts_events_(!limits.time.has_value() && limits.runs == ShrinkLimits().runs),
       seen_runs_(CurrentRunPosition().runs) {}
 

@@ -20,6 +20,7 @@
 #include "stampede/replay/shrink/schedule_reducer.h"
 #include "stampede/replay/shrink/small_plans.h"
 #include "stampede/replay/shrink/walk_search.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -59,7 +60,7 @@ class LimitedShrinker {
 
   absl::StatusOr<ShrinkReport> Run() {
     if (auto status = Begin(); !status.ok()) return status;
-    if (!is_of_binaries()) {
+    if (!is_opaque()) {
       const Scenario whole = WithCuts(original_);
       const Scenario timed = ShrinkBothWays(whole, /*shares=*/true);
       SearchShorter(whole);
@@ -90,8 +91,8 @@ class LimitedShrinker {
   }
 
   bool is_short() const { return report_.shrunk.scenario.steps.size() <= kFewSteps; }
-  // Their runs take seconds, and a schedule of their segments would tell a reader nothing.
-  bool is_of_binaries() const { return protocol_.vocabulary().is_of_binaries(); }
+  bool is_slow() const { return RunsAreSlow(protocol_.vocabulary()); }
+  bool is_opaque() const { return StepsAreOpaque(protocol_.vocabulary()); }
 
   // Shrinks the run as a scenario and as a schedule, and returns the former. With `shares`, each
   // phase leaves some of the limits to the next.
@@ -219,7 +220,7 @@ class LimitedShrinker {
     if (is_fatal_ || is_storm_) budget_.NoteDearRuns();
     // Of the variants of a run that hangs, many hang, too.
     if (!executor_.in_process() && violation.invariant == kHangName) {
-      const std::chrono::milliseconds least{is_of_binaries() ? 1'000 : 100};  // a start is a step
+      const std::chrono::milliseconds least{is_slow() ? 1'000 : 100};  // a start is a step
       ChildLimits shorter = *executor_.children();
       shorter.step_timeout =
           std::min(shorter.step_timeout, std::max(least, shorter.step_timeout / 20));
@@ -258,7 +259,7 @@ class LimitedShrinker {
   // Variants use a fraction of the bound. The result must still fail with the whole bound.
   void ShortenPatience(const Scenario& whole) {
     if (!waits_ || IsStopped()) return;
-    patience_ = Duration(whole.liveness_bound.microseconds() / (is_of_binaries() ? 4 : 15));
+    patience_ = Duration(whole.liveness_bound.microseconds() / (is_slow() ? 4 : 15));
     const auto violation = run_(WithBound(whole, *patience_)).run.violation;
     if (!violation.has_value() || !IsOfLiveness(violation->invariant)) patience_.reset();
   }
@@ -338,7 +339,7 @@ class LimitedShrinker {
   Shrunk ShrinkAsItIs(const Scenario& from) {
     ShrinkOptions options;
     options.stop = [this] { return IsOver(); };
-    if (is_of_binaries()) options.coarse = Milliseconds(500);
+    if (is_slow()) options.coarse = Milliseconds(500);
     options.progress = [this](const ShrinkProgress& now) {
       fewest_steps_ = std::min(fewest_steps_, now.steps);
       if (!limits_.progress) return;
@@ -408,7 +409,7 @@ class LimitedShrinker {
     report_.asides = std::move(last.causes.asides);
     report_.worths = std::move(last.causes.worths);
     report_.logs = std::move(last.causes.logs);
-    if (invariant_ == kHangName && is_of_binaries() && !executor_.in_process()) LookAtHang();
+    if (invariant_ == kHangName && is_opaque() && !executor_.in_process()) LookAtHang();
   }
 
   report::Causes CausesOf(const RunOutcome& outcome, const Scenario& scenario) const {
@@ -463,7 +464,7 @@ class LimitedShrinker {
       auto result = protocol_.RunScenario(scenario, false, outputs);
       if (!result.ok()) return result.status();
       last.outcome = std::move(result->run);
-      if (is_of_binaries() && last.outcome.violation.has_value())
+      if (is_opaque() && last.outcome.violation.has_value())
         last.causes = CausesOf(last.outcome, scenario);
       return last;
     };

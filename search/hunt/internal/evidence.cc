@@ -11,6 +11,7 @@
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/sim/faults/struck_by.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 namespace {
@@ -158,7 +159,7 @@ class HuntGaps {
 
   // Heartbeats use up the events of a run long before a timer of five minutes is due.
   void AddIdleTimers(const ProtocolDriver& protocol) {
-    if (protocol.vocabulary().is_of_binaries()) return;  // their timers are ours
+    if (StepsAreOpaque(protocol.vocabulary())) return;  // their timers are ours
     const auto names = protocol.vocabulary().timers;
     for (std::size_t kind = 0; kind < totals_.timers.size() / 2; ++kind) {
       if (totals_.timers[2 * kind].times == 0 || totals_.timers[2 * kind + 1].times > 0) continue;
@@ -236,7 +237,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     gaps.AddUnjudged();
     gaps.AddHalted();
     gaps.AddIdle();
-    if (protocol.vocabulary().is_of_binaries()) {  // they tell of no leaders that could rest
+    if (StepsAreOpaque(protocol.vocabulary())) {  // they tell of no leaders that could rest
       std::erase_if(evidence.gaps, [](const Gap& gap) {
         return gap.name == std::string(kIdle).append(kStabilityName);
       });

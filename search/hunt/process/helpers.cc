@@ -56,12 +56,16 @@ void HelperTable::Add(pid_t helper) {
     place.time = 0;
     place.resident = ResidentBytes(helper);
     place.id = helper;
+    const auto count = static_cast<std::size_t>(&place - helpers_.data()) + 1;
+    for (std::size_t before = used_;
+         before < count && !used_.compare_exchange_weak(before, count);) {
+    }
     return;
   }
 }
 
 void HelperTable::Remove(pid_t helper) {
-  for (Helper& place : helpers_) {
+  for (Helper& place : used()) {
     if (place.id != helper) continue;
     const std::int64_t time = std::max(place.time.load(), ProcessorTimeOf(helper).count());
     place.id = 0;
@@ -75,7 +79,7 @@ void HelperTable::Adopt(HelperTable& child) {
 
 std::chrono::nanoseconds HelperTable::Time() {
   std::int64_t sum = removed_;
-  for (Helper& place : helpers_) {
+  for (Helper& place : used()) {
     const pid_t id = place.id;
     if (id <= 0) continue;
     if (const std::int64_t time = ProcessorTimeOf(id).count(); time > 0) place.time = time;
@@ -86,7 +90,7 @@ std::chrono::nanoseconds HelperTable::Time() {
 
 std::uint64_t HelperTable::MemoryGrowth() const {
   std::uint64_t sum = 0;
-  for (const Helper& place : helpers_) {
+  for (const Helper& place : used()) {
     const pid_t id = place.id;
     const std::uint64_t first = place.resident;
     if (id > 0) sum += std::max(ResidentBytes(id), first) - first;
@@ -95,7 +99,7 @@ std::uint64_t HelperTable::MemoryGrowth() const {
 }
 
 bool HelperTable::AnyRuns() const {
-  return std::ranges::any_of(helpers_, [](const Helper& place) {
+  return std::ranges::any_of(used(), [](const Helper& place) {
     const pid_t id = place.id;
     return id > 0 && StatOf(id).starts_with('R');
   });

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <sys/types.h>
@@ -43,7 +44,12 @@ class HelperTable {
     std::atomic<std::int64_t> time{0};
     std::atomic<std::uint64_t> resident{0};
   };
-  std::array<Helper, 64> helpers_;
+  // The places that were ever taken.
+  std::span<Helper> used() { return std::span(helpers_).first(used_); }
+  std::span<const Helper> used() const { return std::span(helpers_).first(used_); }
+
+  std::array<Helper, 1'100> helpers_;  // more than the processes that binaries may have
+  std::atomic<std::size_t> used_{0};
   std::atomic<std::int64_t> removed_{0};
   std::atomic<std::int64_t> unreported_{0};
 };

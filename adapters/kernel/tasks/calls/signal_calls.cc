@@ -3,10 +3,9 @@
 #include <cstring>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
-#include <sys/time.h>
 
 #include "stampede/kernel/clocks.h"
-#include "stampede/kernel/tasks/marshal.h"
+#include "stampede/kernel/tasks/dispatch.h"
 
 namespace stampede::kernel {
 namespace {
@@ -71,8 +70,8 @@ siginfo_t InfoOf(Machine& machine, int signal, int code) {
 }
 
 // A signal may end a process, and so change the list. The caller's own comes last.
-Result Kill(Machine& machine, int which, int signal) {
-  const siginfo_t info = InfoOf(machine, signal, SI_USER);
+Result SendSignal(Machine& machine, int which, const siginfo_t& info) {
+  const int signal = info.si_signo;
   Task& self = machine.task();
   const auto fits = [&](const Task& one) {
     return which == one.id || (which == -1 && &one != &self) ||
@@ -87,9 +86,12 @@ Result Kill(Machine& machine, int which, int signal) {
   if (signal != 0 && fits(self)) machine.Signal(self, nullptr, info);
   return has_found ? 0 : -ESRCH;
 }
+Result Kill(Machine& machine, int which, int signal) {
+  return SendSignal(machine, which, InfoOf(machine, signal, SI_USER));
+}
 
-Result KillThread(Machine& machine, int which, int signal) {
-  const siginfo_t info = InfoOf(machine, signal, SI_TKILL);
+Result SendToThread(Machine& machine, int which, const siginfo_t& info) {
+  const int signal = info.si_signo;
   for (const auto& one : machine.threads()) {
     if (one->has_ended || one->id != which) continue;
     if (signal != 0) machine.Signal(*one->task, one.get(), info);
@@ -97,38 +99,25 @@ Result KillThread(Machine& machine, int which, int signal) {
   }
   return -ESRCH;
 }
+Result KillThread(Machine& machine, int which, int signal) {
+  return SendToThread(machine, which, InfoOf(machine, signal, SI_TKILL));
+}
 Result KillThreadOf(Machine& machine, int, int which, int signal) {
   return KillThread(machine, which, signal);
 }
 
-// Programs use no processor time here, so the timers of that never expire.
-itimerval ExchangeAlarm(Machine& machine, int which, const std::optional<itimerval>& given) {
-  if (which != ITIMER_REAL) return {};
-  const auto span = [](const timeval& time) { return SpanOf({time.tv_sec, time.tv_usec * 1'000}); };
-  const auto time = [](Duration of) {
-    return timeval{of.microseconds() / 1'000'000, of.microseconds() % 1'000'000};
-  };
-  Task& task = machine.task();
-  const LocalTime now = machine.env().Now();
-  const itimerval old = {time(task.alarm_interval),
-                         time(std::max(task.alarm_at.value_or(now) - now, Duration()))};
-  if (!given.has_value()) return old;
-  task.alarm_interval = span(given->it_interval);
-  task.alarm_at.reset();
-  if (span(given->it_value) > Duration()) task.alarm_at = now + span(given->it_value);
-  return old;
+// As rt_sigqueueinfo(2).
+siginfo_t QueuedInfo(Machine& machine, int signal, Pointer<siginfo_t> given) {
+  siginfo_t info = given.Get();
+  info.si_signo = InfoOf(machine, signal, 0).si_signo;
+  return info;
 }
-Result SetTimer(Machine& machine, int which, Pointer<itimerval> given, Pointer<itimerval> old) {
-  old.Set(ExchangeAlarm(machine, which, given ? given.Get() : itimerval()));
-  return 0;
+Result QueueSignal(Machine& machine, int which, int signal, Pointer<siginfo_t> given) {
+  return which <= 0 ? -ESRCH : SendSignal(machine, which, QueuedInfo(machine, signal, given));
 }
-Result GetTimer(Machine& machine, int which, Pointer<itimerval> old) {
-  old.Set(ExchangeAlarm(machine, which, std::nullopt));
-  return 0;
-}
-Result Alarm(Machine& machine, unsigned seconds) {
-  const timeval left = ExchangeAlarm(machine, ITIMER_REAL, itimerval{{}, {seconds, 0}}).it_value;
-  return left.tv_sec + (left.tv_usec > 0 ? 1 : 0);
+Result QueueSignalForThread(Machine& machine, int, int which, int signal,
+                            Pointer<siginfo_t> given) {
+  return SendToThread(machine, which, QueuedInfo(machine, signal, given));
 }
 
 // --- Waiting -------------------------------------------------------------------------------------
@@ -230,9 +219,13 @@ Result OpenSignalReader(Machine& machine, int number, Pointer<Signals> set, std:
   return opened;
 }
 
+Result OpenOldSignalReader(Machine& machine, int number, Pointer<Signals> set) {
+  return OpenSignalReader(machine, number, set, 0, 0);
+}
+
 }  // namespace
 
-void AddSignalCalls(OwnCalls& calls) {
+void AddSignalCalls(CallTable& calls) {
   STAMPEDE_OWN_CALL(rt_sigaction, SetAction);
   STAMPEDE_OWN_CALL(rt_sigprocmask, SetBlocked);
   STAMPEDE_OWN_CALL(sigaltstack, SetSignalStack);
@@ -241,9 +234,8 @@ void AddSignalCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(kill, Kill);
   STAMPEDE_OWN_CALL(tkill, KillThread);
   STAMPEDE_OWN_CALL(tgkill, KillThreadOf);
-  STAMPEDE_OWN_CALL(setitimer, SetTimer);
-  STAMPEDE_OWN_CALL(getitimer, GetTimer);
-  STAMPEDE_OWN_CALL(alarm, Alarm);
+  STAMPEDE_OWN_CALL(rt_sigqueueinfo, QueueSignal);
+  STAMPEDE_OWN_CALL(rt_tgsigqueueinfo, QueueSignalForThread);
   STAMPEDE_OWN_CALL(pause, Pause);
   STAMPEDE_OWN_CALL(rt_sigsuspend, Suspend);
   STAMPEDE_OWN_CALL(ppoll, PollWithMask<3>);
@@ -251,6 +243,7 @@ void AddSignalCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(pselect6, SelectWithMask);
   STAMPEDE_OWN_CALL(rt_sigtimedwait, AwaitSignal);
   STAMPEDE_OWN_CALL(signalfd4, OpenSignalReader);
+  STAMPEDE_OWN_CALL(signalfd, OpenOldSignalReader);
 }
 
 }  // namespace stampede::kernel

@@ -9,7 +9,7 @@
 #include <sys/utsname.h>
 #include <sys/wait.h>
 
-#include "stampede/kernel/tasks/marshal.h"
+#include "stampede/kernel/tasks/dispatch.h"
 
 namespace stampede::kernel {
 namespace {
@@ -21,7 +21,7 @@ Result CloneThread(Machine& machine, std::uint64_t flags, Address stack, Pointer
                    Address for_child, Address tls) {
   const bool is_thread = (flags & CLONE_THREAD) != 0;
   if (!is_thread && (flags & (CLONE_VM | CLONE_VFORK)) == CLONE_VM)
-    machine.Lacks("for a process that shares memory");
+    return machine.Lacks("for a process that shares memory");
   if ((flags & (CLONE_NEWNS | CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET)) != 0) return -EPERM;
   Thread* const copy = machine.Clone(is_thread ? machine.thread().task : nullptr);
   if (copy == nullptr) return -EAGAIN;
@@ -48,6 +48,15 @@ Result Execute(Machine& machine, Address path, Pointer<Address> arguments,
                Pointer<Address> environment) {
   return machine.Exec(
       {TextAt(machine.guest(), path), TextsAt(arguments), TextsAt(environment), ""});
+}
+
+// The program's own /proc leads to the file of a descriptor.
+Result ExecuteAt(Machine& machine, int folder, Address at, Pointer<Address> arguments,
+                 Pointer<Address> environment) {
+  std::string path = TextAt(machine.guest(), at);
+  if (folder != AT_FDCWD && !path.starts_with('/'))
+    path.insert(0, "/dev/fd/" + std::to_string(folder) + (path.empty() ? "" : "/"));
+  return machine.Exec({path, TextsAt(arguments), TextsAt(environment), ""});
 }
 
 Result ExitThread(Machine& machine, int status) {
@@ -140,12 +149,9 @@ Result SetRobustList(Machine& machine, Address head) {
   return 0;
 }
 
-Result NameMachine(Machine& machine, Pointer<utsname> told) {
-  const Result result = CallShared(machine);
-  if (result != 0 || machine.host().empty()) return result;
-  utsname names = told.Get();
-  names.nodename[machine.host().copy(names.nodename, sizeof(names.nodename) - 1)] = 0;
-  told.Set(names);
+Result GetRobustList(Machine& machine, int, Pointer<Address> head, Pointer<std::size_t> size) {
+  head.Set(machine.thread().context.robust_list);
+  size.Set(3 * sizeof(Address));
   return 0;
 }
 
@@ -167,7 +173,12 @@ Result SetTls(Machine& machine, int what, Address address) {
 }
 
 Result ControlTask(Machine& machine, int what, Address argument) {
-  if (what == PR_GET_NAME) Pointer<std::array<char, 16>>{&machine.guest(), argument}.Set({});
+  std::string& name = machine.thread().id == machine.task().id ? machine.task().program.name
+                                                               : machine.thread().name;
+  std::array<char, 16> letters{};
+  if (what == PR_SET_NAME) name = TextAt(machine.guest(), argument).substr(0, letters.size() - 1);
+  (name.empty() ? machine.task().program.name : name).copy(letters.data(), letters.size() - 1);
+  if (what == PR_GET_NAME) Pointer<std::array<char, 16>>{&machine.guest(), argument}.Set(letters);
   if (what == PR_SET_PDEATHSIG) {
     if (argument > kLastSignal) return -EINVAL;
     machine.task().parent_death_signal = static_cast<int>(argument);
@@ -178,11 +189,9 @@ Result ControlTask(Machine& machine, int what, Address argument) {
   return is_known ? 0 : -EINVAL;
 }
 
-// Only the limit of descriptors acts. If the user has lowered it, that is its hard limit too.
+// Only the limit of descriptors acts.
 Result Limit(Machine& machine, int, int what, Pointer<rlimit> given, Pointer<rlimit> old) {
-  const int first = machine.system().hazards.descriptors;
-  const auto hard =
-      static_cast<rlim_t>(first < Hazards().descriptors ? first : std::max(first, 1 << 16));
+  const auto hard = static_cast<rlim_t>(machine.MostDescriptors());
   const std::optional<rlimit> wanted = given ? std::optional(given.Get()) : std::nullopt;
   int& soft = machine.own().most_descriptors;
   old.Set(what == RLIMIT_NOFILE
@@ -201,24 +210,33 @@ Result SetLimit(Machine& machine, int what, Pointer<rlimit> given) {
   return Limit(machine, 0, what, given, {});
 }
 
-Result Usage(Machine&, int, Pointer<rusage> usage) {
-  usage.Set({});
+Result Usage(Machine& machine, int who, Pointer<rusage> told) {
+  const std::int64_t used = who == RUSAGE_SELF     ? machine.task().processor_time
+                            : who == RUSAGE_THREAD ? machine.thread().processor_time
+                                                   : 0;
+  rusage usage{};
+  usage.ru_utime = {used / 1'000'000'000, used / 1'000 % 1'000'000};
+  told.Set(usage);
   return 0;
 }
 Result Times(Machine& machine, Pointer<tms> times) {
-  times.Set({});
-  return machine.ReadClock(false) / 10'000'000;
+  constexpr std::int64_t kTick = 10'000'000;
+  times.Set({machine.task().processor_time / kTick, 0, 0, 0});
+  return machine.ReadClock(false) / kTick;
 }
 
-// There is one processor.
-Result Processors(Machine&, int, std::size_t size, Pointer<std::uint64_t> set) {
+Result UsableProcessors(Machine& machine, int, std::size_t size, Pointer<std::uint64_t> set) {
   if (size < sizeof(std::uint64_t)) return -EINVAL;
-  set.Set(1);
+  set.Set(~std::uint64_t{0} >> (64 - machine.system().traits.processors));
   return sizeof(std::uint64_t);
 }
 Result Processor(Machine&, Pointer<unsigned> core, Pointer<unsigned> node) {
   core.Set(0);
   node.Set(0);
+  return 0;
+}
+Result TimeSlice(Machine&, int, Pointer<timespec> slice) {
+  slice.Set({0, 4'000'000});
   return 0;
 }
 Result Priority(Machine&, int, Pointer<int> priority) {
@@ -239,11 +257,12 @@ Result RandomBytes(Machine& machine, Address to, std::size_t size) {
 
 }  // namespace
 
-void AddTaskCalls(OwnCalls& calls) {
+void AddTaskCalls(CallTable& calls) {
   STAMPEDE_OWN_CALL(clone, CloneThread);
   STAMPEDE_OWN_CALL(fork, ForkTask);
   STAMPEDE_OWN_CALL(vfork, ForkTask);
   STAMPEDE_OWN_CALL(execve, Execute);
+  STAMPEDE_OWN_CALL(execveat, ExecuteAt);
   STAMPEDE_OWN_CALL(exit, ExitThread);
   STAMPEDE_OWN_CALL(exit_group, ExitTask);
   STAMPEDE_OWN_CALL(wait4, Wait4);
@@ -273,14 +292,18 @@ void AddTaskCalls(OwnCalls& calls) {
   STAMPEDE_OWN_CALL(setrlimit, SetLimit);
   STAMPEDE_OWN_CALL(getrusage, Usage);
   STAMPEDE_OWN_CALL(times, Times);
-  STAMPEDE_OWN_CALL(sched_getaffinity, Processors);
+  STAMPEDE_OWN_CALL(sched_getaffinity, UsableProcessors);
   STAMPEDE_OWN_CALL(getcpu, Processor);
   STAMPEDE_OWN_CALL(sched_getparam, Priority);
   STAMPEDE_OWN_CALL(getpriority, Answer<20>);
   STAMPEDE_OWN_CALL(getrandom, RandomBytes);
   STAMPEDE_OWN_CALL(getgroups, Answer<0>);
   STAMPEDE_OWN_CALL(set_robust_list, SetRobustList);
-  STAMPEDE_OWN_CALL(uname, NameMachine);
+  STAMPEDE_OWN_CALL(get_robust_list, GetRobustList);
+  STAMPEDE_OWN_CALL(setfsuid, Answer<Machine::kUser>);
+  STAMPEDE_OWN_CALL(setfsgid, Answer<Machine::kUser>);
+  STAMPEDE_OWN_CALL(sched_setparam, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_rr_get_interval, TimeSlice);
   STAMPEDE_OWN_CALL(setpriority, Answer<0>);
   STAMPEDE_OWN_CALL(sched_setaffinity, Answer<0>);
   STAMPEDE_OWN_CALL(sched_getscheduler, Answer<0>);

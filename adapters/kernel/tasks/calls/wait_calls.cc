@@ -5,7 +5,7 @@
 #include <sys/time.h>
 
 #include "stampede/kernel/clocks.h"
-#include "stampede/kernel/tasks/marshal.h"
+#include "stampede/kernel/tasks/dispatch.h"
 
 namespace stampede::kernel {
 namespace {
@@ -16,8 +16,25 @@ timespec TimeOn(Machine& machine, clockid_t clock) {
                                              clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI);
   return {now / 1'000'000'000, now % 1'000'000'000};
 }
+// The processor time of a process or thread. Nothing if there is none of that id.
+std::optional<std::int64_t> UsedOn(Machine& machine, clockid_t clock) {
+  const bool is_of_thread = clock < 0 ? (clock & 4) != 0 : clock == CLOCK_THREAD_CPUTIME_ID;
+  const int id = clock < 0 ? ~(clock >> 3) : 0;
+  for (const auto& one : machine.threads()) {
+    if (id == 0 ? one.get() == &machine.thread() : id == (is_of_thread ? one->id : one->task->id))
+      return is_of_thread ? one->processor_time : one->task->processor_time;
+  }
+  return std::nullopt;
+}
 Result GetTime(Machine& machine, clockid_t clock, Pointer<timespec> time) {
-  time.Set(TimeOn(machine, clock));
+  if (!machine.system().clocks.OriginOf(clock).has_value()) return -EINVAL;
+  timespec now = TimeOn(machine, clock);
+  if (Clocks::IsOfProcessor(clock)) {
+    const std::optional<std::int64_t> used = UsedOn(machine, clock);
+    if (!used.has_value()) return -EINVAL;
+    now = {*used / 1'000'000'000, *used % 1'000'000'000};
+  }
+  time.Set(now);
   return 0;
 }
 Result GetTimeOfDay(Machine& machine, Pointer<timeval> time) {
@@ -61,8 +78,9 @@ Result Futex(Machine& machine, Pointer<int> futex, int operation, int value,
   if (command == FUTEX_WAKE) return machine.WakeFutex(futex.address, value, is_shared);
   if (command == FUTEX_WAKE_BITSET || command == FUTEX_REQUEUE || command == FUTEX_CMP_REQUEUE)
     return machine.WakeFutex(futex.address, INT_MAX, is_shared);
+  if (command == FUTEX_WAKE_OP) return machine.Lacks("with FUTEX_WAKE_OP", ENOSYS);
   if (command != FUTEX_WAIT && command != FUTEX_WAIT_BITSET)
-    machine.Lacks("with the operation " + std::to_string(command));
+    return machine.Refuse("futexes with priority inheritance", ENOSYS);
   std::optional<LocalTime> deadline;
   const clockid_t clock =
       (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
@@ -80,7 +98,7 @@ Result Futex(Machine& machine, Pointer<int> futex, int operation, int value,
 
 }  // namespace
 
-void AddWaitCalls(OwnCalls& calls) {
+void AddWaitCalls(CallTable& calls) {
   STAMPEDE_OWN_CALL(clock_gettime, GetTime);
   STAMPEDE_OWN_CALL(gettimeofday, GetTimeOfDay);
   STAMPEDE_OWN_CALL(clock_nanosleep, SleepOnClock);

@@ -157,7 +157,10 @@ void OnTrap(int signal, siginfo_t* info, ucontext_t* context) {
   const Word call[] = {live[REG_RAX], live[REG_RDI], live[REG_RSI],
                        live[REG_RDX], live[REG_R10], live[REG_R8]};
   Channel& channel = TheChannel();
-  const bool is_wanted = channel.traps_remaps && (call[0] == SYS_mprotect || call[0] == SYS_mremap);
+  // Shared memory must not get into a process that is kept for later starts.
+  const bool is_wanted = call[0] == SYS_mmap ? (call[4] & MAP_TYPE) != MAP_PRIVATE
+                                             : channel.traps_remaps && (call[0] == SYS_mprotect ||
+                                                                        call[0] == SYS_mremap);
   if (Word result = 0; signal == SIGSYS && !is_wanted && MakeHere(call, result)) {
     live[REG_RAX] = result;
     return;

@@ -31,6 +31,15 @@ int Split(std::int64_t now, std::int64_t unit, std::int64_t* parts) {
 // NOLINTBEGIN: the kernel has chosen these names.
 extern "C" {
 int __vdso_clock_gettime(int clock, std::int64_t* time) {
+  if (clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID ||
+      clock > CLOCK_TAI) {
+    std::int64_t result = SYS_clock_gettime;
+    asm volatile("syscall"
+                 : "+a"(result)
+                 : "D"(std::int64_t{clock}), "S"(time)
+                 : "rcx", "r11", "memory");
+    return static_cast<int>(result);
+  }
   return Split(Now(clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI),
                1, time);
 }

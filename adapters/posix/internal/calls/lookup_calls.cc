@@ -83,7 +83,7 @@ Result FreeFound(LinkedProcess& process, addrinfo* found) {
 Result NameOfAddress(LinkedProcess&, const void* address, socklen_t size, char* host,
                      socklen_t host_size, char* service, socklen_t service_size) {
   Endpoint endpoint;
-  if (ReadAddress(address, size, endpoint) != 0) return EAI_FAMILY;
+  if (SocketName(address, size).Read(endpoint) != 0) return EAI_FAMILY;
   const std::string text = endpoint.ToString();
   const auto put = [](const std::string& part, char* to, socklen_t room) {
     if (to != nullptr && part.size() < room) std::memcpy(to, part.c_str(), part.size() + 1);

@@ -12,7 +12,6 @@
 
 #include "stampede/hosted/internal/system_calls.h"
 #include "stampede/kernel/calls/call_table.h"
-#include "stampede/kernel/calls/shared_calls.h"
 #include "stampede/posix/internal/linked_process.h"
 
 namespace stampede::posix::internal {
@@ -48,7 +47,7 @@ Result Raise(LinkedProcess& process, int signal) {
   if (signal == SIGABRT) return Abort(process);
   if (signal == 0) return 0;
   if (sigismember(&process.blocked_signals, signal) == 0 && process.Handle(signal)) return 0;
-  process.Lacks("with the signal " + std::to_string(signal));
+  return process.Lacks("with the signal " + std::to_string(signal));
 }
 Result RaiseInThread(LinkedProcess& process, pthread_t, int signal) {
   return Raise(process, signal);
@@ -177,7 +176,7 @@ Result NotePages(LinkedProcess& process, void* mapped, std::size_t size) {
   return AsResult(mapped);
 }
 Result MapPages(LinkedProcess& process, void* at, std::size_t size, int protection, int flags) {
-  if ((flags & MAP_ANONYMOUS) == 0) process.Lacks("of a file");
+  if ((flags & MAP_ANONYMOUS) == 0) return process.Lacks("of a file");
   return NotePages(process, mmap(at, size, protection, flags, -1, 0), size);
 }
 Result UnmapPages(LinkedProcess& process, char* begin, std::size_t size) {
@@ -196,24 +195,25 @@ Result RemapPages(LinkedProcess& process, char* begin, std::size_t size, std::si
 
 Result SystemCall(LinkedProcess& process, std::int64_t number, std::int64_t a, std::int64_t b,
                   std::int64_t c, std::int64_t d, std::int64_t e, std::int64_t f) {
-  if (const SharedCall* const shared = FindSharedCall(number))
-    return CallTable::OfKernel().HandlerOf(shared->call)(process, {a, b, c, d, e, f});
+  if (const auto* const call = CallTable::OfKernel().Find(number))
+    return call->handler(process, {a, b, c, d, e, f});
   if (number == SYS_gettid || number == SYS_getpid) return process.id;
   if (number == SYS_futex && (b & FUTEX_CMD_MASK) == FUTEX_WAKE) return 0;
   // Libraries try these, and fall back on older calls.
   if (number == SYS_statx || number == SYS_io_uring_setup || number == SYS_copy_file_range)
     return -ENOSYS;
-  process.Lacks("for " + hosted::internal::NameOfSystemCall(number));
+  return process.Lacks("for " + hosted::internal::NameOfSystemCall(number));
 }
 
 // No signal ever comes, so a timer can only be switched off.
 Result SetIntervalTimer(LinkedProcess& process, int, const itimerval* setting, itimerval* old) {
-  if (setting != nullptr && timerisset(&setting->it_value)) process.Lacks("to start a timer");
+  if (setting != nullptr && timerisset(&setting->it_value))
+    return process.Lacks("to start a timer");
   if (old != nullptr) *old = {};
   return 0;
 }
 Result SetAlarm(LinkedProcess& process, unsigned seconds) {
-  if (seconds != 0) process.Lacks("to start a timer");
+  if (seconds != 0) return process.Lacks("to start a timer");
   return 0;
 }
 

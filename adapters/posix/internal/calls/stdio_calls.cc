@@ -155,7 +155,8 @@ Result OpenNamelessStdio(LinkedProcess& process) {
 
 Result Reopen(LinkedProcess& process, const char* path, const char* mode, std::FILE* file) {
   const int own = Console::DescriptorOf(file);
-  if (own < 0 || path == nullptr) process.Lacks("of another file than stdin, stdout and stderr");
+  if (own < 0 || path == nullptr)
+    return process.Lacks("of another file than stdin, stdout and stderr");
   const Result number = OpenInMode(process, path, mode);
   if (number < 0) return number;
   LinkedProcess::Descriptor opened =

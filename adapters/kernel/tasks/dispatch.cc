@@ -1,29 +1,22 @@
-#include "stampede/kernel/tasks/marshal.h"
+#include "stampede/kernel/tasks/dispatch.h"
 
 #include <algorithm>
-#include <atomic>
 #include <climits>
 #include <cstring>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
-#include "stampede/core/check.h"
-#include "stampede/hosted/file_system.h"
-#include "stampede/hosted/internal/system_calls.h"
-#include "stampede/kernel/calls/call_table.h"
-
 namespace stampede::kernel {
 namespace {
 
-// No file and no buffer of a socket holds more.
-constexpr std::uint64_t kMostCopied = hosted::FileSystem::kLargestFile;
+// A larger read or write is short.
+constexpr std::uint64_t kMostCopied = 256 << 20;
 
 // The copies of one call. They lie in the thread's buffers.
 class Copies {
  public:
-  Copies(Machine& machine, const SharedCall& call) : machine_(machine), call_(call) {
+  Copies(Machine& machine, const CallTable::SystemCall& call) : machine_(machine), call_(call) {
     std::ranges::copy(given(), passed.begin());
     for (std::size_t i = 0; i < given().size(); ++i) {
       const Argument& argument = call.arguments[i];
@@ -38,19 +31,20 @@ class Copies {
     for (std::size_t i = 0; i < given().size() && result >= 0; ++i) {
       if (local_[i].empty()) continue;
       const Argument& argument = call_.arguments[i];
-      if (argument.kind == kSet && machine_.thread().was_interrupted) continue;
+      if (argument.kind == kBits && machine_.thread().was_interrupted) continue;
       const auto count = static_cast<std::uint64_t>(result);
-      if (argument.kind == kInOut || argument.kind == kSet || argument.kind == kArrayInOut)
+      if (argument.kind == kFixedInOut || argument.kind == kBits || argument.kind == kArrayInOut)
         Out(AddressAt(i), local_[i], local_[i].size());
       if (argument.kind == kArrayOut) Out(AddressAt(i), local_[i], count * argument.size);
-      if (argument.kind == kPartsOut || argument.kind == kMessageOut) Scatter(count);
+      if (argument.kind == kVectorsOut || argument.kind == kMessageOut) Scatter(count);
       if (argument.kind == kSizedOut) {
         Out(AddressAt(i), local_[i], size_);
         Pointer<socklen_t>{&machine_.guest(), AddressAt(i + 1)}.Set(size_);
       } else if (argument.kind == kMessageOut) {
         Out(Number(theirs_.msg_name), name_, message_.msg_namelen);
         theirs_.msg_namelen = message_.msg_namelen;
-        theirs_.msg_controllen = 0;
+        Out(Number(theirs_.msg_control), control_, message_.msg_controllen);
+        theirs_.msg_controllen = message_.msg_controllen;
         theirs_.msg_flags = message_.msg_flags;
         Pointer<msghdr>{&machine_.guest(), AddressAt(i)}.Set(theirs_);
       }
@@ -91,11 +85,10 @@ class Copies {
     const Address at = AddressAt(i);
     switch (argument.kind) {
       case kValue: break;
-      case kPath: return Path(AT_FDCWD, at);
-      case kPathAt: return Path(static_cast<int>(given()[i - 1]), at);
-      case kIn:
-      case kInOut: return In(at, argument.size);
-      case kSet: {
+      case kString: return Text(at);
+      case kFixedIn:
+      case kFixedInOut: return In(at, argument.size);
+      case kBits: {
         const auto bits =
             static_cast<std::uint64_t>(std::clamp(static_cast<int>(given()[0]), 0, FD_SETSIZE));
         return In(at, (bits + 63) / 64 * 8);
@@ -110,9 +103,9 @@ class Copies {
         const std::uint64_t size = count * argument.size;
         return argument.kind == kArrayOut ? BufferFor(machine_.thread(), size) : In(at, size);
       }
-      case kPartsIn:
-      case kPartsOut:
-        Join(at, static_cast<std::uint32_t>(given()[i + 1]), argument.kind == kPartsIn);
+      case kVectorsIn:
+      case kVectorsOut:
+        Join(at, static_cast<std::uint32_t>(given()[i + 1]), argument.kind == kVectorsIn);
         passed[i + 1] = 1;
         return BytesOf(whole_);
       case kSizedOut:
@@ -128,27 +121,20 @@ class Copies {
         message_.msg_iovlen = 1;
         message_.msg_namelen = std::min<socklen_t>(message_.msg_namelen, sizeof(sockaddr_storage));
         if (theirs_.msg_name != nullptr) name_ = In(Number(theirs_.msg_name), message_.msg_namelen);
+        if (theirs_.msg_control != nullptr)
+          control_ = In(Number(theirs_.msg_control), theirs_.msg_controllen);
         message_.msg_name = name_.data();
+        message_.msg_control = control_.data();
+        message_.msg_controllen = control_.size();
         return BytesOf(message_);
     }
     return {};
   }
 
-  // The handlers know only the disk. Calls that may read files of the host have handlers of their
-  // own.
-  std::span<char> Path(int folder, Address at) {
-    std::string path = TextAt(machine_.guest(), at);
-    const std::string absolute = path.empty() ? "" : machine_.AbsolutePath(folder, path);
-    if (const auto place = machine_.FindOnHost(absolute)) {
-      struct stat status = {};
-      const bool makes = call_.number == SYS_mkdir || call_.number == SYS_mkdirat;
-      throw BadCall{makes && StatOf(*place, false, status) == 0 ? EEXIST : EROFS};
-    }
-    const bool is_from_host = folder == AT_FDCWD ? !machine_.task().host_folder.empty()
-                                                 : machine_.Find<HostFile>(folder) != nullptr;
-    if (is_from_host && !absolute.empty()) path = absolute;
-    const std::span<char> bytes = BufferFor(machine_.thread(), path.size() + 1);
-    std::memcpy(bytes.data(), path.c_str(), bytes.size());
+  std::span<char> Text(Address at) {
+    const std::string text = TextAt(machine_.guest(), at);
+    const std::span<char> bytes = BufferFor(machine_.thread(), text.size() + 1);
+    std::memcpy(bytes.data(), text.c_str(), bytes.size());
     return bytes;
   }
 
@@ -174,7 +160,7 @@ class Copies {
   }
 
   Machine& machine_;
-  const SharedCall& call_;
+  const CallTable::SystemCall& call_;
   std::array<std::span<char>, 6> local_;
   std::span<iovec> parts_;
   iovec whole_{};
@@ -182,50 +168,19 @@ class Copies {
   msghdr theirs_{};
   msghdr message_{};
   std::span<char> name_;
+  std::span<char> control_;
 };
 
-// In memory that the children of the hunt share with it.
-std::span<std::atomic<bool>> Refusals() {
-  static void* const shared =
-      mmap(nullptr, OwnCalls::kNumbers, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  STAMPEDE_CHECK(shared != MAP_FAILED, "there is a page of memory");
-  return {static_cast<std::atomic<bool>*>(shared), OwnCalls::kNumbers};
-}
-
-Result Refuse(Machine& machine) {
-  Refusals()[static_cast<std::size_t>(machine.thread().number)] = true;
-  return -ENOSYS;
-}
-
-// Older kernels and containers lack these too, so programs have another way.
-void AddRefusedCalls(OwnCalls& calls) {
-  // glibc tries them in every program.
-  STAMPEDE_OWN_CALL(rseq, Answer<-ENOSYS>);
-  STAMPEDE_OWN_CALL(clone3, Answer<-ENOSYS>);
-  // clang-format off
-#define STAMPEDE_REFUSED_CALLS(X) \
-  X(statx) X(faccessat2) X(openat2) X(epoll_pwait2) X(preadv2) X(pwritev2) X(copy_file_range) X(splice) X(sendmmsg) \
-  X(recvmmsg) X(io_uring_setup) X(io_setup) X(pidfd_open) X(memfd_create) X(inotify_init) X(inotify_init1) \
-  X(timer_create) X(membarrier) X(pkey_alloc) X(mincore) X(capget) X(seccomp) X(perf_event_open) X(get_mempolicy) \
-  X(set_mempolicy) X(mbind) X(ioprio_get) X(ioprio_set) X(sched_getattr) X(sched_setattr) X(readahead) \
-  X(name_to_handle_at) X(mlock2)
-  // clang-format on
-#define STAMPEDE_REFUSE(name) calls.Add<Refuse>(SYS_##name, #name);
-  STAMPEDE_REFUSED_CALLS(STAMPEDE_REFUSE)
-#undef STAMPEDE_REFUSE
-#undef STAMPEDE_REFUSED_CALLS
-}
-
-OwnCalls::Entry OwnCallOf(std::int64_t number) {
-  static const OwnCalls all = [] {
-    OwnCalls calls;
+const CallTable& CallsOfBinaries() {
+  static const CallTable table = [] {
+    CallTable all = CallTable::OfKernel();
     for (const auto add :
-         {AddFileCalls, AddSignalCalls, AddTaskCalls, AddWaitCalls, AddRefusedCalls})
-      add(calls);
-    return calls;
+         {AddAbsentCalls, AddDescriptorCallsOfTasks, AddMemoryCalls, AddSemaphoreCalls,
+          AddSignalCalls, AddTaskCalls, AddTimerCalls, AddWaitCalls})
+      add(all);
+    return all;
   }();
-  return 0 <= number && number < OwnCalls::kNumbers ? all.entries[static_cast<std::size_t>(number)]
-                                                    : OwnCalls::Entry();
+  return table;
 }
 
 }  // namespace
@@ -257,40 +212,31 @@ std::span<char> BufferFor(Thread& thread, std::uint64_t size) {
   return {thread.buffers.emplace_back(std::make_unique_for_overwrite<char[]>(size)).get(), size};
 }
 
-Result CallShared(Machine& machine, const SharedCall& call) {
+Result CallWithCopies(Machine& machine, const CallTable::SystemCall& call) {
   Copies copies(machine, call);
-  const Result result = CallTable::OfKernel().HandlerOf(call.call)(machine, copies.passed);
+  const Result result = call.handler(machine, copies.passed);
   copies.GiveBack(result);
   return result;
 }
 Result CallShared(Machine& machine) {
-  return CallShared(machine, *FindSharedCall(machine.thread().number));
+  return CallWithCopies(machine, *CallTable::OfKernel().Find(machine.thread().number));
 }
 
+// The table has each call up to those of Linux 6.1.
 Result Dispatch(Machine& machine) {
   const std::int64_t number = machine.thread().number;
   try {
-    if (const OwnCalls::Handler handler = OwnCallOf(number).handler) return handler(machine);
-    if (FindSharedCall(number) != nullptr) return CallShared(machine);
+    if (const auto* const call = CallsOfBinaries().Find(number))
+      return CallWithCopies(machine, *call);
   } catch (const BadCall& bad) {
     return -bad.error;
   }
-  machine.Fail("the program makes only calls that are simulated: " +
-               hosted::internal::NameOfSystemCall(number));
+  return machine.Refuse("the call with the number " + std::to_string(number), ENOSYS);
 }
 
 const char* NameOfCall(std::int64_t number) {
-  if (const char* const name = OwnCallOf(number).name) return name;
-  const SharedCall* const shared = FindSharedCall(number);
-  return shared != nullptr ? shared->name : "no call";
-}
-
-std::vector<std::string> RefusedCalls() {
-  std::vector<std::string> names;
-  for (std::size_t number = 0; number < Refusals().size(); ++number) {
-    if (Refusals()[number]) names.emplace_back(NameOfCall(static_cast<std::int64_t>(number)));
-  }
-  return names;
+  const auto* const call = CallsOfBinaries().Find(number);
+  return call != nullptr ? call->name : "no call";
 }
 
 }  // namespace stampede::kernel

@@ -1,0 +1,26 @@
+// The calls that binaries did not get, for the summary of a hunt. The children of the hunt share
+// the lists with it.
+#ifndef STAMPEDE_KERNEL_TASKS_REFUSALS_H_
+#define STAMPEDE_KERNEL_TASKS_REFUSALS_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stampede::kernel {
+
+enum class Refusal : std::uint8_t {
+  kAsLinuxMay,
+  kIgnored,  // it succeeds, and has no effect
+  kLacked,   // every Linux has it
+  kFailure,  // no call, but what has failed after one that was lacked
+};
+
+void NoteRefusal(Refusal kind, std::string_view what);
+// Sorted. REQUIRES: the hunt has called this before it had children.
+std::vector<std::string> RefusalsOf(Refusal kind);
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_TASKS_REFUSALS_H_

@@ -1,0 +1,32 @@
+// What generic code may ask about a protocol whose nodes are real processes.
+#ifndef STAMPEDE_SIM_TRAITS_OF_RUNS_H_
+#define STAMPEDE_SIM_TRAITS_OF_RUNS_H_
+
+#include <string_view>
+
+#include "stampede/sim/names.h"
+
+namespace stampede {
+
+// A run takes seconds, and a start many steps. So faults are few and paced by the protocol's
+// timeout, and the shrinker has few tries.
+inline bool RunsAreSlow(const Vocabulary& words) {
+  return !words.programs.empty();
+}
+
+// Messages, timers and states are those of a kernel. They tell a reader nothing, and a scenario
+// cannot aim at them; what the nodes print tells the story.
+inline bool StepsAreOpaque(const Vocabulary& words) {
+  return !words.programs.empty();
+}
+
+// The kernel may lack a call. The checks then demand kExcuseName, and a run with a violation ends
+// undecided.
+inline bool MayLackCalls(const Vocabulary& words) {
+  return !words.programs.empty();
+}
+inline constexpr std::string_view kExcuseName = "an excuse";
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_SIM_TRAITS_OF_RUNS_H_
