@@ -145,6 +145,7 @@ test-nodes-all: export STAMPEDE_NIGHT = 1
 test-nodes test-nodes-all: configure
 	@tools/install-dependencies.sh nodes
 	@tools/install-dependencies.sh postgresql
+	@[[ -z $$STAMPEDE_NIGHT ]] || tools/install-dependencies.sh servers
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
 	  -p no:cacheprovider -n $(JOBS) --dist loadfile --junitxml $(REPORT) tests/nodes

@@ -1,6 +1,8 @@
 // A protocol on an ordered network hears of every gap in what its peers send.
 #include <cstdint>
+#include <fstream>
 #include <map>
+#include <string>
 #include <variant>
 
 #include "gtest/gtest.h"
@@ -67,6 +69,16 @@ TEST(ConnectionBroke, IsNeededAfterALossAndAfterARestart) {
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_EQ(report->findings.size(), 1u) << EnumName(kind);
   }
+}
+
+TEST(ConnectionBroke, ComesAgainAfterItWasDropped) {
+  const std::string path = ::testing::TempDir() + "dropped-notice.json";
+  std::ofstream(path)
+      << R"({"version": 2, "cluster": {"replicas": 2, "clients": 0}, "expect": "pass", "steps": [
+      {"run": "20ms"}, {"fire": "next r0"}, {"drop": "Number r0->r1"}, {"drop": "ConnectionBroke r0->r1"},
+      {"run": "100ms"}], "protocol": ")"
+      << NewProtocolDriver<Streams>()->name() << "\"}";
+  EXPECT_TRUE(internal::EndsAsExpected<Streams>(path, __FILE__));
 }
 
 TEST(ConnectionBroke, DoesNotComeWithoutAFault) {

@@ -3,6 +3,7 @@
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
 # `nodes` installs what the packages for Python and Go, binaries and their examples are tested with.
+# `servers` installs the heavy servers that the night starts as binaries.
 # `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
 # `postgresql` installs the database whose histories a test of `make test-nodes` checks.
@@ -19,9 +20,11 @@ package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
-nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev iproute2 mosquitto mypy nats-server procps
+nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev iproute2 libpython3.11-testsuite mosquitto
+       mypy nats-server nginx-light procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
        python3-venv redis-server "${wheel[@]}")
+servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymysql rabbitmq-server rsync zookeeper)
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)
@@ -34,6 +37,7 @@ case "${1:-build}" in
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
   bench) wanted=(valgrind golang-go python3) ;;
   nodes) wanted=("${nodes[@]}") ;;
+  servers) wanted=("${servers[@]}") ;;
   wheel) wanted=("${wheel[@]}") ;;
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
   etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
@@ -44,7 +48,7 @@ case "${1:-build}" in
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|wheel|bench|cluster|etcd|postgresql|long|ci]" >&2; exit 2 ;;
+  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|servers|wheel|bench|cluster|etcd|postgresql|long|ci]" >&2; exit 2 ;;
 esac
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then

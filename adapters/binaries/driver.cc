@@ -31,7 +31,7 @@ void AddCaveats(std::vector<internal::Caveat>& caveats) {
     refused = "The kernel refused these, as Linux may: " + list(kAsLinuxMay) + ".";
   if (!list(kIgnored).empty())
     refused += (refused.empty() ? "" : " ") + ("It ignored these: " + list(kIgnored) + ".");
-  if (!refused.empty()) caveats.push_back({refused, "the kernel refused some calls", false});
+  if (!refused.empty()) caveats.push_back({refused, "", false});
   if (list(kLacked).empty()) return;
   std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
   if (!list(kFailure).empty())

@@ -109,7 +109,9 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
           (context.self.is_client() ? ThePlan().clients : ThePlan().servers)[context.self.index()]),
       startup_(context.config.startup.get()),
       traits_{context.self.is_client() || plan_.has_pipes ? "" : plan_.host,
-              std::clamp<int>(context.config.processors, 1, kMostProcessors), ThePlan().date,
+              std::clamp<int>(context.config.processors, 1, kMostProcessors),
+              ThePlan().date,
+              /*checks_modes=*/true,
               context.config.keeps_alive_as_linux,
               context.config.renames_fail && plan_.command.hazards.failing_calls},
       host_(StartOf(context, boot)) {

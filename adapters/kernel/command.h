@@ -40,6 +40,7 @@ struct Traits {
   std::string host = {};  // for uname; if empty, the node's id
   int processors = 1;
   Duration date = Seconds(1'700'000'000);  // since 1970, when the node's own clock reads 0
+  bool checks_modes = false;               // of files and folders
   bool keeps_alive_as_linux = false;       // the first probe of TCP comes after two hours
   bool renames_fail = false;               // while writes are short, or reads fail
 };

@@ -3,6 +3,7 @@
 import json
 import os
 import shlex
+import shutil
 import subprocess
 import sys
 import textwrap
@@ -17,6 +18,16 @@ ROOT = HERE.parent.parent
 def count(usual, at_night):
     """The night makes more runs, never other tests."""
     return at_night if os.environ.get("STAMPEDE_NIGHT") else usual
+
+
+def from_conda_forge(program, package):
+    """The path of a program that Debian lacks. Skips the test if micromamba cannot install it."""
+    prefix = ROOT / "build" / package.replace("=", "-")
+    if not (prefix / "bin" / program).exists() and shutil.which("micromamba"):
+        subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", package])
+    if not (prefix / "bin" / program).exists():
+        pytest.skip(f"micromamba has not installed {package}")
+    return prefix / "bin" / program
 
 
 def stampede(*words, node=None, cwd=None, stdin="", env=None):

@@ -151,12 +151,6 @@ def test_a_program_changes_nothing_on_the_host_and_sees_only_what_is_named(folde
     assert (folder / "script.sh").exists() and not (folder / "made").exists()
 
 
-def test_a_call_that_is_not_simulated_is_a_finding(folder):
-    code, said = hunt(cluster(folder, ["python3", "-c", "import os; os.chroot('/data')"]))
-    assert code == 1
-    assert "makes only calls that are simulated: chroot" in said
-
-
 @pytest.mark.parametrize(("loss", "left"), [("unsynced", ["a"]), ("killed", ["a", "b"])])
 def test_a_power_failure_loses_what_a_kill_keeps(folder, loss, left):
     option = cluster(folder, "cat f 2>&-; echo a >f; sync f; echo b >>f; exec sleep 1000")
@@ -183,10 +177,10 @@ def test_a_store_into_a_mapped_file_is_durable_if_synced(folder: Path, way: str,
     assert play(folder, cluster(folder, ["./mapped", way]), crash, {"run": "2s"})[2] == ["0", left]
 
 
-def test_a_store_beyond_the_largest_file_is_a_finding(folder: Path) -> None:
-    code, said, _ = play(folder, cluster(folder, ["./mapped", "far"]), {"run": "1s"})
-    assert code == 1
-    assert "at most 64 MiB" in said
+def test_a_store_far_into_a_large_file_is_kept(folder: Path) -> None:
+    script = "test -e mapped && tail -c 1 mapped | od -An -tu1; exec /project/mapped far"
+    crash = {"at": "1s", "crash": "r0", "loss": "killed", "for": "1ms"}
+    assert play(folder, cluster(folder, script), crash, {"run": "2s"})[2][1].strip() == "1"
 
 
 def test_a_kill_keeps_the_order_of_stores_and_calls(folder: Path) -> None:
@@ -221,7 +215,7 @@ RESTART = {"at": "100s", "crash": "r0", "for": "1ms"}
 PAUSES = [{"at": f"{i}s", "pause": "r0", "for": f"{300 + i}ms"} for i in range(1, 30)]
 # Each program prints "struck" if it meets its hazard.
 HAZARDS = {
-    "junk_memory": (False, [], "hit(ctypes.c_char.from_address(libc.malloc(9000) + 99).value[0])"),
+    "junk_memory": (False, [], "hit(ctypes.string_at(libc.malloc(9000) + 99, 8) == b'Z' * 8)"),
     "uptime_restarts": (False, [RESTART], "hit(time.monotonic() < 100)"),
     "clock_set_back": (
         0,

@@ -5,14 +5,12 @@ runs all; test_kernel.py has a short twin for each thing that they need.
 """
 
 import json
-import os
 import re
 import shutil
-from pathlib import Path
 
 import pytest
 
-from conftest import HERE, count, stampede
+from conftest import HERE, count, from_conda_forge, stampede
 
 # By name: the number of nodes, the one that restarts, and how it crashes.
 SERVERS = {
@@ -53,15 +51,14 @@ def test_a_server_serves_through_a_restart_and_repeats(name, seed, tmp_path):
     shutil.copytree(HERE / "servers", tmp_path, dirs_exist_ok=True)
     cluster = tmp_path / f"{name}.json"
     if name == "seaweedfs":
-        weed = os.environ.get("STAMPEDE_WEED") or shutil.which("weed")
-        if weed is None:
-            pytest.skip("SeaweedFS is not installed; conda-forge has it")
-        prefix = str(Path(weed).resolve().parent.parent)
+        prefix = str(from_conda_forge("weed", "seaweedfs").parent.parent)
         cluster.write_text(cluster.read_text().replace("/opt/seaweedfs", prefix))
     (tmp_path / "scenario.json").write_text(json.dumps(scenario_of(name, seed)))
     options = ["--cluster", cluster, "--step-timeout=120s", "--memory=8GiB"]
     trace = tmp_path / "run.trace.jsonl"
-    code, said = stampede("run", *options, tmp_path / "scenario.json", "--trace", trace)
+    code, said = stampede(
+        "run", *options, tmp_path / "scenario.json", "--trace", trace, "--timeout=1h"
+    )
     assert code == 0, said
     assert "lacks" not in said, said
     # A replay compares the hash of all calls and their results in each step.

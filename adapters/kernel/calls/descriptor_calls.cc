@@ -99,6 +99,44 @@ Result SendFile(Process& process, int to, int from, std::int64_t* offset, std::s
   return moved;
 }
 
+// Go copies between sockets and files so, and has no other way.
+Result Splice(Process& process, int from, std::int64_t* from_offset, int to,
+              std::int64_t* to_offset, std::size_t size, unsigned flags) {
+  if (!process.IsOpen(from) || !process.IsOpen(to)) return -EBADF;
+  const auto pipe_of = [&process](int number) {  // after a wait, another thread may have closed it
+    const auto* const end = process.Find<PipeEnd>(number);
+    return end == nullptr ? nullptr : end->pipe.get();
+  };
+  if (size == 0) return 0;
+  if (pipe_of(from) == pipe_of(to) || (process.Find(to)->flags & O_APPEND) != 0) return -EINVAL;
+  const bool drains = pipe_of(from) != nullptr;
+  const int number = drains ? from : to;
+  const auto can_move = [&] {
+    const Pipe* const pipe = pipe_of(number);
+    return pipe == nullptr || (drains ? !pipe->bytes.empty() || pipe->writers == 0
+                                      : pipe->bytes.size() < Pipe::kCapacity || pipe->readers == 0);
+  };
+  if (!process.Await(can_move, process.Find(number)->blocks() && (flags & SPLICE_F_NONBLOCK) == 0))
+    return -EAGAIN;
+  if (pipe_of(number) == nullptr) return -EBADF;
+  std::string& bytes = process.gathered();
+  std::int64_t* const offset = drains ? to_offset : from_offset;
+  Result moved = 0;
+  if (drains) {
+    bytes = pipe_of(from)->bytes.substr(0, size);
+    moved = offset != nullptr ? WriteAt(process, to, bytes.data(), bytes.size(), *offset)
+                              : Write(process, to, bytes.data(), bytes.size());
+    if (moved > 0) Read(process, from, bytes.data(), static_cast<std::size_t>(moved));
+  } else {
+    bytes.resize(std::clamp<std::size_t>(Pipe::kCapacity - pipe_of(to)->bytes.size(), 1, size));
+    moved = offset != nullptr ? ReadAt(process, from, bytes.data(), bytes.size(), *offset)
+                              : Read(process, from, bytes.data(), bytes.size());
+    if (moved > 0) moved = Write(process, to, bytes.data(), static_cast<std::size_t>(moved));
+  }
+  if (moved > 0 && offset != nullptr) *offset += moved;
+  return moved;
+}
+
 Result Close(Process& process, int number) {
   if (!process.IsOpen(number)) return -EBADF;
   const Process::Descriptor closed = std::exchange(process.descriptor(number), {});
@@ -215,6 +253,8 @@ void AddDescriptorCalls(CallTable& table) {
   table.Add<Seek>(k_lseek, k_lseek64).Is(STAMPEDE_CALL(lseek));
   table.Add<SendFile>(k_sendfile, k_sendfile64)
       .Is(STAMPEDE_CALL(sendfile), {kAny, kAny, kOutOrNull<std::int64_t>});
+  table.Add<Splice>().Is(STAMPEDE_CALL(splice),
+                         {kAny, kOutOrNull<std::int64_t>, kAny, kOutOrNull<std::int64_t>});
   table.Add<Close>(k_close).Is(STAMPEDE_CALL(close));
   table.Add<CloseRange>(k_close_range).Is(STAMPEDE_CALL(close_range));
   table.Add<CloseFrom>(k_closefrom);

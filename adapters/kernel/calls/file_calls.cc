@@ -34,11 +34,14 @@ Place PlaceAt(Process& process, int folder, const char* path, int flags) {
   return {process.IsOpen(folder) ? 0 : -EBADF, {}, file == nullptr ? 0 : file->inode()};
 }
 
-// All files of the disk belong to the program's user, who may read and write them.
+// A file of the disk can always be run, since a cluster file gives no modes.
 Result AccessAt(Process& process, int folder, const char* path, int how) {
   const Place place = Resolve(process, folder, path);
   struct stat status = {};
   if (const Result missing = StatOf(process, place, status)) return missing;
+  if (place.mount == nullptr &&
+      IsForbidden(process, place.inode, static_cast<mode_t>(how & (R_OK | W_OK)) << 6))
+    return -EACCES;
   if ((how & W_OK) != 0 && place.mount != nullptr &&
       (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)))
     return -EROFS;
@@ -53,11 +56,26 @@ Result Exists(Process& process, const char* path) {
 Result IsOpen(Process& process, int number) {
   return process.IsOpen(number) ? 0 : -EBADF;
 }
-Result SetOwnerAt(Process& process, int folder, const char* path, uid_t, gid_t, int flags) {
-  return *path == 0 ? IsOpen(process, folder) : PlaceAt(process, folder, path, flags).Missing();
+
+// Only root gives files away. A linked program may believe that it is root.
+Result CheckOwner(Process& process, Result missing, uid_t user, gid_t group) {
+  const auto stays = [](uid_t id) { return id == Process::kUser || id == ~uid_t{0}; };
+  return missing != 0 || !process.system().traits.checks_modes || (stays(user) && stays(group))
+             ? missing
+             : -EPERM;
 }
-Result SetOwnerOfLink(Process& process, const char* path) {
-  return Resolve(process, AT_FDCWD, path, /*follows=*/false).Missing();
+Result SetOwnerOfOpen(Process& process, int number, uid_t user, gid_t group) {
+  return CheckOwner(process, IsOpen(process, number), user, group);
+}
+Result SetOwnerAt(Process& process, int folder, const char* path, uid_t user, gid_t group,
+                  int flags) {
+  if (*path == 0 && (flags & AT_EMPTY_PATH) != 0)
+    return SetOwnerOfOpen(process, folder, user, group);
+  return CheckOwner(process, PlaceAt(process, folder, path, flags).Missing(), user, group);
+}
+template <int kFlags>
+Result SetOwner(Process& process, const char* path, uid_t user, gid_t group) {
+  return SetOwnerAt(process, AT_FDCWD, path, user, group, kFlags);
 }
 
 Result ReadLinkAt(Process& process, int folder, const char* path, char* bytes, std::size_t room) {
@@ -359,8 +377,9 @@ void AddFileCalls(CallTable& table) {
   using enum Call;
   table.Add<Access>(k_access, k_eaccess, k_euidaccess).Is(STAMPEDE_OLD_CALL(access), {kText});
   table.Add<AccessAt>(k_faccessat).Is(STAMPEDE_CALL(faccessat), {kAny, kText});
-  table.Add<Exists>(k_chown).Is(STAMPEDE_OLD_CALL(chown), {kText});
-  table.Add<SetOwnerOfLink>(k_lchown).Is(STAMPEDE_OLD_CALL(lchown), {kText});
+  table.Add<SetOwner<0>>(k_chown).Is(STAMPEDE_OLD_CALL(chown), {kText});
+  table.Add<SetOwner<AT_SYMLINK_NOFOLLOW>>(k_lchown).Is(STAMPEDE_OLD_CALL(lchown), {kText});
+  table.Add<SetOwnerOfOpen>(k_fchown).Is(STAMPEDE_CALL(fchown));
   table.Add<SetOwnerAt>(k_fchownat).Is(STAMPEDE_CALL(fchownat), {kAny, kText});
   table.Add<SetTimesAt>(k_utimensat)
       .Is(STAMPEDE_CALL(utimensat),
@@ -381,8 +400,9 @@ void AddFileCalls(CallTable& table) {
   table.Add<ReadLink>(k_readlink, k___readlink_chk)
       .Is(STAMPEDE_OLD_CALL(readlink), {kText, kBytesOut});
   // The manual of sync_file_range warns that it makes nothing durable.
-  table.Add<IsOpen>(k_fchown, k_lockf, k_lockf64, k_sync_file_range)
-      .Is(STAMPEDE_CALL(fchown))
+  table
+      .Add<IsOpen>(k_lockf, k_lockf64, k_sync_file_range)
+
       .Is(STAMPEDE_CALL(sync_file_range));
   table.Add<Succeed>(k_posix_fadvise, k_posix_fadvise64).Is(STAMPEDE_CALL(fadvise64));
   table.Add<StatOpen>(k_fstat, k_fstat64).Is(STAMPEDE_CALL(fstat), {kAny, kOut<struct stat>});

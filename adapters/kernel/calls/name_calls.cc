@@ -19,8 +19,18 @@ Result Creat(Process& process, const char* path, mode_t mode) {
   return OpenPath(process, path, O_CREAT | O_WRONLY | O_TRUNC, mode);
 }
 
+// Calls that make or remove a name follow no link at the end, even before a slash.
+Place ResolveName(Process& process, int folder, const char* path) {
+  if (path == nullptr) return {-EFAULT, {}};
+  std::string name = path;
+  while (name.size() > 1 && name.ends_with('/')) name.pop_back();
+  Place place = Resolve(process, folder, name.c_str(), /*follows=*/false);
+  place.wants_folder = name != path;
+  return place;
+}
+
 Result MakeFolderAt(Process& process, int folder, const char* path, mode_t mode) {
-  const Place place = Resolve(process, folder, path, /*follows=*/false);
+  const Place place = ResolveName(process, folder, path);
   if (const Result taken = place.Taken()) return taken;
   if (const Result full = CheckRoomForName(process, "creation in a folder", place.name))
     return full;
@@ -30,16 +40,6 @@ Result MakeFolderAt(Process& process, int folder, const char* path, mode_t mode)
 }
 Result MakeFolder(Process& process, const char* path, mode_t mode) {
   return MakeFolderAt(process, AT_FDCWD, path, mode);
-}
-
-// These calls follow no link at the end, even before a slash.
-Place ResolveName(Process& process, int folder, const char* path) {
-  if (path == nullptr) return {-EFAULT, {}};
-  std::string name = path;
-  while (name.size() > 1 && name.ends_with('/')) name.pop_back();
-  Place place = Resolve(process, folder, name.c_str(), /*follows=*/false);
-  place.wants_folder = name != path;
-  return place;
 }
 
 Result UnlinkAt(Process& process, int folder, const char* path, int flags) {
@@ -54,6 +54,7 @@ Result UnlinkAt(Process& process, int folder, const char* path, int flags) {
   } else if (!List(process.volume().image(), place.inode).empty()) {
     return -ENOTEMPTY;
   }
+  if (IsForbidden(process, hosted::internal::ParentOf(place.name), S_IWUSR)) return -EACCES;
   process.volume().Rename(place.inode, place.name, "");
   return 0;
 }
@@ -98,6 +99,9 @@ Result RenameAtWith(Process& process, int from_folder, const char* from_path, in
   if (const Result full =
           to.inode != 0 ? 0 : CheckRoomForName(process, "rename into a folder", to.name))
     return full;
+  for (const Place* const each : {&from, &to}) {
+    if (IsForbidden(process, hosted::internal::ParentOf(each->name), S_IWUSR)) return -EACCES;
+  }
   if (const Result error = CheckRename(process, hosted::internal::ParentOf(to.name))) return error;
   process.volume().Rename(from.inode, from.name, to.name);
   return 0;
@@ -153,7 +157,7 @@ Result LinkAt(Process& process, int from_folder, const char* from_path, int to_f
   if ((flags & ~AT_SYMLINK_FOLLOW) != 0) return flags == AT_EMPTY_PATH ? -ENOENT : -EINVAL;
   const Place from = Resolve(process, from_folder, from_path, flags != 0);
   if (const Result missing = from.Missing()) return missing;
-  const Place to = Resolve(process, to_folder, to_path, /*follows=*/false);
+  const Place to = ResolveName(process, to_folder, to_path);
   if (const Result error = CheckNewName(process, to)) return error;
   if (from.mount != nullptr || from.is_folder()) return from.is_folder() ? -EPERM : -EXDEV;
   process.volume().Link(from.inode, to.name);
@@ -166,7 +170,7 @@ Result LinkPath(Process& process, const char* from, const char* to) {
 Result LinkSymbolicallyAt(Process& process, const char* target, int folder, const char* path) {
   if (*target == 0 || std::strlen(target) >= PATH_MAX)
     return *target == 0 ? -ENOENT : -ENAMETOOLONG;
-  const Place place = Resolve(process, folder, path, /*follows=*/false);
+  const Place place = ResolveName(process, folder, path);
   if (const Result error = CheckNewName(process, place)) return error;
   process.volume().CreateSymbolicLink(place.name, target);
   return 0;
@@ -177,7 +181,7 @@ Result LinkSymbolically(Process& process, const char* target, const char* path) 
 
 Result MakeNodeAt(Process& process, int folder, const char* path, mode_t mode) {
   const mode_t type = (mode & S_IFMT) == 0 ? S_IFREG : mode & S_IFMT;
-  const Place place = Resolve(process, folder, path, /*follows=*/false);
+  const Place place = ResolveName(process, folder, path);
   if (const Result error = CheckNewName(process, place)) return error;
   if (type != S_IFREG && type != S_IFIFO && type != S_IFSOCK) return -EPERM;
   process.volume().Create(place.name, false, type | (mode & 07777 & ~process.own().mask));

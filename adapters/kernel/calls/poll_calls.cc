@@ -111,7 +111,6 @@ class Epoll final : public Description {
   explicit Epoll(Process& process) : Description(process, O_RDWR) {}
 
   Result Control(int operation, int number, const epoll_event* event) {
-    std::erase_if(items_, [](const Item& item) { return item.description.expired(); });
     const std::shared_ptr<Description>& description = process_.descriptor(number).description;
     const auto item = std::ranges::find_if(items_, [&](const Item& one) {
       return one.number == number && one.description.lock() == description;
@@ -131,6 +130,7 @@ class Epoll final : public Description {
 
   // Those that were reported go last, so that a small `events` starves none.
   Result Take(std::span<epoll_event> events) {
+    std::erase_if(items_, [](const Item& item) { return item.description.expired(); });
     std::size_t count = 0;
     std::size_t looked = 0;
     for (; looked < items_.size() && count < events.size(); ++looked) {

@@ -18,6 +18,14 @@ constexpr NamedDevice kDevices[] = {
     {"/dev/full", Device::kFull},      {"/dev/stdout", Device::kConsole},
     {"/dev/stderr", Device::kConsole}};
 
+// grep prints nothing if its output has the inode of /dev/null.
+void StatDevice(Device device, struct stat& status) {
+  status.st_mode = S_IFCHR | 0666;
+  status.st_dev = 4;
+  status.st_ino = status.st_rdev = static_cast<std::uint64_t>(device) + 1;
+  status.st_nlink = 1;
+}
+
 class OpenDevice final : public Description {
  public:
   OpenDevice(Process& process, Device device, int initial_flags)
@@ -40,6 +48,7 @@ class OpenDevice final : public Description {
                ? ""
                : std::string(std::ranges::find(kDevices, device_, &NamedDevice::device)->path);
   }
+  void Stat(struct stat& status) const override { StatDevice(device_, status); }
   bool can_be_polled() const override { return false; }
 
  private:
@@ -52,7 +61,7 @@ class DeviceMount final : public Mount {
     return std::ranges::count(kDevices, path, &NamedDevice::path) > 0;
   }
   Result Look(File& file, bool) const override {
-    file.status.st_mode = S_IFCHR | 0666;
+    StatDevice(std::ranges::find(kDevices, file.path, &NamedDevice::path)->device, file.status);
     return 0;
   }
   Result Open(Process& process, const std::string& path, int flags,

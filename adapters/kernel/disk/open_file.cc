@@ -28,6 +28,7 @@ bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
 }  // namespace
 
 Result CheckRoomForName(Process& process, std::string_view call, std::string_view name) {
+  if (IsForbidden(process, hosted::internal::ParentOf(name), S_IWUSR)) return -EACCES;
   if (!process.volume().faults().full || !process.system().hazards.failing_calls) return 0;
   return Struck(process, call, hosted::internal::ParentOf(name), ENOSPC);
 }
@@ -73,6 +74,10 @@ Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t 
   if (type == S_IFDIR && (creates || (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY)) return -EISDIR;
   if (type != S_IFDIR && (flags & O_DIRECTORY) != 0) return -ENOTDIR;
   if ((flags & O_PATH) == 0) {
+    const int access = flags & O_ACCMODE;
+    if (IsForbidden(process, inode,
+                    (access != O_WRONLY ? S_IRUSR : 0U) | (access != O_RDONLY ? S_IWUSR : 0U)))
+      return -EACCES;
     if (type == S_IFLNK || type == S_IFSOCK) return type == S_IFLNK ? -ELOOP : -ENXIO;
     if (type == S_IFIFO) return OpenNamedPipe(process, inode, kept, closes_on_exec);
   }

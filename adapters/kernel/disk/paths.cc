@@ -136,6 +136,11 @@ mode_t ModeOf(const hosted::internal::Image& image, std::uint64_t inode) {
                                    : S_IFREG | 0644;
 }
 
+bool IsForbidden(Process& process, std::uint64_t inode, mode_t rights) {
+  return process.system().traits.checks_modes &&
+         (ModeOf(process.volume().image(), inode) & rights) != rights;
+}
+
 Result StatOf(Process& process, const Place& place, struct stat& status) {
   if (place.mount != nullptr) return LookInMount(place, status);
   if (const Result missing = place.Missing()) return missing;

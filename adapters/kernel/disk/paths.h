@@ -36,6 +36,8 @@ struct Place {
 // `folder` is a descriptor or AT_FDCWD.
 Place Resolve(Process& process, int folder, const char* path, bool follows = true);
 Result StatOf(Process& process, const Place& place, struct stat& status);
+// Whether the user lacks one of these rights, such as S_IWUSR, to the inode. All belong to him.
+bool IsForbidden(Process& process, std::uint64_t inode, mode_t rights);
 // As in stat(2).
 mode_t ModeOf(const hosted::internal::Image& image, std::uint64_t inode);
 

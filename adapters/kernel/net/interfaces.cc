@@ -123,7 +123,7 @@ class NetlinkSocket final : public Socket {
       return -EINVAL;
     NetlinkAnswer answer(request.head, port_);
     const int error = protocol_ == NETLINK_ROUTE
-                          ? TellRoutes(request.head, request.body.data(), answer)
+                          ? TellRoutes(request.head, bytes.substr(sizeof(nlmsghdr)), answer)
                           : TellSockets(std::bit_cast<inet_diag_req_v2>(request.body), answer);
     if (error != 0) answer.Begin(NLMSG_ERROR, nlmsgerr{-error, request.head});
     if (!answer.bytes.empty()) queue_.push_back(std::exchange(answer.bytes, {}));
@@ -144,17 +144,23 @@ class NetlinkSocket final : public Socket {
   Edges edges() override { return {answers_, 0}; }
 
  private:
-  int TellRoutes(const nlmsghdr& head, const char* body, NetlinkAnswer& answer) {
+  int TellRoutes(const nlmsghdr& head, std::string_view body, NetlinkAnswer& answer) {
     const int asked = head.nlmsg_type;
     if (asked % 4 != RTM_GETLINK % 4) return EPERM;  // the others change something
-    if ((head.nlmsg_flags & NLM_F_DUMP) == 0 ||
-        (asked != RTM_GETLINK && asked != RTM_GETADDR && asked != RTM_GETROUTE))
+    const bool dumps = (head.nlmsg_flags & NLM_F_DUMP) != 0;
+    if (asked != RTM_GETLINK && (!dumps || (asked != RTM_GETADDR && asked != RTM_GETROUTE)))
       return static_cast<int>(
           -process_.Lacks("with the request " + std::to_string(asked) + " of netlink", EOPNOTSUPP));
-    if (asked != RTM_GETLINK && body[0] != AF_UNSPEC && body[0] != AF_INET) return 0;
+    ifinfomsg about{};  // the other requests begin with the family too
+    body.remove_prefix(body.copy(reinterpret_cast<char*>(&about), sizeof(about)));
+    if (asked != RTM_GETLINK && about.ifi_family != AF_UNSPEC && about.ifi_family != AF_INET)
+      return 0;
     for (const Interface& one : InterfacesOf(process_)) {
       const std::string name(one.name);
       const bool is_loopback = one.hardware == ARPHRD_LOOPBACK;
+      if (!dumps && about.ifi_index != one.index &&
+          body.find(name + '\0') == std::string_view::npos)
+        continue;
       if (asked == RTM_GETLINK) {
         answer.Begin(RTM_NEWLINK, ifinfomsg{AF_UNSPEC, 0, one.hardware, one.index, one.flags, 0});
         answer.Add(IFLA_IFNAME, name.c_str(), name.size() + 1);
@@ -177,7 +183,7 @@ class NetlinkSocket final : public Socket {
         answer.Add(RTA_OIF, one.index);
       }
     }
-    return 0;
+    return answer.bytes.empty() ? ENODEV : 0;
   }
 
   // sock_diag(7). A kernel without the module for a family answers ENOENT.

@@ -14,7 +14,7 @@ add_custom_target(stampede_stub DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/stub ${CMAKE
 
 add_library(stampede_tasks STATIC
   dispatch.cc elf_file.cc embedded.cc guest.cc host_files.cc machine.cc mirrors.cc proc_files.cc record_locks.cc
-  refusals.cc signals.cc start.cc
+  refusals.cc signals.cc spins.cc start.cc
   calls/absent_calls.cc calls/descriptor_calls.cc calls/memory_calls.cc calls/semaphore_calls.cc calls/signal_calls.cc
   calls/task_calls.cc calls/timer_calls.cc calls/wait_calls.cc)
 set_target_properties(stampede_tasks PROPERTIES CXX_EXTENSIONS OFF)

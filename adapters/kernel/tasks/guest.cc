@@ -222,13 +222,14 @@ std::int64_t Guest::Give(Order order, std::initializer_list<std::int64_t> call) 
 // The watchdog of the hunt ends a program that computes for ever.
 void Guest::AwaitTurn() {
   int& turn = stage_.channel->turns[0];
-  while (!is_gone_ && __atomic_exchange_n(&turn, 0, __ATOMIC_ACQUIRE) == 0) {
-    const timespec patience = {0, 200'000'000};
+  for (int tenths = 0; !is_gone_ && __atomic_exchange_n(&turn, 0, __ATOMIC_ACQUIRE) == 0;) {
+    const timespec patience = {0, 100'000'000};
     if (syscall(SYS_futex, &turn, FUTEX_WAIT, 0, &patience) == 0 || errno != ETIMEDOUT) continue;
     siginfo_t ended{};
     is_gone_ = waitid(P_PID, static_cast<id_t>(id_), &ended, WEXITED | WNOHANG | WNOWAIT) != 0 ||
                ended.si_pid != 0;
-    if (!is_gone_ && on_long_turn) Sample();
+    if (!is_gone_ && ++tenths == interrupts_after) kill(id_, SIGTRAP);
+    if (!is_gone_ && on_long_turn && tenths % 2 == 0) Sample();
   }
 }
 

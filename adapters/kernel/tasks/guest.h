@@ -57,6 +57,9 @@ class Guest {
   // Makes one of those two, or munmap. `call` has its number and its arguments.
   std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
 
+  // If not 0, Run() ends after so many tenths of a second with a SIGTRAP of the code SI_USER. That
+  // may also come at the beginning of the next Run().
+  int interrupts_after = 0;
   // If set, it gets the instruction and the stack of a thread that computes for long.
   std::function<void(Address instruction, Address stack)> on_long_turn;
 

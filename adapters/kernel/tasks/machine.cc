@@ -53,7 +53,7 @@ std::string HowItEnds(int status) {
 
 bool IsWrite(std::int64_t number) {
   constexpr std::int64_t kWrites[] = {SYS_write,  SYS_writev,  SYS_pwrite64, SYS_pwritev,
-                                      SYS_sendto, SYS_sendmsg, SYS_sendfile};
+                                      SYS_sendto, SYS_sendmsg, SYS_sendfile, SYS_splice};
   return std::ranges::count(kWrites, number) > 0;
 }
 
@@ -71,6 +71,7 @@ bool OutlastsAKill(const Thread& caller) {
   const std::int64_t number = caller.number;
   if (number == SYS_open || number == SYS_openat)
     return (caller.arguments[number == SYS_open ? 1 : 2] & (O_CREAT | O_TRUNC)) != 0;
+  if (number == SYS_splice) return true;
   if (!IsWrite(number)) return std::ranges::count(kOnTheDisk, number) > 0;
   if (const auto* const socket = dynamic_cast<Socket*>(caller.used.get()))
     return socket->family() == AF_INET;
@@ -370,6 +371,10 @@ void Machine::RunProgram() {
     if (step == CurrentRunPosition().step)
       guest().on_long_turn = std::bind_front(&Machine::TellWhereItHangs, this);
   }
+  RunUntilTrap();
+}
+
+void Machine::TakeTurn() {
   do {
     thread_->context.trap =
         guest().Run(thread_->context.registers, clocks_, !task().program.mapped_files.empty());
@@ -417,6 +422,7 @@ void Machine::HandleTrap() {
 void Machine::MakeCall() {
   Thread& self = *thread_;
   const auto word = [&self](int number) { return static_cast<std::int64_t>(self.general(number)); };
+  self.spins = 0;
   latest_number_ = self.number = word(REG_RAX);
   self.arguments = {word(REG_RDI), word(REG_RSI), word(REG_RDX),
                     word(REG_R10), word(REG_R8),  word(REG_R9)};

@@ -121,6 +121,7 @@ class Machine final : public Process {
   bool MayGoOn(const Thread& one) const;
   void Sleep(std::optional<LocalTime> deadline);
   void RunProgram();
+  void TakeTurn();
   bool FollowRemap();
   void HandleTrap();
   void MakeCall();
@@ -132,6 +133,11 @@ class Machine final : public Process {
   void ReleaseRobustLocks(const Thread& owner);
   void Abandon() override;
   void OnLine(const std::string& line) override;
+
+  // spins.cc
+  void RunUntilTrap();
+  bool StepOnce();
+  bool StopsInSpin(std::size_t most_steps);
 
   // signals.cc
   void Fault(const Trap& trap);

@@ -42,10 +42,12 @@ void Mirrors::Follow(std::uint64_t inode, std::int64_t offset, std::string_view 
   STAMPEDE_CHECK(follows, "there is memory for the copy of a mapped file");
 }
 
-// Pages that nobody has touched are holes, and cost nothing.
+// Pages that nobody has touched are holes, and cost nothing. Pages of zeros become holes again:
+// Galera reads all 128 MiB of its empty cache when it starts.
 void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
                                 std::vector<hosted::internal::Change>& changes) {
   constexpr std::size_t kSector = hosted::internal::kSectorSize;
+  constexpr std::size_t kPage = 4'096;
   constexpr off_t kMostRead = 1 << 20;
   for (off_t at = lseek(file, 0, SEEK_DATA); at >= 0; at = lseek(file, at, SEEK_DATA)) {
     std::string now(static_cast<std::size_t>(std::min(lseek(file, at, SEEK_HOLE) - at, kMostRead)),
@@ -58,6 +60,13 @@ void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
       if (sector == std::string_view(before).substr(i, kSector)) continue;
       changes.push_back({hosted::internal::Change::Kind::kWrite, inode, begin + i,
                          hosted::Bytes(std::string(sector))});
+    }
+    for (std::size_t i = 0; i < now.size();) {
+      const std::size_t end = std::min(now.find_first_not_of('\0', i), now.size()) & -kPage;
+      if (end > i)
+        fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at + static_cast<off_t>(i),
+                  static_cast<off_t>(end - i));
+      i = end + kPage;
     }
     at += std::ssize(now);
   }

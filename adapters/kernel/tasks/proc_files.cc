@@ -30,6 +30,7 @@ constexpr std::pair<const char*, const char*> kSteadyFiles[] = {
      "MemTotal: 1048576 kB\nMemFree: 1048576 kB\nMemAvailable: 1048576 kB\nBuffers: 0 kB\nCached: "
      "0 kB\n"
      "SwapTotal: 0 kB\nSwapFree: 0 kB\n"},
+    {"/proc/sys/fs/pipe-max-size", "1048576\n"},
     {"/proc/sys/kernel/osrelease", "6.1.0\n"},
     {"/proc/sys/kernel/pid_max", "4194304\n"},
     {"/proc/sys/net/core/somaxconn", "4096\n"},

@@ -141,6 +141,7 @@ struct Thread {
   std::optional<Semaphore> semaphore;
   bool syncs = false;
   int polls = 0;
+  int spins = 0;  // since its latest call
   std::unique_ptr<char[]> stack;
   std::optional<Fiber> fiber;
 };

@@ -514,6 +514,11 @@ class OneHunt {
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);
     evidence.gaps.insert(evidence.gaps.end(), needless_.begin(), needless_.end());
+    // Only runs show which calls the programs make.
+    for (const internal::Gap& gap : internal::BlindSpots(*chosen_.runs)) {
+      if (std::ranges::count(blind_spots_, gap.text, &internal::Gap::text) == 0)
+        evidence.gaps.push_back(gap);
+    }
     if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
     if (options_.whole.empty()) evidence.checked += known_.entries_run();  // only the corpus is run
     if (options_.shard.has_value()) {

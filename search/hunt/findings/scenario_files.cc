@@ -19,6 +19,7 @@
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/scenario.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -57,23 +58,30 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
 // the first of a few salts under which its faults still bring a violation about, if any does.
 std::string FitToOtherPrograms(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
   constexpr std::uint64_t kSalts = 5;
+  // A bug that needs a write to cross a page shows under one salt in ten.
+  constexpr std::uint64_t kMostSalts = 40;
+  constexpr std::uint64_t kMostSteps = 75'000;
   const Json stored =
       ParseJson(scenario.options).value_or(Json::object()).value("programs", Json());
   const std::string programs(protocol.vocabulary().programs);
   if (programs.empty() || !stored.is_string() || stored == programs) return "";
   const std::string said =
       "It was recorded with other programs or another processor, so its faults were tried under ";
-  for (std::uint64_t tried = 0; tried < kSalts; ++tried) {
+  const std::string& expected = scenario.expect.violation;
+  std::uint64_t tried = 0;
+  for (std::uint64_t steps = 0;
+       tried < kSalts || (!expected.empty() && tried < kMostSalts && steps < kMostSteps); ++tried) {
     scenario::Scenario other = scenario;
     other.entropy_salt += tried;
     const auto ran = protocol.RunScenario(other, false, {});
+    steps += ran.ok() ? ran->run.steps : kMostSteps;
     if (!ran.ok() || !ran->run.violation.has_value()) continue;
-    const std::string& expected = scenario.expect.violation;
     if (!expected.empty() && ran->run.violation->invariant != expected) continue;
     scenario = std::move(other);
-    return said + std::to_string(tried + 1) + " of " + std::to_string(kSalts) + " seeds.";
+    return said + std::to_string(tried + 1) + " of " + std::to_string(std::max(tried + 1, kSalts)) +
+           " seeds.";
   }
-  return said + std::to_string(kSalts) + " seeds.";
+  return said + std::to_string(tried) + " seeds.";
 }
 
 // Runs the scenario under other salts, where it has none. If such a run is not as expected,
@@ -153,6 +161,13 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     if (const std::string why = result.failure.empty() ? "" : promises.Explain(*ran); !why.empty())
       result.failure += ". " + why;
     result.undecided = ran->run.undecided && ran->stuck.empty();
+    if (ran->run.undecided && MayLackCalls((*protocol)->vocabulary()) &&
+        ran->run.ending == Ending::kBrief) {
+      result.undecided = true;
+      result.failure = "the run is undecided.";
+      for (const internal::Gap& gap : internal::BlindSpots(**protocol))
+        result.failure += " " + gap.text;
+    }
     result.steps += ran->run.steps;
     if (!result.passed()) {
       result.last_events = events;

@@ -48,8 +48,8 @@ class HuntGaps {
         {demands_.allowance.Covers(totals_.undecided, totals_.runs) ? kNothingFound : kUndecided,
          "undecided runs",
          Counted(totals_.undecided, "run is", "runs are") + " undecided, " +
-             Decimal("%.2g%%", 100 * share) + " of all, that of run seed " +
-             std::to_string(totals_.undecided_seed) +
+             Decimal(share > 0.99 ? "%.0f%%" : "%.2g%%", 100 * share) +
+             " of all, that of run seed " + std::to_string(totals_.undecided_seed) +
              " among them: a check gave up before it could tell.",
          std::move(advice)});
   }

@@ -38,7 +38,7 @@ void AddAbsentCalls(CallTable& calls) {
       X(setdomainname), X(iopl), X(ioperm), X(init_module), X(finit_module), X(delete_module), X(acct),
       X(settimeofday), X(clock_settime), X(adjtimex), X(clock_adjtime), X(vhangup), X(syslog), X(ptrace), X(unshare),
       X(setns), X(bpf), X(userfaultfd), X(kexec_load), X(kexec_file_load), X(quotactl), X(open_by_handle_at),
-      X(fanotify_init), X(fanotify_mark), X(capset), X(lookup_dcookie), X(process_vm_readv), X(process_vm_writev),
+      X(fanotify_init), X(fanotify_mark), X(lookup_dcookie), X(process_vm_readv), X(process_vm_writev),
       X(kcmp), X(personality), X(keyctl), X(add_key), X(request_key)});
   // Older kernels lack these, or some that are built with other options, or all.
   AddAll<RefuseAsLinuxMay<ENOSYS>>(calls, {
@@ -60,8 +60,8 @@ void AddAbsentCalls(CallTable& calls) {
       {462, "mseal"}});
   // Every Linux has these, but most programs can do without.
   AddAll<RefuseThoughUsual>(calls, {
-      X(splice), X(sendmmsg), X(recvmmsg), X(inotify_init), X(inotify_init1), X(inotify_add_watch),
-      X(inotify_rm_watch), X(mincore), X(capget), X(ioprio_get), X(ioprio_set), X(readahead)});
+      X(sendmmsg), X(recvmmsg), X(inotify_init), X(inotify_init1), X(inotify_add_watch),
+      X(inotify_rm_watch), X(mincore), X(ioprio_get), X(ioprio_set), X(readahead)});
   // Every Linux has these.
   AddAll<Lack>(calls, {
       X(msgget), X(msgsnd), X(msgrcv), X(msgctl), X(mq_open), X(mq_unlink), X(mq_timedsend), X(mq_timedreceive),

@@ -1,6 +1,7 @@
 // The calls about processes and threads, and what they know of themselves.
 #include <algorithm>
 #include <asm/prctl.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -159,8 +160,26 @@ Result Users(Machine&, Pointer<uid_t> real, Pointer<uid_t> effective, Pointer<ui
   for (const Pointer<uid_t>& each : {real, effective, saved}) each.Set(Machine::kUser);
   return 0;
 }
-Result SetUser(Machine&, uid_t user) {
-  return user == Machine::kUser || user == ~uid_t{0} ? 0 : -EPERM;
+template <std::size_t kIds>
+Result SetUser(Machine& machine) {
+  const auto stays = [](std::int64_t id) {
+    return static_cast<uid_t>(id) == Machine::kUser || static_cast<int>(id) == -1;
+  };
+  return std::ranges::all_of(std::span(machine.thread().arguments).first(kIds), stays) ? 0 : -EPERM;
+}
+
+// The user has no capability, and can only keep it so. `ip` insists on both calls.
+using Capabilities = std::array<std::uint32_t, 6>;
+Result GetCapabilities(Machine&, Pointer<std::uint32_t> version, Pointer<Capabilities> told) {
+  if (version.Get() == _LINUX_CAPABILITY_VERSION_3) {
+    told.Set({});
+    return 0;
+  }
+  version.Set(_LINUX_CAPABILITY_VERSION_3);
+  return told ? -EINVAL : 0;
+}
+Result SetCapabilities(Machine&, Address, Pointer<Capabilities> given) {
+  return given.Get() == Capabilities() ? 0 : -EPERM;
 }
 
 // --- Settings ------------------------------------------------------------------------------------
@@ -185,7 +204,7 @@ Result ControlTask(Machine& machine, int what, Address argument) {
   }
   const bool is_known = what == PR_GET_NAME || what == PR_SET_NAME || what == PR_SET_PDEATHSIG ||
                         what == PR_SET_DUMPABLE || what == PR_SET_THP_DISABLE ||
-                        what == PR_SET_TIMERSLACK;
+                        what == PR_SET_TIMERSLACK || what == PR_SET_KEEPCAPS;
   return is_known ? 0 : -EINVAL;
 }
 
@@ -278,12 +297,14 @@ void AddTaskCalls(CallTable& calls) {
   STAMPEDE_OWN_CALL(set_tid_address, SetClearedId);
   STAMPEDE_OWN_CALL(getresuid, Users);
   STAMPEDE_OWN_CALL(getresgid, Users);
-  STAMPEDE_OWN_CALL(setuid, SetUser);
-  STAMPEDE_OWN_CALL(setgid, SetUser);
-  STAMPEDE_OWN_CALL(setreuid, SetUser);
-  STAMPEDE_OWN_CALL(setregid, SetUser);
-  STAMPEDE_OWN_CALL(setresuid, SetUser);
-  STAMPEDE_OWN_CALL(setresgid, SetUser);
+  STAMPEDE_OWN_CALL(setuid, SetUser<1>);
+  STAMPEDE_OWN_CALL(setgid, SetUser<1>);
+  STAMPEDE_OWN_CALL(setreuid, SetUser<2>);
+  STAMPEDE_OWN_CALL(setregid, SetUser<2>);
+  STAMPEDE_OWN_CALL(setresuid, SetUser<3>);
+  STAMPEDE_OWN_CALL(setresgid, SetUser<3>);
+  STAMPEDE_OWN_CALL(capget, GetCapabilities);
+  STAMPEDE_OWN_CALL(capset, SetCapabilities);
   STAMPEDE_OWN_CALL(setgroups, Answer<-EPERM>);
   STAMPEDE_OWN_CALL(arch_prctl, SetTls);
   STAMPEDE_OWN_CALL(prctl, ControlTask);

@@ -206,8 +206,9 @@ extern "C" [[gnu::force_align_arg_pointer]] void _start() {  // NOLINT: the link
   const stack_t own_stack = {stack, 0, sizeof(stack)};
   Raw(SYS_sigaltstack, At(&own_stack));
   constexpr Word kHasRestorer = 0x04000000;
+  // The simulator interrupts the program with SIGTRAP, and must not hit the handler.
   const Word action[] = {reinterpret_cast<Word>(OnTrap), SA_SIGINFO | SA_ONSTACK | kHasRestorer,
-                         reinterpret_cast<Word>(StampedeReturn), 0};
+                         reinterpret_cast<Word>(StampedeReturn), Word{1} << (SIGTRAP - 1)};
   // The others stay blocked, so that Ctrl-C reaches only the simulator.
   Word blocked = ~Word{0};
   constexpr int kTraps[] = {SIGILL, SIGTRAP, SIGBUS, SIGFPE, SIGSEGV, SIGSYS};
