@@ -16,6 +16,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/kernel/net/socket.h"
+#include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/sim/run_options.h"
 
 namespace stampede::binaries {
@@ -88,7 +89,7 @@ struct ClusterKeys {
   hosted::FileSystemKind file_system = hosted::FileSystemKind::kExt4;
   kernel::Hazards hazards;
   Words paths;
-  std::optional<std::uint8_t> processors;
+  std::optional<std::int64_t> processors;
   std::optional<std::string> date;
   Words optional_calls;
   STAMPEDE_FIELDS(ClusterKeys, version, name, timeout, roles, setup, client, workload, promise,
@@ -206,6 +207,10 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
     return Wrong("hazards/descriptors", "from 8 to 1048576");
   if (keys.processors.value_or(1) < 1 || keys.processors > kMostProcessors)
     return Wrong("processors", "from 1 to 64");
+  for (const std::string& call : keys.optional_calls) {
+    if (!kernel::IsNameOfCall(call))
+      return Wrong("optional_calls", "'" + call + "' is no system call");
+  }
   if (keys.date.has_value() && !ReadDate(*keys.date).has_value())
     return Wrong("date", R"(a day such as "2030-01-31", from 1971 to 2200)");
   if (keys.client.has_value() == (keys.workload == "none"))
@@ -430,7 +435,7 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
     return Wrong("repeats_values", std::string(status.message()));
   PlanFaults(keys, plan);
 
-  plan.processors = keys.processors;
+  if (keys.processors.has_value()) plan.processors = static_cast<std::uint8_t>(*keys.processors);
   if (keys.date.has_value()) plan.date = *ReadDate(*keys.date);
   plan.optional_calls = keys.optional_calls;
 

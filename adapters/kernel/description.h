@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <cstdint>
 #include <fcntl.h>
+#include <memory>
 #include <optional>
 #include <poll.h>
 #include <span>
@@ -45,6 +46,8 @@ class Description {
   virtual Result Reserve(std::int64_t /*begin*/, std::int64_t /*end*/, bool /*grows*/) {
     return -ESPIPE;
   }
+  // A description of the same file with an offset of its own, or null.
+  virtual std::shared_ptr<Description> OpenAgain(int /*flags*/) { return nullptr; }
   // The absolute path that leads to it, or "".
   virtual std::string Path() const { return ""; }
   // The events of poll(2) that hold. `wanted` are those that somebody will wait for.

@@ -370,6 +370,8 @@ def test_a_cluster_that_never_starts_is_a_finding(folder, role, keys, violation)
         (["sleep"], {"workload": "kv"}, "a workload needs a client"),
         (["sleep"], {"timeout": "1ms"}, "/timeout:"),
         (["sleep"], {"paths": ["/"]}, "/paths:"),
+        (["sleep"], {"optional_calls": ["msggett"]}, "'msggett' is no system call"),
+        (["sleep"], {"processors": 1000}, "/processors: from 1 to 64"),
         (["sleep"], {"fault": {}}, "faults"),
     ],
 )

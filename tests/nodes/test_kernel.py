@@ -7,12 +7,13 @@ import shutil
 import subprocess
 
 import pytest
+from test_binaries import cluster, hunt, output_of, play
 
 from conftest import HERE, count, stampede
-from test_binaries import cluster, hunt, output_of, play
 
 DRAWN = ["links", "holes", "unix_sockets", "semaphores"]
 FIXED = ["shared_memory", "workers", "times", "socket_options", "tools"]
+FIXED += ["second_opens", "short_events"]
 
 
 def python(folder, program, role=None, **keys):
@@ -59,6 +60,24 @@ def test_a_crash_keeps_a_link_whole_or_not_at_all(tmp_path, kind, syncs, left):
     crashes = [torn | {"tear": tear} for tear in range(1, 25)]
     after = [play(tmp_path, option, crash, {"run": "2.5s"})[2] for crash in crashes]
     assert {[line for line in lines if "|" in line][-1] for lines in after} == left
+
+
+@pytest.mark.parametrize(
+    ("kind", "script", "left"),
+    [
+        ("posix", "ln f old; echo new >new; sync new; mv new f; rm old", {"644"}),
+        ("posix", "chmod 640 f; sync f; umask 77; :>new; sync new; mv new f", {"640", "600"}),
+        ("posix", "chmod 600 f", {"644", "600"}),
+        ("posix", "chmod 600 f; sync f", {"600"}),
+        ("ext4", "chmod 600 f; touch other; sync other", {"600"}),
+    ],
+)
+def test_a_crash_leaves_a_file_its_name_and_a_mode_that_it_had(tmp_path, kind, script, left):
+    script = f"test $(cut -d. -f1 /proc/uptime) -lt 999 || {{ {script}; sleep 99; }}; stat -c %a f"
+    option = cluster(tmp_path, script + "; sleep 99", {"files": {"f": "x"}}, file_system=kind)
+    torn = {"at": "1s", "crash": "r0", "for": "1s", "loss": "torn"}
+    runs = [play(tmp_path, option, torn | {"tear": tear}, {"run": "2.5s"}) for tear in range(1, 25)]
+    assert {lines[-1] for _, _, lines in runs} == left
 
 
 def test_a_crash_keeps_holes_times_and_both_names_of_one_file(tmp_path):
@@ -135,7 +154,8 @@ time.sleep(9999)"""
 
 def test_time_passes_while_bytes_cross_loopback(tmp_path):
     program = """listener = socket.create_server(("127.0.0.1", 7000))
-ends, end = [socket.create_connection(("127.0.0.1", 7000)), listener.accept()[0]], time.time() + 0.01
+ends = [socket.create_connection(("127.0.0.1", 7000)), listener.accept()[0]]
+end = time.time() + 0.01
 while time.time() < end:
     ends[0].send(b"x"), ends[1].recv(1)
 print("it ends"), time.sleep(99)"""
@@ -188,7 +208,8 @@ def test_the_limit_of_the_host_on_descriptors_is_no_finding(tmp_path):
 
 def test_the_memory_of_a_late_process_counts(tmp_path):
     body = """for (int i = 0; i < 80; ++i) if (fork() == 0) pause();
-        if (fork() == 0) for (int i = 0; i < 99; ++i) memset(malloc(4 << 20), 1, 4 << 20), usleep(999);"""
+        if (fork() == 0)
+            for (int i = 0; i < 99; ++i) memset(malloc(4 << 20), 1, 4 << 20), usleep(999);"""
     code, said = hunt(compiled(tmp_path, body), "--memory=100MiB", "--no-shrink", runs=1)
     assert code != 0 and "memory" in said, said
 
@@ -203,11 +224,19 @@ def spinning(folder, sets, work=""):
     return compiled(folder, body, other)
 
 
-@pytest.mark.parametrize("work", ["", "for (volatile int i = 0; i < 200000000; ++i) {}"])
+@pytest.mark.parametrize("work", ["", "for (int i = 0; i < 200000000; ++i) {}"])
 def test_a_thread_that_spins_lets_the_other_processor_work(tmp_path, work):
     option = spinning(tmp_path, 1, work)
     code, said = hunt(option, "--faults=none", "--check-determinism", runs=2)
     assert code == 0, said
+    assert "goes on" in stampede("replay", option, 1, "--faults=none", "--log=debug")[1]
+
+
+def test_threads_that_spin_in_turn_get_on(tmp_path):
+    plays = """volatile int turn; void* Play(void* own) {
+        for (int i = (long)own; i < 20; i += 2) { while (turn != i); ++turn; } return 0; }"""
+    body = 'pthread_t other; pthread_create(&other, 0, Play, (void*)1); Play(0); puts("goes on");'
+    option = compiled(tmp_path, body, plays)
     assert "goes on" in stampede("replay", option, 1, "--faults=none", "--log=debug")[1]
 
 
@@ -268,6 +297,7 @@ def test_each_call_of_linux_has_a_row(tmp_path):
         ("inotify_init1", "raise OSError", {}, 4),
         ("inotify_init1", "[os.getpid() for _ in range(999)], exit(1)", {}, 1),
         ("chroot", "exit(1)", {}, 1),
+        ("prctl", "exit(1)", {}, 4),
     ],
 )
 def test_a_failure_after_a_call_that_is_lacked_is_undecided(tmp_path, call, then, keys, expected):

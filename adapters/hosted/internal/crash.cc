@@ -79,14 +79,23 @@ class Crasher {
       Kill();
     } else {
       ext4_ ? FailLikeExt4() : FailLikePosix();
+      LoseAttributes();
     }
   }
 
   Journal Left(std::vector<std::string>& damage) const {
     if (crash_.loss == DiskLoss::kKilled) return LeftByKill();
     Image image;
+    std::map<std::uint64_t, int> names;  // that each inode was given, not counting renames
     for (const Row& row : rows_) {
-      if (row.fate <= Fate::kKept) image.Apply(*row.change);
+      Change change = *row.change;
+      if (change.kind == Does::kName) {
+        // The inode has its mode, even if only a later name of it is kept.
+        if (change.mode != 0) image.modes[change.inode] = change.mode;
+        if (change.data.view().empty()) ++names[change.inode];
+        if (names[change.inode] > 1) change.offset = Change::kOneOfSeveral;
+      }
+      if (row.fate <= Fate::kKept) image.Apply(change);
       if (row.fate >= Fate::kZeros) Fill(row, image.contents[row.change->inode]);
     }
     if (crash_.loss == DiskLoss::kRotten || crash_.loss == DiskLoss::kMisdirected)
@@ -221,7 +230,12 @@ class Crasher {
       const bool syncs = Does::kSyncFile <= change.kind && change.kind <= Does::kSyncAll;
       if (row.fate != Fate::kZeros && (!syncs || i < crash_.done)) left.Append(change);
       if (row.fate == Fate::kZeros && row.appends())
-        left.Append({Does::kResize, change.inode, EndOf(change), {}, {}, Change::kReserves});
+        left.Append({Does::kResize,
+                     change.inode,
+                     EndOf(change),
+                     {},
+                     {},
+                     change.offset <= row.size ? Change::kReserves : 0});
     }
     return left;
   }
@@ -284,6 +298,7 @@ class Crasher {
         kept = std::max(kept, i);
       }
     }
+    committed_ = kept;
     std::set<std::uint64_t> cut;        // an append is lost, and so are later ones
     std::set<std::uint64_t> elsewhere;  // a truncation is lost, and later writes went to new blocks
     for (std::size_t i = 0; i < rows_.size(); ++i) {
@@ -309,9 +324,29 @@ class Crasher {
     return size != sizes_.end() && EndOf(write) > size->second;
   }
 
+  // A mode or a time is durable once its inode is synced.
+  void LoseAttributes() {
+    std::set<std::string> synced;  // by PrefixOf(), which files have too
+    for (std::size_t i = rows_.size(); i-- > committed_;) {
+      const Change& change = *rows_[i].change;
+      if (i < crash_.done && change.kind == Does::kSyncAll) return;
+      if (i < crash_.done && change.kind == Does::kSyncFile) synced.insert(PrefixOf(change.inode));
+      if (i < crash_.done && change.kind == Does::kSyncFolder)
+        synced.insert(change.path.view().empty() ? "" : std::string(change.path.view()) + "/");
+      if ((change.kind != Does::kMode && change.kind != Does::kTimes) ||
+          synced.contains(PrefixOf(change.inode)))
+        continue;
+      const bool keeps = crash_.loss == DiskLoss::kNothing ||
+                         (!ext4_ && tears() && (Draw(~crash_.key, i) & 1) != 0);
+      rows_[i].fate = keeps ? Fate::kKept : Fate::kLost;
+    }
+  }
+
   // Only what the write added to the file can be garbage: the other bytes have their old values.
   void Fill(const Row& row, Content& content) const {
     const Change& write = *row.change;
+    if (content.size() + Content::kBlockSize < write.offset)
+      content.Resize(write.offset, /*reserves=*/false);
     if (content.size() < EndOf(write)) content.Resize(EndOf(write), /*reserves=*/true);
     if (row.fate != Fate::kGarbage) return;
     for (std::uint64_t at = std::max(row.size, write.offset); at < EndOf(write); ++at)
@@ -323,6 +358,7 @@ class Crasher {
   void Damage(Image& image, std::vector<std::string>& lines) const {
     std::vector<std::pair<std::uint64_t, std::uint64_t>> sectors;  // inode and offset
     for (const auto& [name, inode] : image.inodes) {
+      if (image.NameOf(inode) != name) continue;
       for (const auto& [begin, bytes] : image.contents[inode].extents()) {
         for (auto at = begin - begin % kSectorSize; at < begin + bytes.size(); at += kSectorSize)
           sectors.emplace_back(inode, at);
@@ -364,6 +400,7 @@ class Crasher {
   const Crash& crash_;
   const bool ext4_;
   std::vector<Row> rows_;
+  std::size_t committed_ = 0;  // the rows that the journal of ext4 holds
   std::set<std::pair<std::uint64_t, std::uint64_t>> stale_;  // inode and sector
   std::map<std::uint64_t, std::uint64_t> sizes_;             // of files that have lost an append
 };

@@ -69,8 +69,10 @@ std::string Disk::ToString() const {
   for (const auto& [name, inode] : image.inodes) {
     if (IsFolder(inode)) continue;
     const Content& content = image.contents.at(inode);
+    std::uint64_t shown = 1 << 20;  // of a hole
+    for (const auto& [offset, bytes] : content.extents()) shown += bytes.size();
     text += (text.empty() ? "" : "; ") + image.PathOf(name) + ": " +
-            Bytes(content.Read(0, std::max<std::uint64_t>(content.Used(), 1 << 20))).ToString();
+            Bytes(content.Read(0, shown)).ToString();
   }
   return text.empty() ? "no files" : text;
 }

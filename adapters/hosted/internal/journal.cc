@@ -145,6 +145,8 @@ std::string Image::Show(const Change& change, std::uint64_t bytes) const {
         return "link of " + Show(change.inode) + " as " + Quoted(PathOf(to));
       if (from.empty()) return "creation of " + Quoted(PathOf(to));
       return "rename of " + Quoted(PathOf(from)) + " to " + Quoted(PathOf(to));
+    case Kind::kMode: return "change of the mode of " + Show(change.inode);
+    case Kind::kTimes: return "change of the times of " + Show(change.inode);
     case Kind::kSyncFile:
     case Kind::kSyncFailed: return "sync of " + Show(change.inode);
     case Kind::kSyncFolder: return "sync of the folder " + Quoted(PathOf(std::string(to) + "/"));

@@ -31,10 +31,10 @@ struct Change {
     kBlock,       // the node waits here until the syncs before it are done
     kSyncFailed,  // the inode's dirty pages count as clean, and are never written
     kGiven,       // all that precedes was on the disk before the run
-    kMode,        // gives the inode its `mode`, durably
+    kMode,        // gives the inode its `mode`
     kReplaced,    // a file that was cut to nothing and written anew is closed
     kTarget,      // makes the new inode a symbolic link to `data`; it comes with its name
-    kTimes,       // sets the times of access and modification to `offset` and `end`, durably
+    kTimes,       // sets the times of access and modification to `offset` and `end`
     kReserve,     // reserves room for the bytes from `offset` to `end`, durably
   };
   static constexpr std::uint32_t kReserves = 1;  // as the `mode` of a kResize

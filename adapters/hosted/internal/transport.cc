@@ -420,7 +420,11 @@ void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
   const bool is_idle = connection.unacked.empty() && connection.shut == connection.end_acked;
   if (acked > connection.acked || (ends && !connection.end_acked) || is_idle) {
     connection.tries = 0;
-    connection.resend_at = connection.waits_since = std::nullopt;
+    connection.resend_at.reset();
+    // The user timeout also runs while the peer answers, but takes nothing.
+    if (!connection.blocked || acked > connection.acked ||
+        segment.consumed > connection.read_by_peer)
+      connection.waits_since.reset();
   }
   connection.confirmed = true;
   connection.end_acked |= ends;
@@ -432,6 +436,7 @@ void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
   connection.read_by_peer = std::max(connection.read_by_peer, segment.consumed);
   if (!connection.blocked || RoomOf(connection) == 0) return;
   connection.blocked = false;
+  if (connection.unacked.empty()) connection.waits_since.reset();
   ++connection.departures;
   Note(id);
 }

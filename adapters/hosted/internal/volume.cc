@@ -72,8 +72,7 @@ void Volume::Resize(std::uint64_t inode, std::uint64_t size, bool reserves) {
 }
 
 void Volume::Rename(std::uint64_t inode, std::string_view from, std::string_view to) {
-  DoAlone({Change::Kind::kName, inode, image_.CountNames(inode) > 1 ? Change::kOneOfSeveral : 0,
-           Bytes(std::string(from)), Bytes(std::string(to))});
+  DoAlone({Change::Kind::kName, inode, 0, Bytes(std::string(from)), Bytes(std::string(to))});
 }
 
 std::uint64_t Volume::GiveName(std::string_view name, bool is_folder) {

@@ -80,6 +80,7 @@ struct CallName {
 
 class CallTable {
  public:
+  static constexpr int kNumbers = 512;
   using Handler = Result (*)(Process&, const hosted::internal::Arguments&);
   struct SystemCall {
     std::int64_t number = -1;
@@ -142,7 +143,7 @@ class CallTable {
     (std::index_sequence_for<Types...>());
   }
 
-  std::array<SystemCall, 512> by_number_{};
+  std::array<SystemCall, kNumbers> by_number_{};
   std::array<Handler, hosted::internal::kCallCount> handlers_{};
   std::array<Fails, hosted::internal::kCallCount> failures_{};
 };

@@ -90,6 +90,8 @@ Result SendFile(Process& process, int to, int from, std::int64_t* offset, std::s
   if (process.Find(from)->can_be_polled() || (process.Find(to)->flags & O_APPEND) != 0)
     return -EINVAL;
   const std::int64_t at = offset != nullptr ? *offset : Seek(process, from, 0, SEEK_CUR);
+  if (const auto* const end = process.Find<PipeEnd>(to))  // it waits only while the pipe is full
+    size = std::min(size, std::max<std::size_t>(Pipe::kCapacity - end->pipe->bytes.size(), 1));
   process.gathered().resize(std::min(size, kMost));
   Result moved = ReadAt(process, from, process.gathered().data(), process.gathered().size(), at);
   if (moved > 0)
@@ -206,8 +208,8 @@ Result Control(Process& process, int number, int command, std::int64_t argument)
     case F_ADD_SEALS:
     case F_GET_SEALS:
     case F_SET_RW_HINT: return process.Refuse("fcntl " + std::to_string(command), EINVAL);
-    case F_GETPIPE_SZ:
-    case F_SETPIPE_SZ: return Pipe::kCapacity;
+    case F_SETPIPE_SZ: process.Refuse("another size of a pipe", 0); [[fallthrough]];
+    case F_GETPIPE_SZ: return Pipe::kCapacity;
     default: return process.Lacks("with the command " + std::to_string(command));
   }
 }

@@ -69,6 +69,7 @@ Result SetOwnerOfOpen(Process& process, int number, uid_t user, gid_t group) {
 }
 Result SetOwnerAt(Process& process, int folder, const char* path, uid_t user, gid_t group,
                   int flags) {
+  if (path == nullptr) return -EFAULT;
   if (*path == 0 && (flags & AT_EMPTY_PATH) != 0)
     return SetOwnerOfOpen(process, folder, user, group);
   return CheckOwner(process, PlaceAt(process, folder, path, flags).Missing(), user, group);
@@ -88,7 +89,7 @@ Result ReadLinkAt(Process& process, int folder, const char* path, char* bytes, s
   return target.empty() || room == 0 ? -EINVAL : static_cast<Result>(target.copy(bytes, room));
 }
 Result ReadLink(Process& process, const char* path, char* bytes, std::size_t room) {
-  return *path == 0 ? -ENOENT : ReadLinkAt(process, AT_FDCWD, path, bytes, room);
+  return path != nullptr && *path == 0 ? -ENOENT : ReadLinkAt(process, AT_FDCWD, path, bytes, room);
 }
 
 Result SetTimesAt(Process& process, int folder, const char* path, const timespec* given,

@@ -177,6 +177,15 @@ Result ReceiveMessage(Process& process, int number, msghdr* message, int how) {
 
 // --- Options and names ---------------------------------------------------------------------------
 
+// For the options of TCP.
+bool IsInRange(int name, std::string_view bytes) {
+  int value = -1;
+  if (bytes.size() >= sizeof(value)) std::memcpy(&value, bytes.data(), sizeof(value));
+  if (name == TCP_KEEPIDLE || name == TCP_KEEPINTVL) return 1 <= value && value <= INT16_MAX;
+  if (name == TCP_KEEPCNT) return 1 <= value && value <= INT8_MAX;
+  return name != TCP_USER_TIMEOUT || value >= 0;
+}
+
 // All options can be set and read. docs/calls.md lists those that act.
 Result SetOption(Process& process, int number, int level, int name, const char* value,
                  socklen_t size) {
@@ -184,6 +193,7 @@ Result SetOption(Process& process, int number, int level, int name, const char* 
     if (level == SOL_SOCKET && size < sizeof(int)) return -EINVAL;
     if (level == IPPROTO_TCP && socket.family() == AF_UNIX) return -EOPNOTSUPP;
     if (level == IPPROTO_TCP && socket.type != SOCK_STREAM) return -ENOPROTOOPT;
+    if (level == IPPROTO_TCP && !IsInRange(name, {value, size})) return -EINVAL;
     if (level == SOL_SOCKET && name == SO_ZEROCOPY)
       return process.Refuse("SO_ZEROCOPY", EOPNOTSUPP);
     if (level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF) &&

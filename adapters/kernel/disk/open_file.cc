@@ -42,7 +42,8 @@ Result CheckRename(Process& process, std::uint64_t folder) {
 }
 
 Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t mode) {
-  if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;  // as on NFS: open(2)
+  if ((flags & O_TMPFILE) == O_TMPFILE)
+    return process.Refuse("O_TMPFILE", EOPNOTSUPP);  // as on NFS: open(2)
   if (!process.HasFreeDescriptor()) return -EMFILE;
   if ((flags & O_PATH) != 0) flags &= O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW;
   const int kept = flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_CLOEXEC | O_NOCTTY);
@@ -164,7 +165,15 @@ void OpenFile::Resize(std::int64_t size, bool reserves) {
 
 Result OpenFile::Truncate(std::int64_t new_size) {
   if (new_size > kLargestFile) return -EFBIG;
-  if (new_size != size()) Resize(new_size, /*reserves=*/false);
+  if (new_size != size()) {
+    Resize(new_size, /*reserves=*/false);
+  } else if (hosted::internal::Volume& volume = process_.volume(); !process_.is_alone()) {
+    // A script shows that it lives with `: >file`.
+    volume.Note({.kind = hosted::internal::Change::Kind::kTimes,
+                 .inode = inode_,
+                 .offset = volume.time(),
+                 .end = volume.time()});
+  }
   return 0;
 }
 

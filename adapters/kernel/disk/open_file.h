@@ -29,6 +29,9 @@ class OpenFile final : public Description {
   Result Readable() override { return size() - offset_; }
   void Stat(struct stat& status) const override;
   std::string Path() const override;
+  std::shared_ptr<Description> OpenAgain(int how) override {
+    return std::make_shared<OpenFile>(process_, how, inode_);
+  }
   Result ReadAt(std::int64_t offset, std::span<char> bytes) override;
   Result WriteAt(std::int64_t offset, std::string_view bytes) override {
     return Put(offset, bytes, false);

@@ -153,14 +153,18 @@ Result StatOf(Process& process, const Place& place, struct stat& status) {
   status.st_ino = inode;
   status.st_mode = ModeOf(image, inode);
   status.st_uid = status.st_gid = Process::kUser;
-  status.st_nlink =
-      inode == kRootFolder ? 2 : image.CountNames(inode) * (place.is_folder() ? 2 : 1);
+  status.st_nlink = inode == kRootFolder ? 1 : image.CountNames(inode);
   status.st_atim = TimeOfFile(times.accessed);
   status.st_mtim = TimeOfFile(times.modified);
   status.st_ctim = TimeOfFile(times.changed);
   status.st_size = status.st_blksize = 4'096;
   status.st_blocks = status.st_size / 512;
-  if (place.is_folder()) return 0;
+  if (place.is_folder()) {  // find(1) relies on the count of its subfolders
+    status.st_nlink *= 2;
+    for (const auto& [name, below] : List(image, inode))
+      status.st_nlink += IsFolder(below) ? 1U : 0U;
+    return 0;
+  }
   const hosted::internal::Content& content = image.contents.at(inode);
   status.st_size =
       S_ISLNK(status.st_mode) ? std::ssize(image.targets.at(inode)) : std::ssize(content);

@@ -191,7 +191,7 @@ class NetlinkSocket final : public Socket {
     if (asked.sdiag_family == AF_INET6) return 0;
     if (asked.sdiag_family != AF_INET ||
         (asked.sdiag_protocol != IPPROTO_TCP && asked.sdiag_protocol != IPPROTO_UDP))
-      return ENOENT;
+      return static_cast<int>(-process_.Refuse("lists of sockets other than TCP and UDP", ENOENT));
     for (const SocketRow& row :
          SocketsOf(process_, asked.sdiag_protocol == IPPROTO_TCP ? SOCK_STREAM : SOCK_DGRAM)) {
       inet_diag_msg told{};

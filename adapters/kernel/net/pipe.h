@@ -39,6 +39,9 @@ class PipeEnd final : public Description {
   }
   Result Readable() override { return std::ssize(pipe->bytes); }
   void Stat(struct stat& status) const override;
+  std::shared_ptr<Description> OpenAgain(int how) override {
+    return std::make_shared<PipeEnd>(process_, how, pipe);
+  }
 
   const std::shared_ptr<Pipe> pipe;
 

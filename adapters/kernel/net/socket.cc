@@ -92,7 +92,7 @@ Result Socket::Bind(Endpoint endpoint) {
   if (own.port != 0) return -EINVAL;
   const bool reuses = Option<int>(SOL_SOCKET, SO_REUSEADDR) != 0;
   const auto is_in_the_way = [&](const Socket& other) {
-    if (other.type != type || !other.own.Overlaps(endpoint)) return false;
+    if (other.type != type || !other.own.Overlaps(endpoint) || SharesPortWith(other)) return false;
     return !reuses || (type == SOCK_STREAM ? other.is_listening()
                                            : other.Option<int>(SOL_SOCKET, SO_REUSEADDR) == 0);
   };
@@ -106,10 +106,20 @@ Result Socket::Bind(Endpoint endpoint) {
     return -EADDRINUSE;
   }
   if (endpoint.port != 0 && is_taken()) return -EADDRINUSE;
-  while (endpoint.port == 0 || is_taken())
+  const auto has_port = [&](const Socket& other) {
+    return other.type == type && other.own.port == endpoint.port && SharesPortWith(other);
+  };
+  for (const bool is_any = endpoint.port == 0;
+       endpoint.port == 0 || is_taken() ||
+       (is_any && process_.FindAny<Socket>(has_port) != nullptr);)
     endpoint.port = static_cast<std::uint16_t>(32'768 + (process_.id + ++process_.ports) % 28'000);
   own = endpoint;
   return 0;
+}
+
+bool Socket::SharesPortWith(const Socket& other) const {
+  return Option<int>(SOL_SOCKET, SO_REUSEPORT) != 0 &&
+         other.Option<int>(SOL_SOCKET, SO_REUSEPORT) != 0;
 }
 
 Socket::Route Socket::RouteTo(Endpoint to) {

@@ -109,6 +109,7 @@ class Socket : public Description {
   std::map<std::pair<int, int>, std::string> options;  // by level and name
 
  protected:
+  bool SharesPortWith(const Socket& other) const;
   // Waits as the flags and the option SO_RCVTIMEO or SO_SNDTIMEO say.
   bool Await(absl::FunctionRef<bool()> holds, int how, int timeout_option);
   // The two ends of what the socket sends to an address, as Linux chooses them.

@@ -12,7 +12,7 @@ using hosted::StreamState;
 
 StreamSocket::~StreamSocket() {
   const auto lingers = Option<linger>(SOL_SOCKET, SO_LINGER);
-  if (listens_) process_.transport().StopListening(place());
+  StopListening();
   process_.transport().Close(id_, lingers.l_onoff != 0 && lingers.l_linger == 0);
 }
 
@@ -62,7 +62,7 @@ Result StreamSocket::Listen() {
   if (id_ != 0) return -EINVAL;
   if (own.port == 0) Bind({});
   const auto is_in_the_way = [this](const StreamSocket& other) {
-    return &other != this && other.listens_ && other.own.Overlaps(own);
+    return &other != this && other.listens_ && other.own.Overlaps(own) && !SharesPortWith(other);
   };
   if (process_.FindAny<StreamSocket>(is_in_the_way) != nullptr) return -EADDRINUSE;
   listens_ = true;
@@ -70,6 +70,15 @@ Result StreamSocket::Listen() {
   if (own.is_loopback())
     process_.env().Log("listens on {}, which no other node reaches", own.ToString());
   return 0;
+}
+
+// Those that share a port have one queue, from which any may accept.
+void StreamSocket::StopListening() {
+  if (!std::exchange(listens_, false)) return;
+  if (process_.FindAny<StreamSocket>([this](const StreamSocket& other) {
+        return other.listens_ && other.own == own;
+      }) == nullptr)
+    process_.transport().StopListening(place());
 }
 
 Result StreamSocket::Accept(int how, SocketName& from) {
@@ -175,8 +184,7 @@ Result StreamSocket::Send(std::string_view bytes, int how, const Envelope&) {
 
 Result StreamSocket::Shutdown(int how) {
   if (listens_) {
-    if (how != SHUT_WR) process_.transport().StopListening(place());
-    listens_ = how == SHUT_WR;
+    if (how != SHUT_WR) StopListening();
     return 0;
   }
   const bool was_over = is_over();

@@ -40,6 +40,7 @@ class StreamSocket final : public Socket {
   const Transport::Connection* connection() const;
   Transport::Place place() const { return {own.port, own.host}; }
   bool is_over() const;
+  void StopListening();
   // How many bytes make it readable: SO_RCVLOWAT.
   std::size_t least() const;
   Result ReceiveSome(std::span<char> bytes, int how);

@@ -89,8 +89,9 @@ Result UnixSocket::BindTo(const SocketName& name) {
   if (!path.has_value() || !path_.empty()) return -EINVAL;
   if (path->empty()) path = '\0' + absl::StrFormat("%05x", inode);  // autobind
   if (path->starts_with('\0')) {
-    if (process_.FindAny<UnixSocket>(
-            [&](const UnixSocket& other) { return other.type == type && other.path_ == path; }))
+    if (process_.FindAny<UnixSocket>([&](const UnixSocket& other) {
+          return other.type == type && other.path_ == path && !other.is_accepted_;
+        }))
       return -EADDRINUSE;
   } else {
     const Place place = Resolve(process_, AT_FDCWD, path->c_str(), /*follows=*/false);
@@ -136,6 +137,7 @@ Result UnixSocket::ConnectTo(const SocketName& name) {
   }
   UnixSocket& accepted =
       *called->waiting_.emplace_back(std::make_shared<UnixSocket>(process_, O_RDWR, type));
+  accepted.is_accepted_ = true;
   accepted.path_ = called->path_;
   accepted.process_id_ = called->process_id_;
   accepted.options = called->options;
@@ -209,6 +211,7 @@ Result UnixSocket::Send(std::string_view bytes, int how, const Envelope& envelop
               how, SO_SNDTIMEO);
     if (done > 0 && (!can || to == nullptr)) break;
     if (!can) return -EAGAIN;
+    if (to != nullptr && !to->reads_) return -EPIPE;
     if (to == nullptr) return error == -EPIPE && streams ? Broken(how) : error;
     Packet packet = {
         std::string(bytes.substr(done, kUnixBuffer - to->queued_)), {}, path_, process_.own_id()};

@@ -58,6 +58,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   std::uint64_t file_ = 0;
   int process_id_;  // that has made it, or made it listen
   bool listens_ = false;
+  bool is_accepted_ = false;  // it has the name of its listener, but is not bound
   std::deque<std::shared_ptr<UnixSocket>> waiting_;
 
   bool is_connected_ = false;  // even if the peer is gone

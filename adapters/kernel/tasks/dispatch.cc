@@ -234,6 +234,13 @@ Result Dispatch(Machine& machine) {
   return machine.Refuse("the call with the number " + std::to_string(number), ENOSYS);
 }
 
+bool IsNameOfCall(std::string_view name) {
+  for (std::int64_t number = 0; number < CallTable::kNumbers; ++number) {
+    if (CallsOfBinaries().Find(number) != nullptr && name == NameOfCall(number)) return true;
+  }
+  return false;
+}
+
 const char* NameOfCall(std::int64_t number) {
   const auto* const call = CallsOfBinaries().Find(number);
   return call != nullptr ? call->name : "no call";

@@ -52,6 +52,7 @@ Result CallShared(Machine& machine);
 
 Result Dispatch(Machine& machine);
 const char* NameOfCall(std::int64_t number);
+bool IsNameOfCall(std::string_view name);
 
 #define STAMPEDE_OWN_CALL(name, ...) calls.Add<__VA_ARGS__>().Is({SYS_##name, #name})
 

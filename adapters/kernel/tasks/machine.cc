@@ -428,9 +428,12 @@ void Machine::MakeCall() {
                     word(REG_R10), word(REG_R8),  word(REG_R9)};
   const int first = static_cast<int>(self.arguments[0]);
   if (IsOpen(first)) self.used = descriptor(first).description;
+  const int third = static_cast<int>(self.arguments[2]);
+  if (self.number == SYS_splice && IsOpen(third)) self.also_used = descriptor(third).description;
   if (OutlastsAKill(self)) mirrors_.WriteAllBack();
   Result result = Dispatch(*this);
   self.used.reset();
+  self.also_used.reset();
   self.buffers.clear();
 
   // To a handler, a signal looks like the end of its timeout.
@@ -463,7 +466,7 @@ bool Machine::Emulate() {
     self.general(REG_RCX) = c;
     self.general(REG_RDX) = d;
     self.general(REG_RIP) += 2;
-    ++calls_left_;
+    if (!is_loading_) ++calls_left_;
     return true;
   }
   const bool tells_core = bytes == "\x0F\x01\xF9";
@@ -493,6 +496,7 @@ Thread* Machine::Clone(std::shared_ptr<Task> owner) {
       HostLacks("processes", 0);
       return nullptr;
     }
+    owner->started_at = clocks_.uptime;
     tasks_.push_back(owner);
   }
   Thread& copy = AddThread(std::move(owner), new_id);

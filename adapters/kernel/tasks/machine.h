@@ -140,6 +140,7 @@ class Machine final : public Process {
   bool StopsInSpin(std::size_t most_steps);
 
   // signals.cc
+  siginfo_t* QueuedBy(Task& owner, int timer) const;
   void Fault(const Trap& trap);
   // `restarts`: the thread's call was interrupted, and SA_RESTART would repeat it.
   void DeliverSignals(bool restarts);

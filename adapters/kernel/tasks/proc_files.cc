@@ -9,7 +9,6 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/interfaces.h"
-#include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/tasks/machine.h"
 
 namespace stampede::kernel {
@@ -144,9 +143,10 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
       if (at != folder && !IsAtOrBelow(path, at)) continue;
       add(at + "/stat",
           absl::StrFormat(
-              "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 0 16777216 4096 0 0 0 %d%s\n",
+              "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %d 16777216 4096 0 0 0 %d%s\n",
               id, task->program.name, state, task->parent, task->group, task->group, threads,
-              kStackEnd - kPageBytes, Repeated(24, [](int) { return " 0"; })));
+              task->started_at / 10'000'000, kStackEnd - kPageBytes,
+              Repeated(24, [](int) { return " 0"; })));
       add(at + "/statm", "4096 4096 0 0 0 0 0\n");
       add(at + "/status",
           absl::StrFormat(
@@ -229,8 +229,8 @@ Result ProcFiles::Open(Process& process, const std::string& path, int flags,
                        std::shared_ptr<Description>& opened) const {
   opened = NodesAround(path)[path].description;
   if (opened == nullptr) return Mount::Open(process, path, flags, opened);
-  if (const auto* const end = dynamic_cast<PipeEnd*>(opened.get()))
-    opened = std::make_shared<PipeEnd>(process, flags & (O_ACCMODE | O_NONBLOCK), end->pipe);
+  if (auto again = opened->OpenAgain(flags & (O_ACCMODE | O_APPEND | O_NONBLOCK)))
+    opened = std::move(again);
   return 0;
 }
 

@@ -99,6 +99,19 @@ Result Machine::BrokenPipe() {
   return -EPIPE;
 }
 
+siginfo_t* Machine::QueuedBy(Task& owner, int timer) const {
+  std::vector queues = {&owner.pending};
+  for (const auto& one : threads_) {
+    if (one->task.get() == &owner) queues.push_back(&one->pending);
+  }
+  for (auto* const queue : queues) {
+    for (auto& [signal, info] : *queue) {
+      if (info.si_code == SI_TIMER && info.si_timerid == timer) return &info;
+    }
+  }
+  return nullptr;
+}
+
 // A signal may end a process, and so change the list.
 void Machine::RingAlarms() {
   for (const auto& one : std::vector(tasks_)) {
@@ -111,12 +124,19 @@ void Machine::RingAlarms() {
       timer.at = timer.interval == Duration()
                      ? std::nullopt
                      : std::optional(*timer.at + timer.interval * (missed + 1));
-      if (number >= 0)
-        timer.info.si_overrun = static_cast<int>(std::min<std::int64_t>(missed, INT_MAX));
       const auto to =
           std::ranges::find(threads_, timer.thread, [](const auto& each) { return each->id; });
-      if (timer.info.si_signo != 0)
+      // A timer has one signal queued at most, and counts the others: timer_getoverrun(2).
+      siginfo_t* const queued = number < 0 ? nullptr : QueuedBy(*one, number);
+      const std::int64_t overrun =
+          missed + (queued != nullptr ? queued->si_overrun + std::int64_t{1} : 0);
+      if (number >= 0)
+        timer.info.si_overrun = static_cast<int>(std::min<std::int64_t>(overrun, INT_MAX));
+      if (queued != nullptr) {
+        *queued = timer.info;
+      } else if (timer.info.si_signo != 0) {
         Signal(*one, to == threads_.end() ? nullptr : to->get(), timer.info);
+      }
     }
   }
 }

@@ -115,9 +115,14 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
   const std::uint64_t second = self.general(REG_RSI);
   const auto only_looks = [&](int folder, Address at, bool opens) {
     const std::string given = TextAt(guest(), at);
-    if (given.empty()) return true;
-    const Place place = Resolve(*this, folder, given.c_str(), /*follows=*/opens);
-    if (place.mount != nullptr) return place.mount->IsSteady(place.path);
+    if (given.empty()) return folder != AT_FDCWD || starts_alike;
+    // A link may lead from the disk into a mount, and from /proc to the disk.
+    const bool begins_in_mount = given.starts_with('/') ? MountOf(Normalized(given)) != nullptr
+                                 : folder == AT_FDCWD   ? !own().mounted_folder.empty()
+                                                        : Find<MountedFile>(folder) != nullptr;
+    const Place place = Resolve(*this, folder, given.c_str());
+    if (place.mount != nullptr)
+      return (begins_in_mount || starts_alike) && place.mount->IsSteady(place.path);
     return starts_alike && (!opens || place.Missing() != 0);
   };
   const bool is_of_host = Find<MountedFile>(first) != nullptr;
@@ -259,6 +264,7 @@ std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
   made->program = loaded.program;
   made->own.most_descriptors = loaded.most_descriptors;
   thread_->context = loaded.context;
+  made->started_at = (env().Now() - LocalTime() + system().clocks.uptime).microseconds() * 1'000;
   GiveRandomBytes(*made->guest, env().Random());
   UseProcessor(env().Random(0, 1'000'000));  // programs seed random numbers with clock()
   for (const Loaded::Open& open : loaded.files) {

@@ -8,7 +8,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <sys/sem.h>
 #include <sys/ucontext.h>
 #include <vector>
 
@@ -89,6 +91,7 @@ struct Task {
   std::multimap<int, siginfo_t> pending;  // signals that all threads have blocked
   std::map<int, Timer> timers;            // by id; those of setitimer are negative
   std::int64_t processor_time = 0;        // in nanoseconds
+  std::int64_t started_at = 0;            // in nanoseconds of uptime
   int parent_death_signal = 0;            // PR_SET_PDEATHSIG
 };
 
@@ -106,11 +109,11 @@ struct Thread {
   };
 
   // What it waits for in semop.
-  struct Semaphore {
+  struct Semaphores {
     int set = 0;
-    int number = 0;
-    bool is_for_zero = false;
-    friend bool operator==(const Semaphore&, const Semaphore&) = default;
+    std::span<const sembuf> operations;
+    const sembuf* waits = nullptr;  // the first that cannot be done; null once all are
+    int error = 0;
   };
 
   std::uint64_t& general(int place) { return context.registers.general[place]; }
@@ -130,6 +133,7 @@ struct Thread {
   std::vector<std::unique_ptr<char[]>> buffers;
   std::string gathered;
   std::shared_ptr<Description> used;  // another thread may close its descriptor
+  std::shared_ptr<Description> also_used;
   std::optional<Signals> blocked_afterwards;
   bool was_interrupted = false;
 
@@ -138,10 +142,11 @@ struct Thread {
   std::uint64_t looked_at = 0;  // the count of changes at which it last could not go on
   Address futex = 0;
   const RecordLock* lock = nullptr;
-  std::optional<Semaphore> semaphore;
+  Semaphores semaphores;
   bool syncs = false;
   int polls = 0;
-  int spins = 0;  // since its latest call
+  std::uint64_t spin = 0;  // a hash of the latest in which it was found
+  int spins = 0;           // how often, since its latest call
   std::unique_ptr<char[]> stack;
   std::optional<Fiber> fiber;
 };

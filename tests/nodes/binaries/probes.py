@@ -7,6 +7,7 @@ import multiprocessing
 import os
 import random
 import select
+import signal
 import socket
 import stat
 import struct
@@ -189,6 +190,49 @@ def socket_options(_):
     for _ in range(3):
         caller.send(b"x")
         print(len(select.select([called], [], [], 0.05)[0]))
+
+
+def second_opens(_):
+    unlinked = os.open("gone", os.O_RDWR | os.O_CREAT)
+    os.unlink("gone")
+    for number in (unlinked, os.memfd_create("memory")):
+        os.write(number, b"x" * 100_000)
+        print(len(os.read(os.open(f"/dev/fd/{number}", os.O_RDONLY), 9)))
+    kept, pipe = os.pipe()
+    print(os.sendfile(pipe, unlinked, 0, 100_000), os.splice(kept, unlinked, 70_000, None, 5))
+    listener = socket.create_server(f"\0{os.getpid()}", family=socket.AF_UNIX)
+    caller = socket.socket(socket.AF_UNIX)
+    caller.connect(listener.getsockname())
+    accepted = listener.accept()[0]
+    listener.close()
+    socket.create_server(accepted.getsockname(), family=socket.AF_UNIX)
+    first = socket.create_server(("127.0.0.1", 0), reuse_port=True)
+    second = socket.create_server(first.getsockname(), reuse_port=True)
+    first.close()
+    caller = socket.create_connection(second.getsockname())
+    print(second.accept()[1] == caller.getsockname())
+    tell("no idle time", caller.setsockopt, socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 0)
+
+
+def short_events(_):
+    one = c("semget", 0, 1, 0o600)
+    c("semctl", one, 0, 16, 1)  # SETVAL
+    if os.fork() == 0:
+        tell("zero", c, "semtimedop", one, struct.pack("Hhh", 0, 0, 0), 1, struct.pack("qq", 9, 0))
+        os._exit(0)
+    while c("semctl", one, 0, 15) == 0:  # GETZCNT
+        time.sleep(0.01)
+    for change in (-1, 1):
+        c("semop", one, struct.pack("Hhh", 0, change, 0), 1)
+    os.wait()
+    c("semctl", one, 0, 0)
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGRTMIN])
+    timer = ctypes.c_void_p()
+    c("timer_create", 1, struct.pack("qii48x", 0, signal.SIGRTMIN, 0), ctypes.byref(timer))
+    c("timer_settime", timer, 0, struct.pack("qqqq", 0, 10**7, 0, 10**7), None)
+    time.sleep(0.1)
+    signal.sigwait([signal.SIGRTMIN])
+    print(c("timer_getoverrun", timer) >= 8)
 
 
 def tools(_):

@@ -4,6 +4,7 @@ driver.py FILE   FILE has {"python": MODULE} or {"go": BINARY, "folder": FOLDER}
                  their names, or null for all
 """
 
+import contextlib
 import json
 import os
 import re
@@ -50,10 +51,8 @@ def passes(test):
     end, pause = time.monotonic() + SECONDS, 0.005
     while not (ended := os.waitpid(child, os.WNOHANG))[0] and time.monotonic() < end:
         time.sleep(pause := min(pause * 1.5, 0.5))
-    try:
+    with contextlib.suppress(ProcessLookupError):
         os.killpg(child, signal.SIGKILL)
-    except ProcessLookupError:
-        pass
     return ended == (child, 0)
 
 

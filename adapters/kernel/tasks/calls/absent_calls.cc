@@ -12,6 +12,9 @@ Result RefuseThoughUsual(Machine& machine) {
   machine.NoteDoubt();
   return machine.Refuse(machine.latest_call(), ENOSYS);
 }
+Result RefuseAttributes(Machine& machine) {
+  return machine.Refuse("extended attributes", EOPNOTSUPP);
+}
 Result Lack(Machine& machine) {
   return machine.Lacks("", ENOSYS);
 }
@@ -29,7 +32,7 @@ void AddAbsentCalls(CallTable& calls) {
   // glibc tries them in every program.
   AddAll<Answer<-ENOSYS>>(calls, {X(rseq), X(clone3)});
   // As on a file system without extended attributes. Programs do not expect ENOSYS.
-  AddAll<Answer<-EOPNOTSUPP>>(calls, {
+  AddAll<RefuseAttributes>(calls, {
       X(setxattr), X(lsetxattr), X(fsetxattr), X(getxattr), X(lgetxattr), X(fgetxattr), X(listxattr), X(llistxattr),
       X(flistxattr), X(removexattr), X(lremovexattr), X(fremovexattr)});
   // Only root may make these, or containers forbid them.

@@ -12,13 +12,14 @@ namespace {
 // memfd_create(2). It never reaches the disk.
 class MemoryFile final : public Description {
  public:
-  explicit MemoryFile(Process& process) : Description(process, O_RDWR), inode_(++process.inodes) {}
+  MemoryFile(Process& process, int initial_flags, std::shared_ptr<RealFile> file,
+             std::uint64_t inode)
+      : Description(process, initial_flags), real(std::move(file)), inode_(inode) {}
 
-  Result Read(std::span<char> bytes) override {
-    return Of(read(real->number(), bytes.data(), bytes.size()));
-  }
+  Result Read(std::span<char> bytes) override { return Advance(ReadAt(offset_, bytes)); }
   Result Write(std::string_view bytes) override {
-    return Of(write(real->number(), bytes.data(), bytes.size()));
+    if ((flags & O_APPEND) != 0) offset_ = size();
+    return Advance(WriteAt(offset_, bytes));
   }
   Result ReadAt(std::int64_t offset, std::span<char> bytes) override {
     return Of(pread(real->number(), bytes.data(), bytes.size(), offset));
@@ -27,9 +28,10 @@ class MemoryFile final : public Description {
     return Of(pwrite(real->number(), bytes.data(), bytes.size(), offset));
   }
   Result Seek(std::int64_t offset, int whence) override {
-    std::int64_t at = lseek(real->number(), 0, SEEK_CUR);
-    const Result moved = SeekIn(at, size(), offset, whence);
-    return moved < 0 ? moved : lseek(real->number(), at, SEEK_SET);
+    return SeekIn(offset_, size(), offset, whence);
+  }
+  std::shared_ptr<Description> OpenAgain(int how) override {
+    return std::make_shared<MemoryFile>(process_, how, real, inode_);
   }
   Result Truncate(std::int64_t to) override { return Of(ftruncate(real->number(), to)); }
   Result Reserve(std::int64_t, std::int64_t end, bool grows) override {
@@ -42,10 +44,14 @@ class MemoryFile final : public Description {
     status.st_size = size();
   }
 
-  const std::shared_ptr<RealFile> real = RealFile::InMemory("");
+  const std::shared_ptr<RealFile> real;
 
  private:
   static Result Of(ssize_t result) { return result < 0 ? -errno : result; }
+  Result Advance(Result moved) {
+    offset_ += std::max<Result>(moved, 0);
+    return moved;
+  }
   std::int64_t size() const {
     struct stat status = {};
     fstat(real->number(), &status);
@@ -53,11 +59,13 @@ class MemoryFile final : public Description {
   }
 
   const std::uint64_t inode_;
+  std::int64_t offset_ = 0;
 };
 
 Result OpenMemoryFile(Machine& machine, Address, unsigned flags) {
   if ((flags & ~unsigned{MFD_CLOEXEC | MFD_ALLOW_SEALING}) != 0) return -EINVAL;
-  auto file = std::make_shared<MemoryFile>(machine);
+  auto file =
+      std::make_shared<MemoryFile>(machine, O_RDWR, RealFile::InMemory(""), ++machine.inodes);
   if (file->real->number() < 0) return machine.HostLacks("descriptors", ENFILE);
   return machine.Open(std::move(file), (flags & MFD_CLOEXEC) != 0);
 }

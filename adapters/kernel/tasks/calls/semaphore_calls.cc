@@ -7,8 +7,8 @@
 namespace stampede::kernel {
 namespace {
 
-SemaphoreSet& SemaphoresOf(Machine& machine, int id, int error = EINVAL) {
-  if (!machine.system_v().semaphores.contains(id)) throw BadCall{error};
+SemaphoreSet& SemaphoresOf(Machine& machine, int id) {
+  if (!machine.system_v().semaphores.contains(id)) throw BadCall{EINVAL};
   return machine.system_v().semaphores.at(id);
 }
 
@@ -22,25 +22,42 @@ Result GetSemaphores(Machine& machine, key_t key, unsigned count, int flags) {
                                 });
 }
 
-// Does all of them or none. Returns the first that must wait, or null.
-const sembuf* TryOperations(Machine& machine, SemaphoreSet& set,
-                            std::span<const sembuf> operations) {
+// Does all operations of the thread, or none. Returns whether its wait has ended.
+bool TryOperations(Machine& machine, Thread& thread) {
+  auto& [id, operations, waits, error] = thread.semaphores;
+  if (waits == nullptr) return true;
+  waits = nullptr;
+  if (!machine.system_v().semaphores.contains(id)) error = EIDRM;
+  if (error != 0) return true;
+  SemaphoreSet& set = machine.system_v().semaphores.at(id);
   std::map<int, int> values;
   for (const sembuf& one : operations) {
-    if (one.sem_num >= set.size) throw BadCall{EFBIG};
-    int& value = values.try_emplace(one.sem_num, set.all[one.sem_num].value).first->second;
-    value += one.sem_op;
-    if (value > SemaphoreSet::kMostValue) throw BadCall{ERANGE};
-    if (one.sem_op == 0 ? value != 0 : value < 0) return &one;
+    const int value = values.try_emplace(one.sem_num, set.all[one.sem_num].value).first->second +=
+        one.sem_op;
+    const bool must_wait = one.sem_op == 0 ? value != 0 : value < 0;
+    error = value > SemaphoreSet::kMostValue               ? ERANGE
+            : must_wait && (one.sem_flg & IPC_NOWAIT) != 0 ? EAGAIN
+                                                           : 0;
+    if (error == 0 && must_wait) waits = &one;
+    if (error != 0 || must_wait) return error != 0;
   }
   for (const sembuf& one : operations) {
     SemaphoreSet::One& changed = set.all[one.sem_num];
     changed.value += one.sem_op;
-    changed.latest_process = machine.task().id;
-    if ((one.sem_flg & SEM_UNDO) != 0) changed.undo[machine.task().id] -= one.sem_op;
+    changed.latest_process = thread.task->id;
+    if ((one.sem_flg & SEM_UNDO) != 0) changed.undo[thread.task->id] -= one.sem_op;
   }
   set.changed_at = static_cast<std::int64_t>(machine.volume().time() / 1'000'000'000);
-  return nullptr;
+  return true;
+}
+
+// Those who wait get their turn within the call that has changed a value, so none misses a zero.
+void ServeWaiters(Machine& machine) {
+  const auto is_served = [&machine](const auto& one) {
+    return !one->has_ended && one->semaphores.waits != nullptr && TryOperations(machine, *one);
+  };
+  while (std::ranges::any_of(machine.threads(), is_served)) {
+  }
 }
 
 // SA_RESTART never repeats it: signal(7).
@@ -54,20 +71,16 @@ Result OperateWithin(Machine& machine, int id, Address at, unsigned count,
   std::optional<LocalTime> deadline;
   if (timeout && !IsValid(timeout.Get())) return -EINVAL;
   if (timeout) deadline = machine.env().Now() + SpanOf(timeout.Get());
-  SemaphoresOf(machine, id);
   machine.NotePolling();
+  for (const sembuf& one : operations) {
+    if (one.sem_num >= SemaphoresOf(machine, id).size) return -EFBIG;
+  }
   Thread& self = machine.thread();
-  const sembuf* waits = nullptr;
-  machine.WaitUntil(
-      [&] {
-        self.semaphore.reset();
-        waits = TryOperations(machine, SemaphoresOf(machine, id, EIDRM), operations);
-        if (waits != nullptr) self.semaphore = {id, waits->sem_num, waits->sem_op == 0};
-        return waits == nullptr || (waits->sem_flg & IPC_NOWAIT) != 0;
-      },
-      deadline);
-  self.semaphore.reset();
-  return waits == nullptr ? 0 : self.was_interrupted ? -EINTR : -EAGAIN;
+  self.semaphores = {id, operations, operations.data()};
+  const bool is_done = machine.WaitUntil([&] { return TryOperations(machine, self); }, deadline);
+  const int error = std::exchange(self.semaphores, {}).error;
+  ServeWaiters(machine);
+  return is_done ? -error : self.was_interrupted ? -EINTR : -EAGAIN;
 }
 Result Operate(Machine& machine, int id, Address at, unsigned count) {
   return OperateWithin(machine, id, at, count, {});
@@ -106,15 +119,20 @@ Result ControlSemaphores(Machine& machine, int id, unsigned number, int command,
   } else if (number >= set.size || command < GETPID) {
     return -EINVAL;
   } else if (command == GETNCNT || command == GETZCNT) {
-    const Thread::Semaphore awaited = {id, static_cast<int>(number), command == GETZCNT};
     return std::ranges::count_if(machine.threads(), [&](const auto& one) {
-      return !one->has_ended && one->semaphore == awaited;
+      const sembuf* const waits =
+          one->has_ended || one->semaphores.set != id ? nullptr : one->semaphores.waits;
+      return waits != nullptr && waits->sem_num == number &&
+             (waits->sem_op == 0) == (command == GETZCNT);
     });
   } else if (command == SETVAL) {
-    return SetSemaphore(machine, set.all[number], static_cast<int>(argument.address));
+    if (const Result error =
+            SetSemaphore(machine, set.all[number], static_cast<int>(argument.address)))
+      return error;
   } else {
     return command == GETVAL ? set.all[number].value : set.all[number].latest_process;
   }
+  ServeWaiters(machine);
   return 0;
 }
 

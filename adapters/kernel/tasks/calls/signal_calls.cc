@@ -161,7 +161,7 @@ Result SelectWithMask(Machine& machine, int, Address, Address, Address, Pointer<
 
 Result AwaitSignal(Machine& machine, Pointer<Signals> set, Pointer<siginfo_t> told,
                    Pointer<timespec> timeout) {
-  const Signals wanted = set.Get();
+  const Signals wanted = set.Get() & ~kUnblockable;
   std::optional<LocalTime> deadline;
   if (timeout) deadline = machine.env().Now() + SpanOf(timeout.Get());
   std::optional<siginfo_t> info;
@@ -209,7 +209,7 @@ class SignalReader final : public Description {
 
 Result OpenSignalReader(Machine& machine, int number, Pointer<Signals> set, std::size_t,
                         int flags) {
-  const Signals wanted = set.Get();
+  const Signals wanted = set.Get() & ~kUnblockable;
   const Result opened = number != -1 ? number
                                      : machine.Open(std::make_shared<SignalReader>(machine, flags),
                                                     (flags & O_CLOEXEC) != 0);

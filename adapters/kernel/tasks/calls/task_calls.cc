@@ -192,6 +192,7 @@ Result SetTls(Machine& machine, int what, Address address) {
 }
 
 Result ControlTask(Machine& machine, int what, Address argument) {
+  constexpr int kSetVma = 0x53564D41;  // older headers lack PR_SET_VMA
   std::string& name = machine.thread().id == machine.task().id ? machine.task().program.name
                                                                : machine.thread().name;
   std::array<char, 16> letters{};
@@ -205,21 +206,27 @@ Result ControlTask(Machine& machine, int what, Address argument) {
   const bool is_known = what == PR_GET_NAME || what == PR_SET_NAME || what == PR_SET_PDEATHSIG ||
                         what == PR_SET_DUMPABLE || what == PR_SET_THP_DISABLE ||
                         what == PR_SET_TIMERSLACK || what == PR_SET_KEEPCAPS;
-  return is_known ? 0 : -EINVAL;
+  if (is_known || what == PR_SET_NO_NEW_PRIVS) return 0;
+  // libcap counts the capabilities so, and Go names its memory where Linux can.
+  if (what == PR_CAPBSET_READ || what == kSetVma)
+    return what == PR_CAPBSET_READ && argument <= CAP_AUDIT_READ ? 0 : -EINVAL;
+  machine.NoteDoubt();
+  return machine.Refuse("prctl " + std::to_string(what), EINVAL);
 }
 
 // Only the limit of descriptors acts.
 Result Limit(Machine& machine, int, int what, Pointer<rlimit> given, Pointer<rlimit> old) {
   const auto hard = static_cast<rlim_t>(machine.MostDescriptors());
-  const std::optional<rlimit> wanted = given ? std::optional(given.Get()) : std::nullopt;
+  const rlimit wanted = given ? given.Get() : rlimit{RLIM_INFINITY, RLIM_INFINITY};
   int& soft = machine.own().most_descriptors;
   old.Set(what == RLIMIT_NOFILE
               ? rlimit{static_cast<rlim_t>(soft), hard}
               : rlimit{what == RLIMIT_STACK ? kStackSize : RLIM_INFINITY, RLIM_INFINITY});
-  if (what != RLIMIT_NOFILE || !wanted.has_value()) return 0;
-  if (wanted->rlim_max > hard) return -EPERM;
-  if (wanted->rlim_cur > wanted->rlim_max) return -EINVAL;
-  soft = static_cast<int>(wanted->rlim_cur);
+  if (what == RLIMIT_FSIZE && wanted.rlim_cur != RLIM_INFINITY) machine.Refuse("RLIMIT_FSIZE", 0);
+  if (what != RLIMIT_NOFILE || !given) return 0;
+  if (wanted.rlim_max > hard) return -EPERM;
+  if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
+  soft = static_cast<int>(wanted.rlim_cur);
   return 0;
 }
 Result GetLimit(Machine& machine, int what, Pointer<rlimit> old) {
