@@ -42,7 +42,7 @@ class ToEffects final : public hosted::internal::Outlet {
     out_.CancelTimer(static_cast<Binaries::Timer>(kind));
   }
   void Write(hosted::internal::Disk disk) override {
-    if (!node_.is_client()) out_.Write({startup_.disks[node_.index()] = std::move(disk)});
+    if (!node_.is_client()) out_.Write({{startup_.disks[node_.index()] = std::move(disk)}});
   }
   void Sync(std::uint64_t number) override { out_.Sync(SyncToken(number)); }
   void Note(std::size_t) override { out_.Note(Binaries::Mark::kTells); }
@@ -97,6 +97,17 @@ ClusterPlan& ThePlan() {
 
 std::shared_ptr<const Startup> LatestStartup() {
   return latest_startup.lock();
+}
+
+std::string LargeDisk::ToString() const {
+  constexpr std::uint64_t kMostChanges = 2'000;
+  constexpr std::uint64_t kMostBytes = 1 << 20;
+  std::uint64_t bytes = journal().size() > kMostChanges ? kMostBytes : 0;
+  for (std::uint64_t place = 1; place <= journal().size() && bytes < kMostBytes; ++place)
+    bytes += journal().At(place).data.view().size();
+  return bytes < kMostBytes ? Disk::ToString()
+                            : "files after " + std::to_string(journal().size()) +
+                                  " changes; `replay --disks` writes them";
 }
 
 void EndNode::operator()(Node* node) const {

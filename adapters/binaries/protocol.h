@@ -86,6 +86,12 @@ class UnlessCallsLack : public Set {
   mutable bool is_excused_ = false;
 };
 
+// A trace shows the disk after each write, and PostgreSQL's has a thousand files.
+struct LargeDisk : hosted::internal::Disk {
+  // Lists the files only if they are small.
+  std::string ToString() const;
+};
+
 class Node;
 struct EndNode {
   void operator()(Node* node) const;
@@ -117,7 +123,7 @@ struct Binaries {
     STAMPEDE_LEFT_OUT(startup)
   };
   struct Durable {
-    hosted::internal::Disk disk;
+    LargeDisk disk;
     STAMPEDE_FIELDS(Durable, disk)
   };
   struct Replica {

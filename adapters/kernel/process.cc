@@ -60,7 +60,7 @@ void Process::Stop(End end) {
   std::abort();
 }
 
-Result Process::Lacks(std::string_view what, int) {
+Result Process::OnLack(std::string_view what, int) {
   Fail("the program makes only calls that are simulated: " + std::string(latest_call()) + "() " +
        std::string(what));
 }

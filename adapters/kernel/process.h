@@ -97,7 +97,7 @@ class Process {
   [[noreturn]] void Fail(std::string claim) { Stop({std::move(claim), true}); }
   // The simulated kernel lacks this use of the current call, though every Linux has it. A binary
   // gets the error; for a linked program it is a finding.
-  virtual Result Lacks(std::string_view what, int error = EINVAL);
+  Result Lacks(std::string_view what, int error = EINVAL) { return OnLack(what, error); }
   // Linux may refuse `what` too, or ignore it if the error is 0. A hunt of binaries lists it.
   virtual Result Refuse(std::string_view /*what*/, int error) { return -error; }
   // Of the process that makes the call.
@@ -150,6 +150,7 @@ class Process {
   Excuses excuses;
 
  protected:
+  virtual Result OnLack(std::string_view what, int error);
   // Leaves the current call for good.
   virtual void Abandon() = 0;
   // Opens the descriptors 0 to 2. Without `input`, 0 is /dev/null.

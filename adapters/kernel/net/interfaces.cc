@@ -168,9 +168,11 @@ class NetlinkSocket final : public Socket {
         answer.Add(IFLA_TXQLEN, 1'000);
         answer.Add(IFLA_ADDRESS, one.Mac());
       } else if (asked == RTM_GETADDR) {
-        answer.Begin(RTM_NEWADDR, ifaddrmsg{AF_INET, kPrefixBits, IFA_F_PERMANENT,
-                                            is_loopback ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE,
-                                            static_cast<std::uint32_t>(one.index)});
+        answer.Begin(
+            RTM_NEWADDR,
+            ifaddrmsg{AF_INET, kPrefixBits, IFA_F_PERMANENT,
+                      static_cast<std::uint8_t>(is_loopback ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE),
+                      static_cast<std::uint32_t>(one.index)});
         answer.Add(IFA_ADDRESS, htonl(one.host));
         answer.Add(IFA_LOCAL, htonl(one.host));
         if (!is_loopback) answer.Add(IFA_BROADCAST, htonl(one.host | ~kNetmask));

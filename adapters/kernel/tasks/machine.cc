@@ -138,7 +138,7 @@ Result Machine::Refuse(std::string_view what, int error) {
   return -error;
 }
 
-Result Machine::Lacks(std::string_view what, int error) {
+Result Machine::OnLack(std::string_view what, int error) {
   const std::string call = latest_call();
   return NoteLack(call, what.empty() ? call : call + " " + std::string(what), error);
 }

@@ -62,7 +62,6 @@ class Machine final : public Process {
   void NotePolling() override;
   bool is_alone() const override { return false; }
   Result BrokenPipe() override;
-  Result Lacks(std::string_view what, int error = EINVAL) override;
   Result Refuse(std::string_view what, int error) override;
   int own_id() const override { return task().id; }
   void BeforeUseOf(std::uint64_t inode) override { mirrors_.WriteBack(inode); }
@@ -131,6 +130,7 @@ class Machine final : public Process {
   Result NoteLack(const std::string& call, const std::string& what, int error);
   void WeighDoubt();
   void ReleaseRobustLocks(const Thread& owner);
+  Result OnLack(std::string_view what, int error) override;
   void Abandon() override;
   void OnLine(const std::string& line) override;
 

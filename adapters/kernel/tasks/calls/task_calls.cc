@@ -179,7 +179,7 @@ Result GetCapabilities(Machine&, Pointer<std::uint32_t> version, Pointer<Capabil
   return told ? -EINVAL : 0;
 }
 Result SetCapabilities(Machine&, Address, Pointer<Capabilities> given) {
-  return given.Get() == Capabilities() ? 0 : -EPERM;
+  return std::ranges::max(given.Get()) == 0 ? 0 : -EPERM;
 }
 
 // --- Settings ------------------------------------------------------------------------------------

@@ -31,7 +31,7 @@ Word heap_end = kHeapAt;
 std::uint64_t tls = 0;
 
 Channel& TheChannel() {
-  return *reinterpret_cast<Channel*>(kChannelAt);
+  return *reinterpret_cast<Channel*>(kChannelAt);  // NOLINT(performance-no-int-to-ptr)
 }
 
 Word Raw(Word number, Word a = 0, Word b = 0, Word c = 0, Word d = 0, Word e = 0, Word f = 0) {

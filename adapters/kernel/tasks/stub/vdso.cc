@@ -11,6 +11,7 @@ constexpr std::int64_t kBillion = 1'000'000'000;
 
 // A loop that only watches the clock must let time pass, and other threads run.
 std::int64_t Now(bool is_wall) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr)
   volatile ClockPage& clocks = reinterpret_cast<Channel*>(kChannelAt)->clocks;
   clocks.looks = clocks.looks - 1;
   if (std::int64_t number = SYS_sched_yield; clocks.looks < 0)
