@@ -17,7 +17,7 @@ SERVERS = {
     "nginx": (1, "r0", "killed"),
     "postgresql": (2, "r0", "unsynced"),
     "seaweedfs": (1, "r0", "killed"),
-    "zookeeper": (3, "r0", "unsynced"),
+    "zookeeper": (3, "r0", "killed"),  # the last test shows what a power failure does
     "galera": (3, "r0", "unsynced"),
     "rabbitmq": (3, "r0", "unsynced"),
 }
@@ -65,3 +65,14 @@ def test_a_server_serves_through_a_restart_and_repeats(name, seed, tmp_path):
     code, said = stampede("replay", *options, trace, "--log=debug")
     assert code == 0, said[-3000:]
     assert re.search(r"\| read: \[(1, ?2|2, ?1)\]", said), said[-3000:]
+
+
+if count(False, True):
+
+    def test_zookeeper_does_not_start_without_its_first_snapshot():
+        cluster, scenario = (
+            HERE / f"servers/zookeeper{end}.json" for end in ("", "-first-snapshot")
+        )
+        options = ["--step-timeout=120s", "--memory=8GiB", "--timeout=1h", "--log=debug"]
+        code, said = stampede("run", "--cluster", cluster, scenario, *options)
+        assert code == 0 and "No snapshot found, but there are log entries" in said, said[-3000:]
