@@ -13,7 +13,7 @@ from conftest import HERE, count, stampede
 
 DRAWN = ["links", "holes", "unix_sockets", "semaphores"]
 FIXED = ["shared_memory", "workers", "times", "socket_options", "tools"]
-FIXED += ["second_opens", "short_events"]
+FIXED += ["second_opens", "short_events", "modes"]
 
 
 def python(folder, program, role=None, **keys):

@@ -19,7 +19,7 @@ namespace {
 // Walks on the disk. At a link that it has to follow it stops: `inode` is then the link's folder,
 // and `path` what is left to walk from there.
 Place Walk(const hosted::internal::Image& image, std::uint64_t from, std::string_view path,
-           bool follows) {
+           bool follows, bool checks_modes) {
   Place place{.name = {},
               .inode = path.starts_with('/') ? kRootFolder : from,
               .wants_folder = path.ends_with('/')};
@@ -30,6 +30,8 @@ Place Walk(const hosted::internal::Image& image, std::uint64_t from, std::string
     if (part.empty()) continue;
     if (!place.is_folder()) {
       place.error = place.inode == 0 ? -ENOENT : -ENOTDIR;
+    } else if (checks_modes && (ModeOf(image, place.inode) & S_IXUSR) == 0) {
+      place.error = -EACCES;
     } else if (part.size() > NAME_MAX) {
       place.error = -ENAMETOOLONG;
     } else if (part == "." || part == "..") {
@@ -55,7 +57,7 @@ Place ResolveFrom(Process& process, std::uint64_t from, std::string path, bool f
   constexpr int kMostLinks = 40;
   const hosted::internal::Image& image = process.volume().image();
   for (int links = 0; links <= kMostLinks; ++links) {
-    Place place = Walk(image, from, path, follows);
+    Place place = Walk(image, from, path, follows, process.system().traits.checks_modes);
     if (!place.path.empty()) {
       from = place.inode;
       path = std::move(place.path);
@@ -195,7 +197,7 @@ void GiveFiles(hosted::internal::Volume& volume, const Command& command) {
     std::uint64_t inode = 0;
     for (std::size_t end = 0; end != std::string_view::npos;) {
       end = path.find('/', end + 1);
-      const Place place = Walk(volume.image(), kRootFolder, path.substr(0, end), false);
+      const Place place = Walk(volume.image(), kRootFolder, path.substr(0, end), false, false);
       if (place.error != 0) return std::uint64_t{0};
       inode = place.inode != 0
                   ? place.inode

@@ -173,6 +173,21 @@ def times(_):
     print("a sleep is free:", time.process_time() - used < 0.1)
 
 
+def modes(_):
+    """Root may do all, so on Linux this runs as another user."""
+    os.chmod(".", 0o777)
+    if os.getuid() == 0:
+        os.seteuid(65534)
+    os.mkdir("folder")
+    write("folder/file", os.O_CREAT)
+    for path, mode in [("folder/file", 0o400), *(("folder", m) for m in (0o500, 0o600, 0o700))]:
+        os.chmod(path, mode)
+        tell("write", write, "folder/file", 0)
+        tell("stat", status, "folder/file")
+        tell("create", write, "folder/new", os.O_CREAT | os.O_EXCL)
+    os.seteuid(os.getuid())
+
+
 def socket_options(_):
     receiver, sender = (socket.socket(type=socket.SOCK_DGRAM) for _ in range(2))
     receiver.bind(("127.0.0.1", 0))
