@@ -13,7 +13,7 @@ stampede_library(replay
     records/cluster_records.h records/record_reader.h records/record_replay.h
     shrink/drops_as_cuts.h shrink/scenario_edits.h shrink/scenario_faults.h shrink/schedule_events.h
     shrink/schedule_reducer.h shrink/shrink.h shrink/shrink_guard.h shrink/small_plans.h shrink/subsets.h
-    shrink/walk_search.h
+    shrink/fewer_stalls.h shrink/walk_search.h
   SOURCES
     compression.cc readable.cc recording.cc run_difference.cc run_recorder.cc same_finding.cc scenario_recorder.cc
     state_text.cc story_writer.cc trace_diff.cc trace_reader.cc trace_writer.cc
@@ -25,7 +25,7 @@ stampede_library(replay
     records/cluster_records.cc records/record_reader.cc records/record_replay.cc
     shrink/drops_as_cuts.cc shrink/scenario_edits.cc shrink/scenario_faults.cc shrink/schedule_reducer.cc
     shrink/shrink.cc shrink/shrink_guard.cc shrink/small_plans.cc shrink/subsets.cc shrink/walk_search.cc
-    shrink/without_nodes.cc
+    shrink/fewer_stalls.cc shrink/without_nodes.cc
   DEPENDS
     stampede::json stampede::sim stampede::scenarios stampede::invariants
   PRIVATE_DEPENDS

@@ -5,6 +5,7 @@
 
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
+#include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
 #include "stampede/scenarios/scenario_driver.h"
@@ -196,6 +197,13 @@ void ScenarioDriver::CutWhatIsInFlight(const scenario::Inject& action, std::size
 
 bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t index, RunControl& run) {
   if (!AcceptsFaults(run)) return false;
+  if (std::holds_alternative<fault::Stall>(action.fault) ||
+      std::holds_alternative<fault::RandomStalls>(action.fault)) {
+    bool has_threads = HasThreads(vocabulary_);
+    VisitNodes(action.fault, [&](NodeId node) { has_threads &= !node.is_client(); });
+    if (!has_threads) why_ = "only the threads of servers that are binaries can stall";
+    if (!has_threads) return false;
+  }
   if (IsInstant(action.fault)) {
     ApplyFaults(&action.fault, run);
     return true;

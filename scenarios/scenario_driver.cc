@@ -277,6 +277,15 @@ void ScenarioDriver::ListSteps(bool went_well, RunControl& run) {
                                       step.with_roles.empty());
       done_[i] = fixed && AdversaryOf(run).UsedEntropy(entropy->input);
     }
+    const auto* inject = std::get_if<scenario::Inject>(&ActionOf(i));
+    if (const auto* stall =
+            inject == nullptr ? nullptr : std::get_if<fault::Stall>(&inject->fault)) {
+      done_[i] =
+          done_[i] && std::ranges::any_of(StallLog::OfThisThread().entries, [&](const auto& one) {
+            return one.stall.site == stall->site && one.stall.by == stall->by &&
+                   std::ranges::count(stall->nodes, one.stall.node) > 0;
+          });
+    }
     if ((done_[i] && !armed_.contains(i)) || i == result_.stuck_at) continue;
     (ahead[i] && !went_well ? result_.not_reached : result_.idle).push_back(i);
   }

@@ -20,6 +20,11 @@ inline bool StepsAreOpaque(const Vocabulary& words) {
   return !words.programs.empty();
 }
 
+// The nodes have threads, which can stall.
+inline bool HasThreads(const Vocabulary& words) {
+  return !words.programs.empty();
+}
+
 // The kernel may lack a call. The checks then demand kExcuseName, and a run with a violation ends
 // undecided.
 inline bool MayLackCalls(const Vocabulary& words) {

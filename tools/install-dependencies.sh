@@ -14,7 +14,7 @@ set -euo pipefail
 
 build=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
        zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
-       libboost-context-dev pkg-config jq)
+       libboost-context-dev libdw-dev libzydis-dev pkg-config jq)
 develop=(clang clang-format clang-tidy libclang-rt-dev python3)
 package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
@@ -24,7 +24,8 @@ nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev iproute
        mypy nats-server nginx-light procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
        python3-venv redis-server "${wheel[@]}")
-servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymysql rabbitmq-server rsync zookeeper)
+servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymongo python3-pymysql rabbitmq-server rsync
+         zookeeper)
 browser=(chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)

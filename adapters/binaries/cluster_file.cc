@@ -31,7 +31,7 @@ using Words = std::vector<std::string>;
 using Texts = std::map<std::string, std::string>;
 
 // It grows when a change of the kernel gives seeds other runs, as a change of programs does.
-constexpr std::uint64_t kKernelVersion = 1;
+constexpr std::uint64_t kKernelVersion = 2;
 
 struct RoleKeys {
   std::string name;

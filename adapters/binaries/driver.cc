@@ -15,15 +15,7 @@
 namespace stampede::binaries {
 namespace {
 
-bool hides_processor = true;
-
 void AddCaveats(std::vector<internal::Caveat>& caveats) {
-  if (!hides_processor) {
-    caveats.push_back(
-        {"This processor does not let cpuid fault, so programs can find rdrand. Repeated runs show "
-         "whether they use it.",
-         "the processor was not hidden", false});
-  }
   const auto list = [](kernel::Refusal kind) { return absl::StrJoin(RefusalsOf(kind), ", "); };
   using enum kernel::Refusal;
   std::string refused;
@@ -71,7 +63,6 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
 absl::Status PrepareToRunPrograms() {
   if (const auto guest = kernel::Guest::Blank(*std::make_unique<kernel::Registers>()); !guest.ok())
     return guest.status();
-  hides_processor = kernel::Guest::HidesProcessor();
   RefusalsOf(kernel::Refusal::kLacked);
   // Each file that a program maps from its disk takes a descriptor of ours.
   if (rlimit limit{}; getrlimit(RLIMIT_NOFILE, &limit) == 0) {

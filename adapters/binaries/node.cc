@@ -9,6 +9,7 @@
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/net/socket.h"
+#include "stampede/kernel/tasks/stacks.h"
 
 namespace stampede::binaries {
 namespace {
@@ -75,19 +76,6 @@ hosted::internal::Start StartOf(const Context<Binaries>& context, const Boot<Bin
   return start;
 }
 
-// Some servers colour their logs whenever these go to a device.
-std::string WithoutColours(std::string line) {
-  for (std::size_t at = 0; (at = line.find("\x1B[", at)) != std::string::npos;) {
-    const std::size_t end = line.find_first_not_of("0123456789;", at + 2);
-    if (end != std::string::npos && line[end] == 'm') {
-      line.erase(at, end + 1 - at);
-    } else {
-      ++at;
-    }
-  }
-  return line;
-}
-
 }  // namespace
 
 ClusterPlan& ThePlan() {
@@ -125,7 +113,10 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
               /*checks_modes=*/true,
               context.config.keeps_alive_as_linux,
               context.config.renames_fail && plan_.command.hazards.failing_calls},
+      varies_threads_(context.config.varies_threads),
       host_(StartOf(context, boot)) {
+  if (context.self == NodeId::Replica(0) && boot.incarnation == 0)
+    StallLog::OfThisThread().entries.clear();
   host_.transport().SetPace(
       std::clamp<std::int64_t>(ThePlan().timeout.microseconds() / 100'000, 1, 50));
   if (!context.self.is_client()) startup_->disks[context.self.index()] = boot.disk.disk;
@@ -149,7 +140,21 @@ void Node::Run(const Input<Binaries>& input, FileFaults faults, Effects<Binaries
   host_.End([this](Transport::Id id) {
     if (kernel_.has_value()) kernel_->OnConnection(id);
   });
-  out.Assert(host_.failed_claim().empty(), host_.failed_claim());
+  if (host_.failed_claim().empty()) return;
+  out.Assert(false, host_.failed_claim());
+  startup_->details = machine() == nullptr ? std::vector<std::string>() : machine()->details();
+}
+
+void Node::SetStalls(const kernel::StallPlan& of_all_nodes, bool is_ready) {
+  stalls_ = of_all_nodes;
+  std::erase_if(stalls_.stalls, [&](const NodeStall& one) {
+    return one.node != host_.node() || (one.site.empty() && !is_ready);
+  });
+}
+
+std::vector<std::string> WaitsIn(const Node* node) {
+  if (node == nullptr || node->machine() == nullptr) return {};
+  return kernel::DescribeWaits(node->machine()->threads());
 }
 
 void Node::Take(const Input<Binaries>& input) {
@@ -200,11 +205,16 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system) {
     if (!is_optional) host_.env().Note(Binaries::Mark::kTells);
     return is_optional;
   };
+  const auto on_note = [this](const std::string& line) {
+    host_.env().Note(Binaries::Mark::kTells);
+    host_.env().Log("{}", line);
+  };
   return std::make_unique<kernel::Machine>(
       system,
-      kernel::Machine::Settings{plan_.files, slack, input_, output_, starts_alike,
-                                [this](const std::string& line) { OnLine(WithoutColours(line)); },
-                                on_lack, plan_.may_exit},
+      kernel::Machine::Settings{
+          plan_.files, slack, ThePlan().timeout, stalls_, varies_threads_, input_, output_,
+          starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
+          on_note, on_lack, plan_.may_exit},
       host_.env().version() == 2 && plan_.upgraded.has_value() ? *plan_.upgraded : plan_.launch);
 }
 
@@ -302,6 +312,7 @@ void Binaries::Step(const Context<Binaries>& context, Replica& self, const Input
   const auto* const boot = std::get_if<Boot<Binaries>>(&input.event);
   if (boot != nullptr) self.node.reset(new Node(context, *boot));
   Node& node = *self.node;
+  node.SetStalls(self.stalls, node.startup().is_set_up);
   node.Run(input, self.faults, out, [&] {
     if (boot == nullptr) return node.Take(input);
     node.StartProgram();

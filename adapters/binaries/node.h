@@ -25,6 +25,9 @@ class Node {
   void Run(const Input<Binaries>& input, FileFaults faults, Effects<Binaries>& out,
            absl::FunctionRef<void()> act);
 
+  // Takes its own of these. Random stalls wait until the cluster `is_ready`.
+  void SetStalls(const kernel::StallPlan& of_all_nodes, bool is_ready);
+
   // These are for `act`. The first takes segments, syncs and the kernel's timers.
   void Take(const Input<Binaries>& input);
   // Starts the program, or kills it and starts it again.
@@ -45,9 +48,9 @@ class Node {
   bool has_program() const { return kernel_.has_value(); }
   std::uint64_t calls() const { return machine() == nullptr ? 0 : machine()->digest(); }
   Startup& startup() const { return *startup_; }
+  kernel::Machine* machine() const;
 
  private:
-  kernel::Machine* machine() const;
   std::unique_ptr<kernel::Process> NewMachine(kernel::System& system);
   void OnLine(const std::string& line);
   void SetUp();
@@ -55,6 +58,8 @@ class Node {
   const NodePlan& plan_;
   const std::shared_ptr<Startup> startup_;
   kernel::Traits traits_;
+  const bool varies_threads_;
+  kernel::StallPlan stalls_;
   hosted::internal::Host host_;
   std::uint64_t runs_ = 0;  // of Run()
   int starts_ = 0;

@@ -29,7 +29,8 @@ ClusterPlan& ThePlan();
 struct Startup {
   ReplicaSet ready;
   bool is_set_up = false;
-  bool lacks_a_call = false;  // a program has made one that the kernel lacks
+  bool lacks_a_call = false;         // a program has made one that the kernel lacks
+  std::vector<std::string> details;  // of the claim that has failed
   // For WriteDisks(), by replica.
   std::map<std::uint16_t, hosted::internal::Disk> disks;
   std::map<std::uint16_t, std::string> logs;
@@ -57,32 +58,38 @@ class OfRun {
 // Of the run that has taken the latest step on this thread; null if it has ended.
 std::shared_ptr<const Startup> LatestStartup();
 
-// The checks `Set`. A failure after a call that the kernel lacks is not the program's, so the run
-// ends undecided.
+// The checks `Set`, with the details of a claim. A failure after a call that the kernel lacks is
+// not the program's, so the run ends undecided.
 template <class Set>
 class UnlessCallsLack : public Set {
  public:
   bool CheckAfterStep(const auto& seen) {
     if (Set::CheckAfterStep(seen)) return true;
-    failure_ = Set::violation().invariant;
+    failure_ = Set::violation();
+    if (const auto startup = LatestStartup(); startup != nullptr && failure_.details.empty())
+      failure_.details = startup->details;
     return false;
+  }
+  const Violation& violation() const {
+    return failure_.invariant.empty() ? Set::violation() : failure_;
   }
   bool Demands(std::string_view name) const {
     if (name != kExcuseName) return Set::Demands(name);
     is_excused_ = LatestStartup() != nullptr && LatestStartup()->lacks_a_call;
     if (is_excused_)
-      NoteRefusal(kernel::Refusal::kFailure, failure_.empty() ? "liveness" : failure_);
+      NoteRefusal(kernel::Refusal::kFailure,
+                  failure_.invariant.empty() ? "liveness" : failure_.invariant);
     return is_excused_;
   }
   bool undecided() const { return is_excused_ || Set::undecided(); }
   void Start(const auto& cluster, const LivenessDemand& demand) {
     is_excused_ = false;
-    failure_.clear();
+    failure_ = {};
     Set::Start(cluster, demand);
   }
 
  private:
-  std::string failure_;
+  Violation failure_;
   mutable bool is_excused_ = false;
 };
 
@@ -96,6 +103,9 @@ class Node;
 struct EndNode {
   void operator()(Node* node) const;
 };
+
+// Where its threads wait for each other. The node may be null.
+std::vector<std::string> WaitsIn(const Node* node);
 
 struct Binaries {
   static constexpr Versions kVersions = {1, 2};  // the cluster file says whether there are two
@@ -118,8 +128,10 @@ struct Binaries {
     std::uint8_t processors = ThePlan().processors.value_or(1);
     bool keeps_alive_as_linux = false;
     bool renames_fail = false;
+    bool varies_threads = false;  // as in kernel::Machine::Settings
     OfRun<Startup> startup;
-    STAMPEDE_FIELDS(Config, file_system, programs, processors, keeps_alive_as_linux, renames_fail)
+    STAMPEDE_FIELDS(Config, file_system, programs, processors, keeps_alive_as_linux, renames_fail,
+                    varies_threads)
     STAMPEDE_LEFT_OUT(startup)
   };
   struct Durable {
@@ -131,8 +143,9 @@ struct Binaries {
     std::uint64_t calls = 0;  // a hash of all system calls of its programs
     std::unique_ptr<Node, EndNode> node;
     FileFaults faults;
+    kernel::StallPlan stalls;
     STAMPEDE_FIELDS(Replica, has_started, calls)
-    STAMPEDE_LEFT_OUT(node, faults)
+    STAMPEDE_LEFT_OUT(node, faults, stalls)
   };
   struct Client : harness::WorkloadClient {
     bool is_held = false;  // until the cluster is set up
@@ -157,6 +170,12 @@ struct Binaries {
                    Effects<Binaries>& out);
   static void End(Replica& replica) { replica.node.reset(); }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
+  static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
+    replica.stalls = {stalls, is_healed};
+  }
+  static std::vector<std::string> DescribeThreads(const Replica& replica) {
+    return WaitsIn(replica.node.get());
+  }
   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
                         std::uint64_t key, Durable& left) {
     left.disk.KeepParts(synced.disk, latest.disk, loss, key);
@@ -179,6 +198,7 @@ struct Binaries {
     if (!fixed.replicas) cluster.replicas = static_cast<std::uint16_t>(ThePlan().servers.size());
     cluster.config.programs = ThePlan().programs;
     cluster.config.processors = ThePlan().processors.value_or(kUsualProcessors);
+    cluster.config.varies_threads = true;
     cluster.config.keeps_alive_as_linux = Chance(SubKey(key, "keep-alive"), kMillion / 2);
     cluster.config.renames_fail = Chance(SubKey(key, "renames"), kMillion / 2);
   }

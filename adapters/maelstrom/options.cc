@@ -59,7 +59,7 @@ absl::StatusOr<harness::WorkloadSpec> ReadWorkload(const std::string& name,
 // The key `faults` of a cluster file. All nodes of Maelstrom share one clock.
 absl::StatusOr<Json> FaultsOf(const Words& nemeses) {
   using enum FaultKind;
-  std::vector<FaultKind> on = {kDelay, kReorder, kHold, kSlowLink};
+  std::vector<FaultKind> on = {kDelay, kReorder, kHold, kSlowLink, kStall};
   for (const std::string& nemesis : nemeses) {
     if (std::ranges::count(kNemeses, nemesis) == 0) return Unknown("--nemesis", nemesis, kNemeses);
     if (nemesis == "partition") on.insert(on.end(), kCuts.begin(), kCuts.end());

@@ -50,7 +50,7 @@ struct Maelstrom {
   struct Config : Binaries::Config {
     Available availability = Available::kAfterFaults;
     binaries::OfRun<Services> services;
-    STAMPEDE_FIELDS(Config, file_system, programs, availability, processors)
+    STAMPEDE_FIELDS(Config, file_system, programs, availability, processors, varies_threads)
     STAMPEDE_LEFT_OUT(keeps_alive_as_linux, renames_fail, startup, services)
   };
   using Durable = Binaries::Durable;
@@ -69,8 +69,9 @@ struct Maelstrom {
     std::optional<Misfit> misfit;
     std::unique_ptr<binaries::Node, binaries::EndNode> node;
     FileFaults faults;
+    kernel::StallPlan stalls;
     STAMPEDE_FIELDS(Replica, awaits, timeouts, lines, calls)
-    STAMPEDE_LEFT_OUT(kept, misfit, node, faults)
+    STAMPEDE_LEFT_OUT(kept, misfit, node, faults, stalls)
   };
   struct Client : harness::WorkloadClient {
     std::optional<Misfit> misfit;
@@ -90,6 +91,12 @@ struct Maelstrom {
                    Effects<Maelstrom>& out);
   static void End(Replica& replica) { replica.node.reset(); }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
+  static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
+    replica.stalls = {stalls, is_healed};
+  }
+  static std::vector<std::string> DescribeThreads(const Replica& replica) {
+    return binaries::WaitsIn(replica.node.get());
+  }
   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
                         std::uint64_t key, Durable& left) {
     Binaries::KeepParts(synced, latest, loss, key, left);

@@ -88,6 +88,7 @@ class ReplicaStep {
     std::vector<std::string> log;
     effects.LogTo(out_.logs() ? &log : nullptr);
     binaries::Node& node = *self_.node;
+    node.SetStalls(self_.stalls, self_.awaits == Awaits::kNothing);
     node.Run(inner_, self_.faults, effects, act);
     while (node.DrainOutput()) node.Run(inner_, self_.faults, effects, [&node] { node.Feed(""); });
     for (const auto& item : effects.items()) {
@@ -301,6 +302,7 @@ void Maelstrom::Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSett
   if (!fixed.replicas) cluster.replicas = TheOptions().node_count;
   cluster.config.programs = ThePlan().programs;
   cluster.config.processors = binaries::kUsualProcessors;
+  cluster.config.varies_threads = true;
 }
 
 void Message::AddTo(Hasher& hasher) const {

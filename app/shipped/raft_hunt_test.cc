@@ -50,7 +50,8 @@ TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   EXPECT_GE(result.totals.fewest_events, 32u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     if (const auto kind = static_cast<FaultKind>(i);
-        IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack)
+        IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack ||
+        kind == FaultKind::kStall)
       continue;
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
   }

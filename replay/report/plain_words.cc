@@ -264,6 +264,14 @@ std::string InPlainWords(const TimedFault& fault) {
                           (back.nodes.size() == 1 ? " is" : " are") + " set back by " +
                           ShowDuration(back.by);
                  },
+                 [](const fault::RandomStalls& stalls) {
+                   return "threads of " + Show(stalls.nodes) + " stall now and then";
+                 },
+                 [](const fault::Stall& stall) {
+                   return (stall.hit.has_value() ? "one thread at a time of " : "each thread of ") +
+                          Show(stall.nodes) + " stalls for " + ShowDuration(stall.by) + " at `" +
+                          stall.site + "`";
+                 },
                  [](const fault::ClockDrift& drift) {
                    return Owners("clock", "clocks", drift.nodes) +
                           (drift.nodes.size() == 1 ? " runs " : " run ") + ShowRate(drift.rate);

@@ -38,6 +38,10 @@ std::pair<std::string, std::int64_t> StrengthOf(const TimedFault& timed) {
     if (drift->rate < kTrueRate) return {"slow clock", kTrueRate - drift->rate};
     return {"fast clock", drift->rate - kTrueRate};
   }
+  // Random stalls become named ones of any length.
+  if (std::holds_alternative<fault::Stall>(timed) ||
+      std::holds_alternative<fault::RandomStalls>(timed))
+    return {std::string(fault::Stall::kName), 1};
   scenario::Action action = scenario::Inject{timed, std::nullopt, false};
   const Duration* amount = scenario::edits::AmountOf(action);
   return {NameOfFault(timed), amount == nullptr ? 1 : amount->microseconds()};

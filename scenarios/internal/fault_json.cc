@@ -35,11 +35,16 @@ Json StruckToJson(const std::vector<std::vector<NodeId>>& groups) {
   return json;
 }
 
-Json AmountToJson(Duration amount) {
-  return ShowDuration(amount);
+void WriteAmount(std::string_view name, Duration amount, Json& json) {
+  json[std::string(name)] = ShowDuration(amount);
 }
-Json AmountToJson(std::int64_t amount) {
-  return amount;
+template <class T>
+void WriteAmount(std::string_view name, const T& amount, Json& json) {
+  if constexpr (kIsOptional<T>) {
+    if (amount.has_value()) WriteAmount(name, *amount, json);
+  } else {
+    json[std::string(name)] = amount;
+  }
 }
 
 void ReadStruck(ObjectReader& fields, std::string_view key, std::vector<NodeId>& nodes) {
@@ -77,10 +82,10 @@ template <class F>
 void ReadFields(ObjectReader& fields, F& fault) {
   ReadStruck(fields, F::kName, StruckOf(fault));
   ForEachAmount(fault, [&](std::string_view name, auto& amount) {
-    if (fields.Get(name, amount)) return;
-    fields.ReportError(absl::InvalidArgumentError(fields.where() + ": \"" + std::string(name) +
-                                                  "\" is missing: how much of " +
-                                                  std::string(F::kName)));
+    if (fields.Get(name, amount) || kIsOptional<std::decay_t<decltype(amount)>>) return;
+    fields.ReportError(absl::InvalidArgumentError(
+        fields.where() + ": \"" + std::string(name) + "\" is missing: " +
+        (name == "site" ? "the place" : "how much") + " of " + std::string(F::kName)));
   });
   if constexpr (requires { fault.IsValid(); }) {
     if (fault.IsValid()) return;
@@ -101,8 +106,11 @@ Json SchemaOf(const std::vector<std::vector<NodeId>>&) {
 Json SchemaOf(Duration) {
   return {{"$ref", "#/definitions/span"}};
 }
-Json SchemaOf(std::int64_t) {
+Json SchemaOf(std::optional<std::int64_t>) {
   return {{"type", "integer"}, {"minimum", 1}};
+}
+Json SchemaOf(const std::string&) {
+  return {{"type", "string"}};
 }
 
 }  // namespace
@@ -139,7 +147,7 @@ void WriteFault(const TimedFault& fault, Json& json) {
       [&json]<class F>(const F& one) {
         json[std::string(F::kName)] = StruckToJson(StruckOf(one));
         ForEachAmount(one, [&json](std::string_view name, const auto& amount) {
-          json[std::string(name)] = AmountToJson(amount);
+          WriteAmount(name, amount, json);
         });
       },
       fault);
@@ -198,7 +206,7 @@ Json FaultSchemas() {
     properties[std::string(F::kName)] = SchemaOf(StruckOf(fault));
     ForEachAmount(fault, [&](std::string_view name, const auto& amount) {
       properties[std::string(name)] = SchemaOf(amount);
-      required.push_back(std::string(name));
+      if (!kIsOptional<std::decay_t<decltype(amount)>>) required.push_back(std::string(name));
     });
     schemas.push_back({{"required", required}, {"properties", properties}});
   });

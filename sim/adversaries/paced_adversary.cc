@@ -40,6 +40,12 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   crashes_left_ = kCrashesOfAReplica * shape.replicas;
   all_serve_ = is_over_ = false;
   first_.reset();
+  const std::uint64_t key = SubKey(seed, "stalls");
+  const bool stalls =
+      shape.faults.Allows(FaultKind::kStall) &&
+      Chance(key, shape.faults.RateOf(FaultKind::kStall).value_or(kMillion / 3 * 2));
+  stall_salt_ = stalls ? Between(Mix(key, 1), 1, kMillion) : 0;
+  if (stalls) Count(FaultKind::kStall);
   directs_from_ = 0;
   watches_replicas_ = true;
 }
@@ -90,6 +96,10 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   }
   WrappingAdversary::OnWindow(Shifted(start), faults);
   Stretch(faults);
+  // A node heeds this from the moment when the cluster is ready. The next window would miss the
+  // first requests, and with them all that is initialized on first use.
+  for (const NodeId id : ReplicaSet::First(stall_salt_ == 0 ? 0 : shape().replicas))
+    faults.Stall({id, stall_salt_});
   if (!shape().sockets) MendLinksOfClients(shape().replicas, faults);
   is_over_ = first_.has_value() && Shifted(start).window >= windows_ && !shape().exact_events &&
              !HealsByItself(strategy_);

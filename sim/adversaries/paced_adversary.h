@@ -56,6 +56,7 @@ class PacedAdversary final : public WrappingAdversary {
   std::uint64_t seed_ = 0;
   std::uint64_t windows_ = 0;  // that have faults
   int crashes_left_ = 0;
+  std::int64_t stall_salt_ = 0;  // 0: the run has no stalls
   bool all_serve_ = false;
   bool is_over_ = false;
   std::optional<WindowStart> first_;  // of those windows

@@ -54,8 +54,8 @@ class AnyNodes {
   virtual void Expire(std::uint8_t kind, std::uint32_t place) = 0;
   virtual void Synced(SyncToken token) = 0;
   virtual void Invoke(OperationNumber number) = 0;
-  // Gives the replica the faults of its file system and its wall clock, before a step.
-  virtual void SetFileFaults(std::size_t slot, const NodeFaults& faults) = 0;
+  // Gives the replica the faults of its file system, wall clock and threads, before a step.
+  virtual void SetFileFaults(std::size_t slot, const FaultState& all, bool healed) = 0;
   // Replaces the node's state by a new one, before a restart.
   virtual void Renew(std::size_t slot) = 0;
   // Calls P::End as step `step`. Returns false instead if that step is known to end the process.
@@ -112,6 +112,8 @@ class AnyNodes {
   // --- For reports.
   virtual std::size_t StatusOf(std::size_t slot) const = 0;  // REQUIRES: the protocol has statuses
   virtual std::string DescribeWait(std::uint16_t client) const = 0;
+  // Where the threads of a replica wait for each other, if it has threads.
+  virtual std::vector<std::string> DescribeThreads(std::size_t slot) const = 0;
   virtual std::uint64_t StateFingerprint() const = 0;
   virtual std::uint64_t sabotaged() const = 0;
 

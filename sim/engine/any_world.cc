@@ -99,7 +99,7 @@ template <class Give>
   turn.hasher = hasher;
   turn.entropy = adversary_.Entropy(packed_name, Draw(entropy_salt_, packed_name));
   if (tells_faults_ && !node.id.is_client() && !turn.is_fatal) [[unlikely]]
-    all.SetFileFaults(node.slot, faults_.node(node.slot));
+    all.SetFileFaults(node.slot, faults_, healed_);
   give(all);
   is_unusual_ = input == InputKind::kBoot || input == InputKind::kInvoke || turn.is_unusual ||
                 node.may_crash || node.is_steered || guesses_roles_ ||

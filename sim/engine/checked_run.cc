@@ -270,6 +270,15 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
     std::string wait = world_->nodes().DescribeWait(c);
     if (!wait.empty()) lines.push_back(std::move(wait));
   }
+  // Each replica gets its share of the lines, and tells the likeliest cause first.
+  constexpr std::size_t kMostThreadLines = 6;
+  const std::size_t each = std::max<std::size_t>(kMostThreadLines / world_->slots().replicas, 1);
+  for (const NodeId id : ReplicaSet::First(world_->slots().replicas)) {
+    if (!world_->IsUp(id)) continue;
+    const std::vector<std::string> threads = world_->nodes().DescribeThreads(id.index());
+    for (const std::string& line : std::span(threads).first(std::min(threads.size(), each)))
+      lines.push_back(id.ToString() + ": " + line);
+  }
   const std::string faults = internal::DescribeFaults(world_->faults());
   lines.push_back(faults.empty() ? "no fault of nodes or links lasts"
                                  : "these faults last: " + faults);

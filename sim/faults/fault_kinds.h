@@ -54,6 +54,7 @@ enum class FaultKind : std::uint8_t {
   kFullBuffers = 35,
   kUpgrade = 36,
   kClockSetBack = 37,
+  kStall = 38,
 };
 constexpr auto EnumNames(FaultKind) {
   return std::to_array<std::string_view>({"drop",
@@ -93,7 +94,8 @@ constexpr auto EnumNames(FaultKind) {
                                           "fragments",
                                           "full-buffers",
                                           "upgrade",
-                                          "clock-set-back"});
+                                          "clock-set-back",
+                                          "stall"});
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
@@ -138,6 +140,7 @@ constexpr std::string_view Describe(FaultKind kind) {
       "streams of a hosted node take only a few bytes at a time",
       "a node restarts in the next version of the protocol, or goes back if that is allowed",
       "a node's wall clock steps back, and is put right later",
+      "a thread of a binary stops for a moment, while the node's other threads go on",
   };
   return kText[static_cast<std::size_t>(kind)];
 }

@@ -12,6 +12,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/time.h"
+#include "stampede/sim/faults/stalls.h"
 #include "stampede/sim/node_slots.h"
 
 namespace stampede {
@@ -55,6 +56,7 @@ class FaultState {
     cut_.assign(slots.nodes() * row_words_, 0);
     slow_links_.clear();
     lossy_links_.clear();
+    stalls_.clear();
   }
 
   const NodeSlots& slots() const { return slots_; }
@@ -138,6 +140,13 @@ class FaultState {
   };
   const std::vector<LossyLinkState>& lossy_links() const { return lossy_links_; }
 
+  const std::vector<NodeStall>& stalls() const { return stalls_; }
+  void Stall(const NodeStall& stall) {
+    if (slots_.Exists(stall.node) &&
+        std::find(stalls_.begin(), stalls_.end(), stall) == stalls_.end())
+      stalls_.push_back(stall);
+  }
+
   // Merges in the faults of `other`, except clock jumps. The longer of two delays wins, and a drift
   // in `other` replaces the clock rate. REQUIRES: both have the same slots.
   void Add(const FaultState& other) {
@@ -145,6 +154,7 @@ class FaultState {
     for (const SlowLinkState& link : other.slow_links_) SlowLink(link.from, link.to, link.by);
     for (const LossyLinkState& link : other.lossy_links_)
       LossyLink(link.from, link.to, link.one_in);
+    for (const NodeStall& stall : other.stalls_) Stall(stall);
     for (std::size_t slot = 0; slot < nodes_.size(); ++slot) {
       NodeFaults& node = nodes_[slot];
       const NodeFaults& added = other.nodes_[slot];
@@ -164,7 +174,7 @@ class FaultState {
   }
   bool IsNone() const {
     const auto healthy = [](const NodeFaults& node) { return node == NodeFaults(); };
-    return slow_links_.empty() && lossy_links_.empty() &&
+    return slow_links_.empty() && lossy_links_.empty() && stalls_.empty() &&
            std::all_of(nodes_.begin(), nodes_.end(), healthy) &&
            std::all_of(cut_.begin(), cut_.end(), [](std::uint64_t word) { return word == 0; });
   }
@@ -179,6 +189,7 @@ class FaultState {
   std::vector<std::uint64_t> cut_;  // a row of bits for each sender
   std::vector<SlowLinkState> slow_links_;
   std::vector<LossyLinkState> lossy_links_;
+  std::vector<NodeStall> stalls_;
 };
 
 }  // namespace stampede

@@ -29,6 +29,28 @@ bool SameAmounts(const F& a, const F& b) {
 
 }  // namespace
 
+void fault::RandomStalls::Apply(FaultState& state) const {
+  for (const NodeId node : nodes) state.Stall({node, salt});
+}
+std::vector<fault::RandomStalls> fault::RandomStalls::In(const FaultState& state) {
+  std::vector<RandomStalls> found;
+  for (const NodeStall& one : state.stalls()) {
+    if (one.site.empty()) found.push_back({{one.node}, one.salt});
+  }
+  return found;
+}
+
+void fault::Stall::Apply(FaultState& state) const {
+  for (const NodeId node : nodes) state.Stall({node, 0, site, by, hit});
+}
+std::vector<fault::Stall> fault::Stall::In(const FaultState& state) {
+  std::vector<Stall> found;
+  for (const NodeStall& one : state.stalls()) {
+    if (!one.site.empty()) found.push_back({{one.node}, one.site, one.by, one.hit});
+  }
+  return found;
+}
+
 void Apply(const TimedFault& fault, FaultState& state) {
   internal::Visit([&state](const auto& one) { one.Apply(state); }, fault);
 }

@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -338,13 +340,42 @@ struct ClockSetBack {  // the nodes' wall clocks read `by` less; their monotonic
   bool IsValid() const { return IsDelay(by); }
 };
 
+struct RandomStalls {  // threads of the nodes stall where and when `salt` says, within a budget
+  static constexpr std::string_view kName = "random-stalls";
+  std::vector<NodeId> nodes;
+  std::int64_t salt = 1;
+  STAMPEDE_FIELDS(RandomStalls, nodes, salt)
+
+  void Apply(FaultState& state) const;
+  static std::vector<RandomStalls> In(const FaultState& state);
+  bool IsValid() const { return salt > 0; }
+};
+
+// Each thread that reaches `site` stalls for `by`. With `hit` only one at a time does: the one that
+// comes there as that number, counted from the fault's begin or from the end of its latest stall.
+struct Stall {
+  static constexpr std::string_view kName = "stall";
+  std::vector<NodeId> nodes;
+  std::string site;
+  Duration by;
+  std::optional<std::int64_t> hit;
+  STAMPEDE_FIELDS(Stall, nodes, site, by, hit)
+
+  void Apply(FaultState& state) const;
+  static std::vector<Stall> In(const FaultState& state);
+  bool IsValid() const {
+    return !site.empty() && by > Duration() && IsDelay(by) && hit.value_or(1) > 0;
+  }
+};
+
 }  // namespace fault
 
 using TimedFault =
     std::variant<fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink,
                  fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
                  fault::ReadErrors, fault::ShortWrites, fault::LossyLink, fault::SyncErrors,
-                 fault::Resets, fault::Fragments, fault::FullBuffers, fault::ClockSetBack>;
+                 fault::Resets, fault::Fragments, fault::FullBuffers, fault::ClockSetBack,
+                 fault::RandomStalls, fault::Stall>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

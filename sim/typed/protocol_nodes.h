@@ -151,8 +151,11 @@ class ProtocolNodes final : public AnyNodes {
     input_.event = stampede::Invoke<P>{workload_.TakeOperation(turn_.node.index()), number};
     Step();
   }
-  void SetFileFaults([[maybe_unused]] std::size_t slot,
-                     [[maybe_unused]] const NodeFaults& faults) override {
+  void SetFileFaults(std::size_t slot, const FaultState& all,
+                     [[maybe_unused]] bool healed) override {
+    [[maybe_unused]] const NodeFaults& faults = all.node(slot);
+    if constexpr (requires { P::SetStalls(replicas_[slot], all.stalls(), healed); })
+      P::SetStalls(replicas_[slot], all.stalls(), healed);
     if constexpr (kHasFiles<P>) {
       P::SetFileFaults(replicas_[slot], {faults.disk_full, faults.read_errors, faults.short_writes,
                                          faults.sync_errors, faults.resets, faults.fragments,
@@ -317,6 +320,11 @@ class ProtocolNodes final : public AnyNodes {
   Question NextQuestion(bool has_copies) override { return workload_.NextQuestion(has_copies); }
   std::string DescribeWait(std::uint16_t client) const override {
     return workload_.DescribeWait(client);
+  }
+  std::vector<std::string> DescribeThreads([[maybe_unused]] std::size_t slot) const override {
+    if constexpr (requires { P::DescribeThreads(replicas_[slot]); })
+      return P::DescribeThreads(replicas_[slot]);
+    return {};
   }
   std::uint64_t StateFingerprint() const override {
     Hasher hasher;

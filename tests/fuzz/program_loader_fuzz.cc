@@ -11,7 +11,9 @@
 bool stampede::ReadFuzzInput(std::string_view text) {
   kernel::ProgramStart start;
   start.program = {kernel::RealFile::InMemory(text), "/program"};
-  STAMPEDE_CHECK(!SymbolAt(*start.program.file, text.size() / 2).empty(), "each place has a name");
+  kernel::CodeFile code(start.program);
+  STAMPEDE_CHECK(!code.SymbolAt(text.size() / 2).empty(), "each place has a name");
+  for (const auto& function : code.functions()) code.SitesNamed(code.NameOfSite(function.begin));
   const auto linker = LinkerOf(*start.program.file);
   if (!linker.has_value()) return false;
   if (!linker->empty()) start.linker = start.program;

@@ -20,7 +20,9 @@ SERVERS = {
     "zookeeper": (3, "r0", "killed"),  # the last test shows what a power failure does
     "galera": (3, "r0", "unsynced"),
     "rabbitmq": (3, "r0", "unsynced"),
+    "mongodb": (3, "r0", "unsynced"),
 }
+FROM_CONDA_FORGE = {"seaweedfs": "weed", "mongodb": "mongod"}
 
 
 def ask(operation):
@@ -50,9 +52,9 @@ def scenario_of(name, seed):
 def test_a_server_serves_through_a_restart_and_repeats(name, seed, tmp_path):
     shutil.copytree(HERE / "servers", tmp_path, dirs_exist_ok=True)
     cluster = tmp_path / f"{name}.json"
-    if name == "seaweedfs":
-        prefix = str(from_conda_forge("weed", "seaweedfs").parent.parent)
-        cluster.write_text(cluster.read_text().replace("/opt/seaweedfs", prefix))
+    if name in FROM_CONDA_FORGE:
+        prefix = str(from_conda_forge(FROM_CONDA_FORGE[name], name).parent.parent)
+        cluster.write_text(cluster.read_text().replace(f"/opt/{name}", prefix))
     (tmp_path / "scenario.json").write_text(json.dumps(scenario_of(name, seed)))
     options = ["--cluster", cluster, "--step-timeout=120s", "--memory=8GiB"]
     trace = tmp_path / "run.trace.jsonl"

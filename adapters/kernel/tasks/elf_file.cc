@@ -1,67 +1,16 @@
 #include "stampede/kernel/tasks/elf_file.h"
 
 #include <algorithm>
-#include <array>
-#include <cstring>
-#include <cxxabi.h>
 #include <elf.h>
 #include <sys/mman.h>
-#include <sys/stat.h>
 #include <sys/ucontext.h>
-#include <unistd.h>
 
-#include "absl/strings/str_cat.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/process.h"
 #include "stampede/kernel/tasks/embedded.h"
 
 namespace stampede::kernel {
 namespace {
-
-constexpr Address kPageSize = 4'096;
-
-bool HasBytes(const RealFile& file, std::uint64_t offset, std::uint64_t count) {
-  struct stat status = {};
-  if (fstat(file.number(), &status) != 0) return false;
-  const auto size = static_cast<std::uint64_t>(status.st_size);
-  return count == 0 || (offset <= size && count <= size - offset);
-}
-
-// A segment beyond the room of its file would replace the stack or the stub.
-bool IsSound(const Elf64_Phdr& part, const RealFile& file) {
-  constexpr Address kRoom = Address{1} << 39;
-  return part.p_type != PT_LOAD ||
-         (part.p_vaddr < kRoom && part.p_memsz <= kRoom - part.p_vaddr &&
-          part.p_filesz <= part.p_memsz && HasBytes(file, part.p_offset, part.p_filesz));
-}
-
-// Empty if the file is too short.
-template <class T>
-std::vector<T> ReadAll(const RealFile& file, std::uint64_t offset, std::uint64_t count) {
-  constexpr std::uint64_t kMostBytes = 1 << 28;
-  if (count > kMostBytes / sizeof(T) || !HasBytes(file, offset, count * sizeof(T))) return {};
-  std::vector<T> all(count);
-  const std::size_t size = all.size() * sizeof(T);
-  if (pread(file.number(), all.data(), size, static_cast<off_t>(offset)) !=
-      static_cast<ssize_t>(size))
-    all.clear();
-  return all;
-}
-
-struct Elf {
-  explicit Elf(const RealFile& file) {
-    const auto first = ReadAll<Elf64_Ehdr>(file, 0, 1);
-    if (first.empty() || std::memcmp(first[0].e_ident, ELFMAG, SELFMAG) != 0 ||
-        first[0].e_ident[EI_CLASS] != ELFCLASS64 || first[0].e_machine != EM_X86_64)
-      return;
-    header = first[0];
-    segments = ReadAll<Elf64_Phdr>(file, header.e_phoff, header.e_phnum);
-    if (!std::ranges::all_of(segments, [&](const auto& part) { return IsSound(part, file); }))
-      segments.clear();
-  }
-  Elf64_Ehdr header{};
-  std::vector<Elf64_Phdr> segments;
-};
 
 struct Loaded {
   Address entry = 0;
@@ -71,14 +20,15 @@ struct Loaded {
 
 std::optional<Loaded> MapElf(const Executable& from, Address base, Guest& guest,
                              std::vector<Mapping>& mappings) {
-  const Elf elf(*from.file);
+  const std::shared_ptr<CodeFile> code = CodeFile::Of(from);
+  const Elf& elf = code->elf();
   if (elf.segments.empty()) return std::nullopt;
   if (elf.header.e_type == ET_EXEC) base = 0;
   Loaded loaded = {base + elf.header.e_entry, 0, elf.segments.size()};
   for (const Elf64_Phdr& part : elf.segments) {
     if (part.p_type != PT_LOAD) continue;
     const Address begin = base + part.p_vaddr;
-    const Address page = begin & -kPageSize;
+    const Address page = begin & -kPageBytes;
     const Address end = begin + part.p_filesz;
     const bool is_code = (part.p_flags & PF_X) != 0;
     const int protection =
@@ -89,24 +39,27 @@ std::optional<Loaded> MapElf(const Executable& from, Address base, Guest& guest,
         guest.Map(page, begin + part.p_memsz - page, protection, kFlags) < 0)
       return std::nullopt;
     if (part.p_filesz == 0) continue;
-    const std::uint64_t offset = part.p_offset & -kPageSize;
+    const std::uint64_t offset = part.p_offset & -kPageBytes;
     if (guest.Map(page, end - page, protection, kFlags, from.file.get(), offset) < 0)
       return std::nullopt;
-    mappings.push_back({page, (end + kPageSize - 1) & -kPageSize, offset, is_code, from.path});
-    if (part.p_memsz > part.p_filesz) guest.Write(end, std::string(-end % kPageSize, 0));
+    mappings.push_back({page, (end + kPageBytes - 1) & -kPageBytes, offset, is_code, from.path});
+    if (is_code) PrepareCode(code, guest, mappings.back());
+    if (part.p_memsz > part.p_filesz) guest.Write(end, std::string(-end % kPageBytes, 0));
   }
   return loaded;
 }
 
-std::string Demangled(const char* name) {
-  int status = 0;
-  char* const plain = abi::__cxa_demangle(name, nullptr, nullptr, &status);
-  std::string text = plain != nullptr && std::strncmp(name, "_Z", 2) == 0 ? plain : name;
-  std::free(plain);
-  return text;
-}
-
 }  // namespace
+
+void PrepareCode(const std::shared_ptr<CodeFile>& code, Guest& guest, Mapping& mapping) {
+  const std::optional<Address> first = code->AddressOfCode(mapping.offset);
+  if (!first.has_value()) return;
+  mapping.code = code;
+  mapping.bias = mapping.begin - *first;
+  std::vector<Patch> patches = code->EmulationPatches();
+  std::erase_if(patches, [&](const Patch& one) { return !mapping.Holds(one.at + mapping.bias); });
+  guest.Apply(patches, mapping.bias);
+}
 
 std::optional<std::string> LinkerOf(const RealFile& program) {
   const Elf elf(program);
@@ -120,10 +73,11 @@ std::optional<std::string> LinkerOf(const RealFile& program) {
   return "";
 }
 
-bool GiveRandomBytes(Guest& guest, std::uint64_t random) {
+bool GiveRandomBytes(Guest& guest, const MemoryLayout& layout, std::uint64_t random) {
   const std::uint64_t words[] = {Draw(random, 0), Draw(random, 1)};
-  return guest.Map(kRandomAt, kPageSize, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_FIXED) > 0 &&
-         guest.Write(kRandomAt, {reinterpret_cast<const char*>(words), sizeof(words)}) ==
+  return guest.Map(layout.random, kPageBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_FIXED) >
+             0 &&
+         guest.Write(layout.random, {reinterpret_cast<const char*>(words), sizeof(words)}) ==
              sizeof(words);
 }
 
@@ -131,16 +85,17 @@ bool GiveRandomBytes(Guest& guest, std::uint64_t random) {
 bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
                  std::vector<Mapping>& mappings) {
   constexpr Address kProgramAt = 0x5555'5555'4000;
-  constexpr Address kVdsoAt = 0x4D00'0000'0000;
+  const MemoryLayout& layout = start.layout;
+  if (layout.maps.has_value()) guest.MapFrom(*layout.maps);
   const bool has_linker = start.linker.file != nullptr;
   const auto program = MapElf(start.program, kProgramAt, guest, mappings);
-  const auto first = has_linker ? MapElf(start.linker, kLinkerAt, guest, mappings) : program;
+  const auto first = has_linker ? MapElf(start.linker, layout.linker, guest, mappings) : program;
   if (!program || !first ||
-      !MapElf({RealFile::InMemory(VdsoImage()), "[vdso]"}, kVdsoAt, guest, mappings) ||
-      guest.Map(kStackEnd - kStackSize, kStackSize, PROT_READ | PROT_WRITE,
+      !MapElf({RealFile::InMemory(VdsoImage()), "[vdso]"}, layout.vdso, guest, mappings) ||
+      guest.Map(layout.stack_end - kStackSize, kStackSize, PROT_READ | PROT_WRITE,
                 MAP_PRIVATE | MAP_FIXED) < 0)
     return false;
-  mappings.push_back({kStackEnd - kStackSize, kStackEnd, 0, false, "[stack]"});
+  mappings.push_back({layout.stack_end - kStackSize, layout.stack_end, 0, false, "[stack]"});
 
   // Programs that change their title expect the strings in this order, side by side.
   std::string texts;
@@ -154,15 +109,15 @@ bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
   }
   const std::size_t name = texts.size();
   texts.append(start.program.path).push_back(0);
-  const Address texts_at = kStackEnd - sizeof(Address) - texts.size();
+  const Address texts_at = layout.stack_end - sizeof(Address) - texts.size();
   for (std::uint64_t& word : std::span(words).subspan(1)) word += word != 0 ? texts_at - 1 : 0;
   constexpr std::uint64_t kUser = Process::kUser;
   // clang-format off
   words.insert(words.end(), {
-      AT_PHDR, program->headers, AT_PHENT, sizeof(Elf64_Phdr), AT_PHNUM, program->count, AT_PAGESZ, kPageSize,
-      AT_BASE, has_linker ? kLinkerAt : 0, AT_ENTRY, program->entry, AT_SYSINFO_EHDR, kVdsoAt, AT_CLKTCK, 100,
+      AT_PHDR, program->headers, AT_PHENT, sizeof(Elf64_Phdr), AT_PHNUM, program->count, AT_PAGESZ, kPageBytes,
+      AT_BASE, has_linker ? layout.linker : 0, AT_ENTRY, program->entry, AT_SYSINFO_EHDR, layout.vdso, AT_CLKTCK, 100,
       AT_UID, kUser, AT_EUID, kUser, AT_GID, kUser, AT_EGID, kUser, AT_SECURE, 0,
-      AT_EXECFN, texts_at + name, AT_RANDOM, kRandomAt, AT_NULL, 0});
+      AT_EXECFN, texts_at + name, AT_RANDOM, layout.random, AT_NULL, 0});
   // clang-format on
   const std::string_view bytes(reinterpret_cast<const char*>(words.data()),
                                words.size() * sizeof(Address));
@@ -170,35 +125,8 @@ bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
   std::fill_n(registers.general, REG_RIP, 0);
   registers.general[REG_RSP] = top;
   registers.general[REG_RIP] = first->entry;
-  return GiveRandomBytes(guest, start.random) && guest.Write(texts_at, texts) == texts.size() &&
-         guest.Write(top, bytes) == bytes.size();
-}
-
-std::string SymbolAt(const RealFile& file, std::uint64_t offset) {
-  const Elf elf(file);
-  Address address = offset;
-  for (const Elf64_Phdr& part : elf.segments) {
-    if (part.p_type == PT_LOAD && offset - part.p_offset < part.p_filesz)
-      address = offset - part.p_offset + part.p_vaddr;
-  }
-  const std::string place = absl::StrCat("0x", absl::Hex(address));
-  const auto sections = ReadAll<Elf64_Shdr>(file, elf.header.e_shoff, elf.header.e_shnum);
-  for (const Elf64_Shdr& table : sections) {
-    if ((table.sh_type != SHT_SYMTAB && table.sh_type != SHT_DYNSYM) ||
-        table.sh_link >= sections.size())
-      continue;
-    for (const Elf64_Sym& symbol :
-         ReadAll<Elf64_Sym>(file, table.sh_offset, table.sh_size / sizeof(Elf64_Sym))) {
-      if (ELF64_ST_TYPE(symbol.st_info) != STT_FUNC || address - symbol.st_value >= symbol.st_size)
-        continue;
-      std::array<char, 256> name{};
-      const auto at = static_cast<off_t>(sections[table.sh_link].sh_offset + symbol.st_name);
-      if (pread(file.number(), name.data(), name.size() - 1, at) > 0)
-        return absl::StrCat(Demangled(name.data()), "+0x", absl::Hex(address - symbol.st_value),
-                            " (", place, ")");
-    }
-  }
-  return place;
+  return GiveRandomBytes(guest, layout, start.random) &&
+         guest.Write(texts_at, texts) == texts.size() && guest.Write(top, bytes) == bytes.size();
 }
 
 }  // namespace stampede::kernel

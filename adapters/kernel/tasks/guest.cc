@@ -1,6 +1,7 @@
 #include "stampede/kernel/tasks/guest.h"
 
 #include <algorithm>
+#include <array>
 #include <asm/prctl.h>
 #include <bitset>
 #include <chrono>
@@ -25,6 +26,7 @@
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/hunt/process/system_process.h"
 #include "stampede/kernel/tasks/embedded.h"
+#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 
@@ -74,7 +76,8 @@ class Stage {
     made->Give(Order::kCall, {SYS_munmap, page, 1});
     if (made->Give(Order::kCall, {SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV}) != 0)
       return Lacks("a way to make rdtsc fault (PR_SET_TSC)");
-    hides_processor = made->Give(Order::kCall, {SYS_arch_prctl, ARCH_SET_CPUID, 0}) == 0;
+    // Where that fails, programs find rdrand. CodeFile::EmulationPatches() makes it fault.
+    made->Give(Order::kCall, {SYS_arch_prctl, ARCH_SET_CPUID, 0});
     blank = std::move(made);
     return absl::OkStatus();
   }
@@ -105,7 +108,6 @@ class Stage {
   std::bitset<kMostGuests> taken = 1;  // slots
   std::unique_ptr<Guest> blank;
   Registers first_registers{};
-  bool hides_processor = false;
   int on_one_core = 0;
   int core = -1;
   cpu_set_t usable{};
@@ -153,10 +155,6 @@ absl::StatusOr<std::unique_ptr<Guest>> Guest::Blank(Registers& registers) {
   std::unique_ptr<Guest> guest = stage.blank->Fork();
   if (guest == nullptr) return absl::ResourceExhaustedError("there is no room for another process");
   return guest;
-}
-
-bool Guest::HidesProcessor() {
-  return Stage::OfThisThread().hides_processor;
 }
 
 Guest::Guest(Stage& stage, int slot, pid_t id) : stage_(stage), slot_(slot), id_(id) {
@@ -222,14 +220,18 @@ std::int64_t Guest::Give(Order order, std::initializer_list<std::int64_t> call) 
 // The watchdog of the hunt ends a program that computes for ever.
 void Guest::AwaitTurn() {
   int& turn = stage_.channel->turns[0];
-  for (int tenths = 0; !is_gone_ && __atomic_exchange_n(&turn, 0, __ATOMIC_ACQUIRE) == 0;) {
-    const timespec patience = {0, 100'000'000};
+  constexpr int kMostMilliseconds = 100;
+  for (int waited = 0; !is_gone_ && __atomic_exchange_n(&turn, 0, __ATOMIC_ACQUIRE) == 0;) {
+    const int span = waited < interrupts_after
+                         ? std::min(interrupts_after - waited, kMostMilliseconds)
+                         : kMostMilliseconds;
+    const timespec patience = {0, span * 1'000'000L};
     if (syscall(SYS_futex, &turn, FUTEX_WAIT, 0, &patience) == 0 || errno != ETIMEDOUT) continue;
     siginfo_t ended{};
     is_gone_ = waitid(P_PID, static_cast<id_t>(id_), &ended, WEXITED | WNOHANG | WNOWAIT) != 0 ||
                ended.si_pid != 0;
-    if (!is_gone_ && ++tenths == interrupts_after) kill(id_, SIGTRAP);
-    if (!is_gone_ && on_long_turn && tenths % 2 == 0) Sample();
+    if (!is_gone_ && (waited += span) == interrupts_after) kill(id_, SIGTRAP);
+    if (!is_gone_ && on_long_turn && waited / kMostMilliseconds % 2 == 1) Sample();
   }
 }
 
@@ -264,6 +266,35 @@ std::size_t Guest::Write(Address to, std::string_view bytes) const {
                              std::max<ssize_t>(process_vm_writev(id_, &here, 1, &there, 1, 0), 0));
 }
 // NOLINTEND(performance-no-int-to-ptr)
+
+// Only that file writes to pages that the process itself may not change: proc(5).
+void Guest::Apply(std::span<const Patch> patches, Address bias) {
+  std::array<char, kPageBytes> room;
+  while (!patches.empty()) {
+    const Address first = patches.front().at;
+    const auto page = patches.first(static_cast<std::size_t>(
+        std::ranges::find_if(patches,
+                             [first](const Patch& one) { return (one.at ^ first) >= kPageBytes; }) -
+        patches.begin()));
+    patches = patches.subspan(page.size());
+    const std::span<char> bytes(room.data(), page.back().at + 1 - first);
+    if (Read(first + bias, bytes) != bytes.size()) continue;  // the program has unmapped it
+    bool changes = false;
+    for (const Patch& one : page) {
+      if (bytes[one.at - first] != one.from) continue;
+      bytes[one.at - first] = one.to;
+      changes = true;
+    }
+    if (!changes) continue;
+    if (memory_ == nullptr) {
+      const std::string path = "/proc/" + std::to_string(id_) + "/mem";
+      memory_ = std::make_unique<RealFile>(open(path.c_str(), O_WRONLY | O_CLOEXEC));
+    }
+    if (pwrite(memory_->number(), bytes.data(), bytes.size(), static_cast<off_t>(first + bias)) < 0)
+      NoteRefusal(Refusal::kLacked,
+                  "the right to change a child's code (/proc/PID/mem), and so stalls");
+  }
+}
 
 std::int64_t Guest::Map(Address at, std::uint64_t size, int protection, int flags,
                         const RealFile* file, std::uint64_t offset) {

@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_KERNEL_TASKS_GUEST_H_
 #define STAMPEDE_KERNEL_TASKS_GUEST_H_
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -9,6 +10,7 @@
 #include <span>
 #include <string_view>
 #include <sys/types.h>
+#include <sys/ucontext.h>
 
 #include "absl/status/statusor.h"
 #include "stampede/kernel/tasks/stub/channel.h"
@@ -16,6 +18,15 @@
 namespace stampede::kernel {
 
 using Address = std::uint64_t;
+inline constexpr Address kPageBytes = 4'096;
+
+// A change of one byte of code.
+struct Patch {
+  Address at = 0;
+  char from = 0;
+  char to = 0;
+};
+inline constexpr char kBreakpoint = '\xCC';  // int3
 
 // A descriptor of the simulator.
 class RealFile {
@@ -33,6 +44,11 @@ class RealFile {
   int number_;
 };
 
+// Their places in Registers::general, in the order in which instructions number them.
+inline constexpr std::array<int, 16> kGeneralRegisters = {
+    REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP, REG_RSI, REG_RDI,
+    REG_R8,  REG_R9,  REG_R10, REG_R11, REG_R12, REG_R13, REG_R14, REG_R15};
+
 void CopyRegisters(const Registers& from, Registers& to);
 
 class Stage;
@@ -42,8 +58,6 @@ class Guest {
   // Its memory is empty. `registers` get the state of a new program. An error says what this
   // machine lacks.
   static absl::StatusOr<std::unique_ptr<Guest>> Blank(Registers& registers);
-  // Whether cpuid faults. If not, programs find rdrand. REQUIRES: Blank() has succeeded.
-  static bool HidesProcessor();
 
   Guest(const Guest&) = delete;
   Guest& operator=(const Guest&) = delete;
@@ -57,7 +71,7 @@ class Guest {
   // Makes one of those two, or munmap. `call` has its number and its arguments.
   std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
 
-  // If not 0, Run() ends after so many tenths of a second with a SIGTRAP of the code SI_USER. That
+  // If not 0, Run() ends after so many milliseconds with a SIGTRAP of the code SI_USER. That
   // may also come at the beginning of the next Run().
   int interrupts_after = 0;
   // If set, it gets the instruction and the stack of a thread that computes for long.
@@ -66,6 +80,11 @@ class Guest {
   // These return how many bytes there were before the first bad address.
   std::size_t Read(Address from, std::span<char> bytes) const;
   std::size_t Write(Address to, std::string_view bytes) const;
+  // Changes code at `bias` plus these addresses, which ascend. It leaves out a byte that is not
+  // `from`.
+  void Apply(std::span<const Patch> patches, Address bias);
+  // The stub chooses addresses from this one on.
+  void MapFrom(Address at) { Give(Order::kMapFrom, {static_cast<std::int64_t>(at)}); }
   // As mmap(2); without a file the memory is anonymous. Returns the address, or minus an errno.
   std::int64_t Map(Address at, std::uint64_t size, int protection, int flags,
                    const RealFile* file = nullptr, std::uint64_t offset = 0);
@@ -84,6 +103,7 @@ class Guest {
   const pid_t id_;
   bool is_gone_ = false;
   int core_ = -1;
+  std::unique_ptr<RealFile> memory_;  // /proc/PID/mem
 };
 
 // While one exists, this thread and its guests stay on one core, which no other hunt has claimed.

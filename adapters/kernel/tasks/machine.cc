@@ -1,10 +1,8 @@
 #include "stampede/kernel/tasks/machine.h"
 
 #include <algorithm>
-#include <cpuid.h>
 #include <cstring>
 #include <linux/futex.h>
-#include <map>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -18,6 +16,7 @@
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/kernel/tasks/refusals.h"
+#include "stampede/kernel/tasks/stacks.h"
 
 namespace stampede::kernel {
 namespace {
@@ -28,22 +27,6 @@ constexpr int kCallsInAStep = 2'000;
 constexpr int kMostPolls = 64;
 constexpr std::int64_t kLooksAtAClock = 256;
 constexpr std::size_t kFiberStack = 256 << 10;
-
-// rdrand, rdseed, rdpid and transactions cannot be made to fault, so cpuid denies that they exist.
-std::array<unsigned, 4> Cpuid(unsigned leaf, unsigned part) {
-  thread_local std::map<std::pair<unsigned, unsigned>, std::array<unsigned, 4>> known;
-  const auto [entry, is_new] = known.try_emplace({leaf, part});
-  auto& [a, b, c, d] = entry->second;
-  if (!is_new) return entry->second;
-  __cpuid_count(leaf, part, a, b, c, d);
-  if (leaf == 1) b &= 0xFFFFFF;  // the rest is the number of the core
-  if (leaf == 1) c &= ~unsigned{bit_RDRND};
-  if (leaf == 7 && part == 0) b &= ~unsigned{bit_RDSEED | bit_RTM | bit_HLE};
-  if (leaf == 7 && part == 0) c &= ~unsigned{bit_RDPID};
-  if (leaf == 0xB || leaf == 0x1F || leaf == 0x8000'0026) d = 0;
-  if (leaf == 0x8000'001E) a = b = c = 0;
-  return entry->second;
-}
 
 std::string HowItEnds(int status) {
   if (WIFEXITED(status)) return "it exits with status " + std::to_string(WEXITSTATUS(status));
@@ -82,7 +65,10 @@ bool OutlastsAKill(const Thread& caller) {
 
 // Programs seed their random numbers with the id of their process, so each node has others.
 Machine::Machine(System& system, Settings settings, const Launch& launch)
-    : Process(system), settings_(std::move(settings)), mirrors_(*this) {
+    : Process(system),
+      settings_(std::move(settings)),
+      mirrors_(*this),
+      stalls_(Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout) {
   mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
   id = latest_id_ + 1;
@@ -167,6 +153,7 @@ Thread& Machine::AddThread(std::shared_ptr<Task> owner, int thread_id) {
   Thread& added = *threads_.emplace_back(std::make_shared<Thread>());
   added.task = std::move(owner);
   added.id = thread_id;
+  added.number_in_node = ++threads_made_;
   added.stack = std::make_unique_for_overwrite<char[]>(kFiberStack);
   added.fiber.emplace(std::span(added.stack.get(), kFiberStack), Serve, this);
   return added;
@@ -196,6 +183,7 @@ void Machine::Resume() {
       std::max(clocks_.uptime, (env().Now() - LocalTime() + origins.uptime).microseconds() * 1'000);
   clocks_.wall_ahead = (origins.wall - origins.set_back - origins.uptime).microseconds() * 1'000;
   thread_ = nullptr;
+  stalls_.Follow(settings_.stalls, env().Now());
   RingAlarms();
   for (std::vector<Thread*> ready; !end_.has_value() && calls_left_ > 0; ready.clear()) {
     thread_ = nullptr;
@@ -209,6 +197,7 @@ void Machine::Resume() {
   }
   thread_ = nullptr;
   mirrors_.WriteAllBack();
+  if (report_.has_begun()) EndAtReport();
   if (end_.has_value()) return;
 
   std::optional<LocalTime> first;
@@ -225,6 +214,16 @@ void Machine::Resume() {
   const std::int64_t slack = settings_.slack.microseconds();
   wake_at_ =
       *wake_at_ + Duration((slack - (*wake_at_ - LocalTime()).microseconds() % slack) % slack);
+}
+
+// The writer may start a program to find its symbols, and that takes some steps.
+void Machine::EndAtReport() {
+  constexpr int kMostResumes = 50;
+  if (!end_.has_value() && !report_.is_whole() && calls_left_ <= 0 &&
+      ++resumes_of_report_ < kMostResumes)
+    return;
+  end_ = {report_.claim(), true};
+  details_ = report_.lines();
 }
 
 void Machine::Yield() {
@@ -319,7 +318,12 @@ void Machine::NotePolling() {
 int Machine::WakeFutex(Address futex, int most, bool is_shared) {
   int woken = 0;
   const std::uint64_t file = is_shared ? task().FileAt(futex) : 0;
-  for (const auto& other : threads_) {
+  const bool has_choice =
+      settings_.varies_threads && !is_loading_ &&
+      std::ranges::count(threads_, futex, [](const auto& one) { return one->futex; }) > most;
+  const std::size_t first = has_choice ? Below(env().Random(), threads_.size()) : 0;
+  for (std::size_t i = 0; i < threads_.size(); ++i) {
+    const auto& other = threads_[(first + i) % threads_.size()];
     // A file or a segment may be mapped at several addresses.
     if (is_shared && other->futex != futex && (other->futex - futex) % kPageBytes == 0 &&
         (other->task != thread_->task || (file != 0 && other->task->FileAt(other->futex) == file)))
@@ -332,6 +336,12 @@ int Machine::WakeFutex(Address futex, int most, bool is_shared) {
     woken += is_own ? 1 : 0;
   }
   return woken;
+}
+
+void Machine::CheckForDeadlock() {
+  if (!ClosesDeadlock(*thread_, threads_)) return;
+  details_ = DescribeWaits(threads_);
+  Fail("no threads deadlock");
 }
 
 // The next thread that takes one of these mutexes gets EOWNERDEAD: get_robust_list(2).
@@ -372,6 +382,9 @@ void Machine::RunProgram() {
       guest().on_long_turn = std::bind_front(&Machine::TellWhereItHangs, this);
   }
   RunUntilTrap();
+  for (const auto& other : threads_) {
+    if (other->spin.waits) other->looked_at = 0;  // its memory may have changed
+  }
 }
 
 void Machine::TakeTurn() {
@@ -422,7 +435,7 @@ void Machine::HandleTrap() {
 void Machine::MakeCall() {
   Thread& self = *thread_;
   const auto word = [&self](int number) { return static_cast<std::int64_t>(self.general(number)); };
-  self.spins = 0;
+  PerhapsStall(Stalls::SiteOfCall(word(REG_RAX), /*is_after=*/false));
   latest_number_ = self.number = word(REG_RAX);
   self.arguments = {word(REG_RDI), word(REG_RSI), word(REG_RDX),
                     word(REG_R10), word(REG_R8),  word(REG_R9)};
@@ -431,6 +444,7 @@ void Machine::MakeCall() {
   const int third = static_cast<int>(self.arguments[2]);
   if (self.number == SYS_splice && IsOpen(third)) self.also_used = descriptor(third).description;
   if (OutlastsAKill(self)) mirrors_.WriteAllBack();
+  if (self.number == SYS_write && task().program.has_sanitizer) WatchForReport();
   Result result = Dispatch(*this);
   self.used.reset();
   self.also_used.reset();
@@ -449,34 +463,19 @@ void Machine::MakeCall() {
   UseProcessor(1'000);
   for (const std::int64_t each : {self.number, self.arguments[0], result})
     digest_ = Mix(digest_, static_cast<std::uint64_t>(each));
+  if (!was_interrupted) PerhapsStall(Stalls::SiteOfCall(self.number, /*is_after=*/true));
   DeliverSignals(restarts && !had_timeout);
 }
 
-// cpuid, rdtsc and rdtscp fault.
-bool Machine::Emulate() {
+// A server may send its standard error anywhere, and the option log_path sends reports to a file.
+void Machine::WatchForReport() {
+  constexpr std::uint64_t kMostBytes = 1 << 20;
   Thread& self = *thread_;
-  std::array<char, 3> code{};
-  guest().Read(self.general(REG_RIP), code);
-  const std::string_view bytes(code.data(), code.size());
-  if (bytes.starts_with("\x0F\xA2")) {
-    const auto [a, b, c, d] = Cpuid(static_cast<unsigned>(self.general(REG_RAX)),
-                                    static_cast<unsigned>(self.general(REG_RCX)));
-    self.general(REG_RAX) = a;
-    self.general(REG_RBX) = b;
-    self.general(REG_RCX) = c;
-    self.general(REG_RDX) = d;
-    self.general(REG_RIP) += 2;
-    if (!is_loading_) ++calls_left_;
-    return true;
-  }
-  const bool tells_core = bytes == "\x0F\x01\xF9";
-  if (!tells_core && !bytes.starts_with("\x0F\x31")) return false;
-  const auto ticks = static_cast<std::uint64_t>(ReadClock(false));
-  self.general(REG_RAX) = ticks & 0xFFFF'FFFF;
-  self.general(REG_RDX) = ticks >> 32;
-  if (tells_core) self.general(REG_RCX) = 0;
-  self.general(REG_RIP) += tells_core ? 3 : 2;
-  return true;
+  if (self.arguments[0] != STDERR_FILENO && dynamic_cast<OpenFile*>(self.used.get()) == nullptr)
+    return;
+  std::string bytes(std::min(static_cast<std::uint64_t>(self.arguments[2]), kMostBytes), 0);
+  bytes.resize(guest().Read(static_cast<Address>(self.arguments[1]), bytes));
+  report_.Take(self, bytes);
 }
 
 // --- Beginnings and ends -------------------------------------------------------------------------

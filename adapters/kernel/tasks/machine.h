@@ -1,6 +1,6 @@
 // Machine: all processes and threads of a program on one node, from its start to its end or the
-// node's crash. Only one thread runs at a time. Threads change only at calls, as the seed chooses.
-// Each has a fiber in the simulator, on which the handlers of its calls wait.
+// node's crash. Only one thread runs at a time. Threads change at calls, stalls and spins, as the
+// seed chooses. Each has a fiber in the simulator, on which the handlers of its calls wait.
 #ifndef STAMPEDE_KERNEL_TASKS_MACHINE_H_
 #define STAMPEDE_KERNEL_TASKS_MACHINE_H_
 
@@ -17,6 +17,8 @@
 #include "stampede/kernel/tasks/mirrors.h"
 #include "stampede/kernel/tasks/proc_files.h"
 #include "stampede/kernel/tasks/record_locks.h"
+#include "stampede/kernel/tasks/sanitizer_report.h"
+#include "stampede/kernel/tasks/stalls.h"
 #include "stampede/kernel/tasks/system_v.h"
 #include "stampede/kernel/tasks/task.h"
 
@@ -35,12 +37,18 @@ class Machine final : public Process {
   struct Settings {
     const HostFiles& files;
     Duration slack;  // timers expire at multiples of it, because each wake-up is a step of the run
+    Duration timeout;
+    const StallPlan& stalls;
+    // The seed also chooses whom a futex wakes, and who goes on at a sleep of a few microseconds.
+    bool varies_threads = false;
     // With these, the program's standard input and output are pipes.
     std::shared_ptr<Pipe> input = {};
     std::shared_ptr<Pipe> output = {};
     // The program may begin as it has in other runs, with the same random numbers: start.cc.
     bool starts_alike = false;
     std::function<void(const std::string& line)> on_line = {};
+    // It gets a line of our own for the story. That is whole only if the run keeps one.
+    std::function<void(const std::string& line)> on_note = {};
     // It gets the name of a call that every Linux has, and this kernel lacks. It returns whether
     // the user has said that the program can do without.
     std::function<bool(const std::string& call)> on_lack = {};
@@ -54,6 +62,9 @@ class Machine final : public Process {
   std::shared_ptr<const Task> Spawn(const Launch& launch);
   // A hash of all calls and their results.
   std::uint64_t digest() const { return digest_; }
+
+  // What there is to say about the finding that has ended it.
+  const std::vector<std::string>& details() const { return details_; }
 
   void Resume() override;
   const char* latest_call() const override;
@@ -87,6 +98,13 @@ class Machine final : public Process {
   std::int64_t ReadClock(bool is_wall);
   // Lets another thread run, if one can.
   void Yield();
+  // The same, but time passes after a few of these.
+  void GiveWay();
+  bool varies_threads() const { return settings_.varies_threads; }
+  // Moves the program's clocks on by a span that is too short for a step of the run.
+  void PassTime(Duration span) { clocks_.uptime += span.microseconds() * 1'000; }
+  // Call it before the current thread waits for its futex.
+  void CheckForDeadlock();
 
   // As Lacks(), for a limit of the host or of this kernel.
   Result HostLacks(std::string_view what, int error);
@@ -124,7 +142,10 @@ class Machine final : public Process {
   bool FollowRemap();
   void HandleTrap();
   void MakeCall();
+  void WatchForReport();
+  void EndAtReport();
   bool Emulate();
+  bool EmulateRandom(std::string_view code);
   void RingAlarms();
   void UseProcessor(std::int64_t nanoseconds);
   Result NoteLack(const std::string& call, const std::string& what, int error);
@@ -134,10 +155,15 @@ class Machine final : public Process {
   void Abandon() override;
   void OnLine(const std::string& line) override;
 
-  // spins.cc
+  // turns.cc
   void RunUntilTrap();
   bool StepOnce();
-  bool StopsInSpin(std::size_t most_steps);
+  bool PassBreakpoint();
+  bool PerhapsStall(Stalls::Site site);
+  void TellStallsOfOthers();
+  bool SkipPause();
+  bool FindSpin(std::size_t steps);
+  bool WaitInSpin();
 
   // signals.cc
   siginfo_t* QueuedBy(Task& owner, int timer) const;
@@ -146,7 +172,6 @@ class Machine final : public Process {
   void DeliverSignals(bool restarts);
   bool EnterHandler(const siginfo_t& info, const Action& action, Signals blocked);
   void JudgeEndOfChild(int signal, const siginfo_t& info);
-  std::vector<std::string> Backtrace(Address instruction, Address stack);
   void TellWhereItHangs(Address instruction, Address stack);
 
   // start.cc
@@ -161,11 +186,16 @@ class Machine final : public Process {
   Mirrors mirrors_;
   RecordLocks locks_;
   SystemV system_v_;
+  Stalls stalls_;
+  SanitizerReport report_;
+  int resumes_of_report_ = 0;
+  std::vector<std::string> details_;
   ProcFiles proc_files_{*this};
   std::vector<std::shared_ptr<Task>> tasks_;  // until they are waited for
   std::vector<std::shared_ptr<Thread>> threads_;
   Thread* thread_ = nullptr;  // the current one
   int latest_id_ = 0;
+  int threads_made_ = 0;
   std::uint64_t changes_ = 1;  // grows with all that may end a wait
   int calls_left_ = 0;         // until time has passed
   std::optional<LocalTime> latest_resume_;

@@ -145,7 +145,7 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
           absl::StrFormat(
               "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %d 16777216 4096 0 0 0 %d%s\n",
               id, task->program.name, state, task->parent, task->group, task->group, threads,
-              task->started_at / 10'000'000, kStackEnd - kPageBytes,
+              task->started_at / 10'000'000, task->program.layout.stack_end - kPageBytes,
               Repeated(24, [](int) { return " 0"; })));
       add(at + "/statm", "4096 4096 0 0 0 0 0\n");
       add(at + "/status",

@@ -7,6 +7,7 @@
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/kernel/tasks/machine.h"
+#include "stampede/kernel/tasks/stacks.h"
 
 namespace stampede::kernel {
 namespace {
@@ -38,14 +39,6 @@ bool IsCrash(int signal) {
 
 bool IsFromAnother(const siginfo_t& info, const Task& receiver) {
   return info.si_code <= 0 && info.si_code != SI_TIMER && info.si_pid != receiver.id;
-}
-
-// Whether these bytes end with an instruction that calls.
-bool EndsWithCall(std::string_view code) {
-  if (code[code.size() - 5] == '\xE8') return true;
-  return std::ranges::any_of(std::array<std::size_t, 5>{2, 3, 4, 6, 7}, [code](std::size_t size) {
-    return code[code.size() - size] == '\xFF' && (code[code.size() - size + 1] & 0x38) == 0x10;
-  });
 }
 
 }  // namespace
@@ -177,7 +170,8 @@ void Machine::DeliverSignals(bool restarts) {
     if (action.handler == Action::kDefault || !EnterHandler(*info, action, blocked)) {
       const int cause = action.handler == Action::kDefault ? signal : SIGSEGV;
       if (IsCrash(cause) && env().Logs()) {
-        for (const std::string& frame : Backtrace(self.general(REG_RIP), self.general(REG_RSP)))
+        for (const std::string& frame :
+             Backtrace(task(), self.general(REG_RIP), self.general(REG_RSP), self.general(REG_RBP)))
           env().Log("{}", frame);
       }
       if (task().id != id) JudgeEndOfChild(cause, *info);
@@ -248,41 +242,10 @@ void Machine::ReturnFromHandler() {
   thread_->foreign_signal = 0;
 }
 
-// Most binaries keep no frame pointers. So this takes each word of the stack that points behind a
-// call, as the kernel does in its own reports. Some of those are left from earlier calls.
-std::vector<std::string> Machine::Backtrace(Address instruction, Address stack) {
-  constexpr std::size_t kMostFrames = 16;
-  std::vector<Address> words(4'096, 0);
-  words[0] = instruction;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    if (guest().Read(stack + (i - 1) * sizeof(Address),
-                     {reinterpret_cast<char*>(&words[i]), sizeof(Address)}) == 0)
-      break;
-  }
-  const std::vector<Mapping>& mappings = task().program.mappings;
-  std::vector<std::string> frames;
-  for (std::size_t i = 0; i < words.size() && frames.size() < kMostFrames; ++i) {
-    const auto holds = [&](const Mapping& one) {
-      return one.begin <= words[i] && words[i] < one.end;
-    };
-    const auto mapping = std::find_if(mappings.rbegin(), mappings.rend(), holds);
-    std::string code(8, 0);
-    if (mapping == mappings.rend() || !mapping->is_code) continue;
-    guest().Read(words[i] - code.size(), code);
-    if (Executable file;
-        (i == 0 || EndsWithCall(code)) && OpenExecutable(mapping->path, file) == 0) {
-      const std::uint64_t offset = words[i] - (i == 0 ? 0 : 1) - mapping->begin + mapping->offset;
-      frames.push_back("#" + std::to_string(frames.size()) + " " + SymbolAt(*file.file, offset) +
-                       " in " + mapping->path);
-    }
-  }
-  return frames;
-}
-
 void Machine::TellWhereItHangs(Address instruction, Address stack) {
   constexpr std::size_t kMostFrames = 8;
   std::string text(internal::kHangReport);
-  const std::vector<std::string> frames = Backtrace(instruction, stack);
+  const std::vector<std::string> frames = Backtrace(task(), instruction, stack, 0);
   for (const std::string& frame : std::span(frames).first(std::min(frames.size(), kMostFrames)))
     text += frame + "\n";
   for (const std::string& line : last_lines_) text += "it printed: " + line + "\n";

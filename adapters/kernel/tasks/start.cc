@@ -16,6 +16,14 @@
 #include "stampede/kernel/tasks/machine.h"
 
 namespace stampede::kernel {
+namespace {
+
+void ProtectRandomBytes(const Task& task, int protection) {
+  task.guest->Remap({SYS_mprotect, static_cast<std::int64_t>(task.program.layout.random),
+                     kPageBytes, protection});
+}
+
+}  // namespace
 
 struct Machine::Loaded {
   struct Open {
@@ -41,7 +49,7 @@ Result Machine::OpenExecutable(const std::string& path, Executable& opened) {
     opened = {mirrors_.Of(place.inode, false), AbsolutePathOf(volume().image(), place.inode)};
     return opened.file != nullptr ? 0 : HostLacks("descriptors", ENOMEM);
   }
-  opened = {host_files().OpenReal(place.path), place.path};
+  opened = {host_files().OpenReal(place.path), place.path, /*is_of_host=*/true};
   std::error_code error;
   if (host_files().RealPathOf(place.path) == place.path)
     opened.path = std::filesystem::canonical(place.path, error);
@@ -82,6 +90,11 @@ Result Machine::Exec(Launch launch) {
   Thread::Context context{};
   context.blocked = thread_->context.blocked;
   Task::Program program = {start.program.path, name, start.arguments, start.environment, {}, {}};
+  program.has_sanitizer = CodeFile::Of(start.program)->HasSanitizer() ||
+                          std::ranges::any_of(start.environment, [](const std::string& one) {
+                            return one.starts_with("LD_PRELOAD=") && one.find("san.so") != one.npos;
+                          });
+  if (program.has_sanitizer) program.layout = start.layout = kLayoutForSanitizers;
   auto blank = Guest::Blank(context.registers);
   if (!blank.ok()) return HostLacks("processes", ENOMEM);
   if (!LoadProgram(start, **blank, context.registers, program.mappings)) return -ENOMEM;
@@ -168,16 +181,14 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
 // numbers with those bytes, and other programs may do so with that counter.
 bool Machine::LoadOn(bool starts_alike, bool& may_read_random) {
   const Trap trap = *thread_->context.trap;
-  const auto protect = [this](int protection) {
-    guest().Remap({SYS_mprotect, kRandomAt, kPageBytes, protection});
-  };
-  const bool is_in_linker = thread_->general(REG_RIP) - kLinkerAt < (Address{1} << 32);
-  if (trap.signal == SIGSEGV && trap.address - kRandomAt < kPageBytes) {
+  const MemoryLayout& layout = task().program.layout;
+  const bool is_in_linker = thread_->general(REG_RIP) - layout.linker < (Address{1} << 32);
+  if (trap.signal == SIGSEGV && trap.address - layout.random < kPageBytes) {
     thread_->context.trap.reset();  // the thread will try again
     if (!is_in_linker || !std::exchange(may_read_random, false)) return false;
-    protect(PROT_READ);
+    ProtectRandomBytes(task(), PROT_READ);
     RunProgram();
-    protect(PROT_NONE);
+    ProtectRandomBytes(task(), PROT_NONE);
     return LoadOn(starts_alike, may_read_random);
   }
   if (trap.signal != SIGSYS) {
@@ -202,12 +213,12 @@ absl::Status Machine::Load(const Launch& launch, bool starts_alike, Loaded& load
   const Clocks first = {system().traits.date};
   const ClockPage clocks = std::exchange(
       clocks_, {(first.uptime - kBefore).microseconds() * 1'000 + task().id * std::int64_t{1'000},
-                starts_alike ? (first.wall - first.uptime).microseconds() * 1'000 : 0, 0});
+                starts_alike ? (first.wall - first.uptime).microseconds() * 1'000 : 0, 0, 0});
   is_loading_ = true;
   draws_ = 0;
   const Result error = Exec(launch);
   constexpr int kMostCalls = 100'000;
-  if (error == 0) guest().Remap({SYS_mprotect, kRandomAt, kPageBytes, PROT_NONE});
+  if (error == 0) ProtectRandomBytes(task(), PROT_NONE);
   bool may_read_random = true;
   for (int calls = 0; error == 0; ++calls) {
     RunProgram();
@@ -265,7 +276,7 @@ std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
   made->own.most_descriptors = loaded.most_descriptors;
   thread_->context = loaded.context;
   made->started_at = (env().Now() - LocalTime() + system().clocks.uptime).microseconds() * 1'000;
-  GiveRandomBytes(*made->guest, env().Random());
+  GiveRandomBytes(*made->guest, made->program.layout, env().Random());
   UseProcessor(env().Random(0, 1'000'000));  // programs seed random numbers with clock()
   for (const Loaded::Open& open : loaded.files) {
     descriptor(open.number) = {open.file.has_value()

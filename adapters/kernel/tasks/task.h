@@ -12,10 +12,12 @@
 #include <string>
 #include <sys/sem.h>
 #include <sys/ucontext.h>
+#include <utility>
 #include <vector>
 
 #include "stampede/kernel/fiber.h"
 #include "stampede/kernel/process.h"
+#include "stampede/kernel/tasks/code/endless_loop.h"
 #include "stampede/kernel/tasks/elf_file.h"
 #include "stampede/kernel/tasks/guest.h"
 
@@ -42,8 +44,6 @@ struct Action {
   Signals mask = 0;
 };
 
-inline constexpr Address kPageBytes = 4'096;
-
 // A shared mapping of a file on the disk.
 struct MappedFile {
   Address begin = 0;
@@ -63,6 +63,10 @@ struct Task {
     std::array<Action, kLastSignal + 1> actions;
     std::vector<MappedFile> mapped_files = {};
     std::map<Address, int> segments = {};  // that shmat has attached
+    MemoryLayout layout = {};
+    bool has_sanitizer = false;
+    std::pair<std::uint64_t, std::size_t> planted =
+        {};  // the version of Stalls, and `mappings` then
   };
   struct Timer {
     std::optional<LocalTime> at;
@@ -79,6 +83,14 @@ struct Task {
       if (one->begin <= at && at < one->end) return one->inode;
     }
     return 0;
+  }
+
+  // Null unless the address is code of a file.
+  const Mapping* CodeAt(Address at) const {
+    for (auto one = program.mappings.rbegin(); one != program.mappings.rend(); ++one) {
+      if (one->Holds(at)) return one->code != nullptr ? &*one : nullptr;
+    }
+    return nullptr;
   }
 
   int id = 0;
@@ -116,10 +128,23 @@ struct Thread {
     int error = 0;
   };
 
+  // How it waits in a loop without a call.
+  struct Spin {
+    std::size_t steps = 64;  // that the search for such a loop begins with
+    EndlessLoop loop;        // the latest
+    bool waits = false;
+    bool pauses = false;   // it has just given way in a loop with that instruction
+    std::string memory;    // what the loop read when that began
+    Duration in_vain;      // for how long it has waited in this loop
+    Address released = 0;  // the head of a loop whose memory somebody has changed
+  };
+
+  std::uint64_t general(int place) const { return context.registers.general[place]; }
   std::uint64_t& general(int place) { return context.registers.general[place]; }
 
   std::shared_ptr<Task> task;
   int id = 0;
+  int number_in_node = 0;
   Context context{};
   std::multimap<int, siginfo_t> pending;
   int foreign_signal = 0;  // sent by another process; its handler is running
@@ -145,8 +170,9 @@ struct Thread {
   Semaphores semaphores;
   bool syncs = false;
   int polls = 0;
-  std::uint64_t spin = 0;  // a hash of the latest in which it was found
-  int spins = 0;           // how often, since its latest call
+  Spin spin;
+  std::optional<std::string> untold_stall;  // its line for the story
+  std::string line;                         // what it has written of one, if it has a sanitizer
   std::unique_ptr<char[]> stack;
   std::optional<Fiber> fiber;
 };

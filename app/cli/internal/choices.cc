@@ -211,7 +211,7 @@ void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
   command.Add("--clock-drift", clock_drift_,
               "The most that clocks run too fast or too slow, such as 0.02%. Default: 100%");
   command.Add("--clock-jump", clock_jump_,
-              "The most that clocks leap ahead, such as 50ms. Default: 400ms");
+              "The most that clocks leap ahead or are set back, such as 50ms. Default: 400ms");
   command.Add("--clock-offset", clock_offset_,
               "How far from zero clocks start at most, such as 10ms. Default: 1s");
   command.AddFlag("--ordered", ordered_,

@@ -38,6 +38,8 @@ std::set<std::string> NumbersIn(const std::string& text) {
 int WorthOfServerLine(const std::string& text) {
   if (text.starts_with("the crash ")) return text.starts_with("the crash kept") ? 100 : 200;
   if (text.starts_with('#')) return 205;  // a frame of a backtrace
+  if (text.starts_with("thread "))
+    return HasAnyOf(text, {", while thread "}) ? 200 : 80;  // a stall
   // The name of its host comes first.
   const std::size_t host = text.find(' ');
   const std::string lower = absl::AsciiStrToLower(text.substr(host == text.npos ? 0 : host));

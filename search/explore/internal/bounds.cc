@@ -46,6 +46,7 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
     case FaultKind::kFragments:
     case FaultKind::kFullBuffers:
     case FaultKind::kClockSetBack:
+    case FaultKind::kStall:
     case FaultKind::kShortWrites: return "";
     case FaultKind::kUpgrade: return protocol.vocabulary().versions.are_several() ? "upgrades" : "";
     case FaultKind::kDuplicate:

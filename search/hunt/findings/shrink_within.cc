@@ -17,6 +17,7 @@
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
+#include "stampede/replay/shrink/fewer_stalls.h"
 #include "stampede/replay/shrink/schedule_reducer.h"
 #include "stampede/replay/shrink/small_plans.h"
 #include "stampede/replay/shrink/walk_search.h"
@@ -67,10 +68,8 @@ class LimitedShrinker {
       if (!report_.shrunk.finished && report_.shrunk.scenario == timed)
         report_.shrunk = ShrinkFurther(timed);
       HuntOn();
-    } else if (!ShrinkSmallPlan()) {
-      const Scenario whole = WithCuts(original_);
-      ShortenPatience(whole);
-      report_.shrunk = ShrinkFurther(whole);
+    } else {
+      ShrinkOpaque();
     }
     if (invariant_ == kHangName) ConfirmHang();
     report_.shrunk.finished &= !budget_.reached_limit;
@@ -125,13 +124,38 @@ class LimitedShrinker {
     return timed;
   }
 
-  // Returns false if no plan fails.
-  bool ShrinkSmallPlan() {
+  // Most runs have stalls, and most violations need none. Without them the run is another, so a
+  // small plan must show that.
+  void ShrinkOpaque() {
+    const Scenario plain = internal::WithoutStalls(original_);
+    const bool may_need_stalls = plain != original_ && !FailsAlike(plain);
+    if (ShrinkSmallPlan(plain, may_need_stalls ? 0.45 : 0.7)) return;
+    Scenario whole = may_need_stalls ? original_ : plain;
+    if (internal::HasRandomStalls(whole) && executor_.in_process())
+      whole = WithNamesOfStalls(whole);
+    whole = WithCuts(whole);
+    ShortenPatience(whole);
+    report_.shrunk = ShrinkFurther(whole);
+  }
+
+  Scenario WithNamesOfStalls(const Scenario& whole) {
+    const Scenario named = internal::WithNamedStalls(protocol_, whole);
+    if (!FailsAlike(named)) return whole;
+    budget_.share = 0.85;
+    Scenario fewer = internal::WithFewerStalls(
+        named, [this](const Scenario& variant) { return FailsAlike(variant); },
+        [this] { return IsOver(); });
+    budget_.share = 1;
+    return fewer;
+  }
+
+  // Returns false if no plan fails within that share of the limits.
+  bool ShrinkSmallPlan(const Scenario& whole, double share) {
     constexpr std::uint64_t kMostPlans = 60;
-    if (original_.steps.size() <= kFewSteps || !executor_.in_process()) return false;
-    const internal::SmallPlans plans(protocol_, original_);
+    if (whole.steps.size() <= kFewSteps || !executor_.in_process()) return false;
+    const internal::SmallPlans plans(protocol_, whole);
     const ShrinkGuard of_run = *guard_;
-    budget_.share = 0.7;
+    budget_.share = share;
     for (std::uint64_t number = 0; number < kMostPlans && !budget_.IsOver(); ++number) {
       const Scenario plan = plans.Draw(number);
       guard_ = of_run.WithFaultsOf(plan);

@@ -8,6 +8,7 @@
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/faults/faults.h"
 #include "stampede/sim/faults/struck_by.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -112,6 +113,7 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
     const auto kind = static_cast<FaultKind>(i);
     if (IsOfFiles(kind) && !protocol.has_files()) continue;
     if (kind == FaultKind::kClockSetBack && !protocol.has_wall_clock()) continue;
+    if (kind == FaultKind::kStall && !HasThreads(protocol.vocabulary())) continue;
     if (kind == FaultKind::kUpgrade && !protocol.vocabulary().versions.are_several()) continue;
     named.faults.push_back({std::string(EnumName(kind)), totals.faults[i]});
   }

@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 namespace {
@@ -42,6 +43,8 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
     case FaultKind::kUpgrade:
       if (!shape.upgrades) return "the protocol declares only one version";
       return unless(shape.budget.restarts, BudgetAllows("no restart"));
+    case FaultKind::kStall:
+      return unless(HasThreads(protocol.vocabulary()), "only binaries have threads");
     case FaultKind::kSlowLink: return unless(shape.replicas > 1, "there is only one replica");
     case FaultKind::kSlowDisk:
     case FaultKind::kFullDisk:

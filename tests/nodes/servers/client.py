@@ -58,6 +58,29 @@ def rabbitmq(host, element):
         return list({int(body) for body in iter(lambda: channel.basic_get("set")[2], None)})
 
 
+def mongodb(host, element):
+    """The library finds the primary."""
+    import pymongo
+
+    options = {"replicaset": "rs", "w": "majority", "readConcernLevel": "linearizable"}
+    with pymongo.MongoClient(host, serverSelectionTimeoutMS=20_000, **options) as client:
+        if element is not None:
+            client.d.elements.insert_one({"_id": element})
+            return None
+        return [one["_id"] for one in client.d.elements.find()]
+
+
+def initiate():
+    """Makes a replica set of the three MongoDBs, and fails until it has a primary."""
+    import pymongo
+
+    admin = pymongo.MongoClient("mongo-0", directConnection=True).admin
+    if "setName" not in admin.command("ismaster"):
+        members = [{"_id": i, "host": f"mongo-{i}"} for i in range(3)]
+        admin.command("replSetInitiate", {"_id": "rs", "members": members})
+    sys.exit("primary" not in admin.command("ismaster"))
+
+
 def http(host, element):
     """Puts a file, or returns the listing of the folder."""
     url = f"http://{host}:8888/set/" + ("" if element is None else str(element))
@@ -77,6 +100,8 @@ def seaweedfs(host, element):
     return listing and [int(entry["FullPath"].split("/")[-1]) for entry in listing["Entries"]]
 
 
+if sys.argv[1] == "initiate":
+    initiate()
 for line in sys.stdin:
     request = json.loads(line)
     try:

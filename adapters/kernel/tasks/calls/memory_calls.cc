@@ -82,6 +82,17 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
   const bool writes = is_shared && (protection & PROT_WRITE) != 0;
   if (!machine.Find(number)->may_read() || (writes && !machine.Find(number)->may_write()))
     return -EACCES;
+  const auto note = [&](Result mapped, const Executable& file) {
+    if (mapped < 0) return;
+    const auto begin = static_cast<Address>(mapped);
+    Task::Program& program = machine.task().program;
+    Mapping& added = program.mappings.emplace_back(
+        Mapping{begin, begin + size, offset, (protection & PROT_EXEC) != 0, file.path});
+    if (!added.is_code || is_shared) return;
+    const std::shared_ptr<CodeFile> code = CodeFile::Of(file);
+    PrepareCode(code, guest, added);
+    program.has_sanitizer |= code->HasSanitizer();
+  };
   if (const auto* const file = machine.Find<MemoryFile>(number))
     return guest.Map(at, size, protection, flags, file->real.get(), offset);
   if (const auto* const file = machine.Find<OpenFile>(number);
@@ -92,6 +103,7 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
     const auto begin = static_cast<Address>(mapped);
     if (mapped >= 0 && is_shared)
       machine.task().program.mapped_files.push_back({begin, begin + size, file->inode()});
+    if ((protection & PROT_EXEC) != 0) note(mapped, {real, file->Path()});
     return mapped;
   }
   const std::string path = machine.Find(number)->Path();
@@ -99,10 +111,7 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
   const std::shared_ptr<RealFile> real = machine.host_files().OpenReal(path);
   if (real == nullptr) return -ENODEV;
   const Result mapped = guest.Map(at, size, protection, flags, real.get(), offset);
-  const auto begin = static_cast<Address>(mapped);
-  if (mapped >= 0)
-    machine.task().program.mappings.push_back(
-        {begin, begin + size, offset, (protection & PROT_EXEC) != 0, path});
+  note(mapped, {real, path, /*is_of_host=*/true});
   return mapped;
 }
 

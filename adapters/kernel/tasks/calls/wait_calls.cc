@@ -53,6 +53,16 @@ Result SleepOnClock(Machine& machine, clockid_t clock, int flags, Pointer<timesp
                     Pointer<timespec> left) {
   const bool is_absolute = (flags & TIMER_ABSTIME) != 0;
   const LocalTime deadline = DeadlineOf(machine, clock, is_absolute, time.Get());
+  // Go sleeps for 3 us before it steals a goroutine that was just woken. If that were rounded up,
+  // the waker's thread would always run it.
+  constexpr Duration kShortSleep = Microseconds(5);
+  if (const Duration span = deadline - machine.env().Now(); machine.varies_threads() &&
+                                                            !is_absolute && span <= kShortSleep &&
+                                                            machine.threads().size() > 1) {
+    machine.PassTime(span);
+    machine.GiveWay();
+    return 0;
+  }
   machine.NotePolling();
   machine.WaitUntil([] { return false; }, deadline);
   if (machine.thread().was_interrupted && !is_absolute)
@@ -89,6 +99,7 @@ Result Futex(Machine& machine, Pointer<int> futex, int operation, int value,
   if (futex.Get() != value) return -EAGAIN;
   Thread& thread = machine.thread();
   thread.futex = futex.address;
+  machine.CheckForDeadlock();
   const bool is_woken = machine.WaitUntil([&thread] { return thread.futex == 0; }, deadline);
   thread.futex = 0;
   if (is_woken) return 0;

@@ -8,13 +8,16 @@
 namespace stampede::kernel {
 
 // Only code in the first MiB of the stub reaches the real kernel. CMakeLists.txt links it there.
-inline constexpr std::uint64_t kStubAt = 0x5000'0000'0000;
+// ThreadSanitizer leaves that place to programs.
+inline constexpr std::uint64_t kStubAt = 0x5670'0000'0000;
 inline constexpr std::uint64_t kStubCode = 1 << 20;
 inline constexpr std::uint64_t kChannelAt = kStubAt + (1 << 28);
 inline constexpr std::uint64_t kStubEnd = kStubAt + (1 << 29);
 inline constexpr int kChannelDescriptor = 3;
 inline constexpr int kMostGuests = 1'024;
 inline constexpr std::int64_t kNanosecondsOfALook = 100;  // at a clock
+// `int` with this number takes the place of the instruction pause.
+inline constexpr std::int64_t kPauseVector = 0xF3;
 
 // A thread of the program.
 struct Registers {
@@ -37,6 +40,7 @@ struct ClockPage {
   std::int64_t uptime;
   std::int64_t wall_ahead;  // of the uptime
   std::int64_t looks;       // that are left until the thread must yield
+  std::int64_t pauses;      // the same for those instructions
 };
 
 enum class Order : int {
@@ -44,6 +48,7 @@ enum class Order : int {
   kCall,     // make `call` for real
   kMapFile,  // open `path` with the flags call[0], and give it to mmap with the other arguments
   kFork,     // the child takes its turns at call[0]
+  kMapFrom,  // new memory lies at call[0] and above
 };
 
 struct Channel {

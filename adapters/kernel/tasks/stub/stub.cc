@@ -141,6 +141,9 @@ void Obey(Channel& channel) {
       const Word file = Raw(SYS_open, At(channel.path), call[0]);
       channel.result = file < 0 ? file : Map(call[1], call[2], call[3], call[4], file, call[6]);
       Raw(SYS_close, file);
+    } else if (channel.order == Order::kMapFrom) {
+      // The real stack and vDSO lie there, at random places. Nothing uses them any more.
+      Raw(SYS_munmap, unused_address = call[0], 0x7FFF'FFFF'F000 - call[0]);
     } else {
       const int of_child = static_cast<int>(call[0]);
       const Word child = Raw(SYS_clone, CLONE_PARENT | SIGCHLD);
@@ -157,6 +160,14 @@ void OnTrap(int signal, siginfo_t* info, ucontext_t* context) {
   const Word call[] = {live[REG_RAX], live[REG_RDI], live[REG_RSI],
                        live[REG_RDX], live[REG_R10], live[REG_R8]};
   Channel& channel = TheChannel();
+  // The error code of a general protection fault names the vector: the Intel manual, volume
+  // 3, 6.13.
+  if (signal == SIGSEGV && info->si_code == SI_KERNEL && live[REG_ERR] == kPauseVector * 8 + 2 &&
+      channel.clocks.pauses > 0) {
+    --channel.clocks.pauses;
+    live[REG_RIP] += 2;
+    return;
+  }
   // Shared memory must not get into a process that is kept for later starts.
   const bool is_wanted = call[0] == SYS_mmap ? (call[4] & MAP_TYPE) != MAP_PRIVATE
                                              : channel.traps_remaps && (call[0] == SYS_mprotect ||

@@ -1,0 +1,30 @@
+// Proves that a thread is in a loop which it cannot leave until somebody else changes its memory.
+// The real clock says when to look for such a loop, so nothing may depend on that moment. A thread
+// that would have gone on for ever is found in each run of the seed, however fast the host is.
+#ifndef STAMPEDE_KERNEL_TASKS_CODE_ENDLESS_LOOP_H_
+#define STAMPEDE_KERNEL_TASKS_CODE_ENDLESS_LOOP_H_
+
+#include <cstddef>
+#include <map>
+#include <optional>
+
+#include "absl/functional/function_ref.h"
+#include "stampede/kernel/tasks/guest.h"
+
+namespace stampede::kernel {
+
+struct EndlessLoop {
+  Address head = 0;
+  std::size_t length = 0;                // of a round, in instructions
+  std::map<Address, std::size_t> reads;  // with their sizes
+};
+
+// `step` runs one instruction and updates `registers`, or returns false if that has trapped. It
+// finds loops of up to `steps` / 2 instructions. The thread then stands at the head, and its
+// counters hold values that do not depend on the number of rounds so far.
+std::optional<EndlessLoop> FindEndlessLoop(const Guest& guest, Registers& registers,
+                                           absl::FunctionRef<bool()> step, std::size_t steps);
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_TASKS_CODE_ENDLESS_LOOP_H_

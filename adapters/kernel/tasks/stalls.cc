@@ -1,0 +1,228 @@
+#include "stampede/kernel/tasks/stalls.h"
+
+#include <algorithm>
+#include <bit>
+#include <numeric>
+
+#include "stampede/core/keyed_random.h"
+#include "stampede/core/run_position.h"
+#include "stampede/kernel/tasks/dispatch.h"
+
+namespace stampede::kernel {
+namespace {
+
+// Each run has a style of its own, as in swarm testing. These are the names of its draws.
+enum Style : std::uint8_t { kAtAccesses, kAtCalls, kInGoItself, kAtFirstHit, kAgain };
+
+std::uint64_t StyleOf(std::uint64_t key, Style what, std::uint64_t count) {
+  return Below(Draw(~key, what), count);
+}
+
+void LogStall(NodeStall stall) {
+  StallLog::OfThisThread().entries.push_back(
+      {Time() + Duration(CurrentRunPosition().at), std::move(stall)});
+}
+
+}  // namespace
+
+std::string Stalls::NameOf(Site site) {
+  if (site.first != nullptr) return site.first->NameOfSite(site.second);
+  return (site.second % 2 == 0 ? "before " : "after ") +
+         std::string(NameOfCall(static_cast<std::int64_t>(site.second / 2)));
+}
+
+bool Stalls::Named::Names(Site site) const {
+  return site.first == nullptr ? fault.site == NameOf(site) : std::ranges::count(sites, site) > 0;
+}
+
+std::uint64_t Stalls::Next(std::uint64_t count) {
+  return Below(Draw(key_, ++draws_), count);
+}
+
+void Stalls::Follow(const StallPlan& plan, LocalTime now) {
+  const bool is_later = std::exchange(now_, now) != now;
+  std::erase_if(named_,
+                [&](const Named& one) { return std::ranges::count(plan.stalls, one.fault) == 0; });
+  const std::int64_t old_salt = std::exchange(random_.salt, 0);
+  for (const NodeStall& one : plan.stalls) {
+    if (one.site.empty()) {
+      random_ = one;
+    } else if (std::ranges::count(named_, one, &Named::fault) == 0) {
+      named_.push_back({one});
+      ++version_;
+    }
+  }
+  if (random_.salt == 0) return;
+  if (old_salt == 0) ++version_;
+  key_ = Mix(start_, static_cast<std::uint64_t>(random_.salt));
+  // A stall makes a later moment, so a moment must bring back less than one site.
+  if (!is_later || spent_.empty() || Next(std::uint64_t{2} << StyleOf(key_, kAgain, 3) / 2) != 0)
+    return;
+  std::swap(spent_[Next(spent_.size())], spent_.back());
+  Arm(spent_.back());
+  spent_.pop_back();
+}
+
+// --- Breakpoints ---------------------------------------------------------------------------------
+
+void Stalls::AskForBreakpoint(Site site) {
+  if (site.first == nullptr) return;
+  files_[site.first].breakpoints.push_back({site.second, states_[site].byte, kBreakpoint});
+  ++version_;
+}
+
+// Several threads may pass a site at one moment, and the race may be that of the second.
+void Stalls::Arm(Site site) {
+  State& state = states_[site];
+  state.is_armed = true;
+  state.passes = state.has_run && Next(3) == 0 ? 1 + static_cast<int>(Next(3)) : 0;
+  AskForBreakpoint(site);
+}
+
+// A race lies in the program's own code far more often than in what all programs share. And between
+// two calls of pthread_mutex_lock the program has a call of its own, which names the place better.
+void Stalls::ChooseSites(File& file, bool is_program) {
+  constexpr std::size_t kNeighbours = 16;
+  CodeFile& code = *file.code;
+  if (!is_program && code.IsOfRuntime()) return;
+  const std::size_t most = is_program || code.path().starts_with("/project/") ? 8'000 : 1'000;
+  const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
+  const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;
+  const auto is_taken = [&](const CodeFile::Function& function) {
+    if (!code.IsOfGoItself(function)) return true;
+    // The maps of the program are changed there.
+    const std::string name = code.SymbolOf(function);
+    if (name.starts_with("runtime.map") || name.starts_with("internal/runtime/maps."))
+      return takes_accesses;
+    return takes_go && !name.starts_with("runtime") && !name.starts_with("go") &&
+           name.find('.') != name.npos;
+  };
+  const std::span<const CodeFile::Function> functions = code.functions();
+  std::vector<std::size_t> groups((functions.size() + kNeighbours - 1) / kNeighbours);
+  std::iota(groups.begin(), groups.end(), 0);
+  for (std::size_t sites = 0, seen = 0; !groups.empty() && sites < most && seen < 16 * most;
+       groups.pop_back()) {
+    std::swap(groups[Next(groups.size())], groups.back());
+    const auto rest = functions.subspan(groups.back() * kNeighbours);
+    for (const CodeFile::Function& function : rest.first(std::min(rest.size(), kNeighbours))) {
+      if (!is_taken(function)) continue;
+      for (const Instruction& one : code.InstructionsOf(function)) {
+        using enum Instruction::Kind;
+        ++seen;
+        if (one.kind != kCall && one.kind != kLock && (one.kind != kAccess || !takes_accesses))
+          continue;
+        const Site site = {&code, function.begin + one.offset};
+        states_[site].byte = one.first;
+        Arm(site);
+        ++sites;
+      }
+    }
+  }
+}
+
+void Stalls::Plant(Task& task, bool is_alone) {
+  Task::Program& program = task.program;
+  if (!are_on() || (is_alone && named_.empty()) ||
+      program.planted == std::pair(version_, program.mappings.size()))
+    return;
+  for (Mapping& mapping : program.mappings) {
+    CodeFile* const code = mapping.code.get();
+    if (code == nullptr) continue;
+    File& file = files_[code];
+    file.code = mapping.code;
+    if (random_.salt != 0 && !is_alone && !std::exchange(file.has_random_sites, true))
+      ChooseSites(file, mapping.path == program.path);
+    for (Named& one : named_) {
+      if (std::ranges::count(one.files, code) > 0) continue;
+      one.files.push_back(code);
+      for (const Patch& found : code->SitesNamed(one.fault.site)) {
+        states_[one.sites.emplace_back(code, found.at)].byte = found.from;
+        AskForBreakpoint(one.sites.back());
+      }
+    }
+    std::vector<Patch> patches;
+    for (; mapping.planted < file.breakpoints.size(); ++mapping.planted) {
+      const Patch& one = file.breakpoints[mapping.planted];
+      if (mapping.Holds(one.at + mapping.bias) && NeedsBreakpoint({code, one.at}))
+        patches.push_back(one);
+    }
+    std::ranges::sort(patches, {}, &Patch::at);
+    task.guest->Apply(patches, mapping.bias);
+  }
+  if (!is_alone || random_.salt == 0) program.planted = {version_, program.mappings.size()};
+}
+
+std::optional<char> Stalls::ByteUnder(Site site) const {
+  const auto state = states_.find(site);
+  return state == states_.end() ? std::nullopt : std::optional(state->second.byte);
+}
+
+bool Stalls::NeedsBreakpoint(Site site) const {
+  return (random_.salt != 0 && states_.at(site).is_armed) ||
+         std::ranges::any_of(named_, [site](const Named& one) { return one.Waits(site); });
+}
+
+// --- Stalls --------------------------------------------------------------------------------------
+
+std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
+  const auto [entry, is_new] = states_.try_emplace(site);
+  State& state = entry->second;
+  if (is_new) state.is_armed = StyleOf(key_, kAtCalls, 3) != 0;
+  state.hits = std::exchange(state.latest, *now_) == *now_ ? state.hits + 1 : 1;
+  std::optional<Duration> length;
+  for (Named& one : named_) {
+    if (!one.Waits(site) || ++one.hits < one.fault.hit.value_or(1)) continue;
+    one.is_busy = one.fault.hit.has_value();
+    length = std::max(length.value_or(Duration()), one.fault.by);
+    LogStall(one.fault);
+  }
+  if (!length.has_value() && random_.salt != 0 && state.is_armed && !is_alone)
+    length = ReachAtRandom(site, state);
+  state.stalled += length.has_value() ? 1 : 0;
+  return length;
+}
+
+std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state) {
+  bool stalls = true;
+  if (!std::exchange(state.has_run, true)) {
+    stalls = Next(std::uint64_t{2} << StyleOf(key_, kAtFirstHit, 5)) == 0;
+    if (stalls && Next(3) == 0) state.passes = 1 + static_cast<int>(Next(3));
+  }
+  if (state.passes-- > 0) return std::nullopt;
+  state.is_armed = false;
+  spent_.push_back(site);
+  const std::optional<Duration> length = stalls && state.stalled == 0 ? DrawLength() : std::nullopt;
+  if (length.has_value() && StallLog::OfThisThread().names_random_stalls)
+    LogStall({random_.node, random_.salt, NameOf(site), *length, state.hits});
+  return length;
+}
+
+// Some thread stalls for at most a third of the time, after a first timeout that is free. Without
+// such a budget etcd never gets anything done.
+std::optional<Duration> Stalls::DrawLength() {
+  constexpr std::int64_t kPrice = 3;
+  const auto doublings = static_cast<std::uint64_t>(std::bit_width(
+      static_cast<std::uint64_t>(timeout_.microseconds() / tick_.microseconds() / 3)));
+  const std::uint64_t first = Next(doublings);
+  const Duration length = tick_ * (std::int64_t{1} << std::min(first, Next(doublings)));
+  const LocalTime now = *now_;
+  const LocalTime busy_until = paid_until_.has_value() ? std::max(stalled_until_, now) : now;
+  const LocalTime least = now + timeout_ * -kPrice;
+  const LocalTime paid_until = std::max(paid_until_.value_or(least), least) +
+                               std::max(now + length - busy_until, Duration()) * kPrice;
+  if (paid_until > now) return std::nullopt;
+  paid_until_ = paid_until;
+  stalled_until_ = std::max(busy_until, now + length);
+  return length;
+}
+
+void Stalls::End(Site site) {
+  --states_[site].stalled;
+  for (Named& one : named_) {
+    if (!one.Names(site) || !std::exchange(one.is_busy, false)) continue;
+    one.hits = 0;
+    for (const Site& each : one.sites) AskForBreakpoint(each);
+  }
+}
+
+}  // namespace stampede::kernel

@@ -1,0 +1,112 @@
+// Stalls: chooses where the threads of one node stall, and keeps breakpoints there. Code takes no
+// time, so without stalls two requests would never overlap.
+//
+// Random stalls begin with a breakpoint on each of some thousand sites. A hit takes it away, and
+// may stall the thread. Now and then one site that has run gets its breakpoint back. So a cold site
+// gets as much attention as a hot one, and a hot one costs one trap.
+//
+// A breakpoint that stalls nobody must leave no mark on the run: then named stalls can repeat the
+// random ones exactly.
+#ifndef STAMPEDE_KERNEL_TASKS_STALLS_H_
+#define STAMPEDE_KERNEL_TASKS_STALLS_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "stampede/kernel/tasks/task.h"
+#include "stampede/sim/faults/stalls.h"
+
+namespace stampede::kernel {
+
+// What the World asks of one node.
+struct StallPlan {
+  std::vector<NodeStall> stalls;
+  bool is_healed = false;
+};
+
+class Stalls {
+ public:
+  // Without a file it is a system call: twice its number, and 1 more for the moment after it.
+  using Site = std::pair<CodeFile*, Address>;
+  static Site SiteOfCall(std::int64_t number, bool is_after) {
+    return {nullptr, 2 * static_cast<Address>(number) + (is_after ? 1 : 0)};
+  }
+  // "before write", or as CodeFile::NameOfSite() has it.
+  static std::string NameOf(Site site);
+
+  // `start` differs for each node and each of its starts. A stall takes whole `ticks`.
+  Stalls(std::uint64_t start, Duration tick, Duration timeout)
+      : start_(start), tick_(tick), timeout_(timeout) {}
+
+  // Call it whenever the node goes on.
+  void Follow(const StallPlan& plan, LocalTime now);
+  bool are_on() const { return random_.salt != 0 || !named_.empty(); }
+  // Call it before a thread of the task runs. Random stalls spare a thread that is alone.
+  void Plant(Task& task, bool is_alone);
+
+  // The byte under the breakpoint; nothing if that is the program's own.
+  std::optional<char> ByteUnder(Site site) const;
+  bool NeedsBreakpoint(Site site) const;
+  // A thread has come to the site. Returns for how long it stalls; then call End() when it goes on.
+  std::optional<Duration> Reach(Site site, bool is_alone);
+  void End(Site site);
+
+ private:
+  struct State {
+    char byte = 0;
+    bool is_armed = false;  // for a random stall
+    bool has_run = false;
+    int passes = 0;   // of threads, before one stalls
+    int stalled = 0;  // threads
+    LocalTime latest;
+    std::int64_t hits = 0;  // at that time
+  };
+  struct File {
+    std::shared_ptr<CodeFile> code;
+    bool has_random_sites = false;
+    std::vector<Patch> breakpoints;  // in the order in which they were asked for
+  };
+  struct Named {
+    bool Names(Site site) const;
+    bool Waits(Site site) const { return !is_busy && Names(site); }
+
+    NodeStall fault;
+    std::vector<CodeFile*> files = {};  // that were searched for it
+    std::vector<Site> sites = {};
+    std::int64_t hits = 0;
+    bool is_busy = false;
+  };
+
+  std::uint64_t Next(std::uint64_t count);
+  void AskForBreakpoint(Site site);
+  void Arm(Site site);
+  void ChooseSites(File& file, bool is_program);
+  std::optional<Duration> ReachAtRandom(Site site, State& state);
+  std::optional<Duration> DrawLength();
+
+  const std::uint64_t start_;
+  const Duration tick_;
+  const Duration timeout_;
+  std::optional<LocalTime> now_;
+  std::uint64_t version_ = 1;  // grows with all that Plant() must see
+  absl::flat_hash_map<Site, State> states_;
+  std::map<CodeFile*, File> files_;
+  std::vector<Named> named_;
+
+  NodeStall random_;
+  std::uint64_t key_ = 0;
+  std::uint64_t draws_ = 0;
+  std::vector<Site> spent_;
+  LocalTime stalled_until_;
+  std::optional<LocalTime> paid_until_;
+};
+
+}  // namespace stampede::kernel
+
+#endif  // STAMPEDE_KERNEL_TASKS_STALLS_H_

@@ -1,0 +1,128 @@
+#include "stampede/replay/shrink/fewer_stalls.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "stampede/replay/shrink/subsets.h"
+#include "stampede/sim/faults/stalls.h"
+
+namespace stampede::internal {
+namespace {
+
+using scenario::Inject;
+using scenario::Scenario;
+using scenario::Step;
+
+template <class Fault>
+const Fault* FaultOf(const Step& step) {
+  const auto* inject = std::get_if<Inject>(&step.action);
+  return inject == nullptr ? nullptr : std::get_if<Fault>(&inject->fault);
+}
+
+class StallRemover {
+ public:
+  StallRemover(const Scenario& named, const std::function<bool(const Scenario&)>& fails,
+               const std::function<bool()>& stop)
+      : rest_(WithoutStalls(named)), fails_(fails), stop_(stop) {
+    std::ranges::copy_if(named.steps, std::back_inserter(stalls_), FaultOf<fault::Stall>);
+    if (!stalls_.empty()) first_ = stalls_.front().trigger;
+  }
+
+  Scenario Work() && {
+    constexpr std::size_t kLatest = 2;
+    constexpr std::size_t kFew = 8;
+    // A crash or a deadlock follows its stall at once.
+    if (!TryEachAlone(kLatest)) {
+      RemoveChunks();
+      if (!TryEachAlone(kFew) && TryLasting(stalls_)) RemoveChunks();
+    }
+    return With(stalls_);
+  }
+
+ private:
+  Scenario With(const std::vector<Step>& stalls) const {
+    Scenario all = rest_;
+    all.steps.insert(all.steps.begin(), stalls.begin(), stalls.end());
+    return all;
+  }
+
+  void RemoveChunks() {
+    const auto kept = [this](const std::vector<bool>& keep) {
+      std::vector<Step> stalls;
+      for (std::size_t i = 0; i < keep.size(); ++i) {
+        if (keep[i]) stalls.push_back(stalls_[i]);
+      }
+      return stalls;
+    };
+    std::vector<bool> keep(stalls_.size(), true);
+    SubsetSearch{[&](std::vector<bool>& fewer) { return fails_(With(kept(fewer))); }, stop_}
+        .RemoveChunks(keep, 0);
+    stalls_ = kept(keep);
+  }
+
+  bool TryEachAlone(std::size_t most) {
+    const std::vector<Step> all = stalls_;
+    return std::ranges::any_of(all | std::views::reverse | std::views::take(most),
+                               [this](const Step& one) { return TryLasting({one}); });
+  }
+
+  // Some races need two threads at the site, and others one that overtakes there.
+  bool TryLasting(const std::vector<Step>& stalls) {
+    for (const bool one_at_a_time : {false, true}) {
+      std::vector<Step> lasting;
+      for (const Step& step : stalls) {
+        fault::Stall stall = *FaultOf<fault::Stall>(step);
+        if (!one_at_a_time) stall.hit.reset();
+        const Step wide = {"", "", first_, Inject{stall, std::nullopt, false}};
+        if (std::ranges::find(lasting, wide) == lasting.end()) lasting.push_back(wide);
+      }
+      if (stop_() || !fails_(With(lasting))) continue;
+      stalls_ = std::move(lasting);
+      return true;
+    }
+    return false;
+  }
+
+  const Scenario rest_;
+  std::vector<Step> stalls_;
+  scenario::Trigger first_;  // the cluster is ready by then
+  const std::function<bool(const Scenario&)>& fails_;
+  const std::function<bool()>& stop_;
+};
+
+}  // namespace
+
+bool HasRandomStalls(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.steps, FaultOf<fault::RandomStalls>);
+}
+
+Scenario WithoutStalls(Scenario scenario) {
+  std::erase_if(scenario.steps, FaultOf<fault::RandomStalls>);
+  std::erase_if(scenario.steps, FaultOf<fault::Stall>);
+  return scenario;
+}
+
+Scenario WithNamedStalls(const ProtocolDriver& protocol, Scenario scenario) {
+  StallLog& log = StallLog::OfThisThread();
+  log.names_random_stalls = true;
+  protocol.RunScenario(scenario, false, {}).status().IgnoreError();
+  log.names_random_stalls = false;
+  std::erase_if(scenario.steps, FaultOf<fault::RandomStalls>);
+  std::vector<Step> steps;
+  for (const auto& [at, made] : log.entries) {
+    if (made.salt == 0) continue;
+    const fault::Stall stall = {{made.node}, made.site, made.by, made.hit};
+    steps.push_back({"", "", scenario::AtTime{at}, Inject{stall, Microseconds(1), false}});
+  }
+  scenario.steps.insert(scenario.steps.begin(), steps.begin(), steps.end());
+  return scenario;
+}
+
+Scenario WithFewerStalls(const Scenario& named, const std::function<bool(const Scenario&)>& fails,
+                         const std::function<bool()>& stop) {
+  return StallRemover(named, fails, stop).Work();
+}
+
+}  // namespace stampede::internal
