@@ -89,6 +89,7 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
   const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;
   const auto is_taken = [&](const CodeFile::Function& function) {
+    if (code.IsOfLinker(function)) return false;
     if (!code.IsOfGoItself(function)) return true;
     // The maps of the program are changed there.
     const std::string name = code.SymbolOf(function);

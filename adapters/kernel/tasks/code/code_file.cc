@@ -178,6 +178,13 @@ std::string CodeFile::SymbolOf(const Function& function) const {
   return name.data();
 }
 
+bool CodeFile::IsOfLinker(const Function& function) const {
+  return function.name_at == 0 && !function.in_go.has_value() &&
+         std::ranges::any_of(std::array{".plt", ".plt.sec", ".plt.got"}, [&](const char* name) {
+           return elf_.Section(name).sh_addr == function.begin;
+         });
+}
+
 bool CodeFile::IsOfGoItself(const Function& function) const {
   return function.in_go.has_value() && kernel::IsOfGoItself(go_->NameOf(*function.in_go));
 }

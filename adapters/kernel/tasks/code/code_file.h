@@ -56,6 +56,8 @@ class CodeFile {
   const Function* FunctionAt(Address at);
   // The symbol, or "".
   std::string SymbolOf(const Function& function) const;
+  // Whether it only leads on to a function of another file.
+  bool IsOfLinker(const Function& function) const;
   bool IsOfGoItself(const Function& function) const;
   // The next call may end the result's life.
   const std::vector<Instruction>& InstructionsOf(const Function& function);

@@ -1,0 +1,296 @@
+"""Threads of binaries stall, spin and deadlock, and sanitizers report."""
+
+import json
+import os
+import random
+import re
+import subprocess
+
+import pytest
+from test_binaries import cluster, hunt, play
+from test_kernel import compiled
+
+from conftest import HERE, count, stampede
+
+SOURCE = HERE / "binaries/races.c"
+STORE = 1 + SOURCE.read_text().split("// the store")[0].count("\n")
+
+
+def ids(folder, how, *flags, environment=None):
+    subprocess.run(["cc", "-g", "-O1", SOURCE, "-o", folder / "client"], check=True)
+    subprocess.run(["cc", "-g", "-O1", *flags, SOURCE, "-o", folder / "ids"], check=True)
+    role = {"ready": {"port": 7000}, "environment": environment or {}}
+    keys = {"client": {"command": ["./client", "client", "{{node}}"]}, "workload": "unique-ids"}
+    return cluster(folder, ["./ids", how, "{{address}}"], role, faults={"restarts": False}, **keys)
+
+
+def go(folder, source, *flags):
+    (folder / "main.go").write_text("package main\n" + source)
+    subprocess.run(["go", "build", *flags, "-o", "node", "main.go"], cwd=folder, check=True)
+    return cluster(folder, ["./node"], faults={"restarts": False})
+
+
+def flat(said):
+    return " ".join(said.split())
+
+
+# --- Stalls
+
+
+@pytest.mark.parametrize(
+    ("how", "flags", "place"),
+    [
+        ("unlocked", [], f"in `Unlocked`, at races.c:{STORE}, while thread"),
+        ("unlocked", ["-s"], "at ids+0x"),
+        ("unlocked", ["-static"], f"at races.c:{STORE}"),
+        ("two-sections", [], "in `TwoSections`, at races.c:"),
+        ("two-orders", [], "holds, in `Mutexes`, at races.c:"),
+        ("semaphores", [], "waits in `Semaphores`, at races.c:"),
+    ],
+)
+def test_a_hunt_finds_a_race_and_shrinks_it_to_named_stalls(tmp_path, how, flags, place):
+    option = ids(tmp_path, how, *flags)
+    code, said = hunt(option, "--out", tmp_path / "out", "--whole", runs=200)
+    assert code == 1 and place in flat(said), said
+    (story,) = tmp_path.glob("out/groups/*/story.json")
+    assert 1 <= story.read_text().count('"stall":') <= 3, story.read_text()
+    assert "random-stalls" not in story.read_text()
+    code, said = stampede("run", option, story)
+    assert code == 0 and "no effect" not in said, said
+
+
+@pytest.mark.parametrize("how", ["locked", "spins", "spins-on-pause"])
+def test_a_right_server_passes_and_repeats(tmp_path, how):
+    options = ["--fault-rate=stall=1", "--check-determinism"]
+    code, said = hunt(ids(tmp_path, how), *options, runs=count(15, 500))
+    assert code == 0, said
+
+
+def test_stalls_can_be_switched_off(tmp_path):
+    code, said = hunt(ids(tmp_path, "two-sections"), "--no-faults=stall", runs=40)
+    assert code == 0, said
+
+
+@pytest.mark.parametrize(
+    ("stall", "violation", "is_idle"),
+    [
+        ({"site": f"races.c:{STORE}"}, "unique-ids", False),
+        ({"site": f"races.c:{STORE}", "hit": 1}, "unique-ids", False),
+        ({"site": f"races.c:{STORE}", "hit": 3}, None, True),
+        ({"site": f"races.c:{STORE}", "for": "5ms"}, None, True),
+        ({"site": "Unlocked"}, None, False),
+        ({"site": "before write"}, None, False),
+        ({"site": "after read", "by": "1h"}, None, False),  # healing ends it
+        ({"site": "Unlocked+0x2"}, None, True),  # inside of an instruction
+        ({"site": "Unknown"}, None, True),
+    ],
+)
+def test_a_scenario_names_a_stall(tmp_path, stall, violation, is_idle):
+    asks = [{"at": "20ms", "invoke": {"type": "generate"}, "client": f"c{i}"} for i in (0, 1)]
+    steps = [{"stall": "r0", "by": "10ms"} | stall, *asks, {"run": "50ms"}, {"settle": True}]
+    scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 2}, "steps": steps}
+    scenario["expect"] = {"violation": violation} if violation else "pass"
+    (tmp_path / "s.json").write_text(json.dumps(scenario))
+    code, said = stampede("run", ids(tmp_path, "unlocked", "-O0"), tmp_path / "s.json")
+    assert code == 0 and ("no effect" in said) == is_idle, said
+
+
+def test_only_binaries_stall(tmp_path):
+    steps = [{"stall": "r0", "site": "main", "by": "1ms"}]
+    scenario = {"protocol": "vsr", "steps": steps, "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(scenario))
+    code, said = stampede("run", tmp_path / "s.json")
+    assert code == 1 and "servers that are binaries" in flat(said), said
+
+
+GO_COUNTS = """import ("sync"; "time")
+var mutex sync.Mutex
+var total int
+func get() int { mutex.Lock(); defer mutex.Unlock(); return total }
+func set(to int) { mutex.Lock(); total = to; mutex.Unlock() }
+func add() { %s }
+func main() {
+    for round := 1; ; round++ {
+        time.Sleep(50 * time.Millisecond)
+        var all sync.WaitGroup
+        for i := 0; i < 2; i++ { all.Add(1); go func() { add(); all.Done() }() }
+        all.Wait()
+        if total != 2*round { panic("an update is lost") }
+    }
+}"""
+
+
+@pytest.mark.parametrize("flags", [[], ["-ldflags=-s -w"], ["-buildmode=pie"]])
+def test_goroutines_race_and_have_lines_also_when_stripped(tmp_path, flags):
+    code, said = hunt(go(tmp_path, GO_COUNTS % "set(get() + 1)", *flags), "--whole", runs=40)
+    assert code == 1 and re.search(r"stalls for \w+ in `main\.\w+`, at main.go:[567]", said), said
+    right = GO_COUNTS % "mutex.Lock(); total++; mutex.Unlock()"
+    assert hunt(go(tmp_path, right, *flags), "--check-determinism")[0] == 0
+
+
+def test_a_thread_of_python_loses_an_update(tmp_path):
+    (tmp_path / "node.py").write_text("""import os, threading, time
+total = 0
+def add():
+    global total
+    seen = total
+    os.getppid()
+    total = seen + 1
+for round in range(1, 9999):
+    both = [threading.Thread(target=add) for _ in range(2)]
+    [one.start() for one in both], [one.join() for one in both], time.sleep(0.02)
+    assert total == 2 * round""")
+    option = cluster(tmp_path, ["python3", "/project/node.py"], faults={"restarts": False})
+    code, said = hunt(option, "--no-shrink", runs=100)
+    assert code == 1 and "AssertionError" in said, said
+
+
+def test_breakpoints_change_no_result_and_no_data(tmp_path):
+    """The table holds what looks like pause, rdrand, a store and a call."""
+    table = r"""asm(".text; .type Table, @function; Table: .cfi_startproc; lea 1f(%rip), %rax; ret;"
+        "1: .byte 0xF3, 0x90, 0x0F, 0xC7, 0xF0, 0x89, 0x07, 0xFF, 0xD0, 0; .cfi_endproc;"
+        ".size Table, . - Table"); const unsigned char* Table(void);
+        void* Idle(void* unused) { for (;;) usleep(999); }"""
+    body = """pthread_t other; pthread_create(&other, 0, Idle, 0);
+        for (int i = 0; i < 9; ++i) usleep(999), printf("%d ", Table()[i]); puts("");"""
+    compiled(tmp_path, body, table)
+    work = "seq 99999 | sort -R --random-source=/bin/sh --parallel=2 | gzip | sha256sum"
+    real = subprocess.check_output(work, shell=True, text=True, env={"LANG": "C.UTF-8"}).strip()
+    option = cluster(tmp_path, f"/project/node & sleep 1; {work}; wait")
+    for salt in range(1, 1 + count(3, 50)):
+        _, said, lines = play(
+            tmp_path, option, {"random-stalls": "r0", "salt": salt}, {"run": "9s"}
+        )
+        assert lines == ["243 144 15 199 240 137 7 255 208 ", real] and " stalls for " in said
+
+
+# --- Deadlocks
+
+
+@pytest.mark.parametrize("seed", range(count(12, 200)))
+def test_threads_deadlock_just_if_they_wait_in_a_cycle(tmp_path, seed):
+    """Thread i holds mutex i, and then takes another or none."""
+    draw = random.Random(seed)
+    wants = [draw.choice([-1, -1, *(j for j in range(5) if j != i)]) for i in range(5)]
+    ends = list(range(5))
+    for _ in range(5):
+        ends = [wants[i] if i >= 0 else -1 for i in ends]
+    takes = f"""pthread_mutex_t all[5]; int wants[] = {{{str(wants)[1:-1]}}};
+        void* Take(void* own) {{ long i = (long)own; pthread_mutex_lock(all + i); usleep(9000);
+            if (wants[i] >= 0) pthread_mutex_lock(all + wants[i]), pthread_mutex_unlock(all + wants[i]);
+            pthread_mutex_unlock(all + i); return 0; }}"""
+    body = "pthread_t one; for (long i = 0; i < 5; ++i) pthread_create(&one, 0, Take, (void*)i);"
+    code, said, _ = play(tmp_path, compiled(tmp_path, body, takes), {"run": "1s"})
+    assert (code, "no threads deadlock" in said) == ((1, True) if max(ends) >= 0 else (0, False))
+
+
+# --- Spins
+
+HARMLESS = ["++a", "b += 3", "--c", "++kept", "d = a ^ 5", "Lock()", "__sync_fetch_and_add(&b, 2)"]
+LOOPS = """long kept; volatile int flag; pthread_mutex_t mutex;
+    void Lock(void) { pthread_mutex_lock(&mutex); pthread_mutex_unlock(&mutex); }
+    void* Set(void* unused) { usleep(5000); Lock(); flag = 1; return 0; }"""
+
+
+@pytest.mark.parametrize("seed", range(count(6, 100)))
+def test_a_spin_that_counts_ends_with_the_same_counts_each_time(tmp_path, seed):
+    draw = random.Random(seed)
+    work = "; ".join(draw.sample(HARMLESS, 3))
+    body = f"""pthread_t other; pthread_create(&other, 0, Set, 0);
+        {draw.choice(["long", "unsigned"])} a = 0, b = 7, c = 0, d = 0; while (!flag) {{ {work}; }}
+        printf("%ld %ld %ld %ld %ld\\n", (long)a, (long)b, (long)c, (long)d, kept);"""
+    option = compiled(tmp_path, body, f'_Pragma("GCC optimize {seed % 3}")' + LOOPS)
+    first, second = (play(tmp_path, option, {"run": "1s"})[2] for _ in range(2))
+    assert len(first) == 1 and first == second
+
+
+@pytest.mark.parametrize(
+    "loop",
+    [
+        "for (long i = 0; i < 90000000; ++i) kept += i",
+        "while (++kept >> 26 == 0)",
+        "for (double x = 0; x < 4e7; ++x) ++kept",
+        "for (long double x = 0; x < 2e7; ++x) ++kept",
+        "for (char *at = calloc(1, 1 << 26), *end = (*(at + (1 << 26) - 1) = 1, at); !*at; ++at) "
+        "kept = at - end",
+    ],
+)
+@pytest.mark.parametrize("level", [0, 1])
+def test_a_long_computation_is_no_spin(tmp_path, loop, level):
+    body = f'pthread_t other; pthread_create(&other, 0, Set, 0); {loop}; printf("%ld %d\\n", kept, flag);'
+    option = compiled(tmp_path, body, f'_Pragma("GCC optimize {level}")' + LOOPS)
+    with subprocess.Popen([tmp_path / "node"], stdout=subprocess.PIPE, text=True) as real:
+        kept = real.stdout.readline().split()[0]
+        real.kill()
+    assert play(tmp_path, option, {"run": "1s"})[2] == [f"{kept} 0"]
+
+
+def test_a_worker_that_has_had_work_may_poll_for_ever(tmp_path):
+    body = "pthread_t other; pthread_create(&other, 0, Poll, 0); usleep(9000); flag = 1;"
+    polls = "volatile int flag; void* Poll(void* unused) { for (;;) if (flag) flag = 0; }"
+    code, said = hunt(compiled(tmp_path, body, polls), "--faults=none", "--step-timeout=2s", runs=2)
+    assert code == 0, said
+
+
+def test_rdrand_and_rdseed_follow_from_the_seed(tmp_path):
+    draws = ["rdrand %w0", "rdrand %k0", "rdrand %0", "rdseed %%r9; mov %%r9, %0"]
+    body = "".join(
+        f"""{{ unsigned long n = -1; char ok; asm volatile("{one}; setc %1" : "+r"(n), "=q"(ok) : : "r9");
+        printf("%016lx %d\\n", n, ok); }}"""
+        for one in draws
+    )
+    option = compiled(tmp_path, body)
+    first, again, other = (
+        re.findall(
+            r"node-0: (\w{16}) 1",
+            stampede("replay", option, seed, "--faults=none", "--log=debug")[1],
+        )
+        for seed in (1, 1, 2)
+    )
+    assert first == again and len(set(first + other)) == 8
+    assert first[0].startswith("f" * 12) and first[1].startswith("0" * 8)
+
+
+# --- Sanitizers
+
+
+def test_thread_sanitizer_needs_no_stall_and_no_option(tmp_path):
+    options = ["--no-faults=stall", "--no-shrink", "--whole"]
+    code, said = hunt(ids(tmp_path, "unlocked", "-fsanitize=thread"), *options)
+    assert code == 1 and "ThreadSanitizer reports nothing: data race" in flat(said), said
+    assert re.search(r"Previous (read|write) of size 8", said) and "SUMMARY: " in said
+    code, said = hunt(ids(tmp_path, "locked", "-fsanitize=thread"), runs=4)
+    assert code == 0, said
+
+
+@pytest.mark.parametrize("compiler", ["gcc", "clang"])
+@pytest.mark.parametrize(
+    ("sanitizer", "bug", "text"),
+    [
+        ("undefined", "volatile int most = 2147483647; most += 1;", "signed integer overflow"),
+        ("address", "char* volatile p = malloc(1); free(p); *p = 1;", "heap-use-after-free"),
+        ("thread", "pthread_t t; pthread_create(&t, 0, Add, 0); usleep(9); Add(0);", "data race"),
+    ],
+)
+def test_a_report_is_a_finding_wherever_it_goes(tmp_path, compiler, sanitizer, bug, text):
+    source = "".join(f"#include <{name}.h>\n" for name in ("pthread", "stdlib", "unistd"))
+    source += f"int n; void* Add(void* p) {{ ++n; return p; }} int main() {{ {bug} pause(); }}"
+    words = [compiler, "-xc", "-", "-g", f"-fsanitize={sanitizer}", "-o", tmp_path / "node"]
+    if compiler == "clang" and not any(os.path.exists(f"{at}/clang") for at in os.get_exec_path()):
+        pytest.skip("clang is not installed")
+    subprocess.run(words, input=source, text=True, check=True)
+    for end in ("", " 2>log", " 2>/dev/null"):
+        option = cluster(tmp_path, "exec /project/node" + end, {"may_exit": True})
+        code, said = hunt(option, "--faults=none", "--no-shrink", runs=1)
+        assert code == 1 and f"Sanitizer reports nothing: {text}" in flat(said), said
+
+
+def test_the_race_detector_of_go_reports(tmp_path):
+    code, said = hunt(go(tmp_path, GO_COUNTS % "total++", "-race"), "--no-shrink", "--whole")
+    assert code == 1 and "Go's race detector reports nothing" in flat(said), said
+    assert "main.add()" in said
+
+
+def test_a_program_without_a_sanitizer_may_print_the_same_words(tmp_path):
+    words = "echo 'job.lua:3: runtime error: nil' >&2; echo 'WARNING: DATA RACE' >&2; sleep 999"
+    assert hunt(cluster(tmp_path, words), "--faults=none", runs=1)[0] == 0
