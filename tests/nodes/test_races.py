@@ -1,7 +1,6 @@
 """Threads of binaries stall, spin and deadlock, and sanitizers report."""
 
 import json
-import os
 import random
 import re
 import subprocess
@@ -80,7 +79,7 @@ def test_stalls_can_be_switched_off(tmp_path):
         ({"site": f"races.c:{STORE}", "for": "5ms"}, None, True),
         ({"site": "Unlocked"}, None, False),
         ({"site": "before write"}, None, False),
-        ({"site": "after read", "by": "1h"}, None, False),  # healing ends it
+        ({"site": "after read", "by": "3600s"}, None, False),  # healing ends it
         ({"site": "Unlocked+0x2"}, None, True),  # inside of an instruction
         ({"site": "Unknown"}, None, True),
     ],
@@ -225,6 +224,30 @@ def test_a_long_computation_is_no_spin(tmp_path, loop, level):
     assert play(tmp_path, option, {"run": "1s"})[2] == [f"{kept} 0"]
 
 
+@pytest.mark.parametrize(
+    ("spins", "releases"),
+    [
+        ("for (int f = 0; !f; lock = 0) { Take(); f = flag; }", "Take(); flag = 1; lock = 0;"),
+        ("while (!flag) ++lock;", "for (int seen = lock; lock - seen < 3;) usleep(9); flag = 1;"),
+    ],
+)
+def test_a_spin_lets_go_of_its_lock_and_is_seen_to_count(tmp_path, spins, releases):
+    before = f"""volatile int flag, lock; void Take() {{ while (__sync_lock_test_and_set(&lock, 1)); }}
+        void* Release(void* unused) {{ usleep(999); {releases} return 0; }}"""
+    body = f'pthread_t other; pthread_create(&other, 0, Release, 0); {spins} puts("goes on");'
+    option = compiled(tmp_path, body, before)
+    for seed in range(1, 5):
+        assert "goes on" in stampede("replay", option, seed, "--faults=none", "--log=debug")[1]
+
+
+def test_a_thread_that_is_alone_again_passes_breakpoints_at_full_speed(tmp_path):
+    body = """for (;;) { usleep(50000); pthread_t other; pthread_create(&other, 0, Nothing, 0);
+        pthread_join(other, 0); for (int i = 0; i < 1000000; ++i) Nothing(0); }"""
+    option = compiled(tmp_path, body, "void* Nothing(void* given) { return given; }")
+    code, said = hunt(option, "--faults=stall", "--fault-rate=stall=1", "--step-timeout=2s", runs=2)
+    assert code == 0, said
+
+
 def test_a_worker_that_has_had_work_may_poll_for_ever(tmp_path):
     body = "pthread_t other; pthread_create(&other, 0, Poll, 0); usleep(9000); flag = 1;"
     polls = "volatile int flag; void* Poll(void* unused) { for (;;) if (flag) flag = 0; }"
@@ -276,11 +299,10 @@ def test_a_report_is_a_finding_wherever_it_goes(tmp_path, compiler, sanitizer, b
     source = "".join(f"#include <{name}.h>\n" for name in ("pthread", "stdlib", "unistd"))
     source += f"int n; void* Add(void* p) {{ ++n; return p; }} int main() {{ {bug} pause(); }}"
     words = [compiler, "-xc", "-", "-g", f"-fsanitize={sanitizer}", "-o", tmp_path / "node"]
-    if compiler == "clang" and not any(os.path.exists(f"{at}/clang") for at in os.get_exec_path()):
-        pytest.skip("clang is not installed")
     subprocess.run(words, input=source, text=True, check=True)
-    for end in ("", " 2>log", " 2>/dev/null"):
-        option = cluster(tmp_path, "exec /project/node" + end, {"may_exit": True})
+    elsewhere = f"{sanitizer[0].upper().replace('U', 'UB')}SAN_OPTIONS=log_path="
+    for start in ("", "2>log", "2>/dev/null", elsewhere + "stdout", elsewhere + "report"):
+        option = cluster(tmp_path, start + " /project/node", {"may_exit": True})
         code, said = hunt(option, "--faults=none", "--no-shrink", runs=1)
         assert code == 1 and f"Sanitizer reports nothing: {text}" in flat(said), said
 
@@ -294,3 +316,10 @@ def test_the_race_detector_of_go_reports(tmp_path):
 def test_a_program_without_a_sanitizer_may_print_the_same_words(tmp_path):
     words = "echo 'job.lua:3: runtime error: nil' >&2; echo 'WARNING: DATA RACE' >&2; sleep 999"
     assert hunt(cluster(tmp_path, words), "--faults=none", runs=1)[0] == 0
+
+
+def test_a_panic_that_go_has_caught_is_no_report(tmp_path):
+    line = "http: panic serving 10.1.0.1:4321: runtime error: index out of range"
+    source = f'import "time"\nfunc main() {{ println("{line}"); time.Sleep(time.Hour) }}'
+    code, said = hunt(go(tmp_path, source, "-race"), "--faults=none", runs=1)
+    assert code == 0, said

@@ -87,11 +87,11 @@ bool LoadProgram(const ProgramStart& start, Guest& guest, Registers& registers,
   constexpr Address kProgramAt = 0x5555'5555'4000;
   const MemoryLayout& layout = start.layout;
   if (layout.maps.has_value()) guest.MapFrom(*layout.maps);
+  thread_local const auto& vdso = *new Executable{RealFile::InMemory(VdsoImage()), "[vdso]", true};
   const bool has_linker = start.linker.file != nullptr;
   const auto program = MapElf(start.program, kProgramAt, guest, mappings);
   const auto first = has_linker ? MapElf(start.linker, layout.linker, guest, mappings) : program;
-  if (!program || !first ||
-      !MapElf({RealFile::InMemory(VdsoImage()), "[vdso]"}, layout.vdso, guest, mappings) ||
+  if (!program || !first || !MapElf(vdso, layout.vdso, guest, mappings) ||
       guest.Map(layout.stack_end - kStackSize, kStackSize, PROT_READ | PROT_WRITE,
                 MAP_PRIVATE | MAP_FIXED) < 0)
     return false;

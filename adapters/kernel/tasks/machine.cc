@@ -183,10 +183,13 @@ void Machine::Resume() {
       std::max(clocks_.uptime, (env().Now() - LocalTime() + origins.uptime).microseconds() * 1'000);
   clocks_.wall_ahead = (origins.wall - origins.set_back - origins.uptime).microseconds() * 1'000;
   thread_ = nullptr;
-  stalls_.Follow(settings_.stalls, env().Now());
+  if (!report_.has_begun()) stalls_.Follow(settings_.stalls, env().Now());
   RingAlarms();
   for (std::vector<Thread*> ready; !end_.has_value() && calls_left_ > 0; ready.clear()) {
     thread_ = nullptr;
+    for (const auto& one : threads_) {
+      if (one->has_ended && one->stalls_at.has_value()) stalls_.End(*one->stalls_at);
+    }
     if (std::erase_if(threads_, [](const auto& one) { return one->has_ended; }) > 0) ++changes_;
     for (const auto& one : threads_) {
       if (MayGoOn(*one)) ready.push_back(one.get());
@@ -467,15 +470,17 @@ void Machine::MakeCall() {
   DeliverSignals(restarts && !had_timeout);
 }
 
-// A server may send its standard error anywhere, and the option log_path sends reports to a file.
+// A server may send its standard error anywhere, and the option log_path sends reports to a file or
+// to the standard output.
 void Machine::WatchForReport() {
   constexpr std::uint64_t kMostBytes = 1 << 20;
   Thread& self = *thread_;
-  if (self.arguments[0] != STDERR_FILENO && dynamic_cast<OpenFile*>(self.used.get()) == nullptr)
+  if (self.arguments[0] > STDERR_FILENO && dynamic_cast<OpenFile*>(self.used.get()) == nullptr)
     return;
   std::string bytes(std::min(static_cast<std::uint64_t>(self.arguments[2]), kMostBytes), 0);
   bytes.resize(guest().Read(static_cast<Address>(self.arguments[1]), bytes));
   report_.Take(self, bytes);
+  if (report_.has_begun()) stalls_.Follow({}, env().Now());
 }
 
 // --- Beginnings and ends -------------------------------------------------------------------------

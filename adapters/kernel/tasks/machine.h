@@ -163,6 +163,7 @@ class Machine final : public Process {
   void TellStallsOfOthers();
   bool SkipPause();
   bool FindSpin(std::size_t steps);
+  bool MoveOnInSpin();
   bool WaitInSpin();
 
   // signals.cc

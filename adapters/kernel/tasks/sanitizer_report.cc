@@ -1,9 +1,9 @@
 #include "stampede/kernel/tasks/sanitizer_report.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "stampede/core/internal/message_text.h"
 
 namespace stampede::kernel {
@@ -13,6 +13,22 @@ namespace {
 std::string KindIn(const std::string& text) {
   return text.substr(
       0, std::min({text.find(" on "), text.find(" ("), text.find(':'), text.find(" 0x")}));
+}
+
+// "bank.c:41:7", "bank.c:41", "<unknown>" or "(server+0x11b3)". Go logs a panic that it has caught
+// as "serving 10.1.0.1:4321: runtime error: ".
+bool EndsWithPlace(std::string_view text) {
+  const auto take_number = [&text] {
+    const std::size_t colon = text.find_last_not_of("0123456789");
+    const bool has_one = colon != text.npos && colon + 1 < text.size() && text[colon] == ':';
+    if (has_one) text = text.substr(0, colon);
+    return has_one;
+  };
+  if (!take_number())
+    return text.ends_with("<unknown>") || (text.ends_with(')') && text.find("+0x") != text.npos);
+  return take_number() ||
+         std::ranges::any_of(std::array{".c", ".cc", ".cpp", ".cxx", ".h", ".hpp"},
+                             [text](const char* end) { return text.ends_with(end); });
 }
 
 // "" if no report begins with this line.
@@ -28,12 +44,8 @@ std::string ClaimAgainst(const std::string& line) {
              "Sanitizer reports nothing: " + KindIn(line.substr(end + kTool.size()));
     }
   }
-  // A place comes first. Go's panics say "runtime error" too.
   const std::size_t at = line.find(kUndefined);
-  if (at == line.npos || at == 0 ||
-      (!absl::ascii_isdigit(static_cast<unsigned char>(line[at - 1])) && line[at - 1] != '>' &&
-       line[at - 1] != ')'))
-    return "";
+  if (at == line.npos || !EndsWithPlace(std::string_view(line).substr(0, at))) return "";
   return "UndefinedBehaviorSanitizer reports nothing: " +
          KindIn(line.substr(at + kUndefined.size()));
 }

@@ -12,7 +12,7 @@ namespace stampede::kernel {
 namespace {
 
 // Each run has a style of its own, as in swarm testing. These are the names of its draws.
-enum Style : std::uint8_t { kAtAccesses, kAtCalls, kInGoItself, kAtFirstHit, kAgain };
+enum Style : std::uint8_t { kAtAccesses, kAtCalls, kInGoItself, kAtFirstHit, kAgain, kInFront };
 
 std::uint64_t StyleOf(std::uint64_t key, Style what, std::uint64_t count) {
   return Below(Draw(~key, what), count);
@@ -89,7 +89,7 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
   const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;
   const auto is_taken = [&](const CodeFile::Function& function) {
-    if (code.IsOfLinker(function)) return false;
+    if (code.IsOfLinker(function) || code.IsOfSanitizer(function)) return false;
     if (!code.IsOfGoItself(function)) return true;
     // The maps of the program are changed there.
     const std::string name = code.SymbolOf(function);
@@ -100,6 +100,11 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   };
   const std::span<const CodeFile::Function> functions = code.functions();
   std::vector<std::size_t> groups((functions.size() + kNeighbours - 1) / kNeighbours);
+  // A linker puts the program's own objects before those of static libraries, the C library too.
+  constexpr std::size_t kLeastGroups = 8;
+  if (const std::uint64_t front = StyleOf(key_, kInFront, 6);
+      front > 2 && groups.size() > kLeastGroups && !functions.back().in_go.has_value())
+    groups.resize(std::max(groups.size() >> front, kLeastGroups));
   std::iota(groups.begin(), groups.end(), 0);
   for (std::size_t sites = 0, seen = 0; !groups.empty() && sites < most && seen < 16 * most;
        groups.pop_back()) {
@@ -128,7 +133,9 @@ void Stalls::Plant(Task& task, bool is_alone) {
     return;
   for (Mapping& mapping : program.mappings) {
     CodeFile* const code = mapping.code.get();
-    if (code == nullptr) continue;
+    // A program on the simulated disk is a new file at each of its starts.
+    constexpr std::size_t kMostFiles = 200;
+    if (code == nullptr || (files_.size() == kMostFiles && !files_.contains(code))) continue;
     File& file = files_[code];
     file.code = mapping.code;
     if (random_.salt != 0 && !is_alone && !std::exchange(file.has_random_sites, true))
@@ -177,15 +184,14 @@ std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
     length = std::max(length.value_or(Duration()), one.fault.by);
     LogStall(one.fault);
   }
-  if (!length.has_value() && random_.salt != 0 && state.is_armed && !is_alone)
-    length = ReachAtRandom(site, state);
+  if (!length.has_value() && random_.salt != 0 && state.is_armed)
+    length = ReachAtRandom(site, state, !is_alone);
   state.stalled += length.has_value() ? 1 : 0;
   return length;
 }
 
-std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state) {
-  bool stalls = true;
-  if (!std::exchange(state.has_run, true)) {
+std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stalls) {
+  if (!std::exchange(state.has_run, true) && stalls) {
     stalls = Next(std::uint64_t{2} << StyleOf(key_, kAtFirstHit, 5)) == 0;
     if (stalls && Next(3) == 0) state.passes = 1 + static_cast<int>(Next(3));
   }

@@ -87,7 +87,7 @@ class Stalls {
   void AskForBreakpoint(Site site);
   void Arm(Site site);
   void ChooseSites(File& file, bool is_program);
-  std::optional<Duration> ReachAtRandom(Site site, State& state);
+  std::optional<Duration> ReachAtRandom(Site site, State& state, bool stalls);
   std::optional<Duration> DrawLength();
 
   const std::uint64_t start_;

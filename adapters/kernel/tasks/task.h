@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <sys/sem.h>
@@ -65,6 +66,7 @@ struct Task {
     std::map<Address, int> segments = {};  // that shmat has attached
     MemoryLayout layout = {};
     bool has_sanitizer = false;
+    std::set<Address> released_spins = {};  // the heads of loops whose memory somebody has changed
     std::pair<std::uint64_t, std::size_t> planted =
         {};  // the version of Stalls, and `mappings` then
   };
@@ -130,13 +132,13 @@ struct Thread {
 
   // How it waits in a loop without a call.
   struct Spin {
-    std::size_t steps = 64;  // that the search for such a loop begins with
-    EndlessLoop loop;        // the latest
+    std::size_t steps = 64;                // that the search for such a loop begins with
+    EndlessLoop loop;                      // the latest
+    std::pair<LocalTime, int> often = {};  // how often it has begun to wait at that time
     bool waits = false;
-    bool pauses = false;   // it has just given way in a loop with that instruction
-    std::string memory;    // what the loop read when that began
-    Duration in_vain;      // for how long it has waited in this loop
-    Address released = 0;  // the head of a loop whose memory somebody has changed
+    bool pauses = false;  // it has just given way in a loop with that instruction
+    std::string memory;   // what the loop read when that began
+    Duration in_vain;     // for how long it has waited in this loop
   };
 
   std::uint64_t general(int place) const { return context.registers.general[place]; }
@@ -171,6 +173,7 @@ struct Thread {
   bool syncs = false;
   int polls = 0;
   Spin spin;
+  std::optional<std::pair<CodeFile*, Address>> stalls_at;
   std::optional<std::string> untold_stall;  // its line for the story
   std::string line;                         // what it has written of one, if it has a sanitizer
   std::unique_ptr<char[]> stack;

@@ -51,8 +51,8 @@ void Machine::RunUntilTrap() {
     TakeTurn();
     guest().interrupts_after = 0;
     if (may_wait && IsOurTrap(*self.context.trap)) {
-      if (FindSpin(steps) && WaitInSpin()) return;
-      may_wait = !std::exchange(self.spin.waits, false);  // the watchdog ends an endless loop
+      if (FindSpin(steps)) may_wait = WaitInSpin();  // else the watchdog ends an endless loop
+      if (!self.context.trap.has_value()) return;
       steps = std::min(2 * steps, kMostSteps);
     }
     if (IsOurTrap(*self.context.trap)) {
@@ -100,7 +100,7 @@ bool Machine::PassBreakpoint() {
   stalls_.Plant(task(), threads_.size() == 1);
   guest().Apply(std::array{Patch{at, kBreakpoint, *byte}}, 0);
   if (!stalls_.NeedsBreakpoint(site) && !has_stalled) return true;
-  while (StepOnce() && self.general(REG_RIP) == at) continue;  // rep takes many steps
+  StepOnce();
   if (stalls_.NeedsBreakpoint(site)) guest().Apply(std::array{Patch{at, *byte, kBreakpoint}}, 0);
   if (!IsOurTrap(*self.context.trap)) return false;
   self.context.trap.reset();
@@ -108,10 +108,11 @@ bool Machine::PassBreakpoint() {
 }
 
 bool Machine::PerhapsStall(Stalls::Site site) {
-  if (!stalls_.are_on() || is_loading_ || report_.has_begun()) return false;
+  if (!stalls_.are_on() || is_loading_) return false;
   const std::optional<Duration> length = stalls_.Reach(site, threads_.size() == 1);
   if (!length.has_value()) return false;
   Thread& self = *thread_;
+  self.stalls_at = site;
   self.untold_stall = "";
   if (env().Logs()) {
     self.untold_stall = absl::StrCat(NameOfThread(self), " stalls for ", ShowDuration(*length), " ",
@@ -124,6 +125,7 @@ bool Machine::PerhapsStall(Stalls::Site site) {
        env().Now() < until && settings_.stalls.is_healed == was_healed;)
     Sleep(std::min(until, env().Now() + settings_.timeout));
   stalls_.End(site);
+  self.stalls_at.reset();
   if (self.untold_stall.has_value()) settings_.on_note(*self.untold_stall);
   self.untold_stall.reset();
   return true;
@@ -156,17 +158,28 @@ void Machine::GiveWay() {
   Yield();
 }
 
-// The thread may hold a mutex in a part of its loop, so the seed chooses where it stops.
 bool Machine::FindSpin(std::size_t steps) {
   Thread::Spin& spin = thread_->spin;
   auto loop = FindEndlessLoop(
       guest(), thread_->context.registers, [this] { return StepOnce(); }, steps);
   if (!loop.has_value()) return false;
-  for (auto left = Below(env().Random(), loop->length); left > 0; --left) StepOnce();
   if (loop->head != spin.loop.head) spin.in_vain = Duration();
   spin.steps = std::max(Thread::Spin().steps, std::bit_ceil(2 * loop->length));
   spin.loop = *std::move(loop);
-  return spin.waits = true;
+  return true;
+}
+
+// The thread may hold a lock in a part of its loop, so the seed chooses where it stops. Returns
+// false if it has met a breakpoint.
+bool Machine::MoveOnInSpin() {
+  Thread::Spin& spin = thread_->spin;
+  for (auto left = spin.loop.length + Below(env().Random(), spin.loop.length); left > 0; --left) {
+    if (!StepOnce()) return false;
+  }
+  thread_->context.trap.reset();
+  spin.memory = MemoryOf(spin.loop, guest());
+  ++changes_;
+  return true;
 }
 
 // Sleeps until the memory changes that the loop reads. Nothing tells an idle worker that polls a
@@ -175,25 +188,42 @@ bool Machine::FindSpin(std::size_t steps) {
 bool Machine::WaitInSpin() {
   constexpr int kTimeoutsInVain = 5;
   constexpr int kSlowerUnderFaults = 12;
+  constexpr int kMostWaitsAtATime = 4;
+  constexpr int kMovesOfADoubling = 16;
   Thread& self = *thread_;
   Thread::Spin& spin = self.spin;
+  std::set<Address>& released = task().program.released_spins;
   const auto is_endless = [&] {
-    return spin.released != spin.loop.head && spin.in_vain >= settings_.timeout * kTimeoutsInVain;
+    return !released.contains(spin.loop.head) &&
+           spin.in_vain >= settings_.timeout * kTimeoutsInVain;
   };
   if (is_endless() || (spin.loop.reads.empty() && task().timers.empty())) return false;
-  self.context.trap.reset();
-  spin.memory = MemoryOf(spin.loop, guest());
-  ++changes_;
+  spin.waits = MoveOnInSpin();
+  // Two threads that release each other in turn must not keep time from passing.
+  spin.often = {env().Now(), spin.often.first == env().Now() ? spin.often.second + 1 : 0};
+  while (spin.waits && spin.often.second >= kMostWaitsAtATime && env().Now() == spin.often.first)
+    Sleep(env().Now() + Microseconds(1));
   const auto signals = [&self] { return PendingFor(self) & ~self.context.blocked; };
-  while (!is_endless() && signals() == 0 && MemoryOf(spin.loop, guest()) == spin.memory) {
+  LocalTime moves_at = env().Now() + settings_.slack;
+  for (int moves = 0; spin.waits && !is_endless();) {
+    // With SIGURG, Go only preempts the thread.
+    if ((signals() & ~SignalBit(SIGURG)) != 0 || MemoryOf(spin.loop, guest()) != spin.memory) {
+      released.insert(spin.loop.head);
+      break;
+    }
+    if (signals() != 0) break;
     const LocalTime begin = env().Now();
-    Sleep(begin + settings_.timeout);
+    // Another thread may wait for the lock that it holds, or watch its counter.
+    if (spin.loop.shares && begin >= moves_at) {
+      spin.waits = MoveOnInSpin();
+      moves_at =
+          begin + settings_.slack * (std::int64_t{1} << std::min(++moves / kMovesOfADoubling, 7));
+      continue;
+    }
+    Sleep(spin.loop.shares ? moves_at : begin + settings_.timeout);
     spin.in_vain = spin.in_vain + Duration((env().Now() - begin).microseconds() /
                                            (settings_.stalls.is_healed ? 1 : kSlowerUnderFaults));
   }
-  // With SIGURG, Go only preempts the thread.
-  if ((signals() & ~SignalBit(SIGURG)) != 0 || MemoryOf(spin.loop, guest()) != spin.memory)
-    spin.released = spin.loop.head;
   spin.waits = false;
   return true;
 }

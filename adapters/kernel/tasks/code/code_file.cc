@@ -185,6 +185,13 @@ bool CodeFile::IsOfLinker(const Function& function) const {
          });
 }
 
+bool CodeFile::IsOfSanitizer(const Function& function) {
+  const std::string symbol = HasSanitizer() ? SymbolOf(function) : "";
+  return std::ranges::any_of(
+      std::array{"__tsan", "__asan", "__lsan", "__ubsan", "__sanitizer", "__interceptor"},
+      [&](const char* part) { return symbol.find(part) != symbol.npos; });
+}
+
 bool CodeFile::IsOfGoItself(const Function& function) const {
   return function.in_go.has_value() && kernel::IsOfGoItself(go_->NameOf(*function.in_go));
 }
@@ -283,8 +290,10 @@ const std::vector<Patch>& CodeFile::SitesNamed(const std::string& name) {
     const Function* const function = FunctionAt(begin + offset);
     if (function == nullptr || (begin != 0 && function->begin > begin)) continue;
     for (const Instruction& one : InstructionsOf(*function)) {
-      if (function->begin + one.offset == begin + offset && one.kind < Instruction::Kind::kPause &&
-          one.first != kBreakpoint)
+      // A thread would have to step through each round of rep.
+      const bool repeats = one.length <= 3 && (one.first == '\xF2' || one.first == '\xF3');
+      if (function->begin + one.offset == begin + offset && !repeats &&
+          one.kind < Instruction::Kind::kPause && one.first != kBreakpoint)
         entry->second.push_back({begin + offset, one.first, kBreakpoint});
     }
   }

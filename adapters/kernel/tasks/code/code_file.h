@@ -58,6 +58,7 @@ class CodeFile {
   std::string SymbolOf(const Function& function) const;
   // Whether it only leads on to a function of another file.
   bool IsOfLinker(const Function& function) const;
+  bool IsOfSanitizer(const Function& function);
   bool IsOfGoItself(const Function& function) const;
   // The next call may end the result's life.
   const std::vector<Instruction>& InstructionsOf(const Function& function);

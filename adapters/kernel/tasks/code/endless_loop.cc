@@ -75,9 +75,15 @@ class LoopFinder {
     if (!RunRound(nullptr) || !RunRound(nullptr)) return std::nullopt;
     EndlessLoop loop = {path_.front(), path_.size(), {}};
     for (const Flow& flow : second) {
-      for (const Cell& cell : flow.loads)
+      for (const Cell& cell : flow.loads) {
+        if (now.contains(cell) && now.at(cell) != old.at(cell)) continue;
         loop.reads[cell.at] = std::max(loop.reads[cell.at], cell.size);
+      }
     }
+    constexpr Address kTop = 16 << 10;
+    loop.shares = std::ranges::any_of(cells_, [&](const Cell& cell) {
+      return cell.at >= kPageBytes && cell.at + kTop - registers_.general[REG_RSP] > 2 * kTop;
+    });
     return loop;
   }
 
@@ -287,7 +293,8 @@ class LoopFinder {
   }
 
   // A counter of 64 bits never wraps, so it goes on to a multiple of more rounds than a thread can
-  // make before it is found. A shorter one wraps within seconds, and goes on to its least value.
+  // make before it is found. A shorter one wraps within seconds, and goes on to a quarter of its
+  // range.
   static std::uint64_t RoundsToSkip(std::uint64_t value, std::uint64_t stride, std::size_t size) {
     constexpr std::uint64_t kMany = std::uint64_t{1} << 36;
     if (size == 8) {
@@ -298,7 +305,7 @@ class LoopFinder {
     const std::uint64_t odd = stride >> zeros;
     std::uint64_t inverse = odd;  // Newton's method doubles the bits that are right
     for (int i = 0; i < 5; ++i) inverse *= 2 - odd * inverse;
-    return -(value >> zeros) * inverse;
+    return -((value - (std::uint64_t{1} << (8 * size - 2))) >> zeros) * inverse;
   }
 
   const Guest& guest_;

@@ -16,7 +16,8 @@ namespace stampede::kernel {
 struct EndlessLoop {
   Address head = 0;
   std::size_t length = 0;                // of a round, in instructions
-  std::map<Address, std::size_t> reads;  // with their sizes
+  std::map<Address, std::size_t> reads;  // with their sizes; without its counters
+  bool shares = false;                   // it writes to memory other than the top of its stack
 };
 
 // `step` runs one instruction and updates `registers`, or returns false if that has trapped. It
