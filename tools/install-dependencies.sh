@@ -20,7 +20,7 @@ package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
-nodes=(beanstalkd delve etcd-server git golang-go golang-etcd-server-dev iproute2 libpython3.11-testsuite mosquitto
+nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-etcd-server-dev iproute2 libpython3.11-testsuite mosquitto
        mypy nats-server nginx-light procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
        python3-venv redis-server "${wheel[@]}")

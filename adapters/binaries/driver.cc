@@ -24,6 +24,18 @@ void AddCaveats(std::vector<internal::Caveat>& caveats) {
   if (!list(kIgnored).empty())
     refused += (refused.empty() ? "" : " ") + ("It ignored these: " + list(kIgnored) + ".");
   if (!refused.empty()) caveats.push_back({refused, "", false});
+  if (!list(kGuessedSpin).empty()) {
+    caveats.push_back({"A thread ran for so long without a call that it was taken to spin, " +
+                           RefusalsOf(kGuessedSpin).front() +
+                           ". The real clock chose where it gave way, so such runs may not repeat.",
+                       "", false});
+  }
+  if (!list(kOpenSpin).empty()) {
+    caveats.push_back({"A thread was still spinning when its run or its node ended, " +
+                           RefusalsOf(kOpenSpin).front() +
+                           ". Nothing had ever released it, so that may be an endless loop.",
+                       "a thread may spin for ever", false});
+  }
   if (list(kLacked).empty()) return;
   std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
   if (!list(kFailure).empty())

@@ -32,16 +32,17 @@ class StallRemover {
 
   Scenario Work() && {
     constexpr std::size_t kLatest = 2;
-    constexpr std::size_t kFew = 8;
     // A crash or a deadlock follows its stall at once.
     if (!TryEachAlone(kLatest)) {
       RemoveChunks();
-      if (!TryEachAlone(kFew) && TryLasting(stalls_)) RemoveChunks();
+      if (!TryEachAlone(kFew) && !TryOtherSalts() && TryLasting(stalls_)) RemoveChunks();
     }
     return With(stalls_);
   }
 
  private:
+  static constexpr std::size_t kFew = 8;
+
   Scenario With(const std::vector<Step>& stalls) const {
     Scenario all = rest_;
     all.steps.insert(all.steps.begin(), stalls.begin(), stalls.end());
@@ -68,6 +69,18 @@ class StallRemover {
                                [this](const Step& one) { return TryLasting({one}); });
   }
 
+  // The other stalls may only have moved the race to a moment with the right order of threads.
+  bool TryOtherSalts() {
+    constexpr std::uint64_t kSalts = 6;
+    const std::uint64_t salt = rest_.entropy_salt;
+    for (rest_.entropy_salt = 0; rest_.entropy_salt < kSalts && stalls_.size() > 3;
+         ++rest_.entropy_salt) {
+      if (TryEachAlone(kFew)) return true;
+    }
+    rest_.entropy_salt = salt;
+    return false;
+  }
+
   // Some races need two threads at the site, and others one that overtakes there.
   bool TryLasting(const std::vector<Step>& stalls) {
     for (const bool one_at_a_time : {false, true}) {
@@ -78,14 +91,19 @@ class StallRemover {
         const Step wide = {"", "", first_, Inject{stall, std::nullopt, false}};
         if (std::ranges::find(lasting, wide) == lasting.end()) lasting.push_back(wide);
       }
-      if (stop_() || !fails_(With(lasting))) continue;
+      // The run has ended at its violation, which may now come later.
+      Scenario longer = With(lasting);
+      if (auto* run = std::get_if<scenario::Run>(&longer.steps.back().action))
+        run->span = run->span * 2;
+      if (stop_() || !fails_(longer)) continue;
+      rest_.steps.back() = longer.steps.back();
       stalls_ = std::move(lasting);
       return true;
     }
     return false;
   }
 
-  const Scenario rest_;
+  Scenario rest_;
   std::vector<Step> stalls_;
   scenario::Trigger first_;  // the cluster is ready by then
   const std::function<bool(const Scenario&)>& fails_;

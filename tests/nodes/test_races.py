@@ -240,6 +240,34 @@ def test_a_spin_lets_go_of_its_lock_and_is_seen_to_count(tmp_path, spins, releas
         assert "goes on" in stampede("replay", option, seed, "--faults=none", "--log=debug")[1]
 
 
+@pytest.mark.parametrize(
+    "loop",
+    [
+        "for (int n = 1; !flag; n = n < 999 ? 2 * n : n) for (volatile int i = 0; i < n; ++i)",
+        "for (long n = 0; !flag;) if (++n > 99999999999) abort()",
+        "for (unsigned n = 0; !*(n % 7 ? (int*)&kept : &flag); ++n)",
+    ],
+)
+def test_a_spin_without_a_proof_gives_way_and_the_summary_says_so(tmp_path, loop):
+    body = f'pthread_t other; pthread_create(&other, 0, Set, 0); {loop}; puts("goes on");'
+    option = compiled(tmp_path, body, LOOPS)
+    options = ["--faults=none", "--step-timeout=3s"]
+    code, said = hunt(option, *options, "--check-determinism", runs=2)
+    assert code == 0 and "taken to spin, in `main`" in flat(said), said
+    assert "goes on" in stampede("replay", option, 1, *options, "--log=debug")[1]
+
+
+@pytest.mark.parametrize("loop", ["for (;;) ++flag", "for (;;) if (++kept % 3 == flag + 7) break"])
+def test_an_endless_loop_beside_other_threads_hangs(tmp_path, loop):
+    body = f"pthread_t other; pthread_create(&other, 0, Idle, 0); {loop};"
+    option = compiled(tmp_path, body, LOOPS + "void* Idle(void* unused) { for (;;) sleep(1); }")
+    steps = [{"heal": "all"}, {"run": "2s"}]
+    scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}, "steps": steps}
+    (tmp_path / "s.json").write_text(json.dumps(scenario | {"expect": {"violation": "hang"}}))
+    code, said = stampede("run", option, tmp_path / "s.json", "--step-timeout=1s")
+    assert code == 0, said
+
+
 def test_a_thread_that_is_alone_again_passes_breakpoints_at_full_speed(tmp_path):
     body = """for (;;) { usleep(50000); pthread_t other; pthread_create(&other, 0, Nothing, 0);
         pthread_join(other, 0); for (int i = 0; i < 1000000; ++i) Nothing(0); }"""

@@ -199,6 +199,13 @@ Trap Guest::Run(Registers& registers, ClockPage& clocks, bool traps_remaps) {
   return channel.trap;
 }
 
+std::chrono::nanoseconds Guest::ProcessorTime() const {
+  clockid_t clock = 0;
+  timespec used = {};
+  if (clock_getcpuclockid(id_, &clock) == 0) clock_gettime(clock, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+
 void Guest::FollowCore() {
   if (core_ == stage_.core) return;
   core_ = stage_.core;

@@ -3,6 +3,7 @@
 #define STAMPEDE_KERNEL_TASKS_GUEST_H_
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -76,6 +77,9 @@ class Guest {
   int interrupts_after = 0;
   // If set, it gets the instruction and the stack of a thread that computes for long.
   std::function<void(Address instruction, Address stack)> on_long_turn;
+
+  // The real processor time that it has taken.
+  std::chrono::nanoseconds ProcessorTime() const;
 
   // These return how many bytes there were before the first bad address.
   std::size_t Read(Address from, std::span<char> bytes) const;

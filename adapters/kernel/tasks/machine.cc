@@ -78,6 +78,7 @@ Machine::Machine(System& system, Settings settings, const Launch& launch)
 }
 
 Machine::~Machine() {
+  NoteOpenSpins();
   for (const auto& each : tasks_) {
     each->own.descriptors.clear();
     each->guest.reset();
@@ -438,6 +439,8 @@ void Machine::HandleTrap() {
 void Machine::MakeCall() {
   Thread& self = *thread_;
   const auto word = [&self](int number) { return static_cast<std::int64_t>(self.general(number)); };
+  if (std::exchange(self.spin.guesses, 0) > 0)
+    task().program.released_spins.insert(self.spin.loop.head);
   PerhapsStall(Stalls::SiteOfCall(word(REG_RAX), /*is_after=*/false));
   latest_number_ = self.number = word(REG_RAX);
   self.arguments = {word(REG_RDI), word(REG_RSI), word(REG_RDX),

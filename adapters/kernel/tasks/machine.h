@@ -161,10 +161,16 @@ class Machine final : public Process {
   bool PassBreakpoint();
   bool PerhapsStall(Stalls::Site site);
   void TellStallsOfOthers();
+
+  // spins.cc
   bool SkipPause();
-  bool FindSpin(std::size_t steps);
+  bool LookForSpin(std::size_t steps, std::chrono::nanoseconds computed);
+  bool IsEndless(const Thread& one) const;
+  void SleepInSpin(LocalTime until);
   bool MoveOnInSpin();
-  bool WaitInSpin();
+  void WaitInSpin();
+  void WaitInGuessedSpin();
+  void NoteOpenSpins() const;
 
   // signals.cc
   siginfo_t* QueuedBy(Task& owner, int timer) const;

@@ -12,9 +12,11 @@ namespace stampede::kernel {
 
 enum class Refusal : std::uint8_t {
   kAsLinuxMay,
-  kIgnored,  // it succeeds, and has no effect
-  kLacked,   // every Linux has it
-  kFailure,  // no call, but what has failed after one that was lacked
+  kIgnored,      // it succeeds, and has no effect
+  kLacked,       // every Linux has it
+  kFailure,      // no call, but what has failed after one that was lacked
+  kGuessedSpin,  // no call, but the place of a thread that the real clock has preempted
+  kOpenSpin,     // of one that was never released
 };
 
 void NoteRefusal(Refusal kind, std::string_view what);

@@ -248,6 +248,8 @@ void Machine::TellWhereItHangs(Address instruction, Address stack) {
   const std::vector<std::string> frames = Backtrace(task(), instruction, stack, 0);
   for (const std::string& frame : std::span(frames).first(std::min(frames.size(), kMostFrames)))
     text += frame + "\n";
+  if (thread_->spin.in_vain > Duration() && IsEndless(*thread_))
+    text += "the other threads have run for many timeouts, and none has ever released this loop\n";
   for (const std::string& line : last_lines_) text += "it printed: " + line + "\n";
   std::fputs(text.c_str(), stderr);
 }

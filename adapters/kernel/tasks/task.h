@@ -132,9 +132,11 @@ struct Thread {
 
   // How it waits in a loop without a call.
   struct Spin {
-    std::size_t steps = 64;                // that the search for such a loop begins with
+    std::size_t steps = 128;               // that the search for such a loop begins with
     EndlessLoop loop;                      // the latest
     std::pair<LocalTime, int> often = {};  // how often it has begun to wait at that time
+    std::set<Address> seen = {};           // the instructions of the latest search
+    int guesses = 0;                       // since its latest call
     bool waits = false;
     bool pauses = false;  // it has just given way in a loop with that instruction
     std::string memory;   // what the loop read when that began

@@ -1,13 +1,10 @@
-// A turn of a thread ends at a call or a fault. It also ends where the thread stalls, and where it
-// spins: only one thread runs at a time, so the one that it waits for would never run.
+// A turn of a thread ends at a call or a fault, where the thread stalls, or where it spins.
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/time_text.h"
-#include "stampede/core/keyed_random.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/stacks.h"
 
@@ -24,36 +21,31 @@ bool IsOurTrap(const Trap& trap) {
   return trap.signal == SIGTRAP && (trap.code == SI_USER || trap.code == TRAP_TRACE);
 }
 
-std::string MemoryOf(const EndlessLoop& loop, const Guest& guest) {
-  std::string all;
-  for (const auto& [at, size] : loop.reads) {
-    all.resize(all.size() + size);
-    guest.Read(at, std::span(all).last(size));
-  }
-  return all;
-}
-
 }  // namespace
 
 // Returns with the thread's trap, or without one after it has waited.
 void Machine::RunUntilTrap() {
-  constexpr std::size_t kMostSteps = 1 << 17;
-  constexpr std::size_t kStepsOfAMillisecond = 8;  // so the search adds a tenth to a long turn
+  constexpr std::size_t kFirstLook = 8;  // for a spin, in real milliseconds
+  constexpr std::size_t kLongestPause = 512;
+  constexpr std::size_t kStepsOfAMillisecond = 16;  // so the search adds a fifth to a long turn
   Thread& self = *thread_;
   const std::int64_t pauses = settings_.varies_threads ? kPausesInATurn : kPausesInOlderRuns;
   bool may_wait = !is_loading_ && (threads_.size() > 1 || !task().timers.empty());
   if (!is_loading_) TellStallsOfOthers();
   clocks_.pauses = pauses;
   self.spin.pauses = false;
-  for (std::size_t steps = self.spin.steps; true;) {
+  std::optional<std::chrono::nanoseconds> first_look;
+  for (std::size_t steps = self.spin.steps, milliseconds = kFirstLook; true;) {
     if (!is_loading_) stalls_.Plant(task(), threads_.size() == 1);
-    guest().interrupts_after = may_wait ? static_cast<int>(steps / kStepsOfAMillisecond) : 0;
+    guest().interrupts_after = may_wait ? static_cast<int>(milliseconds) : 0;
     TakeTurn();
     guest().interrupts_after = 0;
     if (may_wait && IsOurTrap(*self.context.trap)) {
-      if (FindSpin(steps)) may_wait = WaitInSpin();  // else the watchdog ends an endless loop
+      if (!first_look.has_value()) first_look = guest().ProcessorTime();
+      may_wait = LookForSpin(steps, guest().ProcessorTime() - *first_look);
       if (!self.context.trap.has_value()) return;
-      steps = std::min(2 * steps, kMostSteps);
+      milliseconds = std::min(2 * milliseconds, kLongestPause);
+      steps = std::max(steps, kStepsOfAMillisecond * milliseconds);
     }
     if (IsOurTrap(*self.context.trap)) {
       self.general(REG_EFL) &= ~kTrapFlag;  // popf may have brought it back
@@ -137,95 +129,6 @@ void Machine::TellStallsOfOthers() {
     settings_.on_note(*other->untold_stall + ", while " + NameOfThread(*thread_) + " runs");
     other->untold_stall.reset();
   }
-}
-
-// --- Spins ---------------------------------------------------------------------------------------
-
-bool Machine::SkipPause() {
-  Thread& self = *thread_;
-  std::array<char, 2> code{};
-  if (self.context.trap->signal == SIGSEGV) guest().Read(self.general(REG_RIP), code);
-  if (code != std::array{'\xCD', kIntOfPause}) return false;
-  self.general(REG_RIP) += code.size();
-  self.context.trap.reset();
-  return true;
-}
-
-void Machine::GiveWay() {
-  constexpr int kPollsOfATurn = 16;
-  thread_->polls += kPollsOfATurn;
-  NotePolling();
-  Yield();
-}
-
-bool Machine::FindSpin(std::size_t steps) {
-  Thread::Spin& spin = thread_->spin;
-  auto loop = FindEndlessLoop(
-      guest(), thread_->context.registers, [this] { return StepOnce(); }, steps);
-  if (!loop.has_value()) return false;
-  if (loop->head != spin.loop.head) spin.in_vain = Duration();
-  spin.steps = std::max(Thread::Spin().steps, std::bit_ceil(2 * loop->length));
-  spin.loop = *std::move(loop);
-  return true;
-}
-
-// The thread may hold a lock in a part of its loop, so the seed chooses where it stops. Returns
-// false if it has met a breakpoint.
-bool Machine::MoveOnInSpin() {
-  Thread::Spin& spin = thread_->spin;
-  for (auto left = spin.loop.length + Below(env().Random(), spin.loop.length); left > 0; --left) {
-    if (!StepOnce()) return false;
-  }
-  thread_->context.trap.reset();
-  spin.memory = MemoryOf(spin.loop, guest());
-  ++changes_;
-  return true;
-}
-
-// Sleeps until the memory changes that the loop reads. Nothing tells an idle worker that polls a
-// queue from a walk round a broken list, but the worker gets work at some time. So a loop is
-// endless if it has never been released, long after the faults have ended. Then this returns false.
-bool Machine::WaitInSpin() {
-  constexpr int kTimeoutsInVain = 5;
-  constexpr int kSlowerUnderFaults = 12;
-  constexpr int kMostWaitsAtATime = 4;
-  constexpr int kMovesOfADoubling = 16;
-  Thread& self = *thread_;
-  Thread::Spin& spin = self.spin;
-  std::set<Address>& released = task().program.released_spins;
-  const auto is_endless = [&] {
-    return !released.contains(spin.loop.head) &&
-           spin.in_vain >= settings_.timeout * kTimeoutsInVain;
-  };
-  if (is_endless() || (spin.loop.reads.empty() && task().timers.empty())) return false;
-  spin.waits = MoveOnInSpin();
-  // Two threads that release each other in turn must not keep time from passing.
-  spin.often = {env().Now(), spin.often.first == env().Now() ? spin.often.second + 1 : 0};
-  while (spin.waits && spin.often.second >= kMostWaitsAtATime && env().Now() == spin.often.first)
-    Sleep(env().Now() + Microseconds(1));
-  const auto signals = [&self] { return PendingFor(self) & ~self.context.blocked; };
-  LocalTime moves_at = env().Now() + settings_.slack;
-  for (int moves = 0; spin.waits && !is_endless();) {
-    // With SIGURG, Go only preempts the thread.
-    if ((signals() & ~SignalBit(SIGURG)) != 0 || MemoryOf(spin.loop, guest()) != spin.memory) {
-      released.insert(spin.loop.head);
-      break;
-    }
-    if (signals() != 0) break;
-    const LocalTime begin = env().Now();
-    // Another thread may wait for the lock that it holds, or watch its counter.
-    if (spin.loop.shares && begin >= moves_at) {
-      spin.waits = MoveOnInSpin();
-      moves_at =
-          begin + settings_.slack * (std::int64_t{1} << std::min(++moves / kMovesOfADoubling, 7));
-      continue;
-    }
-    Sleep(spin.loop.shares ? moves_at : begin + settings_.timeout);
-    spin.in_vain = spin.in_vain + Duration((env().Now() - begin).microseconds() /
-                                           (settings_.stalls.is_healed ? 1 : kSlowerUnderFaults));
-  }
-  spin.waits = false;
-  return true;
 }
 
 }  // namespace stampede::kernel

@@ -243,6 +243,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   Shared& shared = **child->shared_;
   KeepRunPositionIn(shared.position);
   internal::KeepHelpersIn(shared.helpers);
+  internal::OwnStepTimeout() = limits.step_timeout;
   child_stop = &shared.stop;
   const auto threw = [&shared](const char* type, const char* what) {
     int status = 0;

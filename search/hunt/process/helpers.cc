@@ -5,6 +5,7 @@
 #include <fstream>
 #include <unistd.h>
 
+#include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/process/system_process.h"
 
 namespace stampede::internal {
@@ -24,6 +25,11 @@ std::uint64_t ResidentBytes(pid_t process) {
 
 HelperTable& OwnHelpers() {
   return *own_helpers;
+}
+
+std::chrono::milliseconds& OwnStepTimeout() {
+  static std::chrono::milliseconds timeout = ChildLimits().step_timeout;
+  return timeout;
 }
 
 std::uint64_t& StepThatHangs() {

@@ -63,6 +63,9 @@ void KeepHelpersIn(HelperTable& shared);
 std::uint64_t& StepThatHangs();
 inline constexpr std::string_view kHangReport = "-- where it hangs\n";
 
+// The limit of a step that this process is held to, or the default.
+std::chrono::milliseconds& OwnStepTimeout();
+
 // The folder of the package for nodes in `language` that came with this program.
 std::string PackageFolder(std::string_view language);
 

@@ -59,21 +59,22 @@ class LoopFinder {
     ZydisDecoderInit(&decoder_, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
   }
 
-  std::optional<EndlessLoop> Find(std::size_t steps) {
+  EndlessLoop Find(std::size_t steps) {
     std::vector<Flow> first;
     std::vector<Flow> second;
-    if (!FindRound(steps) || !RunRound(&first)) return std::nullopt;
+    if (!FindRound(steps) || !RunRound(&first)) return {};
+    EndlessLoop loop = {false, path_.front(), path_.size(), {}};
     for (const Flow& flow : first) cells_.insert(flow.stores.begin(), flow.stores.end());
     for (std::size_t i = 0; i < widths_.size(); ++i) cells_.insert({i, widths_[i]});
     const auto before = std::make_unique<Registers>(registers_);
     const Values old = Look();
-    if (!RunRound(&second) || first != second) return std::nullopt;
+    if (!RunRound(&second) || first != second) return loop;
     const Values now = Look();
-    if (!KeepsItsPath(second, *before, old, now) || !RunRound(nullptr)) return std::nullopt;
+    if (!KeepsItsPath(second, *before, old, now) || !RunRound(nullptr)) return loop;
     SettleCounters(old, now);
     // Two more rounds overwrite the copies of the counters' old values.
-    if (!RunRound(nullptr) || !RunRound(nullptr)) return std::nullopt;
-    EndlessLoop loop = {path_.front(), path_.size(), {}};
+    if (!RunRound(nullptr) || !RunRound(nullptr)) return loop;
+    loop.is_proven = true;
     for (const Flow& flow : second) {
       for (const Cell& cell : flow.loads) {
         if (now.contains(cell) && now.at(cell) != old.at(cell)) continue;
@@ -319,8 +320,8 @@ class LoopFinder {
 
 }  // namespace
 
-std::optional<EndlessLoop> FindEndlessLoop(const Guest& guest, Registers& registers,
-                                           absl::FunctionRef<bool()> step, std::size_t steps) {
+EndlessLoop FindEndlessLoop(const Guest& guest, Registers& registers,
+                            absl::FunctionRef<bool()> step, std::size_t steps) {
   return LoopFinder(guest, registers, step).Find(steps);
 }
 

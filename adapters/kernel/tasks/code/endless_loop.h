@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <map>
-#include <optional>
 
 #include "absl/functional/function_ref.h"
 #include "stampede/kernel/tasks/guest.h"
@@ -14,6 +13,7 @@
 namespace stampede::kernel {
 
 struct EndlessLoop {
+  bool is_proven = false;  // else only its path may be known
   Address head = 0;
   std::size_t length = 0;                // of a round, in instructions
   std::map<Address, std::size_t> reads;  // with their sizes; without its counters
@@ -21,10 +21,10 @@ struct EndlessLoop {
 };
 
 // `step` runs one instruction and updates `registers`, or returns false if that has trapped. It
-// finds loops of up to `steps` / 2 instructions. The thread then stands at the head, and its
-// counters hold values that do not depend on the number of rounds so far.
-std::optional<EndlessLoop> FindEndlessLoop(const Guest& guest, Registers& registers,
-                                           absl::FunctionRef<bool()> step, std::size_t steps);
+// finds loops of up to `steps` / 2 instructions. The thread then stands at the head. After a proof
+// its counters hold values that do not depend on the number of rounds so far.
+EndlessLoop FindEndlessLoop(const Guest& guest, Registers& registers,
+                            absl::FunctionRef<bool()> step, std::size_t steps);
 
 }  // namespace stampede::kernel
 

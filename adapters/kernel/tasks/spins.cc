@@ -1,0 +1,182 @@
+// Only one thread runs at a time, so one that waits for another in a loop without a call would wait
+// for ever. Such a thread sleeps.
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <map>
+
+#include "stampede/core/keyed_random.h"
+#include "stampede/hunt/process/helpers.h"
+#include "stampede/kernel/tasks/machine.h"
+#include "stampede/kernel/tasks/refusals.h"
+#include "stampede/kernel/tasks/stacks.h"
+
+namespace stampede::kernel {
+namespace {
+
+constexpr Address kGuessed = 0;  // stands for the head of each loop without a proof
+
+// Of one program.
+struct GuessedCode {
+  std::set<Address> instructions;
+  std::size_t longest_round = 0;  // a thread that has found its round stops in it as the seed says
+};
+
+std::string MemoryOf(const EndlessLoop& loop, const Guest& guest) {
+  std::string all;
+  for (const auto& [at, size] : loop.reads) {
+    all.resize(all.size() + size);
+    guest.Read(at, std::span(all).last(size));
+  }
+  return all;
+}
+
+}  // namespace
+
+bool Machine::SkipPause() {
+  Thread& self = *thread_;
+  std::array<char, 2> code{};
+  if (self.context.trap->signal == SIGSEGV) guest().Read(self.general(REG_RIP), code);
+  if (code != std::array{'\xCD', kIntOfPause}) return false;
+  self.general(REG_RIP) += code.size();
+  self.context.trap.reset();
+  return true;
+}
+
+void Machine::GiveWay() {
+  constexpr int kPollsOfATurn = 16;
+  thread_->polls += kPollsOfATurn;
+  NotePolling();
+  Yield();
+}
+
+// A loop may have no proof because its counter decides a jump: it backs off, or checks for an
+// overflow. That looks like any long computation. So the thread gives way only when the step is a
+// third of the way to a hang, and sooner if the same code has been there before. The run still
+// repeats, unless the program shows how many rounds it has made.
+//
+// Returns false if the loop is endless. The watchdog then ends the step.
+bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) {
+  constexpr std::chrono::milliseconds kUntilKnown(40);
+  thread_local auto& guessed = *new std::map<std::string, GuessedCode>();
+  Thread& self = *thread_;
+  Thread::Spin& spin = self.spin;
+  spin.seen.clear();
+  bool goes_on = true;
+  EndlessLoop loop = FindEndlessLoop(
+      guest(), self.context.registers,
+      [&] {
+        spin.seen.insert(self.general(REG_RIP));
+        return goes_on = StepOnce();
+      },
+      steps);
+  if (!loop.is_proven) {
+    GuessedCode& known = guessed[task().program.path];
+    const bool is_known = (spin.guesses > 0 || computed > kUntilKnown) &&
+                          (spin.guesses > 0 || steps >= 2 * known.longest_round) &&
+                          std::ranges::includes(known.instructions, spin.seen);
+    if (!goes_on || threads_.size() == 1 ||
+        (!is_known && computed < internal::OwnStepTimeout() / 3))
+      return true;
+    if (!is_known) NoteRefusal(Refusal::kGuessedSpin, WhereIs(self, /*is_in_call=*/true));
+    known.instructions.merge(spin.seen);
+    known.longest_round = std::max(known.longest_round, loop.length);
+    loop.head = kGuessed;
+  }
+  if (loop.head != spin.loop.head) spin.in_vain = Duration();
+  spin.steps = std::max(Thread::Spin().steps, std::bit_ceil(2 * loop.length));
+  spin.loop = std::move(loop);
+  if (IsEndless(self) || (spin.loop.is_proven && spin.loop.reads.empty() && task().timers.empty()))
+    return false;
+  spin.loop.is_proven ? WaitInSpin() : WaitInGuessedSpin();
+  spin.waits = false;
+  return true;
+}
+
+// Nothing tells an idle worker that polls a queue from a walk round a broken list, but the worker
+// gets work at some time. So a loop is endless if it has never been released, long after the faults
+// have ended.
+bool Machine::IsEndless(const Thread& one) const {
+  constexpr int kTimeoutsInVain = 5;
+  return one.spin.in_vain >= settings_.timeout * kTimeoutsInVain &&
+         !one.task->program.released_spins.contains(one.spin.loop.head);
+}
+
+void Machine::SleepInSpin(LocalTime until) {
+  constexpr int kSlowerUnderFaults = 12;
+  const LocalTime begin = env().Now();
+  Sleep(until);
+  thread_->spin.in_vain =
+      thread_->spin.in_vain + Duration((env().Now() - begin).microseconds() /
+                                       (settings_.stalls.is_healed ? 1 : kSlowerUnderFaults));
+}
+
+void Machine::NoteOpenSpins() const {
+  for (const auto& one : threads_) {
+    if (!one->has_ended && one->spin.waits && one->spin.in_vain * 4 > settings_.timeout &&
+        !one->task->program.released_spins.contains(one->spin.loop.head))
+      NoteRefusal(Refusal::kOpenSpin, WhereIs(*one, /*is_in_call=*/true));
+  }
+}
+
+// The thread may hold a lock in a part of its loop, so the seed chooses where it stops. Returns
+// false if it has met a breakpoint.
+bool Machine::MoveOnInSpin() {
+  Thread::Spin& spin = thread_->spin;
+  for (auto left = spin.loop.length + Below(env().Random(), spin.loop.length); left > 0; --left) {
+    if (!StepOnce()) return false;
+  }
+  thread_->context.trap.reset();
+  spin.memory = MemoryOf(spin.loop, guest());
+  ++changes_;
+  return true;
+}
+
+// Sleeps until the memory changes that the loop reads.
+void Machine::WaitInSpin() {
+  constexpr int kMostWaitsAtATime = 4;
+  constexpr int kMovesOfADoubling = 16;
+  Thread& self = *thread_;
+  Thread::Spin& spin = self.spin;
+  spin.waits = MoveOnInSpin();
+  // Two threads that release each other in turn must not keep time from passing.
+  spin.often = {env().Now(), spin.often.first == env().Now() ? spin.often.second + 1 : 0};
+  while (spin.waits && spin.often.second >= kMostWaitsAtATime && env().Now() == spin.often.first)
+    Sleep(env().Now() + Microseconds(1));
+  const auto signals = [&self] { return PendingFor(self) & ~self.context.blocked; };
+  LocalTime moves_at = env().Now() + settings_.slack;
+  for (int moves = 0; spin.waits && !IsEndless(self);) {
+    // With SIGURG, Go only preempts the thread.
+    const bool is_released =
+        (signals() & ~SignalBit(SIGURG)) != 0 || MemoryOf(spin.loop, guest()) != spin.memory;
+    if (is_released) task().program.released_spins.insert(spin.loop.head);
+    if (is_released || signals() != 0) return;
+    // Another thread may wait for the lock that it holds, or watch its counter.
+    if (spin.loop.shares && env().Now() >= moves_at) {
+      spin.waits = MoveOnInSpin();
+      moves_at = env().Now() +
+                 settings_.slack * (std::int64_t{1} << std::min(++moves / kMovesOfADoubling, 7));
+    } else {
+      SleepInSpin(spin.loop.shares ? moves_at : env().Now() + settings_.timeout);
+    }
+  }
+}
+
+// What the loop waits for is not known, so it runs again after a while, and ever more seldom.
+void Machine::WaitInGuessedSpin() {
+  constexpr int kGuessesOfADoubling = 4;
+  Thread::Spin& spin = thread_->spin;
+  for (auto left = Below(env().Random(), std::max<std::size_t>(spin.loop.length, 1)); left > 0;
+       --left) {
+    if (!StepOnce()) return;
+  }
+  thread_->context.trap.reset();
+  ++changes_;
+  spin.waits = true;
+  const LocalTime until =
+      env().Now() +
+      settings_.slack * (std::int64_t{1} << std::min(spin.guesses++ / kGuessesOfADoubling, 7));
+  while (env().Now() < until) SleepInSpin(until);
+}
+
+}  // namespace stampede::kernel
