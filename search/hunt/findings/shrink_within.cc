@@ -146,7 +146,8 @@ class LimitedShrinker {
         named, [this](const Scenario& variant) { return FailsAlike(variant); },
         [this] { return IsOver(); });
     budget_.share = 1;
-    return fewer;
+    // One step for all stalls is easier to read than a hundred.
+    return fewer.steps.size() <= whole.steps.size() + kFewSteps ? fewer : whole;
   }
 
   // Returns false if no plan fails within that share of the limits.
