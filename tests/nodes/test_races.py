@@ -176,7 +176,8 @@ def test_threads_deadlock_just_if_they_wait_in_a_cycle(tmp_path, seed):
         ends = [wants[i] if i >= 0 else -1 for i in ends]
     takes = f"""pthread_mutex_t all[5]; int wants[] = {{{str(wants)[1:-1]}}};
         void* Take(void* own) {{ long i = (long)own; pthread_mutex_lock(all + i); usleep(9000);
-            if (wants[i] >= 0) pthread_mutex_lock(all + wants[i]), pthread_mutex_unlock(all + wants[i]);
+            if (wants[i] >= 0)
+                pthread_mutex_lock(all + wants[i]), pthread_mutex_unlock(all + wants[i]);
             pthread_mutex_unlock(all + i); return 0; }}"""
     body = "pthread_t one; for (long i = 0; i < 5; ++i) pthread_create(&one, 0, Take, (void*)i);"
     code, said, _ = play(tmp_path, compiled(tmp_path, body, takes), {"run": "1s"})
@@ -216,7 +217,8 @@ def test_a_spin_that_counts_ends_with_the_same_counts_each_time(tmp_path, seed):
 )
 @pytest.mark.parametrize("level", [0, 1])
 def test_a_long_computation_is_no_spin(tmp_path, loop, level):
-    body = f'pthread_t other; pthread_create(&other, 0, Set, 0); {loop}; printf("%ld %d\\n", kept, flag);'
+    body = f"pthread_t other; pthread_create(&other, 0, Set, 0); {loop};"
+    body += 'printf("%ld %d\\n", kept, flag);'
     option = compiled(tmp_path, body, f'_Pragma("GCC optimize {level}")' + LOOPS)
     with subprocess.Popen([tmp_path / "node"], stdout=subprocess.PIPE, text=True) as real:
         kept = real.stdout.readline().split()[0]
@@ -232,7 +234,8 @@ def test_a_long_computation_is_no_spin(tmp_path, loop, level):
     ],
 )
 def test_a_spin_lets_go_of_its_lock_and_is_seen_to_count(tmp_path, spins, releases):
-    before = f"""volatile int flag, lock; void Take() {{ while (__sync_lock_test_and_set(&lock, 1)); }}
+    before = f"""volatile int flag, lock;
+        void Take() {{ while (__sync_lock_test_and_set(&lock, 1)); }}
         void* Release(void* unused) {{ usleep(999); {releases} return 0; }}"""
     body = f'pthread_t other; pthread_create(&other, 0, Release, 0); {spins} puts("goes on");'
     option = compiled(tmp_path, body, before)
@@ -286,7 +289,8 @@ def test_a_worker_that_has_had_work_may_poll_for_ever(tmp_path):
 def test_rdrand_and_rdseed_follow_from_the_seed(tmp_path):
     draws = ["rdrand %w0", "rdrand %k0", "rdrand %0", "rdseed %%r9; mov %%r9, %0"]
     body = "".join(
-        f"""{{ unsigned long n = -1; char ok; asm volatile("{one}; setc %1" : "+r"(n), "=q"(ok) : : "r9");
+        f"""{{ unsigned long n = -1; char ok;
+        asm volatile("{one}; setc %1" : "+r"(n), "=q"(ok) : : "r9");
         printf("%016lx %d\\n", n, ok); }}"""
         for one in draws
     )
