@@ -10,6 +10,7 @@ SCENARIOS = {
     "etcd/serializable.json": {"scenarios/stale-read.json": "read k0: 10"},
     "etcd/cluster.json": {
         "scenarios/torn-first-start.json": "(invalid database)",
+        "scenarios/half-a-record.json": "walpb: crc mismatch",
         "scenarios/hole-in-log.json": "is out of range [lastIndex",
     },
     "nats/cluster.json": {"scenarios/lost-messages.json": "send k0 20: 1"},
