@@ -8,6 +8,7 @@
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/run_position.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/stacks.h"
 
@@ -145,11 +146,12 @@ void Node::Run(const Input<Binaries>& input, FileFaults faults, Effects<Binaries
   startup_->details = machine() == nullptr ? std::vector<std::string>() : machine()->details();
 }
 
-void Node::SetStalls(const kernel::StallPlan& of_all_nodes, bool is_ready) {
-  stalls_ = of_all_nodes;
-  std::erase_if(stalls_.stalls, [&](const NodeStall& one) {
-    return one.node != host_.node() || (one.site.empty() && !is_ready);
-  });
+void Node::SetStalls(const StallsOfRun& stalls, bool is_ready) {
+  stalls_ = {{}, stalls.is_healed};
+  for (const NodeStall& one : stalls.of_all_nodes) {
+    if (one.node == host_.node() && (is_ready || !one.site.empty()))
+      stalls_.rules.push_back({one.salt, one.site, one.by, one.hit});
+  }
 }
 
 std::vector<std::string> WaitsIn(const Node* node) {
@@ -205,6 +207,10 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system) {
     if (!is_optional) host_.env().Note(Binaries::Mark::kTells);
     return is_optional;
   };
+  const auto on_stall = [node = host_.node()](const kernel::StallRule& made) {
+    StallLog::OfThisThread().entries.push_back({Time() + Duration(CurrentRunPosition().at),
+                                                {node, made.salt, made.site, made.by, made.hit}});
+  };
   const auto on_note = [this](const std::string& line) {
     host_.env().Note(Binaries::Mark::kTells);
     host_.env().Log("{}", line);
@@ -212,7 +218,8 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system) {
   return std::make_unique<kernel::Machine>(
       system,
       kernel::Machine::Settings{
-          plan_.files, slack, ThePlan().timeout, stalls_, varies_threads_, input_, output_,
+          plan_.files, slack, ThePlan().timeout, stalls_, on_stall,
+          StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
           on_note, on_lack, plan_.may_exit},
       host_.env().version() == 2 && plan_.upgraded.has_value() ? *plan_.upgraded : plan_.launch);

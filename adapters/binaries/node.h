@@ -26,7 +26,7 @@ class Node {
            absl::FunctionRef<void()> act);
 
   // Takes its own of these. Random stalls wait until the cluster `is_ready`.
-  void SetStalls(const kernel::StallPlan& of_all_nodes, bool is_ready);
+  void SetStalls(const StallsOfRun& stalls, bool is_ready);
 
   // These are for `act`. The first takes segments, syncs and the kernel's timers.
   void Take(const Input<Binaries>& input);

@@ -18,6 +18,7 @@
 #include "stampede/hosted/internal/node_traits.h"
 #include "stampede/kernel/tasks/refusals.h"
 #include "stampede/sim/engine/protocol_facts.h"
+#include "stampede/sim/faults/stalls.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::binaries {
@@ -99,6 +100,12 @@ struct LargeDisk : hosted::internal::Disk {
   std::string ToString() const;
 };
 
+// As the World tells them to a replica before each step.
+struct StallsOfRun {
+  std::vector<NodeStall> of_all_nodes;
+  bool is_healed = false;
+};
+
 class Node;
 struct EndNode {
   void operator()(Node* node) const;
@@ -143,7 +150,7 @@ struct Binaries {
     std::uint64_t calls = 0;  // a hash of all system calls of its programs
     std::unique_ptr<Node, EndNode> node;
     FileFaults faults;
-    kernel::StallPlan stalls;
+    StallsOfRun stalls;
     STAMPEDE_FIELDS(Replica, has_started, calls)
     STAMPEDE_LEFT_OUT(node, faults, stalls)
   };

@@ -69,7 +69,7 @@ struct Maelstrom {
     std::optional<Misfit> misfit;
     std::unique_ptr<binaries::Node, binaries::EndNode> node;
     FileFaults faults;
-    kernel::StallPlan stalls;
+    binaries::StallsOfRun stalls;
     STAMPEDE_FIELDS(Replica, awaits, timeouts, lines, calls)
     STAMPEDE_LEFT_OUT(kept, misfit, node, faults, stalls)
   };

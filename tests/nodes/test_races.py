@@ -1,5 +1,6 @@
 """Threads of binaries stall, spin and deadlock, and sanitizers report."""
 
+import itertools
 import json
 import random
 import re
@@ -65,9 +66,13 @@ def test_a_right_server_passes_and_repeats(tmp_path, how):
     assert code == 0, said
 
 
-def test_stalls_can_be_switched_off(tmp_path):
-    code, said = hunt(ids(tmp_path, "two-sections"), "--no-faults=stall", runs=40)
+def test_stalls_can_be_switched_off_and_on(tmp_path):
+    option = ids(tmp_path, "two-sections")
+    code, said = hunt(option, "--no-faults=stall", runs=40)
     assert code == 0, said
+    for seed, rate in itertools.product(range(1, 6), (0, 1)):
+        said = stampede("replay", option, seed, f"--fault-rate=stall={rate}", "--log=debug")[1]
+        assert ("begins: random-stalls r0" in said) == (rate == 1)
 
 
 @pytest.mark.parametrize(

@@ -68,7 +68,8 @@ Machine::Machine(System& system, Settings settings, const Launch& launch)
     : Process(system),
       settings_(std::move(settings)),
       mirrors_(*this),
-      stalls_(Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout) {
+      stalls_({Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout,
+               settings_.on_stall, settings_.names_random_stalls}) {
   mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
   id = latest_id_ + 1;

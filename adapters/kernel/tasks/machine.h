@@ -39,6 +39,8 @@ class Machine final : public Process {
     Duration slack;  // timers expire at multiples of it, because each wake-up is a step of the run
     Duration timeout;
     const StallPlan& stalls;
+    std::function<void(StallRule)> on_stall = {};  // this and the next as in Stalls::Settings
+    bool names_random_stalls = false;
     // The seed also chooses whom a futex wakes, and who goes on at a sleep of a few microseconds.
     bool varies_threads = false;
     // With these, the program's standard input and output are pipes.

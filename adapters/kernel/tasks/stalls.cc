@@ -5,7 +5,6 @@
 #include <numeric>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/run_position.h"
 #include "stampede/kernel/tasks/dispatch.h"
 
 namespace stampede::kernel {
@@ -16,11 +15,6 @@ enum Style : std::uint8_t { kAtAccesses, kAtCalls, kInGoItself, kAtFirstHit, kAg
 
 std::uint64_t StyleOf(std::uint64_t key, Style what, std::uint64_t count) {
   return Below(Draw(~key, what), count);
-}
-
-void LogStall(NodeStall stall) {
-  StallLog::OfThisThread().entries.push_back(
-      {Time() + Duration(CurrentRunPosition().at), std::move(stall)});
 }
 
 }  // namespace
@@ -42,9 +36,9 @@ std::uint64_t Stalls::Next(std::uint64_t count) {
 void Stalls::Follow(const StallPlan& plan, LocalTime now) {
   const bool is_later = std::exchange(now_, now) != now;
   std::erase_if(named_,
-                [&](const Named& one) { return std::ranges::count(plan.stalls, one.fault) == 0; });
+                [&](const Named& one) { return std::ranges::count(plan.rules, one.fault) == 0; });
   const std::int64_t old_salt = std::exchange(random_.salt, 0);
-  for (const NodeStall& one : plan.stalls) {
+  for (const StallRule& one : plan.rules) {
     if (one.site.empty()) {
       random_ = one;
     } else if (std::ranges::count(named_, one, &Named::fault) == 0) {
@@ -54,7 +48,7 @@ void Stalls::Follow(const StallPlan& plan, LocalTime now) {
   }
   if (random_.salt == 0) return;
   if (old_salt == 0) ++version_;
-  key_ = Mix(start_, static_cast<std::uint64_t>(random_.salt));
+  key_ = Mix(settings_.start, static_cast<std::uint64_t>(random_.salt));
   // A stall makes a later moment, so a moment must bring back less than one site.
   if (!is_later || spent_.empty() || Next(std::uint64_t{2} << StyleOf(key_, kAgain, 3) / 2) != 0)
     return;
@@ -182,7 +176,7 @@ std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
     if (!one.Waits(site) || ++one.hits < one.fault.hit.value_or(1)) continue;
     one.is_busy = one.fault.hit.has_value();
     length = std::max(length.value_or(Duration()), one.fault.by);
-    LogStall(one.fault);
+    settings_.on_stall(one.fault);
   }
   if (!length.has_value() && random_.salt != 0 && state.is_armed)
     length = ReachAtRandom(site, state, !is_alone);
@@ -199,8 +193,8 @@ std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stal
   state.is_armed = false;
   spent_.push_back(site);
   const std::optional<Duration> length = stalls && state.stalled == 0 ? DrawLength() : std::nullopt;
-  if (length.has_value() && StallLog::OfThisThread().names_random_stalls)
-    LogStall({random_.node, random_.salt, NameOf(site), *length, state.hits});
+  if (length.has_value() && settings_.names_random)
+    settings_.on_stall({random_.salt, NameOf(site), *length, state.hits});
   return length;
 }
 
@@ -208,13 +202,13 @@ std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stal
 // such a budget etcd never gets anything done.
 std::optional<Duration> Stalls::DrawLength() {
   constexpr std::int64_t kPrice = 3;
-  const auto doublings = static_cast<std::uint64_t>(std::bit_width(
-      static_cast<std::uint64_t>(timeout_.microseconds() / tick_.microseconds() / 3)));
+  const auto doublings = static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(
+      settings_.timeout.microseconds() / settings_.tick.microseconds() / 3)));
   const std::uint64_t first = Next(doublings);
-  const Duration length = tick_ * (std::int64_t{1} << std::min(first, Next(doublings)));
+  const Duration length = settings_.tick * (std::int64_t{1} << std::min(first, Next(doublings)));
   const LocalTime now = *now_;
   const LocalTime busy_until = paid_until_.has_value() ? std::max(stalled_until_, now) : now;
-  const LocalTime least = now + timeout_ * -kPrice;
+  const LocalTime least = now + settings_.timeout * -kPrice;
   const LocalTime paid_until = std::max(paid_until_.value_or(least), least) +
                                std::max(now + length - busy_until, Duration()) * kPrice;
   if (paid_until > now) return std::nullopt;

@@ -11,6 +11,7 @@
 #define STAMPEDE_KERNEL_TASKS_STALLS_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,13 +21,21 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "stampede/kernel/tasks/task.h"
-#include "stampede/sim/faults/stalls.h"
 
 namespace stampede::kernel {
 
+// Stalls at a site, as a scenario names them; without a site, random ones.
+struct StallRule {
+  std::int64_t salt = 0;
+  std::string site = {};
+  Duration by = {};
+  std::optional<std::int64_t> hit = {};
+  friend bool operator==(const StallRule&, const StallRule&) = default;
+};
+
 // What the World asks of one node.
 struct StallPlan {
-  std::vector<NodeStall> stalls;
+  std::vector<StallRule> rules;
   bool is_healed = false;
 };
 
@@ -40,9 +49,16 @@ class Stalls {
   // "before write", or as CodeFile::NameOfSite() has it.
   static std::string NameOf(Site site);
 
-  // `start` differs for each node and each of its starts. A stall takes whole `ticks`.
-  Stalls(std::uint64_t start, Duration tick, Duration timeout)
-      : start_(start), tick_(tick), timeout_(timeout) {}
+  struct Settings {
+    std::uint64_t start = 0;  // differs for each node and each of its starts
+    Duration tick;            // a random stall takes whole ones
+    Duration timeout;
+    // It gets the rule of each stall. For a random one that is the rule that repeats it, with the
+    // salt; and only if `names_random`, since names take the program's symbols.
+    std::function<void(StallRule)> on_stall;
+    bool names_random = false;
+  };
+  explicit Stalls(Settings settings) : settings_(std::move(settings)) {}
 
   // Call it whenever the node goes on.
   void Follow(const StallPlan& plan, LocalTime now);
@@ -76,7 +92,7 @@ class Stalls {
     bool Names(Site site) const;
     bool Waits(Site site) const { return !is_busy && Names(site); }
 
-    NodeStall fault;
+    StallRule fault;
     std::vector<CodeFile*> files = {};  // that were searched for it
     std::vector<Site> sites = {};
     std::int64_t hits = 0;
@@ -90,16 +106,14 @@ class Stalls {
   std::optional<Duration> ReachAtRandom(Site site, State& state, bool stalls);
   std::optional<Duration> DrawLength();
 
-  const std::uint64_t start_;
-  const Duration tick_;
-  const Duration timeout_;
+  const Settings settings_;
   std::optional<LocalTime> now_;
   std::uint64_t version_ = 1;  // grows with all that Plant() must see
   absl::flat_hash_map<Site, State> states_;
   std::map<CodeFile*, File> files_;
   std::vector<Named> named_;
 
-  NodeStall random_;
+  StallRule random_;
   std::uint64_t key_ = 0;
   std::uint64_t draws_ = 0;
   std::vector<Site> spent_;
