@@ -7,6 +7,7 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/hunt/process/helpers.h"
+#include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/refusals.h"
 #include "stampede/kernel/tasks/stacks.h"
@@ -97,23 +98,34 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
 // gets work at some time. So a loop is endless if it has never been released, long after the faults
 // have ended.
 bool Machine::IsEndless(const Thread& one) const {
-  constexpr int kTimeoutsInVain = 5;
+  constexpr int kTimeoutsInVain = 4;
   return one.spin.in_vain >= settings_.timeout * kTimeoutsInVain &&
          !one.task->program.released_spins.contains(one.spin.loop.head);
 }
 
+// Until healing the release may be late for a good reason: it comes over the network, or from a
+// thread that stalls, syncs or sleeps for long. A pause of the node counts as one timeout at most.
 void Machine::SleepInSpin(LocalTime until) {
-  constexpr int kSlowerUnderFaults = 12;
+  constexpr int kSlowerUnderFaults = 15;
   const LocalTime begin = env().Now();
+  const auto is_held_up = [&](const auto& one) {
+    return one->stalls_at.has_value() || one->syncs ||
+           (!one->spin.waits &&
+            one->deadline > begin + Duration(settings_.timeout.microseconds() / 10));
+  };
+  const bool may_be_late =
+      !settings_.stalls.is_healed &&
+      (settings_.input != nullptr || std::ranges::any_of(threads_, is_held_up) ||
+       FindAny<Socket>([](const Socket&) { return true; }) != nullptr);
   Sleep(until);
-  thread_->spin.in_vain =
-      thread_->spin.in_vain + Duration((env().Now() - begin).microseconds() /
-                                       (settings_.stalls.is_healed ? 1 : kSlowerUnderFaults));
+  const Duration slept = std::min(env().Now() - begin, settings_.timeout);
+  thread_->spin.in_vain = thread_->spin.in_vain +
+                          Duration(slept.microseconds() / (may_be_late ? kSlowerUnderFaults : 1));
 }
 
 void Machine::NoteOpenSpins() const {
   for (const auto& one : threads_) {
-    if (!one->has_ended && one->spin.waits && one->spin.in_vain * 4 > settings_.timeout &&
+    if (!one->has_ended && one->spin.waits && one->spin.in_vain * 5 > settings_.timeout &&
         !one->task->program.released_spins.contains(one->spin.loop.head))
       NoteRefusal(Refusal::kOpenSpin, WhereIs(*one, /*is_in_call=*/true));
   }
