@@ -1,7 +1,7 @@
 #include "stampede/replay/shrink/fewer_stalls.h"
 
 #include <algorithm>
-#include <ranges>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -64,9 +64,10 @@ class StallRemover {
   }
 
   bool TryEachAlone(std::size_t most) {
-    const std::vector<Step> all = stalls_;
-    return std::ranges::any_of(all | std::views::reverse | std::views::take(most),
-                               [this](const Step& one) { return TryLasting({one}); });
+    for (std::size_t i = 1; i <= std::min(most, stalls_.size()); ++i) {
+      if (TryLasting({stalls_[stalls_.size() - i]})) return true;
+    }
+    return false;
   }
 
   // The other stalls may only have moved the race to a moment with the right order of threads.

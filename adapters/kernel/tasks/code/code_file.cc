@@ -259,9 +259,10 @@ std::vector<Address> CodeFile::AddressesOfSymbol(std::string_view name) {
     all.erase(std::unique(all.begin(), all.end()), all.end());
   }
   std::vector<Address> addresses;
-  for (const auto& [unused, at] : std::ranges::equal_range(
-           *by_hash_of_symbol_, hash(name), {}, [](const auto& one) { return one.first; }))
-    addresses.push_back(at);
+  const auto& all = *by_hash_of_symbol_;
+  for (auto at = std::lower_bound(all.begin(), all.end(), std::pair(hash(name), Address{0}));
+       at != all.end() && at->first == hash(name); ++at)
+    addresses.push_back(at->second);
   return addresses;
 }
 
