@@ -34,7 +34,7 @@ absl::StatusOr<stampede::NodeProtocol> LoadMaelstrom(
 #else
 absl::StatusOr<stampede::NodeProtocol> LoadCluster(const std::string&) {
   return absl::UnimplementedError(
-      "it needs a Stampede that was built on x86-64, with Boost.Context");
+      "it needs a Stampede that was built on x86-64, with Boost.Context, Zydis and libdw");
 }
 absl::StatusOr<stampede::NodeProtocol> LoadMaelstrom(const std::string& command,
                                                      const std::map<std::string, std::string>&) {
