@@ -16,6 +16,8 @@ from pathlib import Path
 TREE = Path(__file__).resolve().parent.parent
 # A manylinux wheel may expect these of any system.
 OF_THE_SYSTEM = re.compile(r"lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|z)\.so")
+# The first manylinux_2_N whose libstdc++ has GLIBCXX_3.4.K, by K: the policy of pypa/auditwheel.
+GLIBC_WITH_GLIBCXX = {28: 31, 29: 34, 30: 35}
 # These are compiled into the command, so their licences go with it.
 COMPILED_IN = ["libabsl-dev", "libcli11-dev", "nlohmann-json3-dev"]
 LEFT_OUT = shutil.ignore_patterns("__pycache__", ".*", "build", "*.egg-info", "*_test.go")
@@ -57,9 +59,18 @@ def add_licences(libraries: list[Path], folder: Path) -> None:
         shutil.copyfile(f"/usr/share/doc/{package}/copyright", folder / package)
 
 
-def tag_for_this_system(description: Path) -> None:
-    """The command needs the C library that it was linked with, or a later one, and no Python."""
-    glibc = (os.confstr("CS_GNU_LIBC_VERSION") or "").split()[1].replace(".", "_")
+def needed_glibc(files: list[Path]) -> str:
+    """The oldest glibc whose systems have all symbols of these files, as in a tag: 2_35."""
+    needs = "".join(run("objdump", "-p", file).partition("Version References")[2] for file in files)
+    minors = [int(minor) for minor in re.findall(r"GLIBC_2\.(\d+)", needs)]
+    here = int((os.confstr("CS_GNU_LIBC_VERSION") or "").split(".")[1])
+    newest = max(map(int, re.findall(r"GLIBCXX_3\.4\.(\d+)", needs)))
+    minors.append(GLIBC_WITH_GLIBCXX.get(newest, here))
+    return f"2_{max(minors)}"
+
+
+def tag(description: Path, glibc: str) -> None:
+    """The command needs no Python."""
     text = description.read_text().replace("Root-Is-Purelib: true", "Root-Is-Purelib: false")
     description.write_text(text.replace("none-any", f"none-manylinux_{glibc}_{platform.machine()}"))
 
@@ -68,12 +79,13 @@ def main(command: Path, out: Path) -> None:
     with tempfile.TemporaryDirectory() as work:
         wheel = unpack_plain_wheel(Path(work))
         data, information = wheel / f"{wheel.name}.data", wheel / f"{wheel.name}.dist-info"
-        add_licences(add_command(command, data), information / "licenses")
+        libraries = add_command(command, data)
+        add_licences(libraries, information / "licenses")
         # The command gives a node this copy of the package, whichever Python runs that node.
         for folder in "python", "go":
             shutil.copytree(TREE / folder, data / "data/share/stampede" / folder, ignore=LEFT_OUT)
         shutil.copytree(TREE / "docs", data / "data/share/doc/stampede/docs")
-        tag_for_this_system(information / "WHEEL")
+        tag(information / "WHEEL", needed_glibc([command, *libraries]))
         run(sys.executable, "-m", "wheel", "pack", "-d", work, wheel)
         out.mkdir(parents=True, exist_ok=True)
         print(shutil.move(next(Path(work).glob("*-manylinux*.whl")), out))

@@ -11,16 +11,16 @@ runs:
   steps:
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: sh
-    - uses: actions/setup-node@v4  # the tests in a browser need a later Node.js than Debian's
+    - uses: actions/setup-node@v6  # the tests in a browser need a later Node.js than Debian's
       with:
-        node-version: 20
-    - uses: actions/cache@v4
+        node-version: 22
+    - uses: actions/cache@v5
       with:
         path: ~/.cache
         key: ${{ inputs.cache }}.${{ github.sha }}
         restore-keys: ${{ inputs.cache }}.
     - if: inputs.cache != 'build'
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ~/.cache
         key: build.${{ github.sha }}

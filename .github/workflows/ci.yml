@@ -23,7 +23,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - uses: ./.github/prepare
         with:
           cache: build
@@ -42,7 +42,7 @@ jobs:
         part: [lint, tests, nodes, users, pages]
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # lint and the old programs need earlier commits
       - uses: ./.github/prepare

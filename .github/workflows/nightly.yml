@@ -25,7 +25,7 @@ jobs:
         part: [night-tests, night-users, night-benchmarks, asan, tsan, debug, clang, clang-debug, tidy, fuzz]
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # the old programs need earlier commits
       - uses: ./.github/prepare

@@ -20,7 +20,7 @@ jobs:
     steps:
       - name: Install git and make
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: make deb wheel
       - name: Collect the packages, which must have the version of the tag
         run: |
@@ -28,7 +28,7 @@ jobs:
           mkdir packages
           cp build/package/stampede_"$version"_*.deb build/package/stampede-dev_"$version"_*.deb \
             build/wheel/stampede_sim-"$version"-*.whl packages
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: packages
@@ -44,7 +44,7 @@ jobs:
           - apt-get install -y -qq --no-install-recommends ./*.deb
           - python3 -m venv /venv && /venv/bin/pip install --no-index ./*.whl
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-venv
@@ -62,7 +62,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - run: sha256sum ./*.deb ./*.whl >SHA256SUMS

@@ -27,12 +27,12 @@ jobs:
     steps:
       - name: Install git and make
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # For a protocol of your own, build its program here instead: it takes the same commands.
       - run: make install PREFIX="$GITHUB_WORKSPACE/installed"
       # As an archive: artifacts do not keep that a file can be executed.
       - run: tar -czf stampede.tar.gz -C installed/bin stampede
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: stampede
           path: stampede.tar.gz
@@ -56,12 +56,12 @@ jobs:
         run: >
           apt-get update -qq && apt-get install -y -qq --no-install-recommends
           libabsl20220623 libedit2 libspdlog1.10 libstdc++6 libzstd1 zlib1g
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: stampede
       - run: tar -xzf stampede.tar.gz -C /usr/local/bin
       - name: Take the corpus of the nights before
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: corpus
           key: corpus-${{ github.run_id }}
@@ -77,7 +77,7 @@ jobs:
         if: ${{ !cancelled() }}
         run: cp -r corpus out/corpus
       # Also when the hunt has met its time limit (--for): what was done until then counts.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
@@ -95,11 +95,11 @@ jobs:
         run: >
           apt-get update -qq && apt-get install -y -qq --no-install-recommends
           libabsl20220623 libedit2 libspdlog1.10 libstdc++6 libzstd1 zlib1g
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: stampede
       - run: tar -xzf stampede.tar.gz -C /usr/local/bin
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: shards
@@ -110,14 +110,14 @@ jobs:
             # An artifact has no empty folders.
             [ ! -d "$shard" ] || cp -rn "$shard/." corpus
           done
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         with:
           path: corpus
           key: corpus-${{ github.run_id }}-${{ github.run_attempt }}
       # Fails if there are findings (1), or runs that were not made (130).
       - name: Merge
         run: stampede merge shards/*/hunt -o merged
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: findings

@@ -20,7 +20,8 @@ def run(*command, cwd=None, env=None):
 
 def test_pytest_finds_the_planted_bug_with_the_wheel_alone(tmp_path):
     wheel = run(sys.executable, ROOT / "tools/make_wheel.py", os.environ["STAMPEDE"], tmp_path)
-    assert re.search(r"/stampede_sim-[\d.]+-py3-none-manylinux_2_\d+_\w+\.whl$", wheel)
+    tag = re.search(r"/stampede_sim-[\d.]+-py3-none-manylinux_2_(\d+)_\w+\.whl$", wheel)
+    assert tag
     venv = tmp_path / "venv"
     run(sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", venv)
     command, interpreter = venv / "bin/stampede", venv / "bin/python"
@@ -28,6 +29,11 @@ def test_pytest_finds_the_planted_bug_with_the_wheel_alone(tmp_path):
     assert run(command, "--version").split()[1] in wheel
     of_system = re.findall(rf"lib([\w+]+)\S* => (?!{re.escape(str(venv))})", run("ldd", command))
     assert set(of_system) <= {"c", "m", "z", "gcc_s", "stdc++"}
+    # The tag is that of the newest symbol, not that of this system. Ubuntu 22.04 has glibc 2.35.
+    symbols = run("readelf", "--dyn-syms", "-W", command, *(venv / "lib/stampede").iterdir())
+    assert int(tag[1]) >= max(map(int, re.findall(r"@GLIBC_2\.(\d+)", symbols)))
+    if "bookworm" in Path("/etc/os-release").read_text():
+        assert int(tag[1]) == 35
 
     run(command, "new", "other", "--language", "go", cwd=tmp_path)
     run(command, "new", "mine", "--language", "python", cwd=tmp_path)

@@ -19,9 +19,9 @@ jobs:
       # All hunts make so many runs.
       STAMPEDE_RUNS: ${{ github.event_name == 'schedule' && '100000' || '1000' }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # Set the variable STAMPEDE_REPOSITORY of your repository to where Stampede is: owner/name.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           repository: ${{ vars.STAMPEDE_REPOSITORY }}
           path: stampede
@@ -35,7 +35,7 @@ jobs:
           cmake --install stampede/build
       - run: cmake -B build && cmake --build build -j 2
       - run: ctest --test-dir build --output-on-failure
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: stampede-findings
