@@ -159,8 +159,9 @@ class JsonReader final : public ValueReader {
   std::string Where() const {
     std::string where = where_;
     for (std::size_t i = 1; i < path_.size(); ++i) {
-      where += "/" + (path_[i].key == nullptr ? std::to_string(path_[i].index)
-                                              : path_[i].key->substr(0, 64));
+      const Place& place = path_[i];
+      where += '/';
+      where += place.key == nullptr ? std::to_string(place.index) : place.key->substr(0, 64);
     }
     return where;
   }

@@ -51,7 +51,7 @@ endfunction()
 
 # Apart from folders of headers, the user's files are compiled with the user's flags. No folder of
 # headers holds anything that is included without the prefix. Our own files know nothing of the
-# user's headers, and warnings in them are no errors.
+# user's headers, and print no warnings.
 file(READ ${work}/build/compile_commands.json commands)
 string(JSON last LENGTH ${commands})
 math(EXPR last "${last} - 1")
@@ -67,7 +67,7 @@ foreach(i RANGE ${last})
     set(good "")
     list(REMOVE_ITEM folders ${work}/user)
   else()
-    set(good "-O2;.*-std=c\\+\\+2[3b]")
+    set(good "-O2;-w;.*-std=c\\+\\+2[3b]")
   endif()
   if(NOT flags MATCHES "${good}" OR (flags MATCHES "-Werror" AND NOT file MATCHES "^${work}/user/"))
     message(FATAL_ERROR "flags of ${file}: ${flags}")
@@ -110,6 +110,9 @@ endif()
 # --- It works ------------------------------------------------------------------------------------
 
 run(${CMAKE_COMMAND} --build ${work}/build)
+if(output MATCHES "warning")
+  message(FATAL_ERROR "the user's build warns:\n${output}")
+endif()
 run(${work}/build/world_user)
 if(BY STREQUAL find_package)
   run(${CMAKE_COMMAND} --build ${work}/build --target command link_each)

@@ -21,6 +21,10 @@ else()
   endif()
   stampede_optimization(optimization)
   target_compile_options(stampede_build_flags INTERFACE ${optimization})
+  # What a compiler warns of depends on its version and on the user's flags, and only we could mend it.
+  if(NOT STAMPEDE_WERROR)
+    target_compile_options(stampede_build_flags INTERFACE -w)
+  endif()
 endif()
 
 option(STAMPEDE_CCACHE "Use ccache if it is installed" ON)
