@@ -17,7 +17,7 @@ Latencies Latencies::Of(std::vector<Duration> spans) {
 Performance Performance::Of(const CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   Performance measured;
-  measured.has_load = world.settings().workload.load.has_value() ? 1 : 0;
+  measured.has_load = world.settings().workload.load.has_value() ? kWholeLoad : kNoLoad;
   measured.operations = world.workload().operations();
   measured.seed = run.outcome().seed;
   measured.answers = Latencies::Of(world.workload().latencies());

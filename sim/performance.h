@@ -25,7 +25,10 @@ struct Latencies {
 // Runs differ too much for a sum to mean anything. So a hunt keeps the figures of one run: one with
 // the user's load (adversaries/turns/load_adversary.h), or else the one with the most operations.
 struct Performance {
-  std::uint64_t has_load = 0;  // 1 if so; 2 if a flood of messages has ended it early
+  // A flood of messages ends a load early.
+  static constexpr std::uint64_t kNoLoad = 0, kWholeLoad = 1, kLoadEndedEarly = 2;
+
+  std::uint64_t has_load = kNoLoad;
   std::uint64_t operations = 0;
   std::uint64_t seed = 0;
   std::uint64_t messages = 0;  // that replicas have sent to replicas

@@ -47,7 +47,7 @@ std::set<std::string_view> ServeAndReplay(const Settings& settings, const std::s
   const auto records = internal::SurveyRecords({cluster.options.record}).value();
   const auto replayed = internal::ReplayRecords(*driver, records, outputs).value();
   EXPECT_EQ(replayed.difference, "");
-  EXPECT_EQ(replayed.same_steps, records.steps) << internal::ShowGaps(replayed.gaps);
+  EXPECT_EQ(replayed.same_steps, records.steps) << internal::ShowCaveats(replayed.gaps);
   EXPECT_EQ(Show(replayed.outcome.violation), Show(std::optional<Violation>()));
   return marks;
 }

@@ -10,10 +10,10 @@ namespace stampede::binaries {
 namespace {
 
 // One step of a client.
-class Asker {
+class ClientStep {
  public:
-  Asker(const Context<Binaries>& context, Binaries::Client& self, const Input<Binaries>& input,
-        Effects<Binaries>& out)
+  ClientStep(const Context<Binaries>& context, Binaries::Client& self, const Input<Binaries>& input,
+             Effects<Binaries>& out)
       : context_(context), self_(self), input_(input), out_(out) {
     // The program's library has timeouts and retries of its own, and gets the time for them.
     const Duration timeout = ThePlan().timeout;
@@ -68,7 +68,7 @@ class Asker {
     move.sets.has_value() ? Wait(move.delay) : out_.CancelTimer(Binaries::Timer::kAskAgain);
     for (const NodeId node : move.asks) Ask(node);
     if (move.end == harness::Move::End::kGivenUp) out_.GiveUp();
-    if (!self_.waits) ReadOn();
+    if (!self_.waits && HasFinalReads(Binaries::Harness())) Read(self_.ReadOn(ThePlan().timeout));
   }
 
   // A program that owes an answer is replaced, or that answer would pass for the next one.
@@ -87,31 +87,23 @@ class Asker {
   }
 
   void AskAgain() {
-    const harness::WorkloadKind workload = Binaries::Harness().kind;
     if (self_.is_held) {
       Wait(settings_.patience);
       return Ask(self_.asked);
     }
     if (self_.is_busy) Node::Tell(out_, "its program has not answered in time");
     if (self_.waits) return Follow(self_.Expire(settings_));
-    harness::FinalReads& reads = self_.final_reads;
-    if (reads.open.has_value()) {
-      reads.End(workload, settings_.servers, {harness::Outcome::kTimeout});
-    } else {
-      reads.Begin(workload, settings_.servers);
-    }
-    ReadOn();
+    ReadOn({harness::Outcome::kTimeout});
   }
 
-  // Sends the final read that is open, or else waits for the next round.
-  void ReadOn() {
-    const harness::FinalReads& reads = self_.final_reads;
+  void ReadOn(const harness::Result& result) {
     if (!HasFinalReads(Binaries::Harness())) return;
-    Wait(reads.open.has_value() ? settings_.patience : reads.Patience(ThePlan().timeout));
-    if (!reads.open.has_value()) return;
-    ++self_.number;
-    self_.operation = reads.open->operation;
-    Ask(reads.open->node);
+    Read(self_.ReadOn(Binaries::Harness().kind, settings_.servers, ThePlan().timeout, result));
+  }
+  // A final read gets as long as an operation. Only the pauses between rounds grow.
+  void Read(const harness::Move& move) {
+    Wait(move.asks.empty() ? move.delay : settings_.patience);
+    for (const NodeId node : move.asks) Ask(node);
   }
 
   // Libraries print too.
@@ -130,9 +122,8 @@ class Asker {
         self_.final_reads.open.has_value() ? self_.final_reads.open->node : self_.asked;
     Node::Tell(out_, self_.operation.ToString() + ": " + result->ToString() + " (asked " +
                          ThePlan().servers[server.index()].host + ")");
-    if (self_.final_reads.open.has_value()) {
-      self_.final_reads.End(Binaries::Harness().kind, settings_.servers, *result);
-      ReadOn();
+    if (self_.makes_final_read()) {
+      ReadOn(*result);
     } else if (self_.waits && IsAnswer(result->outcome)) {
       Follow(self_.Answered(self_.asked));
       out_.Return(*result);
@@ -152,7 +143,7 @@ class Asker {
 
 void Binaries::Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
                     Effects<Binaries>& out) {
-  Asker(context, self, input, out).Step();
+  ClientStep(context, self, input, out).Step();
 }
 
 }  // namespace stampede::binaries

@@ -11,7 +11,7 @@
 #include "stampede/core/internal/caveats.h"
 #include "stampede/external/driver.h"
 #include "stampede/external/own_operations.h"
-#include "stampede/harness/internal/blind_promise.h"
+#include "stampede/harness/internal/promise_caveat.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/kernel/tasks/refusals.h"
 #include "stampede/replay/driver/define_driver.h"
@@ -20,7 +20,7 @@ namespace stampede::binaries {
 namespace {
 
 void AddNeverHit(Hit kind, const std::string& begin, const char* brief,
-                 std::vector<internal::Caveat>& caveats) {
+                 std::vector<internal::ProcessCaveat>& caveats) {
   constexpr std::size_t kMostShown = 8;
   std::vector<std::string> names = NeverHit(kind);
   if (names.empty()) return;
@@ -31,7 +31,7 @@ void AddNeverHit(Hit kind, const std::string& begin, const char* brief,
       {begin + ": \"" + absl::StrJoin(names, "\", \"") + "\"" + more + ".", brief, false});
 }
 
-void AddCaveats(std::vector<internal::Caveat>& caveats) {
+void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
   harness::AddCaveatOf(ThePlan().workload, caveats);
   AddNeverHit(Hit::kUnread,
               "Programs reported lines that are no assertions in JSON, and were not judged",
@@ -71,7 +71,7 @@ void AddCaveats(std::vector<internal::Caveat>& caveats) {
   caveats.push_back({lacked, "the kernel lacks some calls", false});
 }
 
-// Strategies guess who leads.
+// Binaries report no roles, so strategies guess the leader.
 ProtocolFacts FactsOf(const ClusterPlan& plan) {
   static auto& timers = *new std::vector<std::string_view>();
   static auto& marks = *new std::vector<std::string_view>();

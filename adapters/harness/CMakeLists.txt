@@ -11,7 +11,7 @@ stampede_library(harness
     internal/convergence.h
     internal/examiner.h
     internal/growing_set.h
-    internal/blind_promise.h internal/history_file.h
+    internal/promise_caveat.h internal/history_file.h
     internal/rule.h
     internal/stable_latency.h
     internal/value_choice.h

@@ -87,4 +87,21 @@ Duration FinalReads::Patience(Duration usual) const {
   return usual * (std::int64_t{1} << std::min(rounds / 2, kMostDoublings));
 }
 
+Move WorkloadClient::ReadOn(Duration usual) {
+  Move move{.sets = Wait::kPause, .delay = final_reads.Patience(usual)};
+  if (!final_reads.open.has_value()) return move;
+  ++number;
+  operation = final_reads.open->operation;
+  move.asks.Add(final_reads.open->node);
+  move.sets = Wait::kReply;
+  return move;
+}
+
+Move WorkloadClient::ReadOn(WorkloadKind workload, ReplicaSet servers, Duration usual,
+                            const Result& result) {
+  makes_final_read() ? final_reads.End(workload, servers, result)
+                     : final_reads.Begin(workload, servers);
+  return ReadOn(usual);
+}
+
 }  // namespace stampede::harness

@@ -57,6 +57,14 @@ struct FinalReads {
 
 // The Client of a protocol that has a workload of the harness.
 struct WorkloadClient : Client<Operation> {
+  bool makes_final_read() const { return final_reads.open.has_value(); }
+  // Both ask for the next final read, or else wait for the next round. `usual` is the patience for
+  // an operation. REQUIRES: !waits.
+  Move ReadOn(Duration usual);
+  // The open final read has ended with `result`. If none is open, the pause has ended.
+  Move ReadOn(WorkloadKind workload, ReplicaSet servers, Duration usual,
+              const Result& result = {Outcome::kTimeout});
+
   FinalReads final_reads;
   STAMPEDE_FIELDS(WorkloadClient, number, waits, operation, reads, pauses, failed, timeouts, asked,
                   refused, answered, built_in, final_reads)
@@ -68,14 +76,14 @@ void StepClient(const WorkloadSpec& workload, const ClientSettings& settings,
                 const Carrier& carrier, const Context<P>& context, WorkloadClient& self,
                 const Input<P>& input, Effects<P>& out) {
   if (!HasFinalReads(workload)) return StepClient(settings, carrier, context, self, input, out);
-  FinalReads& reads = self.final_reads;
-  const auto wait_for = [&](Wait wait) {
-    out.SetTimer(carrier.TimerOf(wait), reads.Patience(settings.patience));
+  const auto follow = [&](const Move& move) {
+    for (const NodeId node : move.asks) out.Send(node, carrier.RequestOf(self));
+    out.SetTimer(carrier.TimerOf(*move.sets), move.delay);
   };
   const auto* invoke = std::get_if<Invoke<P>>(&input.event);
   if (invoke != nullptr) {
-    out.CancelTimer(carrier.TimerOf(reads.open.has_value() ? Wait::kReply : Wait::kPause));
-    reads.Interrupt(invoke->operation);
+    out.CancelTimer(carrier.TimerOf(self.makes_final_read() ? Wait::kReply : Wait::kPause));
+    self.final_reads.Interrupt(invoke->operation);
   }
   if (invoke != nullptr || self.waits || std::holds_alternative<Boot<P>>(input.event)) {
     // Final reads use up numbers of requests, so those of operations will not do.
@@ -83,30 +91,22 @@ void StepClient(const WorkloadSpec& workload, const ClientSettings& settings,
     counting.numbers_restarts = true;
     const bool waited = self.waits;
     StepClient(counting, carrier, context, self, input, out);
-    if (waited && !self.waits) wait_for(Wait::kPause);
+    if (waited && !self.waits) follow(self.ReadOn(settings.patience));
     return;
   }
 
   self.failed = false;
-  const Result silence{Outcome::kTimeout};
   if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
     const std::optional<Heard<Result>> heard = carrier.ReplyIn(receive->message);
-    if (!heard.has_value() || !reads.open.has_value() || heard->number != self.number) return;
+    if (!heard.has_value() || !self.makes_final_read() || heard->number != self.number) return;
     const Result refusal{heard->is_in_doubt ? Outcome::kTimeout : Outcome::kAbort};
-    reads.End(workload.kind, settings.servers, heard->answer != nullptr ? *heard->answer : refusal);
-    if (!reads.open.has_value()) out.CancelTimer(carrier.TimerOf(Wait::kReply));
-  } else if (!std::holds_alternative<Expire<P>>(input.event)) {
-    return;
-  } else if (reads.open.has_value()) {
-    reads.End(workload.kind, settings.servers, silence);
-  } else {
-    reads.Begin(workload.kind, settings.servers);
+    const Move move = self.ReadOn(workload.kind, settings.servers, settings.patience,
+                                  heard->answer != nullptr ? *heard->answer : refusal);
+    if (move.asks.empty()) out.CancelTimer(carrier.TimerOf(Wait::kReply));
+    follow(move);
+  } else if (std::holds_alternative<Expire<P>>(input.event)) {
+    follow(self.ReadOn(workload.kind, settings.servers, settings.patience));
   }
-  if (!reads.open.has_value()) return wait_for(Wait::kPause);
-  ++self.number;
-  self.operation = reads.open->operation;
-  out.Send(reads.open->node, carrier.RequestOf(self));
-  wait_for(Wait::kReply);
 }
 
 }  // namespace stampede::harness

@@ -88,7 +88,7 @@ bool AreCallsOverridden() {
   return is_reached;
 }
 
-void AddGuardsThatAreOff(std::vector<stampede::internal::Caveat>& caveats) {
+void AddGuardsThatAreOff(std::vector<stampede::internal::ProcessCaveat>& caveats) {
   constexpr const char* kBrief = "a guard against the real world was off";
   if (!AreCallsOverridden()) {
     caveats.push_back(

@@ -9,7 +9,7 @@ stampede_library(kernel APART
   HEADERS
     command.h kernel.h
   SOURCES
-    excuses.cc fiber.cc kernel.cc process.cc
+    allowed_exits.cc fiber.cc kernel.cc process.cc
     calls/descriptor_calls.cc calls/event_calls.cc calls/file_calls.cc calls/machine_calls.cc calls/poll_calls.cc
     calls/name_calls.cc calls/socket_calls.cc calls/time_calls.cc
     disk/devices.cc disk/mount.cc disk/open_file.cc disk/paths.cc

@@ -59,7 +59,7 @@ void Kernel::Resume() {
   hosted::Env& env = host_.env();
   const Process::End& end = *process_->end();
   if (end.is_finding) return env.Fail(end.how);
-  if (!process_->excuses.HoldAt(env.Now()) && !program_.may_exit)
+  if (!process_->allowed_exits.AllowAt(env.Now()) && !program_.may_exit)
     return env.Fail("the program keeps running: " + end.how);
   env.Log("{}, and will be started again", end.how);
   WakeAt(std::nullopt);

@@ -14,11 +14,11 @@
 
 #include "absl/functional/function_ref.h"
 #include "stampede/hosted/internal/host.h"
+#include "stampede/kernel/allowed_exits.h"
 #include "stampede/kernel/clocks.h"
 #include "stampede/kernel/command.h"
 #include "stampede/kernel/description.h"
 #include "stampede/kernel/disk/mount.h"
-#include "stampede/kernel/excuses.h"
 
 namespace stampede::kernel {
 
@@ -148,7 +148,7 @@ class Process {
   std::uint64_t inodes = 0;  // that pipes and sockets were given
   int id = 0;                // of the first process
   int ports = 0;             // that it was given
-  Excuses excuses;
+  AllowedExits allowed_exits;
 
  protected:
   virtual Result OnLack(std::string_view what, int error);

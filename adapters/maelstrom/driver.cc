@@ -38,10 +38,10 @@ struct WireProtocol {
   void Start(const Cluster<Maelstrom>&) {}
   static std::optional<Violation> After(const Observation<Maelstrom>& seen,
                                         const GhostState<Maelstrom>&) {
-    const std::optional<Misfit>& misfit =
-        seen.node.is_client() ? seen.client().misfit : seen.replica().misfit;
-    if (!misfit.has_value()) return std::nullopt;
-    return Violated(kInfo, seen, misfit->summary, misfit->details);
+    const std::optional<ProtocolError>& protocol_error =
+        seen.node.is_client() ? seen.client().protocol_error : seen.replica().protocol_error;
+    if (!protocol_error.has_value()) return std::nullopt;
+    return Violated(kInfo, seen, protocol_error->summary, protocol_error->details);
   }
 };
 
@@ -59,7 +59,7 @@ struct AllChecks
   }
 };
 
-void AddCaveats(std::vector<internal::Caveat>& caveats) {
+void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
   const std::set<std::string> noted = NotedTypes();
   if (noted.empty()) return;
   caveats.push_back(

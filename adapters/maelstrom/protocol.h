@@ -21,7 +21,7 @@
 namespace stampede::maelstrom {
 
 // How a program has broken Maelstrom's protocol.
-struct Misfit {
+struct ProtocolError {
   std::string summary;
   std::vector<std::string> details;
 };
@@ -71,18 +71,18 @@ struct Maelstrom {
     std::uint64_t lines = 0;    // that its program has got
     std::uint64_t calls = 0;    // a hash of all system calls of its program
     std::vector<Message> kept;  // until the program is ready for them
-    std::optional<Misfit> misfit;
+    std::optional<ProtocolError> protocol_error;
     std::unique_ptr<binaries::Node, binaries::EndNode> node;
     FileFaults faults;
     binaries::StallsOfRun stalls;
     STAMPEDE_FIELDS(Replica, awaits, timeouts, lines, calls)
-    STAMPEDE_LEFT_OUT(kept, misfit, node, faults, stalls)
+    STAMPEDE_LEFT_OUT(kept, protocol_error, node, faults, stalls)
   };
   struct Client : harness::WorkloadClient {
-    std::optional<Misfit> misfit;
+    std::optional<ProtocolError> protocol_error;
     STAMPEDE_FIELDS(Client, number, waits, operation, reads, pauses, failed, timeouts, asked,
                     refused, answered, built_in, final_reads)
-    STAMPEDE_LEFT_OUT(misfit)
+    STAMPEDE_LEFT_OUT(protocol_error)
   };
   using Operation = harness::Operation;
   using Result = harness::Result;

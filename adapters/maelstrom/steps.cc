@@ -46,8 +46,8 @@ void Tell(Effects<Maelstrom>& out, absl::FunctionRef<std::string()> line) {
   if (out.logs()) out.Log("{}", line());
 }
 
-// The first misfit of a step is its violation. `run` shows only a summary and the story.
-void Keep(Misfit found, std::optional<Misfit>& first, Effects<Maelstrom>& out) {
+// The first protocol error of a step is its violation. `run` shows only a summary and the story.
+void Keep(ProtocolError found, std::optional<ProtocolError>& first, Effects<Maelstrom>& out) {
   for (const std::string& detail : found.details) Tell(out, [&] { return detail; });
   if (!first.has_value()) first = std::move(found);
 }
@@ -64,7 +64,7 @@ class ReplicaStep {
         inner_{input.now, input.entropy, Synced()} {}
 
   void Take() {
-    self_.misfit.reset();
+    self_.protocol_error.reset();
     const auto* const expire = std::get_if<Expire<Maelstrom>>(&input_.event);
     if (const auto* boot = std::get_if<Boot<Maelstrom>>(&input_.event)) {
       self_.node.reset(
@@ -119,7 +119,7 @@ class ReplicaStep {
   }
 
   void Refuse(const std::string& what, std::vector<std::string> details) {
-    Keep({context_.self.ToString() + " " + what, std::move(details)}, self_.misfit, out_);
+    Keep({context_.self.ToString() + " " + what, std::move(details)}, self_.protocol_error, out_);
   }
 
   void GoOnStarting() {
@@ -262,7 +262,7 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Replica& self,
 
 void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Input<Maelstrom>& input,
                      Effects<Maelstrom>& out) {
-  self.misfit.reset();
+  self.protocol_error.reset();
   Carrier carrier{context.self};
   absl::StatusOr<Result> result;
   const auto* const receive = std::get_if<Receive<Maelstrom>>(&input.event);
@@ -281,7 +281,7 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
       Keep({from + " gave an answer of the wrong shape",
             {"the request: " + RequestBody(self.operation, self.number),
              "the answer: " + Shown(body), std::string(result.status().message())}},
-           self.misfit, out);
+           self.protocol_error, out);
     }
   }
   auto settings =

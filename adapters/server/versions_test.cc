@@ -55,7 +55,7 @@ std::uint64_t ReplayMail(const std::string& folder) {
   const auto records = internal::SurveyRecords({folder}).value();
   const auto replayed = internal::ReplayRecords(*NewProtocolDriver<Mail2>(), records, {}).value();
   EXPECT_EQ(replayed.difference, "");
-  EXPECT_EQ(replayed.same_steps, records.steps) << internal::ShowGaps(replayed.gaps);
+  EXPECT_EQ(replayed.same_steps, records.steps) << internal::ShowCaveats(replayed.gaps);
   return records.steps;
 }
 

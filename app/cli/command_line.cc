@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <functional>
 #include <iostream>
 #include <new>
 #include <optional>
@@ -79,6 +80,25 @@ bool ShowsSingleRuns(const std::vector<std::string>& words) {
   return at < words.size() && (words[at] == "replay" || words[at] == "run" || words[at] == "debug");
 }
 
+// An option that names a program, whose protocol replaces the built-in ones.
+struct WayIn {
+  std::string option;
+  std::string value;
+  std::function<NodeLoader> load;
+};
+
+absl::StatusOr<NodeProtocol> Load(const std::vector<WayIn>& given,
+                                  const std::vector<std::string>& words) {
+  if (words.size() > 1 && words[1] == "explore")
+    return absl::InvalidArgumentError(
+        "explore copies states, which it cannot do in another process");
+  if (given.size() > 1)
+    return absl::InvalidArgumentError("it cannot be combined with " + given.back().option);
+  const WayIn& way = given.front();
+  if (way.option == "--node" && ShowsSingleRuns(words)) internal::AllowDebuggers(way.value);
+  return way.load(way.value);
+}
+
 int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocols,
              const Explorers& explorers, NodeLoader* load_node, NodeLoader* load_cluster,
              MaelstromLoader* load_maelstrom) {
@@ -96,40 +116,36 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
       load_maelstrom != nullptr && at < others.size() && others[at] == "test")
     SpellTestAsHunt(others, at, DescribeProgram({Program(argv[0]), protocols}));
   std::vector<std::string> to_parse = others;
-  const std::string command = load_node == nullptr ? "" : TakeNodeOption(others);
-  const std::string file = load_cluster == nullptr ? "" : TakeNodeOption(others, "--cluster");
   const MaelstromOptions of_maelstrom =
       load_maelstrom == nullptr ? MaelstromOptions() : MaelstromOptions::TakeFrom(others);
-  const std::string& binary = of_maelstrom.command;
-  const std::string option = !binary.empty() ? "--maelstrom"
-                             : file.empty()  ? "--node"
-                                             : "--cluster";
-  const std::string& node = !binary.empty() ? binary : file.empty() ? command : file;
-  const Program program(argc > 0 ? argv[0] : "stampede", node, option, of_maelstrom.values);
+  std::vector<WayIn> ways;
+  if (!of_maelstrom.command.empty()) {
+    ways.push_back({of_maelstrom.option, of_maelstrom.command, [&](const std::string& command) {
+                      return load_maelstrom(command, of_maelstrom.values);
+                    }});
+  }
+  for (const auto& [option, load] : {std::pair("--cluster", load_cluster), {"--node", load_node}}) {
+    std::string value = load == nullptr ? "" : TakeNodeOption(others, option);
+    if (!value.empty()) ways.push_back({option, std::move(value), load});
+  }
+  const WayIn way = ways.empty() ? WayIn() : ways.front();
+  const Program program(argc > 0 ? argv[0] : "stampede", way.value, way.option,
+                        of_maelstrom.values);
   ProtocolRegistry of_node;
   NodeProtocol nodes;
   internal::SetLanguageOfNodes(internal::NodeLanguage::kCpp);
-  if (!node.empty()) {
-    if (option == "--node" && ShowsSingleRuns(others)) internal::AllowDebuggers(node);
-    const bool explores = others.size() > 1 && others[1] == "explore";
-    absl::StatusOr<NodeProtocol> loaded = absl::InvalidArgumentError(
-        explores ? "explore copies states, which it cannot do in another process"
-                 : "it cannot be combined with " +
-                       std::string(command.empty() ? "--cluster" : "--node"));
-    if (!explores && command.size() + file.size() + binary.size() == node.size()) {
-      loaded = binary.empty() ? (file.empty() ? load_node : load_cluster)(node)
-                              : load_maelstrom(node, of_maelstrom.values);
-    }
+  if (!ways.empty()) {
+    absl::StatusOr<NodeProtocol> loaded = Load(ways, others);
     if (!loaded.ok()) {
       StartLog("info", program.name()).IgnoreError();
-      return RefuseInput(loaded.status(), option + " " + ShellWord(node));
+      return RefuseInput(loaded.status(), way.option + " " + ShellWord(way.value));
     }
     internal::SetLanguageOfNodes(internal::LanguageOfBuild(loaded->build));
     nodes = *std::move(loaded);
     of_node.Add(std::move(nodes.driver));
   }
   const CommandContext context{program,
-                               node.empty() ? protocols : of_node,
+                               ways.empty() ? protocols : of_node,
                                {argv, argv + argc},
                                nullptr,
                                &explorers,
@@ -140,14 +156,14 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
                                others};
   Commands commands(context, others.size() > 1 ? others[1] : "");
   if (const char* level = std::getenv("STAMPEDE_LOG")) commands.level = level;
-  if (!binary.empty()) of_maelstrom.GiveBack(to_parse = others);
+  if (!of_maelstrom.command.empty()) of_maelstrom.GiveBack(to_parse = others);
   std::vector<const char*> words(to_parse.size());
   std::ranges::transform(to_parse, words.begin(), &std::string::c_str);
   const auto refused = Parse(
       static_cast<int>(words.size()), words.data(), commands.arguments, commands.level, program,
       "`" + program.Typed("--help") + "` and `" + program.Typed("COMMAND --help") + "` say");
   if (refused.has_value()) return *refused;
-  if (binary.empty() && !of_maelstrom.values.empty()) {
+  if (of_maelstrom.command.empty() && !of_maelstrom.values.empty()) {
     return RefuseInput(absl::InvalidArgumentError("it needs --maelstrom, the command of the node"),
                        of_maelstrom.values.begin()->first);
   }

@@ -54,13 +54,15 @@ void Judge(const HuntResult& result, const ProtocolDriver& protocol,
       internal::Decide(internal::EvidenceOf(result, protocol, demands));
   report.exit_code = verdict.code;
   report.never_reached = NeverCameUp(demands.required, NameTotals(result.totals, protocol));
-  for (const internal::Gap& gap : verdict.gaps) {
-    if (gap.code == internal::kNothingFound) report.warnings += internal::ShowGaps({&gap, 1});
+  for (const internal::Caveat& caveat : verdict.caveats) {
+    if (caveat.code == internal::kNothingFound)
+      report.warnings += internal::ShowCaveats({&caveat, 1});
     const bool is_unasked =
-        gap.code == internal::kNeverReached && gap.name.starts_with(internal::kIdle);
-    if (gap.code != internal::kUndecided && !is_unasked) continue;
-    report.blind += (report.blind.empty() ? "" : " ") + gap.text;
-    if (gap.name == "undecided runs") report.blind += " HuntOptions::allow_undecided accepts more.";
+        caveat.code == internal::kNeverReached && caveat.name.starts_with(internal::kIdle);
+    if (caveat.code != internal::kUndecided && !is_unasked) continue;
+    report.blind += (report.blind.empty() ? "" : " ") + caveat.text;
+    if (caveat.name == "undecided runs")
+      report.blind += " HuntOptions::allow_undecided accepts more.";
   }
 }
 
@@ -119,7 +121,7 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   }
   report.nondeterministic = result.nondeterministic;
   internal::HuntDemands demands{.allowance = *allowance,
-                                .blind_spots = internal::BlindSpots(**runs),
+                                .standing_caveats = internal::CaveatsOf(**runs),
                                 .is_partial = options.only_run.has_value(),
                                 .has_fewer_faults = !options.choices.profile.faults.off.empty()};
   if (!options.only_run.has_value()) demands.required = *required;

@@ -1,5 +1,5 @@
-// What a user must know before trusting a run in this process, such as a guard that is off under a
-// debugger. The adapters supply it, and verdicts show it.
+// Caveats that hold for all runs of this process, such as a guard that is off under a debugger. The
+// adapters supply them, and verdicts show them.
 #ifndef STAMPEDE_CORE_INTERNAL_CAVEATS_H_
 #define STAMPEDE_CORE_INTERNAL_CAVEATS_H_
 
@@ -8,12 +8,12 @@
 
 namespace stampede::internal {
 
-struct Caveat {
+struct ProcessCaveat {
   std::string text;           // whole sentences
   std::string brief;          // completes "Nothing found, but"
   bool is_of_hosting = true;  // it concerns only hosted nodes
 };
-using SourceOfCaveats = void (*)(std::vector<Caveat>& caveats);
+using SourceOfCaveats = void (*)(std::vector<ProcessCaveat>& caveats);
 
 inline std::vector<SourceOfCaveats>& SourcesOfCaveats() {
   static auto& sources = *new std::vector<SourceOfCaveats>();
@@ -26,8 +26,8 @@ inline bool AddSourceOfCaveats(SourceOfCaveats source) {
   return true;
 }
 
-inline std::vector<Caveat> AllCaveats() {
-  std::vector<Caveat> caveats;
+inline std::vector<ProcessCaveat> AllCaveats() {
+  std::vector<ProcessCaveat> caveats;
   for (const SourceOfCaveats add : SourcesOfCaveats()) add(caveats);
   return caveats;
 }

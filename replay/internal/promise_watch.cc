@@ -170,7 +170,7 @@ void PromiseWatch::LookAtCrash(NodeId node, DiskLoss loss) {
   if (const auto earlier = losses_.find(node); earlier != losses_.end())
     LookAtRestart(node, earlier->second);
   losses_[node] = loss;
-  // Whether they stay down shows only at the end.
+  // Only the end of the run shows whether a crashed replica restarts.
   ReplicaSet out = Unavailable();
   out.Add(node);
   if (!world_->nodes().WithinFaultModel({{}, out}))

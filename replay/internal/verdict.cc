@@ -16,7 +16,7 @@ namespace {
 
 // The bounds on leaders hold only in calm runs, and `failover` needs a fault that takes a leader
 // away.
-void AddUnjudgedBounds(const SeededRuns& runs, std::vector<Gap>& gaps) {
+void AddUnjudgedBounds(const SeededRuns& runs, std::vector<Caveat>& caveats) {
   const std::vector<InvariantInfo> invariants = runs.protocol().invariants();
   if (std::ranges::none_of(invariants, IsOfTime, &InvariantInfo::name)) return;
   constexpr std::uint64_t kSamples = 256;
@@ -32,19 +32,19 @@ void AddUnjudgedBounds(const SeededRuns& runs, std::vector<Gap>& gaps) {
          {kCrash, kRestart, kTargetedCrash, kLastingPause, kLastingIsolation}) {
       if (shape.faults.Allows(kind)) return;
     }
-    gaps.push_back({kNothingFound, "failover",
-                    "No failover is checked: none of the chosen faults takes a leader away."});
+    caveats.push_back({kNothingFound, "failover",
+                       "No failover is checked: none of the chosen faults takes a leader away."});
     return;
   }
-  gaps.push_back({kNothingFound,
-                  "bounds on leaders",
-                  "The bounds on leaders are not checked: a message and a sync take more than a "
-                  "sixteenth of the timeout.",
-                  {"Choose a lower --latency, or longer timers."},
-                  "the bounds on leaders were not checked"});
+  caveats.push_back({kNothingFound,
+                     "bounds on leaders",
+                     "The bounds on leaders are not checked: a message and a sync take more than a "
+                     "sixteenth of the timeout.",
+                     {"Choose a lower --latency, or longer timers."},
+                     "the bounds on leaders were not checked"});
 }
 
-void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Gap>& gaps) {
+void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Caveat>& caveats) {
   const Versions versions = runs.protocol().vocabulary().versions;
   constexpr std::uint64_t kSamples = 64;
   std::string why;
@@ -61,21 +61,21 @@ void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Gap>& gaps) {
             : "the protocol allows no restart.";
   }
   if (!why.empty())
-    gaps.push_back(
+    caveats.push_back(
         {kNothingFound, "upgrade", "No upgrade is tried: " + why, {}, "no upgrade was tried"});
 }
 
-Gap AnswersUnchecked(const ProtocolDriver& protocol) {
-  Gap gap{kNothingFound, std::string(kAnswersUnchecked),
-          "No invariant checks the answers that clients get."};
-  if (!protocol.judges().empty()) return gap;  // the user has disabled them
-  gap.brief = "no invariant checks the answers";
+Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
+  Caveat caveat{kNothingFound, std::string(kAnswersUnchecked),
+                "No invariant checks the answers that clients get."};
+  if (!protocol.judges().empty()) return caveat;  // the user has disabled them
+  caveat.brief = "no invariant checks the answers";
   if (LanguageOfNodes() != NodeLanguage::kCpp) {
-    gap.advice = {
+    caveat.advice = {
         Hint("", "Hold the workload to a promise, such as linearizable: see {workload}.")};
-    return gap;
+    return caveat;
   }
-  gap.advice = {
+  caveat.advice = {
       ("For reads and writes of keys, these lines do. P is your protocol; put them in the header "
        "of its invariants, or before its driver or Main:"),
       R"(  #include "stampede/invariants/key_value_history.h")",
@@ -86,40 +86,41 @@ Gap AnswersUnchecked(const ProtocolDriver& protocol) {
       "  };"};
   // A hosted protocol has Linearizability among its default invariants.
   if (!protocol.has_files()) {
-    gap.advice.emplace_back(
+    caveat.advice.emplace_back(
         "  template <> struct stampede::InvariantsOf<P> { using Type = InvariantSet<P, "
         "Linearizability<P>>; };");
   }
-  gap.advice.emplace_back(
+  caveat.advice.emplace_back(
       "If an invariant of yours checks them, give it `static constexpr bool kJudgesAnswers = "
       "true;`.");
-  return gap;
+  return caveat;
 }
 
 }  // namespace
 
 Verdict Decide(Evidence evidence) {
-  Verdict verdict{kNothingFound, std::move(evidence.gaps)};
+  Verdict verdict{kNothingFound, std::move(evidence.caveats)};
   const bool found = evidence.violations > 0 || evidence.contradictions > 0;
   if (evidence.checked == 0 && !evidence.asked_for_nothing && !found) {
-    verdict.gaps.push_back({kUndecided, "nothing checked", "Nothing was checked to its end."});
+    verdict.caveats.push_back({kUndecided, "nothing checked", "Nothing was checked to its end."});
   }
   if (evidence.wish == Evidence::Wish::kViolation && evidence.violations == 0) {
-    verdict.gaps.push_back(
+    verdict.caveats.push_back(
         {kViolationFound, "expected finding", "A violation was expected, and none was found."});
   }
   if (evidence.wish == Evidence::Wish::kNoViolation && evidence.violations > 0)
     verdict.code = kViolationFound;
   if (evidence.contradictions > 0) verdict.code = kNondeterminism;
-  for (const Gap& gap : verdict.gaps) verdict.code = FirstOf(verdict.code, gap.code);
+  for (const Caveat& caveat : verdict.caveats) verdict.code = FirstOf(verdict.code, caveat.code);
   return verdict;
 }
 
-std::vector<Gap> BlindSpots(const ProtocolDriver& protocol, std::span<const std::string> disabled) {
-  std::vector<Gap> gaps;
-  for (const Caveat& caveat : AllCaveats()) {
+std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
+                              std::span<const std::string> disabled) {
+  std::vector<Caveat> caveats;
+  for (const ProcessCaveat& caveat : AllCaveats()) {
     if (!caveat.is_of_hosting || protocol.has_files())  // only hosted nodes have files
-      gaps.push_back({kNothingFound, "real world", caveat.text, {}, caveat.brief});
+      caveats.push_back({kNothingFound, "real world", caveat.text, {}, caveat.brief});
   }
   const auto is_off = [disabled](std::string_view name) {
     return std::ranges::find(disabled, name) != disabled.end();
@@ -128,42 +129,42 @@ std::vector<Gap> BlindSpots(const ProtocolDriver& protocol, std::span<const std:
       StepsAreOpaque(protocol.vocabulary()) && !protocol.draws_operations();
   if (protocol.has_clients() && !has_only_drivers &&
       std::ranges::all_of(protocol.judges(), is_off)) {
-    gaps.push_back(AnswersUnchecked(protocol));
+    caveats.push_back(AnswersUnchecked(protocol));
   }
   for (const std::string& slip : protocol.slips())
-    gaps.push_back(
+    caveats.push_back(
         {kNothingFound, "slip", slip + ".", {}, "a type hides something from the checks"});
   const std::vector<InvariantInfo> invariants = protocol.invariants();
   if (invariants.size() == 1 && !protocol.has_clients()) {
-    gaps.push_back({kNothingFound,
-                    "no invariants",
-                    "The protocol names no invariant, so only its assertions are checked.",
-                    {Hint("If a header has its InvariantsOf, name that header as INVARIANTS of "
-                          "stampede_add_protocol.",
-                          "Declare {workload}, {checks} or {invariants}.")}});
+    caveats.push_back({kNothingFound,
+                       "no invariants",
+                       "The protocol names no invariant, so only its assertions are checked.",
+                       {Hint("If a header has its InvariantsOf, name that header as INVARIANTS of "
+                             "stampede_add_protocol.",
+                             "Declare {workload}, {checks} or {invariants}.")}});
   }
   if (!disabled.empty()) {
-    gaps.push_back(
+    caveats.push_back(
         {kNothingFound, "disabled", "Not checked: " + absl::StrJoin(disabled, ", ") + "."});
   }
-  return gaps;
+  return caveats;
 }
 
-std::vector<Gap> BlindSpots(const SeededRuns& runs) {
-  std::vector<Gap> gaps = BlindSpots(runs.protocol(), runs.disabled());
+std::vector<Caveat> CaveatsOf(const SeededRuns& runs) {
+  std::vector<Caveat> caveats = CaveatsOf(runs.protocol(), runs.disabled());
   if (const std::string why = runs.why_no_liveness(); !why.empty()) {
-    gaps.push_back(
+    caveats.push_back(
         {kNothingFound,
          "liveness",
          "Liveness is not checked: " + why + ".",
          {"The protocol promises it only with timers that fit each other and the latency."},
          "liveness was not checked"});
   } else {
-    AddUnjudgedBounds(runs, gaps);
+    AddUnjudgedBounds(runs, caveats);
   }
-  AddUntriedUpgrades(runs, gaps);
+  AddUntriedUpgrades(runs, caveats);
 
-  return gaps;
+  return caveats;
 }
 
 Evidence EvidenceOf(const RunOutcome& outcome) {
@@ -173,24 +174,25 @@ Evidence EvidenceOf(const RunOutcome& outcome) {
     evidence.violations = 1;
     evidence.contradictions = outcome.violation->invariant == kInternalErrorName ? 1 : 0;
   } else if (outcome.undecided) {
-    evidence.gaps.push_back({kUndecided, "undecided runs", "Undecided: a check gave up."});
+    evidence.caveats.push_back({kUndecided, "undecided runs", "Undecided: a check gave up."});
   } else if (outcome.halted()) {
-    evidence.gaps.push_back(
+    evidence.caveats.push_back(
         {kNothingFound, "halted runs",
          "The run halted before all was done. That is no violation: more failed than the protocol "
          "promises to survive, or that part of liveness is not checked."});
   } else if (outcome.ending == Ending::kBrief) {
-    evidence.gaps.push_back({kNothingFound, "brief runs",
-                             "The run is a brief one: it ended before its liveness was judged."});
+    evidence.caveats.push_back(
+        {kNothingFound, "brief runs",
+         "The run is a brief one: it ended before its liveness was judged."});
   }
   return evidence;
 }
 
-std::string ShowGaps(std::span<const Gap> gaps) {
+std::string ShowCaveats(std::span<const Caveat> caveats) {
   std::string text;
-  for (const Gap& gap : gaps) {
-    text += gap.text + "\n";
-    for (const std::string& line : gap.advice) text += "  " + line + "\n";
+  for (const Caveat& caveat : caveats) {
+    text += caveat.text + "\n";
+    for (const std::string& line : caveat.advice) text += "  " + line + "\n";
   }
   return text;
 }

@@ -1,7 +1,7 @@
 // The one place that decides a verdict, for every command, JUnit and the GoogleTest assertions.
 //
 // A caller collects Evidence: what was asked, what was checked and what was left out. Exit code 0
-// needs evidence that something was checked, and no gap that calls for another code.
+// needs evidence that something was checked, and no caveat that calls for another code.
 #ifndef STAMPEDE_REPLAY_INTERNAL_VERDICT_H_
 #define STAMPEDE_REPLAY_INTERNAL_VERDICT_H_
 
@@ -17,7 +17,7 @@
 namespace stampede::internal {
 
 // Something that was not checked.
-struct Gap {
+struct Caveat {
   int code = kUndecided;  // kNothingFound if it was not asked for, or the user accepts it
   std::string name;       // stable, for JUnit and JSON: "undecided runs"
   std::string text;       // whole sentences
@@ -36,33 +36,33 @@ struct Evidence {
   // Results that cannot be trusted: a run did not repeat, two checkers disagree, or we crashed.
   std::uint64_t contradictions = 0;
   // What was left out.
-  std::vector<Gap> gaps = {};
+  std::vector<Caveat> caveats = {};
 };
 
 struct Verdict {
   int code = kNothingFound;
-  std::vector<Gap> gaps;  // in the order in which to show them
+  std::vector<Caveat> caveats;  // in the order in which to show them
 
   bool passed() const { return code == kNothingFound; }
 };
 
 Verdict Decide(Evidence evidence);
 
-// The name of the gap of a protocol whose answers no invariant judges.
+// The name of the caveat of a protocol whose answers no invariant judges.
 inline constexpr std::string_view kAnswersUnchecked = "answers unchecked";
 
-// The name of the gap of a check that judged nothing begins so, and goes on with the check's.
+// The name of the caveat of a check that judged nothing begins so, and goes on with the check's.
 inline constexpr std::string_view kIdle = "idle ";
 
 // What no run of the protocol checks if the invariants `disabled` are off.
-std::vector<Gap> BlindSpots(const ProtocolDriver& protocol,
-                            std::span<const std::string> disabled = {});
-std::vector<Gap> BlindSpots(const SeededRuns& runs);
+std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
+                              std::span<const std::string> disabled = {});
+std::vector<Caveat> CaveatsOf(const SeededRuns& runs);
 
 Evidence EvidenceOf(const RunOutcome& outcome);
 
-// The gaps as lines of text.
-std::string ShowGaps(std::span<const Gap> gaps);
+// The caveats as lines of text.
+std::string ShowCaveats(std::span<const Caveat> caveats);
 
 }  // namespace stampede::internal
 

@@ -38,7 +38,7 @@ struct ClusterRecords {
   std::uint64_t steps = 0;                // of all records, also of those that follow no other
   std::uint64_t skipped_boots = 0;
   std::uint64_t files = 0;
-  std::vector<Gap> gaps;
+  std::vector<Caveat> gaps;
 };
 
 // Whether it is a folder with a record in it.

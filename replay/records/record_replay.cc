@@ -467,7 +467,7 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
                            absl::StrCat("Not checked: ", records.steps - result.same_steps, " of ",
                                         records.steps, " recorded steps.")});
   }
-  for (Gap& gap : BlindSpots(protocol)) result.gaps.push_back(std::move(gap));
+  for (Caveat& caveat : CaveatsOf(protocol)) result.gaps.push_back(std::move(caveat));
   result.gaps.push_back({kNothingFound, "liveness",
                          "Liveness is not judged: records do not say when the faults ended."});
   return result;
@@ -483,7 +483,8 @@ absl::StatusOr<ReplayedRecords> ReplayAsRecorded(const ProtocolDriver& protocol,
 
 std::string RemarkOn(const ReplayedRecords& replayed) {
   std::string remark;
-  for (const Gap& gap : replayed.gaps) remark.append(remark.empty() ? "" : " ").append(gap.text);
+  for (const Caveat& caveat : replayed.gaps)
+    remark.append(remark.empty() ? "" : " ").append(caveat.text);
   return remark;
 }
 

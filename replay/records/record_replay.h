@@ -16,7 +16,7 @@ struct ReplayedRecords {
   RunOutcome outcome;
   std::uint64_t same_steps = 0;  // recorded steps that had the same input and effects again
   std::string difference;        // of the step at which the run ended; empty if none differed
-  std::vector<Gap> gaps;         // with those of the records
+  std::vector<Caveat> gaps;      // with those of the records
 };
 
 RunSpec SpecOfRecords(const ClusterRecords& records);

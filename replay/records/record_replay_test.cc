@@ -48,7 +48,7 @@ Judged ReplayScribbles(const std::vector<std::string>& folders, const RunOutputs
   if (!records.ok()) return {kBadInput, records.status().ToString()};
   const auto replayed = ReplayRecords(ScribblerDriver(), *records, outputs);
   if (!replayed.ok()) return {kBadInput, replayed.status().ToString()};
-  return {Decide(EvidenceOf(*replayed)).code, ShowGaps(replayed->gaps) + replayed->difference,
+  return {Decide(EvidenceOf(*replayed)).code, ShowCaveats(replayed->gaps) + replayed->difference,
           records->steps, *replayed};
 }
 

@@ -15,7 +15,7 @@ constexpr Duration kNominalTimeout = Milliseconds(100);
 // Each start of a real server takes as long as a thousand steps.
 constexpr int kCrashesOfAReplica = 8;
 
-// Binaries without sockets are Maelstrom's, whose clients are never cut off.
+// Binaries without sockets exchange lines, and their clients are never cut off.
 void MendLinksOfClients(std::size_t replicas, FaultState& faults) {
   for (std::size_t client = replicas; client < faults.nodes(); ++client) {
     for (std::size_t other = 0; other < faults.nodes(); ++other) {
@@ -122,8 +122,8 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
 
 MessageFault PacedAdversary::OnSend(const MessageName& message) {
   MessageFault fault = WrappingAdversary::OnSend(message);
-  // Maelstrom's programs count on prompt clients and services. A short delay still brings races
-  // about.
+  // Programs without sockets count on prompt clients and services. A short delay still brings
+  // races about.
   if (!shape().sockets &&
       (message.from.is_client() || message.to.is_client() || message.from == message.to)) {
     const Duration delay(fault.delay.microseconds() % (kNominalTimeout.microseconds() / 10));

@@ -185,7 +185,7 @@ Result OldStatPath(Process& process, int, const char* path, struct stat* status)
 // `Status` is statfs or statvfs.
 template <class Status>
 Result DescribeVolume(Process& process, Status* status) {
-  process.excuses.NoteLookAtDisk(process.env().Now(), process.volume().faults().full);
+  process.allowed_exits.NoteLookAtDisk(process.env().Now(), process.volume().faults().full);
   *status = {};
   status->f_bsize = status->f_frsize = 4'096;
   status->f_blocks = status->f_files = status->f_ffree = 1 << 24;

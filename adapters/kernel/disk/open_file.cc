@@ -15,7 +15,7 @@ constexpr std::int64_t kLargestFile = std::int64_t{1} << 44;  // as on ext4
 Result Struck(Process& process, std::string_view call, std::uint64_t inode, int error) {
   process.volume().TellFailure(call, inode,
                                error == EIO ? "input/output error" : "the disk is full");
-  process.excuses.NoteFailedCall();
+  process.allowed_exits.NoteFailedCall();
   process.NotePolling();  // a program may try until the fault is over
   return -error;
 }
@@ -121,7 +121,7 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
       !volume.image().contents.at(inode_).HasRoom(begin, begin + bytes.size()))
     return Struck(process_, "write", inode_, ENOSPC);
   const std::size_t taken = bytes.size() - (volume.faults().short_writes ? bytes.size() / 2 : 0);
-  process_.excuses.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
+  process_.allowed_exits.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
   bytes = bytes.substr(0, taken);
   process_.BeforeUseOf(inode_);
   volume.Write(inode_, begin, bytes);
@@ -152,7 +152,7 @@ Result OpenFile::Sync() {
     return true;
   });
   if (synced) return 0;
-  process_.excuses.NoteFailedCall();
+  process_.allowed_exits.NoteFailedCall();
   process_.WaitUntil([] { return false; }, process_.env().Now() + Milliseconds(1));
   return -EIO;
 }

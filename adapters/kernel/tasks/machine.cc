@@ -67,7 +67,7 @@ std::string HowItEnds(int status) {
 Machine::Machine(System& system, Settings settings, const Launch& launch)
     : Process(system),
       settings_(std::move(settings)),
-      mirrors_(*this),
+      shared_mappings_(*this),
       stalls_({Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout,
                settings_.on_stall, settings_.names_random_stalls}) {
   mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
@@ -180,7 +180,7 @@ void Machine::Enter(Thread& next) {
   gathered_ = &next.gathered;
 }
 
-// A thread that waits is resumed to look for itself, because a look can have effects: epoll takes
+// A waiting thread tests its own condition, because the test can have effects: epoll takes
 // its edges.
 bool Machine::MayGoOn(const Thread& one) const {
   if (one.looked_at == changes_ || one.syncs) return false;
@@ -214,7 +214,7 @@ void Machine::Resume() {
     thread_->fiber->Resume();
   }
   thread_ = nullptr;
-  mirrors_.WriteAllBack();
+  shared_mappings_.WriteAllBack();
   if (report_.has_begun()) EndAtReport();
   if (end_.has_value()) return;
 
@@ -287,7 +287,7 @@ void Machine::Sleep(std::optional<LocalTime> deadline) {
 }
 
 bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime> deadline) {
-  // Each look has put the program's clock a little ahead. By that clock no wait may be too short.
+  // Each read of the program's clock advances it a little. By that clock no wait may be too short.
   const Duration ahead = Duration((clocks_.uptime + 999) / 1'000) - system().clocks.uptime -
                          (env().Now() - LocalTime());
   if (deadline.has_value() && *deadline > env().Now()) deadline = *deadline + ahead;
@@ -432,7 +432,7 @@ bool Machine::FollowRemap() {
   } else if ((word(REG_RDX) & PROT_WRITE) != 0) {
     for (const MappedFile& one : files) {
       if (from < one.end && one.begin < from + self.general(REG_RSI))
-        mirrors_.Of(one.inode, /*is_written=*/true);
+        shared_mappings_.Of(one.inode, /*is_written=*/true);
     }
   }
   return true;
@@ -463,7 +463,7 @@ void Machine::MakeCall() {
   if (IsOpen(first)) self.used = descriptor(first).description;
   const int third = static_cast<int>(self.arguments[2]);
   if (self.number == SYS_splice && IsOpen(third)) self.also_used = descriptor(third).description;
-  if (OutlastsAKill(self)) mirrors_.WriteAllBack();
+  if (OutlastsAKill(self)) shared_mappings_.WriteAllBack();
   if (self.number == SYS_write && task().program.has_sanitizer) WatchForReport();
   Result result = Dispatch(*this);
   self.used.reset();

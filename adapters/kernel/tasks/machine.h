@@ -14,10 +14,10 @@
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"
 #include "stampede/kernel/tasks/host_files.h"
-#include "stampede/kernel/tasks/mirrors.h"
 #include "stampede/kernel/tasks/proc_files.h"
 #include "stampede/kernel/tasks/record_locks.h"
 #include "stampede/kernel/tasks/sanitizer_report.h"
+#include "stampede/kernel/tasks/shared_mappings.h"
 #include "stampede/kernel/tasks/stalls.h"
 #include "stampede/kernel/tasks/system_v.h"
 #include "stampede/kernel/tasks/task.h"
@@ -84,9 +84,9 @@ class Machine final : public Process {
   Result BrokenPipe() override;
   Result Refuse(std::string_view what, int error) override;
   int own_id() const override { return task().id; }
-  void BeforeUseOf(std::uint64_t inode) override { mirrors_.WriteBack(inode); }
+  void BeforeUseOf(std::uint64_t inode) override { shared_mappings_.WriteBack(inode); }
   void AfterChangeOf(std::uint64_t inode, std::int64_t offset, std::string_view bytes) override {
-    mirrors_.Follow(inode, offset, bytes);
+    shared_mappings_.Follow(inode, offset, bytes);
   }
 
   // --- For calls.
@@ -96,7 +96,7 @@ class Machine final : public Process {
   Guest& guest() const { return *thread_->task->guest; }
   const std::vector<std::shared_ptr<Thread>>& threads() const { return threads_; }
   std::vector<std::shared_ptr<Task>>& tasks() { return tasks_; }
-  Mirrors& mirrors() { return mirrors_; }
+  SharedMappings& shared_mappings() { return shared_mappings_; }
   RecordLocks& locks() { return locks_; }
   SystemV& system_v() { return system_v_; }
   const HostFiles& host_files() const { return settings_.files; }
@@ -199,7 +199,7 @@ class Machine final : public Process {
 
   const Settings settings_;
   const OnOneCore on_one_core_;
-  Mirrors mirrors_;
+  SharedMappings shared_mappings_;
   RecordLocks locks_;
   SystemV system_v_;
   Stalls stalls_;

@@ -191,7 +191,7 @@ void Machine::DeliverSignals(bool restarts) {
 // commands of the setup have the group `id - 1`, and may fail in any way.
 void Machine::JudgeEndOfChild(int signal, const siginfo_t& info) {
   if (!IsCrash(signal) || IsFromAnother(info, task()) || task().group < id) return;
-  const bool may_abort = settings_.may_exit || excuses.HoldAt(env().Now());
+  const bool may_abort = settings_.may_exit || allowed_exits.AllowAt(env().Now());
   if (may_abort && (kFaultSignals & SignalBit(signal)) == 0) return;
   WeighDoubt();
   Fail(std::string("the program keeps running: SIG") + sigabbrev_np(signal) +

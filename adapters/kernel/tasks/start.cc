@@ -46,7 +46,8 @@ Result Machine::OpenExecutable(const std::string& path, Executable& opened) {
   if (const Result missing = StatOf(*this, place, status)) return missing;
   if (!S_ISREG(status.st_mode)) return -EACCES;
   if (place.mount == nullptr) {
-    opened = {mirrors_.Of(place.inode, false), AbsolutePathOf(volume().image(), place.inode)};
+    opened = {shared_mappings_.Of(place.inode, false),
+              AbsolutePathOf(volume().image(), place.inode)};
     return opened.file != nullptr ? 0 : HostLacks("descriptors", ENOMEM);
   }
   opened = {host_files().OpenReal(place.path), place.path, /*is_of_host=*/true};

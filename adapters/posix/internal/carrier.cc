@@ -6,7 +6,7 @@ namespace stampede::posix::internal {
 namespace {
 
 bool MakesFinalRead(const Caller& caller) {
-  return caller.reader != nullptr && caller.reader->final_reads.open.has_value();
+  return caller.reader != nullptr && caller.reader->makes_final_read();
 }
 
 }  // namespace
@@ -24,14 +24,8 @@ Carrier::Done Carrier::AskAgain(const Caller& caller) {
     return Follow(caller, caller.state.Expire(caller.settings, was_sent));
   }
   if (caller.reader == nullptr) return {};
-  harness::FinalReads& reads = caller.reader->final_reads;
-  if (reads.open.has_value()) {
-    Disconnect();
-    reads.End(caller.workload, caller.settings.servers, {harness::Outcome::kTimeout});
-  } else {
-    reads.Begin(caller.workload, caller.settings.servers);
-  }
-  return ReadOn(caller);
+  if (MakesFinalRead(caller)) Disconnect();
+  return ReadOn(caller, {harness::Outcome::kTimeout});
 }
 
 Carrier::Done Carrier::Look(const Caller& caller) {
@@ -41,9 +35,7 @@ Carrier::Done Carrier::Look(const Caller& caller) {
   if (MakesFinalRead(caller)) {
     const harness::Result none{reply.kind == Reply::Kind::kUnknown ? harness::Outcome::kTimeout
                                                                    : harness::Outcome::kAbort};
-    caller.reader->final_reads.End(caller.workload, caller.settings.servers,
-                                   reply.answer.value_or(none));
-    return ReadOn(caller);
+    return ReadOn(caller, reply.answer.value_or(none));
   }
   if (reply.kind == Reply::Kind::kResult) {
     done = Follow(caller, caller.state.Answered(peer_));
@@ -62,19 +54,14 @@ Carrier::Done Carrier::Follow(const Caller& caller, const harness::Move& move) {
   for (const NodeId node : move.asks) Ask(caller, node);
   Done done{.gives_up = move.end == harness::Move::End::kGivenUp};
   if (move.sets.has_value()) done.ask_again = move.delay;
-  if (caller.reader != nullptr && !caller.state.waits) done.ask_again = ReadOn(caller).ask_again;
+  if (caller.reader != nullptr && !caller.state.waits && !move.sets.has_value())
+    done.ask_again = caller.reader->ReadOn(caller.settings.patience).delay;
   return done;
 }
 
-// Sends the final read that is open, or else waits for the next round.
-Carrier::Done Carrier::ReadOn(const Caller& caller) {
-  const harness::FinalReads& reads = caller.reader->final_reads;
-  if (reads.open.has_value()) {
-    ++caller.state.number;
-    caller.reader->operation = reads.open->operation;
-    Ask(caller, reads.open->node);
-  }
-  return {.ask_again = reads.Patience(caller.settings.patience)};
+Carrier::Done Carrier::ReadOn(const Caller& caller, const harness::Result& result) {
+  return Follow(caller, caller.reader->ReadOn(caller.workload, caller.settings.servers,
+                                              caller.settings.patience, result));
 }
 
 void Carrier::Ask(const Caller& caller, NodeId node) {

@@ -52,7 +52,7 @@ class Carrier {
 
  private:
   Done Follow(const Caller& caller, const harness::Move& move);
-  Done ReadOn(const Caller& caller);
+  Done ReadOn(const Caller& caller, const harness::Result& result);
   void Ask(const Caller& caller, NodeId node);
   Reply Hear(const Caller& caller, bool awaits);
   bool Greet(const Caller& caller);

@@ -143,10 +143,6 @@ bool LinkedProcess::AnyRuns() {
   return running_process != nullptr;
 }
 
-bool LinkedProcess::is_running() const {
-  return running_process == this;
-}
-
 void LinkedProcess::Resume() {
   if (end_.has_value() || syncs_) return;
   globals_.Enter();

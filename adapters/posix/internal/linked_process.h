@@ -70,7 +70,6 @@ class LinkedProcess final : public Process {
   // REQUIRES: a program runs on this thread.
   static LinkedProcess& Running();
   static bool AnyRuns();
-  bool is_running() const;
   Arena& arena() { return arena_; }
 
   // Runs code of the program.

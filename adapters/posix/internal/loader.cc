@@ -98,7 +98,7 @@ struct HeldBack {
   int count = 0;  // the arguments of the executable
   char** arguments = nullptr;
   std::vector<std::pair<std::string_view, Initializer>> constructors;  // with their files
-  std::vector<stampede::internal::Caveat> caveats;
+  std::vector<stampede::internal::ProcessCaveat> caveats;
 };
 HeldBack* held_back = nullptr;
 
@@ -164,9 +164,10 @@ void RunConstructorsOfLibraries() {
          "a call of a library's constructor was refused"});
   }
   RealCallWatch::TrapSystemCalls(trapped);
-  stampede::internal::AddSourceOfCaveats([](std::vector<stampede::internal::Caveat>& caveats) {
-    caveats.insert(caveats.end(), held_back->caveats.begin(), held_back->caveats.end());
-  });
+  stampede::internal::AddSourceOfCaveats(
+      [](std::vector<stampede::internal::ProcessCaveat>& caveats) {
+        caveats.insert(caveats.end(), held_back->caveats.begin(), held_back->caveats.end());
+      });
 }
 
 }  // namespace stampede::posix::internal

@@ -20,7 +20,7 @@ bool IsOfTheSystem(std::string_view path);
 // The object and all that it needs, but for those of the system. Each follows what it needs.
 std::vector<const link_map*> ObjectsOf(const link_map* object);
 
-// Call it once, before the constructors of the executable. A refused call becomes a Caveat.
+// Call it once, before the constructors of the executable. A refused call becomes a caveat.
 void RunConstructorsOfLibraries();
 
 }  // namespace stampede::posix::internal

@@ -148,17 +148,17 @@ int RunExplore(const ExploreCommandOptions& options) {
   if (!report.ok()) return RefuseInput(report.status());
   internal::Evidence evidence = internal::EvidenceOf(*report);
   if (interrupted)
-    evidence.gaps.push_back({kWasInterrupted, "interrupted", "The search was interrupted."});
-  std::vector<internal::Gap> blind = internal::BlindSpots(*options.protocol, explore.disable);
-  std::erase_if(blind, [&](const internal::Gap& gap) {
-    return gap.name == "slip" && internal::IsOfUnlistedMember(gap.text);
+    evidence.caveats.push_back({kWasInterrupted, "interrupted", "The search was interrupted."});
+  std::vector<internal::Caveat> standing = internal::CaveatsOf(*options.protocol, explore.disable);
+  std::erase_if(standing, [&](const internal::Caveat& caveat) {
+    return caveat.name == "slip" && internal::IsOfUnlistedMember(caveat.text);
   });
-  evidence.gaps.insert(evidence.gaps.begin(), blind.begin(), blind.end());
+  evidence.caveats.insert(evidence.caveats.begin(), standing.begin(), standing.end());
   const internal::Verdict verdict = internal::Decide(std::move(evidence));
   const int code = verdict.code;
   const bool human = options.format == "human";
   if (human) {
-    std::cout << (report->violation.has_value() ? "" : internal::ShowGaps(blind))
+    std::cout << (report->violation.has_value() ? "" : internal::ShowCaveats(standing))
               << ShowExploreReport(*report, *options.protocol);
   } else {
     Json json = internal::ReportToJson(*report, *options.protocol);

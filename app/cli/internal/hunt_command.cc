@@ -160,7 +160,7 @@ class OneHunt {
         executor_(options.children.executor()),
         plan_(options.plan),
         second_(SecondCommand(options.context.typed)),
-        blind_spots_(internal::BlindSpots(*chosen_.runs)),
+        standing_caveats_(internal::CaveatsOf(*chosen_.runs)),
         known_({options.corpus, chosen_.protocol, chosen_.choices.defect, options.allow_known}) {
     const std::vector<std::string>& typed = options.context.own_words;
     for (std::size_t i = 1; i < typed.size(); ++i)
@@ -174,7 +174,7 @@ class OneHunt {
     }
     if (options_.human()) {
       std::cout << ShowStart(plan_, *chosen_.protocol, chosen_.choices)
-                << ShowGaps(blind_spots_, style_);
+                << ShowCaveats(standing_caveats_, style_);
       if (!chosen_.start.empty()) {
         const RunSpec spec = chosen_.runs->SpecOf(0);
         std::cout << "Each run first plays " << OneLine(chosen_.start) << ", with " << spec.replicas
@@ -225,12 +225,12 @@ class OneHunt {
     const internal::Verdict verdict = VerdictOn(result);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
     if (reports.ok()) Summarize(result, verdict, *reports, state);
-    for (const internal::Gap& gap : verdict.gaps) {
+    for (const internal::Caveat& caveat : verdict.caveats) {
       // A hunt that stops at its first finding has had no chance to reach all.
-      if (gap.code == kNeverReached &&
+      if (caveat.code == kNeverReached &&
           (!has_found || plan_.keep_going || verdict.code == kNeverReached))
-        LogError(gap.text);
-      if (gap.code != kWasInterrupted || folder_ == nullptr || !options_.human()) continue;
+        LogError(caveat.text);
+      if (caveat.code != kWasInterrupted || folder_ == nullptr || !options_.human()) continue;
       std::cout << "Go on: " << program_.Typed(line_typed_) << (options_.resume ? "" : " --resume")
                 << "\n";
     }
@@ -352,20 +352,22 @@ class OneHunt {
     const ProtocolDriver& protocol = *chosen_.protocol;
     const auto never = NeverCameUp(NameTotals(result.totals, protocol), options_.possible_faults);
     const internal::Verdict verdict = VerdictOn(result);
-    // The blind spots stand at the top, and the log has what failed.
-    const auto gaps = std::span(verdict.gaps).subspan(blind_spots_.size() + failed_.size());
+    // The caveats stand at the top, and the log has what failed.
+    const auto caveats =
+        std::span(verdict.caveats).subspan(standing_caveats_.size() + failed_.size());
     const Performance& measured = result.totals.performance;
-    const std::string performance =
-        options_.coverage || measured.has_load != 0 ? ShowPerformance(measured) : "";
+    const std::string performance = options_.coverage || measured.has_load != Performance::kNoLoad
+                                        ? ShowPerformance(measured)
+                                        : "";
     if (!result.findings.empty()) {
       std::cout << "\n"
-                << ShowGaps(gaps, style_)
+                << ShowCaveats(caveats, style_)
                 << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
                 << performance << ShowRunsMade(result, verdict, elapsed)
                 << ShowVerdict(result, verdict, style_) << std::flush;
       return;
     }
-    std::cout << ShowGaps(gaps, style_)
+    std::cout << ShowCaveats(caveats, style_)
               << (result.totals.runs == 0 ? "" : ShowNeverCameUp(never, style_))
               << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "");
     if (options_.coverage) {
@@ -511,24 +513,24 @@ class OneHunt {
                                         : Wish::kNoViolation,
         .allowance = options_.allowance,
         .required = Required(),
-        .blind_spots = blind_spots_,
+        .standing_caveats = standing_caveats_,
         .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); },
         .is_partial = options_.shard.has_value(),
         .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty()};
-    demands.blind_spots.insert(demands.blind_spots.end(), failed_.begin(), failed_.end());
+    demands.standing_caveats.insert(demands.standing_caveats.end(), failed_.begin(), failed_.end());
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);
-    evidence.gaps.insert(evidence.gaps.end(), needless_.begin(), needless_.end());
+    evidence.caveats.insert(evidence.caveats.end(), needless_.begin(), needless_.end());
     // Only runs show which calls the programs make.
-    for (const internal::Gap& gap : internal::BlindSpots(*chosen_.runs)) {
-      if (std::ranges::count(blind_spots_, gap.text, &internal::Gap::text) == 0)
-        evidence.gaps.push_back(gap);
+    for (const internal::Caveat& caveat : internal::CaveatsOf(*chosen_.runs)) {
+      if (std::ranges::count(standing_caveats_, caveat.text, &internal::Caveat::text) == 0)
+        evidence.caveats.push_back(caveat);
     }
     if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
     if (options_.whole.empty()) evidence.checked += known_.entries_run();  // only the corpus is run
     if (options_.shard.has_value()) {
       evidence.asked_for_nothing = options_.plan.runs == 0 && !options_.whole.empty();
-      internal::AddShardGap(plan_, result, evidence);
+      internal::AddShardCaveat(plan_, result, evidence);
     }
     return internal::Decide(std::move(evidence));
   }
@@ -539,15 +541,15 @@ class OneHunt {
   const Executor executor_;
   HuntPlan plan_;
   const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
-  const std::vector<internal::Gap> blind_spots_;
+  const std::vector<internal::Caveat> standing_caveats_;
   std::string line_typed_;  // the arguments after the program's name
   std::unique_ptr<HuntFolder> folder_;
   ProgressLine line_;
   ProgressLine shrinking_;
   const Style style_ = StyleOfOutput();
-  std::vector<internal::Gap> failed_;    // reports and files that could not be made
-  std::vector<internal::Gap> needless_;  // findings that do not need the planted defect
-  bool is_defect_needless_ = false;      // all do not
+  std::vector<internal::Caveat> failed_;    // reports and files that could not be made
+  std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
+  bool is_defect_needless_ = false;         // all do not
   KnownFindings known_;
 };
 

@@ -117,18 +117,18 @@ std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<dou
   return text;
 }
 
-std::string ShowGaps(std::span<const internal::Gap> gaps, const Style& style) {
+std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& style) {
   constexpr std::size_t kMostUnfinished = 3;
   std::string text;
   std::size_t unfinished = 0;
-  for (const internal::Gap& gap : gaps) {
+  for (const internal::Caveat& caveat : caveats) {
     // The verdict's own lines and the log say these.
-    if ((gap.code == internal::kNeverReached && !gap.name.starts_with(internal::kIdle)) ||
-        gap.code == internal::kWasInterrupted || gap.name == "nothing checked")
+    if ((caveat.code == internal::kNeverReached && !caveat.name.starts_with(internal::kIdle)) ||
+        caveat.code == internal::kWasInterrupted || caveat.name == "nothing checked")
       continue;
-    if (gap.name.starts_with("unfinished") && ++unfinished > kMostUnfinished) continue;
-    text += Colored(style.yellow, OneLine(gap.text), style) + "\n";
-    for (const std::string& line : gap.advice) text += "  " + line + "\n";
+    if (caveat.name.starts_with("unfinished") && ++unfinished > kMostUnfinished) continue;
+    text += Colored(style.yellow, OneLine(caveat.text), style) + "\n";
+    for (const std::string& line : caveat.advice) text += "  " + line + "\n";
   }
   if (unfinished <= kMostUnfinished) return text;
   const std::string more = Counted(unfinished - kMostUnfinished, "more run was", "more runs were");
@@ -218,13 +218,16 @@ std::string ShowPerformance(const Performance& run) {
            Decimal(", maximum %.1f ms\n", static_cast<double>(spans.maximum) / 1e3);
   };
   const double each = static_cast<double>(run.messages) / static_cast<double>(run.operations);
-  return (run.has_load != 0 ? "The run with your load" : "The run with the most operations") +
+  return (run.has_load != Performance::kNoLoad ? "The run with your load"
+                                               : "The run with the most operations") +
          (" (run seed " + std::to_string(run.seed) + "), in virtual time:\n") +
          Decimal("  messages between nodes        %.2f per operation: ", each) +
          WithCommas(run.messages) + " for " + Counted(run.operations, "operation", "operations") +
          "\n" + line("  latency of an answer          ", run.answers) +
          line("  until all nodes show a value  ", run.stable) +
-         (run.has_load == 2 ? "  So many messages ended the load early.\n" : "");
+         (run.has_load == Performance::kLoadEndedEarly
+              ? "  So many messages ended the load early.\n"
+              : "");
 }
 
 std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verdict,
@@ -238,8 +241,8 @@ std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verd
                      ShowSpan(static_cast<std::int64_t>(seconds * 1e6)) + " (" +
                      Speed(totals.runs, totals.events, seconds) + ")\n";
   if (totals.halted > 0) {
-    const bool has_disabled =
-        std::ranges::find(verdict.gaps, "disabled", &internal::Gap::name) != verdict.gaps.end();
+    const bool has_disabled = std::ranges::find(verdict.caveats, "disabled",
+                                                &internal::Caveat::name) != verdict.caveats.end();
     text += Counted(totals.halted, "run", "runs") +
             " halted, which is no violation: more failed than the protocol promises to survive" +
             (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
@@ -268,15 +271,16 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
   }
   if (!result.nondeterministic.empty()) return "";
   std::vector<std::string> buts;
-  if (totals.performance.has_load == 2) buts.emplace_back("the load ended early");
+  if (totals.performance.has_load == Performance::kLoadEndedEarly)
+    buts.emplace_back("the load ended early");
   if (totals.undecided > 0)
     buts.push_back(Counted(totals.undecided, "run is", "runs are") + " undecided");
   if (!result.unfinished.empty()) {
     buts.push_back(Counted(result.unfinished.size(), "run was", "runs were") + " not finished");
   }
-  for (const internal::Gap& gap : verdict.gaps) {
-    if (!gap.brief.empty() && std::ranges::find(buts, gap.brief) == buts.end())
-      buts.push_back(gap.brief);
+  for (const internal::Caveat& caveat : verdict.caveats) {
+    if (!caveat.brief.empty() && std::ranges::find(buts, caveat.brief) == buts.end())
+      buts.push_back(caveat.brief);
   }
   const std::string but = absl::StrJoin(buts, ", and ");
   if (but.empty()) return Colored(style.green, "Nothing found.", style) + "\n";

@@ -27,8 +27,8 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,
                          const ProtocolDriver& protocol);
 
-// The warnings before the results: the gaps of the verdict, and what never occurred.
-std::string ShowGaps(std::span<const internal::Gap> gaps, const Style& style);
+// The warnings before the results: the caveats of the verdict, and what never occurred.
+std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& style);
 std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& style);
 
 // Each strategy's share of the runs. Empty if all runs use the same strategy.

@@ -70,7 +70,9 @@ bool HasOption(std::vector<std::string> words, const std::string& name) {
 MaelstromOptions MaelstromOptions::TakeFrom(std::vector<std::string>& words) {
   MaelstromOptions taken;
   for (const char* const name : {"--bin", "--maelstrom"}) {
-    if (HasOption(words, name)) taken.command = TakeNodeOption(words, name);
+    if (!HasOption(words, name)) continue;
+    taken.option = name;
+    taken.command = TakeNodeOption(words, name);
   }
   if (HasOption(words, "-w")) taken.values["--workload"] = TakeNodeOption(words, "-w");
   for (const OptionOfMaelstrom& option : kWithMaelstrom) {
@@ -161,7 +163,7 @@ void SpellTestAsHunt(std::vector<std::string>& words, std::size_t at,
   given.values.insert({{"--workload", "lin-kv"}, {"--nemesis", "none"}, {"--time-limit", "60"}});
   if (!HasOption(hunt, "--runs") && !HasOption(hunt, "--for") && !HasOption(hunt, "--timeout"))
     hunt.insert(hunt.end(), {"--for", given.values["--time-limit"] + "s"});
-  hunt.insert(hunt.end(), {"--maelstrom", given.command + arguments});
+  hunt.insert(hunt.end(), {given.option, given.command + arguments});
   for (const auto& [name, value] : given.values) hunt.insert(hunt.end(), {name, value});
   // TakeFrom() gives the note again.
   for (const std::string& note : given.notes) hunt.push_back(note.substr(0, note.find(' ')) + "=1");

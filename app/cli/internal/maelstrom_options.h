@@ -19,7 +19,8 @@ struct MaelstromOptions {
   // Puts back what the parser knows, with --concurrency as a number.
   void GiveBack(std::vector<std::string>& words) const;
 
-  std::string command;                        // of --maelstrom or --bin
+  std::string option;                         // --maelstrom or --bin
+  std::string command;                        // its value
   std::map<std::string, std::string> values;  // by long name
   std::vector<std::string> notes;             // about options that mean nothing here
 };

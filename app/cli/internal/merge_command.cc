@@ -47,7 +47,7 @@ std::vector<std::string> PossibleFaultsOf(const HuntState& state) {
 
 internal::Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& protocol,
                             const Program& program, internal::HuntDemands demands) {
-  demands.blind_spots = internal::BlindSpots(protocol, merged.state.disabled);
+  demands.standing_caveats = internal::CaveatsOf(protocol, merged.state.disabled);
   demands.replay_command = [&](std::uint64_t run_seed) {
     return program.Typed("replay " + std::to_string(run_seed) + " --protocol " +
                          ShellWord(merged.hunt.protocol) + QuotedOptions(merged.hunt));
@@ -56,11 +56,12 @@ internal::Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& prot
       internal::EvidenceOf(AsOneResult(merged, protocol), protocol, demands);
   if (!merged.damaged.empty()) {  // what seems to be missing may be in those files
     evidence.asked_for_nothing = true;
-    std::erase_if(evidence.gaps,
-                  [](const internal::Gap& gap) { return gap.code != kNothingFound; });
-    evidence.gaps.push_back({kBadInput, "damaged", "Some files are damaged."});
+    std::erase_if(evidence.caveats,
+                  [](const internal::Caveat& caveat) { return caveat.code != kNothingFound; });
+    evidence.caveats.push_back({kBadInput, "damaged", "Some files are damaged."});
   } else if (!merged.not_covered.empty() || !merged.unread.empty()) {
-    evidence.gaps.push_back({kWasInterrupted, "not covered", "The shards have not made all runs."});
+    evidence.caveats.push_back(
+        {kWasInterrupted, "not covered", "The shards have not made all runs."});
   }
   return internal::Decide(std::move(evidence));
 }
@@ -103,7 +104,7 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
     if (result.findings.empty()) verdict.clear();
     verdict += warning("A part of the files is missing: there may be more.") + "\n";
   }
-  text += ShowGaps(decided.gaps, style) +
+  text += ShowCaveats(decided.caveats, style) +
           (result.totals.runs == 0
                ? ""
                : ShowNeverCameUp(NeverCameUp(totals, PossibleFaultsOf(merged.state)), style)) +
@@ -211,8 +212,8 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
     std::cout << ShowMerged(*merged, verdict, **protocol, options.out, context.program,
                             StyleOfOutput());
   }
-  for (const internal::Gap& gap : verdict.gaps) {
-    if (gap.code == kNeverReached) LogError(gap.text);
+  for (const internal::Caveat& caveat : verdict.caveats) {
+    if (caveat.code == kNeverReached) LogError(caveat.text);
   }
   return verdict.code;
 }

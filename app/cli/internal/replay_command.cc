@@ -307,7 +307,7 @@ class ReplayOutput {
     for (const std::string& line : report_.last_events.lines()) std::cout << line << "\n";
     std::cout << "\nNo violation in " << outcome.steps << " steps, "
               << ShowMilliseconds(outcome.end) << " of virtual time.\n";
-    std::cout << internal::ShowGaps(internal::EvidenceOf(outcome).gaps);
+    std::cout << internal::ShowCaveats(internal::EvidenceOf(outcome).caveats);
     if (!report_.trace_file.empty()) std::cout << "Its trace: " << report_.trace_file << "\n";
   }
 
@@ -336,7 +336,7 @@ int ReplaySeed(std::uint64_t seed, const ReplayOptions& options) {
   const RunOutcome outcome = chosen.runs->Record(seed, recording.outputs());
   status = recording.WriteFiles(*chosen.protocol);
   if (!outcome.violation.has_value())
-    std::cout << internal::ShowGaps(internal::BlindSpots(*chosen.runs));
+    std::cout << internal::ShowCaveats(internal::CaveatsOf(*chosen.runs));
   recording.Show(outcome, *chosen.protocol,
                  [&](const RunOutputs& outputs) { chosen.runs->Record(seed, outputs); });
   if (status.ok()) status = recording.CheckShown(outcome);
@@ -412,7 +412,7 @@ int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions&
   status = recording.WriteFiles(**protocol);
   if (status.ok()) status = recording.CheckShown(replayed->outcome);
 
-  std::cout << internal::ShowGaps(replayed->gaps);
+  std::cout << internal::ShowCaveats(replayed->gaps);
   if (replayed->difference.empty()) {
     recording.Show(replayed->outcome, **protocol, [&](const RunOutputs& outputs) {
       internal::ReplayRecords(**protocol, records, outputs).status().IgnoreError();

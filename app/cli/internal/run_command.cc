@@ -149,7 +149,7 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
   }
   internal::Evidence evidence = internal::EvidenceOf(results);
   for (const std::string& unread : list->unread) {
-    evidence.gaps.push_back({RefuseInput(absl::InvalidArgumentError(unread)), "unread", unread});
+    evidence.caveats.push_back({RefuseInput(absl::InvalidArgumentError(unread)), "unread", unread});
   }
   return internal::Decide(std::move(evidence)).code;
 }

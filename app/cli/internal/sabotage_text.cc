@@ -57,7 +57,7 @@ int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Exec
   };
   if (format == "human" && chosen.protocol->has_clients()) {
     std::cout << ShowStart(plan, *chosen.protocol, chosen.choices)
-              << ShowGaps(internal::BlindSpots(*chosen.runs), style);
+              << ShowCaveats(internal::CaveatsOf(*chosen.runs), style);
   }
   const auto hunts = internal::AuditWithSabotage(*chosen.protocol, chosen.choices, plan, executor,
                                                  ListenForInterrupts(), show);

@@ -148,7 +148,7 @@ TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options) 
 TestVerdict JudgeSearchInTest(const ProtocolDriver& protocol, const ExploreOptions& options,
                               const absl::StatusOr<ExploreReport>& report) {
   if (!report.ok()) return {false, std::string(report.status().message())};
-  std::cout << ShowGaps(BlindSpots(protocol, options.disable));
+  std::cout << ShowCaveats(CaveatsOf(protocol, options.disable));
   return {Decide(EvidenceOf(*report)).passed(), ShowExploreReport(*report, protocol)};
 }
 

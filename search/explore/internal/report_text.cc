@@ -154,13 +154,14 @@ Evidence EvidenceOf(const ExploreReport& report) {
   (report.not_repeated.empty() ? evidence.violations : evidence.contradictions) =
       report.violation.has_value() ? 1 : 0;
   if (!report.cut_off.empty()) {
-    evidence.gaps.push_back(
+    evidence.caveats.push_back(
         {kUndecided, "cut off", "The search was cut off " + report.cut_off + "."});
   }
-  if (report.undecided) evidence.gaps.push_back({kUndecided, "undecided", "A check gave up."});
+  if (report.undecided) evidence.caveats.push_back({kUndecided, "undecided", "A check gave up."});
   for (const std::string& why : report.merged)
-    evidence.gaps.push_back({kUndecided, "merged states", why + "."});
-  if (!report.unsaved.empty()) evidence.gaps.push_back({kBadInput, "checkpoint", report.unsaved});
+    evidence.caveats.push_back({kUndecided, "merged states", why + "."});
+  if (!report.unsaved.empty())
+    evidence.caveats.push_back({kBadInput, "checkpoint", report.unsaved});
   return evidence;
 }
 

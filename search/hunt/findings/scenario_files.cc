@@ -44,13 +44,14 @@ std::string SchemaOf(const std::string& text) {
   return json.ok() && json->contains("$schema") ? (*json)["$schema"].get<std::string>() : "";
 }
 
-// A scenario shows what it disables, so only the protocol's own blind spots are news.
+// A scenario shows what it disables, so only the protocol's own caveats are news.
 std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const ScenarioResult& ran) {
   const RunOutcome& outcome = ran.run;
   std::vector<std::string> texts = ran.remarks;
   if (outcome.violation.has_value()) return texts;
-  for (const internal::Gap& gap : internal::BlindSpots(protocol)) texts.push_back(gap.text);
-  for (const internal::Gap& gap : internal::EvidenceOf(outcome).gaps) texts.push_back(gap.text);
+  for (const internal::Caveat& caveat : internal::CaveatsOf(protocol)) texts.push_back(caveat.text);
+  for (const internal::Caveat& caveat : internal::EvidenceOf(outcome).caveats)
+    texts.push_back(caveat.text);
   return texts;
 }
 
@@ -165,8 +166,8 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
         ran->run.ending == Ending::kBrief) {
       result.undecided = true;
       result.failure = "the run is undecided.";
-      for (const internal::Gap& gap : internal::BlindSpots(**protocol))
-        result.failure += " " + gap.text;
+      for (const internal::Caveat& caveat : internal::CaveatsOf(**protocol))
+        result.failure += " " + caveat.text;
     }
     result.steps += ran->run.steps;
     if (!result.passed()) {

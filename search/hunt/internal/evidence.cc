@@ -16,17 +16,17 @@
 namespace stampede::internal {
 namespace {
 
-class HuntGaps {
+class HuntCaveats {
  public:
-  HuntGaps(const HuntResult& result, const HuntDemands& demands, std::vector<Gap>& gaps)
-      : result_(result), totals_(result.totals), demands_(demands), gaps_(gaps) {}
+  HuntCaveats(const HuntResult& result, const HuntDemands& demands, std::vector<Caveat>& caveats)
+      : result_(result), totals_(result.totals), demands_(demands), caveats_(caveats) {}
 
   void AddUnfinished() {
     for (const UnfinishedRun& run : result_.unfinished) {
       const std::string progress = Counted(run.events, "event", "events") + ", " +
                                    ShowSpan(run.at.microseconds()) + " of virtual time";
       const bool killed = !run.killed.empty();
-      gaps_.push_back(
+      caveats_.push_back(
           {killed ? kUndecided : kNothingFound, "unfinished run " + std::to_string(run.run),
            "Run " + std::to_string(run.run) + " (run seed " + std::to_string(run.run_seed) +
                ") was not finished: " +
@@ -44,7 +44,7 @@ class HuntGaps {
     advice.emplace_back(
         "Shorter histories are easier to check: fewer clients (--clients 1..2) or events (--events "
         "1000).");
-    gaps_.push_back(
+    caveats_.push_back(
         {demands_.allowance.Covers(totals_.undecided, totals_.runs) ? kNothingFound : kUndecided,
          "undecided runs",
          Counted(totals_.undecided, "run is", "runs are") + " undecided, " +
@@ -59,13 +59,13 @@ class HuntGaps {
     const AnswerCounts& counts = totals_.answers;
     if (Has(kAnswersUnchecked) || counts.invoked == 0) return;
     if (counts.answered == 0) {
-      gaps_.push_back({kUndecided,
-                       "no answers",
-                       "No operation was answered, so no answer was checked.",
-                       {},
-                       "no answer was checked"});
+      caveats_.push_back({kUndecided,
+                          "no answers",
+                          "No operation was answered, so no answer was checked.",
+                          {},
+                          "no answer was checked"});
     } else if (counts.judged < counts.answered) {
-      gaps_.push_back(
+      caveats_.push_back(
           {counts.judged == 0 ? kUndecided : kNothingFound,
            "answers left out",
            WithCommas(counts.answered - counts.judged) + " of " + WithCommas(counts.answered) +
@@ -78,7 +78,7 @@ class HuntGaps {
                  "An invariant of yours can check them.")},
            "not every answer was checked"});
     } else if (counts.without_reads == counts.answered) {
-      gaps_.push_back(
+      caveats_.push_back(
           {kNothingFound,
            "no reads",
            "No read was answered, so linearizability could not have noticed a lost write.",
@@ -88,12 +88,12 @@ class HuntGaps {
     // Faults leave some operations without an answer, but seldom most.
     constexpr std::uint64_t kFew = 100;
     if (counts.answered > 0 && counts.invoked >= kFew && counts.answered * 4 < counts.invoked) {
-      gaps_.push_back({kNothingFound,
-                       "few answers",
-                       "Only " + WithCommas(counts.answered) + " of " + WithCommas(counts.invoked) +
-                           " operations were answered.",
-                       {"Clients gave up the others, or crashed."},
-                       "few operations were answered"});
+      caveats_.push_back({kNothingFound,
+                          "few answers",
+                          "Only " + WithCommas(counts.answered) + " of " +
+                              WithCommas(counts.invoked) + " operations were answered.",
+                          {"Clients gave up the others, or crashed."},
+                          "few operations were answered"});
     }
   }
 
@@ -104,10 +104,10 @@ class HuntGaps {
     if (Has("disabled") || totals_.halted < waited) return;
     if (totals_.halted < kFew) {
       if (totals_.brief == 0) return;
-      return gaps_.push_back(
+      return caveats_.push_back(
           {kNothingFound, "brief runs", "No run was judged for its liveness: make more runs."});
     }
-    gaps_.push_back(
+    caveats_.push_back(
         {kUndecided,
          "halted runs",
          "Every run halted, so liveness was never checked.",
@@ -117,31 +117,32 @@ class HuntGaps {
          "every run halted"});
   }
 
-  // One gap for each check that was on and judged nothing.
+  // One caveat for each check that was on and judged nothing.
   void AddIdle() {
     for (const CheckTally& count : totals_.checks) {
       const std::string name = std::string(kIdle) + count.check;
       if (count.runs_on == 0 || count.tally.times > 0 || Has(name) || IsExplained(count)) continue;
-      Gap gap{kNothingFound,
-              name,
-              "The check " + count.check + " judged nothing: no " + count.unit + ".",
-              {},
-              "not every check judged something"};
+      Caveat caveat{kNothingFound,
+                    name,
+                    "The check " + count.check + " judged nothing: no " + count.unit + ".",
+                    {},
+                    "not every check judged something"};
       // Faults prevent every successful cas in one run of twenty.
       const bool may_be_chance = count.unit == "successes" && count.runs_on == 1;
-      if (count.required && !demands_.is_partial && !may_be_chance) gap.code = kNeverReached;
+      if (count.required && !demands_.is_partial && !may_be_chance) caveat.code = kNeverReached;
       if (count.unit == "successes") {
-        gap.advice = {"Make more runs, or look at the answers of one with `replay`."};
+        caveat.advice = {"Make more runs, or look at the answers of one with `replay`."};
       } else if (count.required && demands_.has_fewer_faults) {
-        gap.code = kNothingFound;
-        gap.text = "The check " + count.check + " was never asked.";
-        gap.advice = {"It may apply only under a fault that is switched off. Hunt with all too."};
+        caveat.code = kNothingFound;
+        caveat.text = "The check " + count.check + " was never asked.";
+        caveat.advice = {
+            "It may apply only under a fault that is switched off. Hunt with all too."};
       } else if (count.required) {
-        gap.text = "The check " + count.check + " was never asked.";
-        gap.advice = {
+        caveat.text = "The check " + count.check + " was never asked.";
+        caveat.advice = {
             "No run had a step that it applies to. Make more runs, or look at when it is asked."};
       }
-      gaps_.push_back(std::move(gap));
+      caveats_.push_back(std::move(caveat));
     }
   }
 
@@ -149,12 +150,12 @@ class HuntGaps {
   void AddUnreadDisks() {
     constexpr std::uint64_t kFew = 100;
     if (totals_.runs < kFew || HasRestarted()) return;
-    gaps_.push_back({kNothingFound,
-                     "restarts",
-                     "No replica was restarted, so nothing checked what the disks keep.",
-                     {Hint("Hunts restart replicas if their faults allow it, and Budget returns "
-                           ".restarts = true.",
-                           "Hunts restart nodes if their faults and {faults} allow it.")}});
+    caveats_.push_back({kNothingFound,
+                        "restarts",
+                        "No replica was restarted, so nothing checked what the disks keep.",
+                        {Hint("Hunts restart replicas if their faults allow it, and Budget returns "
+                              ".restarts = true.",
+                              "Hunts restart nodes if their faults and {faults} allow it.")}});
   }
 
   // Heartbeats use up the events of a run long before a timer of five minutes is due.
@@ -165,7 +166,7 @@ class HuntGaps {
       if (totals_.timers[2 * kind].times == 0 || totals_.timers[2 * kind + 1].times > 0) continue;
       if (protocol.has_files() && names[kind] == "resend") continue;  // of simulated sockets
       const std::string name = "timer " + std::string(names[kind]);
-      gaps_.push_back(
+      caveats_.push_back(
           {kNothingFound, name,
            "The " + name + " was set and never ran out, so its handler was not tested."});
     }
@@ -181,11 +182,11 @@ class HuntGaps {
       if (!role.wipes || wipes >= totals_.by_role.size() || totals_.by_role[wipes].times > 0 ||
           Has(name))
         continue;
-      gaps_.push_back({kNothingFound,
-                       name,
-                       "The role " + std::string(role.name) + " may be wiped, and never was.",
-                       {},
-                       "a role was never wiped"});
+      caveats_.push_back({kNothingFound,
+                          name,
+                          "The role " + std::string(role.name) + " may be wiped, and never was.",
+                          {},
+                          "a role was never wiped"});
     }
   }
 
@@ -196,7 +197,7 @@ class HuntGaps {
     };
     return times(FaultKind::kRestart) + times(FaultKind::kTargetedCrash) > 0;
   }
-  // Whether another gap says why the check judged nothing.
+  // Whether another caveat says why the check judged nothing.
   bool IsExplained(const CheckTally& count) const {
     if (count.required) return false;
     if (IsOfTime(count.check))
@@ -205,7 +206,7 @@ class HuntGaps {
     return count.unit == kUnitOfAnswers && Has("no answers");
   }
   bool Has(std::string_view name) const {
-    return std::ranges::find(gaps_, name, &Gap::name) != gaps_.end();
+    return std::ranges::find(caveats_, name, &Caveat::name) != caveats_.end();
   }
   std::vector<std::string> LookAt(std::uint64_t run_seed) const {
     if (!demands_.replay_command) return {};
@@ -215,7 +216,7 @@ class HuntGaps {
   const HuntResult& result_;
   const RunTotals& totals_;
   const HuntDemands& demands_;
-  std::vector<Gap>& gaps_;
+  std::vector<Caveat>& caveats_;
 };
 
 }  // namespace
@@ -229,30 +230,31 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
   evidence.contradictions = result.nondeterministic.size();
   for (const Finding& finding : result.findings)
     evidence.contradictions += EvidenceOf(finding.outcome).contradictions;
-  evidence.gaps = demands.blind_spots;
-  HuntGaps gaps(result, demands, evidence.gaps);
-  gaps.AddUnfinished();
-  gaps.AddUndecided();
+  evidence.caveats = demands.standing_caveats;
+  HuntCaveats caveats(result, demands, evidence.caveats);
+  caveats.AddUnfinished();
+  caveats.AddUndecided();
   if (result.findings.empty()) {
-    gaps.AddUnjudged();
-    gaps.AddHalted();
-    gaps.AddIdle();
-    if (StepsAreOpaque(protocol.vocabulary())) {  // they tell of no leaders that could rest
-      std::erase_if(evidence.gaps, [](const Gap& gap) {
-        return gap.name == std::string(kIdle).append(kStabilityName);
+    caveats.AddUnjudged();
+    caveats.AddHalted();
+    caveats.AddIdle();
+    // Binaries report no leaders, so `stability` cannot judge them.
+    if (StepsAreOpaque(protocol.vocabulary())) {
+      std::erase_if(evidence.caveats, [](const Caveat& caveat) {
+        return caveat.name == std::string(kIdle).append(kStabilityName);
       });
     }
-    if (protocol.has_disks()) gaps.AddUnreadDisks();
-    gaps.AddIdleTimers(protocol);
-    gaps.AddUnwiped(protocol.vocabulary().roles);
+    if (protocol.has_disks()) caveats.AddUnreadDisks();
+    caveats.AddIdleTimers(protocol);
+    caveats.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :
        NeverCameUp(demands.required, NameTotals(result.totals, protocol))) {
-    evidence.gaps.push_back(
+    evidence.caveats.push_back(
         {kNeverReached, "reaches " + name, "required, and it never came up: " + name});
   }
   if (result.interrupted)
-    evidence.gaps.push_back({kWasInterrupted, "interrupted", "The hunt was interrupted."});
+    evidence.caveats.push_back({kWasInterrupted, "interrupted", "The hunt was interrupted."});
   return evidence;
 }
 
@@ -261,9 +263,9 @@ Evidence EvidenceOf(std::span<const ScenarioFileResult> results) {
   for (const ScenarioFileResult& result : results) {
     ++evidence.checked;
     if (!result.error.empty()) {
-      evidence.gaps.push_back({kBadInput, result.file, result.error});
+      evidence.caveats.push_back({kBadInput, result.file, result.error});
     } else if (result.undecided) {
-      evidence.gaps.push_back({kUndecided, result.file, result.failure});
+      evidence.caveats.push_back({kUndecided, result.file, result.failure});
     } else if (!result.failure.empty()) {
       ++evidence.violations;
     }
@@ -271,25 +273,25 @@ Evidence EvidenceOf(std::span<const ScenarioFileResult> results) {
   return evidence;
 }
 
-void AddShardGap(const HuntPlan& plan, const HuntResult& result, Evidence& evidence) {
+void AddShardCaveat(const HuntPlan& plan, const HuntResult& result, Evidence& evidence) {
   const RunRanges left =
       RunRanges(RunRange{plan.first, plan.first + plan.runs}).Without(result.made);
   if (left.empty() || result.interrupted) return;
-  evidence.gaps.push_back({kWasInterrupted, "shard", "The shard has not made all of its runs."});
+  evidence.caveats.push_back({kWasInterrupted, "shard", "The shard has not made all of its runs."});
 }
 
 void AddCases(const Verdict& verdict, const std::string& group, std::vector<JunitCase>& cases) {
-  for (const Gap& gap : verdict.gaps) {
-    JunitCase& test = cases.emplace_back(JunitCase{group, gap.name, 0, "", gap.advice});
-    (gap.code == kNothingFound ? test.skipped : test.failure) = gap.text;
+  for (const Caveat& caveat : verdict.caveats) {
+    JunitCase& test = cases.emplace_back(JunitCase{group, caveat.name, 0, "", caveat.advice});
+    (caveat.code == kNothingFound ? test.skipped : test.failure) = caveat.text;
   }
 }
 
 void AddKeys(const Verdict& verdict, Json& json) {
   json["exit_code"] = verdict.code;
-  Json& gaps = json["not_checked"] = Json::array();
-  for (const Gap& gap : verdict.gaps) {
-    gaps.push_back({{"name", gap.name}, {"text", gap.text}, {"exit_code", gap.code}});
+  Json& caveats = json["not_checked"] = Json::array();
+  for (const Caveat& caveat : verdict.caveats) {
+    caveats.push_back({{"name", caveat.name}, {"text", caveat.text}, {"exit_code", caveat.code}});
   }
 }
 

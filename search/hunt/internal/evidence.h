@@ -21,8 +21,8 @@ namespace stampede::internal {
 struct HuntDemands {
   Evidence::Wish wish = Evidence::Wish::kNoViolation;
   UndecidedAllowance allowance = {};
-  std::vector<std::string> required = {};  // marks and faults that must come up
-  std::vector<Gap> blind_spots = {};       // see BlindSpots()
+  std::vector<std::string> required = {};     // marks and faults that must come up
+  std::vector<Caveat> standing_caveats = {};  // see CaveatsOf()
   // The command that replays a run; may be empty.
   std::function<std::string(std::uint64_t run_seed)> replay_command = {};
   // The runs are only some of those of a hunt, so that a check may well judge nothing in them.
@@ -35,10 +35,10 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
                     const HuntDemands& demands);
 Evidence EvidenceOf(std::span<const ScenarioFileResult> results);
 
-// A shard must make all runs of its plan. Adds a gap if it has not, unless it was interrupted.
-void AddShardGap(const HuntPlan& plan, const HuntResult& result, Evidence& evidence);
+// A shard must make all runs of its plan. Adds a caveat if it has not, unless it was interrupted.
+void AddShardCaveat(const HuntPlan& plan, const HuntResult& result, Evidence& evidence);
 
-// A case for each gap: it fails if the gap calls for an exit code, and is skipped otherwise.
+// A case for each caveat: it fails if the caveat calls for an exit code, and is skipped otherwise.
 void AddCases(const Verdict& verdict, const std::string& group, std::vector<JunitCase>& cases);
 // Adds the keys "exit_code" and "not_checked".
 void AddKeys(const Verdict& verdict, Json& json);

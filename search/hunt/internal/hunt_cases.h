@@ -24,7 +24,7 @@ struct EndedHunt {
   double seconds = 0;
 };
 
-// A case for each failing entry, each group, each run that did not repeat, and each gap such as
+// A case for each failing entry, each group, each run that did not repeat, and each caveat such as
 // undecided runs. If no case fails, adds one that passes.
 std::vector<JunitCase> CasesOf(const EndedHunt& hunt);
 

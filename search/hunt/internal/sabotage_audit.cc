@@ -57,7 +57,7 @@ Evidence EvidenceOf(std::span<const SabotageHunt> hunts) {
     const int code = hunt.interrupted                         ? kWasInterrupted
                      : hunt.fails_anyway || hunt.strikes == 0 ? kUndecided
                                                               : kViolationFound;
-    evidence.gaps.push_back({code, name, name + ": " + ShowOutcome(hunt)});
+    evidence.caveats.push_back({code, name, name + ": " + ShowOutcome(hunt)});
   }
   return evidence;
 }

@@ -31,8 +31,8 @@ Json NondeterminismToJson(const Nondeterminism& first,
 
 Json PerformanceToJson(const Performance& run) {
   Json json = {{"run_seed", std::to_string(run.seed)},
-               {"has_load", run.has_load != 0},
-               {"load_ended_early", run.has_load == 2},
+               {"has_load", run.has_load != Performance::kNoLoad},
+               {"load_ended_early", run.has_load == Performance::kLoadEndedEarly},
                {"operations", run.operations},
                {"messages_between_nodes", run.messages},
                {"messages_per_operation",

@@ -52,7 +52,8 @@ void LoadAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
 
 // A loop that never ends then takes ten steps a second, and not ten thousand.
 void LoadAdversary::OnHeal(const Healing& /*healing*/, FaultState& faults) {
-  if (!until_healing_.has_value() || until_healing_->has_load != 2) return;
+  if (!until_healing_.has_value() || until_healing_->has_load != Performance::kLoadEndedEarly)
+    return;
   for (std::size_t slot = 0; slot < shape().replicas; ++slot)
     faults.node(slot).slow = Milliseconds(50);
 }
@@ -65,7 +66,7 @@ void LoadAdversary::Direct(CheckedRun& run) {
       messages_ > 30'000 + run.any_world().workload().operations() * 50 * shape().replicas;
   if (run.any_world().now() < heals && !is_flooded) return run.Wait(heals);
   until_healing_ = Performance::Of(run);
-  if (is_flooded) until_healing_->has_load = 2;
+  if (is_flooded) until_healing_->has_load = Performance::kLoadEndedEarly;
   run.Do(HealAll{});
 }
 

@@ -109,7 +109,7 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
     return guest.Map(at, size, protection, flags, file->real.get(), offset);
   if (const auto* const file = machine.Find<OpenFile>(number);
       file != nullptr && !file->is_folder()) {
-    const std::shared_ptr<RealFile> real = machine.mirrors().Of(file->inode(), writes);
+    const std::shared_ptr<RealFile> real = machine.shared_mappings().Of(file->inode(), writes);
     if (real == nullptr) return machine.HostLacks("descriptors", ENOMEM);
     const Result mapped = guest.Map(at, size, protection, flags, real.get(), offset);
     const auto begin = static_cast<Address>(mapped);

@@ -1,6 +1,6 @@
-// A simulated file that a program maps has a real copy in memory. Mirrors keeps the two alike.
-#ifndef STAMPEDE_KERNEL_TASKS_MIRRORS_H_
-#define STAMPEDE_KERNEL_TASKS_MIRRORS_H_
+// A simulated file that a program maps has a real copy in memory. This class keeps both alike.
+#ifndef STAMPEDE_KERNEL_TASKS_SHARED_MAPPINGS_H_
+#define STAMPEDE_KERNEL_TASKS_SHARED_MAPPINGS_H_
 
 #include <cstdint>
 #include <map>
@@ -13,9 +13,9 @@
 
 namespace stampede::kernel {
 
-class Mirrors {
+class SharedMappings {
  public:
-  explicit Mirrors(Process& process) : process_(process), volume_(process.volume()) {}
+  explicit SharedMappings(Process& process) : process_(process), volume_(process.volume()) {}
 
   // `is_written` says that a program can change the file through its memory. Null if the host has
   // no descriptor left.
@@ -29,7 +29,7 @@ class Mirrors {
   void WriteBack(std::uint64_t inode);
 
  private:
-  struct Mirror {
+  struct Mapping {
     std::shared_ptr<RealFile> file;
     bool is_written = false;
   };
@@ -39,9 +39,9 @@ class Mirrors {
 
   Process& process_;
   hosted::internal::Volume& volume_;
-  std::map<std::uint64_t, Mirror> mirrors_;  // by inode
+  std::map<std::uint64_t, Mapping> mappings_;  // by inode
 };
 
 }  // namespace stampede::kernel
 
-#endif  // STAMPEDE_KERNEL_TASKS_MIRRORS_H_
+#endif  // STAMPEDE_KERNEL_TASKS_SHARED_MAPPINGS_H_

@@ -1,6 +1,6 @@
-// Excuses: the faults of its disk that give a process a good reason to end.
-#ifndef STAMPEDE_KERNEL_EXCUSES_H_
-#define STAMPEDE_KERNEL_EXCUSES_H_
+// When the faults of its disk give a process a good reason to exit.
+#ifndef STAMPEDE_KERNEL_ALLOWED_EXITS_H_
+#define STAMPEDE_KERNEL_ALLOWED_EXITS_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace stampede::kernel {
 // A failed call excuses any later end, because a program may learn of it much later, as from
 // ferror(). A short write and a look at a full disk are warnings: they excuse an end within a
 // second, unless the program has since written the rest, or has seen room.
-class Excuses {
+class AllowedExits {
  public:
   void NoteFailedCall() { has_failed_call_ = true; }
   // The file has taken the first `written` of these bytes.
@@ -23,7 +23,7 @@ class Excuses {
                  std::size_t written);
   void NoteLookAtDisk(LocalTime now, bool is_full);
 
-  bool HoldAt(LocalTime now) const;
+  bool AllowAt(LocalTime now) const;
 
  private:
   // What the latest short write has left out.
@@ -41,4 +41,4 @@ class Excuses {
 
 }  // namespace stampede::kernel
 
-#endif  // STAMPEDE_KERNEL_EXCUSES_H_
+#endif  // STAMPEDE_KERNEL_ALLOWED_EXITS_H_

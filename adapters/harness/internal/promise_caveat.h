@@ -1,6 +1,6 @@
 // What a summary says of a promise that can hardly be broken.
-#ifndef STAMPEDE_HARNESS_INTERNAL_BLIND_PROMISE_H_
-#define STAMPEDE_HARNESS_INTERNAL_BLIND_PROMISE_H_
+#ifndef STAMPEDE_HARNESS_INTERNAL_PROMISE_CAVEAT_H_
+#define STAMPEDE_HARNESS_INTERNAL_PROMISE_CAVEAT_H_
 
 #include <vector>
 
@@ -10,7 +10,7 @@
 namespace stampede::harness {
 
 inline void AddCaveatOf(const WorkloadSpec& workload,
-                        std::vector<stampede::internal::Caveat>& caveats) {
+                        std::vector<stampede::internal::ProcessCaveat>& caveats) {
   if (workload.kind != WorkloadKind::kTxnRwRegister ||
       workload.promise != Promise::kReadUncommitted)
     return;
@@ -22,4 +22,4 @@ inline void AddCaveatOf(const WorkloadSpec& workload,
 
 }  // namespace stampede::harness
 
-#endif  // STAMPEDE_HARNESS_INTERNAL_BLIND_PROMISE_H_
+#endif  // STAMPEDE_HARNESS_INTERNAL_PROMISE_CAVEAT_H_

@@ -1,10 +1,10 @@
-#include "stampede/kernel/excuses.h"
+#include "stampede/kernel/allowed_exits.h"
 
 namespace stampede::kernel {
 
 // The bytes must agree, or a complaint that is appended to the same file would pass for the rest.
-void Excuses::NoteWrite(LocalTime now, std::uint64_t inode, std::int64_t offset,
-                        std::string_view bytes, std::size_t written) {
+void AllowedExits::NoteWrite(LocalTime now, std::uint64_t inode, std::int64_t offset,
+                             std::string_view bytes, std::size_t written) {
   if (written < bytes.size()) {
     rest_ = {now, inode, offset + static_cast<std::int64_t>(written),
              std::string(bytes.substr(written))};
@@ -17,11 +17,11 @@ void Excuses::NoteWrite(LocalTime now, std::uint64_t inode, std::int64_t offset,
   if (rest_->bytes.starts_with(bytes)) rest_.reset();
 }
 
-void Excuses::NoteLookAtDisk(LocalTime now, bool is_full) {
+void AllowedExits::NoteLookAtDisk(LocalTime now, bool is_full) {
   seen_full_at_ = is_full ? std::optional(now) : std::nullopt;
 }
 
-bool Excuses::HoldAt(LocalTime now) const {
+bool AllowedExits::AllowAt(LocalTime now) const {
   constexpr Duration kTimeToStop = Seconds(1);
   return has_failed_call_ || (rest_.has_value() && now - rest_->at <= kTimeToStop) ||
          (seen_full_at_.has_value() && now - *seen_full_at_ <= kTimeToStop);

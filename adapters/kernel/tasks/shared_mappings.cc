@@ -1,4 +1,4 @@
-#include "stampede/kernel/tasks/mirrors.h"
+#include "stampede/kernel/tasks/shared_mappings.h"
 
 #include <algorithm>
 #include <string>
@@ -9,17 +9,17 @@
 
 namespace stampede::kernel {
 
-std::shared_ptr<RealFile> Mirrors::Of(std::uint64_t inode, bool is_written) {
-  if (!mirrors_.contains(inode)) {
+std::shared_ptr<RealFile> SharedMappings::Of(std::uint64_t inode, bool is_written) {
+  if (!mappings_.contains(inode)) {
     // Only its maps can still see a file that has no name and is not open, and those keep the copy.
-    std::erase_if(mirrors_, [this](const auto& one) {
+    std::erase_if(mappings_, [this](const auto& one) {
       return volume_.image().NameOf(one.first).empty() &&
              process_.FindAny<OpenFile>(
                  [&](const OpenFile& file) { return file.inode() == one.first; }) == nullptr;
     });
     const std::shared_ptr<RealFile> file = RealFile::InMemory("");
     if (file->number() < 0) return nullptr;
-    mirrors_[inode].file = file;
+    mappings_[inode].file = file;
     Follow(inode, 0, {});
     for (const auto& [offset, bytes] : volume_.image().contents.at(inode).extents()) {
       const std::size_t end = bytes.find_last_not_of('\0') + 1;  // zeros may stay a hole
@@ -27,14 +27,14 @@ std::shared_ptr<RealFile> Mirrors::Of(std::uint64_t inode, bool is_written) {
         Follow(inode, static_cast<std::int64_t>(offset), std::string_view(bytes).substr(0, end));
     }
   }
-  Mirror& mirror = mirrors_.at(inode);
-  mirror.is_written |= is_written;
-  return mirror.file;
+  Mapping& mapping = mappings_.at(inode);
+  mapping.is_written |= is_written;
+  return mapping.file;
 }
 
-void Mirrors::Follow(std::uint64_t inode, std::int64_t offset, std::string_view bytes) {
-  const auto found = mirrors_.find(inode);
-  if (found == mirrors_.end()) return;
+void SharedMappings::Follow(std::uint64_t inode, std::int64_t offset, std::string_view bytes) {
+  const auto found = mappings_.find(inode);
+  if (found == mappings_.end()) return;
   const int file = found->second.file->number();
   const bool follows = bytes.empty()
                            ? ftruncate(file, std::ssize(volume_.image().contents.at(inode))) == 0
@@ -44,8 +44,8 @@ void Mirrors::Follow(std::uint64_t inode, std::int64_t offset, std::string_view 
 
 // Pages that nobody has touched are holes, and cost nothing. Pages of zeros become holes again:
 // Galera reads all 128 MiB of its empty cache when it starts.
-void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
-                                std::vector<hosted::internal::Change>& changes) {
+void SharedMappings::AddChangedSectors(std::uint64_t inode, int file,
+                                       std::vector<hosted::internal::Change>& changes) {
   constexpr std::size_t kSector = hosted::internal::kSectorSize;
   constexpr std::size_t kPage = 4'096;
   constexpr off_t kMostRead = 1 << 20;
@@ -73,10 +73,10 @@ void Mirrors::AddChangedSectors(std::uint64_t inode, int file,
 }
 
 // What is only noted reaches the World with the next write, as one effect.
-void Mirrors::WriteAllBack() {
+void SharedMappings::WriteAllBack() {
   std::vector<hosted::internal::Change> changes;
-  for (const auto& [inode, mirror] : mirrors_) {
-    if (mirror.is_written) AddChangedSectors(inode, mirror.file->number(), changes);
+  for (const auto& [inode, mapping] : mappings_) {
+    if (mapping.is_written) AddChangedSectors(inode, mapping.file->number(), changes);
   }
   if (changes.empty()) return;
   for (const auto& change : std::span(changes).first(changes.size() - 1)) {
@@ -87,9 +87,9 @@ void Mirrors::WriteAllBack() {
   volume_.Write(changes.back().inode, changes.back().offset, changes.back().data.view());
 }
 
-void Mirrors::WriteBack(std::uint64_t inode) {
-  const auto found = mirrors_.find(inode);
-  if (found != mirrors_.end() && found->second.is_written) WriteAllBack();
+void SharedMappings::WriteBack(std::uint64_t inode) {
+  const auto found = mappings_.find(inode);
+  if (found != mappings_.end() && found->second.is_written) WriteAllBack();
 }
 
 }  // namespace stampede::kernel
