@@ -17,7 +17,9 @@ NOTE = """<!-- Do not edit. To write this page again:
 
 FLAGS = """# Commands and flags
 
-This page has the text of `stampede --help-all`. [Verdicts](verdicts.md) explains the exit codes.
+This page has the text of `stampede --help-all`. A flag that several commands share is described
+at the first of them. [Verdicts](verdicts.md) explains the exit codes. A protocol's server has
+[flags of its own](serving.md#run-a-cluster).
 """
 
 FAULTS = """# Kinds of faults
@@ -25,7 +27,8 @@ FAULTS = """# Kinds of faults
 This page has the text of `stampede list faults`. `--faults`, `--no-faults` and `--fault-rate` take
 these names. [Faults, knobs and load](profiles.md) says how to choose them, and what a rate counts.
 [Files](files.md), [Sockets](sockets.md) and [Liveness](liveness.md#faults-that-last) describe the
-faults of disks, of connections, and those that last.
+faults of disks, of connections, and those that last. The faults of a "hosted node" also strike
+unchanged programs and binaries.
 """
 
 
@@ -41,7 +44,7 @@ def cell(text):
     return "`".join(parts).replace("|", r"\|")
 
 
-def table(head, lines):
+def rows_of(lines):
     """The text of a row begins at COLUMN, or in the next line if its name is too long for that."""
     rows = []
     for line in lines:
@@ -51,32 +54,62 @@ def table(head, lines):
             rows.append([line[:COLUMN].strip(), line[COLUMN:]])
         else:
             rows.append([line.strip(), ""])
-    body = "".join(f"| `{name}` | {cell(text.strip())} |\n" for name, text in rows)
-    return f"| {head} | meaning |\n|---|---|\n{body}"
+    return [(name, text.strip()) for name, text in rows]
+
+
+def table(head, rows):
+    body = "".join(f"| `{name}` | {cell(text)} |\n" for name, text in rows)
+    return f"\n| {head} | meaning |\n|---|---|\n{body}"
+
+
+def commands_of(help_text):
+    """Yields the name of each command, the text before its tables, and their rows by head."""
+    usage = r"^(.*)\nUsage: (.*)\n"
+    parts = re.split(usage, help_text, flags=re.MULTILINE)[1:]
+    for start in range(0, len(parts), 3):
+        title, line, rest = parts[start : start + 3]
+        name = line.split()[1] if start else "stampede"
+        text = f"\n## {name}\n\n`{line}`: {cell(title)}.\n"
+        tables = {}
+        for paragraph in rest.strip().split("\n\n"):
+            head, *lines = paragraph.split("\n")
+            if head == "Examples:":
+                pairs = re.findall(r"^  (\S.*)\n((?:    .*\n)+)", paragraph + "\n", re.MULTILINE)
+                examples = "".join(f"# {' '.join(why.split())}\n{call}\n" for call, why in pairs)
+                text += f"\n```\n{examples}```\n"
+            elif head.endswith(":"):
+                tables[head.removesuffix(":")] = rows_of(lines)
+        yield name, text, tables
+
+
+def shared(rows, earlier):
+    """Says which of `rows` the `earlier` tables have: whole tables by head, other rows by name."""
+    by_command = {}
+    for (command, head), theirs in earlier.items():
+        names = [f"`{row[0].split(', ')[-1].split()[0]}`" for row in theirs if row in rows]
+        if len(names) == len(theirs) > 1:
+            names = [f'"{head}"']
+        if names:
+            by_command.setdefault(command, []).extend(names)
+    places = [f"[{name}](#{name}): {', '.join(what)}" for name, what in by_command.items()]
+    return f"\nIt also takes these of {'; of '.join(places)}.\n" if places else ""
 
 
 def flags(help_text):
-    page, commands = "", []
-    first_with = {}  # A table that several commands share stands only at the first of them.
-    for paragraph in help_text.strip().split("\n\n"):
-        title, *lines = paragraph.split("\n")
-        if lines and lines[0].startswith("Usage: "):
-            usage = lines[0].removeprefix("Usage: ")
-            command = usage.split()[1] if commands else "stampede"
-            commands.append(command)
-            page += f"\n## {command}\n\n{cell(title)}.\n\n```\n{usage}\n```\n"
-        elif title == "Examples:":
-            pairs = re.findall(r"^  (\S.*)\n((?:    .*\n)+)", paragraph + "\n", re.MULTILINE)
-            examples = "".join(f"# {' '.join(why.split())}\n{line}\n" for line, why in pairs)
-            page += f"\n```\n{examples}```\n"
-        elif title.endswith(":"):
-            first = first_with.setdefault(paragraph, command)
-            if first == command or len(lines) < 4:
-                page += "\n" + table(title.removesuffix(":"), lines)
-            else:
-                page += f'\nIt also takes the flags "{title[:-1]}" of [{first}](#{first}).\n'
-    contents = ",\n".join(f"[{command}](#{command})" for command in commands[1:])
-    return f"{FLAGS}\n{contents}\n{page}"
+    page, links = "", []
+    earlier = {}  # The rows that the page has so far, by command and head.
+    for command, text, tables in commands_of(help_text):
+        known = {row for rows in earlier.values() for row in rows}
+        note = shared([row for rows in tables.values() for row in rows], earlier)
+        own = {}
+        for head, rows in tables.items():
+            new = [row for row in rows if row not in known]
+            if new:  # What is left of a shared table joins the command's own options.
+                own.setdefault(head if new == rows else "Options", []).extend(new)
+        earlier.update({(command, head): rows for head, rows in own.items()})
+        page += text + "".join(table(head, rows) for head, rows in own.items()) + note
+        links.append(f"[{command}](#{command})")
+    return f"{FLAGS}\n{', '.join(links[1:])}\n{page}"
 
 
 def faults(listing):
