@@ -53,6 +53,34 @@ class Definitions {
   bool Holds(Level level) const {
     if (level == Level::kSequential)
       return SomeInitials([this](const Values& held) { return SomeOrder(held, 0); });
+    // An unanswered compare-and-set never happened, or else its client found FROM.
+    std::vector<std::size_t> open;
+    for (std::size_t i = 0; i < all_.size(); ++i) {
+      if (all_[i].function == Function::kCas && !all_[i].answered()) open.push_back(i);
+    }
+    for (unsigned effect = 0; effect < 1u << open.size(); ++effect) {
+      Definitions as_writes = *this;
+      Definitions as_last = *this;
+      for (std::size_t k = 0; k < open.size(); ++k) {
+        Operation& cas = as_last.all_[open[k]];
+        if ((effect >> k & 1) == 0) {
+          cas.function = as_writes.all_[open[k]].function = Function::kRead;
+          continue;
+        }
+        cas.end = kNever - 1;
+        for (Operation& later : as_last.all_) {
+          if (later.client == cas.client && later.call > cas.call)
+            later.client = static_cast<std::uint32_t>(1000 + k);
+        }
+      }
+      if (as_writes.HoldsWeakLevel(level) && (effect == 0 || as_last.HoldsWeakLevel(level)))
+        return true;
+    }
+    return false;
+  }
+
+ private:
+  bool HoldsWeakLevel(Level level) const {
     if (level == Level::kCausal)
       return SomeInitials([this](const Values& held) { return SomeCauses(held); });
     for (std::uint32_t key = 0; key < keys_; ++key) {
@@ -68,7 +96,6 @@ class Definitions {
     return true;
   }
 
- private:
   using Function = linearizability::Function;
   using ValueId = linearizability::ValueId;
   using Values = std::vector<ValueId>;

@@ -12,6 +12,7 @@ stampede_library(histories
     model_description.cc offline_checker.cc origins.cc shipped_types.cc
     internal/operation_text.cc
     levels/causal.cc levels/order_graph.cc levels/sequential.cc levels/session_guarantees.cc levels/sessions.cc
+    levels/unanswered_cas.cc
     models/direct_rules.cc models/object_models.cc models/own_calls.cc models/queue_and_stack_models.cc models/set_model.cc
     models/store_model.cc models/unique_containers.cc
     read/csv.cc read/direct_types.cc read/elements.cc read/history_builder.cc read/jepsen.cc read/json_history.cc

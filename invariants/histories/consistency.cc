@@ -18,15 +18,26 @@ using linearizability::ModelKind;
 
 namespace {
 
+LevelFinding CheckWeakLevel(Level level, const Sessions& sessions, const Writers& writers,
+                            const Limits& limits) {
+  if (level == Level::kCausal) return CheckCausal(sessions, writers, limits);
+  if (level == Level::kReadYourWrites) return CheckReadYourWrites(sessions, writers);
+  return CheckMonotonicReads(sessions, writers, limits);
+}
+
 LevelFinding CheckSessions(Level level, const Sessions& sessions, const Writers& writers,
                            const History& history, const Limits& limits) {
   if (level == Level::kSequential) {
     return CheckSequential(sessions, writers, history.values, limits);
   }
   if (sessions.appends) return Unknown(HitLimit::kUnsupported);
-  if (level == Level::kCausal) return CheckCausal(sessions, writers, limits);
-  if (level == Level::kReadYourWrites) return CheckReadYourWrites(sessions, writers);
-  return CheckMonotonicReads(sessions, writers, limits);
+  LevelFinding finding = CheckWeakLevel(level, sessions, writers, limits);
+  if (finding.verdict != Verdict::kOk) return finding;
+  LevelFinding of_cas = CheckUnansweredCas(history, sessions, limits, [&](const History& other) {
+    const Sessions its(sessions.model, other);
+    return CheckWeakLevel(level, its, Writers(its), limits);
+  });
+  return of_cas.verdict == Verdict::kOk ? finding : of_cas;
 }
 
 // Whether a short search proves the history linearizable.

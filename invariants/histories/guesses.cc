@@ -32,6 +32,26 @@ bool SoundsLikeAmount(const std::string& column) {
   return std::ranges::count(names, LowerCase(column)) > 0;
 }
 
+// Whether the column has one of the names, perhaps with a prefix: isCommitted, txn_status.
+bool IsNamed(std::string_view column, std::initializer_list<std::string_view> names) {
+  std::string name = LowerCase(column);
+  std::erase_if(name, [](char c) { return c == '_' || c == '-' || c == ' ' || c == '?'; });
+  for (const std::string_view prefix : {"", "is", "was", "tx", "txn", "transaction"}) {
+    if (name.starts_with(prefix) && std::ranges::count(names, name.substr(prefix.size())) > 0)
+      return true;
+  }
+  return false;
+}
+
+bool NamesCommits(std::string_view column) {
+  return IsNamed(column, {"commit", "committed", "ok", "success", "succeeded"});
+}
+
+bool NamesAborts(std::string_view column) {
+  return IsNamed(column, {"abort", "aborted", "failed", "rollback", "rolledback", "exception",
+                          "sqlstate", "errno", "errorcode"});
+}
+
 class Questioner {
  public:
   Questioner(std::string_view text, const ReadOptions& options, const RecordedHistory& recorded,
@@ -45,7 +65,7 @@ class Questioner {
 
   absl::Status AskAboutColumn(const std::string& column) {
     const RecordedHistory::Guesses& guesses = recorded_.guesses;
-    if (!guesses.has_status &&
+    if (internal::MayHoldStatuses(recorded_, column) &&
         VerdictWith(column, ColumnMeaning::kStatus).value_or(verdict()) != verdict())
       return Refusal(column, "says how the operations ended", ColumnMeaning::kStatus);
     if (!guesses.has_answers && is_violation() &&
@@ -85,6 +105,15 @@ class Questioner {
                       (IsSum() ? "begin at 0" : "be empty at first") +
                       "; give --initial VALUE if they hold one, or --initial any");
     }
+    const bool has_open_lines = recorded_.format == HistoryFormat::kCsv ||
+                                recorded_.format == HistoryFormat::kHistoryTxt ||
+                                recorded_.format == HistoryFormat::kJepsen;
+    if (const std::size_t last = text_.rfind('\n') + 1;
+        has_open_lines && last < text_.size() &&
+        VerdictOf(ReadHistory(text_.substr(0, last), options_)) == Verdict::kOk) {
+      report_.warnings.emplace_back(
+          "the violation rests on the last line, which has no line end: the file may be cut off");
+    }
     if (guesses.failed_cas) {
       ReadOptions other = options_;
       other.failed_cas = FailedCas::kUnknown;
@@ -110,9 +139,7 @@ class Questioner {
   bool HasInitialValue() const { return recorded_.model <= ModelKind::kKv || IsSum(); }
 
   absl::StatusOr<RecordedHistory> ReadWith(const std::string& column, ColumnMeaning meaning) const {
-    ReadOptions other = options_;
-    other.columns[column] = meaning;
-    return ReadHistory(text_, other);
+    return ReadHistory(text_, internal::WithMeaning(options_, column, meaning));
   }
   // Nothing if the file cannot be read so, or the check gives up.
   std::optional<Verdict> VerdictOf(const absl::StatusOr<RecordedHistory>& other) const {
@@ -121,9 +148,6 @@ class Questioner {
     return found == Verdict::kUnknown ? std::nullopt : std::optional(found);
   }
   std::optional<Verdict> VerdictWith(const std::string& column, ColumnMeaning meaning) const {
-    const bool has_events =
-        recorded_.format != HistoryFormat::kCsv && recorded_.format != HistoryFormat::kOperations;
-    if (meaning == ColumnMeaning::kStatus && has_events) return std::nullopt;  // their type is that
     return VerdictOf(ReadWith(column, meaning));
   }
 
@@ -142,9 +166,9 @@ class Questioner {
   static absl::Status Refusal(const std::string& column, const std::string& what,
                               ColumnMeaning meaning) {
     return absl::FailedPreconditionError("the verdict depends on whether the column '" + column +
-                                         "' " + what + ": give --column '" + column + "=" +
-                                         std::string(EnumName(meaning)) +
-                                         "' if it does, or --column '" + column + "=skip'");
+                                         "' " + what + ": give " +
+                                         internal::FlagsForMeaning(column, meaning) +
+                                         " if it does, or --column '" + column + "=skip'");
   }
 
   std::string_view text_;
@@ -156,6 +180,36 @@ class Questioner {
 };
 
 }  // namespace
+
+namespace internal {
+
+bool MayHoldStatuses(const RecordedHistory& file, std::string_view column) {
+  if (file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations)
+    return !file.guesses.has_status;
+  // Events have a type, so only a telling name casts doubt on it.
+  return NamesCommits(column) || NamesAborts(column) ||
+         IsNamed(column, {"status", "state", "outcome", "result", "decision"});
+}
+
+ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
+  options.columns[column] = meaning;
+  const bool aborts = NamesAborts(column);
+  if (meaning == ColumnMeaning::kStatus && (aborts || NamesCommits(column))) {
+    for (const char* yes : {"true", "1", "1.0", "t", "y", "yes"})
+      options.outcomes.emplace(yes, aborts ? Outcome::kFail : Outcome::kOk);
+    for (const char* no : {"false", "0", "0.0", "00000", "f", "n", "no", "none"})
+      options.outcomes.emplace(no, aborts ? Outcome::kOk : Outcome::kFail);
+    if (aborts) options.outcomes.emplace("*", Outcome::kFail);
+  }
+  return options;
+}
+
+std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning) {
+  return "--column '" + column + "=" + std::string(EnumName(meaning)) +
+         (NamesAborts(column) ? "' --outcome true=fail --outcome false=ok," : "'");
+}
+
+}  // namespace internal
 
 absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
                              const RecordedHistory& recorded, const CheckSettings& settings,

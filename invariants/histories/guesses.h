@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_HISTORIES_GUESSES_H_
 #define STAMPEDE_HISTORIES_GUESSES_H_
 
+#include <string>
 #include <string_view>
 
 #include "absl/status/status.h"
@@ -18,6 +19,17 @@ namespace stampede {
 absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
                              const RecordedHistory& recorded, const CheckSettings& settings,
                              CheckReport& report);
+
+// The reader of transactions asks the same questions.
+namespace internal {
+
+// Whether a skipped column may say how the operations of the file ended.
+bool MayHoldStatuses(const RecordedHistory& file, std::string_view column);
+// The options if the column has that meaning, and the flags that give them.
+ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning);
+std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning);
+
+}  // namespace internal
 
 }  // namespace stampede
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/histories/guesses.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/readers.h"
 #include "stampede/isolation/checker.h"
@@ -258,6 +259,12 @@ class Reader {
   absl::Status Answer(const Record& record, const Open& open, const Transaction& invoked,
                       bool is_row_value = false) {
     const auto steps = std::span(history_.steps).subspan(invoked.first_step, invoked.steps);
+    if (open.function.has_value() && !record.function.empty() &&
+        FunctionOf(record.function) != open.function && !IsSteps(record.value))
+      return Expected("the operation of line " + std::to_string(invoked.begin_line),
+                      record.function, "/f: ");
+    if (open.function == Function::kRead && !record.has_value && record.call == 0)
+      return Expected("\"value\", the answer", "nothing");
     if ((record.value.is_nil() || open.function.has_value()) &&
         std::ranges::all_of(steps, &Step::writes)) {
       // A plain write may be answered with anything but a failure.
@@ -360,36 +367,11 @@ bool HasReadValues(const History& history) {
                              [](const Step& one) { return !one.writes && one.size > 0; });
 }
 
-// Whether the column has one of the names, perhaps with a prefix: isCommitted, txn_status.
-bool IsNamed(std::string_view column, std::initializer_list<std::string_view> names) {
-  std::string name = LowerCase(column);
-  std::erase_if(name, [](char c) { return c == '_' || c == '-' || c == ' ' || c == '?'; });
-  for (const std::string_view prefix : {"", "is", "was", "tx", "txn", "transaction"}) {
-    if (name.starts_with(prefix) && IsAnyOf(name.substr(prefix.size()), names)) return true;
-  }
-  return false;
-}
-
-bool NamesCommits(std::string_view column) {
-  return IsNamed(column, {"commit", "committed", "ok", "success", "succeeded"});
-}
-
-bool NamesAborts(std::string_view column) {
-  return IsNamed(column, {"abort", "aborted", "failed", "rollback", "rolledback", "exception",
-                          "sqlstate", "errno", "errorcode"});
-}
-
 // What the history lacks, and the skipped column may therefore hold.
 std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded, std::string_view column) {
   const RecordedHistory& file = recorded.file;
   std::vector<ColumnMeaning> missing;
-  const bool is_table =
-      file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations;
-  // Events have a type, so only a telling name casts doubt on it.
-  if (is_table ? !file.guesses.has_status
-               : NamesCommits(column) || NamesAborts(column) ||
-                     IsNamed(column, {"status", "state", "outcome", "result", "decision"}))
-    missing.push_back(ColumnMeaning::kStatus);
+  if (internal::MayHoldStatuses(file, column)) missing.push_back(ColumnMeaning::kStatus);
   if (!HasReadValues(recorded.history)) missing.push_back(ColumnMeaning::kOutput);
   if (recorded.history.keys == std::vector<std::string>{kOnlyKey})
     missing.push_back(ColumnMeaning::kKey);
@@ -397,18 +379,9 @@ std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded, std::string
 }
 
 // Whether the column can have that meaning, and then changes the verdict of some level.
-bool ChangesVerdict(std::string_view text, ReadOptions options, const History& history,
+bool ChangesVerdict(std::string_view text, const ReadOptions& options, const History& history,
                     const std::string& column, ColumnMeaning meaning) {
-  options.columns[column] = meaning;
-  const bool aborts = NamesAborts(column);
-  if (meaning == ColumnMeaning::kStatus && (aborts || NamesCommits(column))) {
-    for (const char* yes : {"true", "1", "1.0", "t", "y", "yes"})
-      options.outcomes.emplace(yes, aborts ? Outcome::kFail : Outcome::kOk);
-    for (const char* no : {"false", "0", "0.0", "00000", "f", "n", "no", "none"})
-      options.outcomes.emplace(no, aborts ? Outcome::kOk : Outcome::kFail);
-    if (aborts) options.outcomes.emplace("*", Outcome::kFail);
-  }
-  const auto other = ReadOnce(text, options);
+  const auto other = ReadOnce(text, internal::WithMeaning(options, column, meaning));
   if (!other.ok() || other->history.commits.empty()) return false;
   if (meaning == ColumnMeaning::kStatus && other->history.commits == history.commits) return false;
   const Report with = Check(other->history);
@@ -436,10 +409,8 @@ absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptio
     for (const ColumnMeaning meaning : MissingMeanings(*recorded, column)) {
       if (!ChangesVerdict(text, options, recorded->history, column, meaning)) continue;
       return absl::FailedPreconditionError(
-          "the anomalies depend on what the column '" + column + "' means: give --column '" +
-          column + "=" + std::string(EnumName(meaning)) +
-          (NamesAborts(column) ? "' --outcome true=fail --outcome false=ok," : "'") +
-          " or --column '" + column + "=skip'");
+          "the anomalies depend on what the column '" + column + "' means: give " +
+          internal::FlagsForMeaning(column, meaning) + " or --column '" + column + "=skip'");
     }
   }
   return recorded;

@@ -387,3 +387,85 @@ def test_postgresql_keeps_its_level_and_no_more(connect, tmp_path, level, docume
     code, report, _ = check(tmp_path / "history.jsonl", "--consistency", documented)
     assert code == 0, report
     assert allowed <= {one["name"] for one in report["anomalies"]}
+
+
+# --- Both readers of histories agree
+
+
+def edn(*operations):
+    """Each operation is (process, f, the invocation's value, the rest of its end)."""
+    return "".join(
+        f"{{:process {process} :type :invoke :f :{f} :value {value}}}\n"
+        f"{{:process {process} :f :{f} {end if ':type' in end else ':type :ok ' + end}}}\n"
+        for process, f, value, end in operations
+    )
+
+
+WRITE = (0, "write", 1, ":value 1")
+BOTH = "[[:w :x 1] [:w :y 1]]"
+# The name of a file, its text, and the exit codes that it may get.
+ODD_FILES = {
+    "key-of-txn.edn": (
+        edn(
+            (0, "txn", f"{BOTH} :key :a", f":key :a :value {BOTH}"),
+            (1, "txn", "[[:r :x] [:r :y]] :key :b", ":key :b :value [[:r :x 1] [:r :y 1]]"),
+        ),
+        {1},
+    ),
+    "writes-other.edn": (edn((0, "txn", "[[:r :x] [:w :x 7]]", ":value [[:r :x] [:w :x 1]]")), {2}),
+    "only-writes-other.edn": (edn((0, "txn", "[[:w :x 7] [:w :y 1]]", f":value {BOTH}")), {2}),
+    "one-step-writes-other.edn": (edn((0, "txn", "[[:w :x 7]]", ":value [[:w :x 1]]")), {2}),
+    "status.edn": (edn((0, "write", 1, ":status :aborted"), (1, "read", "nil", ":value 1")), {2}),
+    "aborted.edn": (edn((0, "write", 1, ":aborted true"), (1, "read", "nil", ":value 1")), {2}),
+    "true.edn": (
+        edn((0, "write", "true", ":value nil"), (0, "read", "nil", ':value "true"')),
+        {1, 2},
+    ),
+    "keyword.edn": (
+        edn((0, "write", ":a", ":value nil"), (0, "read", "nil", ':value ":a"')),
+        {1, 2},
+    ),
+    "no-value.txt": ("0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read", {2}),
+    "cut-word.txt": ("0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :re", {2}),
+    "http.csv": ("client,op,value,ok,call,return\n0,write,1,409,1,2\n0,read,1,200,3,4\n", {2}),
+}
+LEVELS = ["linearizable", "strict-serializable"]
+
+
+@pytest.mark.parametrize("level", LEVELS)
+@pytest.mark.parametrize("name", ODD_FILES)
+def test_no_reader_passes_what_it_has_not_understood(tmp_path, name, level):
+    text, codes = ODD_FILES[name]
+    (tmp_path / name).write_text(text)
+    code, said = stampede("check", tmp_path / name, "--consistency", level)
+    assert code in codes, said
+
+
+@pytest.mark.parametrize("level", LEVELS)
+def test_an_initial_number_is_that_cell_among_words(tmp_path, level):
+    rows = "client,op,key,value,call,return\n0,read,x,0,1,2\n0,write,x,a,3,4\n0,read,x,a,5,6\n"
+    (tmp_path / "t.csv").write_text(rows)
+    for initial in 0, 1:
+        code, said = stampede(
+            "check", tmp_path / "t.csv", "--consistency", level, "--initial", initial
+        )
+        assert code == initial, said
+
+
+def test_a_violation_in_a_last_line_without_an_end_says_so(tmp_path):
+    (tmp_path / "h.txt").write_text(
+        "0 :invoke :write 12\n0 :ok :write 12\n1 :invoke :read nil\n1 :ok :read 1"
+    )
+    code, said = stampede("check", tmp_path / "h.txt")
+    assert code == 1 and "may be cut off" in said, said
+
+
+@pytest.mark.parametrize("level", ["causal", "read-your-writes"])
+@pytest.mark.parametrize(("expected", "code"), [(2, 0), (1, 1), (9, 1)])
+def test_an_unanswered_cas_whose_value_is_read_has_compared(tmp_path, level, expected, code):
+    cas = (0, "cas", f"[{expected} 3]", ":type :info")
+    # The stale read keeps the history from being linearizable.
+    reads = (1, "read", "nil", ":value nil"), (1, "read", "nil", ":value 3")
+    (tmp_path / "h.edn").write_text(edn(WRITE, (0, "write", 2, ":value 2"), cas, *reads))
+    ended, said = stampede("check", tmp_path / "h.edn", "--consistency", level)
+    assert ended == code, said

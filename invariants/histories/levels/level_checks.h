@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_HISTORIES_LEVELS_LEVEL_CHECKS_H_
 #define STAMPEDE_HISTORIES_LEVELS_LEVEL_CHECKS_H_
 
+#include "absl/functional/function_ref.h"
 #include "stampede/histories/consistency.h"
 #include "stampede/histories/levels/sessions.h"
 
@@ -49,6 +50,14 @@ LevelFinding CheckReadYourWrites(const Sessions& sessions, const Writers& writer
 // each read returns, and the verdict may be kUnknown. REQUIRES: no operation appends.
 LevelFinding CheckMonotonicReads(const Sessions& sessions, const Writers& writers,
                                  const Limits& limits);
+
+// The three checks above take an unanswered compare-and-set for a write, and do not ask whether its
+// client could find FROM. This one does. It searches for those that took effect, and judges each as
+// an answered one that its client's later operations need not follow. `check` decides a history in
+// the way of those three. REQUIRES: `check` accepts `history`.
+using HistoryCheck = absl::FunctionRef<LevelFinding(const History&)>;
+LevelFinding CheckUnansweredCas(const History& history, const Sessions& sessions,
+                                const Limits& limits, HistoryCheck check);
 
 }  // namespace stampede::consistency
 

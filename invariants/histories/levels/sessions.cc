@@ -84,8 +84,10 @@ class Lanes {
 
 }  // namespace
 
-Sessions::Sessions(linearizability::ModelKind model, const History& history)
-    : initial(linearizability::InitialOf(model, history)), any_initial(history.any_initial) {
+Sessions::Sessions(linearizability::ModelKind kind, const History& history)
+    : model(kind),
+      initial(linearizability::InitialOf(kind, history)),
+      any_initial(history.any_initial) {
   const std::vector<std::uint32_t> answers = AnswersOf(history);
   std::vector<std::uint32_t> session_of(answers.size(), kNoIndex);
   Lanes lanes;

@@ -56,7 +56,7 @@ struct SessionOperation {
 // the client's idle session that ended last, or starts a new one if all are busy. Each session is
 // thus in real-time order.
 struct Sessions {
-  Sessions(linearizability::ModelKind model, const History& history);
+  Sessions(linearizability::ModelKind kind, const History& history);
 
   std::size_t size() const { return operations.size(); }
   const SessionOperation& operator[](OperationId id) const { return operations[id]; }
@@ -69,6 +69,7 @@ struct Sessions {
 
   std::vector<SessionOperation> operations;          // by invocation; without unanswered reads
   std::vector<std::vector<OperationId>> of_session;  // each session's answered operations
+  linearizability::ModelKind model;
   ValueId initial = ValueTable::kNil;
   bool any_initial = false;
   bool appends = false;  // some operation appends

@@ -234,6 +234,11 @@ void MakeTexts(Datum& list) {
 // and else those in lists become texts too.
 class TableValues {
  public:
+  explicit TableValues(const ReadOptions& options) {
+    if (options.initial.has_value() && options.initial->kind == InitialValue::Kind::kNumber)
+      initial_ = options.initial->number;
+  }
+
   void Examine(const Record& record) {
     const auto function = ParseFunction(record.function);
     appends_ = appends_ || function == linearizability::Function::kAppend;
@@ -256,12 +261,18 @@ class TableValues {
       record.value.truth = *truth;
     } else if (are_numbers()) {
       MakeNumbers(record.value).IgnoreError();  // Examine caught any error
-    } else if (record.value.is_list() && function != linearizability::Function::kTransfer) {
-      MakeTexts(record.value);
+    } else if (function != linearizability::Function::kTransfer) {
+      if (record.value.is_list()) MakeTexts(record.value);
+      if (initial_.has_value() && !appends_) MakeInitialNumber(record.value, *initial_);
     }
   }
 
  private:
+  // --initial 0 means the cell 0, also among words.
+  static void MakeInitialNumber(Datum& value, std::int64_t initial) {
+    if (value.is_text() && value.text == std::to_string(initial)) value = Datum::Number(initial);
+    for (Datum& item : value.items) MakeInitialNumber(item, initial);
+  }
   // What is appended to a string is a string.
   bool are_numbers() const { return are_numbers_ && (!appends_ || reads_lists_); }
   // Whether the record's value is an answer such as "OK" or "true", and no value of the object.
@@ -273,6 +284,7 @@ class TableValues {
            (SaysOk(record.value.text) || record.value.AsBool().has_value());
   }
 
+  std::optional<std::int64_t> initial_;
   bool are_numbers_ = true;
   bool appends_ = false;
   bool reads_lists_ = false;
@@ -301,7 +313,7 @@ absl::StatusOr<bool> TakeFullRow(TextScanner& scanner, const Columns& columns, s
 absl::Status ReadEvents(TextScanner& scanner, const Columns& columns, const ReadOptions& options,
                         RecordSink sink, PassedOver& passed_over) {
   PackedRecords records;
-  TableValues values;
+  TableValues values(options);
   std::vector<std::string> row;
   std::uint32_t line = 0;
   Record record;
@@ -394,7 +406,7 @@ absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSi
     return outputs.Examine(fields) ? absl::OkStatus() : absl::CancelledError();
   }).IgnoreError();  // the next pass reports it
   RecordedCalls calls;
-  TableValues table;
+  TableValues table(options);
   auto read = ForEachRow(scanner, columns, [&](CallFields& fields, std::uint32_t line) {
     RecordedCall call;
     call.invocation.line = call.end.line = line;

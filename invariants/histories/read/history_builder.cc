@@ -82,20 +82,26 @@ std::string_view FunctionName(Function function) {
   return FunctionNames()[static_cast<std::size_t>(function)].names.front();
 }
 
-absl::Status ToValue(const Datum& datum, ValueId nil, std::string_view where, ValueTable& values,
-                     ValueId& value) {
+absl::Status HistoryBuilder::ToValue(const Datum& datum, ValueId nil, std::string_view where,
+                                     ValueId& value) {
   switch (datum.kind) {
     case Datum::Kind::kNil: value = nil; return absl::OkStatus();
-    case Datum::Kind::kNumber: value = values.Number(datum.number); return absl::OkStatus();
-    case Datum::Kind::kText: value = values.Text(datum.text); return absl::OkStatus();
+    case Datum::Kind::kNumber: value = values().Number(datum.number); return absl::OkStatus();
+    case Datum::Kind::kText: value = values().Text(datum.text); break;
     case Datum::Kind::kOther:
       if (!ParseDecimal(datum.text).has_value()) {
         return Expected("a string, a number or null", datum.text, where);
       }
-      value = values.Text(datum.text);
-      return absl::OkStatus();
-    default: value = values.Text(SortedText(datum)); return absl::OkStatus();
+      value = values().Text(datum.text);
+      break;
+    default: value = values().Text(SortedText(datum));
   }
+  if (value >= is_string_.size()) is_string_.resize(value + std::size_t{1});
+  if (std::exchange(is_string_[value], datum.is_text()) != !datum.is_text())
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(std::string(where) + "the history has both " +
+                                    Excerpt(values().Bytes(value)) +
+                                    " and a string with that text, which cannot be told apart");
 }
 
 absl::Status HistoryBuilder::Invoke(std::string_view client, std::string_view thread,

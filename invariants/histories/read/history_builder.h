@@ -49,6 +49,11 @@ class HistoryBuilder {
   linearizability::ValueTable& values() { return history_.values; }
   linearizability::History& history() { return history_; }
 
+  // Adds `datum` to values() and sets `value` to its id, or to `nil` for a nil datum. What is
+  // neither a string nor a whole number is stored as text with sorted keys, so a string with the
+  // same text is an error. So is a symbol.
+  absl::Status ToValue(const Datum& datum, ValueId nil, std::string_view where, ValueId& value);
+
   // Sets the line number, from 1, for the following calls.
   void AtLine(std::uint32_t line) { line_ = line; }
 
@@ -119,17 +124,13 @@ class HistoryBuilder {
   std::vector<bool> left_out_;                             // by operation
   std::vector<bool> ended_;                                // by operation
   std::vector<FailedCall> failed_;
+  std::vector<std::optional<bool>> is_string_;  // by value
   std::uint32_t line_ = 1;
 };
 
 // The function called `name`, ignoring case. Accepts synonyms, such as "get" for "read".
 std::optional<linearizability::Function> ParseFunction(std::string_view name);
 std::string_view FunctionName(linearizability::Function function);
-
-// Adds `datum` to `values` and sets `value` to its id, or to `nil` for a nil datum. Lists and maps
-// are stored as text with sorted keys. A symbol is an error.
-absl::Status ToValue(const Datum& datum, linearizability::ValueId nil, std::string_view where,
-                     linearizability::ValueTable& values, linearizability::ValueId& value);
 
 }  // namespace stampede
 

@@ -404,6 +404,8 @@ class ObjectInterpreter final : public RecordInterpreter {
     ValueId said = ValueTable::kNil;
     if (auto status = Value(*value, "/value: ", said); !status.ok()) return status;
     if (said != builder_.invocation(open).a) {
+      if (part.record.is_step)
+        return absl::InvalidArgumentError("the answer writes another value than its invocation");
       Count("answers of '" + std::string(FunctionName(function_)) + "'", part.passed_over);
       if (value->is_text() && !value->AsNumber().has_value() && !IsOfLock(function_))
         NoteOdd(part, said);
@@ -475,7 +477,7 @@ class ObjectInterpreter final : public RecordInterpreter {
   }
 
   absl::Status InvokeTransaction(const Record& record, std::string_view thread) {
-    auto steps = StepsOf(record, function_, builder_.values());
+    auto steps = StepsOf(record, function_, builder_);
     if (!steps.ok()) return steps.status();
     return builder_.InvokeTransaction(record.process, thread, *std::move(steps));
   }
@@ -502,9 +504,9 @@ class ObjectInterpreter final : public RecordInterpreter {
     const bool reads = std::any_of(invoked.begin(), invoked.end(), [](const auto& step) {
       return step.function == Function::kRead;
     });
-    if (invoked.empty() || reads) {
+    if (invoked.empty() || reads || (function_ == Function::kTxn && IsSteps(record.value))) {
       if (!record.has_value) return Expected("\"value\", the answer", "nothing");
-      auto steps = StepsOf(record, function_, builder_.values());
+      auto steps = StepsOf(record, function_, builder_);
       if (steps.ok() && !invoked.empty()) steps = Answered(std::move(invoked), *steps);
       if (!steps.ok()) return steps.status();
       invoked = *std::move(steps);
@@ -529,7 +531,7 @@ class ObjectInterpreter final : public RecordInterpreter {
 
   absl::Status Value(const Datum& datum, std::string_view where, ValueId& value) {
     const ValueId nil = model() == ModelKind::kKv ? ValueTable::kEmpty : ValueTable::kNil;
-    return ToValue(datum, nil, where, builder_.values(), value);
+    return builder_.ToValue(datum, nil, where, value);
   }
 
   absl::Status ListOf(const Datum& datum, ValueId& list) {

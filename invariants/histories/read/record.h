@@ -72,6 +72,7 @@ struct Record {
   std::int64_t index = 0;
   bool has_version = false;  // `version` belongs to the value put or read
   std::int64_t version = 0;
+  bool is_step = false;                               // it was the only step of a transaction
   std::vector<std::pair<std::string, Datum>> others;  // unknown keys; PackedRecords leaves them out
 
   // Resets the record and keeps its allocated memory.
@@ -79,6 +80,7 @@ struct Record {
     line = 0;
     call = 0;
     nemesis = has_key = has_value = has_error = has_time = has_index = has_version = false;
+    is_step = false;
     for (std::string* text : {&process, &type, &function, &key, &error}) text->clear();
     value.Clear();
     others.clear();

@@ -216,9 +216,11 @@ std::optional<Outcome> OutcomeOfTransaction(std::string_view word) {
 }
 
 // What a field for true or false holds instead, such as "timeout". Counts and dashes say nothing.
+// A number that may be an error of HTTP is not taken for a count.
 std::string OtherWordIn(const Datum* field) {
-  if (field == nullptr || HasTruth(field, true) || HasTruth(field, false) ||
-      field->AsNumber().value_or(-1) >= 0)
+  if (field == nullptr || HasTruth(field, true) || HasTruth(field, false)) return "";
+  if (const auto number = field->AsNumber().value_or(-1);
+      number >= 0 && (number < 400 || number >= 600))
     return "";
   const std::string word = TextOf(*field);
   for (const char* nothing :
@@ -338,8 +340,10 @@ absl::Status ApplyMeanings(const ReadOptions& options, Record& record) {
   for (auto& [name, value] : record.others) {
     const auto meaning = MeaningOf(name, options);
     if (meaning == ColumnMeaning::kStatus && SameWord(record.type, "ok")) {
+      const std::string word = value.is_word() ? value.text : TextOf(value);  // without a colon
       auto outcome = OutcomeOf(TextOf(value), options);
-      if (!outcome.has_value()) outcome = OutcomeOfTransaction(TextOf(value));
+      if (!outcome.has_value()) outcome = OutcomeOf(word, options);
+      if (!outcome.has_value()) outcome = OutcomeOfTransaction(word);
       if (!outcome.has_value()) return UnknownOutcome(TextOf(value));
       record.type = EnumName(*outcome);
     }

@@ -24,30 +24,18 @@ namespace {
 
 constexpr std::string_view kForm = "[[F, KEY, VALUE], ...]";
 
-absl::Status AddStep(Function function, const Datum& key, const Datum& value, ValueTable& values,
-                     std::vector<TxnStep>& steps) {
+absl::Status AddStep(Function function, const Datum& key, const Datum& value,
+                     HistoryBuilder& builder, std::vector<TxnStep>& steps) {
   TxnStep& step = steps.emplace_back();
   step.function = function;
-  step.key = values.Text(NameOf(key));
+  step.key = builder.values().Text(NameOf(key));
   if (function == Function::kDelete) return absl::OkStatus();
   const bool append = function == Function::kAppend;
   if ((append && value.is_number()) || (function == Function::kRead && value.is_list())) {
     return NoListTransactions();
   }
   if (append && !value.is_text()) return Expected("a string", ShowDatum(value), "/value: ");
-  return ToValue(value, ValueTable::kEmpty, "/value: ", values, step.a);
-}
-
-// Whether `value` is [[F KEY VALUE] ...], where each F is read, write, append or delete.
-bool IsSteps(const Datum& value) {
-  if (!value.is_list() || value.items.empty()) return false;
-  return std::all_of(value.items.begin(), value.items.end(), [](const Datum& item) {
-    if (!item.is_list() || item.items.size() < 2 || item.items.size() > 3) return false;
-    if (!item.items[0].is_word()) return false;
-    const auto function = ParseFunction(item.items[0].text);
-    return function == Function::kRead || function == Function::kWrite ||
-           function == Function::kAppend || function == Function::kDelete;
-  });
+  return builder.ToValue(value, ValueTable::kEmpty, "/value: ", step.a);
 }
 
 // A union-find structure over key names.
@@ -89,6 +77,17 @@ std::string ListOf(std::vector<std::string> names) {
 
 }  // namespace
 
+bool IsSteps(const Datum& value) {
+  if (!value.is_list() || value.items.empty()) return false;
+  return std::all_of(value.items.begin(), value.items.end(), [](const Datum& item) {
+    if (!item.is_list() || item.items.size() < 2 || item.items.size() > 3) return false;
+    if (!item.items[0].is_word()) return false;
+    const auto function = ParseFunction(item.items[0].text);
+    return function == Function::kRead || function == Function::kWrite ||
+           function == Function::kAppend || function == Function::kDelete;
+  });
+}
+
 absl::Status NoListTransactions() {
   return absl::UnimplementedError("transactions on lists have levels of isolation, and no others");
 }
@@ -103,7 +102,8 @@ std::optional<Record> WithoutSteps(const Record& record) {
     same.value.Clear();
     return same;
   }
-  if (!value.is_list() || value.items.empty() || record.has_key) return std::nullopt;
+  if (!value.is_list() || value.items.empty() || (record.has_key && !txn)) return std::nullopt;
+  const bool has_key = record.has_key && !record.key.empty();  // it names the object
   const bool of_object =
       value.items.size() == 2 && !value.items[0].is_list() && IsSteps(value.items[1]);
   const Datum& steps = of_object ? value.items[1] : value;
@@ -114,18 +114,21 @@ std::optional<Record> WithoutSteps(const Record& record) {
     const auto function = ParseFunction(record.function);
     if (function != Function::kRead && function != Function::kWrite) return std::nullopt;
   }
-  if (txn && !of_object && steps.items.size() > 1) return std::nullopt;
+  if (txn && !of_object && !has_key && steps.items.size() > 1) return std::nullopt;
   Record plain = record;
-  const std::string object = of_object ? NameOf(value.items[0]) + "/" : "";
+  const std::string object = of_object ? NameOf(value.items[0]) + "/"
+                             : has_key ? record.key + "/"
+                                       : "";
   if (steps.items.size() == 1) {
     const std::vector<Datum>& parts = steps.items[0].items;
     plain.function = parts[0].text;
-    plain.has_key = true;
+    plain.has_key = plain.is_step = true;
     plain.key = object + NameOf(parts[1]);
     plain.value = parts.size() == 3 ? Datum(parts[2]) : Datum();
     return plain;
   }
   plain.function = "txn";
+  plain.has_key = false;
   plain.value = steps;
   for (Datum& step : plain.value.items) {
     step.items[1].text = object + NameOf(step.items[1]);
@@ -143,7 +146,7 @@ bool IsTransaction(const Record& record, Function function) {
 }
 
 absl::StatusOr<std::vector<TxnStep>> StepsOf(const Record& record, Function function,
-                                             ValueTable& values) {
+                                             HistoryBuilder& builder) {
   std::vector<TxnStep> steps;
   const std::vector<Datum>& items = record.value.items;
   if (function != Function::kTxn) {
@@ -151,7 +154,7 @@ absl::StatusOr<std::vector<TxnStep>> StepsOf(const Record& record, Function func
     for (std::size_t i = 0; i + 1 < items.size(); i += 2) keys.emplace_back(NameOf(items[i]), i);
     std::sort(keys.begin(), keys.end());
     for (const auto& [key, place] : keys) {
-      auto status = AddStep(function, items[place], items[place + 1], values, steps);
+      auto status = AddStep(function, items[place], items[place + 1], builder, steps);
       if (!status.ok()) return status;
     }
     return steps;
@@ -169,7 +172,7 @@ absl::StatusOr<std::vector<TxnStep>> StepsOf(const Record& record, Function func
     }
     const Datum none;
     auto status =
-        AddStep(*its, item.items[1], item.items.size() == 3 ? item.items[2] : none, values, steps);
+        AddStep(*its, item.items[1], item.items.size() == 3 ? item.items[2] : none, builder, steps);
     if (!status.ok()) return status;
   }
   return steps;
@@ -184,11 +187,13 @@ absl::StatusOr<std::vector<TxnStep>> Answered(std::vector<TxnStep> invoked,
                                               const std::vector<TxnStep>& answered) {
   const bool same = std::equal(invoked.begin(), invoked.end(), answered.begin(), answered.end(),
                                [](const TxnStep& a, const TxnStep& b) {
-                                 return a.function == b.function && a.key == b.key;
+                                 const bool is_repeated = a.function == Function::kRead ||
+                                                          b.a == ValueTable::kEmpty || a.a == b.a;
+                                 return a.function == b.function && a.key == b.key && is_repeated;
                                });
   if (!same) {
     return absl::InvalidArgumentError(
-        "the answer speaks of other keys or steps than its invocation");
+        "the answer speaks of other keys, steps or written values than its invocation");
   }
   for (std::size_t i = 0; i < invoked.size(); ++i) {
     if (invoked[i].function == Function::kRead) invoked[i].a = answered[i].a;

@@ -12,9 +12,15 @@
 
 namespace stampede {
 
+class HistoryBuilder;
+
+// Whether `value` is [[F KEY VALUE] ...], where each F is read, write, append or delete.
+bool IsSteps(const Datum& value);
+
 // Normalizes a record whose value is a list of steps, [[F, KEY, VALUE], ...], or [OBJECT, STEPS] as
 // in jepsen.independent. Its function may be txn, read or write. A single step becomes an operation
-// on its key; several steps become a `txn`. Returns nullopt if no change is needed.
+// on its key; several steps become a `txn`, whose key names an object too. Returns nullopt if no
+// change is needed.
 std::optional<Record> WithoutSteps(const Record& record);
 
 // The error for Elle's list-append transactions, which isolation/reader.h reads. Only
@@ -28,7 +34,7 @@ bool IsTransaction(const Record& record, linearizability::Function function);
 // Parses the record's steps; those of a map are sorted by key. As in a store, null becomes "".
 absl::StatusOr<std::vector<linearizability::TxnStep>> StepsOf(const Record& record,
                                                               linearizability::Function function,
-                                                              linearizability::ValueTable& values);
+                                                              HistoryBuilder& builder);
 
 bool OnlyReads(const std::vector<linearizability::TxnStep>& steps);
 
