@@ -35,12 +35,13 @@ class ReportFile final : public kernel::Description {
   kernel::Result Write(std::string_view bytes) override {
     constexpr std::size_t kLongestLine = 16 << 20;
     for (const char letter : bytes) {
+      if (letter == '{' && EndsObject() && assertions_.Hear(line_)) line_.clear();
       if (letter != '\n' && line_.size() < kLongestLine) line_ += letter;
       if (letter != '\n' || IsBlank()) continue;
       if (!assertions_.Hear(line_)) NoteUnread();
       line_.clear();
     }
-    if (line_.ends_with('}') && assertions_.Hear(line_)) line_.clear();
+    if (EndsObject() && assertions_.Hear(line_)) line_.clear();
     return std::ssize(bytes);
   }
   kernel::Result WriteAt(std::int64_t, std::string_view bytes) override { return Write(bytes); }
@@ -51,6 +52,7 @@ class ReportFile final : public kernel::Description {
 
  private:
   bool IsBlank() const { return line_.find_first_not_of(" \t\r") == line_.npos; }
+  bool EndsObject() const { return !IsBlank() && line_[line_.find_last_not_of(" \t\r")] == '}'; }
   void NoteUnread() const { NoteHit(Hit::kUnread, internal::AsAscii(line_.substr(0, 60)), false); }
 
   const Assertions& assertions_;

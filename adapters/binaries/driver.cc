@@ -62,6 +62,11 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
                            ". Nothing had ever released it, so that may be an endless loop.",
                        "a thread may spin for ever", false});
   }
+  if (!list(kNoSites).empty()) {
+    caveats.push_back({"Threads stalled only at system calls in most of " + list(kNoSites) +
+                           ", which has neither symbols nor tables for unwinding. Do not strip it.",
+                       "races were hardly looked for", false});
+  }
   if (list(kLacked).empty()) return;
   std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
   if (!list(kFailure).empty())

@@ -40,6 +40,8 @@ struct Startup {
     std::uint32_t begun = 0;
     std::uint32_t succeeded = 0;
     ReplicaSet owed_by;  // the node on which it is due, runs, or is retried
+    NodeId latest;       // on which it has succeeded
+    bool was_begun_by_healing = false;
   };
   // The checks say when the last drivers are due, since only they know when the run has recovered.
   enum class Closing : std::uint8_t { kNotYet, kDue, kDueUnderFaults, kDone };

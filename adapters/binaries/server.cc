@@ -176,6 +176,17 @@ class Server final : public Node {
     next_try_.reset();
   }
 
+  // Healing ends the operator's faults too: no zone stays frozen. The second action of a pair runs
+  // where the first has, if it can.
+  bool MustClosePair(std::size_t place) const {
+    const std::optional<std::size_t> first = ThePlan().actions[place].after;
+    if (!first.has_value() || !startup().is_healed ||
+        startup().actions[place].was_begun_by_healing || !MayBegin(place))
+      return false;
+    const NodeId opened = startup().actions[*first].latest;
+    return opened == host_.node() || !ThePlan().servers[opened.index()].actions.contains(place);
+  }
+
   void FollowActions() {
     for (const auto& [place, launch] : plan_.actions) {
       const ActionPlan& plan = ThePlan().actions[place];
@@ -187,9 +198,14 @@ class Server final : public Node {
             (status == 0 ? " succeeds" : " fails: " + kernel::HowItEnds(status)));
         NoteHit(Hit::kAction, plan.name, status == 0);
         action.succeeded += status == 0 ? 1 : 0;
+        if (status == 0) action.latest = host_.node();
         status == 0 ? action.owed_by.Remove(host_.node()) : OnFailureOf(place);
         running_.erase(running);
         next_try_ = host_.env().Now() + Timeouts(1);
+      }
+      if (MustClosePair(place)) {
+        action.was_begun_by_healing = true;
+        Begin(place);
       }
       if (!action.owed_by.Contains(host_.node()) || running_.contains(place) ||
           !startup().is_set_up || machine() == nullptr ||

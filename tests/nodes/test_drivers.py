@@ -65,6 +65,7 @@ def test_a_failed_assertion_is_a_finding_with_its_place_and_details(tmp_path):
         reports(line_of("always", False, details=[7]).replace("7", "1e999")),
         f"printf '{line_of('always', False)}' > $ANTITHESIS_SDK_LOCAL_OUTPUT",
         f"{reports(line_of('always', False, 'the other one'))}; {FAILS}",
+        reports(line_of("always", True, "a } { b") + " " + line_of("always", False)),
     ],
 )
 def test_no_failure_goes_unheard(tmp_path, script):
@@ -163,7 +164,7 @@ def test_the_shrinker_keeps_the_actions_that_matter(tmp_path):
     actions = [
         {"name": "harmless", "command": "true"},
         {"name": "remove", "command": "touch removed"},
-        {"name": "add", "command": f"test ! -e removed || {FAILS}", "after": "remove"},
+        {"name": "add", "command": f"test ! -e removed || {FAILS}"},
     ]
     option = cluster(tmp_path, actions=actions)
     code, said = hunt(option, "--out", tmp_path / "out", runs=50)
@@ -185,6 +186,18 @@ def test_actions_keep_to_their_node_count_and_order(tmp_path):
     option = cluster(tmp_path, role={"count": 2}, actions=actions)
     code, said = hunt(option, "--faults=action", runs=40)
     assert code == 0 and 'never succeeded: "broken".' in " ".join(said.split()), said
+
+
+def test_healing_closes_a_pair_of_actions_where_it_was_opened(tmp_path):
+    actions = [
+        {"name": "freeze", "command": "mkdir frozen"},
+        {"name": "thaw", "command": "rmdir frozen", "after": "freeze"},
+    ]
+    option = cluster(tmp_path, role={"count": 2}, actions=actions)
+    steps = [{"run": "1s"}, {"action": "freeze", "on": "r1"}, {"run": "1s"}]
+    assert "thaw" not in play(tmp_path, option, *steps, nodes=(2, 0))[1]
+    code, said = play(tmp_path, option, *steps, {"heal": "all"}, {"run": "1s"}, nodes=(2, 0))
+    assert code == 0 and said.count("thaw begins") == said.count("thaw succeeds") == 1, said
 
 
 def test_an_action_fences_and_is_retried_after_a_restart(tmp_path):

@@ -12,7 +12,7 @@ from test_binaries import cluster, hunt, output_of, play
 from conftest import HERE, count, stampede
 
 DRAWN = ["links", "holes", "unix_sockets", "semaphores"]
-FIXED = ["shared_memory", "workers", "times", "socket_options", "tools"]
+FIXED = ["low_memory", "shared_memory", "workers", "times", "socket_options", "tools"]
 FIXED += ["second_opens", "short_events", "modes"]
 
 

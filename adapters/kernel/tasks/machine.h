@@ -169,6 +169,7 @@ class Machine final : public Process {
   bool StepOnce();
   bool PassBreakpoint();
   bool PerhapsStall(Stalls::Site site);
+  std::optional<Update> UpdateAt(Stalls::Site site);
   void TellStallsOfOthers();
 
   // spins.cc

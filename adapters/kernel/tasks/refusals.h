@@ -17,6 +17,7 @@ enum class Refusal : std::uint8_t {
   kFailure,      // no call, but what has failed after one that was lacked
   kGuessedSpin,  // no call, but the place of a thread that the real clock has preempted
   kOpenSpin,     // of one that was never released
+  kNoSites,      // no call, but a file in which threads cannot stall
 };
 
 void NoteRefusal(Refusal kind, std::string_view what);

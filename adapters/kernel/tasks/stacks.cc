@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <linux/futex.h>
 #include <map>
 #include <optional>
 #include <pthread.h>
@@ -102,15 +103,22 @@ bool WaitsWithoutTimeout(const Thread& thread) {
   return !thread.has_ended && thread.futex != 0 && thread.arguments[3] == 0;
 }
 
-// Of the mutex for which the thread waits; or null. A contended mutex of glibc holds 2.
+// Of the mutex for which the thread waits; or null. A contended mutex of glibc holds 2, and a
+// robust one its holder and FUTEX_WAITERS.
 const Thread* HolderFor(const Thread& thread, Threads threads) {
   pthread_mutex_t mutex{};
-  if (!WaitsWithoutTimeout(thread) || static_cast<int>(thread.arguments[2]) != 2) return nullptr;
+  const auto expected = static_cast<unsigned>(thread.arguments[2]);
+  if (!WaitsWithoutTimeout(thread) || (expected != 2 && (expected & FUTEX_WAITERS) == 0))
+    return nullptr;
   thread.task->guest->Read(thread.futex, {reinterpret_cast<char*>(&mutex), sizeof(mutex)});
   const auto& fields = mutex.__data;
   const auto holder =
       std::ranges::find(threads, fields.__owner, [](const auto& one) { return one->id; });
-  const bool is_mutex = fields.__lock == 2 && fields.__nusers > 0 &&
+  constexpr int kRobust = 16;
+  const unsigned contended =
+      (fields.__kind & kRobust) != 0 ? static_cast<unsigned>(fields.__owner) | FUTEX_WAITERS : 2;
+  const bool is_mutex = expected == contended &&
+                        static_cast<unsigned>(fields.__lock) == contended && fields.__nusers > 0 &&
                         fields.__nusers <= threads.size() && (fields.__kind & ~0x3FF) == 0;
   return is_mutex && holder != threads.end() ? holder->get() : nullptr;
 }

@@ -6,6 +6,7 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/tasks/dispatch.h"
+#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 namespace {
@@ -15,6 +16,22 @@ enum Style : std::uint8_t { kAtAccesses, kAtCalls, kInGoItself, kAtFirstHit, kAg
 
 std::uint64_t StyleOf(std::uint64_t key, Style what, std::uint64_t count) {
   return Below(Draw(~key, what), count);
+}
+
+// Only symbols and tables for unwinding tell where functions are. The start-up code of the compiler
+// has neither in a stripped file.
+bool HidesMostCode(CodeFile& code) {
+  constexpr std::uint64_t kOfStartUp = 256;
+  Elf64_Shdr text = code.elf().Section(".text");
+  for (const Elf64_Phdr& segment : code.elf().segments) {
+    if (text.sh_size > 0 || segment.p_type != PT_LOAD || (segment.p_flags & PF_X) == 0) continue;
+    text.sh_addr = segment.p_vaddr;
+    text.sh_size = segment.p_filesz;
+  }
+  std::uint64_t known = 0;
+  for (const CodeFile::Function& function : code.functions())
+    known += function.begin - text.sh_addr < text.sh_size ? function.end - function.begin : 0;
+  return text.sh_size > 2 * known + kOfStartUp;
 }
 
 }  // namespace
@@ -79,7 +96,9 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   constexpr std::size_t kNeighbours = 16;
   CodeFile& code = *file.code;
   if (!is_program && code.IsOfRuntime()) return;
-  const std::size_t most = is_program || code.path().starts_with("/project/") ? 8'000 : 1'000;
+  const bool is_own = is_program || code.path().starts_with("/project/");
+  if (is_own && HidesMostCode(code)) NoteRefusal(Refusal::kNoSites, code.path());
+  const std::size_t most = is_own ? 8'000 : 1'000;
   const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
   const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;
   const auto is_taken = [&](const CodeFile::Function& function) {

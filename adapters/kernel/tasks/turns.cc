@@ -111,6 +111,10 @@ bool Machine::PerhapsStall(Stalls::Site site) {
                                      site.first == nullptr ? Stalls::NameOf(site) + ", " : "",
                                      WhereIs(self, /*is_in_call=*/site.first == nullptr));
   }
+  // An instruction that updates memory without a lock stalls between its load and its store.
+  const std::optional<Update> update = UpdateAt(site);
+  std::string loaded(update.value_or(Update()).size, '\0');
+  if (update.has_value()) loaded.resize(guest().Read(update->at, loaded));
   ++changes_;
   const LocalTime until = env().Now() + *length;
   for (const bool was_healed = settings_.stalls.is_healed;
@@ -120,7 +124,27 @@ bool Machine::PerhapsStall(Stalls::Site site) {
   self.stalls_at.reset();
   if (self.untold_stall.has_value()) settings_.on_note(*self.untold_stall);
   self.untold_stall.reset();
+  if (update.has_value()) {
+    std::string now = loaded;
+    guest().Read(update->at, now);
+    if (now != loaded && env().Logs()) {
+      settings_.on_note(absl::StrCat(NameOfThread(self),
+                                     " overwrites what another has written "
+                                     "since it loaded that memory: its instruction has no lock"));
+    }
+    if (now != loaded) guest().Write(update->at, loaded);
+  }
   return true;
+}
+
+// One processor runs each instruction whole.
+std::optional<Update> Machine::UpdateAt(Stalls::Site site) {
+  if (site.first == nullptr || system().traits.processors < 2) return std::nullopt;
+  constexpr std::size_t kLongestInstruction = 15;
+  std::string code(kLongestInstruction, '\0');
+  guest().Read(thread_->general(REG_RIP), code);
+  code[0] = stalls_.ByteUnder(site).value_or(code[0]);
+  return UnlockedUpdateIn(code, thread_->context.registers);
 }
 
 void Machine::TellStallsOfOthers() {

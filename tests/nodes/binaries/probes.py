@@ -134,6 +134,14 @@ def semaphores(draw):
     tell("removed", c, "semctl", one, 0, 12)
 
 
+def low_memory(_):
+    libc.mmap.restype = ctypes.c_void_p
+    private_anonymous_32bit = 0x62
+    for size in 4096, 300 << 20, 300 << 20, 300 << 20, 300 << 20, 300 << 20:
+        at = c("mmap", None, size, 0, private_anonymous_32bit, -1, 0)
+        print(1 << 30 <= at <= (1 << 31) - size, c("munmap", ctypes.c_void_p(at), size))
+
+
 def shared_memory(_):
     def attachments():
         told = ctypes.create_string_buffer(112)

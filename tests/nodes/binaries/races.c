@@ -24,6 +24,12 @@ static long Unlocked(void) {
   return next;
 }
 
+static long OneInstruction(void) {
+  long before = 1;
+  __asm__ volatile("xaddq %0, %1" : "+r"(before), "+m"(latest));
+  return before + 1;
+}
+
 static long TwoSections(void) {
   pthread_mutex_lock(&first);
   const long next = latest + 1;
@@ -64,8 +70,10 @@ static long Spinning(int pauses) {
 
 static long Next(int is_odd) {
   if (strcmp(how, "unlocked") == 0) return Unlocked();
+  if (strcmp(how, "one-instruction") == 0) return OneInstruction();
+  if (strcmp(how, "atomic") == 0) return __atomic_add_fetch(&latest, 1, __ATOMIC_RELAXED);
   if (strcmp(how, "two-sections") == 0) return TwoSections();
-  if (strcmp(how, "two-orders") == 0 && is_odd) return Mutexes(&second, &first);
+  if (strncmp(how, "two-orders", 10) == 0 && is_odd) return Mutexes(&second, &first);
   if (strcmp(how, "semaphores") == 0)
     return is_odd ? Semaphores(&left, &right) : Semaphores(&right, &left);
   if (strncmp(how, "spins", 5) == 0) return Spinning(strcmp(how, "spins-on-pause") == 0);
@@ -104,6 +112,13 @@ int main(int count, char** words) {
   const struct sockaddr_in server = {AF_INET, htons(7000), {inet_addr(words[count - 1])}, {0}};
   how = words[1];
   if (strcmp(how, "client") == 0) return Ask(&server);
+  if (strstr(how, "robust") != NULL) {
+    pthread_mutexattr_t robust;
+    pthread_mutexattr_init(&robust);
+    pthread_mutexattr_setrobust(&robust, PTHREAD_MUTEX_ROBUST);
+    pthread_mutex_init(&first, &robust);
+    pthread_mutex_init(&second, &robust);
+  }
   sem_init(&left, 0, 1);
   sem_init(&right, 0, 1);
   const int listener = socket(AF_INET, SOCK_STREAM, 0);

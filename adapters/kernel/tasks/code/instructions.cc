@@ -2,6 +2,7 @@
 
 #include <Zydis/Zydis.h>
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <span>
 
@@ -91,6 +92,32 @@ std::vector<Instruction> InstructionsIn(std::string_view function, bool is_go) {
     if (each.is_reached || takes_all) reached.push_back(each.instruction);
   }
   return reached;
+}
+
+std::optional<Update> UnlockedUpdateIn(std::string_view code, const Registers& registers) {
+  ZydisDecoder decoder;
+  ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
+  ZydisDecodedInstruction one;
+  ZydisDecodedOperand all[ZYDIS_MAX_OPERAND_COUNT];
+  if (!ZYAN_SUCCESS(ZydisDecoderDecodeFull(&decoder, code.data(), code.size(), &one, all)))
+    return std::nullopt;
+  // The address of bts and its like depends on the number of the bit.
+  const std::span<const ZydisDecodedOperand> operands(all, one.operand_count_visible);
+  if (KindOf(one, operands, ZYDIS_REGISTER_RSP) != Instruction::Kind::kAccess ||
+      one.address_width != 64 || one.meta.category == ZYDIS_CATEGORY_BITBYTE)
+    return std::nullopt;
+  const ZydisDecodedOperand& target = operands.front();
+  if (target.type != ZYDIS_OPERAND_TYPE_MEMORY ||
+      target.actions != ZYDIS_OPERAND_ACTION_READWRITE || target.mem.segment == ZYDIS_REGISTER_GS)
+    return std::nullopt;
+  const auto context = std::make_unique<ZydisRegisterContext>();
+  for (std::size_t i = 0; i < kGeneralRegisters.size(); ++i)
+    context->values[ZYDIS_REGISTER_RAX + i] = registers.general[kGeneralRegisters[i]];
+  ZyanU64 at = 0;
+  if (!ZYAN_SUCCESS(ZydisCalcAbsoluteAddressEx(&one, &target, registers.general[REG_RIP],
+                                               context.get(), &at)))
+    return std::nullopt;
+  return Update{at, target.size / 8U};
 }
 
 }  // namespace stampede::kernel

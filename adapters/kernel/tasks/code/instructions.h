@@ -2,9 +2,13 @@
 #ifndef STAMPEDE_KERNEL_TASKS_CODE_INSTRUCTIONS_H_
 #define STAMPEDE_KERNEL_TASKS_CODE_INSTRUCTIONS_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
+
+#include "stampede/kernel/tasks/guest.h"
 
 namespace stampede::kernel {
 
@@ -25,6 +29,14 @@ struct Instruction {
 
 // Leaves out what no jump reaches, since assembly may keep data between its instructions.
 std::vector<Instruction> InstructionsIn(std::string_view function, bool is_go);
+
+// The memory that the first instruction of `code` reads and then writes without a lock, as in
+// `add %rdi, n`. Another processor can write between the two.
+struct Update {
+  Address at = 0;
+  std::size_t size = 0;
+};
+std::optional<Update> UnlockedUpdateIn(std::string_view code, const Registers& registers);
 
 }  // namespace stampede::kernel
 

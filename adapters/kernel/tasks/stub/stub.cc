@@ -24,8 +24,10 @@ using Word = std::int64_t;
 
 constexpr Word kPage = 4'096;
 constexpr Word kHeapAt = 0x5600'0000'0000;
+constexpr Word kLowBegins = 0x4000'0000;
 
 int slot = 1;
+Word low_address = kLowBegins;
 Word unused_address = 0x2000'0000'0000;
 Word heap_end = kHeapAt;
 std::uint64_t tls = 0;
@@ -62,15 +64,30 @@ Word NewAddress(Word size) {
   return address;
 }
 
+// MAP_32BIT gets the second GiB, as on Linux. LuaJIT needs that, and reuses the room all the time.
+Word MapLow(Word size, Word protection, Word flags, Word file, Word offset) {
+  size = Pages(size);
+  const Word step = size > 16 * kPage ? size : 16 * kPage;
+  for (Word tried = 0; tried <= kLowBegins && size <= kLowBegins; tried += step) {
+    if (low_address + size > 2 * kLowBegins) low_address = kLowBegins;
+    const Word result = Raw(SYS_mmap, low_address, size, protection, flags, file, offset);
+    low_address += result == -EEXIST ? step : size;
+    if (result != -EEXIST) return result;
+  }
+  return -ENOMEM;
+}
+
 Word Map(Word at, Word size, Word protection, Word flags, Word file, Word offset) {
   if ((flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0)
     return IsOurs(at, size) ? -ENOMEM : Raw(SYS_mmap, at, size, protection, flags, file, offset);
   // What these allow depends on the machine.
   if ((flags & MAP_HUGETLB) != 0 || size < 0 || size > Word{1} << 44) return -ENOMEM;
   flags = (flags & ~Word{MAP_LOCKED}) | MAP_FIXED_NOREPLACE | MAP_NORESERVE;
-  if (at != 0 && !IsOurs(at, size) &&
+  const bool is_low = (flags & MAP_32BIT) != 0;
+  if (at != 0 && !IsOurs(at, size) && (!is_low || at + size <= 2 * kLowBegins) &&
       Raw(SYS_mmap, at, size, protection, flags, file, offset) == at)
     return at;
+  if (is_low) return MapLow(size, protection, flags, file, offset);
   Word result = -EEXIST;
   while (result == -EEXIST)
     result = Raw(SYS_mmap, NewAddress(size), size, protection, flags, file, offset);
