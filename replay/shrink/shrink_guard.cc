@@ -1,6 +1,7 @@
 #include "stampede/replay/shrink/shrink_guard.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -21,6 +22,28 @@ Json SettingIn(const std::string& options, const std::string& name) {
     value = value.is_object() && value.contains(key) ? Json(value[key]) : Json();
   }
   return value;
+}
+
+// Hunts upgrade a node by one version, and the next version waits until all replicas have this one.
+// A scenario that does otherwise may fail with correct code.
+void NoteOddUpgrades(const scenario::Scenario& scenario, const Versions& all,
+                     std::set<std::string>& beyond) {
+  const std::uint32_t first = scenario.first_version == 0 ? all.newest : scenario.first_version;
+  std::map<NodeId, std::uint32_t> versions;
+  const ReplicaSet kept = ReplicaSet::First(scenario.replicas) - internal::LostForGood(scenario);
+  for (const NodeId replica : kept) versions[replica] = first;
+  for (const scenario::Step& step : scenario.steps) {
+    const auto* upgrade = std::get_if<scenario::Upgrade>(&step.action);
+    if (upgrade == nullptr) continue;
+    const std::uint32_t to = upgrade->version == 0 ? all.newest : upgrade->version;
+    const std::uint32_t from =
+        std::exchange(versions.try_emplace(upgrade->node, first).first->second, to);
+    if (to > from + 1 || from > to + 1) beyond.insert("skipped version");
+    for (const NodeId replica : kept) {
+      if (to > versions[replica] + 1 || versions[replica] > to + 1)
+        beyond.insert("distant versions");
+    }
+  }
 }
 
 class CrashWatcher final : public RunObserver {
@@ -182,6 +205,7 @@ std::set<std::string> ShrinkGuard::BeyondBudget(const scenario::Scenario& scenar
        std::max(faults["fast clock"], faults["slow clock"]) > clocks.drift_per_million);
   note("client-crash", faults["client-crash"] > 0 && !shape.budget.client_crashes);
   note("rot", faults["rot"] > 0 && shape.budget.rots == 0);
+  NoteOddUpgrades(scenario, protocol_->vocabulary().versions, beyond);
   const ReplicaSet lost = internal::LostForGood(scenario);
   note("crash", !shape.layout.is_declared() && faults["crash"] > shape.budget.crashes);
   for (const scenario::Step& step : scenario.steps) {

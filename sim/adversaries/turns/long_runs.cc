@@ -17,7 +17,7 @@ void OutageAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   key_ = SubKey(seed, "outages");
   directs_from_ = 0;
   away_ = NodeId::Replica(static_cast<std::uint16_t>(Below(Draw(key_, 1), shape.replicas)));
-  is_cut_off_ = false;
+  is_cut_off_ = is_quiet_ = false;
   begins_.reset();
   ends_.reset();
 }
@@ -28,6 +28,8 @@ void OutageAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults)
     faults.Cut(away_.index(), peer);
     faults.Cut(peer, away_.index());
   }
+  for (std::size_t client = 0; is_quiet_ && client < shape().clients; ++client)
+    faults.node(shape().replicas + client).paused = true;
 }
 
 void OutageAdversary::Direct(CheckedRun& run) {
@@ -41,7 +43,7 @@ void OutageAdversary::Direct(CheckedRun& run) {
                        world.now() >= *begins_ + timeout * kShortestOutage;
   const bool is_last_step = world.steps() + 1 >= world.settings().fault_events;
   if (world.now() < *ends_ && !is_dear && !is_last_step) return run.Wait(*ends_);
-  is_cut_off_ = false;
+  is_cut_off_ = is_quiet_ = false;
   if (!world.IsUp(away_) && run.Do(RestartNode{away_})) return;
   shape().exact_events ? run.Wait(AnyWorld::kForever) : static_cast<void>(run.Do(HealAll{}));
 }
@@ -54,6 +56,8 @@ void OutageAdversary::Begin(CheckedRun& run) {
                Seconds(3'000));  // a scenario has no longer spans than an hour
   ends_ = world.now() + span;
   first_step_ = world.steps();
+  is_quiet_ = Allows(FaultKind::kPause) && shape().clients > 0 && draw.Flip("quiet", kMillion / 3);
+  if (is_quiet_) Count(FaultKind::kPause);
   CrashPoint crash{.node = away_, .down = span, .within_fault_model = true};
   const bool may_crash = Allows(FaultKind::kRestart) && world.nodes().MayRestart(away_) &&
                          world.IsUp(away_) && world.IsWithinFaultModel(crash);

@@ -11,7 +11,8 @@
 namespace stampede {
 
 // `outages`: one replica is cut off or down for 64 to 1,000 timeouts, and comes back. Its peers
-// must not have given it up, nor dropped what they owe it.
+// must not have given it up, nor dropped what they owe it. Clients may pause meanwhile, since
+// after many operations a snapshot would replace all that the replica has lost.
 class OutageAdversary final : public WrappingAdversary {
  public:
   std::unique_ptr<Adversary> Clone() const override {
@@ -27,6 +28,7 @@ class OutageAdversary final : public WrappingAdversary {
   std::uint64_t key_ = 0;
   NodeId away_;
   bool is_cut_off_ = false;
+  bool is_quiet_ = false;
   std::optional<Time> begins_;
   std::optional<Time> ends_;  // once it has begun
   std::uint64_t first_step_ = 0;

@@ -23,6 +23,8 @@ void LossAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   answers_left_ = draw.Logarithmic("warm", 1, 7);
   cut_.Clear();
   written_to_.Clear();
+  slows_disks_ = false;
+  lost_ = 0;
 }
 
 MessageFault LossAdversary::OnSend(const MessageName& message) {
@@ -35,6 +37,10 @@ void LossAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults) {
   for (const NodeId peer : cut_) {
     faults.Cut(victim_.index(), peer.index());
     faults.Cut(peer.index(), victim_.index());
+  }
+  for (const NodeId peer : ReplicaSet::First(slows_disks_ ? shape().replicas : 0)) {
+    if (peer != victim_)
+      faults.node(peer.index()).disk_slow = Duration(shape().timeout.microseconds() / 4);
   }
 }
 
@@ -65,16 +71,21 @@ void LossAdversary::CutOff(CheckedRun& run) {
   stage_ = Stage::kCut;
   const internal::NamedDraws draw(key_);
   answers_left_ = draw.Logarithmic("writes", 1, 3);
-  if (!Allows(FaultKind::kPartition)) return;
-  const bool is_alone = draw.Flip("alone", kMillion / 2);
-  for (const NodeId peer : ReplicaSet::First(shape().replicas)) {
+  // A peer that acknowledges before its sync has then not synced when the victim answers.
+  slows_disks_ = Allows(FaultKind::kSlowDisk) && Allows(FaultKind::kRestart) &&
+                 shape().budget.restarts && shape().replicas > 1 &&
+                 draw.Flip("slow disks", kMillion / 3);
+  const bool is_alone = !slows_disks_ && draw.Flip("alone", kMillion / 2);
+  for (const NodeId peer :
+       ReplicaSet::First(Allows(FaultKind::kPartition) ? shape().replicas : 0)) {
     if (peer != victim_ && (is_alone || draw.At(peer.index()).Flip("cut", kMillion / 2)))
       cut_.Add(peer);
   }
-  if (cut_.empty()) return;
+  if (cut_.empty() && !slows_disks_) return;
   FaultState faults = run.any_world().faults();
   OnWindow({}, faults);
-  Count(FaultKind::kPartition);
+  if (!cut_.empty()) Count(FaultKind::kPartition);
+  if (slows_disks_) Count(FaultKind::kSlowDisk);
   run.Do(ChangeFaults{std::move(faults)});
 }
 
@@ -83,9 +94,15 @@ void LossAdversary::Lose(CheckedRun& run) {
   const internal::NamedDraws draw(key_);
   const Duration moment = Microseconds(100);
   if (!Crash(run, victim_, Duration())) Crash(run, victim_, moment);
+  // A quorum that is too small may be lost whole.
+  for (const NodeId peer : written_to_ - cut_) {
+    if (!slows_disks_ && draw.Flip("together", kMillion / 3 * 2)) Crash(run, peer, Duration());
+  }
   // A hint for a replica that was cut off may be only in memory.
   for (const NodeId peer : written_to_) {
-    if (draw.Flip("restarts", kMillion / 2) && draw.At(peer.index()).Flip("too", kMillion / 4 * 3))
+    if (slows_disks_ ? !cut_.Contains(peer)
+                     : draw.Flip("restarts", kMillion / 2) &&
+                           draw.At(peer.index()).Flip("too", kMillion / 4 * 3))
       Crash(run, peer, moment);
   }
   if (!shape().exact_events) run.Do(HealAll{});
@@ -98,10 +115,11 @@ bool LossAdversary::Crash(CheckedRun& run, NodeId node, Duration down) {
   const FaultKind kind = is_for_good ? FaultKind::kCrash : FaultKind::kRestart;
   CrashPoint crash{.node = node, .down = down, .within_fault_model = true};
   if (!Allows(kind) || !world.IsUp(node) || !world.IsWithinFaultModel(crash) ||
-      !(is_for_good ? shape().budget.crashes > 0 : world.nodes().MayRestart(node)))
+      !(is_for_good ? shape().budget.crashes > lost_ : world.nodes().MayRestart(node)))
     return false;
   run.any_world().ChooseLossOfFiles(crash);
   Count(kind);
+  lost_ += is_for_good ? 1 : 0;
   return run.Do(CrashNode{node, crash.loss, down});
 }
 

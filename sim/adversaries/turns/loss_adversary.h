@@ -1,6 +1,7 @@
 // The strategy `losses`: a replica is cut off from some of its peers, acknowledges a write, and is
-// lost for good at once. Peers that it has last written to may restart. What it has acknowledged
-// must then be with the others. If the protocol survives no loss, the replica restarts instead.
+// lost for good at once. Peers that it has last written to may restart, also before their slow
+// disks have synced, or be lost too. What it has acknowledged must then be with the others. If the
+// protocol survives no loss, the replica restarts instead.
 #ifndef STAMPEDE_SIM_ADVERSARIES_TURNS_LOSS_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARIES_TURNS_LOSS_ADVERSARY_H_
 
@@ -35,8 +36,10 @@ class LossAdversary final : public WrappingAdversary {
   Time stage_ends_;
   std::int64_t answers_left_ = 0;  // in this stage
   NodeId victim_;
-  ReplicaSet cut_;         // the peers that it does not reach
-  ReplicaSet written_to_;  // since the cut
+  ReplicaSet cut_;            // the peers that it does not reach
+  ReplicaSet written_to_;     // since the cut
+  bool slows_disks_ = false;  // of its peers, since the cut
+  int lost_ = 0;
 };
 
 }  // namespace stampede
