@@ -31,14 +31,15 @@ struct AimOptions {
 // Describes the next operation of the exam (sim/engine/exam.h).
 struct Question {
   enum class Is : std::uint8_t {
-    kNone,   // the exam has all its answers
-    kNew,    // the question before it was answered as it should be
-    kAgain,  // it was not
+    kNone,    // the exam has all its answers
+    kNew,     // the question before it was answered as it should be
+    kAgain,   // it was not
+    kFailed,  // the exam has tried often enough; a network that is slow for the lease excuses that
   };
   Is is = Is::kNone;
   Duration lease = {};       // the answer may take this much longer than the liveness bound
   bool owes_writes = false;  // writes of the exam must win over older ones, whatever the clocks say
-  std::string unmet = {};    // with kAgain: what is missing, as a sentence
+  std::string unmet = {};    // with kAgain and kFailed: what is missing, as a sentence
 };
 
 }  // namespace stampede

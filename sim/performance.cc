@@ -26,6 +26,10 @@ Performance Performance::Of(const CheckedRun& run) {
     for (const NodeId from : replicas) {
       for (const NodeId to : replicas)
         measured.messages += world.network().CountSent(from, to, static_cast<std::uint8_t>(type));
+      for (std::uint16_t client = 0; measured.has_load != kNoLoad && client < world.slots().clients;
+           ++client)
+        measured.requests += world.network().CountSent(NodeId::Client(client), from,
+                                                       static_cast<std::uint8_t>(type));
     }
   }
   return measured;

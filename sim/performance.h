@@ -32,9 +32,13 @@ struct Performance {
   std::uint64_t operations = 0;
   std::uint64_t seed = 0;
   std::uint64_t messages = 0;  // that replicas have sent to replicas
+  // What a load's messages are divided by: each request of a client, final reads too. Else 0.
+  std::uint64_t requests = 0;
   Latencies answers;
   Latencies stable;  // see adapters/harness/internal/stable_latency.h
-  STAMPEDE_FIELDS(Performance, has_load, operations, seed, messages, answers, stable)
+  STAMPEDE_FIELDS(Performance, has_load, operations, seed, messages, requests, answers, stable)
+
+  std::uint64_t divisor() const { return requests > 0 ? requests : operations; }
 
   // The run so far, without `stable`.
   static Performance Of(const CheckedRun& run);

@@ -143,13 +143,17 @@ class Judged {
                      PromisesProgress<P>(seen.cluster, seen.replicas, links.running(),
                                          Recovering(seen.summaries, seen.up), links);
     }
+    std::optional<Duration> rest;
+    if constexpr (requires { P::RestAfterLoad(seen.cluster); })
+      rest = P::RestAfterLoad(seen.cluster);
     // A clock may go on at half its speed. Liveness doubles its bound too.
     return {.bound = links.anything_lasts() ? bound_ * 2 : bound_,
             .is_promised = *is_promised_,
             .is_calm = seen.clients_done && (links.running() - seen.up).empty(),
             .lost = seen.all_replicas() - links.running(),
             .timeout = TimeoutOf<P>(seen.cluster),
-            .exam = seen.world == nullptr ? internal::ExamStage() : seen.world->exam()};
+            .exam = seen.world == nullptr ? internal::ExamStage() : seen.world->exam(),
+            .rest = rest};
   }
 
   Judge judge_;

@@ -64,6 +64,8 @@ struct Healed {
   ReplicaSet lost = {};      // the nodes that will not
   Duration timeout = {};     // of the nodes
   stampede::internal::ExamStage exam = {};
+  // If clients have rested for so long before healing, the system has had its time to converge.
+  std::optional<Duration> rest = {};
 };
 
 // Faults may prevent every success in one run, so only a whole hunt can tell that there are none.

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/maelstrom/options.h"
+#include "stampede/replay/internal/verdict.h"
 
 namespace stampede::maelstrom {
 
@@ -11,7 +12,11 @@ void Availability::Start(const Cluster<Maelstrom>& cluster) {
   *this = {};
   is_total_ = cluster.config.availability == Maelstrom::Available::kTotal ||
               TheOptions().availability == 1.0;
-  if (cluster.config.has_load) share_ = TheOptions().availability.value_or(0);
+  if (!cluster.config.has_load) return;
+  share_ = TheOptions().availability.value_or(0);
+  // Maelstrom's checker of `echo` wants an answer to each request.
+  is_total_ |= Maelstrom::Harness().kind == harness::WorkloadKind::kEcho &&
+               !TheOptions().availability.has_value();
 }
 
 std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
@@ -65,6 +70,10 @@ void Availability::CountSuccesses(internal::JudgedSink sink) const {
   for (const NodeId node : ReplicaSet::First(TheOptions().node_count)) {
     const harness::Successes tally = nodes_.contains(node) ? nodes_.at(node) : harness::Successes();
     sink(tally.AsJudged("answers-of-" + node.ToString(), all_must_serve));
+  }
+  if (const double share = TheOptions().availability.value_or(0); share > 0 && share < 1) {
+    const std::uint64_t requests = until_healing_.successes + until_healing_.misses;
+    sink({"share-of-availability", internal::kUnitOfLoad, share_ > 0 ? requests : 0, true, true});
   }
 }
 

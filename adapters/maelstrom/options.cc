@@ -11,6 +11,7 @@
 #include "stampede/core/json.h"
 #include "stampede/harness/final_reads.h"
 #include "stampede/isolation/levels.h"
+#include "stampede/maelstrom/protocol.h"
 #include "stampede/maelstrom/type_names.h"
 #include "stampede/sim/run_options.h"
 
@@ -106,7 +107,8 @@ absl::Status ReadLoad(const std::map<std::string, std::string>& given,
   Load load;
   load.times.begins = Seconds(1);  // the nodes have started
   load.times.ends = load.times.begins + span(length);
-  load.times.heals = load.times.ends + Seconds(HasFinalReads(workload) ? 10 : 0);
+  load.times.heals =
+      load.times.ends + (HasFinalReads(workload) ? Maelstrom::kRestAfterLoad : Duration());
   load.interval = span(1 / rate);
   load.latency = span(numbers.Get("--latency", 0, 0, 10'000, "milliseconds") / 1'000);
   if (std::ranges::count(ListIn(given.at("--nemesis")), "partition") > 0) load.phase = span(phase);

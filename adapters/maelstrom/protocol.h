@@ -52,9 +52,10 @@ struct Maelstrom {
     Available availability = Available::kAfterFaults;
     bool waits_as_maelstrom = false;  // clients wait for five timeouts, and not two
     bool has_load = false;
+    bool adds_zero = false;  // one delta in five is 0, as in Maelstrom
     binaries::OfRun<Services> services;
     STAMPEDE_FIELDS(Config, file_system, programs, availability, processors, varies_threads,
-                    waits_as_maelstrom, has_load)
+                    waits_as_maelstrom, has_load, adds_zero)
     STAMPEDE_LEFT_OUT(keeps_alive_as_linux, renames_fail, start, strikes_start, last_driver,
                       startup, session, services)
   };
@@ -118,6 +119,11 @@ struct Maelstrom {
 
   static void Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSettings& fixed);
   static void TakeLoad(Cluster<Maelstrom>& cluster) { cluster.config.has_load = true; }
+  // Maelstrom makes its final reads so long after the load.
+  static constexpr Duration kRestAfterLoad = Seconds(10);
+  static std::optional<Duration> RestAfterLoad(const Cluster<Maelstrom>& cluster) {
+    return cluster.config.has_load ? std::optional(kRestAfterLoad) : std::nullopt;
+  }
   static Duration Timeout(const Cluster<Maelstrom>&) { return binaries::ThePlan().timeout; }
   static absl::StatusOr<Duration> LivenessBound(const Cluster<Maelstrom>& cluster, Duration) {
     return Timeout(cluster) * 60;

@@ -241,12 +241,20 @@ struct Carrier {
   static Timer TimerOf(harness::Wait) { return Timer::kAskAgain; }
 };
 
+// A share of requests is Maelstrom's only if each client keeps to its node during the load, and
+// goes on to its next operation after an error.
+bool MeasuresShare(const Context<Maelstrom>& context, LocalTime now) {
+  const Options& options = TheOptions();
+  return context.config.has_load && options.availability.value_or(1) < 1 &&
+         options.load.has_value() && now < LocalTime() + options.load->times.ends;
+}
+
 // Maelstrom's clients stay with one node, and a program may rest its promise about sessions on
 // that. Elsewhere a client that moves finds more.
-ReplicaSet ServersOf(const Context<Maelstrom>& context) {
+ReplicaSet ServersOf(const Context<Maelstrom>& context, LocalTime now) {
   const harness::Promise promise = ThePlan().workload.promise;
   if (promise != harness::Promise::kSessionSerializable &&
-      promise != harness::Promise::kSessionSnapshotIsolation)
+      promise != harness::Promise::kSessionSnapshotIsolation && !MeasuresShare(context, now))
     return context.all_replicas();
   ReplicaSet own;
   own.Add(harness::FirstToAsk(context));
@@ -275,8 +283,9 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
         return from + " answers " + self.operation.ToString() + ": " +
                (result->outcome == harness::Outcome::kOk ? result->ToString() : Shown(body));
       });
-      carrier.heard = {self.number, IsAnswer(result->outcome) ? &*result : nullptr,
-                       IsUnknown(result->outcome)};
+      carrier.heard = {
+          self.number, IsAnswer(result->outcome) ? &*result : nullptr,
+          IsUnknown(result->outcome) || (self.waits && MeasuresShare(context, input.now))};
     } else {
       Keep({from + " gave an answer of the wrong shape",
             {"the request: " + RequestBody(self.operation, self.number),
@@ -284,8 +293,8 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
            self.protocol_error, out);
     }
   }
-  auto settings =
-      harness::ClientSettings::InRounds(ServersOf(context), ThePlan().timeout, /*repeats=*/false);
+  auto settings = harness::ClientSettings::InRounds(ServersOf(context, input.now),
+                                                    ThePlan().timeout, /*repeats=*/false);
   settings.numbers_restarts = true;
   if (context.config.waits_as_maelstrom) settings.patience = ThePlan().timeout * 5;
   // A round of final reads asks all nodes. With a client for each, they would cost more than the
@@ -310,6 +319,9 @@ harness::Operation Maelstrom::DrawOperation(const Cluster<Maelstrom>& cluster, s
   if (TheOptions().subtracts && operation.delta.has_value() &&
       Chance(Draw(Draw(SubKey(key, "sign"), client), index), kMillion / 2))
     operation.delta = -*operation.delta;
+  if (cluster.config.adds_zero && operation.delta.has_value() &&
+      Chance(Draw(Draw(SubKey(key, "zero"), client), index), kMillion / 5))
+    operation.delta = 0;
   return operation;
 }
 
@@ -324,6 +336,7 @@ void Maelstrom::Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSett
   cluster.config.programs = ThePlan().programs;
   cluster.config.processors = binaries::kUsualProcessors;
   cluster.config.varies_threads = true;
+  cluster.config.adds_zero = Harness().kind == harness::WorkloadKind::kCounter;
   cluster.config.waits_as_maelstrom =
       TheOptions().load.has_value() || TheOptions().availability.has_value();
   if (TheOptions().availability == 1.0) cluster.config.availability = Available::kTotal;

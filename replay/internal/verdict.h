@@ -51,6 +51,9 @@ Verdict Decide(Evidence evidence);
 // The name of the caveat of a protocol whose answers no invariant judges.
 inline constexpr std::string_view kAnswersUnchecked = "answers unchecked";
 
+// What a check counts that judges only the run with the user's load.
+inline constexpr std::string_view kUnitOfLoad = "requests of a load";
+
 // The name of the caveat of a check that judged nothing begins so, and goes on with the check's.
 inline constexpr std::string_view kIdle = "idle ";
 

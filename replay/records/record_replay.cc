@@ -492,7 +492,7 @@ Evidence EvidenceOf(const ReplayedRecords& replayed) {
   Evidence evidence = EvidenceOf(replayed.outcome);
   if (replayed.same_steps == 0) evidence.checked = 0;
   if (!replayed.difference.empty()) ++evidence.contradictions;
-  evidence.gaps.insert(evidence.gaps.begin(), replayed.gaps.begin(), replayed.gaps.end());
+  evidence.caveats.insert(evidence.caveats.begin(), replayed.gaps.begin(), replayed.gaps.end());
   return evidence;
 }
 

@@ -62,8 +62,8 @@ class Exam::Sitting {
     bound_ = settings.liveness_bound * (anything_lasts ? 2 : 1);
     began_ = idle_until_ = now;
     constexpr std::int64_t kHops = 16;  // as for the bounds on leaders
-    is_calm_ = !anything_lasts &&
-               (settings.network.latency_max + settings.disk_latency) * kHops <= timeout_;
+    hops_ = (settings.network.latency_max + settings.disk_latency) * kHops;
+    is_calm_ = !anything_lasts && hops_ <= timeout_;
 
     stage_.judges_rest = checks.Demands(kExamRestName);
     // Under lasting faults, `stability` has watched the terms before the run first recovered.
@@ -218,6 +218,11 @@ class Exam::Sitting {
         world.workload().IsThinking(*client_))
       return std::nullopt;
     question_ = world.nodes().NextQuestion(world.LatestCopy() > 0);
+    if (question_.is == Question::Is::kFailed) {
+      const Question failed = std::exchange(question_, {});
+      if (!is_calm_ || (failed.lease > Duration() && hops_ > failed.lease)) return std::nullopt;
+      return Violated(world, kProgress, failed.unmet, kExamAnswersName);
+    }
     if (question_.is != Question::Is::kAgain) {
       ++answers_;
       attempts_ = 0;
@@ -250,6 +255,7 @@ class Exam::Sitting {
   Duration timeout_;
   Duration bound_;
   Duration span_;  // of a rest
+  Duration hops_;  // the time for a few messages and syncs in a row
   Time began_;
   Time idle_until_;
   bool is_calm_ = false;

@@ -130,16 +130,16 @@ constexpr std::string_view Describe(FaultKind kind) {
       "after healing, some replicas stay slow",
       "after healing, links between replicas stay cut, as the protocol promises to survive",
       "after healing, clocks go on to run fast or slow",
-      "reads of a hosted node's file system fail",
-      "writes to a hosted node's file system take only half of the bytes",
+      "reads of files fail",
+      "writes to files take only half of the bytes",
       "after healing, all links go on to lose a few of their messages",
-      "a crash ends only a hosted node's process: its unsynced bytes stay, and can be lost later",
-      "a crash leaves garbage where a hosted node's file lacks its data",
-      "a crash changes a synced sector of a hosted node's file, if the protocol allows it",
-      "the sync of a hosted node's file fails, and its dirty pages are never written",
-      "connections of a hosted node are reset",
-      "bytes of streams reach a hosted node in pieces",
-      "streams of a hosted node take only a few bytes at a time",
+      "a crash ends only the process: its files' unsynced bytes stay, and can be lost later",
+      "a crash leaves garbage where a file lacks its data",
+      "a crash changes a synced sector of a file, if the protocol allows it",
+      "the sync of a file fails, and its dirty pages are never written",
+      "TCP connections are reset",
+      "bytes of TCP streams arrive in pieces",
+      "TCP streams take only a few bytes at a time",
       "a node restarts in the next version of the protocol, or goes back if that is allowed",
       "a node's wall clock steps back, and is put right later",
       "a thread of a binary stops for a moment, while the node's other threads go on",
@@ -169,7 +169,7 @@ inline constexpr std::array kSocketFaults = {FaultKind::kResets, FaultKind::kFra
 constexpr bool IsOfCrashedFiles(FaultKind kind) {
   return kind == FaultKind::kKill || kind == FaultKind::kGarbage || kind == FaultKind::kRot;
 }
-// Whether the kind strikes only hosted nodes, which have files and sockets.
+// Whether the kind strikes only nodes that have files and sockets.
 constexpr bool IsOfFiles(FaultKind kind) {
   for (const FaultKind of_sockets : kSocketFaults) {
     if (kind == of_sockets) return true;

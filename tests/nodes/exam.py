@@ -41,7 +41,7 @@ class Mutex(Ticking):
         kept, token = self.kept, None
         lease = {"mutex": 0.3, "slow-mutex": 2 * 40 + 5}.get(SYSTEM)
         is_over = lease and self.env.now > self.granted + lease and BUG != "never-expires"
-        if BUG == "never-releases" and self.env.incarnation > 0 and request["type"] == "release":
+        if BUG == f"never-{request['type']}s" and self.env.incarnation > 0:
             return self.env.reply_error(request, "precondition-failed")
         if request["type"] == "acquire" and (is_over or not kept["held"]):
             token = kept["token"] + 1
@@ -107,6 +107,7 @@ class Bag(Ticking):
     def on_request(self, request):
         if request["type"] == "read":
             is_old = BUG == "expires" and self.env.now > self.started + 25
+            is_old |= BUG == "rebuilds" and self.env.id == 1 and self.ticks % 160 >= 80
             return self.env.reply(
                 request, [] if is_old else [-1] if BUG == "invents" else self.kept
             )
@@ -124,6 +125,8 @@ class Bag(Ticking):
         self.is_origin = False
         if message.type == "Copied":
             return self.env.reply(message.body)
+        if message.type == "Copy" and BUG == "acknowledges-first":
+            self.env.send(message.sender, "Copied", message.body)
         self.add(message.body if message.type == "Gossip" else [message.body["element"]])
         if message.type == "Copy":
             self.env.send(message.sender, "Copied", message.body)
@@ -153,6 +156,24 @@ class Counter(Ticking):
         self.kept = (total % 2**16 if BUG == "wraps" else total,)
         self.keep()
         self.env.reply(request, self.kept[0] if request["type"] == "read" else None)
+
+
+class Migrating(Counter):
+    """Version 2 moves the sum to another key, but only at its next write."""
+
+    def on_start(self):
+        disk, version = self.env.disk, self.env.version
+        self.key = "old" if version == 1 else "new"
+        self.kept = (disk.get(self.key, disk.get("old", 0) if version == 2 else 0),)
+
+    def on_request(self, request):
+        if request["type"] == "read":
+            return self.env.reply(request, self.kept[0])
+        return super().on_request(request)
+
+    def keep(self):
+        self.env.disk.put(self.key, self.kept[0])
+        self.env.disk.sync()
 
 
 class Ids(stampede.Node):
@@ -268,8 +289,13 @@ node, declared = {
     "slow-mutex": (Mutex, {"workload": "lock", "lease": 40} | ALL_RETURN),
     "leaseless-mutex": (Mutex, {"workload": "lock"} | ALL_RETURN),
     "counter": (Counter, {"workload": "counter"} | ALL_RETURN),
+    "migrating": (
+        Migrating,
+        {"workload": "counter", "versions": stampede.Versions(1, 3)} | ALL_RETURN,
+    ),
     "cell": (Cell, {"workload": "register"} | EVENTUAL | ALL_RETURN),
     "bag": (Bag, {"workload": "set", "faults": stampede.Faults(crashes=1)} | EVENTUAL),
+    "bag-of-five": (Bag, {"workload": "set", "faults": stampede.Faults(crashes=2)} | EVENTUAL),
     "queue": (Queue, {"workload": "queue"} | EVENTUAL | ALL_RETURN),
     "ids": (Ids, {"workload": "unique-ids"} | ALL_RETURN),
     "ids-without-jumps": (Ids, {"workload": "unique-ids"} | NO_JUMPS | ALL_RETURN),

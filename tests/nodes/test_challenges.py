@@ -92,7 +92,8 @@ def test_the_figures_of_a_line_are_those_counted_by_hand(tmp_path):
     asked = [event["f"] for event in events if event.get("type") == "invoke"]
     broadcasts = sum(name != "read" for name in asked[: measured["operations"]])
     assert measured["messages_between_nodes"] == 3 * broadcasts
-    assert measured["messages_per_operation"] == 3 * broadcasts / measured["operations"]
+    assert measured["messages_per_operation"] == 3 * broadcasts / measured["requests"]
+    assert 0 < measured["requests"] - measured["operations"] < 20  # final reads
     assert measured["latency_microseconds"]["maximum"] == 200
     stable = measured["stable_latency_microseconds"]
     assert stable["count"] == broadcasts
@@ -141,6 +142,20 @@ def test_a_load_that_ends_early_is_no_plain_pass():
     assert code == 0 and "Nothing found, but the load ended early" in said, said
 
 
+@pytest.mark.parametrize(("variant", "code"), [("every-4s", 0), ("every-25s", 1)])
+def test_the_nodes_have_ten_seconds_after_the_load(variant, code):
+    ended, said = run_test(
+        "broadcast --node-count 3 --time-limit 5", "--no-shrink", variant=variant
+    )
+    assert ended == code and ("had 10s to converge" in said) == (code == 1), said
+
+
+@pytest.mark.parametrize(("options", "code"), [("", 0), ("--availability 0.9", 5)])
+def test_a_hunt_without_the_load_says_so(options, code):
+    ended, said = run_test(f"echo --node-count 1 --strategy swarm {options}", runs=2)
+    assert ended == code and "No run had the load that you asked for" in said, said
+
+
 def test_a_node_that_never_flushes_is_told_so():
     code, said = stampede("test", "--bin", "sleep 1000", "--time-limit", 2, "--no-shrink")
     assert code == 1 and "has not sent init_ok" in said and "flush" in said, said
@@ -151,6 +166,36 @@ def test_availability_is_a_share_of_the_requests(share, code):
     line = f"echo --node-count 1 --time-limit 10 --rate 20 --availability {share}"
     ended, said = run_test(line, "--no-shrink", variant="drops-a-tenth")
     assert ended == code and ("VIOLATION availability" in said) == (code == 1), said
+
+
+@pytest.mark.parametrize(
+    ("line", "variant", "violation"),
+    [
+        ("echo --node-count 1 --time-limit 10", "drops-a-tenth", "availability"),
+        (
+            "unique-ids --node-count 3 --time-limit 3 --rate 100 --availability 0.6",
+            "one-refuses",
+            None,
+        ),
+        (
+            "unique-ids --node-count 3 --time-limit 3 --rate 100 --availability 0.75",
+            "one-refuses",
+            "availability",
+        ),
+        ("g-counter --node-count 1 --time-limit 10", "adds-one-for-zero", "eventual-consistency"),
+        ("kafka --node-count 1 --time-limit 2 --rate 100", "begins-at-1000", None),
+        ("kafka --node-count 1 --time-limit 2 --rate 100", "lists-the-end", "eventual-consistency"),
+    ],
+)
+def test_the_first_run_has_the_verdict_of_maelstrom(line, variant, violation):
+    code, said = run_test(line, "--no-shrink", variant=variant)
+    assert (code == 1 and f"VIOLATION {violation}" in said) if violation else code == 0, said
+
+
+def test_a_hunt_follows_a_load_that_takes_longer_than_its_time():
+    options = "-w", "echo", "--node-count", 1, "--time-limit", 10, "--rate", 3_000, "--jobs", 1
+    code, said = stampede("test", "--bin", NODE, "echo", *options, "--for", "1s", "--format=json")
+    assert code == 0 and json.loads(said.splitlines()[-1])["hunt"]["runs"] > 1, said
 
 
 # --- Options

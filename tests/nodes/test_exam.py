@@ -12,16 +12,22 @@ from conftest import ROOT, count, hunt, program_of_cases, python, stampede
 
 ALONE = ["--replicas", 1]
 THREE = ["--replicas", 3]
+LOSSES = ["--strategy", "losses"]
 CALM = [*THREE, "--faults", "none"]
 # The system, its bug, the violation, what the finding says, the runs that find it, and options.
 BUGS = [
     ("mutex", "never-expires", "progress", "never granted again", 100, ALONE),
     ("leaseless-mutex", "never-releases", "progress", "has released it", 200, ALONE),
+    ("mutex", "never-writes", "progress", "each write is refused", 200, ALONE),
+    ("mutex", "never-releases", "progress", "each release is refused", 200, ALONE),
+    ("bag", "rebuilds", "convergence", "agree only for a while", 200, THREE),
     ("counter", "wraps", "linearizability", "no order", 30, ALONE),
     ("cell", "first-wins", "convergence", "still has", 30, THREE),
     ("cell", "version-stops", "convergence", "still has", 100, THREE),
     ("bag", "answers-alone", "convergence", "will never run again", 100, THREE),
     ("bag", "copy-in-memory", "convergence", "will never run again", 400, THREE),
+    ("bag", "acknowledges-first", "convergence", "will never run again", 100, [*THREE, *LOSSES]),
+    ("bag-of-five", "", "convergence", "will never run again", 100, ["--replicas", 5, *LOSSES]),
     ("bag", "expires", "convergence", "lacks", 200, THREE),
     ("queue", "never-deletes", "progress", "never drains", 30, ALONE),
     ("ids", "wraps", "unique-ids", "repeats an id", 150, THREE),
@@ -96,6 +102,20 @@ def test_a_correct_system_passes(words, options):
 def test_a_part_of_the_exam_can_be_disabled_and_the_summary_says_so(words, part, options):
     code, said = hunt_until(system(*words), 30, *options, "--disable", part)
     assert code == 0 and f"Not checked: {part}." in said, said
+
+
+def test_a_shrunk_scenario_upgrades_as_hunts_do(tmp_path):
+    assert hunt(system("migrating"), *ALONE, "--out", tmp_path / "out", runs=200)[0] == 1
+    (story,) = tmp_path.glob("out/groups/*/story.json")
+    steps = json.loads(story.read_text())["steps"]
+    assert [step["version"] for step in steps if step.get("upgrade") == "r0"] == [2, 3], steps
+
+
+def test_clients_rest_in_some_outages():
+    code, said = hunt_until(
+        system("bag"), 12, *THREE, "--strategy", "outages", "--require", "pause"
+    )
+    assert code == 0, said
 
 
 def test_the_exam_asks_only_for_the_operations_of_a_chosen_mix():

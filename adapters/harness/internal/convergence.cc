@@ -229,6 +229,8 @@ void Convergence::BeginAgain(Time now) {
   values_.clear();
   ignored_.clear();
   agreed_since_.reset();
+  all_agreed_at_.reset();
+  stay_ = {};
   has_agreed_ = false;
   unsettled_ = debts_.keys();
   calm_since_ = latest_round_ = now;
@@ -252,6 +254,8 @@ Found Convergence::Invoke(const Asked& asked) {
   debts_.Invoke(asked.operation);
   if (!asked.at.is_healed) stable_latency_.Invoke(asked.operation);
   if (asked.node_read.has_value()) return std::nullopt;
+  if (!asked.at.is_healed) last_invoked_ = asked.at.now;
+  if (overdue_.has_value()) overdue_->Invoke(asked.operation);
   if (healed_.has_value() && healed_->exam.owes_writes) debts_.InvokeLate(asked.operation);
   BeginAgain(asked.at.now);
   return std::nullopt;
@@ -259,6 +263,7 @@ Found Convergence::Invoke(const Asked& asked) {
 
 Found Convergence::Answer(const Asked& asked, const Moment& at, const Result& result) {
   debts_.Answer(asked, at, result);
+  if (!at.is_healed && !asked.node_read.has_value()) last_answered_ = at.now;
   if (!has_agreed_) stable_latency_.Answer(asked, at, result);
   Round* round = RoundOf(asked);
   if (round == nullptr) return std::nullopt;
@@ -296,6 +301,8 @@ Found Convergence::Abandon(const Asked& asked, const Moment&, bool has_failed) {
 
 void Convergence::Heal(const Moment& at, const Healed& healed) {
   const bool begins = !healed_.has_value() || healed_->is_calm != healed.is_calm;
+  if (!healed_.has_value() && healed.rest.has_value() && at.now >= last_invoked_ + *healed.rest)
+    overdue_ = debts_;
   healed_ = healed;
   if (begins) BeginAgain(at.now);
   // No round may ever end: the clients that read may have crashed.
@@ -316,9 +323,38 @@ bool Convergence::HasStayed(const Round& round, const Healed& healed) {
   constexpr int kTimeoutsToSettle = 12;
   has_agreed_ = true;
   const Time since = agreed_since_.emplace(agreed_since_.value_or(round.began));
-  if (healed.exam.judges_rest && round.began < since + healed.timeout * kTimeoutsOfRest)
+  if (stay_ > Duration()) latest_round_ = round.began;
+  if (healed.exam.judges_rest &&
+      round.began < since + std::max(healed.timeout * kTimeoutsOfRest, stay_))
     return false;
   return round.began >= std::min(deadline_, calm_since_ + healed.timeout * kTimeoutsToSettle);
+}
+
+// A late effect of the faults may cost a node its copy for a while, even twice. But a node that
+// does so at intervals would agree often enough to pass, so each relapse lengthens the watch.
+bool Convergence::RelapsesAgain(const Round& round, const Debts::Shortfall& shortfall) {
+  constexpr int kMostRelapses = 2;
+  constexpr int kTimeoutsOfLongWatch = 128;
+  if (!all_agreed_at_.has_value() || round.began < *all_agreed_at_) return false;
+  all_agreed_at_.reset();
+  if (!shortfall.has_lost || !healed_.has_value() || !healed_->exam.judges_rest) return false;
+  stay_ = std::max((round.began - calm_since_) * 2, healed_->timeout * kTimeoutsOfLongWatch);
+  return ++relapses_ > kMostRelapses;
+}
+
+// Only the first round after the rest counts, as Maelstrom makes only one.
+Found Convergence::LacksOverdue(const Round& round, NodeId client) {
+  const Duration rest = healed_.value_or(Healed()).rest.value_or(Duration());
+  if (!overdue_.has_value() || round.began < last_answered_ + rest) return std::nullopt;
+  Debts::Shortfall shortfall = overdue_->Compare(round.views, 0);
+  overdue_.reset();
+  if (!shortfall.has_lost) return std::nullopt;
+  judged_ += round.reads;
+  shortfall.details.push_back(
+      absl::StrCat(client.ToString(), " read that ", ShowDuration(round.began - last_invoked_),
+                   " of virtual time after the load's last operation; the nodes had ",
+                   ShowDuration(rest), " to converge"));
+  return Finding("final reads lack something that was acknowledged", std::move(shortfall.details));
 }
 
 Found Convergence::EndRound(NodeId client, const Moment& at) {
@@ -348,6 +384,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     return std::nullopt;
   }
 
+  if (Found found = LacksOverdue(*round, client)) return found;
   reader.alike = std::exchange(reader.missed, missed) == missed ? reader.alike + 1 : 1;
 
   Debts::Shortfall shortfall = debts_.Compare(round->views, UnheardReads());
@@ -363,6 +400,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     // A backup may never serve reads, but a node that has just restarted will.
     constexpr int kRoundsUntilNoReader = 4;
     if (!missed.empty() && reader.alike < kRoundsUntilNoReader && !is_late) return std::nullopt;
+    if (missed.empty()) all_agreed_at_ = at.now;
     if (!HasStayed(*round, *healed_)) return std::nullopt;
     debts_.Agree(round->views.begin()->second);
     std::size_t settled = 0;
@@ -370,6 +408,13 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
       settled += unsettled_.erase(key);
     if (settled > 0) judged_ += round->reads;
     return std::nullopt;
+  }
+  if (RelapsesAgain(*round, shortfall)) {
+    judged_ += round->reads;
+    shortfall.details.push_back("the exam found this; if the system is right to do so, disable " +
+                                std::string(kExamRestName));
+    return Finding("final reads agree only for a while, and then lack something again",
+                   std::move(shortfall.details));
   }
   latest_round_ = at.now;
   agreed_since_.reset();

@@ -127,8 +127,14 @@ class Convergence final : public Cloneable<Convergence> {
   }
   bool HasStayed(const Round& round, const Healed& healed);
   std::uint64_t UnheardReads() const;
+  bool RelapsesAgain(const Round& round, const Debts::Shortfall& shortfall);
+  Found LacksOverdue(const Round& round, NodeId client);
 
   Debts debts_;
+  // What was acknowledged before a rest (Healed::rest). Later operations stay in doubt in it.
+  std::optional<Debts> overdue_;
+  Time last_invoked_;  // both before healing, and without final reads
+  Time last_answered_;
   StableLatency stable_latency_;  // of what is added before healing; later reads are rare
   bool all_serve_reads_;
   bool drains_;
@@ -141,7 +147,11 @@ class Convergence final : public Cloneable<Convergence> {
   std::map<NodeId, std::uint64_t> ignored_;
   Time calm_since_;
   std::optional<Time> agreed_since_;  // the beginning of the first of the rounds that agree
-  bool has_agreed_ = false;           // in some round since the last operation
+  std::optional<Time>
+      all_agreed_at_;        // the end of the latest round, if it had all nodes and agreed
+  int relapses_ = 0;         // rounds of the exam that lacked what such a round had
+  Duration stay_;            // for which the nodes must agree after a relapse
+  bool has_agreed_ = false;  // in some round since the last operation
   Time deadline_;
   Time latest_round_;
   bool waits_ = false;

@@ -102,6 +102,18 @@ Question Examiner::Next(bool has_copies, Operation& question) {
     return workload_.kind == WorkloadKind::kLock && task.type != kAcquire && is_free_;
   };
   while (task_ < tasks_->size() && is_pointless((*tasks_)[task_])) ++task_;
+  // A lease may end early by chance, or a copy of an old request take the lock, but not each time.
+  if (task_ == tasks_->size() && refused_to_holder_.has_value()) {
+    constexpr int kMostGrants = 8;
+    const std::string type(EnumName(*std::exchange(refused_to_holder_, std::nullopt)));
+    if (++grants_ == kMostGrants) {
+      return {.is = Question::Is::kFailed,
+              .lease = workload_.lease,
+              .unmet = "each " + type + " is refused, although the lock has just been granted"};
+    }
+    task_ = static_cast<std::size_t>(std::ranges::find(*tasks_, kAcquire, &Task::type) -
+                                     tasks_->begin());
+  }
   if (task_ == tasks_->size()) return {};
   question = asked_ = OperationOf((*tasks_)[task_]);
   next.owes_writes = HasCells(workload_.kind) && HasFinalReads(workload_);
@@ -113,7 +125,13 @@ std::string Examiner::Unmet(const Result& answer, bool has_copies) {
     seen_[(*tasks_)[task_].key] = *answer.value;
   if (asked_.type == kDequeue && answer.value.has_value() && !drained_.insert(*answer.value).second)
     return "the queue never drains: it still gives " + std::to_string(*answer.value);
+  if (workload_.kind == WorkloadKind::kLock && asked_.type != kAcquire && holds_lock_) {
+    if (answer.outcome != Outcome::kOk && !refused_to_holder_.has_value())
+      refused_to_holder_ = asked_.type;
+    holds_lock_ = asked_.type != kRelease;
+  }
   if (asked_.type == kAcquire) {
+    holds_lock_ = answer.outcome == Outcome::kOk;
     // Without a lease, a grant holds for ever if nobody knows of it, or only its holder may
     // release.
     const bool has_released = is_free_ || (holder_ == asker_ && task_ > 0);

@@ -48,11 +48,14 @@ class Examiner {
   std::int64_t highest_value_ = 0;
   std::map<std::uint16_t, Operation> of_lock_;  // by client: its latest operation
   std::int64_t acquires_in_doubt_ = 0;
-  std::int64_t token_ = 0;    // the highest that was granted
-  bool is_free_ = true;       // that grant was released
-  std::uint16_t holder_ = 0;  // its client
-  std::uint16_t asker_ = 0;   // of the latest operation
-  bool is_refused_ = false;   // the exam waits for a grant that is due
+  std::int64_t token_ = 0;                          // the highest that was granted
+  bool is_free_ = true;                             // that grant was released
+  std::uint16_t holder_ = 0;                        // its client
+  std::uint16_t asker_ = 0;                         // of the latest operation
+  bool is_refused_ = false;                         // the exam waits for a grant that is due
+  bool holds_lock_ = false;                         // the exam's latest acquire was granted
+  std::optional<OperationType> refused_to_holder_;  // since that grant
+  int grants_ = 0;  // to the exam, after which something was refused
 
   std::optional<std::vector<Task>> tasks_;
   std::size_t task_ = 0;

@@ -129,13 +129,14 @@ class LogRule final : public Cloneable<LogRule> {
     return log.Polled(before, offset, entries);
   }
 
-  // A consumer may begin just behind the highest commit, or at 0 if there is none.
+  // A consumer that begins at the listed offset must skip no message behind the highest commit.
   std::string SkippedFrom(const std::string& key, std::int64_t listed) const {
+    const std::optional<std::int64_t> skipped = logs_.at(key).TakenBelow(listed);
     const auto highest = highest_commits_.find(key);
-    if (listed <= 0 || (highest != highest_commits_.end() && listed - 1 <= highest->second))
+    if (!skipped.has_value() || (highest != highest_commits_.end() && *skipped <= highest->second))
       return "";
     return absl::StrCat("a consumer would begin at offset ", listed,
-                        ", but nobody has committed offset ", listed - 1, " or a later one");
+                        ", but nobody has committed offset ", *skipped, " or a later one");
   }
 
   bool real_time_;

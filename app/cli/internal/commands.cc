@@ -21,12 +21,11 @@ Commands::Commands(const CommandContext& context, std::string_view first)
           context.program, "Deterministic simulation testing of distributed protocols",
           "The manual begins with docs/README.md, in the source tree or below "
           "share/doc/stampede.\n\n"
-          "Exit codes: 0 nothing found, 1 a violation, 2 bad usage or input, 3 "
-          "nondeterminism or an\ninternal defect, 4 undecided within the limits, 5 something "
-          "that --require names never came\nup, or an invariant of yours was never asked, 130 "
-          "interrupted, or a shard that is not done;\nwhere several hold, the first of 3, 1, 130, "
-          "4, "
-          "5, 2, 0.") {
+          "Exit codes: 0 nothing found, 1 a violation, 2 bad usage or input, 3 nondeterminism or "
+          "an\ninternal defect, 4 undecided within the limits, 5 something that --require names "
+          "never came\nup, an invariant of yours was never asked, or an operation never succeeded, "
+          "130 interrupted,\nor a shard that is not done; where several hold, the first of 3, 1, "
+          "130, 4, 5, 2, 0.") {
   const auto add = [&](const std::string& group, const std::string& name, CommandFunction* function,
                        std::string_view help) {
     if (name == "test" && !context.takes_node) return;

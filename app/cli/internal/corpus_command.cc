@@ -96,8 +96,8 @@ CommandWork CorpusCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--protocol", options->protocol, "Only entries of this protocol");
   command.Add("--shrink-runs", options->shrink.runs,
               "For minimize: shrink each entry in at most N runs");
-  options->children.AddTo(command);
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
+  options->children.AddTo(command);
   return {.run = [options, &context] { return ServeCorpus(*options, context.protocols); },
           .check = [options] { return options->children.Parse(); }};
 }

@@ -236,10 +236,10 @@ CommandWork DebugCommand(Subcommand& command, const CommandContext& context) {
            "A run seed, or a file: a scenario, or a trace *.trace.jsonl, compressed or not; or the "
            "folders with the records of a cluster")
       .Required();
-  options->choices.AddTo(command, context.program, "--protocol",
-                         "The protocol of the run seed; a file names its own");
   command.Add("--script", options->script,
               "Take the commands from this file. Default: from the terminal, or from a pipe");
+  options->choices.AddTo(command, context.program, "--protocol",
+                         "The protocol of the run seed; a file names its own");
   options->children.AddTo(command);
   command.Usual({"--script"});
   return {.run = [options] { return Debug(*options); },

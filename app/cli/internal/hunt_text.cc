@@ -217,16 +217,16 @@ std::string ShowPerformance(const Performance& run) {
     return title + Decimal("median %.1f ms", static_cast<double>(spans.median) / 1e3) +
            Decimal(", maximum %.1f ms\n", static_cast<double>(spans.maximum) / 1e3);
   };
-  const double each = static_cast<double>(run.messages) / static_cast<double>(run.operations);
+  const double each = static_cast<double>(run.messages) / static_cast<double>(run.divisor());
   return (run.has_load != Performance::kNoLoad ? "The run with your load"
                                                : "The run with the most operations") +
          (" (run seed " + std::to_string(run.seed) + "), in virtual time:\n") +
          Decimal("  messages between nodes        %.2f per operation: ", each) +
-         WithCommas(run.messages) + " for " + Counted(run.operations, "operation", "operations") +
+         WithCommas(run.messages) + " for " + Counted(run.divisor(), "operation", "operations") +
          "\n" + line("  latency of an answer          ", run.answers) +
          line("  until all nodes show a value  ", run.stable) +
          (run.has_load == Performance::kLoadEndedEarly
-              ? "  So many messages ended the load early.\n"
+              ? "  A flood of messages ended the load early.\n"
               : "");
 }
 

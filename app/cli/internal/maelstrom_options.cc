@@ -21,7 +21,7 @@ constexpr OptionOfMaelstrom kWithMaelstrom[] = {
      "txn-list-append. Default of `test`: lin-kv"},
     {"--node-count", "The number of nodes, up to 64. Default: 5"},
     {"--time-limit",
-     "The first run has a steady load for so many virtual seconds. Default of `test`: 60"},
+     "The virtual seconds for which the first run has a steady load. Default of `test`: 60"},
     {"--nemesis",
      "Faults: partition, drop, duplicate, pause, kill or none. Default: partition, and of `test` "
      "none"},

@@ -49,6 +49,12 @@ class OffsetLog {
   void Committed(std::int64_t offset);
   std::string Listed(const Known& before, std::optional<std::int64_t> offset);
 
+  // The highest offset below `offset` that is known to hold a message.
+  std::optional<std::int64_t> TakenBelow(std::int64_t offset) const {
+    const auto next = places_.lower_bound(offset);
+    return next == places_.begin() ? std::nullopt : std::optional(std::prev(next)->first);
+  }
+
   // False once a message was sent twice. A violation may then be missed.
   bool is_exact() const { return is_exact_; }
 

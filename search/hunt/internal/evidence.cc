@@ -172,6 +172,17 @@ class HuntCaveats {
     }
   }
 
+  // The first run of a hunt with all strategies has the user's load.
+  void AddMissingLoad() {
+    if (demands_.is_partial || totals_.performance.has_load != Performance::kNoLoad) return;
+    const bool is_judged = std::ranges::count(totals_.checks, kUnitOfLoad, &CheckTally::unit) > 0;
+    caveats_.push_back({is_judged ? kNeverReached : kNothingFound,
+                        "load",
+                        "No run had the load that you asked for.",
+                        {"Only run 0 has it, and only without --strategy."},
+                        "no run had your load"});
+  }
+
   // A role that declares wipes is hunted for them.
   void AddUnwiped(std::span<const LayoutRole> roles) {
     if (!HasRestarted()) return;
@@ -199,7 +210,7 @@ class HuntCaveats {
   }
   // Whether another caveat says why the check judged nothing.
   bool IsExplained(const CheckTally& count) const {
-    if (count.required) return false;
+    if (count.required) return count.unit == kUnitOfLoad && Has("load");
     if (IsOfTime(count.check))
       return Has("bounds on leaders") || (count.check.ends_with(kFailoverName) && Has("failover"));
     if (IsOfLiveness(count.check)) return Has("halted runs") || Has("brief runs");
@@ -237,6 +248,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
   if (result.findings.empty()) {
     caveats.AddUnjudged();
     caveats.AddHalted();
+    if (protocol.has_load()) caveats.AddMissingLoad();
     caveats.AddIdle();
     // Binaries report no leaders, so `stability` cannot judge them.
     if (StepsAreOpaque(protocol.vocabulary())) {

@@ -25,8 +25,8 @@ void ForEachNumber(Totals& totals, const F& f) {
   f(totals.brief);
   f(totals.fingerprint);
   WithFields(totals.answers, [&f](auto&... count) { (f(count), ...); });
-  auto& [has_load, operations, seed, messages, answers, stable] = totals.performance;
-  for (auto* number : {&has_load, &operations, &seed, &messages}) f(*number);
+  auto& [has_load, operations, seed, messages, requests, answers, stable] = totals.performance;
+  for (auto* number : {&has_load, &operations, &seed, &messages, &requests}) f(*number);
   for (auto* spans : {&answers, &stable})
     WithFields(*spans, [&f](auto&... number) { (f(number), ...); });
   const auto tally = [&f](auto& counted) {

@@ -31,12 +31,13 @@ Json NondeterminismToJson(const Nondeterminism& first,
 
 Json PerformanceToJson(const Performance& run) {
   Json json = {{"run_seed", std::to_string(run.seed)},
+               {"requests", run.divisor()},
                {"has_load", run.has_load != Performance::kNoLoad},
                {"load_ended_early", run.has_load == Performance::kLoadEndedEarly},
                {"operations", run.operations},
                {"messages_between_nodes", run.messages},
                {"messages_per_operation",
-                static_cast<double>(run.messages) / static_cast<double>(run.operations)}};
+                static_cast<double>(run.messages) / static_cast<double>(run.divisor())}};
   if (run.answers.count > 0) json["latency_microseconds"] = ToJson(run.answers);
   if (run.stable.count > 0) json["stable_latency_microseconds"] = ToJson(run.stable);
   return json;

@@ -52,11 +52,11 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
     case FaultKind::kFullDisk:
       return unless(protocol.has_disks(), "the protocol writes to no disk");
     case FaultKind::kReadErrors:
-    case FaultKind::kShortWrites: return unless(shape.files, "only hosted nodes have file systems");
+    case FaultKind::kShortWrites: return unless(shape.files, "the nodes have no files");
     case FaultKind::kKill:
     case FaultKind::kGarbage:
     case FaultKind::kRot:
-      if (!shape.files) return "only hosted nodes have file systems";
+      if (!shape.files) return "the nodes have no files";
       if (!shape.budget.restarts) return BudgetAllows("no restart");
       return unless(kind != FaultKind::kRot || shape.budget.rots > 0, BudgetAllows("no rot"));
     case FaultKind::kSyncErrors:

@@ -157,7 +157,7 @@ class ProcessHunt {
           ChildJob listener(progress, shared_peer, out, limits_);
           internal::HuntJob(plan_, *shared_, dealer_, progress, shared_peer, *worker, second.get(),
                             listener)
-              .Work(span, deadline_);
+              .Work(span, plan_.begins_with_load ? std::nullopt : deadline_);
         },
         limits_, ChildProcess::StandardError::kKept);
     if (!child.ok()) return child.status();
@@ -189,9 +189,10 @@ class ProcessHunt {
       for (const std::string& line : job.child->TakeLines()) Hear(line);
       if (goes_on) {
         some = true;
-        // The user has asked for that load, however long it takes.
+        // The user has asked for that load, however long it takes. The hunt's time begins after it.
         const bool has_load = plan_.begins_with_load && (*job.progress)->in_run() &&
                               (*job.progress)->run() == 0 && !stop_.load();
+        if (has_load && plan_.time.has_value()) deadline_ = Clock::now() + *plan_.time;
         if (out_of_patience && !has_load) job.child->Kill();
         continue;
       }

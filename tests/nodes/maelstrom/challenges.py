@@ -13,6 +13,7 @@ Body = dict[str, Any]
 # It yields its requests to seq-kv, gets their replies, and returns the answer.
 Handler = Generator[Body, Body, Body]
 WORKLOAD, VARIANT = (*sys.argv[1:], "")[:2]
+PERIOD = {"every-4s": 4, "every-25s": 25}.get(VARIANT, 0.3)  # of its gossip
 
 me = ""
 nodes: list[str] = []
@@ -70,21 +71,27 @@ def count(request: Body) -> Handler:
             return {"value": old}
         if VARIANT == "retries-for-ever":
             continue
-        swap = {"from": old, "to": old + request["delta"], "create_if_not_exists": True}
+        delta = request["delta"] or int(VARIANT == "adds-one-for-zero")
+        swap = {"from": old, "to": old + delta, "create_if_not_exists": True}
         if (yield {"type": "cas", "key": "sum"} | swap)["type"] == "cas_ok":
             return {}
 
 
 def log(request: Body) -> Body:
+    first = 1000 if VARIANT == "begins-at-1000" else 0
     if request["type"] == "send":
         entries = state.setdefault(request["key"], [])
-        entries.append([len(entries), request["msg"]])
-        return {"offset": len(entries) - 1}
+        entries.append([first + len(entries), request["msg"]])
+        return {"offset": entries[-1][0]}
     if request["type"] == "poll":
-        starts = request["offsets"].items()
+        starts = [(key, max(start - first, 0)) for key, start in request["offsets"].items()]
         return {"msgs": {key: state.get(key, [])[start : start + 20] for key, start in starts}}
     commits.update(request.get("offsets", {}))
-    listed = {key: commits[key] for key in request.get("keys", []) if key in commits}
+    listed = {
+        key: commits.get(key, first) for key in request.get("keys", []) if key in commits or first
+    }
+    if VARIANT == "lists-the-end":
+        listed = {key: len(state.get(key, [])) for key in listed}
     return {"offsets": listed} if "keys" in request else {}
 
 
@@ -104,6 +111,8 @@ def answer(src: str, request: Body) -> Body:
             return {"echo": request["echo"]}
         case "generate":
             counter += 1
+            if VARIANT == "one-refuses" and me == "n0" and counter > 3:
+                return {"type": "error", "code": 11}
             return {"id": f"{me}-{counter % 5000 if VARIANT == 'wraps' else counter}"}
         case "broadcast" | "gossip":
             learn(src, request.get("values") or [request["message"]])
@@ -146,7 +155,7 @@ unread, due = b"", 0.0
 while True:
     ticks = any(owed.values()) or (VARIANT == "polls" and me != "")
     if ticks and time.monotonic() >= due:
-        due = time.monotonic() + 0.3
+        due = time.monotonic() + PERIOD
         tick()
     if select.select([0], [], [], max(due - time.monotonic(), 0) if ticks else None)[0]:
         *lines, unread = (unread + (os.read(0, 1 << 16) or sys.exit())).split(b"\n")
