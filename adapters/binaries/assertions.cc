@@ -122,7 +122,8 @@ bool Assertions::Hear(std::string_view line) const {
   auto parsed = ParseJson(line);
   if (!parsed.ok()) parsed = ParseJson(WithoutOddValues(line));
   const bool is_closed = std::ranges::count(line, '{') == std::ranges::count(line, '}');
-  if (!parsed.ok() && is_closed && line.find("antithesis_assert") != line.npos)
+  const std::size_t first = line.find("antithesis_assert");
+  if (!parsed.ok() && is_closed && first != line.npos && first == line.rfind("antithesis_assert"))
     parsed = Salvaged(line);
   if (!parsed.ok() || !parsed->is_object()) return false;
   const Json& json = *parsed;

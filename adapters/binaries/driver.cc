@@ -63,7 +63,7 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
                        "a thread may spin for ever", false});
   }
   if (!list(kNoSites).empty()) {
-    caveats.push_back({"Threads stalled only at system calls in most of " + list(kNoSites) +
+    caveats.push_back({"Threads stalled only at system calls in the own code of " + list(kNoSites) +
                            ", which has neither symbols nor tables for unwinding. Do not strip it.",
                        "races were hardly looked for", false});
   }

@@ -172,19 +172,21 @@ class Server final : public Node {
     if (!MayBegin(place))
       return Say("the action " + ThePlan().actions[place].name + " may no longer begin");
     ++startup().actions[place].begun;
-    startup().actions[place].owed_by.Add(host_.node());
+    startup().actions[place].owed_by.Add(NodeFor(place));
     next_try_.reset();
   }
 
-  // Healing ends the operator's faults too: no zone stays frozen. The second action of a pair runs
-  // where the first has, if it can.
-  bool MustClosePair(std::size_t place) const {
+  // The second action of a pair runs where the first has, if it may: "thaw" where "freeze" did.
+  NodeId NodeFor(std::size_t place) const {
     const std::optional<std::size_t> first = ThePlan().actions[place].after;
-    if (!first.has_value() || !startup().is_healed ||
-        startup().actions[place].was_begun_by_healing || !MayBegin(place))
-      return false;
-    const NodeId opened = startup().actions[*first].latest;
-    return opened == host_.node() || !ThePlan().servers[opened.index()].actions.contains(place);
+    const NodeId opened = first.has_value() ? startup().actions[*first].latest : host_.node();
+    return ThePlan().servers[opened.index()].actions.contains(place) ? opened : host_.node();
+  }
+
+  // Healing ends the operator's faults too: no zone stays frozen.
+  bool MustClosePair(std::size_t place) const {
+    return ThePlan().actions[place].after.has_value() && startup().is_healed &&
+           !startup().actions[place].was_begun_by_healing && MayBegin(place);
   }
 
   void FollowActions() {

@@ -13,8 +13,9 @@ namespace stampede::maelstrom {
 
 class Availability {
  public:
-  static constexpr InvariantInfo kInfo = {
-      "availability", "with --availability, no node refuses or ignores a request, or few do"};
+  static constexpr InvariantInfo kInfo = {"availability",
+                                          "with --availability, and in a load of echo, no node "
+                                          "refuses or ignores a request, or few do"};
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
 

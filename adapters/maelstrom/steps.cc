@@ -249,6 +249,11 @@ bool MeasuresShare(const Context<Maelstrom>& context, LocalTime now) {
          options.load.has_value() && now < LocalTime() + options.load->times.ends;
 }
 
+bool HasRested(const Context<Maelstrom>& context, LocalTime now) {
+  const std::optional<Load>& load = TheOptions().load;
+  return context.config.has_load && load.has_value() && now >= LocalTime() + load->times.heals;
+}
+
 // Maelstrom's clients stay with one node, and a program may rest its promise about sessions on
 // that. Elsewhere a client that moves finds more.
 ReplicaSet ServersOf(const Context<Maelstrom>& context, LocalTime now) {
@@ -302,7 +307,11 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
   if (context.config.has_load && context.self.index() > 0) {
     harness::StepClient(settings, carrier, context, self, input, out);
   } else {
+    const bool waited = self.waits;
     harness::StepClient(Harness(), settings, carrier, context, self, input, out);
+    // The nodes have had their rest, so the final read comes as soon as the other clients are done.
+    if (waited && !self.waits && HasFinalReads(Harness()) && HasRested(context, input.now))
+      out.SetTimer(Timer::kAskAgain, Duration(ThePlan().timeout.microseconds() / 2));
   }
   for (const auto& item : out.items()) {
     if (item.kind == EffectKind::kSend && self.waits)

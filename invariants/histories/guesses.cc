@@ -194,6 +194,13 @@ bool MayHoldStatuses(const RecordedHistory& file, std::string_view column) {
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
   options.columns[column] = meaning;
   const bool aborts = NamesAborts(column);
+  if (meaning == ColumnMeaning::kStatus && !aborts) {
+    for (const char* ok : {"200", "201", "202", "204"}) options.outcomes.emplace(ok, Outcome::kOk);
+    for (const char* failed :
+         {"400", "404", "408", "409", "412", "423", "429", "500", "502", "503", "504", "conflict",
+          "error", "refused", "rejected", "rolled-back", "rolled_back", "rolledback"})
+      options.outcomes.emplace(failed, Outcome::kFail);
+  }
   if (meaning == ColumnMeaning::kStatus && (aborts || NamesCommits(column))) {
     for (const char* yes : {"true", "1", "1.0", "t", "y", "yes"})
       options.outcomes.emplace(yes, aborts ? Outcome::kFail : Outcome::kOk);

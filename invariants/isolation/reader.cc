@@ -10,6 +10,7 @@
 #include "stampede/histories/guesses.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/readers.h"
+#include "stampede/histories/read/transactions.h"
 #include "stampede/isolation/checker.h"
 
 namespace stampede::isolation {
@@ -207,8 +208,8 @@ class Reader {
     if (!value.is_list()) return Expected(kForm, ShowDatum(value), "/value: ");
     const bool has_object =
         value.items.size() == 2 && !value.items[0].is_list() && value.items[1].is_list();
-    const std::string object = has_object       ? NameOf(value.items[0]) + "/"
-                               : record.has_key ? record.key + "/"
+    const std::string object = has_object       ? PrefixOfObject(NameOf(value.items[0]))
+                               : record.has_key ? PrefixOfObject(record.key)
                                                 : "";
     for (const Datum& step : has_object ? value.items[1].items : value.items) {
       const std::vector<Datum>& parts = step.items;
@@ -265,7 +266,9 @@ class Reader {
                       record.function, "/f: ");
     if (open.function == Function::kRead && !record.has_value && record.call == 0)
       return Expected("\"value\", the answer", "nothing");
-    if ((record.value.is_nil() || open.function.has_value()) &&
+    const bool repeats_keys = record.value.is_map() && !open.key.has_value() && steps.size() > 1 &&
+                              record.value.items.size() == 2 * steps.size();
+    if ((record.value.is_nil() || open.function.has_value()) && !repeats_keys &&
         std::ranges::all_of(steps, &Step::writes)) {
       // A plain write may be answered with anything but a failure.
       if (steps.empty() || !SaysFailed(record.value) ||

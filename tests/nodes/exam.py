@@ -43,6 +43,15 @@ class Mutex(Ticking):
         is_over = lease and self.env.now > self.granted + lease and BUG != "never-expires"
         if BUG == f"never-{request['type']}s" and self.env.incarnation > 0:
             return self.env.reply_error(request, "precondition-failed")
+        is_early = self.env.now < self.granted + 0.02 and BUG == "hears-late"
+        if request["type"] == "write" and is_early:
+            return self.env.reply_error(request, "precondition-failed")
+        if (
+            BUG == "releases-first"
+            and request["type"] == "release"
+            and kept["fence"] == kept["token"]
+        ):
+            return self.env.reply_error(request, "precondition-failed")
         if request["type"] == "acquire" and (is_over or not kept["held"]):
             token = kept["token"] + 1
             kept.update(token=token, held=True)
@@ -107,6 +116,7 @@ class Bag(Ticking):
     def on_request(self, request):
         if request["type"] == "read":
             is_old = BUG == "expires" and self.env.now > self.started + 25
+            is_old |= BUG == "reloads-once" and self.ticks // 20 == 1 + 2 * self.env.id
             is_old |= BUG == "rebuilds" and self.env.id == 1 and self.ticks % 160 >= 80
             return self.env.reply(
                 request, [] if is_old else [-1] if BUG == "invents" else self.kept

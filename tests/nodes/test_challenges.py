@@ -142,10 +142,10 @@ def test_a_load_that_ends_early_is_no_plain_pass():
     assert code == 0 and "Nothing found, but the load ended early" in said, said
 
 
-@pytest.mark.parametrize(("variant", "code"), [("every-4s", 0), ("every-25s", 1)])
+@pytest.mark.parametrize(("variant", "code"), [("every-4s", 0), ("every-17s", 1)])
 def test_the_nodes_have_ten_seconds_after_the_load(variant, code):
     ended, said = run_test(
-        "broadcast --node-count 3 --time-limit 5", "--no-shrink", variant=variant
+        "broadcast --node-count 2 --time-limit 5", "--no-shrink", variant=variant
     )
     assert ended == code and ("had 10s to converge" in said) == (code == 1), said
 

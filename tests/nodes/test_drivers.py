@@ -73,6 +73,12 @@ def test_no_failure_goes_unheard(tmp_path, script):
     assert code == 1 and "sum" in said, said
 
 
+def test_two_assertions_that_are_no_json_are_named_as_unread(tmp_path):
+    both = reports(line_of("always", True) + "," + line_of("always", False))
+    code, said = hunt(cluster(tmp_path, f"{both}; {IDLE}"))
+    assert code == 0 and "some assertions could not be read" in " ".join(said.split()), said
+
+
 def test_the_summary_names_what_never_came_true_and_what_is_unread(tmp_path):
     lines = [
         line_of("sometimes", False, "a retry"),
@@ -198,6 +204,8 @@ def test_healing_closes_a_pair_of_actions_where_it_was_opened(tmp_path):
     assert "thaw" not in play(tmp_path, option, *steps, nodes=(2, 0))[1]
     code, said = play(tmp_path, option, *steps, {"heal": "all"}, {"run": "1s"}, nodes=(2, 0))
     assert code == 0 and said.count("thaw begins") == said.count("thaw succeeds") == 1, said
+    elsewhere = {"action": "thaw", "on": "r0"}, {"run": "1s"}
+    assert "thaw succeeds" in play(tmp_path, option, *steps, *elsewhere, nodes=(2, 0))[1]
 
 
 def test_an_action_fences_and_is_retried_after_a_restart(tmp_path):

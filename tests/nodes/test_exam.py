@@ -70,6 +70,9 @@ def test_a_default_hunt_finds(name, bug, violation, text, runs, options, tmp_pat
     ("words", "options"),
     [
         (["mutex"], ALONE),
+        (["mutex", "hears-late"], ALONE),
+        (["mutex", "releases-first"], ALONE),
+        (["bag", "reloads-once"], ["--replicas", 5, "--faults", "none"]),
         (["slow-mutex"], ALONE),
         (["leaseless-mutex"], ALONE),
         (["cell"], THREE),
@@ -101,7 +104,7 @@ def test_a_correct_system_passes(words, options):
 )
 def test_a_part_of_the_exam_can_be_disabled_and_the_summary_says_so(words, part, options):
     code, said = hunt_until(system(*words), 30, *options, "--disable", part)
-    assert code == 0 and f"Not checked: {part}." in said, said
+    assert code == 0 and f"Not checked: {part}." in said and "has no effect" not in said, said
 
 
 def test_a_shrunk_scenario_upgrades_as_hunts_do(tmp_path):

@@ -61,17 +61,20 @@ def test_a_hunt_finds_a_race_and_shrinks_it_to_named_stalls(tmp_path, how, flags
     assert code == 0 and "no effect" not in said, said
 
 
-@pytest.mark.parametrize("how", ["locked", "robust", "atomic", "spins", "spins-on-pause"])
+@pytest.mark.parametrize(
+    "how", ["locked", "robust", "atomic", "one-instruction-pinned", "spins", "spins-on-pause"]
+)
 def test_a_right_server_passes_and_repeats(tmp_path, how):
     options = ["--fault-rate=stall=1", "--check-determinism"]
     code, said = hunt(ids(tmp_path, how), *options, runs=count(15, 500))
     assert code == 0, said
 
 
-@pytest.mark.parametrize("flags", [["-s"], ["-s", "-fno-asynchronous-unwind-tables"]])
-def test_a_hunt_says_so_if_it_finds_no_functions(tmp_path, flags):
-    code, said = hunt(ids(tmp_path, "locked", *flags), "--fault-rate=stall=1", runs=3)
-    assert code == 0 and ("races were hardly looked for" in flat(said)) == (len(flags) == 2), said
+@pytest.mark.parametrize("flags", [[], ["-fno-asynchronous-unwind-tables"]])
+@pytest.mark.parametrize("link", ["-pie", "-static"])
+def test_a_hunt_says_so_if_it_finds_no_functions(tmp_path, link, flags):
+    code, said = hunt(ids(tmp_path, "locked", "-s", link, *flags), "--fault-rate=stall=1", runs=3)
+    assert code == 0 and ("races were hardly looked for" in flat(said)) == bool(flags), said
 
 
 def test_stalls_can_be_switched_off_and_on(tmp_path):

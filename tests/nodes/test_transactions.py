@@ -415,6 +415,26 @@ ODD_FILES = {
     "writes-other.edn": (edn((0, "txn", "[[:r :x] [:w :x 7]]", ":value [[:r :x] [:w :x 1]]")), {2}),
     "only-writes-other.edn": (edn((0, "txn", "[[:w :x 7] [:w :y 1]]", f":value {BOTH}")), {2}),
     "one-step-writes-other.edn": (edn((0, "txn", "[[:w :x 7]]", ":value [[:w :x 1]]")), {2}),
+    "map-writes-other.edn": (
+        edn(
+            (0, "write", "{:x 1 :y 1}", ":value {:x 2 :y 2}"),
+            (0, "read", "{:x nil :y nil}", ":value {:x 1 :y 1}"),
+        ),
+        {2},
+    ),
+    "cas-writes-other.edn": (edn(WRITE, (0, "cas", "[1 2]", ":value [1 3]")), {2}),
+    "writes-nil.edn": (edn((0, "write", "nil", ":value 1"), (0, "read", "nil", ":value 1")), {2}),
+    "slashes.edn": (
+        edn(
+            (0, "txn", '["a" [[:w "b/c" 1]]]', ':value ["a" [[:w "b/c" 1]]]'),
+            (0, "txn", '["a/b" [[:r "c" nil]]]', ':value ["a/b" [[:r "c" nil]]]'),
+        ),
+        {0},
+    ),
+    "code.edn": (
+        edn((0, "write", 1, ":status 409"), (1, "read", "nil", ":status 200 :value 1")),
+        {2},
+    ),
     "status.edn": (edn((0, "write", 1, ":status :aborted"), (1, "read", "nil", ":value 1")), {2}),
     "aborted.edn": (edn((0, "write", 1, ":aborted true"), (1, "read", "nil", ":value 1")), {2}),
     "true.edn": (
@@ -450,6 +470,15 @@ def test_an_initial_number_is_that_cell_among_words(tmp_path, level):
             "check", tmp_path / "t.csv", "--consistency", level, "--initial", initial
         )
         assert code == initial, said
+
+
+@pytest.mark.parametrize(("cell", "op"), [("000", "write"), ("0", "append")])
+def test_an_initial_number_that_no_cell_can_match_is_refused(tmp_path, cell, op):
+    (tmp_path / "t.csv").write_text(
+        f"client,op,key,value,call,return\n0,read,x,{cell},1,2\n0,{op},x,a,3,4\n"
+    )
+    code, said = stampede("check", tmp_path / "t.csv", "--initial", 0)
+    assert code == 2 and f"--initial '\"{cell}\"'" in said, said
 
 
 def test_a_violation_in_a_last_line_without_an_end_says_so(tmp_path):

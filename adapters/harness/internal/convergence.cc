@@ -330,16 +330,18 @@ bool Convergence::HasStayed(const Round& round, const Healed& healed) {
   return round.began >= std::min(deadline_, calm_since_ + healed.timeout * kTimeoutsToSettle);
 }
 
-// A late effect of the faults may cost a node its copy for a while, even twice. But a node that
-// does so at intervals would agree often enough to pass, so each relapse lengthens the watch.
+// Until the bound, a node may lack what it had: it may reload, or forward reads to a stale peer.
+// But a node that does so at intervals for ever would agree often enough to pass. So a relapse
+// makes the watch outlast the bound, and only relapses after that count.
 bool Convergence::RelapsesAgain(const Round& round, const Debts::Shortfall& shortfall) {
   constexpr int kMostRelapses = 2;
   constexpr int kTimeoutsOfLongWatch = 128;
   if (!all_agreed_at_.has_value() || round.began < *all_agreed_at_) return false;
   all_agreed_at_.reset();
   if (!shortfall.has_lost || !healed_.has_value() || !healed_->exam.judges_rest) return false;
-  stay_ = std::max((round.began - calm_since_) * 2, healed_->timeout * kTimeoutsOfLongWatch);
-  return ++relapses_ > kMostRelapses;
+  stay_ = std::max(healed_->bound, healed_->timeout * kTimeoutsOfLongWatch);
+  deadline_ = std::max(deadline_, round.began + healed_->bound);
+  return round.began > calm_since_ + healed_->bound && ++relapses_ > kMostRelapses;
 }
 
 // Only the first round after the rest counts, as Maelstrom makes only one.

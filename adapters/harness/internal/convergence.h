@@ -149,7 +149,7 @@ class Convergence final : public Cloneable<Convergence> {
   std::optional<Time> agreed_since_;  // the beginning of the first of the rounds that agree
   std::optional<Time>
       all_agreed_at_;        // the end of the latest round, if it had all nodes and agreed
-  int relapses_ = 0;         // rounds of the exam that lacked what such a round had
+  int relapses_ = 0;         // late rounds of the exam that lacked what such a one had
   Duration stay_;            // for which the nodes must agree after a relapse
   bool has_agreed_ = false;  // in some round since the last operation
   Time deadline_;

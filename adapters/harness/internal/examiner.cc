@@ -34,6 +34,7 @@ void Examiner::Answered(std::uint16_t client, const Result& result) {
   const Operation& operation = latest->second;
   if (operation.type == kAcquire) --acquires_in_doubt_;
   if (result.outcome != Outcome::kOk) return;
+  if (operation.type != kAcquire && !tasks_.has_value()) unproven_.insert(operation.type);
   if (operation.type == kRelease && operation.token == token_) is_free_ = true;
   if (operation.type != kAcquire || result.value < token_) return;
   token_ = result.value.value_or(0);
@@ -70,6 +71,9 @@ void Examiner::Plan() {
     if (!TypesOf(kind).empty() && TypesOf(kind).front() == kRead && !HasFinalReads(workload_))
       Add(kRead, key);
   }
+  std::erase_if(unproven_, [this](OperationType type) {
+    return std::ranges::count(*tasks_, type, &Task::type) == 0;
+  });
 }
 
 Question Examiner::Next(bool has_copies, Operation& question) {
@@ -99,18 +103,24 @@ Question Examiner::Next(bool has_copies, Operation& question) {
   // Only an offset that exists can be committed, and only a token that was granted be used.
   const auto is_pointless = [this](const Task& task) {
     if (task.type == kCommitOffsets) return !seen_.contains(task.key);
-    return workload_.kind == WorkloadKind::kLock && task.type != kAcquire && is_free_;
+    if (workload_.kind != WorkloadKind::kLock) return false;
+    // A lease may end during a slow write, and a write may unlock. So the release comes first.
+    if (task.type == kWrite && repeats_grants_ && !unproven_.contains(kWrite)) return true;
+    return task.type != kAcquire && is_free_;
   };
   while (task_ < tasks_->size() && is_pointless((*tasks_)[task_])) ++task_;
   // A lease may end early by chance, or a copy of an old request take the lock, but not each time.
-  if (task_ == tasks_->size() && refused_to_holder_.has_value()) {
+  if (task_ == tasks_->size() && std::exchange(was_granted_, false) && !unproven_.empty()) {
     constexpr int kMostGrants = 8;
-    const std::string type(EnumName(*std::exchange(refused_to_holder_, std::nullopt)));
     if (++grants_ == kMostGrants) {
-      return {.is = Question::Is::kFailed,
-              .lease = workload_.lease,
-              .unmet = "each " + type + " is refused, although the lock has just been granted"};
+      return {
+          .is = Question::Is::kFailed,
+          .lease = workload_.lease,
+          .unmet =
+              std::string(unproven_.contains(kWrite) ? "each write" : "each release") +
+              " is refused, although the lock has just been granted and earlier ones succeeded"};
     }
+    repeats_grants_ = true;
     task_ = static_cast<std::size_t>(std::ranges::find(*tasks_, kAcquire, &Task::type) -
                                      tasks_->begin());
   }
@@ -125,13 +135,11 @@ std::string Examiner::Unmet(const Result& answer, bool has_copies) {
     seen_[(*tasks_)[task_].key] = *answer.value;
   if (asked_.type == kDequeue && answer.value.has_value() && !drained_.insert(*answer.value).second)
     return "the queue never drains: it still gives " + std::to_string(*answer.value);
-  if (workload_.kind == WorkloadKind::kLock && asked_.type != kAcquire && holds_lock_) {
-    if (answer.outcome != Outcome::kOk && !refused_to_holder_.has_value())
-      refused_to_holder_ = asked_.type;
-    holds_lock_ = asked_.type != kRelease;
-  }
+  if (holds_lock_ && asked_.type != kAcquire) return UnmetOfHolder(answer);
   if (asked_.type == kAcquire) {
     holds_lock_ = answer.outcome == Outcome::kOk;
+    was_granted_ = was_granted_ || holds_lock_;
+    writes_ = 0;
     // Without a lease, a grant holds for ever if nobody knows of it, or only its holder may
     // release.
     const bool has_released = is_free_ || (holder_ == asker_ && task_ > 0);
@@ -143,6 +151,15 @@ std::string Examiner::Unmet(const Result& answer, bool has_copies) {
   return workload_.lease > Duration()
              ? "the lock is never granted again, although each lease has ended long ago"
              : "the lock is never granted again, although its last holder has released it";
+}
+
+// The resource may hear of a grant later than the client, so each grant gets one more write.
+std::string Examiner::UnmetOfHolder(const Result& answer) {
+  holds_lock_ = asked_.type != kRelease;
+  if (answer.outcome == Outcome::kOk && unproven_.erase(asked_.type) > 0) grants_ = 0;
+  const bool asks_again =
+      asked_.type == kWrite && unproven_.contains(kWrite) && writes_++ < grants_;
+  return asks_again ? asked_.ToString() + " is refused, although the lock was granted" : "";
 }
 
 // Higher than all before, so that a register that keeps its highest value takes it.

@@ -39,6 +39,7 @@ class Examiner {
   void Add(OperationType type, const std::string& key = "", bool writes = false);
   // What the answer to the present task lacks; "" if it will do.
   std::string Unmet(const Result& answer, bool has_copies);
+  std::string UnmetOfHolder(const Result& answer);
   Operation OperationOf(const Task& task) const;
   std::int64_t NewValue() const;
 
@@ -48,14 +49,19 @@ class Examiner {
   std::int64_t highest_value_ = 0;
   std::map<std::uint16_t, Operation> of_lock_;  // by client: its latest operation
   std::int64_t acquires_in_doubt_ = 0;
-  std::int64_t token_ = 0;                          // the highest that was granted
-  bool is_free_ = true;                             // that grant was released
-  std::uint16_t holder_ = 0;                        // its client
-  std::uint16_t asker_ = 0;                         // of the latest operation
-  bool is_refused_ = false;                         // the exam waits for a grant that is due
-  bool holds_lock_ = false;                         // the exam's latest acquire was granted
-  std::optional<OperationType> refused_to_holder_;  // since that grant
-  int grants_ = 0;  // to the exam, after which something was refused
+  std::int64_t token_ = 0;    // the highest that was granted
+  bool is_free_ = true;       // that grant was released
+  std::uint16_t holder_ = 0;  // its client
+  std::uint16_t asker_ = 0;   // of the latest operation
+  bool is_refused_ = false;   // the exam waits for a grant that is due
+  bool holds_lock_ = false;   // the exam's latest acquire was granted
+  // Of write and release: those that have succeeded in the run, but not yet after a grant to the
+  // exam.
+  std::set<OperationType> unproven_;
+  bool was_granted_ = false;  // since the exam last went back to its acquire
+  bool repeats_grants_ = false;
+  int grants_ = 0;  // to the exam, that have proven nothing
+  int writes_ = 0;  // that were refused since the latest grant
 
   std::optional<std::vector<Task>> tasks_;
   std::size_t task_ = 0;

@@ -97,6 +97,7 @@ class Machine final : public Process {
   const std::vector<std::shared_ptr<Thread>>& threads() const { return threads_; }
   std::vector<std::shared_ptr<Task>>& tasks() { return tasks_; }
   SharedMappings& shared_mappings() { return shared_mappings_; }
+  std::uint64_t chosen_processors = 0;  // all that any thread has asked to run on
   RecordLocks& locks() { return locks_; }
   SystemV& system_v() { return system_v_; }
   const HostFiles& host_files() const { return settings_.files; }

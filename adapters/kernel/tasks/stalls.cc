@@ -97,7 +97,8 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   CodeFile& code = *file.code;
   if (!is_program && code.IsOfRuntime()) return;
   const bool is_own = is_program || code.path().starts_with("/project/");
-  if (is_own && HidesMostCode(code)) NoteRefusal(Refusal::kNoSites, code.path());
+  if (is_own && (HidesMostCode(code) || (is_program && code.HidesMain())))
+    NoteRefusal(Refusal::kNoSites, code.path());
   const std::size_t most = is_own ? 8'000 : 1'000;
   const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
   const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;

@@ -1,6 +1,7 @@
 // A turn of a thread ends at a call or a fault, where the thread stalls, or where it spins.
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -139,7 +140,9 @@ bool Machine::PerhapsStall(Stalls::Site site) {
 
 // One processor runs each instruction whole.
 std::optional<Update> Machine::UpdateAt(Stalls::Site site) {
-  if (site.first == nullptr || system().traits.processors < 2) return std::nullopt;
+  if (site.first == nullptr || system().traits.processors < 2 ||
+      std::has_single_bit(chosen_processors))
+    return std::nullopt;
   constexpr std::size_t kLongestInstruction = 15;
   std::string code(kLongestInstruction, '\0');
   guest().Read(thread_->general(REG_RIP), code);

@@ -244,6 +244,8 @@ class TableValues {
     appends_ = appends_ || function == linearizability::Function::kAppend;
     reads_lists_ =
         reads_lists_ || (function == linearizability::Function::kRead && record.value.is_list());
+    if (initial_.has_value() && record.value.AsNumber() == initial_)
+      initial_cell_ = record.value.text;
     if (!are_numbers_ || IsAcknowledgement(record, function)) return;
     are_numbers_ = !record.value.is_text() || ParseDecimal(record.value.text).has_value();
     if (!are_numbers_ || !status_.ok()) return;
@@ -251,7 +253,15 @@ class TableValues {
     if (auto status = MakeNumbers(value_); !status.ok()) status_ = InLine(record.line, status);
   }
   // Call after the last record.
-  absl::Status status() const { return are_numbers() ? status_ : absl::OkStatus(); }
+  absl::Status status() const {
+    if (are_numbers()) return status_;
+    const std::string cell =
+        initial_cell_.empty() ? std::to_string(initial_.value_or(0)) : initial_cell_;
+    if (!initial_.has_value() || (!appends_ && cell == std::to_string(*initial_)))
+      return absl::OkStatus();
+    return absl::InvalidArgumentError("the values of this table are strings: give --initial '\"" +
+                                      cell + "\"'");
+  }
   void Convert(Record& record) const {
     const auto function = ParseFunction(record.function);
     if (const auto truth = record.value.AsBool();
@@ -285,6 +295,7 @@ class TableValues {
   }
 
   std::optional<std::int64_t> initial_;
+  std::string initial_cell_;  // how the table spells that number
   bool are_numbers_ = true;
   bool appends_ = false;
   bool reads_lists_ = false;

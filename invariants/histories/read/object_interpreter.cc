@@ -233,7 +233,7 @@ class ObjectInterpreter final : public RecordInterpreter {
           builder_.Answer(part.thread, seen, /*done=*/false);
           return absl::OkStatus();
         }
-        status = Done(part, open);
+        status = SwapsForOther(*value, builder_.invocation(open)) ? OtherValue() : Done(part, open);
         break;
       case Function::kAcquire:
       case Function::kRelease:
@@ -404,13 +404,26 @@ class ObjectInterpreter final : public RecordInterpreter {
     ValueId said = ValueTable::kNil;
     if (auto status = Value(*value, "/value: ", said); !status.ok()) return status;
     if (said != builder_.invocation(open).a) {
-      if (part.record.is_step)
-        return absl::InvalidArgumentError("the answer writes another value than its invocation");
+      if (part.record.is_step ||
+          (function_ == Function::kWrite && builder_.invocation(open).a == ValueTable::kNil))
+        return OtherValue();
       Count("answers of '" + std::string(FunctionName(function_)) + "'", part.passed_over);
       if (value->is_text() && !value->AsNumber().has_value() && !IsOfLock(function_))
         NoteOdd(part, said);
     }
     return absl::OkStatus();
+  }
+
+  // Whether the answer of a cas is [FROM, TO] with its own FROM, and another TO.
+  bool SwapsForOther(const Datum& answer, const Event& asked) {
+    ValueId from = ValueTable::kNil;
+    ValueId to = ValueTable::kNil;
+    return answer.is_list() && answer.items.size() == 2 && !answer.items[1].is_bool() &&
+           Value(answer.items[0], "", from).ok() && Value(answer.items[1], "", to).ok() &&
+           from == asked.a && to != asked.b;
+  }
+  static absl::Status OtherValue() {
+    return absl::InvalidArgumentError("the answer writes another value than its invocation");
   }
 
   bool IsZero(ValueId value) {
@@ -504,7 +517,8 @@ class ObjectInterpreter final : public RecordInterpreter {
     const bool reads = std::any_of(invoked.begin(), invoked.end(), [](const auto& step) {
       return step.function == Function::kRead;
     });
-    if (invoked.empty() || reads || (function_ == Function::kTxn && IsSteps(record.value))) {
+    if (invoked.empty() || reads ||
+        (function_ == Function::kTxn ? IsSteps(record.value) : HasKeysOf(record.value, invoked))) {
       if (!record.has_value) return Expected("\"value\", the answer", "nothing");
       auto steps = StepsOf(record, function_, builder_);
       if (steps.ok() && !invoked.empty()) steps = Answered(std::move(invoked), *steps);
@@ -517,6 +531,16 @@ class ObjectInterpreter final : public RecordInterpreter {
       builder_.AnswerTransaction(thread, std::move(invoked));
     }
     return absl::OkStatus();
+  }
+
+  bool HasKeysOf(const Datum& value, const std::vector<linearizability::TxnStep>& steps) {
+    return value.is_map() && value.items.size() == 2 * steps.size() &&
+           std::ranges::all_of(steps, [&](const auto& step) {
+             for (std::size_t i = 0; i < value.items.size(); i += 2) {
+               if (NameOf(value.items[i]) == builder_.values().Bytes(step.key)) return true;
+             }
+             return false;
+           });
   }
 
   bool EndsTransaction(const Record& record, std::string_view thread) const {

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/histories/read/history_builder.h"
 
@@ -88,6 +89,10 @@ bool IsSteps(const Datum& value) {
   });
 }
 
+std::string PrefixOfObject(const std::string& object) {
+  return absl::StrReplaceAll(object, {{"%", "%25"}, {"/", "%2F"}}) + "/";
+}
+
 absl::Status NoListTransactions() {
   return absl::UnimplementedError("transactions on lists have levels of isolation, and no others");
 }
@@ -116,8 +121,8 @@ std::optional<Record> WithoutSteps(const Record& record) {
   }
   if (txn && !of_object && !has_key && steps.items.size() > 1) return std::nullopt;
   Record plain = record;
-  const std::string object = of_object ? NameOf(value.items[0]) + "/"
-                             : has_key ? record.key + "/"
+  const std::string object = of_object ? PrefixOfObject(NameOf(value.items[0]))
+                             : has_key ? PrefixOfObject(record.key)
                                        : "";
   if (steps.items.size() == 1) {
     const std::vector<Datum>& parts = steps.items[0].items;

@@ -3,6 +3,7 @@
 #define STAMPEDE_HISTORIES_READ_TRANSACTIONS_H_
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -16,6 +17,9 @@ class HistoryBuilder;
 
 // Whether `value` is [[F KEY VALUE] ...], where each F is read, write, append or delete.
 bool IsSteps(const Datum& value);
+
+// What stands before each key of the object. No two objects then share a key.
+std::string PrefixOfObject(const std::string& object);
 
 // Normalizes a record whose value is a list of steps, [[F, KEY, VALUE], ...], or [OBJECT, STEPS] as
 // in jepsen.independent. Its function may be txn, read or write. A single step becomes an operation

@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/progress.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -172,7 +173,8 @@ class IdleFinder {
     const std::vector<InvariantInfo> invariants = protocol_.invariants();
     for (const std::string& name : choices_.disable) {
       const bool is_claim = name.find(' ') != std::string::npos;
-      if (is_claim || std::ranges::find(invariants, name, &InvariantInfo::name) != invariants.end())
+      if (is_claim || IsOfExam(name) ||
+          std::ranges::find(invariants, name, &InvariantInfo::name) != invariants.end())
         continue;
       Note("--disable " + name, "that invariant does not apply to " + name_);
     }

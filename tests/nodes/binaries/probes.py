@@ -137,9 +137,10 @@ def semaphores(draw):
 def low_memory(_):
     libc.mmap.restype = ctypes.c_void_p
     private_anonymous_32bit = 0x62
-    for size in 4096, 300 << 20, 300 << 20, 300 << 20, 300 << 20, 300 << 20:
+    for size in 4096, *[100 << 20] * 12, 500 << 20:
         at = c("mmap", None, size, 0, private_anonymous_32bit, -1, 0)
         print(1 << 30 <= at <= (1 << 31) - size, c("munmap", ctypes.c_void_p(at), size))
+        c("mmap", None, 4096, 0, private_anonymous_32bit, -1, 0)  # it stays
 
 
 def shared_memory(_):

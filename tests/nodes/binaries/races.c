@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static const char* how;
@@ -70,7 +71,7 @@ static long Spinning(int pauses) {
 
 static long Next(int is_odd) {
   if (strcmp(how, "unlocked") == 0) return Unlocked();
-  if (strcmp(how, "one-instruction") == 0) return OneInstruction();
+  if (strncmp(how, "one-instruction", 15) == 0) return OneInstruction();
   if (strcmp(how, "atomic") == 0) return __atomic_add_fetch(&latest, 1, __ATOMIC_RELAXED);
   if (strcmp(how, "two-sections") == 0) return TwoSections();
   if (strncmp(how, "two-orders", 10) == 0 && is_odd) return Mutexes(&second, &first);
@@ -119,6 +120,8 @@ int main(int count, char** words) {
     pthread_mutex_init(&first, &robust);
     pthread_mutex_init(&second, &robust);
   }
+  const unsigned long first_processor = 1;
+  if (strstr(how, "pinned") != NULL) syscall(SYS_sched_setaffinity, 0, 8, &first_processor);
   sem_init(&left, 0, 1);
   sem_init(&right, 0, 1);
   const int listener = socket(AF_INET, SOCK_STREAM, 0);

@@ -13,7 +13,7 @@ Body = dict[str, Any]
 # It yields its requests to seq-kv, gets their replies, and returns the answer.
 Handler = Generator[Body, Body, Body]
 WORKLOAD, VARIANT = (*sys.argv[1:], "")[:2]
-PERIOD = {"every-4s": 4, "every-25s": 25}.get(VARIANT, 0.3)  # of its gossip
+PERIOD = {"every-4s": 4, "every-17s": 17}.get(VARIANT, 0.3)  # of its gossip
 
 me = ""
 nodes: list[str] = []

@@ -145,6 +145,11 @@ Result SetClearedId(Machine& machine, Address at) {
   machine.thread().context.clears = at;
   return machine.thread().id;
 }
+Result SetAffinity(Machine& machine, int, std::size_t, Pointer<std::uint64_t> set) {
+  machine.chosen_processors |= set.Get();
+  return 0;
+}
+
 Result SetRobustList(Machine& machine, Address head) {
   machine.thread().context.robust_list = head;
   return 0;
@@ -337,7 +342,7 @@ void AddTaskCalls(CallTable& calls) {
   STAMPEDE_OWN_CALL(sched_setparam, Answer<0>);
   STAMPEDE_OWN_CALL(sched_rr_get_interval, TimeSlice);
   STAMPEDE_OWN_CALL(setpriority, Answer<0>);
-  STAMPEDE_OWN_CALL(sched_setaffinity, Answer<0>);
+  STAMPEDE_OWN_CALL(sched_setaffinity, SetAffinity);
   STAMPEDE_OWN_CALL(sched_getscheduler, Answer<0>);
   STAMPEDE_OWN_CALL(sched_setscheduler, Answer<0>);
   STAMPEDE_OWN_CALL(sched_get_priority_min, Answer<0>);

@@ -192,6 +192,24 @@ bool CodeFile::IsOfSanitizer(const Function& function) {
       [&](const char* part) { return symbol.find(part) != symbol.npos; });
 }
 
+// The C library's _start loads its address with `lea main(%rip), %rdi` or `mov $main, %rdi`.
+bool CodeFile::HidesMain() {
+  constexpr std::size_t kStart = 40;
+  constexpr std::size_t kLoad = 7;
+  const Address entry = elf_.header.e_entry;
+  const Elf64_Phdr* const part = SegmentOfCode(entry, entry + kStart);
+  if (part == nullptr) return false;
+  const auto bytes = ReadAll<char>(*file_, entry - part->p_vaddr + part->p_offset, kStart);
+  const std::string_view code(bytes.data(), bytes.size());
+  const std::size_t relative = code.find("\x48\x8D\x3D");
+  const std::size_t at = std::min(relative, code.find("\x48\xC7\xC7"));
+  if (at == code.npos || at + kLoad > code.size()) return false;
+  std::int32_t operand = 0;
+  std::memcpy(&operand, &code[at + 3], sizeof(operand));
+  const Address main = static_cast<Address>(operand) + (at == relative ? entry + at + kLoad : 0);
+  return SegmentOfCode(main, main + 1) != nullptr && FunctionAt(main) == nullptr;
+}
+
 bool CodeFile::IsOfGoItself(const Function& function) const {
   return function.in_go.has_value() && kernel::IsOfGoItself(go_->NameOf(*function.in_go));
 }

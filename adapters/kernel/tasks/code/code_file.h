@@ -59,6 +59,8 @@ class CodeFile {
   // Whether it only leads on to a function of another file.
   bool IsOfLinker(const Function& function) const;
   bool IsOfSanitizer(const Function& function);
+  // Whether `main` lies in no function, as in a stripped program without tables for unwinding.
+  bool HidesMain();
   bool IsOfGoItself(const Function& function) const;
   // The next call may end the result's life.
   const std::vector<Instruction>& InstructionsOf(const Function& function);

@@ -27,7 +27,7 @@ constexpr Word kHeapAt = 0x5600'0000'0000;
 constexpr Word kLowBegins = 0x4000'0000;
 
 int slot = 1;
-Word low_address = kLowBegins;
+Word low_address = kLowBegins;  // all from kLowBegins up to here is mapped
 Word unused_address = 0x2000'0000'0000;
 Word heap_end = kHeapAt;
 std::uint64_t tls = 0;
@@ -64,14 +64,11 @@ Word NewAddress(Word size) {
   return address;
 }
 
-// MAP_32BIT gets the second GiB, as on Linux. LuaJIT needs that, and reuses the room all the time.
+// MAP_32BIT gets the lowest room in the second GiB, as on Linux. LuaJIT needs that.
 Word MapLow(Word size, Word protection, Word flags, Word file, Word offset) {
-  size = Pages(size);
-  const Word step = size > 16 * kPage ? size : 16 * kPage;
-  for (Word tried = 0; tried <= kLowBegins && size <= kLowBegins; tried += step) {
-    if (low_address + size > 2 * kLowBegins) low_address = kLowBegins;
-    const Word result = Raw(SYS_mmap, low_address, size, protection, flags, file, offset);
-    low_address += result == -EEXIST ? step : size;
+  for (Word at = low_address; at + size <= 2 * kLowBegins; at += 16 * kPage) {
+    const Word result = Raw(SYS_mmap, at, size, protection, flags, file, offset);
+    if (result == at && at == low_address) low_address += Pages(size);
     if (result != -EEXIST) return result;
   }
   return -ENOMEM;
@@ -135,6 +132,8 @@ bool MakeHere(const Word* call, Word& result) {
   } else {
     result = Raw(number, call[1], call[2], call[3]);
   }
+  const bool unmaps = number == SYS_munmap || number == SYS_mremap;
+  if (unmaps && call[1] >= kLowBegins && call[1] < low_address) low_address = call[1] & -kPage;
   return true;
 }
 
