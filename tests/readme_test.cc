@@ -17,26 +17,23 @@ namespace stampede {
 namespace {
 
 TEST(Documents, TheFindingIsWhatTheHuntPrints) {
-  for (const char* name : {"/README.md", "/docs/findings.md"}) {
-    const std::string page = TextOf(InTree(name));
-    const std::string command = "\nstampede hunt ";
-    const std::size_t options = page.find(command) + command.size();
-    const std::size_t finding = page.find("VIOLATION", options);
-    const std::size_t end = page.find("\n```", finding);
-    ASSERT_NE(end, std::string::npos) << name;
+  const std::string page = TextOf(InTree("/docs/findings.md"));
+  const std::string command = "\nstampede hunt ";
+  const std::size_t options = page.find(command) + command.size();
+  const std::size_t finding = page.find("VIOLATION", options);
+  const std::size_t end = page.find("\n```", finding);
+  ASSERT_NE(end, std::string::npos);
 
-    const Result hunt =
-        Stampede("hunt " + page.substr(options, page.find('\n', options) - options));
-    EXPECT_EQ(hunt.code, 1) << hunt.err;
-    EXPECT_THAT(hunt.out, testing::HasSubstr(page.substr(finding, end - finding))) << name;
-  }
+  const Result hunt = Stampede("hunt " + page.substr(options, page.find('\n', options) - options));
+  EXPECT_EQ(hunt.code, 1) << hunt.err;
+  EXPECT_THAT(hunt.out, testing::HasSubstr(page.substr(finding, end - finding)));
 }
 
-TEST(Readme, ItsPictureIsThatOfItsScenario) {
-  const std::string readme = TextOf(InTree("/README.md"));
-  const std::size_t begin = readme.find("\n    {\n");
+TEST(Documents, ThePictureIsThatOfTheFinding) {
+  const std::string page = TextOf(InTree("/docs/findings.md"));
+  const std::size_t begin = page.find("\n    {\n");
   const std::string file = NewFolder() + "/finding.json";
-  std::ofstream(file) << readme.substr(begin, readme.find("\n```", begin) - begin);
+  std::ofstream(file) << page.substr(begin, page.find("\n\n", begin) - begin);
   EXPECT_EQ(Stampede("report " + file + " --why --format svg").out,
             TextOf(InTree("/docs/images/finding.svg")));
 }

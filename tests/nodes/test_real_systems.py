@@ -1,5 +1,8 @@
 """What examples/ finds in Debian's etcd, NATS, PostgreSQL, Redis, beanstalkd and Mosquitto."""
 
+import json
+import re
+
 import pytest
 
 from conftest import ROOT, count, stampede
@@ -18,6 +21,7 @@ SCENARIOS = {
     "trophies/beanstalkd/cluster.json": {
         "killed-in-compaction.json": "read: [20",
         "closed-unsynced.json": "the crash lost the write of",
+        "job-of-zeros.json": "FOUND 1 500\\x0d\\x0a\\x00",
         "failed-sync.json": "fsync: Input/output error",
         "failed-read.json": "You may be missing data",
         "failed-write.json": "in filewrite: write",
@@ -53,6 +57,19 @@ def test_a_scenario_keeps_its_outcome(cluster, scenario):
     code, said = stampede("run", "--cluster", file, file.parent / scenario, "--log=debug")
     assert code == 0, said
     assert SCENARIOS[cluster][scenario] in said
+
+
+def test_the_bug_of_the_readme(tmp_path):
+    """Another kind of processor gives other runs, so the hunt need not print that very scenario."""
+    readme = (ROOT / "README.md").read_text().partition("## A real bug")[2]
+    cluster, command, printed = re.findall(r"```(?:json)?\n(.*?)```", readme, re.S)[:3]
+    folder = EXAMPLES / "trophies/beanstalkd"
+    assert json.loads(cluster) == json.loads((folder / "cluster.json").read_text())
+    code, said = stampede(*command.split()[1:], "--no-shrink", cwd=folder)
+    assert code == 1 and said.count("\n".join(printed.splitlines()[:2])) == 1, said
+    (tmp_path / "s.json").write_text(re.search(r"^    \{$.*?^    \}$", printed, re.S | re.M)[0])
+    code, said = stampede("run", "--cluster=cluster.json", tmp_path / "s.json", cwd=folder)
+    assert code == 0, said
 
 
 @pytest.mark.parametrize("runs", [count(4, 500)])
