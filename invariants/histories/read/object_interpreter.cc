@@ -233,7 +233,8 @@ class ObjectInterpreter final : public RecordInterpreter {
           builder_.Answer(part.thread, seen, /*done=*/false);
           return absl::OkStatus();
         }
-        status = SwapsForOther(*value, builder_.invocation(open)) ? OtherValue() : Done(part, open);
+        status = SwapsForOther(*value, builder_.invocation(open)) ? AnswerWritesOther()
+                                                                  : Done(part, open);
         break;
       case Function::kAcquire:
       case Function::kRelease:
@@ -406,7 +407,7 @@ class ObjectInterpreter final : public RecordInterpreter {
     if (said != builder_.invocation(open).a) {
       if (part.record.is_step ||
           (function_ == Function::kWrite && builder_.invocation(open).a == ValueTable::kNil))
-        return OtherValue();
+        return AnswerWritesOther();
       Count("answers of '" + std::string(FunctionName(function_)) + "'", part.passed_over);
       if (value->is_text() && !value->AsNumber().has_value() && !IsOfLock(function_))
         NoteOdd(part, said);
@@ -421,9 +422,6 @@ class ObjectInterpreter final : public RecordInterpreter {
     return answer.is_list() && answer.items.size() == 2 && !answer.items[1].is_bool() &&
            Value(answer.items[0], "", from).ok() && Value(answer.items[1], "", to).ok() &&
            from == asked.a && to != asked.b;
-  }
-  static absl::Status OtherValue() {
-    return absl::InvalidArgumentError("the answer writes another value than its invocation");
   }
 
   bool IsZero(ValueId value) {

@@ -93,6 +93,10 @@ std::string PrefixOfObject(const std::string& object) {
   return absl::StrReplaceAll(object, {{"%", "%25"}, {"/", "%2F"}}) + "/";
 }
 
+absl::Status AnswerWritesOther() {
+  return absl::InvalidArgumentError("the answer writes another value than its invocation");
+}
+
 absl::Status NoListTransactions() {
   return absl::UnimplementedError("transactions on lists have levels of isolation, and no others");
 }
@@ -192,16 +196,17 @@ absl::StatusOr<std::vector<TxnStep>> Answered(std::vector<TxnStep> invoked,
                                               const std::vector<TxnStep>& answered) {
   const bool same = std::equal(invoked.begin(), invoked.end(), answered.begin(), answered.end(),
                                [](const TxnStep& a, const TxnStep& b) {
-                                 const bool is_repeated = a.function == Function::kRead ||
-                                                          b.a == ValueTable::kEmpty || a.a == b.a;
-                                 return a.function == b.function && a.key == b.key && is_repeated;
+                                 return a.function == b.function && a.key == b.key;
                                });
   if (!same) {
     return absl::InvalidArgumentError(
-        "the answer speaks of other keys, steps or written values than its invocation");
+        "the answer speaks of other keys or steps than its invocation");
   }
   for (std::size_t i = 0; i < invoked.size(); ++i) {
     if (invoked[i].function == Function::kRead) invoked[i].a = answered[i].a;
+    if (answered[i].a != invoked[i].a && answered[i].a != ValueTable::kEmpty &&
+        invoked[i].function != Function::kDelete)
+      return AnswerWritesOther();
   }
   return invoked;
 }

@@ -27,6 +27,8 @@ std::string PrefixOfObject(const std::string& object);
 // change is needed.
 std::optional<Record> WithoutSteps(const Record& record);
 
+absl::Status AnswerWritesOther();
+
 // The error for Elle's list-append transactions, which isolation/reader.h reads. Only
 // it has the code kUnimplemented.
 absl::Status NoListTransactions();
