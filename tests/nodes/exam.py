@@ -41,7 +41,7 @@ class Mutex(Ticking):
         kept, token = self.kept, None
         lease = {"mutex": 0.3, "slow-mutex": 2 * 40 + 5}.get(SYSTEM)
         is_over = lease and self.env.now > self.granted + lease and BUG != "never-expires"
-        if BUG == f"never-{request['type']}s" and self.env.incarnation > 0:
+        if f"never-{request['type']}s" == BUG and self.env.incarnation > 0:
             return self.env.reply_error(request, "precondition-failed")
         is_early = self.env.now < self.granted + 0.02 and BUG == "hears-late"
         if request["type"] == "write" and is_early:

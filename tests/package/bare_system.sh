@@ -33,4 +33,8 @@ make_bare_system() {
 }
 
 in_chroot() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive "$@"; }
+# Runs a script. The command and its nodes read /proc; the mount ends with its namespace.
+in_chroot_with_proc() {
+  unshare --mount sh -ec 'mount -t proc proc "$0/proc"; exec chroot "$0" env -i PATH=/usr/bin:/bin sh -ec "$1"' "$root" "$1"
+}
 add_packages() { in_chroot apt-get install -y -qq --no-install-recommends "$@" >/dev/null; }

@@ -25,6 +25,19 @@ in_chroot stampede hunt vsr --defect start-view-when-normal --seed 1 --no-shrink
 [[ $code -eq 1 ]] || { echo "a planted defect: exit code $code" >&2; exit 1; }
 in_chroot stampede run /usr/share/stampede/scenarios | tail -n 1
 
+echo '--- the commands of the README'
+for package in $(grep -m 1 '^apt-get install' README.md | grep -oE '[^/]+\.deb'); do test -f "$root/packages/$package"; done
+printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"  # no package starts its service
+chmod +x "$root/usr/sbin/policy-rc.d"
+add_packages python3 beanstalkd
+finds() {
+  local said code=0
+  said=$(in_chroot_with_proc "$1") || code=$?
+  [[ $code -eq 1 && $said == *VIOLATION* ]] || { echo "$1: exit code $code: $said" >&2; exit 1; }
+}
+finds "$(grep -E '^(stampede new|cd) py-store' README.md)"
+finds "cd /usr/share/doc/stampede/examples/trophies/beanstalkd && $(grep '^stampede hunt --cluster' README.md) --no-shrink"
+
 echo '--- stampede-dev, with pkg-config'
 add_packages $(cd "$root" && ls ./packages/stampede-dev_*.deb) g++ pkg-config
 cp -r tests/package/user "$root/user"

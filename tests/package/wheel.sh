@@ -10,8 +10,7 @@ make_bare_system
 in_chroot apt-get update -qq
 add_packages python3-venv python3-pytest
 cp "$wheel" "$root"
-# The command and its nodes read /proc. The mount ends with its namespace.
-unshare --mount sh -ec 'mount -t proc proc "$0/proc"; exec chroot "$0" env -i PATH=/usr/bin:/bin sh -ec "$1"' "$root" '
+in_chroot_with_proc '
   python3 -m venv --system-site-packages /venv
   /venv/bin/pip install --quiet --no-index /*.whl
   /venv/bin/stampede new store --language go

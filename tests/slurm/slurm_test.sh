@@ -152,6 +152,9 @@ quiet_wall=$(time_of_tasks) quiet_cpu=$(cpu)
 wait_for "the merge is done" 60 has_ended "$merge"
 compare "$folder/one.json" "$folder/one" "$folder/quiet"
 
+# A task must still run when it has written its progress twice, however fast the machine is.
+runs=$(awk -v runs="$runs" -v each="$(awk "BEGIN { print $one_cpu / $tasks }")" \
+  'BEGIN { print runs * (each < 8 ? int(8 / each) + 1 : 1) }')
 echo "--- 2. a node is lost, a task runs into its time limit: $runs runs, $defect"
 out=$folder/disturbed
 STAMPEDE=$stampede SBATCH_SIGNAL=B:TERM@55 submit "$out" "${planted[@]}"
