@@ -19,7 +19,7 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   unanswered_.reset();
   favourite_.reset();
   rival_.reset();
-
+  racing_.Clear();
   sequels_.clear();
   longest_jump_ = Narrower(shape.faults.clocks, shape.budget.clocks).jump;
   most_jumps_ = longest_jump_ >= ClockBounds().jump ? 8 : 1;
@@ -137,6 +137,8 @@ void Walk::ChangeStalls(ReplicaSet stalled, CheckedRun& run) {
 // --- Messages ------------------------------------------------------------------------------------
 
 bool Walk::IsInside(const MessageName& message) const {
+  if (style_.race && message.from != message.to && IsRacing(message.from) && IsRacing(message.to))
+    return false;
   return (message.from.is_client() || circle_.Contains(message.from)) &&
          (message.to.is_client() || circle_.Contains(message.to));
 }

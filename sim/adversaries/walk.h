@@ -66,6 +66,7 @@ class Walk {
     std::optional<NodeId> favourite = {};  // whose timers fire first
     bool keeps_circle = false;
     bool may_end_early = false;
+    bool only_moves = false;  // the messages of its move arrive in the next phase
   };
 
   // A timer that needs further jumps.
@@ -96,6 +97,8 @@ class Walk {
   bool LosesAnswer(const MessageName& message);
   void PlanWitness(NodeId restarted, const AnyWorld& world);
   void PlanTurnOfDuel(const AnyWorld& world);
+  void PlanRace();
+  bool IsRacing(NodeId node) const { return !node.is_client() && racing_.Contains(node); }
 
   // Phases: walk_phases.cc.
   void BeginPhase(CheckedRun& run);
@@ -137,6 +140,7 @@ class Walk {
   ReplicaSet answered_;                      // replicas whose latest message was an answer
   std::optional<NodeId> unanswered_;         // the client whose answer was lost
   std::optional<NodeId> rival_;              // in a duel: the replica that led before
+  ReplicaSet racing_;                        // in a race: the replicas that were asked
   std::vector<Sequel> sequels_;              // the next one first
 
   // The phase.

@@ -69,7 +69,7 @@ bool Walk::Flickers(const SwarmShape& shape, CheckedRun& run) {
   answered_.Remove(node);
   CrashPoint crash = {.node = node, .down = kMoment, .within_fault_model = true};
   if ((style_.flickering >> node.index() & 1) == 0 || !internal::BudgetOf(node, shape).restarts ||
-      !Flip(style_.flicker) || !world.IsWithinFaultModel(crash)) {
+      IsRacing(node) || !Flip(style_.flicker) || !world.IsWithinFaultModel(crash)) {
     return false;
   }
   run.any_world().ChooseLossOfFiles(crash);
@@ -167,6 +167,16 @@ void Walk::PlanTurnOfDuel(const AnyWorld& world) {
   const bool by_old_answers = style_.old_answers > 0 && Flip(kMillion / 4);
   sequels_.push_back(
       {Move::kElect, by_old_answers ? alone(stands) : majority(stands, *rival_), stands});
+}
+
+// Without a leader, two clients ask two replicas at once. Those do not hear each other, and the
+// rest get their rounds in turn: Prepare 1, Prepare 2, Accept 1, Accept 2. Both operations succeed
+// if the rest forget a promise or do not keep it, and later operations see that one is lost.
+void Walk::PlanRace() {
+  racing_.Clear();
+  sequels_.push_back({.move = Move::kAsk, .only_moves = true});
+  sequels_.push_back({.move = Move::kAsk});
+  if (Flip(kMillion / 2)) sequels_.push_back({.move = Move::kElect});
 }
 
 }  // namespace stampede

@@ -53,6 +53,7 @@ void Walk::BeginPhase(CheckedRun& run) {
   fired_.clear();
   favourite_.reset();
   if (style_.duel && sequels_.empty() && leader_.has_value()) PlanTurnOfDuel(world);
+  if (style_.race && sequels_.empty()) PlanRace();
   if (!sequels_.empty() && Flip(kFollowsPlan)) {
     BeginSequel(world);
   } else {
@@ -80,6 +81,7 @@ void Walk::BeginSequel(const AnyWorld& world) {
   timers_ = move_ == Move::kElect || move_ == Move::kAsk ? 2 * circle_.size() + 3 : 0;
   if (sequel.may_end_early && Flip(style_.cut_short))
     left_ = Between(Next(), 1, 2 * circle_.size() + 1);
+  if (sequel.only_moves) left_ = 0;
 }
 
 // The replicas that still believe that they lead, though another one does.
@@ -263,6 +265,7 @@ bool Walk::Invoke(CheckedRun& run) {
   asking_ = true;
   const bool invoked = run.Do(InvokeDrawn{mover_});
   asking_ = false;
+  if (style_.race && asked_.size() == 1 && racing_.size() < 2) racing_ = racing_ | asked_;
   const bool is_sure =
       leader_.has_value() && (!world.settings().guess_roles || Flip(kTrustsGuessedLeader));
   if (is_sure || asked_.empty() || !(asked_ & circle_).empty()) return invoked;

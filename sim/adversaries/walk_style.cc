@@ -40,6 +40,19 @@ void DrawHabits(const internal::NamedDraws& draw, const SwarmShape& shape, WalkS
   }
 }
 
+// Rounds stay in lockstep only if the oldest message comes first, and none is late.
+void DrawRace(const internal::NamedDraws& draw, const SwarmShape& shape, WalkStyle& style) {
+  style.race = style.flows = true;
+  style.duel = style.hasty = false;
+  style.order = WalkStyle::Order::kOldest;
+  style.split = style.late = style.stall = style.old_answers = style.duplicate = 0;
+  style.steps = 128 * std::uint64_t{shape.replicas};
+  const bool flickers =
+      internal::CrashPoints::ArePossible(shape) && draw.Flip("race flickers", kMillion / 3 * 2);
+  style.flicker = flickers ? kMillion : 0;
+  style.flickering = ~std::uint64_t{0};
+}
+
 }  // namespace
 
 WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_leaders) {
@@ -81,6 +94,10 @@ WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_lea
     style.most_restarts = static_cast<int>(draw.Logarithmic("most restarts", 1, 7));
   }
   DrawHabits(internal::NamedDraws(draw.Bits("habits")), shape, style);
+  if (!has_leaders && shape.clients > 1 && draw.Flip("race", kMillion / 12)) {
+    DrawRace(draw, shape, style);
+    return style;
+  }
   style.flows = draw.Flip("flows", has_leaders ? kMillion / 16 : kMillion / 6);
   if (!style.flows) return style;
   style.order = OneOf(draw.Bits("order"), {Order::kAny, Order::kByMessage, Order::kByLink});

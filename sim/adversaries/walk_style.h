@@ -54,6 +54,7 @@ struct WalkStyle {
   std::uint32_t lost_answers = 0;  // that an answer to a client is lost, and asked for much later
   int crash_points = 0;            // see crash_points.h
   bool duel = false;               // two replicas take turns as the leader
+  bool race = false;               // two replicas serve a client each, in lockstep
 };
 // A protocol without leaders gathers a quorum for each round, so fewer of its walks have circles.
 WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_leaders);
