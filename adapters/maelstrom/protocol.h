@@ -52,10 +52,11 @@ struct Maelstrom {
     Available availability = Available::kAfterFaults;
     bool waits_as_maelstrom = false;  // clients wait for five timeouts, and not two
     bool has_load = false;
-    bool adds_zero = false;  // one delta in five is 0, as in Maelstrom
+    bool adds_zero = false;      // one delta in five is 0, as in Maelstrom
+    bool has_more_keys = false;  // see Maelstrom::DrawOperation
     binaries::OfRun<Services> services;
     STAMPEDE_FIELDS(Config, file_system, programs, availability, processors, varies_threads,
-                    waits_as_maelstrom, has_load, adds_zero)
+                    waits_as_maelstrom, has_load, adds_zero, has_more_keys)
     STAMPEDE_LEFT_OUT(keeps_alive_as_linux, renames_fail, start, strikes_start, last_driver,
                       startup, session, services)
   };

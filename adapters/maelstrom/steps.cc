@@ -1,5 +1,6 @@
 // The steps of replicas and clients.
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "stampede/binaries/node.h"
@@ -321,10 +322,23 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
   }
 }
 
+// Maelstrom has any number of keys, and its values are unique only within a key. So a client
+// sometimes repeats its previous operation on other keys: k7 to k9 at first, then k14 to k16, and
+// so on. Lists get their further keys from harness::Aim, so here they only swap the first three.
 harness::Operation Maelstrom::DrawOperation(const Cluster<Maelstrom>& cluster, std::uint64_t key,
                                             std::uint16_t client, std::uint64_t index) {
   Operation operation =
       harness::DrawOperationOf(Harness().kind, key, cluster.clients, client, index);
+  constexpr std::uint64_t kFirstRepetition = 4;
+  if (cluster.config.has_more_keys && index >= kFirstRepetition &&
+      Chance(Draw(Draw(SubKey(key, "other keys"), client), index), kMillion / 4)) {
+    operation = harness::DrawOperationOf(Harness().kind, key, cluster.clients, client, index - 1);
+    const bool has_lists = Harness().kind == harness::WorkloadKind::kTxnListAppend;
+    RenumberKeys(operation, [&](std::uint64_t number) {
+      return has_lists ? (number + 1) % harness::kDrawnKeys.size()
+                       : number + 7 * std::bit_width(index / kFirstRepetition);
+    });
+  }
   if (TheOptions().subtracts && operation.delta.has_value() &&
       Chance(Draw(Draw(SubKey(key, "sign"), client), index), kMillion / 2))
     operation.delta = -*operation.delta;
@@ -345,6 +359,9 @@ void Maelstrom::Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSett
   cluster.config.programs = ThePlan().programs;
   cluster.config.processors = binaries::kUsualProcessors;
   cluster.config.varies_threads = true;
+  cluster.config.has_more_keys = Harness().kind == harness::WorkloadKind::kKv ||
+                                 Harness().kind == harness::WorkloadKind::kKafka ||
+                                 HasTransactions(Harness().kind);
   cluster.config.adds_zero = Harness().kind == harness::WorkloadKind::kCounter;
   cluster.config.waits_as_maelstrom =
       TheOptions().load.has_value() || TheOptions().availability.has_value();

@@ -266,6 +266,23 @@ absl::Status CheckKeys(const harness::Operation& operation) {
   return absl::InvalidArgumentError("keys are k0, k1 and so on, which a node gets as 0 and 1");
 }
 
+void RenumberKeys(harness::Operation& operation,
+                  absl::FunctionRef<std::uint64_t(std::uint64_t)> renumber) {
+  const auto renamed = [&](const std::string& key) {
+    return absl::StrCat("k", renumber(NumberOfKey(key).value_or(0)));
+  };
+  if (operation.key.has_value()) operation.key = renamed(*operation.key);
+  if (operation.keys.has_value()) {
+    for (std::string& key : *operation.keys) key = renamed(key);
+  }
+  if (operation.offsets.has_value()) {
+    for (const auto& [key, offset] : std::exchange(*operation.offsets, {}))
+      operation.offsets->emplace(renamed(key), offset);
+  }
+  if (!operation.txn.has_value()) return;
+  for (harness::TxnStep& step : *operation.txn) step.key = renamed(step.key);
+}
+
 std::optional<std::uint64_t> InReplyTo(std::string_view body) {
   std::optional<std::int64_t> msg_id;
   if (!ReadMember(body, "in_reply_to", "", msg_id).ok()) return std::nullopt;

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "stampede/core/node_id.h"
 #include "stampede/harness/workload.h"
@@ -41,6 +42,9 @@ std::string TopologyBody(Topology topology, std::uint16_t nodes, std::uint64_t m
 std::string RequestBody(const harness::Operation& operation, std::uint64_t msg_id);
 // Maelstrom's keys are numbers, so ours must be k0, k1 and so on.
 absl::Status CheckKeys(const harness::Operation& operation);
+// REQUIRES: CheckKeys() accepts the operation.
+void RenumberKeys(harness::Operation& operation,
+                  absl::FunctionRef<std::uint64_t(std::uint64_t)> renumber);
 
 // The msg_id that a body answers.
 std::optional<std::uint64_t> InReplyTo(std::string_view body);

@@ -86,6 +86,8 @@ def test_a_correct_node_passes_and_its_answers_are_judged(workload, runs):
         ("pn-counter", "sends-once", "convergence"),
         ("g-counter", "lww-kv", "convergence"),
         ("lin-kv", "denies", "linearizability"),
+        ("lin-kv", "eight-slots", "linearizability"),
+        ("kafka", "one-index", "convergence"),
     ],
 )
 def test_a_planted_bug_is_found(workload, bug, invariant):

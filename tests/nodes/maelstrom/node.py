@@ -97,7 +97,7 @@ def counting(state: Body, request: Body) -> Body:
 
 def cells(state: Body, request: Body) -> Body:
     assert isinstance(request["key"], int)
-    key = str(request["key"])
+    key = str(request["key"] % 8 if BUG == "eight-slots" else request["key"])
     if request["type"] != "write" and key not in state:
         return {"type": "error", "code": 20}
     if request["type"] == "read":
@@ -114,6 +114,9 @@ def logs(state: Body, request: Body) -> Body:
     commits = state.setdefault("commits", {})
     if request["type"] == "send":
         log = state.setdefault(request["key"], [])
+        if BUG == "one-index" and str(request["msg"]) in state.setdefault("index", {}):
+            return {"offset": state["index"][str(request["msg"])]}
+        state.get("index", {})[str(request["msg"])] = len(log)
         log.append([len(log), request["msg"]])
         return {"offset": len(log) - 1}
     if request["type"] == "poll":
