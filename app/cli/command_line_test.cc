@@ -380,7 +380,7 @@ TEST(CommandLine, ChecksAHistoryForAWeakerConsistency) {
   EXPECT_THAT(causal.out, HasSubstr("    line 9: {\"process\": 1, \"type\": \"ok\""));
   const Result many = Stampede("check " + folder + "consistency --consistency sequential");
   EXPECT_EQ(many.code, 1) << many.err;
-  EXPECT_THAT(many.out, HasSubstr("5 of 20 files are sequentially consistent."));
+  EXPECT_THAT(many.out, HasSubstr("5 of 21 files are sequentially consistent."));
   const Result page = Stampede("check " + file + " --consistency causal --report x.html");
   EXPECT_EQ(page.code, 2);
   EXPECT_THAT(page.err, HasSubstr("there is none for --consistency causal"));

@@ -52,6 +52,8 @@ TEST(ConsistencyLevels, LitmusHistoriesHoldAsTheDefinitionsSay) {
       {"writes-in-two-orders", "--yyy"},
       {"memory-not-convergent", "--yyy"},
       {"two-compare-and-sets", "--yyy"},
+      // The client gives up on one replica and asks another, which need not know of the first.
+      {"cas-without-answer-then-another", "--yyy"},
       {"write-to-read-causality", "---yy"},
       {"message-passing", "---yy"},
       {"convergent-not-memory", "---yy"},
