@@ -5,6 +5,7 @@ import re
 import resource
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 from test_binaries import cluster, hunt, output_of, play
@@ -251,6 +252,14 @@ def test_a_hunt_has_two_processors_and_an_older_scenario_one(tmp_path):
     assert "node-0: 2\n" in stampede("replay", option, 1, "--faults=none", "--log=debug")[1]
     assert output_of(tmp_path, "nproc") == ["1"]
     assert output_of(tmp_path, "nproc; getconf _NPROCESSORS_ONLN", processors=5) == ["5", "5"]
+
+
+def test_a_process_runs_where_it_is_pinned(tmp_path: Path) -> None:
+    asks = "python3 -c 'import ctypes; print(ctypes.CDLL(None).sched_getcpu())'"
+    script = (
+        f"taskset -c 1 sh -c nproc; nproc; taskset -c 1 {asks}; taskset -c 2 true 2>&-; echo $?"
+    )
+    assert output_of(tmp_path, script, processors=2) == ["1", "2", "1", "1"]
 
 
 def test_the_cluster_file_sets_the_date(tmp_path):

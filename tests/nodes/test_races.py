@@ -44,6 +44,7 @@ def flat(said):
         ("unlocked", ["-s"], "at ids+0x"),
         ("unlocked", ["-static"], f"at races.c:{STORE}"),
         ("one-instruction", [], "its instruction has no lock"),
+        ("one-instruction-beside-a-pin", [], "its instruction has no lock"),
         ("two-sections", [], "in `TwoSections`, at races.c:"),
         ("two-orders", [], "holds, in `Mutexes`, at races.c:"),
         ("two-orders-robust", [], "holds, in `Mutexes`, at races.c:"),

@@ -524,6 +524,7 @@ Thread* Machine::Clone(std::shared_ptr<Task> owner) {
   Thread& copy = AddThread(std::move(owner), new_id);
   copy.context = thread_->context;
   copy.context.clears = copy.context.robust_list = 0;
+  copy.processors = thread_->processors;
   copy.general(REG_RAX) = 0;
   return &copy;
 }

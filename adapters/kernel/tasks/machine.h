@@ -97,7 +97,6 @@ class Machine final : public Process {
   const std::vector<std::shared_ptr<Thread>>& threads() const { return threads_; }
   std::vector<std::shared_ptr<Task>>& tasks() { return tasks_; }
   SharedMappings& shared_mappings() { return shared_mappings_; }
-  std::uint64_t chosen_processors = 0;  // all that any thread has asked to run on
   RecordLocks& locks() { return locks_; }
   SystemV& system_v() { return system_v_; }
   const HostFiles& host_files() const { return settings_.files; }
@@ -214,8 +213,9 @@ class Machine final : public Process {
   Thread* thread_ = nullptr;  // the current one
   int latest_id_ = 0;
   int threads_made_ = 0;
-  std::uint64_t changes_ = 1;  // grows with all that may end a wait
-  int calls_left_ = 0;         // until time has passed
+  std::map<std::uint64_t, std::uint64_t> pinned_turns_;  // by Thread::processors with one bit
+  std::uint64_t changes_ = 1;                            // grows with all that may end a wait
+  int calls_left_ = 0;                                   // until time has passed
   std::optional<LocalTime> latest_resume_;
   std::uint64_t all_calls_ = 0;
   std::optional<std::pair<const char*, std::uint64_t>> doubt_;  // a call, and all_calls_ then

@@ -153,8 +153,9 @@ struct Thread {
   std::multimap<int, siginfo_t> pending;
   int foreign_signal = 0;  // sent by another process; its handler is running
   bool has_ended = false;
-  std::int64_t processor_time = 0;  // as in Task
-  std::string name;                 // if it has set one
+  std::int64_t processor_time = 0;               // as in Task
+  std::string name;                              // if it has set one
+  std::uint64_t processors = ~std::uint64_t{0};  // a bit for each on which it may run
 
   // The current call. Its handler owns no memory while it waits, so all that it needs is here.
   std::int64_t number = -1;

@@ -38,6 +38,7 @@ void Machine::RunUntilTrap() {
   std::optional<std::chrono::nanoseconds> first_look;
   for (std::size_t steps = self.spin.steps, milliseconds = kFirstLook; true;) {
     if (!is_loading_) stalls_.Plant(task(), threads_.size() == 1);
+    if (std::has_single_bit(self.processors)) ++pinned_turns_[self.processors];
     guest().interrupts_after = may_wait ? static_cast<int>(milliseconds) : 0;
     TakeTurn();
     guest().interrupts_after = 0;
@@ -116,6 +117,8 @@ bool Machine::PerhapsStall(Stalls::Site site) {
   const std::optional<Update> update = UpdateAt(site);
   std::string loaded(update.value_or(Update()).size, '\0');
   if (update.has_value()) loaded.resize(guest().Read(update->at, loaded));
+  const std::uint64_t own = self.processors;
+  const std::uint64_t pinned_turns = pinned_turns_[own];
   ++changes_;
   const LocalTime until = env().Now() + *length;
   for (const bool was_healed = settings_.stalls.is_healed;
@@ -125,7 +128,8 @@ bool Machine::PerhapsStall(Stalls::Site site) {
   self.stalls_at.reset();
   if (self.untold_stall.has_value()) settings_.on_note(*self.untold_stall);
   self.untold_stall.reset();
-  if (update.has_value()) {
+  // A thread that is pinned to the same processor cannot have run inside the instruction.
+  if (update.has_value() && pinned_turns_[own] == pinned_turns) {
     std::string now = loaded;
     guest().Read(update->at, now);
     if (now != loaded && env().Logs()) {
@@ -140,9 +144,7 @@ bool Machine::PerhapsStall(Stalls::Site site) {
 
 // One processor runs each instruction whole.
 std::optional<Update> Machine::UpdateAt(Stalls::Site site) {
-  if (site.first == nullptr || system().traits.processors < 2 ||
-      std::has_single_bit(chosen_processors))
-    return std::nullopt;
+  if (site.first == nullptr || system().traits.processors < 2) return std::nullopt;
   constexpr std::size_t kLongestInstruction = 15;
   std::string code(kLongestInstruction, '\0');
   guest().Read(thread_->general(REG_RIP), code);

@@ -108,6 +108,12 @@ static int Ask(const struct sockaddr_in* server) {
   return 0;
 }
 
+static void* Pin(void* unused) {
+  const unsigned long first_processor = 1;
+  syscall(SYS_sched_setaffinity, 0, 8, &first_processor);
+  return unused;
+}
+
 int main(int count, char** words) {
   signal(SIGPIPE, SIG_IGN);
   const struct sockaddr_in server = {AF_INET, htons(7000), {inet_addr(words[count - 1])}, {0}};
@@ -120,8 +126,9 @@ int main(int count, char** words) {
     pthread_mutex_init(&first, &robust);
     pthread_mutex_init(&second, &robust);
   }
-  const unsigned long first_processor = 1;
-  if (strstr(how, "pinned") != NULL) syscall(SYS_sched_setaffinity, 0, 8, &first_processor);
+  if (strstr(how, "pinned") != NULL) Pin(NULL);
+  pthread_t idle;
+  if (strstr(how, "beside-a-pin") != NULL) pthread_create(&idle, NULL, Pin, NULL);
   sem_init(&left, 0, 1);
   sem_init(&right, 0, 1);
   const int listener = socket(AF_INET, SOCK_STREAM, 0);

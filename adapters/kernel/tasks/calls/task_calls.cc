@@ -1,6 +1,7 @@
 // The calls about processes and threads, and what they know of themselves.
 #include <algorithm>
 #include <asm/prctl.h>
+#include <bit>
 #include <linux/capability.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -145,11 +146,6 @@ Result SetClearedId(Machine& machine, Address at) {
   machine.thread().context.clears = at;
   return machine.thread().id;
 }
-Result SetAffinity(Machine& machine, int, std::size_t, Pointer<std::uint64_t> set) {
-  machine.chosen_processors |= set.Get();
-  return 0;
-}
-
 Result SetRobustList(Machine& machine, Address head) {
   machine.thread().context.robust_list = head;
   return 0;
@@ -260,13 +256,33 @@ Result Times(Machine& machine, Pointer<tms> times) {
   return machine.ReadClock(false) / kTick;
 }
 
-Result UsableProcessors(Machine& machine, int, std::size_t size, Pointer<std::uint64_t> set) {
+std::uint64_t AllProcessors(Machine& machine) {
+  return ~std::uint64_t{0} >> (64 - machine.system().traits.processors);
+}
+// Null if there is no thread with that id. 0 is the caller.
+Thread* ThreadWithId(Machine& machine, int id) {
+  if (id == 0) return &machine.thread();
+  const auto found = std::ranges::find(machine.threads(), id, &Thread::id);
+  return found == machine.threads().end() ? nullptr : found->get();
+}
+Result SetAffinity(Machine& machine, int id, std::size_t size, Pointer<std::uint64_t> set) {
+  Thread* const thread = ThreadWithId(machine, id);
+  if (thread == nullptr) return -ESRCH;
+  const std::uint64_t given = size < 8 ? (std::uint64_t{1} << 8 * size) - 1 : ~std::uint64_t{0};
+  const std::uint64_t processors = set.Get() & given & AllProcessors(machine);
+  if (processors == 0) return -EINVAL;
+  thread->processors = processors;
+  return 0;
+}
+Result UsableProcessors(Machine& machine, int id, std::size_t size, Pointer<std::uint64_t> set) {
   if (size < sizeof(std::uint64_t)) return -EINVAL;
-  set.Set(~std::uint64_t{0} >> (64 - machine.system().traits.processors));
+  const Thread* const thread = ThreadWithId(machine, id);
+  if (thread == nullptr) return -ESRCH;
+  set.Set(thread->processors & AllProcessors(machine));
   return sizeof(std::uint64_t);
 }
-Result Processor(Machine&, Pointer<unsigned> core, Pointer<unsigned> node) {
-  core.Set(0);
+Result Processor(Machine& machine, Pointer<unsigned> core, Pointer<unsigned> node) {
+  core.Set(static_cast<unsigned>(std::countr_zero(machine.thread().processors)));
   node.Set(0);
   return 0;
 }
