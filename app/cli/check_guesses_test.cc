@@ -126,6 +126,24 @@ TEST(CheckGuesses, TakesAColumnOfWordsForStatuses) {
   });
 }
 
+TEST(CheckGuesses, AsksAboutASkippedColumnWithWordsForSuccess) {
+  const auto table = [](const std::string& name, const std::string& yes, const std::string& no) {
+    return "client,op,key,value,result,call,return," + name + "\n0,write,x,1,,1,2," + yes +
+           "\n0,write,x,2,,3,4," + no + "\n1,read,x,,1,5,6," + yes + "\n";
+  };
+  const std::string asks = "says how the operations ended";
+  ExpectChecks({
+      {table("committed", "true", "false"), "", 2, asks},
+      {table("succeeded", "1", "0"), "", 2, asks},
+      {table("acked", "yes", "no"), "", 2, asks},
+      {table("state", "done", "aborted"), "", 2, asks},
+      {table("grpc", "OK", "DEADLINE_EXCEEDED"), "", 2, asks},
+      {table("server", "east", "west"), "", 1, "violation"},
+      {table("shard", "1", "0"), "", 1, "violation"},
+      {table("remark", "", "slow"), "", 1, "violation"},
+  });
+}
+
 TEST(CheckGuesses, SaysWhichGuessAViolationRestsOn) {
   const std::string failed = R"([0, "invoke", "write", 1], [0, "ok", "write", 1],
 [0, "invoke", "cas", [1, 2]], [0, "fail", "cas", [1, 2]]])";

@@ -66,7 +66,7 @@ class Questioner {
   absl::Status AskAboutColumn(const std::string& column) {
     const RecordedHistory::Guesses& guesses = recorded_.guesses;
     if (internal::MayHoldStatuses(recorded_, column) &&
-        VerdictWith(column, ColumnMeaning::kStatus).value_or(verdict()) != verdict())
+        VerdictWithStatuses(column).value_or(verdict()) != verdict())
       return Refusal(column, "says how the operations ended", ColumnMeaning::kStatus);
     if (!guesses.has_answers && is_violation() &&
         VerdictWith(column, ColumnMeaning::kOutput) == Verdict::kOk)
@@ -151,6 +151,19 @@ class Questioner {
     return VerdictOf(ReadWith(column, meaning));
   }
 
+  // Errors have too many names to list. So beside a word for success, any other may be one.
+  std::optional<Verdict> VerdictWithStatuses(const std::string& column) const {
+    ReadOptions options = internal::WithMeaning(options_, column, ColumnMeaning::kStatus);
+    if (const auto other = ReadHistory(text_, options); other.ok()) return VerdictOf(other);
+    if (!is_violation()) return std::nullopt;
+    for (const char* word : {"", "*"}) options.outcomes_of_statuses.emplace(word, Outcome::kInfo);
+    const auto other = ReadHistory(text_, options);
+    const bool has_success = other.ok() && std::ranges::count(other->history.events,
+                                                              linearizability::Event::Kind::kReturn,
+                                                              &linearizability::Event::kind) > 0;
+    return has_success ? VerdictOf(other) : std::nullopt;
+  }
+
   // Whether the column holds only values that are written, and then shows a violation.
   bool ReadsWrittenValues(const std::string& column) const {
     const auto other = ReadWith(column, ColumnMeaning::kOutput);
@@ -193,20 +206,24 @@ bool MayHoldStatuses(const RecordedHistory& file, std::string_view column) {
 
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
   options.columns[column] = meaning;
-  const bool aborts = NamesAborts(column);
-  if (meaning == ColumnMeaning::kStatus && !aborts) {
-    for (const char* ok : {"200", "201", "202", "204"}) options.outcomes.emplace(ok, Outcome::kOk);
-    for (const char* failed :
-         {"400", "404", "408", "409", "412", "423", "429", "500", "502", "503", "504", "conflict",
-          "error", "refused", "rejected", "rolled-back", "rolled_back", "rolledback"})
-      options.outcomes.emplace(failed, Outcome::kFail);
+  if (meaning != ColumnMeaning::kStatus) return options;
+  auto& outcomes = options.outcomes_of_statuses;
+  const auto add = [&](Outcome outcome, std::initializer_list<const char*> words) {
+    for (const char* word : words) outcomes.emplace(word, outcome);
+  };
+  if (NamesAborts(column)) {
+    add(Outcome::kFail, {"true", "*"});
+    add(Outcome::kOk, {"false", "0", "0.0", "00000", "f", "n", "no", "none"});
+    return options;
   }
-  if (meaning == ColumnMeaning::kStatus && (aborts || NamesCommits(column))) {
-    for (const char* yes : {"true", "1", "1.0", "t", "y", "yes"})
-      options.outcomes.emplace(yes, aborts ? Outcome::kFail : Outcome::kOk);
-    for (const char* no : {"false", "0", "0.0", "00000", "f", "n", "no", "none"})
-      options.outcomes.emplace(no, aborts ? Outcome::kOk : Outcome::kFail);
-    if (aborts) options.outcomes.emplace("*", Outcome::kFail);
+  add(Outcome::kOk,
+      {"200", "201", "202", "204", "yes", "done", "complete", "completed", "committed", "applied"});
+  add(Outcome::kFail,
+      {"400", "404", "408", "409", "412", "423", "429", "500", "502", "503", "504", "no",
+       "conflict", "error", "refused", "rejected", "rolled-back", "rolled_back", "rolledback"});
+  if (NamesCommits(column)) {
+    add(Outcome::kOk, {"1", "1.0", "t", "y"});
+    add(Outcome::kFail, {"0", "0.0", "00000", "f", "n", "none"});
   }
   return options;
 }

@@ -97,6 +97,8 @@ struct ReadOptions {
   std::optional<HistoryOrder> order;    // default: depends on the format (docs/history-format.md)
   // Maps custom error and status words to outcomes. The key "*" matches any other unknown word.
   std::map<std::string, Outcome, std::less<>> outcomes;
+  // The same, where `outcomes` is silent. It applies to statuses and errors, but not to answers.
+  std::map<std::string, Outcome, std::less<>> outcomes_of_statuses = {};
   // A user-defined object type, which must outlive the call. If set, leave `model` and `initial`
   // unset.
   const OwnType* own = nullptr;

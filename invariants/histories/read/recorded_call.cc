@@ -49,8 +49,11 @@ std::string TextOf(const Datum& datum) {
 // The outcome for a status or error word, or nullopt if the word is unknown.
 std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& options) {
   const std::string word = LowerCase(text);
-  for (const auto& [known, outcome] : options.outcomes) {
-    if (SameWord(known, text)) return outcome;
+  const auto tables = {&options.outcomes, &options.outcomes_of_statuses};
+  for (const auto* table : tables) {
+    for (const auto& [known, outcome] : *table) {
+      if (SameWord(known, text)) return outcome;
+    }
   }
   if (word.empty() || word == "true" || SaysOk(word)) return Outcome::kOk;
   for (const char* known : {"fail", "failed", "false", "failure"}) {
@@ -60,8 +63,10 @@ std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& optio
        {"info", "unknown", "timeout", "timed-out", "timed_out", "timed out", "error"}) {
     if (word == known) return Outcome::kInfo;
   }
-  const auto others = options.outcomes.find("*");
-  return others == options.outcomes.end() ? std::nullopt : std::optional(others->second);
+  for (const auto* table : tables) {
+    if (const auto others = table->find("*"); others != table->end()) return others->second;
+  }
+  return std::nullopt;
 }
 
 // Whether an operation that is not ok, and has this error, may have taken effect all the same. A
