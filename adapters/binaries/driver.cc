@@ -67,6 +67,12 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
                            ", which has neither symbols nor tables for unwinding. Do not strip it.",
                        "races were hardly looked for", false});
   }
+  if (!list(kOpenPair).empty()) {
+    caveats.push_back({"Some runs did not recover, and were not judged, since nothing undid " +
+                           list(kOpenPair) +
+                           " after it had failed or was cut short. Give it \"retries\": true.",
+                       "a pair of actions stayed open", false});
+  }
   if (list(kLacked).empty()) return;
   std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
   if (!list(kFailure).empty())

@@ -52,6 +52,7 @@ struct Startup {
   bool is_set_up = false;  // the first driver has ended too
   bool is_healed = false;
   std::map<std::size_t, Action> actions;  // by their places in the plan
+  std::string open_pair;                  // its first action, which has failed
   ReplicaSet fenced;
   Closing closing{};
 
@@ -90,7 +91,8 @@ class OfRun {
 std::shared_ptr<const Startup> LatestStartup();
 
 // The checks `Set`, with the details of a claim. A failure after a call that the kernel lacks is
-// not the program's, so the run ends undecided.
+// not the program's, so the run ends undecided. So does one that fails to recover while a pair of
+// actions is open: a "freeze" that a crash has cut short may have had its effect.
 template <class Set>
 class UnlessCallsLack : public Set {
  public:
@@ -107,10 +109,17 @@ class UnlessCallsLack : public Set {
   }
   bool Demands(std::string_view name) const {
     if (name != kExcuseName) return Set::Demands(name);
-    is_excused_ = LatestStartup() != nullptr && LatestStartup()->lacks_a_call;
-    if (is_excused_)
-      NoteRefusal(kernel::Refusal::kFailure,
-                  failure_.invariant.empty() ? "liveness" : failure_.invariant);
+    const std::shared_ptr<const Startup> run = LatestStartup();
+    if (run == nullptr) return false;
+    const std::string failed = failure_.invariant.empty() ? "liveness" : failure_.invariant;
+    const bool needs_recovery =
+        failure_.invariant.empty() || stampede::IsOfLiveness(failed) ||
+        (run->closing != Startup::Closing::kNotYet && failed.starts_with("the driver "));
+    is_excused_ = run->lacks_a_call || (!run->open_pair.empty() && needs_recovery);
+    if (run->lacks_a_call)
+      NoteRefusal(kernel::Refusal::kFailure, failed);
+    else if (is_excused_)
+      NoteRefusal(kernel::Refusal::kOpenPair, run->open_pair);
     return is_excused_;
   }
   bool undecided() const { return is_excused_ || Set::undecided(); }

@@ -26,7 +26,8 @@ class Server final : public Node {
   void PowerOn() {
     needs_init_ = plan_.init.has_value() && !HasMarkOfInit();
     for (auto& [place, action] : startup().actions) {
-      if (action.owed_by.Contains(host_.node())) OnFailureOf(place);
+      // The node may have been down when the run healed, and nobody would begin the action again.
+      if (action.owed_by.Contains(host_.node()) && !action.was_begun_by_healing) OnFailureOf(place);
     }
     StartProgram();
     Prepare();
@@ -153,9 +154,14 @@ class Server final : public Node {
     const Startup::Action& action = startup().actions[place];
     const bool awaits_next = std::ranges::any_of(ThePlan().actions, [&](const ActionPlan& next) {
       const auto of_next = static_cast<std::size_t>(&next - ThePlan().actions.data());
-      return next.after == place && startup().actions[of_next].succeeded < action.succeeded;
+      const Startup::Action& second = startup().actions[of_next];
+      return next.after == place &&
+             (second.succeeded < action.succeeded || second.begun >= next.most.value_or(~0U));
     });
-    return action.owed_by.empty() && action.begun < plan.most.value_or(~0U) && !awaits_next &&
+    // Healing closes a pair even if an attempt that failed has used up `most`.
+    const bool closes = plan.after.has_value() && startup().is_healed;
+    const std::uint32_t most = closes ? ~0U : plan.most.value_or(~0U);
+    return action.owed_by.empty() && action.begun < most && !awaits_next &&
            (!plan.after.has_value() || action.succeeded < startup().actions[*plan.after].succeeded);
   }
 
@@ -165,7 +171,9 @@ class Server final : public Node {
     if (all[place].retries) return;
     Startup::Action& action = startup().actions[place];
     action.owed_by.Remove(host_.node());
-    if (std::ranges::count(all, std::optional(place), &ActionPlan::after) > 0) action.begun = ~0U;
+    if (std::ranges::count(all, std::optional(place), &ActionPlan::after) == 0) return;
+    action.begun = ~0U;
+    startup().open_pair = all[place].name;
   }
 
   void Begin(std::size_t place) override {

@@ -3,6 +3,7 @@
 import json
 import re
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -206,6 +207,32 @@ def test_healing_closes_a_pair_of_actions_where_it_was_opened(tmp_path):
     assert code == 0 and said.count("thaw begins") == said.count("thaw succeeds") == 1, said
     elsewhere = {"action": "thaw", "on": "r0"}, {"run": "1s"}
     assert "thaw succeeds" in play(tmp_path, option, *steps, *elsewhere, nodes=(2, 0))[1]
+    down = {"crash": "r1", "for": "500ms"}, {"run": "100ms"}, {"heal": "all"}, {"run": "3s"}
+    assert "thaw begins" in play(tmp_path, option, *steps, *down, nodes=(2, 0))[1]
+
+
+def test_a_pair_that_a_crash_has_left_open_excuses_the_last_driver(tmp_path: Path) -> None:
+    freeze = {"name": "freeze", "command": "sleep 1"}
+    actions = [freeze, {"name": "thaw", "command": "true", "after": "freeze"}]
+    option = cluster(tmp_path, actions=actions, drivers={"eventually_thawed": "false"})
+    steps = [{"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "300ms"}]
+    end = {"run": "2s"}, {"heal": "all"}, {"run": "30s"}
+    assert play(tmp_path, option, *steps, *end)[0] == 1
+    code, said = play(tmp_path, option, *steps, {"crash": "r0", "for": "1ms"}, *end)
+    assert code == 4 and "nothing undid freeze" in said, said
+
+
+def test_most_leaves_no_pair_open(tmp_path: Path) -> None:
+    thaw = {"name": "thaw", "command": "sleep 1", "after": "freeze", "most": 1}
+    option = cluster(tmp_path, actions=[{"name": "freeze", "command": "true"}, thaw])
+    steps = [{"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}]
+    steps += [{"action": "thaw", "on": "r0"}, {"run": "300ms"}]
+    end = {"run": "2s"}, {"heal": "all"}, {"run": "3s"}
+    again = {"run": "2s"}, {"action": "freeze", "on": "r0"}
+    said = play(tmp_path, option, *steps, *again, *end, nodes=(1, 0))[1]
+    assert said.count("freeze succeeds") == said.count("thaw succeeds") == 1, said
+    said = play(tmp_path, option, *steps, {"crash": "r0", "for": "1ms"}, *end, nodes=(1, 0))[1]
+    assert said.count("thaw begins") == 2 and said.count("thaw succeeds") == 1, said
 
 
 def test_an_action_fences_and_is_retried_after_a_restart(tmp_path):

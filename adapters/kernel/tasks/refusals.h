@@ -18,6 +18,7 @@ enum class Refusal : std::uint8_t {
   kGuessedSpin,  // no call, but the place of a thread that the real clock has preempted
   kOpenSpin,     // of one that was never released
   kNoSites,      // no call, but a file in which threads cannot stall
+  kOpenPair,     // no call, but an action that has failed and that nothing has undone
 };
 
 void NoteRefusal(Refusal kind, std::string_view what);
