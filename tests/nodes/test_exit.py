@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 import pytest
-from test_misbehaving import is_alive, raw
+from test_misbehaving import is_alive, raw, wait_until
 from test_python_guard import HAS_LANDLOCK
 
 from conftest import hunt, new_project, program_of_cases, python, stampede
@@ -108,4 +108,5 @@ def test_nothing_stays_behind(tmp_path, last, complaints):
     words = ["hunt", "--runs", 1, "--jobs", 1, "--repeat-every", 0]
     code, said = stampede(*words, node=node, cwd=tmp_path, env={"STAMPEDE_EXIT_SECONDS": "2"})
     assert code == 0 and said.count("did not exit within 2 s") == complaints, said
-    assert not any(map(is_alive, (tmp_path / "ids").read_text().split()))
+    # A process that has got SIGKILL ends only when it next gets a core.
+    assert wait_until(lambda: not any(map(is_alive, (tmp_path / "ids").read_text().split())))
