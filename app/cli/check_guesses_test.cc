@@ -144,6 +144,51 @@ TEST(CheckGuesses, AsksAboutASkippedColumnWithWordsForSuccess) {
   });
 }
 
+// The second write ends with the status `no`. The last read returns `seen`.
+std::string WithStatuses(const std::string& name, const std::string& yes, const std::string& no,
+                         const std::string& seen) {
+  return "client,op,value,result,call,return," + name + "\n0,write,1,,1,2," + yes +
+         "\n0,write,2,,3,4," + no + "\n1,read,," + seen + ",5,6," + yes + "\n";
+}
+std::string TransactionsWithStatuses(const std::string& name, const std::string& yes,
+                                     const std::string& no) {
+  return "client,op,value,call,return," + name + "\n0,txn,[[:w :x 1]],1,2," + yes +
+         "\n0,txn,[[:w :x 2]],3,4," + no + "\n1,txn,[[:r :x 2]],5,6," + yes + "\n";
+}
+
+TEST(CheckGuesses, AsksAboutUnknownStatusesWhateverTheVerdict) {
+  using Words = std::array<std::string, 3>;
+  for (const auto& [name, yes, no] :
+       {Words{"state", "COMMIT", "UNDONE"}, Words{"reply", "ack", "nack"}, Words{"rc", "0", "-1"},
+        Words{"applied", "Y", "N"}, Words{"succeeded", "OK", "NOK"}, Words{"state", "ok", ""},
+        Words{"exception", "", "ECONNREFUSED"}}) {
+    const std::string asks = "the column '" + name + "'";
+    ExpectChecks(
+        {{WithStatuses(name, yes, no, "1"), "", 2, asks},
+         {WithStatuses(name, yes, no, "2"), "", 2, asks},
+         {TransactionsWithStatuses(name, yes, no), "--consistency serializable", 2, asks}});
+  }
+  ExpectChecks(
+      {{WithStatuses("state", "A", "B", "2"), "", 0, "if the column 'state' says otherwise"}});
+}
+
+TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
+  const std::string asks = "what an empty status means";
+  for (const char* name : {"status", "ok"}) {
+    const std::string right = WithStatuses(name, "True", "", "1");
+    const std::string wrong = WithStatuses(name, "True", "", "2");
+    ExpectChecks(
+        {{right, "", 2, asks},
+         {wrong, "", 2, asks},
+         {right, "--outcome =fail", 0, "ok"},
+         {wrong, "--outcome =fail", 1, "violation"},
+         {right, "--outcome =ok", 1, "violation"},
+         {TransactionsWithStatuses("status", "ok", ""), "--consistency serializable", 2, asks},
+         {WithStatuses(name, "True", "", "3"), "", 1, "empty statuses"},
+         {WithStatuses(name, "", "false", "1"), "", 0, "ok"}});
+  }
+}
+
 TEST(CheckGuesses, SaysWhichGuessAViolationRestsOn) {
   const std::string failed = R"([0, "invoke", "write", 1], [0, "ok", "write", 1],
 [0, "invoke", "cas", [1, 2]], [0, "fail", "cas", [1, 2]]])";

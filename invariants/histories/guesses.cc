@@ -8,6 +8,8 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/datum.h"
 #include "stampede/histories/origins.h"
+#include "stampede/histories/read/readers.h"
+#include "stampede/histories/read/recorded_call.h"
 
 namespace stampede {
 namespace {
@@ -44,12 +46,20 @@ bool IsNamed(std::string_view column, std::initializer_list<std::string_view> na
 }
 
 bool NamesCommits(std::string_view column) {
-  return IsNamed(column, {"commit", "committed", "ok", "success", "succeeded"});
+  return IsNamed(column,
+                 {"commit", "committed", "ok", "success", "succeeded", "successful", "ack", "acked",
+                  "acknowledged", "applied", "done", "passed", "accepted", "confirmed"});
 }
 
 bool NamesAborts(std::string_view column) {
   return IsNamed(column, {"abort", "aborted", "failed", "rollback", "rolledback", "exception",
-                          "sqlstate", "errno", "errorcode"});
+                          "sqlstate", "errno", "errorcode", "errcode", "rc", "retcode",
+                          "returncode", "exitcode", "statuscode"});
+}
+
+bool NamesStatuses(std::string_view column) {
+  return NamesCommits(column) || NamesAborts(column) ||
+         IsNamed(column, {"status", "state", "outcome", "result", "decision"});
 }
 
 class Questioner {
@@ -65,8 +75,7 @@ class Questioner {
 
   absl::Status AskAboutColumn(const std::string& column) {
     const RecordedHistory::Guesses& guesses = recorded_.guesses;
-    if (internal::MayHoldStatuses(recorded_, column) &&
-        VerdictWithStatuses(column).value_or(verdict()) != verdict())
+    if (internal::MayHoldStatuses(recorded_, column) && DependsOnStatuses(column))
       return Refusal(column, "says how the operations ended", ColumnMeaning::kStatus);
     if (!guesses.has_answers && is_violation() &&
         VerdictWith(column, ColumnMeaning::kOutput) == Verdict::kOk)
@@ -88,6 +97,11 @@ class Questioner {
           "--column NAME=key");
     }
     return absl::OkStatus();
+  }
+
+  bool DependsOnEmptyStatuses() const {
+    return recorded_.passed_over.contains(kEmptyStatuses) &&
+           DependsOn(internal::WithEmptyStatus(options_, DoubtfulOutcome()));
   }
 
   void AskAboutTheRest() {
@@ -151,17 +165,22 @@ class Questioner {
     return VerdictOf(ReadWith(column, meaning));
   }
 
-  // Errors have too many names to list. So beside a word for success, any other may be one.
-  std::optional<Verdict> VerdictWithStatuses(const std::string& column) const {
-    ReadOptions options = internal::WithMeaning(options_, column, ColumnMeaning::kStatus);
-    if (const auto other = ReadHistory(text_, options); other.ok()) return VerdictOf(other);
-    if (!is_violation()) return std::nullopt;
-    for (const char* word : {"", "*"}) options.outcomes_of_statuses.emplace(word, Outcome::kInfo);
-    const auto other = ReadHistory(text_, options);
-    const bool has_success = other.ok() && std::ranges::count(other->history.events,
-                                                              linearizability::Event::Kind::kReturn,
-                                                              &linearizability::Event::kind) > 0;
-    return has_success ? VerdictOf(other) : std::nullopt;
+  bool DependsOn(const ReadOptions& other) const {
+    return VerdictOf(ReadHistory(text_, other)).value_or(verdict()) != verdict();
+  }
+  // The outcome that can change the verdict: `info` allows all that `ok` and `fail` do.
+  Outcome DoubtfulOutcome() const { return is_violation() ? Outcome::kInfo : Outcome::kFail; }
+
+  bool DependsOnStatuses(const std::string& column) {
+    if (DependsOn(internal::WithMeaning(options_, column, ColumnMeaning::kStatus))) return true;
+    const auto other = internal::WithUnknownStatuses(text_, options_, column, DoubtfulOutcome());
+    if (other.has_value()) return DependsOn(*other);
+    if (NamesStatuses(column) && recorded_.format == HistoryFormat::kCsv) {
+      report_.warnings.push_back("every operation was taken for ok; if the column '" + column +
+                                 "' says otherwise, give " +
+                                 internal::FlagsForMeaning(column, ColumnMeaning::kStatus));
+    }
+    return false;
   }
 
   // Whether the column holds only values that are written, and then shows a violation.
@@ -200,8 +219,53 @@ bool MayHoldStatuses(const RecordedHistory& file, std::string_view column) {
   if (file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations)
     return !file.guesses.has_status;
   // Events have a type, so only a telling name casts doubt on it.
-  return NamesCommits(column) || NamesAborts(column) ||
-         IsNamed(column, {"status", "state", "outcome", "result", "decision"});
+  return NamesStatuses(column);
+}
+
+ReadOptions WithColumnAsKeys(ReadOptions options, const std::string& column) {
+  for (const char* key : {"key", "object"}) options.columns.emplace(key, ColumnMeaning::kSkip);
+  for (auto& [other, meaning] : options.columns) {
+    if (meaning == ColumnMeaning::kKey) meaning = ColumnMeaning::kSkip;
+  }
+  options.columns[column] = ColumnMeaning::kKey;
+  return options;
+}
+
+ReadOptions WithEmptyStatus(ReadOptions options, Outcome outcome) {
+  options.outcomes_of_statuses.emplace("", outcome);
+  return options;
+}
+
+absl::Status RefusalOfEmptyStatuses() {
+  return absl::FailedPreconditionError(
+      "the verdict depends on what an empty status means: give --outcome '=ok', '=fail' or '=info' "
+      "(it may have happened)");
+}
+
+// Errors have too many names to list. So beside a word for success, any other may be one.
+std::optional<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
+                                               const std::string& column, Outcome outcome) {
+  ReadOptions other =
+      WithEmptyStatus(WithMeaning(options, column, ColumnMeaning::kStatus), outcome);
+  other.outcomes_of_statuses.emplace("*", outcome);
+  if (NamesAborts(column)) return other;
+  bool has_success = false;
+  const auto note = [&](const Record& record, PassedOver&) {
+    const std::string word = record.has_key ? LowerCase(record.key) : "";
+    const auto known = other.outcomes_of_statuses.find(word);
+    has_success = has_success || word == "true" || SaysOk(word) ||
+                  (known != other.outcomes_of_statuses.end() && known->second == Outcome::kOk);
+    return absl::OkStatus();
+  };
+  const auto read = [&](std::string_view part) {
+    return ReadRecords(
+               part, WithColumnAsKeys(options, column), [](const InitialValue&) {}, note)
+        .ok();
+  };
+  // Most columns have no such word, and a long file would be read again for each of them.
+  constexpr std::size_t kSample = 1 << 20;
+  if (text.size() <= kSample || !read(text.substr(0, text.rfind('\n', kSample)))) read(text);
+  return has_success ? std::optional(other) : std::nullopt;
 }
 
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
@@ -211,13 +275,15 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
   const auto add = [&](Outcome outcome, std::initializer_list<const char*> words) {
     for (const char* word : words) outcomes.emplace(word, outcome);
   };
+  add(Outcome::kOk, {"200", "201", "202", "204"});
   if (NamesAborts(column)) {
     add(Outcome::kFail, {"true", "*"});
-    add(Outcome::kOk, {"false", "0", "0.0", "00000", "f", "n", "no", "none"});
+    add(Outcome::kOk, {"", "false", "0", "0.0", "00000", "f", "n", "no", "none"});
     return options;
   }
   add(Outcome::kOk,
-      {"200", "201", "202", "204", "yes", "done", "complete", "completed", "committed", "applied"});
+      {"yes", "done", "complete", "completed", "commit", "committed", "applied", "ack", "acked",
+       "pass", "passed", "accepted", "confirmed", "good", "successful"});
   add(Outcome::kFail,
       {"400", "404", "408", "409", "412", "423", "429", "500", "502", "503", "504", "no",
        "conflict", "error", "refused", "rejected", "rolled-back", "rolled_back", "rolledback"});
@@ -240,6 +306,7 @@ absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
                              CheckReport& report) {
   if (report.finding.verdict == Verdict::kUnknown) return absl::OkStatus();
   Questioner questioner(text, options, recorded, settings, report);
+  if (questioner.DependsOnEmptyStatuses()) return internal::RefusalOfEmptyStatuses();
   const std::vector<std::string>& columns = recorded.guesses.columns;
   for (std::size_t i = 0; i < columns.size() && i < kMostQuestionedColumns; ++i) {
     if (auto status = questioner.AskAboutColumn(columns[i]); !status.ok()) return status;

@@ -1,6 +1,7 @@
 #include "stampede/isolation/reader.h"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 #include "stampede/histories/guesses.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/readers.h"
+#include "stampede/histories/read/recorded_call.h"
 #include "stampede/histories/read/transactions.h"
 #include "stampede/isolation/checker.h"
 
@@ -319,19 +321,14 @@ class Reader {
 
 // Whether the column is named like the id of a transaction, and a process repeats one of its
 // values.
-bool GroupsOperations(std::string_view text, ReadOptions options, const std::string& column) {
+bool GroupsOperations(std::string_view text, const ReadOptions& options,
+                      const std::string& column) {
   std::string name = LowerCase(column);
   std::erase_if(name, [](char c) { return c == '_' || c == '-' || c == ' '; });
   for (const std::string_view suffix : {"id", "no", "num", "number", "seq"}) {
     if (name != "xid" && name.ends_with(suffix)) name.resize(name.size() - suffix.size());
   }
   if (!IsAnyOf(name, {"txn", "tx", "trx", "trans", "transaction", "xact", "xid"})) return false;
-  // The column is read in place of the keys.
-  for (const char* key : {"key", "object"}) options.columns.emplace(key, ColumnMeaning::kSkip);
-  for (auto& [other, meaning] : options.columns) {
-    if (meaning == ColumnMeaning::kKey) meaning = ColumnMeaning::kSkip;
-  }
-  options.columns[column] = ColumnMeaning::kKey;
   ByName<Index> uses;
   const auto count = [&](const Record& record, PassedOver&) {
     const bool repeats = record.has_key && !record.key.empty() &&
@@ -339,7 +336,8 @@ bool GroupsOperations(std::string_view text, ReadOptions options, const std::str
     return repeats ? absl::CancelledError() : absl::OkStatus();
   };
   return !ReadRecords(
-              text, options, [&](const InitialValue&) { uses.clear(); }, count)
+              text, internal::WithColumnAsKeys(options, column),
+              [&](const InitialValue&) { uses.clear(); }, count)
               .ok();
 }
 
@@ -381,10 +379,11 @@ std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded, std::string
   return missing;
 }
 
-// Whether the column can have that meaning, and then changes the verdict of some level.
+// Whether the text can be read with options that give a column that meaning, and then changes the
+// verdict of some level.
 bool ChangesVerdict(std::string_view text, const ReadOptions& options, const History& history,
-                    const std::string& column, ColumnMeaning meaning) {
-  const auto other = ReadOnce(text, internal::WithMeaning(options, column, meaning));
+                    ColumnMeaning meaning) {
+  const auto other = ReadOnce(text, options);
   if (!other.ok() || other->history.commits.empty()) return false;
   if (meaning == ColumnMeaning::kStatus && other->history.commits == history.commits) return false;
   const Report with = Check(other->history);
@@ -401,16 +400,33 @@ bool ChangesVerdict(std::string_view text, const ReadOptions& options, const His
   return false;
 }
 
+bool DependsOnColumn(std::string_view text, const ReadOptions& options, const History& history,
+                     const std::string& column, ColumnMeaning meaning) {
+  if (ChangesVerdict(text, internal::WithMeaning(options, column, meaning), history, meaning))
+    return true;
+  return meaning == ColumnMeaning::kStatus &&
+         std::ranges::any_of(std::array{Outcome::kFail, Outcome::kInfo}, [&](Outcome outcome) {
+           const auto other = internal::WithUnknownStatuses(text, options, column, outcome);
+           return other.has_value() && ChangesVerdict(text, *other, history, meaning);
+         });
+}
+
 }  // namespace
 
 absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptions& options) {
   auto recorded = ReadOnce(text, options);
   if (!recorded.ok()) return recorded;
+  for (const Outcome outcome : {Outcome::kFail, Outcome::kInfo}) {
+    if (recorded->file.passed_over.contains(kEmptyStatuses) &&
+        ChangesVerdict(text, internal::WithEmptyStatus(options, outcome), recorded->history,
+                       ColumnMeaning::kStatus))
+      return internal::RefusalOfEmptyStatuses();
+  }
   constexpr std::size_t kMostColumns = 64;
   const std::span<const std::string> columns = recorded->file.guesses.columns;
   for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
     for (const ColumnMeaning meaning : MissingMeanings(*recorded, column)) {
-      if (!ChangesVerdict(text, options, recorded->history, column, meaning)) continue;
+      if (!DependsOnColumn(text, options, recorded->history, column, meaning)) continue;
       return absl::FailedPreconditionError(
           "the anomalies depend on what the column '" + column + "' means: give " +
           internal::FlagsForMeaning(column, meaning) + " or --column '" + column + "=skip'");

@@ -433,10 +433,12 @@ absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSi
     passed_over["column " + columns.titles[i].substr(0, 64)] += calls.size();
   }
   if (auto status = table.status(); !status.ok()) return status;
-  return calls.Give([&](Record& record) {
-    table.Convert(record);
-    return sink(record);
-  });
+  return calls.Give(
+      [&](Record& record) {
+        table.Convert(record);
+        return sink(record);
+      },
+      passed_over);
 }
 
 }  // namespace stampede

@@ -312,7 +312,7 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
   });
   if (!status.ok()) return status;
   etcd.LeaveOutLeased(calls, passed_over);
-  return calls.Give(sink);
+  return calls.Give(sink, passed_over);
 }
 
 }  // namespace stampede

@@ -186,8 +186,9 @@ CallFields WithStatusOfOutput(CallFields fields, const ReadOptions& options, boo
   const Datum* const error =
       output->is_map() && output->items.size() == 2 ? output->Find("error") : nullptr;
   const std::string word = output->is_word() ? output->text : "";
-  const bool named = std::ranges::any_of(
-      options.outcomes, [&](const auto& known) { return SameWord(known.first, word); });
+  const bool named = !word.empty() && std::ranges::any_of(options.outcomes, [&](const auto& known) {
+    return SameWord(known.first, word);
+  });
   const bool repeats = fields[kInput] != nullptr && TextOf(*fields[kInput]) == word;
   const bool fails = !reads && !repeats && !SameWord(word, "false") &&
                      OutcomeOf(word, ReadOptions()).value_or(Outcome::kOk) != Outcome::kOk;
@@ -235,6 +236,17 @@ std::string OtherWordIn(const Datum* field) {
   return word;
 }
 
+bool HasAnswer(const Record& end) {
+  return end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
+}
+
+bool HasStatus(const CallFields& fields) {
+  using enum CallField;
+  return std::ranges::any_of(std::array{kStatus, kOk, kFailed}, [&](CallField field) {
+    return fields[field] != nullptr && !TextOf(*fields[field]).empty();
+  });
+}
+
 // Sets `end.type` to ok, fail or info, based on the status and the error.
 absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bool reads,
                         bool versions, Record& end) {
@@ -265,7 +277,8 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
       !fields[kOk]->AsNumber().has_value())
     word = TextOf(*fields[kOk]).empty() ? "null" : TextOf(*fields[kOk]);
   if (SetLabAnswer(word, reads, versions, end)) return absl::OkStatus();
-  auto outcome = OutcomeOf(word, options);
+  const bool is_known = word.empty() && (HasStatus(fields) || HasAnswer(end));
+  auto outcome = is_known ? Outcome::kOk : OutcomeOf(word, options);
   if (!outcome.has_value() && (has_status || error.empty()) && is_transaction)
     outcome = OutcomeOfTransaction(word);
   if (!outcome.has_value()) return UnknownOutcome(word);
@@ -434,12 +447,18 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   if (IsNever(fields[kReturn])) {
     // A failed operation did not happen, so it needs no return time.
     if (status.ok() && end.type == "fail") return status;
-    const bool said = end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
-    if (said && end.type == "ok") Count("answers without a time of their return", passed_over);
+    if (HasAnswer(end) && end.type == "ok")
+      Count("answers without a time of their return", passed_over);
     end.type.clear();
     return absl::OkStatus();
   }
   if (!status.ok()) return status;
+  if (end.type == "ok" && ParseFunction(*function) != Function::kCas) {
+    if (HasStatus(ending))
+      call.status = RecordedCall::Status::kSaysOk;
+    else if (!HasAnswer(end) && !options.outcomes.contains(""))
+      call.status = RecordedCall::Status::kEmpty;
+  }
   const auto returned = ReadTime(*fields[kReturn]);
   if (!returned.ok()) return returned.status();
   end.time = *returned;
@@ -455,6 +474,10 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
 
 absl::Status RecordedCalls::Add(RecordedCall& call) {
   if (auto status = kinds_.Add(call.invocation.time); !status.ok()) return status;
+  if (call.status != RecordedCall::Status::kOther) {
+    const bool reads = Answers(ParseFunction(call.end.function));
+    ++statuses_[reads ? 1 : 0][static_cast<std::size_t>(call.status)];
+  }
   call.invocation.call = call.end.call = static_cast<std::uint32_t>(++count_);
   for (const Record* record : {&call.invocation, &call.end}) {
     const bool ends = record == &call.end;
@@ -482,7 +505,10 @@ std::size_t RecordedCalls::RemoveIf(absl::FunctionRef<bool(const Record& invocat
   return before - count_;
 }
 
-absl::Status RecordedCalls::Give(RecordSink sink) {
+absl::Status RecordedCalls::Give(RecordSink sink, PassedOver& passed_over) {
+  for (const auto& [other, ok, empty] : statuses_) {
+    if (ok > 0 && empty > 0) passed_over[std::string(kEmptyStatuses)] += empty;
+  }
   std::sort(order_.begin(), order_.end(), [](const TimedRecord& a, const TimedRecord& b) {
     if (const auto order = a.time <=> b.time; order != 0) return order < 0;
     return a.ends != b.ends ? b.ends : a.record < b.record;

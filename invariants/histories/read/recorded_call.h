@@ -86,7 +86,12 @@ class OutputColumn {
 struct RecordedCall {
   Record invocation;  // its time is that of the call
   Record end;         // its time is that of the return; its type is "" if unanswered
+  // Why it counts as ok, if it is no compare-and-set.
+  enum class Status : std::uint8_t { kOther, kSaysOk, kEmpty } status = Status::kOther;
 };
+
+// What RecordedCalls::Give() counts as passed over.
+inline constexpr std::string_view kEmptyStatuses = "empty statuses among others, taken for ok";
 
 // Applies an error code of MIT's 6.5840 key-value stores to `end`. Returns false for other errors.
 // `reads`: the operation is a read. `versions`: puts are conditional on a version.
@@ -105,7 +110,7 @@ class RecordedCalls {
   std::size_t RemoveIf(absl::FunctionRef<bool(const Record& invocation)> is_out);
   // Passes all records to `sink` in time order. At equal times invocations come first, so the
   // operations overlap.
-  absl::Status Give(RecordSink sink);
+  absl::Status Give(RecordSink sink, PassedOver& passed_over);
 
  private:
   struct TimedRecord {
@@ -117,6 +122,8 @@ class RecordedCalls {
   std::vector<TimedRecord> order_;
   TimeKinds kinds_;
   std::size_t count_ = 0;
+  // Of other operations and of reads: how many have each RecordedCall::Status.
+  std::array<std::array<std::uint64_t, 3>, 2> statuses_{};
 };
 
 }  // namespace stampede
