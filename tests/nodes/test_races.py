@@ -78,6 +78,15 @@ def test_a_hunt_says_so_if_it_finds_no_functions(tmp_path, link, flags):
     assert code == 0 and ("races were hardly looked for" in flat(said)) == bool(flags), said
 
 
+@pytest.mark.parametrize("how", ["moves", "asks"])
+def test_a_program_that_relies_on_its_processors_passes(tmp_path, how):
+    source = HERE / "binaries/processors.c"
+    subprocess.run(["cc", "-g", "-O1", source, "-o", tmp_path / "node"], check=True)
+    option = cluster(tmp_path, ["./node", how], faults={"restarts": False})
+    code, said = hunt(option, "--fault-rate=stall=1", runs=20)
+    assert code == 0, said
+
+
 def test_stalls_can_be_switched_off_and_on(tmp_path):
     option = ids(tmp_path, "two-sections")
     code, said = hunt(option, "--no-faults=stall", runs=40)

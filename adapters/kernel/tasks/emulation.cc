@@ -11,18 +11,18 @@ namespace {
 
 // Transactions cannot be made to fault, nor can rdrand, rdseed and rdpid in the code of a JIT. So
 // cpuid denies that they exist.
-std::array<unsigned, 4> Cpuid(unsigned leaf, unsigned part) {
-  thread_local std::map<std::pair<unsigned, unsigned>, std::array<unsigned, 4>> known;
-  const auto [entry, is_new] = known.try_emplace({leaf, part});
+std::array<unsigned, 4> Cpuid(unsigned leaf, unsigned part, unsigned core) {
+  thread_local std::map<std::array<unsigned, 3>, std::array<unsigned, 4>> known;
+  const auto [entry, is_new] = known.try_emplace({leaf, part, core});
   auto& [a, b, c, d] = entry->second;
   if (!is_new) return entry->second;
   __cpuid_count(leaf, part, a, b, c, d);
-  if (leaf == 1) b &= 0xFFFFFF;  // the rest is the number of the core
+  if (leaf == 1) b = (b & 0xFFFFFF) | core << 24;
   if (leaf == 1) c &= ~unsigned{bit_RDRND};
   if (leaf == 7 && part == 0) b &= ~unsigned{bit_RDSEED | bit_RTM | bit_HLE};
   if (leaf == 7 && part == 0) c &= ~unsigned{bit_RDPID};
-  if (leaf == 0xB || leaf == 0x1F || leaf == 0x8000'0026) d = 0;
-  if (leaf == 0x8000'001E) a = b = c = 0;
+  if (leaf == 0xB || leaf == 0x1F || leaf == 0x8000'0026) d = core;
+  if (leaf == 0x8000'001E) entry->second = {core, core, 0, d};
   return entry->second;
 }
 
@@ -41,8 +41,10 @@ bool Machine::EmulateRandom(std::string_view code) {
   std::uint64_t& target =
       self.general(kGeneralRegisters[static_cast<std::size_t>(code[at + 2] & 7) + 8 * (rex & 1)]);
   self.general(REG_RIP) += at + 3;
-  const std::uint64_t bits = tells_core ? 0 : Random();
-  target = (rex & 8) != 0 ? bits : is_short ? (target >> 16 << 16) | (bits >> 48) : bits >> 32;
+  const std::uint64_t bits = tells_core ? self.processor() : Random();
+  target = tells_core || (rex & 8) != 0 ? bits
+           : is_short                   ? (target >> 16 << 16) | (bits >> 48)
+                                        : bits >> 32;
   if (!tells_core) self.general(REG_EFL) = (self.general(REG_EFL) & ~kArithmeticFlags) | 1;
   return true;
 }
@@ -56,7 +58,7 @@ bool Machine::Emulate() {
   if (EmulateRandom(bytes)) return true;
   if (bytes.starts_with("\x0F\xA2")) {
     const auto [a, b, c, d] = Cpuid(static_cast<unsigned>(self.general(REG_RAX)),
-                                    static_cast<unsigned>(self.general(REG_RCX)));
+                                    static_cast<unsigned>(self.general(REG_RCX)), self.processor());
     self.general(REG_RAX) = a;
     self.general(REG_RBX) = b;
     self.general(REG_RCX) = c;
@@ -70,7 +72,7 @@ bool Machine::Emulate() {
   const auto ticks = static_cast<std::uint64_t>(ReadClock(false));
   self.general(REG_RAX) = ticks & 0xFFFF'FFFF;
   self.general(REG_RDX) = ticks >> 32;
-  if (tells_core) self.general(REG_RCX) = 0;
+  if (tells_core) self.general(REG_RCX) = self.processor();
   self.general(REG_RIP) += tells_core ? 3 : 2;
   return true;
 }

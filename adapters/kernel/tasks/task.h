@@ -3,6 +3,7 @@
 #define STAMPEDE_KERNEL_TASKS_TASK_H_
 
 #include <array>
+#include <bit>
 #include <csignal>
 #include <cstdint>
 #include <map>
@@ -145,6 +146,7 @@ struct Thread {
 
   std::uint64_t general(int place) const { return context.registers.general[place]; }
   std::uint64_t& general(int place) { return context.registers.general[place]; }
+  unsigned processor() const { return static_cast<unsigned>(std::countr_zero(processors)); }
 
   std::shared_ptr<Task> task;
   int id = 0;
@@ -156,6 +158,7 @@ struct Thread {
   std::int64_t processor_time = 0;               // as in Task
   std::string name;                              // if it has set one
   std::uint64_t processors = ~std::uint64_t{0};  // a bit for each on which it may run
+  bool was_moved = false;  // `processors` was set since its latest stall began
 
   // The current call. Its handler owns no memory while it waits, so all that it needs is here.
   std::int64_t number = -1;

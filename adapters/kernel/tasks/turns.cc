@@ -119,6 +119,7 @@ bool Machine::PerhapsStall(Stalls::Site site) {
   if (update.has_value()) loaded.resize(guest().Read(update->at, loaded));
   const std::uint64_t own = self.processors;
   const std::uint64_t pinned_turns = pinned_turns_[own];
+  self.was_moved = false;
   ++changes_;
   const LocalTime until = env().Now() + *length;
   for (const bool was_healed = settings_.stalls.is_healed;
@@ -128,8 +129,9 @@ bool Machine::PerhapsStall(Stalls::Site site) {
   self.stalls_at.reset();
   if (self.untold_stall.has_value()) settings_.on_note(*self.untold_stall);
   self.untold_stall.reset();
-  // A thread that is pinned to the same processor cannot have run inside the instruction.
-  if (update.has_value() && pinned_turns_[own] == pinned_turns) {
+  // A thread that is pinned to the same processor cannot have run inside the instruction, and a
+  // thread moves to another processor only between two.
+  if (update.has_value() && !self.was_moved && pinned_turns_[own] == pinned_turns) {
     std::string now = loaded;
     guest().Read(update->at, now);
     if (now != loaded && env().Logs()) {

@@ -1,7 +1,6 @@
 // The calls about processes and threads, and what they know of themselves.
 #include <algorithm>
 #include <asm/prctl.h>
-#include <bit>
 #include <linux/capability.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -10,6 +9,7 @@
 #include <sys/times.h>
 #include <sys/utsname.h>
 #include <sys/wait.h>
+#include <utility>
 
 #include "stampede/kernel/tasks/dispatch.h"
 
@@ -271,7 +271,7 @@ Result SetAffinity(Machine& machine, int id, std::size_t size, Pointer<std::uint
   const std::uint64_t given = size < 8 ? (std::uint64_t{1} << 8 * size) - 1 : ~std::uint64_t{0};
   const std::uint64_t processors = set.Get() & given & AllProcessors(machine);
   if (processors == 0) return -EINVAL;
-  thread->processors = processors;
+  thread->was_moved |= std::exchange(thread->processors, processors) != processors;
   return 0;
 }
 Result UsableProcessors(Machine& machine, int id, std::size_t size, Pointer<std::uint64_t> set) {
@@ -282,7 +282,7 @@ Result UsableProcessors(Machine& machine, int id, std::size_t size, Pointer<std:
   return sizeof(std::uint64_t);
 }
 Result Processor(Machine& machine, Pointer<unsigned> core, Pointer<unsigned> node) {
-  core.Set(static_cast<unsigned>(std::countr_zero(machine.thread().processors)));
+  core.Set(machine.thread().processor());
   node.Set(0);
   return 0;
 }
