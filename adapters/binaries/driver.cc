@@ -70,8 +70,9 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
   if (!list(kOpenPair).empty()) {
     caveats.push_back({"Some runs did not recover, and were not judged, since nothing undid " +
                            list(kOpenPair) +
-                           " after it had failed or was cut short. Give it \"retries\": true.",
-                       "a pair of actions stayed open", false});
+                           ": it had failed or was cut short, or its node was lost. Give it "
+                           "\"retries\": true, and let it succeed when it is repeated.",
+                       "a pair of actions stayed open", false, true});
   }
   if (list(kLacked).empty()) return;
   std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
@@ -79,7 +80,7 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
     lacked +=
         " What failed after that is not blamed on the programs: " + list(kFailure) +
         ". If they can do without a call, name it under \"optional_calls\" in the cluster file.";
-  caveats.push_back({lacked, "the kernel lacks some calls", false});
+  caveats.push_back({lacked, "the kernel lacks some calls", false, !list(kFailure).empty()});
 }
 
 // Binaries report no roles, so strategies guess the leader.

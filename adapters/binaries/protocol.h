@@ -42,6 +42,7 @@ struct Startup {
     ReplicaSet owed_by;  // the node on which it is due, runs, or is retried
     NodeId latest;       // on which it has succeeded
     bool was_begun_by_healing = false;
+    bool has_failed = false;  // its latest attempt has, or was cut short
   };
   // The checks say when the last drivers are due, since only they know when the run has recovered.
   enum class Closing : std::uint8_t { kNotYet, kDue, kDueUnderFaults, kDone };
@@ -52,7 +53,6 @@ struct Startup {
   bool is_set_up = false;  // the first driver has ended too
   bool is_healed = false;
   std::map<std::size_t, Action> actions;  // by their places in the plan
-  std::string open_pair;                  // its first action, which has failed
   ReplicaSet fenced;
   Closing closing{};
 
@@ -90,6 +90,9 @@ class OfRun {
 // Of the run that has taken the latest step on this thread; null if it has ended.
 std::shared_ptr<const Startup> LatestStartup();
 
+// The first action of a pair that may have had its effect, if the second cannot undo it; or "".
+std::string OpenPair(const Startup& run, ReplicaSet up);
+
 // The checks `Set`, with the details of a claim. A failure after a call that the kernel lacks is
 // not the program's, so the run ends undecided. So does one that fails to recover while a pair of
 // actions is open: a "freeze" that a crash has cut short may have had its effect.
@@ -97,6 +100,7 @@ template <class Set>
 class UnlessCallsLack : public Set {
  public:
   bool CheckAfterStep(const auto& seen) {
+    up_ = seen.up;
     if (Set::CheckAfterStep(seen)) return true;
     failure_ = Set::violation();
     if (const auto startup = LatestStartup(); startup != nullptr && failure_.details.empty() &&
@@ -111,15 +115,16 @@ class UnlessCallsLack : public Set {
     if (name != kExcuseName) return Set::Demands(name);
     const std::shared_ptr<const Startup> run = LatestStartup();
     if (run == nullptr) return false;
-    const std::string failed = failure_.invariant.empty() ? "liveness" : failure_.invariant;
+    const std::string failed = violation().invariant.empty() ? "liveness" : violation().invariant;
     const bool needs_recovery =
-        failure_.invariant.empty() || stampede::IsOfLiveness(failed) ||
+        violation().invariant.empty() || stampede::IsOfLiveness(failed) ||
         (run->closing != Startup::Closing::kNotYet && failed.starts_with("the driver "));
-    is_excused_ = run->lacks_a_call || (!run->open_pair.empty() && needs_recovery);
+    const std::string open_pair = needs_recovery ? OpenPair(*run, up_) : "";
+    is_excused_ = run->lacks_a_call || !open_pair.empty();
     if (run->lacks_a_call)
       NoteRefusal(kernel::Refusal::kFailure, failed);
     else if (is_excused_)
-      NoteRefusal(kernel::Refusal::kOpenPair, run->open_pair);
+      NoteRefusal(kernel::Refusal::kOpenPair, open_pair);
     return is_excused_;
   }
   bool undecided() const { return is_excused_ || Set::undecided(); }
@@ -131,6 +136,7 @@ class UnlessCallsLack : public Set {
 
  private:
   Violation failure_;
+  ReplicaSet up_;
   mutable bool is_excused_ = false;
 };
 

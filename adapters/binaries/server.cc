@@ -168,12 +168,22 @@ class Server final : public Node {
   // A "remove" that has failed may have had its effect. Another one could take a second member.
   void OnFailureOf(std::size_t place) {
     const std::vector<ActionPlan>& all = ThePlan().actions;
-    if (all[place].retries) return;
     Startup::Action& action = startup().actions[place];
+    action.has_failed = true;
+    if (all[place].retries) return;
     action.owed_by.Remove(host_.node());
-    if (std::ranges::count(all, std::optional(place), &ActionPlan::after) == 0) return;
-    action.begun = ~0U;
-    startup().open_pair = all[place].name;
+    if (std::ranges::count(all, std::optional(place), &ActionPlan::after) > 0) action.begun = ~0U;
+  }
+
+  void OnSuccessOf(std::size_t place) {
+    Startup::Action& action = startup().actions[place];
+    ++action.succeeded;
+    action.has_failed = false;
+    action.latest = host_.node();
+    action.owed_by.Remove(host_.node());
+    // In a chain of three, healing may open the second pair after it has closed it.
+    for (auto& [next, second] : startup().actions)
+      second.was_begun_by_healing &= ThePlan().actions[next].after != place;
   }
 
   void Begin(std::size_t place) override {
@@ -207,9 +217,7 @@ class Server final : public Node {
         Say("the action " + plan.name +
             (status == 0 ? " succeeds" : " fails: " + kernel::HowItEnds(status)));
         NoteHit(Hit::kAction, plan.name, status == 0);
-        action.succeeded += status == 0 ? 1 : 0;
-        if (status == 0) action.latest = host_.node();
-        status == 0 ? action.owed_by.Remove(host_.node()) : OnFailureOf(place);
+        status == 0 ? OnSuccessOf(place) : OnFailureOf(place);
         running_.erase(running);
         next_try_ = host_.env().Now() + Timeouts(1);
       }
@@ -245,6 +253,24 @@ class Server final : public Node {
 };
 
 }  // namespace
+
+// A second action that has run and failed leaves no pair open: the cluster has refused it.
+std::string OpenPair(const Startup& run, ReplicaSet up) {
+  const std::vector<ActionPlan>& all = ThePlan().actions;
+  const auto state = [&run](std::size_t place) {
+    return run.actions.contains(place) ? run.actions.at(place) : Startup::Action();
+  };
+  for (std::size_t place = 0; place < all.size(); ++place) {
+    if (!all[place].after.has_value()) continue;
+    const Startup::Action first = state(*all[place].after);
+    const Startup::Action second = state(place);
+    const bool is_lost = !((first.owed_by | second.owed_by) - (up - run.fenced)).empty();
+    const bool has_no_node = run.is_healed && second.succeeded < first.succeeded &&
+                             second.owed_by.empty() && !second.was_begun_by_healing;
+    if (first.has_failed || is_lost || has_no_node) return all[*all[place].after].name;
+  }
+  return "";
+}
 
 // A node that is fenced takes its next step only after that, so it does nothing more.
 void Binaries::Step(const Context<Binaries>& context, Replica& self, const Input<Binaries>& input,

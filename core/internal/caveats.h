@@ -12,6 +12,7 @@ struct ProcessCaveat {
   std::string text;           // whole sentences
   std::string brief;          // completes "Nothing found, but"
   bool is_of_hosting = true;  // it concerns only hosted nodes
+  bool excuses_runs = false;  // it says why some are undecided
 };
 using SourceOfCaveats = void (*)(std::vector<ProcessCaveat>& caveats);
 

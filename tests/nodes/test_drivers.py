@@ -222,6 +222,34 @@ def test_a_pair_that_a_crash_has_left_open_excuses_the_last_driver(tmp_path: Pat
     assert code == 4 and "nothing undid freeze" in said, said
 
 
+def test_a_pair_stays_open_if_its_first_action_keeps_failing_or_its_node_is_lost(tmp_path):
+    def play_pair(first, *faults):
+        freeze = {"name": "freeze", "command": first, "retries": True}
+        actions = [freeze, {"name": "thaw", "command": "true", "after": "freeze"}]
+        keys = {"drivers": {"eventually_thawed": "false"}, "faults": {"crashes": 1}}
+        option = cluster(tmp_path, role={"count": 3}, actions=actions, **keys)
+        steps = {"run": "1s"}, {"action": "freeze", "on": "r2"}, {"run": "1s"}, *faults
+        return play(tmp_path, option, *steps, {"heal": "all"}, {"run": "30s"}, nodes=(3, 1))
+
+    lost = {"crash": "r2"}
+    for code, said in play_pair("false"), play_pair("true", lost), play_pair("sleep 5", lost):
+        assert code == 4 and "nothing undid freeze" in said, said
+    assert play_pair("true", {"crash": "r1"})[0] == 1
+    assert play_pair("test -e /tmp/tried || ! touch /tmp/tried")[0] == 1
+
+
+def test_healing_closes_a_chain_of_actions(tmp_path):
+    names = ["prepare", "freeze", "thaw"]
+    actions = [{"name": name, "command": "true"} for name in names]
+    actions[1]["after"], actions[2]["after"] = names[:2]
+    steps = [{"run": "1s"}]
+    for name in "prepare", "freeze", "prepare":
+        steps += [{"action": name, "on": "r0"}, {"run": "1s"}]
+    option = cluster(tmp_path, actions=actions)
+    said = play(tmp_path, option, *steps, {"heal": "all"}, {"run": "9s"}, nodes=(1, 0))[1]
+    assert said.count("freeze succeeds") == said.count("thaw succeeds") == 2, said
+
+
 def test_most_leaves_no_pair_open(tmp_path: Path) -> None:
     thaw = {"name": "thaw", "command": "sleep 1", "after": "freeze", "most": 1}
     option = cluster(tmp_path, actions=[{"name": "freeze", "command": "true"}, thaw])

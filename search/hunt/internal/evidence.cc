@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/internal/caveats.h"
 #include "stampede/core/internal/judged.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
@@ -41,9 +42,11 @@ class HuntCaveats {
     if (totals_.undecided == 0) return;
     const double share = static_cast<double>(totals_.undecided) / static_cast<double>(totals_.runs);
     std::vector<std::string> advice = LookAt(totals_.undecided_seed);
-    advice.emplace_back(
-        "Shorter histories are easier to check: fewer clients (--clients 1..2) or events (--events "
-        "1000).");
+    if (std::ranges::none_of(AllCaveats(), &ProcessCaveat::excuses_runs))
+      advice.emplace_back(
+          "Shorter histories are easier to check: fewer clients (--clients 1..2) or events "
+          "(--events "
+          "1000).");
     caveats_.push_back(
         {demands_.allowance.Covers(totals_.undecided, totals_.runs) ? kNothingFound : kUndecided,
          "undecided runs",
