@@ -1,5 +1,5 @@
 // Right on Linux with two processors; aborts otherwise. Its argument is what it relies on.
-#define _GNU_SOURCE
+#define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier): glibc asks for it
 #include <pthread.h>
 #include <sched.h>
 #include <stdlib.h>
