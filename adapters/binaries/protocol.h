@@ -115,9 +115,9 @@ class UnlessCallsLack : public Set {
     if (name != kExcuseName) return Set::Demands(name);
     const std::shared_ptr<const Startup> run = LatestStartup();
     if (run == nullptr) return false;
-    const std::string failed = violation().invariant.empty() ? "liveness" : violation().invariant;
+    const std::string failed = failure_.invariant.empty() ? "liveness" : failure_.invariant;
     const bool needs_recovery =
-        violation().invariant.empty() || stampede::IsOfLiveness(failed) ||
+        failure_.invariant.empty() || stampede::IsOfLiveness(failed) ||
         (run->closing != Startup::Closing::kNotYet && failed.starts_with("the driver "));
     const std::string open_pair = needs_recovery ? OpenPair(*run, up_) : "";
     is_excused_ = run->lacks_a_call || !open_pair.empty();
