@@ -67,6 +67,12 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
                            ", which has neither symbols nor tables for unwinding. Do not strip it.",
                        "races were hardly looked for", false});
   }
+  if (!RefusalsOf(kRealCpuid).empty()) {
+    caveats.push_back(
+        {"A program pinned a thread, and on this machine cpuid names the real processor. If the "
+         "program asks cpuid where it runs, this verdict cannot judge it.",
+         "", false});
+  }
   if (!list(kOpenPair).empty()) {
     caveats.push_back({"Some runs did not recover, and were not judged, since nothing undid " +
                            list(kOpenPair) +

@@ -5,6 +5,7 @@ import json
 import random
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
 from test_binaries import cluster, hunt, play
@@ -78,13 +79,15 @@ def test_a_hunt_says_so_if_it_finds_no_functions(tmp_path, link, flags):
     assert code == 0 and ("races were hardly looked for" in flat(said)) == bool(flags), said
 
 
-@pytest.mark.parametrize("how", ["moves", "asks"])
+@pytest.mark.parametrize("how", ["moves", "asks", "cpuid"])
 def test_a_program_that_relies_on_its_processors_passes(tmp_path, how):
     source = HERE / "binaries/processors.c"
     subprocess.run(["cc", "-g", "-O1", source, "-o", tmp_path / "node"], check=True)
     option = cluster(tmp_path, ["./node", how], faults={"restarts": False})
     code, said = hunt(option, "--fault-rate=stall=1", runs=20)
-    assert code == 0, said
+    is_real = "cpuid_fault" not in Path("/proc/cpuinfo").read_text()
+    assert ("cpuid names the real processor" in flat(said)) == is_real, said
+    assert code == 0 or (how == "cpuid" and is_real), said
 
 
 def test_stalls_can_be_switched_off_and_on(tmp_path):

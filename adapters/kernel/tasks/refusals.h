@@ -19,6 +19,7 @@ enum class Refusal : std::uint8_t {
   kOpenSpin,     // of one that was never released
   kNoSites,      // no call, but a file in which threads cannot stall
   kOpenPair,     // no call, but an action that has failed and that nothing has undone
+  kRealCpuid,    // a thread is pinned, and cpuid does not say so
 };
 
 void NoteRefusal(Refusal kind, std::string_view what);

@@ -1,5 +1,6 @@
 // Right on Linux with two processors; aborts otherwise. Its argument is what it relies on.
 #define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier): glibc asks for it
+#include <cpuid.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdlib.h>
@@ -44,11 +45,16 @@ static void Move(void) {
   if (count != 2L * kRounds) abort();
 }
 
-static void Ask(void) {
+static void Ask(int with_cpuid) {
   for (unsigned processor = 0; processor < 2; ++processor) {
     unsigned told = 0;
     Pin(pthread_self(), processor);
     __builtin_ia32_rdtscp(&told);
+    if (with_cpuid) {
+      unsigned unused = 0;
+      __get_cpuid(1, &unused, &told, &unused, &unused);
+      told >>= 24;
+    }
     if ((told & 0xFFF) != processor) abort();
   }
   sleep(1);
@@ -56,5 +62,6 @@ static void Ask(void) {
 
 int main(int size, char** words) {
   pthread_barrier_init(&end, NULL, 2);
-  while (1) strcmp(words[size - 1], "moves") == 0 ? Move() : Ask();
+  const char* const how = words[size - 1];
+  while (1) strcmp(how, "moves") == 0 ? Move() : Ask(strcmp(how, "cpuid") == 0);
 }

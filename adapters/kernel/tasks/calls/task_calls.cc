@@ -9,9 +9,11 @@
 #include <sys/times.h>
 #include <sys/utsname.h>
 #include <sys/wait.h>
+#include <unistd.h>
 #include <utility>
 
 #include "stampede/kernel/tasks/dispatch.h"
+#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 namespace {
@@ -272,6 +274,9 @@ Result SetAffinity(Machine& machine, int id, std::size_t size, Pointer<std::uint
   const std::uint64_t processors = set.Get() & given & AllProcessors(machine);
   if (processors == 0) return -EINVAL;
   thread->was_moved |= std::exchange(thread->processors, processors) != processors;
+  // To allow cpuid changes nothing, and fails where it cannot be made to fault: arch_prctl(2).
+  static const bool kIsCpuidReal = syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) != 0;
+  if (kIsCpuidReal && processors != AllProcessors(machine)) NoteRefusal(Refusal::kRealCpuid, "");
   return 0;
 }
 Result UsableProcessors(Machine& machine, int id, std::size_t size, Pointer<std::uint64_t> set) {
