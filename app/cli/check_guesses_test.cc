@@ -161,7 +161,9 @@ TEST(CheckGuesses, AsksAboutUnknownStatusesWhateverTheVerdict) {
   for (const auto& [name, yes, no] :
        {Words{"state", "COMMIT", "UNDONE"}, Words{"reply", "ack", "nack"}, Words{"rc", "0", "-1"},
         Words{"applied", "Y", "N"}, Words{"succeeded", "OK", "NOK"}, Words{"state", "ok", ""},
-        Words{"exception", "", "ECONNREFUSED"}}) {
+        Words{"exception", "", "ECONNREFUSED"}, Words{"is_error", "0", "1"},
+        Words{"has_error", "False", "True"}, Words{"errmsg", "", "deadlock detected"},
+        Words{"failure_reason", "", "full"}}) {
     const std::string asks = "the column '" + name + "'";
     ExpectChecks(
         {{WithStatuses(name, yes, no, "1"), "", 2, asks},
@@ -169,7 +171,12 @@ TEST(CheckGuesses, AsksAboutUnknownStatusesWhateverTheVerdict) {
          {TransactionsWithStatuses(name, yes, no), "--consistency serializable", 2, asks}});
   }
   ExpectChecks(
-      {{WithStatuses("state", "A", "B", "2"), "", 0, "if the column 'state' says otherwise"}});
+      {{WithStatuses("state", "A", "B", "2"), "", 0, "if the column 'state' says otherwise"},
+       {WithStatuses("has_error", "False", "True", "2"), "", 2, "--outcome true=fail"},
+       {WithStatuses("timed_out", "False", "True", "1"), "", 2, "--outcome true=info"},
+       {WithStatuses("timeout", "False", "True", "2"), "", 0, "ok"},
+       {WithStatuses("timeout", "500", "900", "1"), "", 1, "violation"},
+       {WithStatuses("failed_attempts", "0", "2", "1"), "", 1, "violation"}});
 }
 
 TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
@@ -186,6 +193,20 @@ TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
          {TransactionsWithStatuses("status", "ok", ""), "--consistency serializable", 2, asks},
          {WithStatuses(name, "True", "", "3"), "", 1, "empty statuses"},
          {WithStatuses(name, "", "false", "1"), "", 0, "ok"}});
+  }
+}
+
+TEST(CheckGuesses, TakesNoResultOfAWriteForItsStatus) {
+  const std::string head = "client,op,value,result,call,return,status\n";
+  for (const std::string& table :
+       {head + "0,write,1,1,1,2,ok\n0,write,2,2,3,4,\n1,read,,2,5,6,ok\n",
+        head + "0,txn,[[:w :x 1]],[[:w :x 1]],1,2,ok\n0,txn,[[:w :x 2]],[[:w :x 2]],3,4,\n"
+               "1,txn,[[:r :x nil]],[[:r :x 2]],5,6,ok\n"}) {
+    const std::string level =
+        table.find("txn") == std::string::npos ? "" : "--consistency serializable ";
+    ExpectChecks({{table, level, 2, "what an empty status means"},
+                  {table, level + "--outcome =fail", 1, "violation"},
+                  {table, level + "--outcome =ok", 0, "ok"}});
   }
 }
 

@@ -1,6 +1,7 @@
 #include "stampede/histories/guesses.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -34,11 +35,16 @@ bool SoundsLikeAmount(const std::string& column) {
   return std::ranges::count(names, LowerCase(column)) > 0;
 }
 
-// Whether the column has one of the names, perhaps with a prefix: isCommitted, txn_status.
-bool IsNamed(std::string_view column, std::initializer_list<std::string_view> names) {
+std::string Squeezed(std::string_view column) {
   std::string name = LowerCase(column);
   std::erase_if(name, [](char c) { return c == '_' || c == '-' || c == ' ' || c == '?'; });
-  for (const std::string_view prefix : {"", "is", "was", "tx", "txn", "transaction"}) {
+  return name;
+}
+
+// Whether the column has one of the names, perhaps with a prefix: isCommitted, txn_status.
+bool IsNamed(std::string_view column, std::initializer_list<std::string_view> names) {
+  const std::string name = Squeezed(column);
+  for (const std::string_view prefix : {"", "is", "has", "was", "tx", "txn", "transaction"}) {
     if (name.starts_with(prefix) && std::ranges::count(names, name.substr(prefix.size())) > 0)
       return true;
   }
@@ -51,10 +57,22 @@ bool NamesCommits(std::string_view column) {
                   "acknowledged", "applied", "done", "passed", "accepted", "confirmed"});
 }
 
+// Such as has_error or errmsg, but not failed_attempts or no_error.
 bool NamesAborts(std::string_view column) {
-  return IsNamed(column, {"abort", "aborted", "failed", "rollback", "rolledback", "exception",
-                          "sqlstate", "errno", "errorcode", "errcode", "rc", "retcode",
-                          "returncode", "exitcode", "statuscode"});
+  const std::string name = Squeezed(column);
+  const auto has = [&name](std::string_view part) { return name.find(part) != std::string::npos; };
+  if (std::ranges::any_of(std::array{"count", "attempts", "retries", "failover", "noerr"}, has))
+    return false;
+  return name.starts_with("err") ||
+         std::ranges::any_of(std::array{"error", "fail", "abort", "exception", "reject", "refus",
+                                        "cancel", "rollback", "rolledback"},
+                             has) ||
+         IsNamed(column,
+                 {"err", "sqlstate", "rc", "retcode", "returncode", "exitcode", "statuscode"});
+}
+
+bool NamesTimeouts(std::string_view column) {
+  return IsNamed(column, {"timeout", "timedout"});
 }
 
 bool NamesStatuses(std::string_view column) {
@@ -245,6 +263,7 @@ absl::Status RefusalOfEmptyStatuses() {
 // Errors have too many names to list. So beside a word for success, any other may be one.
 std::optional<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
                                                const std::string& column, Outcome outcome) {
+  if (NamesTimeouts(column)) return std::nullopt;
   ReadOptions other =
       WithEmptyStatus(WithMeaning(options, column, ColumnMeaning::kStatus), outcome);
   other.outcomes_of_statuses.emplace("*", outcome);
@@ -275,6 +294,11 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
   const auto add = [&](Outcome outcome, std::initializer_list<const char*> words) {
     for (const char* word : words) outcomes.emplace(word, outcome);
   };
+  if (NamesTimeouts(column)) {  // other numbers are the client's limits
+    add(Outcome::kInfo, {"true", "1", "yes"});
+    add(Outcome::kOk, {"false", "*"});
+    return options;
+  }
   add(Outcome::kOk, {"200", "201", "202", "204"});
   if (NamesAborts(column)) {
     add(Outcome::kFail, {"true", "*"});
@@ -296,7 +320,9 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
 
 std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning) {
   return "--column '" + column + "=" + std::string(EnumName(meaning)) +
-         (NamesAborts(column) ? "' --outcome true=fail --outcome false=ok," : "'");
+         (NamesTimeouts(column) ? "' --outcome true=info --outcome false=ok,"
+          : NamesAborts(column) ? "' --outcome true=fail --outcome false=ok,"
+                                : "'");
 }
 
 }  // namespace internal

@@ -240,6 +240,11 @@ bool HasAnswer(const Record& end) {
   return end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
 }
 
+// The result of a transaction or a write may be recorded before its end, or repeat its input.
+bool ShowsSuccess(const Record& end, bool reads) {
+  return HasAnswer(end) && (reads || SaysOk(TextOf(end.value)));
+}
+
 bool HasStatus(const CallFields& fields) {
   using enum CallField;
   return std::ranges::any_of(std::array{kStatus, kOk, kFailed}, [&](CallField field) {
@@ -277,7 +282,7 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
       !fields[kOk]->AsNumber().has_value())
     word = TextOf(*fields[kOk]).empty() ? "null" : TextOf(*fields[kOk]);
   if (SetLabAnswer(word, reads, versions, end)) return absl::OkStatus();
-  const bool is_known = word.empty() && (HasStatus(fields) || HasAnswer(end));
+  const bool is_known = word.empty() && (HasStatus(fields) || ShowsSuccess(end, reads));
   auto outcome = is_known ? Outcome::kOk : OutcomeOf(word, options);
   if (!outcome.has_value() && (has_status || error.empty()) && is_transaction)
     outcome = OutcomeOfTransaction(word);
@@ -456,7 +461,7 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   if (end.type == "ok" && ParseFunction(*function) != Function::kCas) {
     if (HasStatus(ending))
       call.status = RecordedCall::Status::kSaysOk;
-    else if (!HasAnswer(end) && !options.outcomes.contains(""))
+    else if (!ShowsSuccess(end, reads) && !options.outcomes.contains(""))
       call.status = RecordedCall::Status::kEmpty;
   }
   const auto returned = ReadTime(*fields[kReturn]);
