@@ -260,6 +260,11 @@ def test_a_process_runs_where_it_is_pinned(tmp_path: Path) -> None:
         f"taskset -c 1 sh -c nproc; nproc; taskset -c 1 {asks}; taskset -c 2 true 2>&-; echo $?"
     )
     assert output_of(tmp_path, script, processors=2) == ["1", "2", "1", "1"]
+    script = (
+        "taskset -c 2 cut -d' ' -f39 /proc/thread-self/stat;"
+        "taskset -c 0,2,3 sed -n 's/^Cpus_allowed.*\\s//p' /proc/self/status"
+    )
+    assert output_of(tmp_path, script, processors=4) == ["2", "d", "0,2-3"]
 
 
 def test_the_cluster_file_sets_the_date(tmp_path):

@@ -1,6 +1,7 @@
 #include "stampede/kernel/tasks/proc_files.h"
 
 #include <algorithm>
+#include <bit>
 #include <functional>
 
 #include "absl/strings/str_cat.h"
@@ -73,6 +74,17 @@ std::string MapsOf(const Task& task) {
   return text;
 }
 
+// The bits of `set`, as in "0-2,5".
+std::string ListOf(std::uint64_t set) {
+  std::vector<std::string> ranges;
+  for (int at = 0; at < 64 && set >> at != 0;) {
+    const int first = at + std::countr_zero(set >> at);
+    at = first + std::countr_one(set >> first);
+    ranges.push_back(at == first + 1 ? absl::StrCat(first) : absl::StrCat(first, "-", at - 1));
+  }
+  return absl::StrJoin(ranges, ",");
+}
+
 std::string TargetOf(const Description& description) {
   struct stat status = {};
   description.Stat(status);
@@ -99,9 +111,9 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
   nodes["/proc/self"].target = absl::StrCat(machine.task().id);
   nodes["/proc/thread-self"].target =
       absl::StrCat(machine.task().id, "/task/", machine.thread().id);
+  const std::uint64_t online = ~std::uint64_t{0} >> (64 - processors);
   for (const char* const set : {"online", "possible", "present"})
-    add(absl::StrCat("/sys/devices/system/cpu/", set),
-        processors == 1 ? "0\n" : absl::StrCat("0-", processors - 1, "\n"));
+    add(absl::StrCat("/sys/devices/system/cpu/", set), ListOf(online) + "\n");
   add("/proc/cpuinfo", Repeated(processors, [](int i) {
         return absl::StrCat("processor\t: ", i,
                             "\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\n\n");
@@ -141,19 +153,26 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
     for (const auto& [at, id] : folders) {
       add(at + "/comm", task->program.name + "\n");
       if (at != folder && !IsAtOrBelow(path, at)) continue;
+      const auto thread = std::ranges::find(machine.threads(), id, &Thread::id);
+      const std::uint64_t allowed =
+          thread == machine.threads().end() ? online : (*thread)->processors & online;
       add(at + "/stat",
           absl::StrFormat(
               "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %d 16777216 4096 0 0 0 %d%s\n",
               id, task->program.name, state, task->parent, task->group, task->group, threads,
               task->started_at / 10'000'000, task->program.layout.stack_end - kPageBytes,
-              Repeated(24, [](int) { return " 0"; })));
+              Repeated(24, [allowed](int i) {  // proc(5): field 39 is the processor
+                return absl::StrCat(" ", 29 + i == 39 ? std::countr_zero(allowed) : 0);
+              })));
       add(at + "/statm", "4096 4096 0 0 0 0 0\n");
       add(at + "/status",
           absl::StrFormat(
               "Name:\t%s\nState:\t%c\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\nUid:"
               "\t1000\t1000\t1000\t1000\n"
-              "Gid:\t1000\t1000\t1000\t1000\nVmSize:\t16384 kB\nVmRSS:\t16384 kB\nThreads:\t%d\n",
-              task->program.name, state, task->id, id, task->parent, threads));
+              "Gid:\t1000\t1000\t1000\t1000\nVmSize:\t16384 kB\nVmRSS:\t16384 kB\nThreads:\t%d\n"
+              "Cpus_allowed:\t%x\nCpus_allowed_list:\t%s\n",
+              task->program.name, state, task->id, id, task->parent, threads, allowed,
+              ListOf(allowed)));
     }
     add(folder + "/mounts", "/dev/root / ext4 rw,noatime 0 0\nproc /proc proc rw 0 0\n");
     add(folder + "/mountinfo",
