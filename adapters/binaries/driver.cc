@@ -74,11 +74,12 @@ void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
          "", false});
   }
   if (!list(kOpenPair).empty()) {
-    caveats.push_back({"Some runs did not recover, and were not judged, since nothing undid " +
-                           list(kOpenPair) +
-                           ": it had failed or was cut short, or its node was lost. Give it "
-                           "\"retries\": true, and let it succeed when it is repeated.",
-                       "a pair of actions stayed open", false, true});
+    caveats.push_back(
+        {"Some runs did not recover, and were not judged, since nothing undid " + list(kOpenPair) +
+             ": it had failed, an action had not ended, or its node was lost or cut "
+             "off. If it fails, give it \"retries\": true, and let it succeed when it "
+             "is repeated.",
+         "a pair of actions stayed open", false, true});
   }
   if (list(kLacked).empty()) return;
   std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";

@@ -40,6 +40,7 @@ struct Startup {
     std::uint32_t begun = 0;
     std::uint32_t succeeded = 0;
     ReplicaSet owed_by;  // the node on which it is due, runs, or is retried
+    NodeId node;         // on which it was last due
     NodeId latest;       // on which it has succeeded
     bool was_begun_by_healing = false;
     bool has_failed = false;  // its latest attempt has, or was cut short
@@ -90,8 +91,9 @@ class OfRun {
 // Of the run that has taken the latest step on this thread; null if it has ended.
 std::shared_ptr<const Startup> LatestStartup();
 
-// The first action of a pair that may have had its effect, if the second cannot undo it; or "".
-std::string OpenPair(const Startup& run, ReplicaSet up);
+// The first action of a pair that may have had its effect, if the second has not undone it; or "".
+// `sound` are the nodes that run, and that no lasting fault parts from another.
+std::string OpenPair(const Startup& run, ReplicaSet sound);
 
 // The checks `Set`, with the details of a claim. A failure after a call that the kernel lacks is
 // not the program's, so the run ends undecided. So does one that fails to recover while a pair of
@@ -100,7 +102,13 @@ template <class Set>
 class UnlessCallsLack : public Set {
  public:
   bool CheckAfterStep(const auto& seen) {
-    up_ = seen.up;
+    sound_ = seen.up;
+    if (const Connectivity* links = seen.connectivity; links != nullptr) {
+      sound_ = {};
+      for (const NodeId id : links->running()) {
+        if (links->InTouchWith(id) == links->running()) sound_.Add(id);
+      }
+    }
     if (Set::CheckAfterStep(seen)) return true;
     failure_ = Set::violation();
     if (const auto startup = LatestStartup(); startup != nullptr && failure_.details.empty() &&
@@ -119,7 +127,7 @@ class UnlessCallsLack : public Set {
     const bool needs_recovery =
         failure_.invariant.empty() || stampede::IsOfLiveness(failed) ||
         (run->closing != Startup::Closing::kNotYet && failed.starts_with("the driver "));
-    const std::string open_pair = needs_recovery ? OpenPair(*run, up_) : "";
+    const std::string open_pair = needs_recovery ? OpenPair(*run, sound_) : "";
     is_excused_ = run->lacks_a_call || !open_pair.empty();
     if (run->lacks_a_call)
       NoteRefusal(kernel::Refusal::kFailure, failed);
@@ -136,7 +144,7 @@ class UnlessCallsLack : public Set {
 
  private:
   Violation failure_;
-  ReplicaSet up_;
+  ReplicaSet sound_;
   mutable bool is_excused_ = false;
 };
 

@@ -152,14 +152,14 @@ class Server final : public Node {
   bool MayBegin(std::size_t place) const {
     const ActionPlan& plan = ThePlan().actions[place];
     const Startup::Action& action = startup().actions[place];
+    // Healing closes a pair or a chain even if `most` is used up.
+    const bool closes = plan.after.has_value() && startup().is_healed;
     const bool awaits_next = std::ranges::any_of(ThePlan().actions, [&](const ActionPlan& next) {
       const auto of_next = static_cast<std::size_t>(&next - ThePlan().actions.data());
       const Startup::Action& second = startup().actions[of_next];
-      return next.after == place &&
-             (second.succeeded < action.succeeded || second.begun >= next.most.value_or(~0U));
+      return next.after == place && (second.succeeded < action.succeeded ||
+                                     (!closes && second.begun >= next.most.value_or(~0U)));
     });
-    // Healing closes a pair even if an attempt that failed has used up `most`.
-    const bool closes = plan.after.has_value() && startup().is_healed;
     const std::uint32_t most = closes ? ~0U : plan.most.value_or(~0U);
     return action.owed_by.empty() && action.begun < most && !awaits_next &&
            (!plan.after.has_value() || action.succeeded < startup().actions[*plan.after].succeeded);
@@ -189,8 +189,11 @@ class Server final : public Node {
   void Begin(std::size_t place) override {
     if (!MayBegin(place))
       return Say("the action " + ThePlan().actions[place].name + " may no longer begin");
-    ++startup().actions[place].begun;
-    startup().actions[place].owed_by.Add(NodeFor(place));
+    Startup::Action& action = startup().actions[place];
+    ++action.begun;
+    action.has_failed = false;
+    action.node = NodeFor(place);
+    action.owed_by.Add(action.node);
     next_try_.reset();
   }
 
@@ -254,8 +257,8 @@ class Server final : public Node {
 
 }  // namespace
 
-// A second action that has run and failed leaves no pair open: the cluster has refused it.
-std::string OpenPair(const Startup& run, ReplicaSet up) {
+// A second action that has failed on a sound node leaves no pair open: the cluster has refused it.
+std::string OpenPair(const Startup& run, ReplicaSet sound) {
   const std::vector<ActionPlan>& all = ThePlan().actions;
   const auto state = [&run](std::size_t place) {
     return run.actions.contains(place) ? run.actions.at(place) : Startup::Action();
@@ -264,10 +267,11 @@ std::string OpenPair(const Startup& run, ReplicaSet up) {
     if (!all[place].after.has_value()) continue;
     const Startup::Action first = state(*all[place].after);
     const Startup::Action second = state(place);
-    const bool is_lost = !((first.owed_by | second.owed_by) - (up - run.fenced)).empty();
-    const bool has_no_node = run.is_healed && second.succeeded < first.succeeded &&
-                             second.owed_by.empty() && !second.was_begun_by_healing;
-    if (first.has_failed || is_lost || has_no_node) return all[*all[place].after].name;
+    const bool is_due =
+        second.succeeded < first.succeeded && (run.is_healed || !second.owed_by.empty());
+    const bool is_refused = second.has_failed && (sound - run.fenced).Contains(second.node);
+    if (first.has_failed || !first.owed_by.empty() || (is_due && !is_refused))
+      return all[*all[place].after].name;
   }
   return "";
 }

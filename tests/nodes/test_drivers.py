@@ -238,11 +238,39 @@ def test_a_pair_stays_open_if_its_first_action_keeps_failing_or_its_node_is_lost
     assert play_pair("test -e /tmp/tried || ! touch /tmp/tried")[0] == 1
 
 
-def test_healing_closes_a_chain_of_actions(tmp_path):
+@pytest.mark.parametrize(
+    ("first", "second", "paused", "wanted"),
+    [
+        ("true", "true", "r2", 4),
+        ("true", "true", "r1", 1),
+        ("sleep 5000", "true", "r1", 4),
+        ("true", "sleep 5000", "r1", 4),
+        ("true", "false", "r1", 1),
+    ],
+)
+def test_a_pair_stays_open_on_a_paused_node_and_while_it_runs(
+    tmp_path, first, second, paused, wanted
+):
+    actions = [
+        {"name": "freeze", "command": first},
+        {"name": "thaw", "command": second, "after": "freeze"},
+    ]
+    refuses = """while read a; do sleep 0.05; echo '{"error": "temporarily-unavailable"}'; done"""
+    keys = {"client": {"command": refuses}, "workload": "echo", "progress": "connected-majority"}
+    option = cluster(tmp_path, role={"count": 3}, actions=actions, faults={"crashes": 1}, **keys)
+    steps = [{"run": "1s"}, {"action": "freeze", "on": "r2"}, {"run": "1s"}]
+    steps += [{"pause": paused, "for": "ever"}, {"invoke": {"type": "echo", "value": 1}}]
+    code, said = play(tmp_path, option, *steps, {"settle": True}, nodes=(3, 1))
+    assert code == wanted and ("nothing undid freeze" in said) == (wanted == 4), said[-2000:]
+
+
+@pytest.mark.parametrize("limit", [{}, {"most": 1}])
+def test_healing_closes_a_chain_of_actions(tmp_path, limit):
     names = ["prepare", "freeze", "thaw"]
     actions = [{"name": name, "command": "true"} for name in names]
     actions[1]["after"], actions[2]["after"] = names[:2]
     steps = [{"run": "1s"}]
+    actions[2] |= limit
     for name in "prepare", "freeze", "prepare":
         steps += [{"action": name, "on": "r0"}, {"run": "1s"}]
     option = cluster(tmp_path, actions=actions)
