@@ -64,6 +64,7 @@ check() (
     */go) sed -i "s,PACKAGE_FOLDER,$tree/go," go.mod && { [[ -d third_party ]] || GOPROXY=off go get stampede; } &&
             go test -count=1 ;;
     */pysyncobj) pip_install && stampede run scenarios --node 'venv/bin/python node.py --small-batches' ;;
+    */multi-paxos) pip_install && stampede run scenarios --node 'venv/bin/python node.py' ;;
     */etcd-raft) XDG_CACHE_HOME=$work ./build.sh "$PWD/node" && stampede run scenarios --node ./node ;;
     *) build -DCMAKE_PREFIX_PATH="$prefix" &&
          ctest --test-dir build -j "$(nproc)" --no-tests=error --output-on-failure ;;
