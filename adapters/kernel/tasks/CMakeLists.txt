@@ -30,6 +30,7 @@ set_target_properties(stampede_tasks PROPERTIES CXX_EXTENSIONS OFF)
 add_dependencies(stampede_tasks stampede_stub)
 target_link_libraries(stampede_tasks PUBLIC stampede::hunt stampede::kernel absl::flat_hash_map
                       PRIVATE absl::str_format ${STAMPEDE_ZYDIS} ${STAMPEDE_DW} ${STAMPEDE_ELF} stampede_build_flags)
-set_source_files_properties(embedded.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+# Link-time optimization would part its assembly from the functions that use its labels.
+set_source_files_properties(embedded.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -fno-lto
   COMPILE_DEFINITIONS "STAMPEDE_STUB_FOLDER=\"${CMAKE_CURRENT_BINARY_DIR}\""
   OBJECT_DEPENDS "${CMAKE_CURRENT_BINARY_DIR}/stub;${CMAKE_CURRENT_BINARY_DIR}/vdso")
