@@ -43,6 +43,10 @@ std::string_view GoTable::TextAt(std::uint64_t offset) const {
   return {&bytes_[offset], strnlen(&bytes_[offset], bytes_.size() - offset)};
 }
 
+Address GoTable::BeginOf(std::size_t function) const {
+  return text_ + Word(functions_ + 8 * function);
+}
+
 std::string_view GoTable::NameOf(std::size_t function) const {
   return TextAt(Word<std::uint64_t>(32) + FieldOf(function, 4));
 }

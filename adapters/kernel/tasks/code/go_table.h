@@ -18,7 +18,7 @@ class GoTable {
 
   // Of functions; 0 for a program in another language. BeginOf(size()) is the end of the last.
   std::size_t size() const { return size_; }
-  Address BeginOf(std::size_t function) const { return text_ + Word(functions_ + 8 * function); }
+  Address BeginOf(std::size_t function) const;
   std::string_view NameOf(std::size_t function) const;
   // "bank.go:41"
   std::string LineAt(std::size_t function, Address at) const;
