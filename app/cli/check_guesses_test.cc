@@ -179,6 +179,28 @@ TEST(CheckGuesses, AsksAboutUnknownStatusesWhateverTheVerdict) {
        {WithStatuses("failed_attempts", "0", "2", "1"), "", 1, "violation"}});
 }
 
+TEST(CheckGuesses, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
+  const std::string asks = "says how the operations ended";
+  std::string late = "client,op,value,result,call,return,note\n";
+  for (int i = 0; i < 60'000; ++i)
+    late += "0,write,1,," + std::to_string(2 * i) + "," + std::to_string(2 * i + 1) + ",\n";
+  late += "0,write,2,,200001,200002,read: ETIMEDOUT\n1,read,,1,200003,200004,\n";
+  ExpectChecks({
+      {WithStatuses("lost", "False", "True", "2"), "", 2, asks},
+      {WithStatuses("dropped", "no", "yes", "2"), "", 2, "--outcome WORD=ok"},
+      {WithStatuses("client_timeout", "0", "1", "1"), "", 2, asks},
+      {WithStatuses("note", "", "context deadline exceeded", "1"), "", 2, asks},
+      {WithStatuses("note", "fast", "i/o timeout", "1"), "", 2, asks},
+      {late, "", 2, asks},
+      {TransactionsWithStatuses("lost", "false", "true"), "--consistency serializable", 2, "lost"},
+      // A timeout may have taken effect, and it explains no value that nobody wrote.
+      {WithStatuses("client_timeout", "0", "1", "2"), "", 0, "ok"},
+      {WithStatuses("note", "", "i/o timeout", "2"), "", 0, "ok"},
+      {WithStatuses("note", "", "i/o timeout", "3"), "", 1, "violation"},
+      {WithStatuses("timeout_s", "1", "1", "1"), "", 1, "violation"},
+  });
+}
+
 TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
   const std::string asks = "what an empty status means";
   for (const char* name : {"status", "ok"}) {

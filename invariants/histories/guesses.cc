@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/datum.h"
@@ -191,9 +192,10 @@ class Questioner {
 
   bool DependsOnStatuses(const std::string& column) {
     if (DependsOn(internal::WithMeaning(options_, column, ColumnMeaning::kStatus))) return true;
-    const auto other = internal::WithUnknownStatuses(text_, options_, column, DoubtfulOutcome());
-    if (other.has_value()) return DependsOn(*other);
-    if (NamesStatuses(column) && recorded_.format == HistoryFormat::kCsv) {
+    const auto others = internal::WithUnknownStatuses(text_, options_, column, DoubtfulOutcome());
+    if (std::ranges::any_of(others, [this](const ReadOptions& other) { return DependsOn(other); }))
+      return true;
+    if (others.empty() && NamesStatuses(column) && recorded_.format == HistoryFormat::kCsv) {
       report_.warnings.push_back("every operation was taken for ok; if the column '" + column +
                                  "' says otherwise, give " +
                                  internal::FlagsForMeaning(column, ColumnMeaning::kStatus));
@@ -260,20 +262,25 @@ absl::Status RefusalOfEmptyStatuses() {
       "(it may have happened)");
 }
 
-// Errors have too many names to list. So beside a word for success, any other may be one.
-std::optional<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
-                                               const std::string& column, Outcome outcome) {
-  if (NamesTimeouts(column)) return std::nullopt;
-  ReadOptions other =
+std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
+                                             const std::string& column, Outcome outcome) {
+  if (NamesTimeouts(column)) return {};
+  // Errors have too many names to list. So beside a word for success, any other may be one.
+  ReadOptions others_fail =
       WithEmptyStatus(WithMeaning(options, column, ColumnMeaning::kStatus), outcome);
-  other.outcomes_of_statuses.emplace("*", outcome);
-  if (NamesAborts(column)) return other;
-  bool has_success = false;
+  others_fail.outcomes_of_statuses.emplace("*", outcome);
+  if (NamesAborts(column)) return {others_fail};
+
+  bool has_success = false, has_false = false, has_timeout = false;
+  const bool may_mark_timeouts = SaysTimeout(column);
   const auto note = [&](const Record& record, PassedOver&) {
     const std::string word = record.has_key ? LowerCase(record.key) : "";
-    const auto known = other.outcomes_of_statuses.find(word);
-    has_success = has_success || word == "true" || SaysOk(word) ||
-                  (known != other.outcomes_of_statuses.end() && known->second == Outcome::kOk);
+    const auto known = others_fail.outcomes_of_statuses.find(word);
+    has_success =
+        has_success || word == "true" || SaysOk(word) ||
+        (known != others_fail.outcomes_of_statuses.end() && known->second == Outcome::kOk);
+    has_false = has_false || word == "false" || word == "no" || (word == "0" && may_mark_timeouts);
+    has_timeout = has_timeout || SaysTimeout(word);
     return absl::OkStatus();
   };
   const auto read = [&](std::string_view part) {
@@ -281,10 +288,25 @@ std::optional<ReadOptions> WithUnknownStatuses(std::string_view text, const Read
                part, WithColumnAsKeys(options, column), [](const InitialValue&) {}, note)
         .ok();
   };
-  // Most columns have no such word, and a long file would be read again for each of them.
+  // Most columns have no such word, and a long file would be read again for each of them. Timeouts
+  // are rare, so the first may come late.
   constexpr std::size_t kSample = 1 << 20;
-  if (text.size() <= kSample || !read(text.substr(0, text.rfind('\n', kSample)))) read(text);
-  return has_success ? std::optional(other) : std::nullopt;
+  if (text.size() <= kSample || SaysTimeout(text.substr(kSample - 16)) ||
+      !read(text.substr(0, text.rfind('\n', kSample))))
+    read(text);
+
+  std::vector<ReadOptions> readings;
+  if (has_success) readings.push_back(others_fail);
+  if (has_false || has_timeout) {  // the column marks the exceptions, as `lost` or `note` would
+    ReadOptions& marks = readings.emplace_back(options);
+    marks.columns[column] = ColumnMeaning::kStatus;
+    marks.outcomes_of_statuses = {{"false", Outcome::kOk}, {"*", Outcome::kOk}};
+    if (has_false) {
+      marks.outcomes_of_statuses.insert({{"true", outcome}, {"yes", outcome}});
+      marks.outcomes_of_statuses.emplace("1", may_mark_timeouts ? Outcome::kInfo : outcome);
+    }
+  }
+  return readings;
 }
 
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
@@ -322,7 +344,9 @@ std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning) {
   return "--column '" + column + "=" + std::string(EnumName(meaning)) +
          (NamesTimeouts(column) ? "' --outcome true=info --outcome false=ok,"
           : NamesAborts(column) ? "' --outcome true=fail --outcome false=ok,"
-                                : "'");
+          : meaning == ColumnMeaning::kStatus
+              ? "' (--outcome WORD=ok, =fail or =info says what its words mean)"
+              : "'");
 }
 
 }  // namespace internal

@@ -2,9 +2,9 @@
 #ifndef STAMPEDE_HISTORIES_GUESSES_H_
 #define STAMPEDE_HISTORIES_GUESSES_H_
 
-#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "stampede/histories/history_check.h"
@@ -29,10 +29,10 @@ bool MayHoldStatuses(const RecordedHistory& file, std::string_view column);
 // The options if the column has that meaning, and the flags that give them.
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning);
 std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning);
-// The options if the column holds statuses, and each that is unknown or empty has that outcome.
-// Nothing if it has no word for success.
-std::optional<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
-                                               const std::string& column, Outcome outcome);
+// The ways to read the column as statuses that its words suggest. Each gives that outcome to the
+// words that may stand for an error.
+std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
+                                             const std::string& column, Outcome outcome);
 // With these, the key of each record shows what the column holds.
 ReadOptions WithColumnAsKeys(ReadOptions options, const std::string& column);
 ReadOptions WithEmptyStatus(ReadOptions options, Outcome outcome);

@@ -406,8 +406,9 @@ bool DependsOnColumn(std::string_view text, const ReadOptions& options, const Hi
     return true;
   return meaning == ColumnMeaning::kStatus &&
          std::ranges::any_of(std::array{Outcome::kFail, Outcome::kInfo}, [&](Outcome outcome) {
-           const auto other = internal::WithUnknownStatuses(text, options, column, outcome);
-           return other.has_value() && ChangesVerdict(text, *other, history, meaning);
+           return std::ranges::any_of(
+               internal::WithUnknownStatuses(text, options, column, outcome),
+               [&](const auto& other) { return ChangesVerdict(text, other, history, meaning); });
          });
 }
 

@@ -229,6 +229,13 @@ absl::Status SetWhole(const Datum& datum, std::string_view where, bool& has, std
 
 }  // namespace
 
+bool SaysTimeout(std::string_view text) {
+  const std::string words = LowerCase(text);
+  return std::ranges::any_of(
+      std::array{"timeout", "timed out", "timed_out", "timed-out", "timedout", "deadline"},
+      [&words](const char* word) { return words.find(word) != std::string::npos; });
+}
+
 bool SaysOk(std::string_view word) {
   return SameWord(word, "ok") || SameWord(word, "success") || SameWord(word, "succeeded") ||
          SameWord(word, "done");

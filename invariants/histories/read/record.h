@@ -89,6 +89,8 @@ struct Record {
 
 // Whether the word says no more than that an operation went well: "OK", "success".
 bool SaysOk(std::string_view word);
+// Whether the text speaks of a timeout or a deadline anywhere.
+bool SaysTimeout(std::string_view text);
 
 // Counts of skipped input, by description.
 using PassedOver = std::map<std::string, std::uint64_t, std::less<>>;

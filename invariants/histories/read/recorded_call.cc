@@ -63,10 +63,11 @@ std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& optio
        {"info", "unknown", "timeout", "timed-out", "timed_out", "timed out", "error"}) {
     if (word == known) return Outcome::kInfo;
   }
-  for (const auto* table : tables) {
-    if (const auto others = table->find("*"); others != table->end()) return others->second;
-  }
-  return std::nullopt;
+  if (const auto others = options.outcomes.find("*"); others != options.outcomes.end())
+    return others->second;
+  const auto others = options.outcomes_of_statuses.find("*");
+  if (others == options.outcomes_of_statuses.end()) return std::nullopt;
+  return SaysTimeout(word) ? Outcome::kInfo : others->second;
 }
 
 // Whether an operation that is not ok, and has this error, may have taken effect all the same. A
@@ -74,10 +75,7 @@ std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& optio
 bool MayHaveHappened(std::string_view error, const ReadOptions& options) {
   if (error.empty()) return false;
   if (const auto outcome = OutcomeOf(error, options)) return *outcome == Outcome::kInfo;
-  const std::string words = LowerCase(error);
-  return std::ranges::any_of(std::array{"timeout", "timed out", "deadline"}, [&](const char* word) {
-    return words.find(word) != std::string::npos;
-  });
+  return SaysTimeout(error);
 }
 
 absl::Status UnknownOutcome(std::string_view text) {
