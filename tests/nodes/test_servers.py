@@ -83,3 +83,14 @@ if count(False, True):
         options = ["--step-timeout=120s", "--memory=8GiB", "--timeout=1h", "--log=debug"]
         code, said = stampede("run", "--cluster", cluster, scenario, *options)
         assert code == 0 and expected in said, said[-3000:]
+
+    def test_galera_loses_a_member_if_all_start_at_once(tmp_path):
+        shutil.copytree(HERE / "servers", tmp_path, dirs_exist_ok=True)
+        cluster, scenario = (tmp_path / f"galera{end}.json" for end in ("", "-joining-together"))
+        keys = json.loads(cluster.read_text())
+        founder, others = keys["roles"]
+        others["command"] = founder["command"]
+        cluster.write_text(json.dumps(keys))
+        options = ["--step-timeout=120s", "--memory=8GiB", "--timeout=1h", "--log=debug"]
+        code, said = stampede("run", "--cluster", cluster, scenario, *options)
+        assert code == 0 and "failed to reach primary view" in said, said[-3000:]
