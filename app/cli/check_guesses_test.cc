@@ -201,6 +201,62 @@ TEST(CheckGuesses, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
   });
 }
 
+TEST(CheckGuesses, ReadsAFlagInTheColumnOfErrors) {
+  ExpectChecks(
+      {{WithStatuses("error", "false", "false", "1"), "", 1, "violation"},
+       {WithStatuses("error", "False", "True", "1"), "", 0, "3 operations"},
+       {WithStatuses("err", "false", "true", "2"), "", 0, "3 operations"},
+       {WithStatuses("error", "false", "true", "2"), "--outcome true=fail", 1, "violation"},
+       {WithStatuses("ok,error", "1,false", "0,true", "2"), "", 1, "violation"}});
+}
+
+TEST(CheckGuesses, DropsNoReadThatFoundNothing) {
+  for (const auto& [names, yes, no, word] :
+       {std::array<std::string, 4>{"success,error", "true,", "false,key-not-found",
+                                   "key-not-found"},
+        {"status,error", "ok,", "error,NoSuchKey", "NoSuchKey"},
+        {"status,error", "ok,", "fail,NOT_FOUND", "NOT_FOUND"},
+        {"status,ok", "ok,true", "404,false", "404"},
+        {"success,error", "true,", "false,ErrNoKey", ""}}) {
+    const std::string lost = "client,op,key,value,result,call,return," + names +
+                             "\n0,put,x,1,,1,2," + yes + "\n1,get,x,,,5,6," + no + "\n";
+    if (word.empty()) {
+      ExpectChecks({{lost, "", 1, "violation"}});
+      continue;
+    }
+    ExpectChecks({{lost, "", 2, "--outcome '" + word + "=ok'"},
+                  {lost, "--outcome " + word + "=ok", 1, "violation"},
+                  {lost, "--outcome " + word + "=fail", 0, "ok"}});
+  }
+}
+
+TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
+  const std::string asks = "failed with a timeout";
+  using Words = std::array<std::string, 4>;
+  for (const auto& [names, yes, no, flags] :
+       {Words{"success,timeout", "true,false", "false,true", "--column timeout=error"},
+        Words{"status,timed_out", "ok,false", "failed,true", "--column timed_out=error"},
+        Words{"success,exception", "true,", "false,TimeoutError", "--column exception=error"},
+        Words{"status,error", "ok,", "failed,timeout", "--outcome timeout=info"}}) {
+    const std::string seen = WithStatuses(names, yes, no, "2");
+    ExpectChecks(
+        {{seen, "", 2, asks},
+         {seen, flags + " --outcome true=info", 0, "ok"},
+         {WithStatuses(names, yes, no, "1"), "", 0, "ok"},
+         {WithStatuses(names, yes, no, "3"), "", 1, "violation"},
+         {TransactionsWithStatuses(names, yes, no), "--consistency serializable", 2, asks}});
+  }
+  const std::string both =
+      WithStatuses("rc", "0", "1", "1") + "0,write,3,,7,8,124\n1,read,,3,9,10,0\n";
+  ExpectChecks({
+      {both, "", 2, "the column 'rc'"},
+      {WithStatuses("status,error", "ok,", "failed,timeout", "2"), "--outcome timeout=fail", 1,
+       "violation"},
+      {WithStatuses("success,timeout", "true,false", "false,false", "2"), "", 1, "violation"},
+      {WithStatuses("success,error", "true,", "false,ErrMaybe", "2"), "", 0, "ok"},
+  });
+}
+
 TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
   const std::string asks = "what an empty status means";
   for (const char* name : {"status", "ok"}) {

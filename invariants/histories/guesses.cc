@@ -81,6 +81,10 @@ bool NamesStatuses(std::string_view column) {
          IsNamed(column, {"status", "state", "outcome", "result", "decision"});
 }
 
+bool IsTable(const RecordedHistory& file) {
+  return file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations;
+}
+
 class Questioner {
  public:
   Questioner(std::string_view text, const ReadOptions& options, const RecordedHistory& recorded,
@@ -96,6 +100,7 @@ class Questioner {
     const RecordedHistory::Guesses& guesses = recorded_.guesses;
     if (internal::MayHoldStatuses(recorded_, column) && DependsOnStatuses(column))
       return Refusal(column, "says how the operations ended", ColumnMeaning::kStatus);
+    if (DependsOnTimeouts(column)) return internal::RefusalOfTimeouts(column);
     if (!guesses.has_answers && is_violation() &&
         VerdictWith(column, ColumnMeaning::kOutput) == Verdict::kOk)
       return Refusal(column, "holds the answers", ColumnMeaning::kOutput);
@@ -121,6 +126,12 @@ class Questioner {
   bool DependsOnEmptyStatuses() const {
     return recorded_.passed_over.contains(kEmptyStatuses) &&
            DependsOn(internal::WithEmptyStatus(options_, DoubtfulOutcome()));
+  }
+
+  bool DependsOnTimeouts(const std::string& column) const {
+    if (!is_violation()) return false;
+    const auto other = internal::WithTimeouts(text_, recorded_, options_, column);
+    return other.has_value() && DependsOn(*other);
   }
 
   void AskAboutTheRest() {
@@ -236,8 +247,7 @@ class Questioner {
 namespace internal {
 
 bool MayHoldStatuses(const RecordedHistory& file, std::string_view column) {
-  if (file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations)
-    return !file.guesses.has_status;
+  if (IsTable(file)) return !file.guesses.has_status;
   // Events have a type, so only a telling name casts doubt on it.
   return NamesStatuses(column);
 }
@@ -268,7 +278,10 @@ std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOp
   // Errors have too many names to list. So beside a word for success, any other may be one.
   ReadOptions others_fail =
       WithEmptyStatus(WithMeaning(options, column, ColumnMeaning::kStatus), outcome);
-  others_fail.outcomes_of_statuses.emplace("*", outcome);
+  others_fail.outcomes_of_statuses.insert({{"*", outcome}, {"false", outcome}});
+  for (auto& [word, its_outcome] : others_fail.outcomes_of_statuses) {
+    if (its_outcome == Outcome::kFail) its_outcome = outcome;
+  }
   if (NamesAborts(column)) return {others_fail};
 
   bool has_success = false, has_false = false, has_timeout = false;
@@ -307,6 +320,27 @@ std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOp
     }
   }
   return readings;
+}
+
+std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHistory& file,
+                                        ReadOptions options, const std::string& column) {
+  if (!IsTable(file) || !file.guesses.has_status || !SaysTimeout(text)) return std::nullopt;
+  options.outcomes_of_statuses.emplace("*", Outcome::kOk);
+  if (column.empty()) return options;
+  for (const char* error : {"error", "err"}) options.columns.emplace(error, ColumnMeaning::kSkip);
+  options.columns[column] = ColumnMeaning::kError;
+  for (const char* word : {"true", "1", "yes"})
+    options.outcomes_of_statuses.emplace(word, SaysTimeout(column) ? Outcome::kInfo : Outcome::kOk);
+  return options;
+}
+
+absl::Status RefusalOfTimeouts(const std::string& column) {
+  return absl::FailedPreconditionError(
+      "the verdict depends on whether an operation that failed with a timeout may have happened: "
+      "give " +
+      (column.empty() ? "--outcome ERROR=info for its error, or =fail"
+                      : "--column '" + column + "=error' and --outcome WORD=info for the word " +
+                            "that says so, or --column '" + column + "=skip'"));
 }
 
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
@@ -357,6 +391,7 @@ absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
   if (report.finding.verdict == Verdict::kUnknown) return absl::OkStatus();
   Questioner questioner(text, options, recorded, settings, report);
   if (questioner.DependsOnEmptyStatuses()) return internal::RefusalOfEmptyStatuses();
+  if (questioner.DependsOnTimeouts("")) return internal::RefusalOfTimeouts("");
   const std::vector<std::string>& columns = recorded.guesses.columns;
   for (std::size_t i = 0; i < columns.size() && i < kMostQuestionedColumns; ++i) {
     if (auto status = questioner.AskAboutColumn(columns[i]); !status.ok()) return status;

@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_HISTORIES_GUESSES_H_
 #define STAMPEDE_HISTORIES_GUESSES_H_
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,11 @@ std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning);
 // words that may stand for an error.
 std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
                                              const std::string& column, Outcome outcome);
+// The options if an operation that failed may have happened where the column speaks of a timeout;
+// "" is the column of errors. Nothing if the file has no such operation.
+std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHistory& file,
+                                        ReadOptions options, const std::string& column);
+absl::Status RefusalOfTimeouts(const std::string& column);
 // With these, the key of each record shows what the column holds.
 ReadOptions WithColumnAsKeys(ReadOptions options, const std::string& column);
 ReadOptions WithEmptyStatus(ReadOptions options, Outcome outcome);

@@ -425,7 +425,14 @@ absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptio
   }
   constexpr std::size_t kMostColumns = 64;
   const std::span<const std::string> columns = recorded->file.guesses.columns;
+  const auto depends_on_timeouts = [&](const std::string& column) {
+    const auto other = internal::WithTimeouts(text, recorded->file, options, column);
+    return other.has_value() &&
+           ChangesVerdict(text, *other, recorded->history, ColumnMeaning::kError);
+  };
+  if (depends_on_timeouts("")) return internal::RefusalOfTimeouts("");
   for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
+    if (depends_on_timeouts(column)) return internal::RefusalOfTimeouts(column);
     for (const ColumnMeaning meaning : MissingMeanings(*recorded, column)) {
       if (!DependsOnColumn(text, options, recorded->history, column, meaning)) continue;
       return absl::FailedPreconditionError(

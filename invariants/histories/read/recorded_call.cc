@@ -46,14 +46,18 @@ std::string TextOf(const Datum& datum) {
   return datum.is_nil() ? "" : NameOf(datum);
 }
 
+std::optional<Outcome> Listed(std::string_view text, const decltype(ReadOptions::outcomes)& table) {
+  for (const auto& [known, outcome] : table) {
+    if (SameWord(known, text)) return outcome;
+  }
+  return std::nullopt;
+}
+
 // The outcome for a status or error word, or nullopt if the word is unknown.
 std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& options) {
   const std::string word = LowerCase(text);
-  const auto tables = {&options.outcomes, &options.outcomes_of_statuses};
-  for (const auto* table : tables) {
-    for (const auto& [known, outcome] : *table) {
-      if (SameWord(known, text)) return outcome;
-    }
+  for (const auto* table : {&options.outcomes, &options.outcomes_of_statuses}) {
+    if (const auto outcome = Listed(text, *table)) return outcome;
   }
   if (word.empty() || word == "true" || SaysOk(word)) return Outcome::kOk;
   for (const char* known : {"fail", "failed", "false", "failure"}) {
@@ -250,11 +254,50 @@ bool HasStatus(const CallFields& fields) {
   });
 }
 
+// A field for errors may only say whether there was one.
+std::string ErrorIn(const Datum* field, const ReadOptions& options) {
+  std::string error = field == nullptr ? "" : TextOf(*field);
+  if (SameWord(error, "false")) return "";
+  const bool is_listed = Listed(error, options.outcomes).has_value() ||
+                         Listed(error, options.outcomes_of_statuses).has_value();
+  return SameWord(error, "true") && !is_listed ? "error" : error;
+}
+
+// Many clients report an error if a read finds nothing. That is how a lost write shows.
+bool SaysAbsent(std::string_view error) {
+  std::string word = LowerCase(error);
+  std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == ' '; });
+  return word == "404" || word.ends_with("empty") ||
+         std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"},
+                             [&word](const char* part) { return word.find(part) != word.npos; });
+}
+
+// The status says only that the operation is not ok, and `reason` may say more.
+absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bool reads,
+                         bool versions, Record& end) {
+  if (reason.empty() || SameWord(end.type, "ok")) return absl::OkStatus();
+  auto listed = Listed(reason, options.outcomes);
+  if (!listed.has_value() && (reason == "ErrMaybe" || (reason == "ErrNoKey" && reads)) &&
+      SetLabAnswer(reason, reads, versions, end))
+    return absl::OkStatus();
+  if (reads && SaysAbsent(reason)) {
+    listed = OutcomeOf(reason, options);
+    if (!listed.has_value()) return UnknownOutcome(reason);
+  } else if (listed == Outcome::kOk) {  // such as the 200 of a request that the server refused
+    return absl::OkStatus();
+  } else if (!listed.has_value() && options.outcomes_of_statuses.contains("*") &&
+             MayHaveHappened(reason, options)) {
+    listed = Outcome::kInfo;
+  }
+  if (listed.has_value()) end.type = EnumName(*listed);
+  return absl::OkStatus();
+}
+
 // Sets `end.type` to ok, fail or info, based on the status and the error.
 absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bool reads,
                         bool versions, Record& end) {
   using enum CallField;
-  const std::string error = fields[kError] == nullptr ? "" : TextOf(*fields[kError]);
+  const std::string error = ErrorIn(fields[kError], options);
   const Datum* const status = fields[kStatus];
   const bool has_status = status != nullptr && !TextOf(*status).empty();
   if (fields[kUnknown] != nullptr && fields[kUnknown]->truth) {
@@ -262,13 +305,19 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
     return absl::OkStatus();
   }
   if (HasTruth(fields[kOk], false) || HasTruth(fields[kFailed], true)) {
-    // The status "error" only repeats that the operation is not ok.
-    const bool is_unknown = has_status && !SameWord(TextOf(*status), "error") &&
-                            MayHaveHappened(TextOf(*status), options);
-    end.type = is_unknown || MayHaveHappened(error, options) ? "info" : "fail";
+    // The word "error" only repeats that the operation is not ok.
+    const auto is_unknown = [&options](const std::string& word) {
+      return !SameWord(word, "error") && MayHaveHappened(word, options);
+    };
+    const std::string word = has_status ? TextOf(*status) : "";
+    const bool is_flag = fields[kError] != nullptr && HasTruth(fields[kError], true);
+    end.type = is_unknown(word) || (is_flag ? is_unknown(error) : MayHaveHappened(error, options))
+                   ? "info"
+                   : "fail";
     end.has_error = !error.empty();
     end.error = error;
-    return absl::OkStatus();
+    const bool tells_more = SaysAbsent(word) || word == "ErrMaybe";
+    return ApplyReason(tells_more ? word : error, options, reads, versions, end);
   }
   const bool is_transaction = SameWord(end.function, "txn");
   std::string word = has_status ? TextOf(*status) : error;
@@ -288,7 +337,7 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   if (*outcome != Outcome::kOk) end.type = EnumName(*outcome);
   end.has_error = has_status && !error.empty();
   end.error = error;
-  return absl::OkStatus();
+  return has_status ? ApplyReason(error, options, reads, versions, end) : absl::OkStatus();
 }
 
 }  // namespace
