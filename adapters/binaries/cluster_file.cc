@@ -31,7 +31,7 @@ using kernel::Launch;
 using kernel::Normalized;
 
 // It grows when a change of the kernel gives seeds other runs, as a change of programs does.
-constexpr std::uint64_t kKernelVersion = 6;
+constexpr std::uint64_t kKernelVersion = 7;
 
 std::string AddressOf(NodeId node) {
   const std::string endpoint = kernel::Endpoint{kernel::HostOf(node)}.ToString();

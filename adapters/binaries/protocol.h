@@ -42,6 +42,7 @@ struct Startup {
     ReplicaSet owed_by;  // the node on which it is due, runs, or is retried
     NodeId node;         // on which it was last due
     NodeId latest;       // on which it has succeeded
+    std::uint32_t failures_since_healing = 0;
     bool was_begun_by_healing = false;
     bool has_failed = false;  // its latest attempt has, or was cut short
   };

@@ -171,8 +171,14 @@ class Server final : public Node {
     Startup::Action& action = startup().actions[place];
     action.has_failed = true;
     if (all[place].retries) return;
+    const bool opens = std::ranges::count(all, std::optional(place), &ActionPlan::after) > 0;
+    // A server that healing has just restarted may refuse "thaw" until it has a leader.
+    constexpr std::uint32_t kTriesOfHealing = 10;
+    if (all[place].after.has_value() && !opens && startup().is_healed &&
+        ++action.failures_since_healing < kTriesOfHealing)
+      return;
     action.owed_by.Remove(host_.node());
-    if (std::ranges::count(all, std::optional(place), &ActionPlan::after) > 0) action.begun = ~0U;
+    if (opens) action.begun = ~0U;
   }
 
   void OnSuccessOf(std::size_t place) {

@@ -211,6 +211,19 @@ def test_healing_closes_a_pair_of_actions_where_it_was_opened(tmp_path):
     assert "thaw begins" in play(tmp_path, option, *steps, *down, nodes=(2, 0))[1]
 
 
+@pytest.mark.parametrize(("refusals", "tries"), [(2, 3), (50, 10)])
+def test_healing_tries_the_second_action_again(tmp_path, refusals, tries):
+    thaw = f"echo >>tries; test $(wc -l <tries) -gt {refusals}"
+    actions = [
+        {"name": "freeze", "command": "true"},
+        {"name": "thaw", "command": thaw, "after": "freeze"},
+    ]
+    steps = [{"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"heal": "all"}]
+    said = play(tmp_path, cluster(tmp_path, actions=actions), *steps, {"run": "30s"})[1]
+    assert said.count("thaw begins") == tries, said
+    assert ("thaw succeeds" in said) == (refusals < tries), said
+
+
 def test_a_pair_that_a_crash_has_left_open_excuses_the_last_driver(tmp_path: Path) -> None:
     freeze = {"name": "freeze", "command": "sleep 1"}
     actions = [freeze, {"name": "thaw", "command": "true", "after": "freeze"}]

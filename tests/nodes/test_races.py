@@ -90,6 +90,20 @@ def test_a_program_that_relies_on_its_processors_passes(tmp_path, how):
     assert code == 0 or (how == "cpuid" and is_real), said
 
 
+@pytest.mark.parametrize("processors", [1, 3, 40])
+def test_each_way_to_count_cores_gives_the_processors(tmp_path, processors):
+    ways = [
+        "sed -n '/^cpu cores/{s/.*: //p;q}' /proc/cpuinfo",
+        "grep '^core id' /proc/cpuinfo | sort -u | wc -l",
+        "cat /sys/devices/system/cpu/cpu*/topology/thread_siblings_list | sort -u | wc -l",
+        "lscpu | sed -n 's/^Core(s) per socket: *//p'",
+    ]
+    same = " && ".join(f'test "$({way})" = {processors}' for way in ways)
+    option = cluster(tmp_path, f"{same} && exec sleep 9999", processors=processors)
+    code, said = hunt(option, "--faults=none", "--no-shrink", runs=1)
+    assert code == 0, said
+
+
 def test_stalls_can_be_switched_off_and_on(tmp_path):
     option = ids(tmp_path, "two-sections")
     code, said = hunt(option, "--no-faults=stall", runs=40)

@@ -114,10 +114,26 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
   const std::uint64_t online = ~std::uint64_t{0} >> (64 - processors);
   for (const char* const set : {"online", "possible", "present"})
     add(absl::StrCat("/sys/devices/system/cpu/", set), ListOf(online) + "\n");
-  add("/proc/cpuinfo", Repeated(processors, [](int i) {
-        return absl::StrCat("processor\t: ", i,
-                            "\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\n\n");
+  // One socket, and a core for each processor. Servers start a worker for each core.
+  add("/proc/cpuinfo", Repeated(processors, [processors](int i) {
+        return absl::StrCat("processor\t: ", i, "\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000",
+                            "\nphysical id\t: 0\nsiblings\t: ", processors, "\ncore id\t\t: ", i,
+                            "\ncpu cores\t: ", processors, "\n\n");
       }));
+  for (int i = 0; i < processors && IsAtOrBelow(path, "/sys"); ++i) {
+    const std::string folder = absl::StrCat("/sys/devices/system/cpu/cpu", i, "/topology/");
+    add(folder + "core_id", absl::StrCat(i, "\n"));
+    add(folder + "physical_package_id", "0\n");
+    const std::uint64_t own = std::uint64_t{1} << i;
+    for (const auto& [name, set] :
+         {std::pair("thread_siblings", own), std::pair("core_cpus", own),
+          std::pair("core_siblings", online), std::pair("package_cpus", online)}) {
+      add(folder + name, processors > 32
+                             ? absl::StrFormat("%x,%08x\n", set >> 32, set & 0xFFFF'FFFF)
+                             : absl::StrFormat("%x\n", set));
+      add(folder + name + "_list", ListOf(set) + "\n");
+    }
+  }
   const std::int64_t boot =
       (machine.system().clocks.date - machine.system().clocks.uptime).microseconds() / 1'000'000;
   add("/proc/stat", Repeated(processors + 1, [](int i) {
