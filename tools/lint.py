@@ -200,16 +200,16 @@ def main() -> int:
     parser.add_argument("build", type=Path, help="a unity build with clang")
     scope = parser.add_mutually_exclusive_group(required=True)
     scope.add_argument("--base", help="findings count on lines that this commit lacks")
-    scope.add_argument("--all", action="store_true", help="they count in HeaderFilterRegex")
+    scope.add_argument("--all", action="store_true", help="they count in each file of the tree")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     parser.add_argument("--analyzer-nodes", type=int, default=2000, help="for each function")
     options = parser.parse_args()
 
     version = output_of("clang-tidy", "--version").split("Host CPU")[0]
-    rooms = re.findall(r"^HeaderFilterRegex: '(.*)'", CONFIG.read_text(), re.M)[0]
+    ours = set(files_of("ls-files"))
     with ThreadPoolExecutor(options.jobs) as pool:
         if options.all:
-            units = units_of_build(options.build, set(files_of("ls-files")))
+            units = units_of_build(options.build, ours)
             if not units:
                 sys.exit(f"{options.build} compiles nothing of this tree")
         else:
@@ -225,7 +225,7 @@ def main() -> int:
         if kind == "error":
             return True
         if options.all:
-            return bool(re.search(rooms, f"/{file}"))
+            return file in ours
         # The analyzer may blame an old line for one that was added or removed before it.
         return file in new and (line in new[file] or "[clang-analyzer-" in message)
 
