@@ -211,6 +211,8 @@ TEST(CheckGuesses, ReadsAFlagInTheColumnOfErrors) {
 }
 
 TEST(CheckGuesses, DropsNoReadThatFoundNothing) {
+  const std::string written = WithStatuses("success,error", "true,", "true,", "2");
+  ExpectChecks({{written + "1,read,,,7,8,false,no such host\n", "", 0, "ok"}});
   for (const auto& [names, yes, no, word] :
        {std::array<std::string, 4>{"success,error", "true,", "false,key-not-found",
                                    "key-not-found"},

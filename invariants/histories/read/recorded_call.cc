@@ -267,9 +267,11 @@ std::string ErrorIn(const Datum* field, const ReadOptions& options) {
 bool SaysAbsent(std::string_view error) {
   std::string word = LowerCase(error);
   std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == ' '; });
+  const auto has = [&word](const char* part) { return word.find(part) != std::string::npos; };
+  if (std::ranges::any_of(std::array{"host", "leader", "route", "session", "peer"}, has))
+    return false;  // the request did not reach the object
   return word == "404" || word.ends_with("empty") ||
-         std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"},
-                             [&word](const char* part) { return word.find(part) != word.npos; });
+         std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"}, has);
 }
 
 // The status says only that the operation is not ok, and `reason` may say more.
