@@ -212,7 +212,10 @@ TEST(CheckGuesses, ReadsAFlagInTheColumnOfErrors) {
 
 TEST(CheckGuesses, DropsNoReadThatFoundNothing) {
   const std::string written = WithStatuses("success,error", "true,", "true,", "2");
-  ExpectChecks({{written + "1,read,,,7,8,false,no such host\n", "", 0, "ok"}});
+  ExpectChecks({{written + "1,read,,,7,8,false,no such host\n", "", 0, "ok"},
+                {written + "1,read,,,7,8,false,redis: nil\n", "", 2, "--outcome 'redis: nil=ok'"},
+                {written + "1,read,,,7,8,false,missing\n", "", 2, "--outcome 'missing=ok'"},
+                {written + "1,read,,,7,8,false,E17\n", "--outcome E17=ok", 1, "violation"}});
   for (const auto& [names, yes, no, word] :
        {std::array<std::string, 4>{"success,error", "true,", "false,key-not-found",
                                    "key-not-found"},

@@ -270,7 +270,8 @@ bool SaysAbsent(std::string_view error) {
   const auto has = [&word](const char* part) { return word.find(part) != std::string::npos; };
   if (std::ranges::any_of(std::array{"host", "leader", "route", "session", "peer"}, has))
     return false;  // the request did not reach the object
-  return word == "404" || word.ends_with("empty") ||
+  return word == "404" || word.ends_with("empty") || word.ends_with("missing") ||
+         word == "redis:nil" ||
          std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"}, has);
 }
 
@@ -285,8 +286,8 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
   if (reads && SaysAbsent(reason)) {
     listed = OutcomeOf(reason, options);
     if (!listed.has_value()) return UnknownOutcome(reason);
-  } else if (listed == Outcome::kOk) {  // such as the 200 of a request that the server refused
-    return absl::OkStatus();
+  } else if (listed == Outcome::kOk && (!reads || reason == "0")) {
+    return absl::OkStatus();  // the word means "no error", and the status still holds
   } else if (!listed.has_value() && options.outcomes_of_statuses.contains("*") &&
              MayHaveHappened(reason, options)) {
     listed = Outcome::kInfo;
