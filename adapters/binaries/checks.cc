@@ -1,5 +1,6 @@
 #include "stampede/binaries/checks.h"
 
+#include <optional>
 #include <set>
 
 #include "stampede/binaries/node.h"
@@ -11,7 +12,21 @@ namespace {
 
 using ChecksOfAnswers = harness::Checks<Binaries, external::OwnAnswers<Binaries>>;
 
-// They also keep the run going until its last driver has ended.
+// Whether an action of a pair runs, or healing has yet to begin the second one.
+bool IsClosingPair(Startup& run) {
+  const std::vector<ActionPlan>& all = ThePlan().actions;
+  for (std::size_t place = 0; place < all.size(); ++place) {
+    if (!all[place].after.has_value()) continue;
+    const Startup::Action& first = run.actions[*all[place].after];
+    const Startup::Action& second = run.actions[place];
+    if (!first.owed_by.empty() || !second.owed_by.empty() ||
+        (second.succeeded < first.succeeded && !second.was_begun_by_healing))
+      return true;
+  }
+  return false;
+}
+
+// They also keep the run going until healing has closed its pairs, and its last driver has ended.
 class ChecksWithDrivers : public ChecksOfAnswers {
  public:
   void Start(const Cluster<Binaries>& cluster, const LivenessDemand& demand) {
@@ -19,6 +34,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     of_draw_.reset();
     owing_.clear();
     back_ = {};
+    healed_at_.reset();
     waits_ = false;
   }
   bool CheckAfterStep(const Observation<Binaries>& seen) {
@@ -42,13 +58,18 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     if (!seen.node.is_client()) back_.Add(seen.node);
     const ReplicaSet expected =
         ThePlan().budget.crashes == 0 ? seen.all_replicas() : seen.connectivity->running();
-    if (run.closing == Startup::Closing::kNotYet && ChecksOfAnswers::settled() &&
+    // An action may be retried for ever, so the wait has a bound. The pair then stays open.
+    constexpr int kTimeoutsToClose = 12;
+    healed_at_ = healed_at_.value_or(seen.now);
+    const bool is_closing = is_calm && !halted() && IsClosingPair(run) &&
+                            seen.now - *healed_at_ < ThePlan().timeout * kTimeoutsToClose;
+    if (run.closing == Startup::Closing::kNotYet && ChecksOfAnswers::settled() && !is_closing &&
         (!is_calm || (run.is_set_up && (expected - run.fenced - back_).empty()))) {
       run.closing = ThePlan().drivers.empty() || !run.is_set_up ? Startup::Closing::kDone
                     : is_calm && !halted()                      ? Startup::Closing::kDue
                                                                 : Startup::Closing::kDueUnderFaults;
     }
-    waits_ = (is_due && run.closing != Startup::Closing::kDone) || !owing_.empty();
+    waits_ = (is_due && run.closing != Startup::Closing::kDone) || !owing_.empty() || is_closing;
     return true;
   }
   const Violation& violation() const {
@@ -60,6 +81,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
   std::optional<Violation> of_draw_;
   std::set<NodeId> owing_;  // they have failures that no step has reported
   ReplicaSet back_;         // they have taken a step since healing
+  std::optional<Time> healed_at_;
   bool waits_ = false;
 };
 

@@ -224,6 +224,17 @@ def test_healing_tries_the_second_action_again(tmp_path, refusals, tries):
     assert ("thaw succeeds" in said) == (refusals < tries), said
 
 
+@pytest.mark.parametrize("drivers", [{}, {"drivers": {"eventually_thawed": "true"}}])
+def test_the_end_of_a_run_waits_for_the_second_action(tmp_path, drivers):
+    thaw = {"name": "thaw", "command": "sleep 1", "after": "freeze"}
+    option = cluster(tmp_path, actions=[{"name": "freeze", "command": "true"}, thaw], **drivers)
+    steps = {"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"settle": True}
+    code, said = play(tmp_path, option, *steps, nodes=(1, 1 if drivers else 0))
+    before, closed, after = said.partition("thaw succeeds")
+    assert code == 0 and closed and "eventually_thawed" not in before, said
+    assert ("eventually_thawed" in after) == bool(drivers), said
+
+
 def test_a_pair_that_a_crash_has_left_open_excuses_the_last_driver(tmp_path: Path) -> None:
     freeze = {"name": "freeze", "command": "sleep 1"}
     actions = [freeze, {"name": "thaw", "command": "true", "after": "freeze"}]
