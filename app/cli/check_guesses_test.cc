@@ -2,6 +2,8 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <map>
+#include <random>
 #include <string>
 
 #include "tests/command.h"
@@ -233,6 +235,93 @@ TEST(CheckGuesses, DropsNoReadThatFoundNothing) {
                   {lost, "--outcome " + word + "=ok", 1, "violation"},
                   {lost, "--outcome " + word + "=fail", 0, "ok"}});
   }
+}
+
+// What a row of a generated table has in its last columns.
+struct EndingsOfRows {
+  std::string names, ok, failed, absent;
+};
+
+// Operations in a row on a map, some of which fail. A broken map loses a key or applies a write
+// that fails, and the next read shows it.
+std::string GeneratedTable(std::mt19937& random, const EndingsOfRows& endings, bool is_broken) {
+  std::string text = "client,op,key,value,result,call,return," + endings.names + "\n";
+  std::map<std::string, std::string> map;
+  int now = 0;
+  const auto row = [&](const std::string& fields, const std::string& ending) {
+    now += 2;
+    text += "0," + fields + "," + std::to_string(now) + "," + std::to_string(now + 1) + "," +
+            ending + "\n";
+  };
+  const auto write = [&](const std::string& key, bool fails, bool applies) {
+    const std::string value = std::to_string(now);
+    if (applies) map[key] = value;
+    row("put," + key + "," + value + ",", fails ? endings.failed : endings.ok);
+  };
+  const auto read = [&](const std::string& key) {
+    row("get," + key + ",," + map[key], map[key].empty() ? endings.absent : endings.ok);
+  };
+  const bool reads_fail = random() % 2 == 0;
+  for (int i = 0; i < 60; ++i) {
+    const std::string key = "k" + std::to_string(random() % 4);
+    const bool fails = random() % 6 == 0;
+    if (random() % 3 == 0)
+      write(key, fails, !fails);
+    else if (fails && reads_fail)
+      row("get," + key + ",,", endings.failed);
+    else
+      read(key);
+  }
+  write("k0", false, true);
+  write("k0", true, is_broken && endings.absent == endings.ok);
+  if (is_broken && endings.absent != endings.ok) map.clear();
+  read("k0");
+  return text;
+}
+
+TEST(CheckGuesses, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
+  std::mt19937 random(1);
+  const auto word = [&random] { return "w" + std::to_string(random() % 100'000); };
+  const std::string file = NewFolder() + "/history.csv";
+  for (int i = 0; i < 120; ++i) {
+    const bool is_broken = i % 2 == 1;
+    const std::string name = word();
+    const std::string yes = i % 4 < 2 ? word() : std::to_string(i / 4 % 2);
+    const std::string no = i % 4 < 2 ? word() : std::to_string(1 - i / 4 % 2);
+    const std::vector<std::pair<EndingsOfRows, std::string>> dialects = {
+        {{name, yes, no, yes},
+         "--column " + name + "=status --outcome " + yes + "=ok --outcome " + no + "=fail"},
+        {{"ok,error", "true,", "false," + word(), "false," + name}, "--outcome " + name + "=ok"},
+        {{"ok,error", "1,", "0," + word(), "0,"}, "--outcome no-error=ok"}};
+    const auto& [endings, flags] = dialects[i % 3];
+    const std::string text = GeneratedTable(random, endings, is_broken);
+    std::ofstream(file) << text;
+    const Result plain = Stampede("check " + file);
+    const bool doubts = (plain.out + plain.err).find("the verdict depends on") != std::string::npos;
+    ASSERT_TRUE(plain.code == (is_broken ? 1 : 0) || doubts) << text << plain.out << plain.err;
+    const Result told = Stampede("check " + file + " " + flags);
+    ASSERT_EQ(told.code, is_broken ? 1 : 0) << text << flags << "\n" << told.out << told.err;
+  }
+}
+
+TEST(CheckGuesses, AsksAboutAnErrorThatOnlyReadsHave) {
+  const std::string written = WithStatuses("success,error", "true,", "true,", "2");
+  const auto thrice = [](const std::string& error) {
+    const std::string read = "1,read,,,7,8,false," + error + "\n";
+    return read + read + read;
+  };
+  const std::string asks = "failed with 'E17' found nothing";
+  ExpectChecks({
+      {written + "1,read,,,7,8,false,E17\n", "", 0, asks},
+      {written + thrice("E17"), "", 2, asks},
+      {written + thrice("E17"), "--outcome *=fail", 0, "ok"},
+      {written + thrice("key not found in session"), "", 2, "found nothing"},
+      {written + thrice("connection refused"), "", 0, "ok"},
+      {written + thrice("E17") + "0,write,3,,9,10,false,E17\n", "", 0, "ok"},
+      {written + thrice("E17") + "2,read,,,0,1,true,\n", "", 0, "ok"},
+      {WithStatuses("flag", "1", "0", "2"), "", 0, "if the column 'flag' says otherwise"},
+      {TransactionsWithStatuses("flag", "1", "0"), "--consistency serializable", 0, "'flag' says"},
+  });
 }
 
 TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +18,7 @@
 namespace stampede {
 namespace {
 
+using linearizability::Function;
 using linearizability::ModelKind;
 using linearizability::Verdict;
 
@@ -85,6 +88,74 @@ bool IsTable(const RecordedHistory& file) {
   return file.format == HistoryFormat::kCsv || file.format == HistoryFormat::kOperations;
 }
 
+absl::Status ForEachRecord(std::string_view text, const ReadOptions& options,
+                           absl::FunctionRef<void(const Record&)> visit) {
+  const auto take = [&visit](const Record& record, PassedOver&) {
+    visit(record);
+    return absl::OkStatus();
+  };
+  return ReadRecords(
+             text, options, [](const InitialValue&) {}, take)
+      .status();
+}
+
+// Finds the word for success of a column, whatever its name and words are: an operation that has
+// failed has no answer, so all reads with an answer have that word, and so do some writes.
+class WordOfAnswers {
+ public:
+  void Note(const Record& record, const std::string& word) {
+    if (record.call == 0) return;
+    const bool reads = IsAnswered(record.function);
+    if (record.type == "invoke") {
+      open_[record.call] = word;
+      if (!reads && of_writes_.size() < kMostWords) of_writes_.insert(word);
+      return;
+    }
+    const auto invoked = open_.extract(record.call);
+    if (invoked.empty() || !HasAnswer(record) || !(reads || SameWord(record.function, "txn")))
+      return;
+    differ_ = differ_ || (answers_ > 0 && invoked.mapped() != word_);
+    word_ = invoked.mapped();
+    ++answers_;
+  }
+  const std::string* word() const {
+    return !differ_ && answers_ >= kEnough && of_writes_.contains(word_) ? &word_ : nullptr;
+  }
+
+ private:
+  // A column of two shards has one word in so many answers in fewer than 1 of 100 tables.
+  static constexpr std::size_t kEnough = 8;
+  static constexpr std::size_t kMostWords = 1'000;
+  std::map<std::uint32_t, std::string> open_;
+  std::set<std::string> of_writes_;
+  std::string word_;
+  std::size_t answers_ = 0;
+  bool differ_ = false;
+};
+
+// The errors that may be how the client says "nothing there", and how many reads have each. Errors
+// have too many names to list. But no write has such an error, and no read is ok without an answer.
+std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
+                                                      const ReadOptions& options) {
+  constexpr std::size_t kMostErrors = 256;
+  std::map<std::string, std::size_t> errors;
+  std::set<std::string> of_writes;
+  bool has_empty_answer = false;
+  const auto note = [&](const Record& end) {
+    const bool reads = IsAnswered(end.function);
+    if (end.type == "ok") has_empty_answer = has_empty_answer || (reads && !HasAnswer(end));
+    if (end.type == "ok" || end.error.empty()) return;
+    const auto function = ParseFunction(end.function);
+    if (!reads && function != Function::kCas && function != Function::kDelete)
+      of_writes.insert(end.error);
+    else if (reads && errors.size() < kMostErrors && MayMeanAbsent(end.error, options))
+      ++errors[end.error];
+  };
+  if (!ForEachRecord(text, options, note).ok() || has_empty_answer) return {};
+  std::erase_if(errors, [&](const auto& error) { return of_writes.contains(error.first); });
+  return errors;
+}
+
 class Questioner {
  public:
   Questioner(std::string_view text, const ReadOptions& options, const RecordedHistory& recorded,
@@ -132,6 +203,28 @@ class Questioner {
     if (!is_violation()) return false;
     const auto other = internal::WithTimeouts(text_, recorded_, options_, column);
     return other.has_value() && DependsOn(*other);
+  }
+
+  // A read that fails is left out. If it has found nothing instead, it may show a lost write.
+  absl::Status AskAboutFailedReads() {
+    if (is_violation() || !IsTable(recorded_) || !recorded_.guesses.has_status)
+      return absl::OkStatus();
+    const auto errors = ErrorsOfReadsAlone(text_, options_);
+    ReadOptions other = options_;
+    std::size_t reads = 0;
+    for (const auto& [error, count] : errors) {
+      other.outcomes.emplace(error, Outcome::kOk);
+      reads += count;
+    }
+    if (reads == 0 || !DependsOn(other)) return absl::OkStatus();
+    const std::string error = errors.begin()->first.substr(0, 200);
+    std::string doubt = "the verdict depends on whether a read that failed with '" + error +
+                        "' found nothing: give --outcome '" + error +
+                        "=ok' if it did, or --outcome '*=fail' if no such read did";
+    constexpr std::size_t kMoreThanChance = 3;
+    if (reads >= kMoreThanChance) return absl::FailedPreconditionError(doubt);
+    report_.warnings.push_back(std::move(doubt));
+    return absl::OkStatus();
   }
 
   void AskAboutTheRest() {
@@ -204,13 +297,9 @@ class Questioner {
   bool DependsOnStatuses(const std::string& column) {
     if (DependsOn(internal::WithMeaning(options_, column, ColumnMeaning::kStatus))) return true;
     const auto others = internal::WithUnknownStatuses(text_, options_, column, DoubtfulOutcome());
-    if (std::ranges::any_of(others, [this](const ReadOptions& other) { return DependsOn(other); }))
+    if (std::ranges::any_of(others.readings, [this](const auto& one) { return DependsOn(one); }))
       return true;
-    if (others.empty() && NamesStatuses(column) && recorded_.format == HistoryFormat::kCsv) {
-      report_.warnings.push_back("every operation was taken for ok; if the column '" + column +
-                                 "' says otherwise, give " +
-                                 internal::FlagsForMeaning(column, ColumnMeaning::kStatus));
-    }
+    if (!others.warning.empty() && IsTable(recorded_)) report_.warnings.push_back(others.warning);
     return false;
   }
 
@@ -272,8 +361,8 @@ absl::Status RefusalOfEmptyStatuses() {
       "(it may have happened)");
 }
 
-std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
-                                             const std::string& column, Outcome outcome) {
+UnknownStatuses WithUnknownStatuses(std::string_view text, const ReadOptions& options,
+                                    const std::string& column, Outcome outcome) {
   if (NamesTimeouts(column)) return {};
   // Errors have too many names to list. So beside a word for success, any other may be one.
   ReadOptions others_fail =
@@ -282,24 +371,25 @@ std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOp
   for (auto& [word, its_outcome] : others_fail.outcomes_of_statuses) {
     if (its_outcome == Outcome::kFail) its_outcome = outcome;
   }
-  if (NamesAborts(column)) return {others_fail};
+  if (NamesAborts(column)) return {.readings = {others_fail}};
 
   bool has_success = false, has_false = false, has_timeout = false;
   const bool may_mark_timeouts = SaysTimeout(column);
-  const auto note = [&](const Record& record, PassedOver&) {
+  WordOfAnswers of_answers;
+  std::set<std::string> first_words;
+  const auto note = [&](const Record& record) {
     const std::string word = record.has_key ? LowerCase(record.key) : "";
+    of_answers.Note(record, word);
+    if (record.type == "invoke" && first_words.size() < 3) first_words.insert(word);
     const auto known = others_fail.outcomes_of_statuses.find(word);
     has_success =
         has_success || word == "true" || SaysOk(word) ||
         (known != others_fail.outcomes_of_statuses.end() && known->second == Outcome::kOk);
     has_false = has_false || word == "false" || word == "no" || (word == "0" && may_mark_timeouts);
     has_timeout = has_timeout || SaysTimeout(word);
-    return absl::OkStatus();
   };
   const auto read = [&](std::string_view part) {
-    return ReadRecords(
-               part, WithColumnAsKeys(options, column), [](const InitialValue&) {}, note)
-        .ok();
+    return ForEachRecord(part, WithColumnAsKeys(options, column), note).ok();
   };
   // Most columns have no such word, and a long file would be read again for each of them. Timeouts
   // are rare, so the first may come late.
@@ -319,7 +409,17 @@ std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOp
       marks.outcomes_of_statuses.emplace("1", may_mark_timeouts ? Outcome::kInfo : outcome);
     }
   }
-  return readings;
+  if (const std::string* const word = of_answers.word(); word != nullptr) {
+    ReadOptions& by_answers = readings.emplace_back(options);
+    by_answers.columns[column] = ColumnMeaning::kStatus;
+    by_answers.outcomes_of_statuses = {{*word, Outcome::kOk}};
+    for (const char* other : {"*", "", "true"})
+      by_answers.outcomes_of_statuses.emplace(other, outcome);
+  }
+  if (!readings.empty()) return {.readings = std::move(readings)};
+  if (!NamesStatuses(column) && first_words != std::set<std::string>{"0", "1"}) return {};
+  return {.warning = "every operation was taken for ok; if the column '" + column +
+                     "' says otherwise, give " + FlagsForMeaning(column, ColumnMeaning::kStatus)};
 }
 
 std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHistory& file,
@@ -375,9 +475,10 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
 }
 
 std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning) {
+  const bool has_codes = Squeezed(column).ends_with("code") || IsNamed(column, {"rc"});
   return "--column '" + column + "=" + std::string(EnumName(meaning)) +
-         (NamesTimeouts(column) ? "' --outcome true=info --outcome false=ok,"
-          : NamesAborts(column) ? "' --outcome true=fail --outcome false=ok,"
+         (NamesTimeouts(column)               ? "' --outcome true=info --outcome false=ok,"
+          : NamesAborts(column) && !has_codes ? "' --outcome true=fail --outcome false=ok,"
           : meaning == ColumnMeaning::kStatus
               ? "' (--outcome WORD=ok, =fail or =info says what its words mean)"
               : "'");
@@ -396,6 +497,7 @@ absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
   for (std::size_t i = 0; i < columns.size() && i < kMostQuestionedColumns; ++i) {
     if (auto status = questioner.AskAboutColumn(columns[i]); !status.ok()) return status;
   }
+  if (auto status = questioner.AskAboutFailedReads(); !status.ok()) return status;
   questioner.AskAboutTheRest();
   return absl::OkStatus();
 }

@@ -32,8 +32,12 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
 std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning);
 // The ways to read the column as statuses that its words suggest. Each gives that outcome to the
 // words that may stand for an error.
-std::vector<ReadOptions> WithUnknownStatuses(std::string_view text, const ReadOptions& options,
-                                             const std::string& column, Outcome outcome);
+struct UnknownStatuses {
+  std::vector<ReadOptions> readings = {};
+  std::string warning = {};  // without readings, if the column may hold statuses all the same
+};
+UnknownStatuses WithUnknownStatuses(std::string_view text, const ReadOptions& options,
+                                    const std::string& column, Outcome outcome);
 // The options if an operation that failed may have happened where the column speaks of a timeout;
 // "" is the column of errors. Nothing if the file has no such operation.
 std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHistory& file,

@@ -400,16 +400,21 @@ bool ChangesVerdict(std::string_view text, const ReadOptions& options, const His
   return false;
 }
 
-bool DependsOnColumn(std::string_view text, const ReadOptions& options, const History& history,
+// It may add a note to `recorded`.
+bool DependsOnColumn(std::string_view text, const ReadOptions& options, Recorded& recorded,
                      const std::string& column, ColumnMeaning meaning) {
-  if (ChangesVerdict(text, internal::WithMeaning(options, column, meaning), history, meaning))
-    return true;
-  return meaning == ColumnMeaning::kStatus &&
-         std::ranges::any_of(std::array{Outcome::kFail, Outcome::kInfo}, [&](Outcome outcome) {
-           return std::ranges::any_of(
-               internal::WithUnknownStatuses(text, options, column, outcome),
-               [&](const auto& other) { return ChangesVerdict(text, other, history, meaning); });
-         });
+  const auto changes = [&](const ReadOptions& other) {
+    return ChangesVerdict(text, other, recorded.history, meaning);
+  };
+  if (changes(internal::WithMeaning(options, column, meaning))) return true;
+  if (meaning != ColumnMeaning::kStatus) return false;
+  for (const Outcome outcome : {Outcome::kFail, Outcome::kInfo}) {
+    const auto others = internal::WithUnknownStatuses(text, options, column, outcome);
+    if (std::ranges::any_of(others.readings, changes)) return true;
+    if (!others.warning.empty() && outcome == Outcome::kFail)
+      recorded.file.notes.push_back(others.warning);
+  }
+  return false;
 }
 
 }  // namespace
@@ -434,7 +439,7 @@ absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptio
   for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
     if (depends_on_timeouts(column)) return internal::RefusalOfTimeouts(column);
     for (const ColumnMeaning meaning : MissingMeanings(*recorded, column)) {
-      if (!DependsOnColumn(text, options, recorded->history, column, meaning)) continue;
+      if (!DependsOnColumn(text, options, *recorded, column, meaning)) continue;
       return absl::FailedPreconditionError(
           "the anomalies depend on what the column '" + column + "' means: give " +
           internal::FlagsForMeaning(column, meaning) + " or --column '" + column + "=skip'");

@@ -238,10 +238,6 @@ std::string OtherWordIn(const Datum* field) {
   return word;
 }
 
-bool HasAnswer(const Record& end) {
-  return end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
-}
-
 // The result of a transaction or a write may be recorded before its end, or repeat its input.
 bool ShowsSuccess(const Record& end, bool reads) {
   return HasAnswer(end) && (reads || SaysOk(TextOf(end.value)));
@@ -263,10 +259,15 @@ std::string ErrorIn(const Datum* field, const ReadOptions& options) {
   return SameWord(error, "true") && !is_listed ? "error" : error;
 }
 
-// Many clients report an error if a read finds nothing. That is how a lost write shows.
-bool SaysAbsent(std::string_view error) {
+std::string WithoutSeparators(std::string_view error) {
   std::string word = LowerCase(error);
   std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == ' '; });
+  return word;
+}
+
+// Many clients report an error if a read finds nothing. That is how a lost write shows.
+bool SaysAbsent(std::string_view error) {
+  const std::string word = WithoutSeparators(error);
   const auto has = [&word](const char* part) { return word.find(part) != std::string::npos; };
   if (std::ranges::any_of(std::array{"host", "leader", "route", "session", "peer"}, has))
     return false;  // the request did not reach the object
@@ -318,9 +319,13 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
                    ? "info"
                    : "fail";
     end.has_error = !error.empty();
-    end.error = error;
+    // A false `ok` may be all that a client says of a missing key, as with a map of Go.
+    end.error = !error.empty() ? error : has_status ? word : "no-error";
     const bool tells_more = SaysAbsent(word) || word == "ErrMaybe";
-    return ApplyReason(tells_more ? word : error, options, reads, versions, end);
+    return ApplyReason(tells_more ? word
+                       : reads    ? end.error
+                                  : error,
+                       options, reads, versions, end);
   }
   const bool is_transaction = SameWord(end.function, "txn");
   std::string word = has_status ? TextOf(*status) : error;
@@ -344,6 +349,24 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
 }
 
 }  // namespace
+
+bool IsAnswered(std::string_view function) {
+  return Answers(ParseFunction(function));
+}
+
+bool HasAnswer(const Record& end) {
+  return end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
+}
+
+bool MayMeanAbsent(std::string_view error, const ReadOptions& options) {
+  if (Listed(error, options.outcomes).has_value() || options.outcomes.contains("*") ||
+      OutcomeOf(error, ReadOptions()) == Outcome::kInfo || SaysTimeout(error))
+    return false;
+  const std::string word = WithoutSeparators(error);
+  return std::ranges::none_of(
+      std::array{"connect", "refused", "unavailable", "unreachable", "leader", "nosuchhost"},
+      [&word](const char* part) { return word.find(part) != std::string::npos; });
+}
 
 bool SetLabAnswer(std::string_view error, bool reads, bool versions, Record& end) {
   const auto answer = [&end](std::string_view type, std::string_view value) {

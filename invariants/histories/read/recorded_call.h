@@ -93,6 +93,12 @@ struct RecordedCall {
 // What RecordedCalls::Give() counts as passed over.
 inline constexpr std::string_view kEmptyStatuses = "empty statuses among others, taken for ok";
 
+// Whether the function returns a value, as a read does, and whether `end` has one.
+bool IsAnswered(std::string_view function);
+bool HasAnswer(const Record& end);
+// Whether neither its words nor the user rule out that a read with this error found nothing.
+bool MayMeanAbsent(std::string_view error, const ReadOptions& options);
+
 // Applies an error code of MIT's 6.5840 key-value stores to `end`. Returns false for other errors.
 // `reads`: the operation is a read. `versions`: puts are conditional on a version.
 bool SetLabAnswer(std::string_view error, bool reads, bool versions, Record& end);
