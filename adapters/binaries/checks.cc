@@ -65,6 +65,8 @@ class ChecksWithDrivers : public ChecksOfAnswers {
                             seen.now - *healed_at_ < ThePlan().timeout * kTimeoutsToClose;
     if (run.closing == Startup::Closing::kNotYet && ChecksOfAnswers::settled() && !is_closing &&
         (!is_calm || (run.is_set_up && (expected - run.fenced - back_).empty()))) {
+      if (!ThePlan().drivers.empty() && IsClosingPair(run))
+        run.open_at_closing = OpenPair(run, expected);
       run.closing = ThePlan().drivers.empty() || !run.is_set_up ? Startup::Closing::kDone
                     : is_calm && !halted()                      ? Startup::Closing::kDue
                                                                 : Startup::Closing::kDueUnderFaults;

@@ -57,6 +57,7 @@ struct Startup {
   std::map<std::size_t, Action> actions;  // by their places in the plan
   ReplicaSet fenced;
   Closing closing{};
+  std::string open_at_closing;  // the last driver may have looked before this pair was closed
 
   bool lacks_a_call = false;  // a program has made one that the kernel lacks
   Failure failure;            // the latest

@@ -245,6 +245,7 @@ class Server final : public Node {
       }
       Say("the action " + plan.name + " begins");
       NoteHit(Hit::kAction, plan.name, false);
+      action.has_failed = false;
       running_[place] = Spawn(kernel_, launch);
     }
   }
@@ -275,11 +276,13 @@ std::string OpenPair(const Startup& run, ReplicaSet sound) {
     const Startup::Action second = state(place);
     const bool is_due =
         second.succeeded < first.succeeded && (run.is_healed || !second.owed_by.empty());
-    const bool is_refused = second.has_failed && (sound - run.fenced).Contains(second.node);
+    const bool has_tries = !all[place].retries && !second.owed_by.empty();
+    const bool is_refused =
+        second.has_failed && !has_tries && (sound - run.fenced).Contains(second.node);
     if (first.has_failed || !first.owed_by.empty() || (is_due && !is_refused))
       return all[*all[place].after].name;
   }
-  return "";
+  return run.open_at_closing;
 }
 
 // A node that is fenced takes its next step only after that, so it does nothing more.

@@ -224,15 +224,24 @@ def test_healing_tries_the_second_action_again(tmp_path, refusals, tries):
     assert ("thaw succeeds" in said) == (refusals < tries), said
 
 
-@pytest.mark.parametrize("drivers", [{}, {"drivers": {"eventually_thawed": "true"}}])
-def test_the_end_of_a_run_waits_for_the_second_action(tmp_path, drivers):
+def test_the_end_of_a_run_waits_for_the_second_action(tmp_path):
     thaw = {"name": "thaw", "command": "sleep 1", "after": "freeze"}
-    option = cluster(tmp_path, actions=[{"name": "freeze", "command": "true"}, thaw], **drivers)
-    steps = {"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"settle": True}
-    code, said = play(tmp_path, option, *steps, nodes=(1, 1 if drivers else 0))
-    before, closed, after = said.partition("thaw succeeds")
-    assert code == 0 and closed and "eventually_thawed" not in before, said
-    assert ("eventually_thawed" in after) == bool(drivers), said
+    option = cluster(tmp_path, actions=[{"name": "freeze", "command": "true"}, thaw])
+    steps = {"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"heal": "all"}
+    code, said = play(tmp_path, option, *steps, {"settle": True}, nodes=(1, 0))
+    assert code == 0 and "thaw succeeds" in said, said
+
+
+@pytest.mark.parametrize("retries", [False, True])
+@pytest.mark.parametrize("looks", ["false", "sleep 1; false"])
+def test_a_retry_of_the_second_action_excuses_the_last_driver(tmp_path, retries, looks):
+    slow = "test -e tried || ! touch tried || exit 1; sleep 1.6"
+    thaw = {"name": "thaw", "command": slow, "after": "freeze", "retries": retries}
+    actions = [{"name": "freeze", "command": "true"}, thaw]
+    option = cluster(tmp_path, actions=actions, drivers={"eventually_thawed": looks})
+    steps = {"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"heal": "all"}
+    code, said = play(tmp_path, option, *steps, {"run": "30s"})
+    assert code == 4 and "nothing undid freeze" in said, said
 
 
 def test_a_pair_that_a_crash_has_left_open_excuses_the_last_driver(tmp_path: Path) -> None:
