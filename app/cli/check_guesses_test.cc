@@ -324,6 +324,60 @@ TEST(CheckGuesses, AsksAboutAnErrorThatOnlyReadsHave) {
   });
 }
 
+TEST(CheckGuesses, AppliesNoOutcomeOfAStatusToAValue) {
+  const auto table = [](const std::string& name, const std::string& yes, const std::string& value,
+                        const std::string& seen) {
+    return "client,op,value,result,call,return," + name + "\n0,write," + value + ",,1,2," + yes +
+           "\n0,write,7,,3,4," + yes + "\n1,read,," + seen + ",5,6," + yes + "\n0,write," + value +
+           "," + value + ",7,8," + yes + "\n1,read,," + value + ",9,10," + yes + "\n";
+  };
+  using Words = std::array<std::string, 4>;
+  for (const auto& [name, yes, value, flags] :
+       {Words{"status", "200", "200", "--outcome 200=ok"},
+        Words{"status", "0", "1", "--outcome 0=ok --outcome 1=fail"},
+        Words{"error", "", "110", "--outcome 110=info"},
+        Words{"status", "applied", "lost", "--outcome applied=ok --outcome lost=fail"}}) {
+    ExpectChecks({{table(name, yes, value, "7"), flags, 0, "5 operations"},
+                  {table(name, yes, value, value), flags, 1, "violation"}});
+  }
+  ExpectChecks(
+      {{table("status", "200", "5", "503"), "--outcome 200=ok --outcome 503=fail", 1, "503"},
+       {table("status", "200", "5", "-1"), "--outcome 200=ok --outcome=-1=ok", 1, "nil"}});
+}
+
+TEST(CheckGuesses, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
+  const auto table = [](const std::string& names, const std::string& yes, const std::string& no) {
+    const std::string read = "1,read,,,7,8," + no + "\n";
+    return WithStatuses(names, yes, yes, "2") + read + read + read;
+  };
+  const std::string asks = "says that failed reads found nothing";
+  const std::string flagged = table("error,message", "false,", "true,gone");
+  ExpectChecks({
+      {table("status,reason", "ok,", "failed,not found"), "", 2, asks},
+      {flagged, "", 2, asks},
+      {flagged, "--column message=error", 2, "--column NAME=skip"},
+      {flagged, "--column message=error --column error=skip --outcome gone=ok", 1, "violation"},
+      {table("status,reason", "ok,", "failed,connection refused"), "", 0, "ok"},
+      {table("status,millis", "ok,3", "failed,1000"), "", 0, "ok"},
+      {table("status,node", "ok,n1", "failed,n1"), "", 0, "failed with 'failed' found nothing"},
+  });
+}
+
+TEST(CheckGuesses, TakesNoOperationWithAnErrorForAnswered) {
+  const std::string row = "1,read,,,7,8,";
+  const std::string done = WithStatuses("status,error", "done,<nil>", "done,None", "2") + row;
+  const std::string okay = WithStatuses("status,error", "ok,", "ok,", "2") + row + "ok,timeout\n";
+  ExpectChecks({
+      {done + "done,timeout\n", "", 0, "ok"},
+      {done + "done,E17\n", "", 2, "--outcome 'E17=ok'"},
+      {okay, "", 2, "failed with a timeout"},
+      {okay, "--outcome timeout=info", 0, "ok"},
+      {okay, "--outcome timeout=ok", 1, "violation"},
+      {"client,op,value,result,call,return,code\n0,txn,[[:r :x nil]],,1,2,LATE\n",
+       "--consistency serializable", 2, "give --column 'code=status'"},
+  });
+}
+
 TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
   const std::string asks = "failed with a timeout";
   using Words = std::array<std::string, 4>;
@@ -331,6 +385,10 @@ TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
        {Words{"success,timeout", "true,false", "false,true", "--column timeout=error"},
         Words{"status,timed_out", "ok,false", "failed,true", "--column timed_out=error"},
         Words{"success,exception", "true,", "false,TimeoutError", "--column exception=error"},
+        Words{"ok,kind", "true,", "false,unknown", "--column kind=error"},
+        Words{"ok,indeterminate", "true,false", "false,true", "--column indeterminate=error"},
+        Words{"ok,status", "true,ok", "false,504", "--outcome 504=info"},
+        Words{"ok,error", "true,", "false,ECONNRESET", "--outcome ECONNRESET=info"},
         Words{"status,error", "ok,", "failed,timeout", "--outcome timeout=info"}}) {
     const std::string seen = WithStatuses(names, yes, no, "2");
     ExpectChecks(

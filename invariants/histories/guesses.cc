@@ -23,6 +23,8 @@ using linearizability::ModelKind;
 using linearizability::Verdict;
 
 constexpr std::size_t kMostQuestionedColumns = 64;
+// So many reads with an error that no write has are hardly there by chance.
+constexpr std::size_t kMoreThanChance = 3;
 
 bool SoundsLikeKey(const std::string& column) {
   const std::string name = LowerCase(column);
@@ -77,6 +79,11 @@ bool NamesAborts(std::string_view column) {
 
 bool NamesTimeouts(std::string_view column) {
   return IsNamed(column, {"timeout", "timedout"});
+}
+
+bool NamesCodes(std::string_view column) {
+  const std::string name = Squeezed(column);
+  return name.ends_with("code") || name.starts_with("http") || name == "rc";
 }
 
 bool NamesStatuses(std::string_view column) {
@@ -135,24 +142,34 @@ class WordOfAnswers {
 
 // The errors that may be how the client says "nothing there", and how many reads have each. Errors
 // have too many names to list. But no write has such an error, and no read is ok without an answer.
+// They stand in `column`, or in the column of errors if that is "".
 std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
-                                                      const ReadOptions& options) {
+                                                      const ReadOptions& options,
+                                                      const std::string& column) {
   constexpr std::size_t kMostErrors = 256;
   std::map<std::string, std::size_t> errors;
-  std::set<std::string> of_writes;
+  std::set<std::string> of_others;
+  std::map<std::uint32_t, std::string> open;
   bool has_empty_answer = false;
   const auto note = [&](const Record& end) {
+    if (end.type == "invoke") {
+      if (!column.empty()) open[end.call] = end.has_key ? end.key : "";
+      return;
+    }
+    const auto invoked = open.extract(end.call);
+    const std::string& error = invoked.empty() ? end.error : invoked.mapped();
     const bool reads = IsAnswered(end.function);
     if (end.type == "ok") has_empty_answer = has_empty_answer || (reads && !HasAnswer(end));
-    if (end.type == "ok" || end.error.empty()) return;
+    if (error.empty()) return;
     const auto function = ParseFunction(end.function);
-    if (!reads && function != Function::kCas && function != Function::kDelete)
-      of_writes.insert(end.error);
-    else if (reads && errors.size() < kMostErrors && MayMeanAbsent(end.error, options))
-      ++errors[end.error];
+    if (end.type == "ok" || (!reads && function != Function::kCas && function != Function::kDelete))
+      of_others.insert(error);
+    else if (reads && errors.size() < kMostErrors && MayMeanAbsent(error, options))
+      ++errors[error];
   };
-  if (!ForEachRecord(text, options, note).ok() || has_empty_answer) return {};
-  std::erase_if(errors, [&](const auto& error) { return of_writes.contains(error.first); });
+  const auto read = column.empty() ? options : internal::WithColumnAsKeys(options, column);
+  if (!ForEachRecord(text, read, note).ok() || has_empty_answer) return {};
+  std::erase_if(errors, [&](const auto& error) { return of_others.contains(error.first); });
   return errors;
 }
 
@@ -172,6 +189,8 @@ class Questioner {
     if (internal::MayHoldStatuses(recorded_, column) && DependsOnStatuses(column))
       return Refusal(column, "says how the operations ended", ColumnMeaning::kStatus);
     if (DependsOnTimeouts(column)) return internal::RefusalOfTimeouts(column);
+    if (TellsOfAbsentKeys(column))
+      return Refusal(column, "says that failed reads found nothing", ColumnMeaning::kError);
     if (!guesses.has_answers && is_violation() &&
         VerdictWith(column, ColumnMeaning::kOutput) == Verdict::kOk)
       return Refusal(column, "holds the answers", ColumnMeaning::kOutput);
@@ -207,9 +226,8 @@ class Questioner {
 
   // A read that fails is left out. If it has found nothing instead, it may show a lost write.
   absl::Status AskAboutFailedReads() {
-    if (is_violation() || !IsTable(recorded_) || !recorded_.guesses.has_status)
-      return absl::OkStatus();
-    const auto errors = ErrorsOfReadsAlone(text_, options_);
+    if (!MayHideLostWrites()) return absl::OkStatus();
+    const auto errors = ErrorsOfReadsAlone(text_, options_, "");
     ReadOptions other = options_;
     std::size_t reads = 0;
     for (const auto& [error, count] : errors) {
@@ -221,8 +239,8 @@ class Questioner {
     std::string doubt = "the verdict depends on whether a read that failed with '" + error +
                         "' found nothing: give --outcome '" + error +
                         "=ok' if it did, or --outcome '*=fail' if no such read did";
-    constexpr std::size_t kMoreThanChance = 3;
-    if (reads >= kMoreThanChance) return absl::FailedPreconditionError(doubt);
+    const bool is_plain_failure = errors.size() == 1 && LowerCase(error).starts_with("fail");
+    if (reads >= kMoreThanChance && !is_plain_failure) return absl::FailedPreconditionError(doubt);
     report_.warnings.push_back(std::move(doubt));
     return absl::OkStatus();
   }
@@ -272,6 +290,26 @@ class Questioner {
   bool wants_hints() const { return is_violation() && !report_.verdict_only; }
   bool IsSum() const {
     return recorded_.model == ModelKind::kCounter || recorded_.model == ModelKind::kAccumulator;
+  }
+  // Most tables have a read of an empty object, which spares reading them again for each column.
+  bool MayHideLostWrites() const {
+    const auto is_empty_read = [](const linearizability::Event& event) {
+      return event.kind == linearizability::Event::Kind::kReturn &&
+             event.function == Function::kRead && event.a <= linearizability::ValueTable::kEmpty;
+    };
+    return !is_violation() && IsTable(recorded_) && recorded_.guesses.has_status &&
+           (recorded_.model > ModelKind::kKv ||
+            std::ranges::none_of(recorded_.history.events, is_empty_read));
+  }
+  bool TellsOfAbsentKeys(const std::string& column) const {
+    const auto tells = [&column](const auto& error) {
+      // Reads that give up all have the same latency.
+      const bool is_measure = error.first.find_first_not_of("0123456789.") == std::string::npos &&
+                              !NamesCodes(column) && !NamesAborts(column);
+      return SaysAbsent(error.first) || (error.second >= kMoreThanChance && !is_measure);
+    };
+    return MayHideLostWrites() &&
+           std::ranges::any_of(ErrorsOfReadsAlone(text_, options_, column), tells);
   }
   bool HasInitialValue() const { return recorded_.model <= ModelKind::kKv || IsSum(); }
 
@@ -424,19 +462,24 @@ UnknownStatuses WithUnknownStatuses(std::string_view text, const ReadOptions& op
 
 std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHistory& file,
                                         ReadOptions options, const std::string& column) {
-  if (!IsTable(file) || !file.guesses.has_status || !SaysTimeout(text)) return std::nullopt;
+  const bool has_errors = file.guesses.has_status ||
+                          file.passed_over.contains("errors of operations that were answered");
+  if (!IsTable(file) || !has_errors) return std::nullopt;
+  if (!column.empty() && !SaysUncertain(text) && !NamesCodes(column)) return std::nullopt;
   options.outcomes_of_statuses.emplace("*", Outcome::kOk);
   if (column.empty()) return options;
   for (const char* error : {"error", "err"}) options.columns.emplace(error, ColumnMeaning::kSkip);
   options.columns[column] = ColumnMeaning::kError;
   for (const char* word : {"true", "1", "yes"})
-    options.outcomes_of_statuses.emplace(word, SaysTimeout(column) ? Outcome::kInfo : Outcome::kOk);
+    options.outcomes_of_statuses.emplace(word,
+                                         SaysUncertain(column) ? Outcome::kInfo : Outcome::kOk);
   return options;
 }
 
 absl::Status RefusalOfTimeouts(const std::string& column) {
   return absl::FailedPreconditionError(
-      "the verdict depends on whether an operation that failed with a timeout may have happened: "
+      "the verdict depends on whether an operation that failed with a timeout, or lost its answer "
+      "in another way, may have happened: "
       "give " +
       (column.empty() ? "--outcome ERROR=info for its error, or =fail"
                       : "--column '" + column + "=error' and --outcome WORD=info for the word " +
@@ -475,10 +518,10 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
 }
 
 std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning) {
-  const bool has_codes = Squeezed(column).ends_with("code") || IsNamed(column, {"rc"});
+  if (meaning == ColumnMeaning::kError) return "--column '" + column + "=error'";
   return "--column '" + column + "=" + std::string(EnumName(meaning)) +
-         (NamesTimeouts(column)               ? "' --outcome true=info --outcome false=ok,"
-          : NamesAborts(column) && !has_codes ? "' --outcome true=fail --outcome false=ok,"
+         (NamesTimeouts(column)                        ? "' --outcome true=info --outcome false=ok,"
+          : NamesAborts(column) && !NamesCodes(column) ? "' --outcome true=fail --outcome false=ok,"
           : meaning == ColumnMeaning::kStatus
               ? "' (--outcome WORD=ok, =fail or =info says what its words mean)"
               : "'");

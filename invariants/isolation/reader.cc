@@ -97,6 +97,7 @@ class Reader {
   }
 
   bool has_plain() const { return has_plain_; }
+  bool lacks_answer() const { return lacks_answer_; }
 
   absl::StatusOr<Recorded> Finish(RecordedHistory file) {
     history_.has_lists = has_lists_.value_or(!history_.initial.has_value());
@@ -280,6 +281,12 @@ class Reader {
                                         ShowDatum(record.value).substr(0, 64) +
                                         ": end it with fail, or with info if it may have happened");
     }
+    lacks_answer_ = record.call != 0 && record.value.is_nil() && !open.function.has_value();
+    if (lacks_answer_) {
+      return absl::InvalidArgumentError(
+          "the transaction counts as ok, but has no result; give --outcome '=fail' or '=info' if "
+          "an empty status means that");
+    }
     if (absl::Status status = Parse(record, open); !status.ok()) return status;
     const auto is_same = [this](const Step& step, const Given& given) {
       return step.key == given.key && step.writes == (given.function != Function::kRead) &&
@@ -309,6 +316,7 @@ class Reader {
   bool has_txn_ = false;
   std::optional<bool> has_lists_;
   bool has_plain_ = false;
+  bool lacks_answer_ = false;
   std::optional<bool> row_values_answer_;  // false: all their reads are null, as in invocations
   std::vector<Span> spans_;                // by transaction, if times order the file
   ByName<Open> open_;                      // by process
@@ -341,6 +349,23 @@ bool GroupsOperations(std::string_view text, const ReadOptions& options,
               .ok();
 }
 
+// Adds the skipped columns that may say why a transaction has no answer.
+absl::Status WithColumnsOfStatuses(const absl::Status& error, std::string_view text,
+                                   const ReadOptions& options) {
+  const auto file = ReadRecords(
+      text, options, [](const InitialValue&) {},
+      [](const Record&, PassedOver&) { return absl::OkStatus(); });
+  if (!file.ok()) return error;
+  constexpr std::size_t kMostShown = 8;
+  std::string message(error.message());
+  const std::vector<std::string>& columns = file->guesses.columns;
+  for (std::size_t i = 0; i < columns.size() && i < kMostShown; ++i) {
+    message += i == 0 ? ". If a skipped column says how it ended, give " : " or ";
+    message += "--column '" + columns[i] + "=status'";
+  }
+  return absl::InvalidArgumentError(message);
+}
+
 absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& options) {
   std::optional<Reader> reader;
   bool is_unknown = false;
@@ -351,6 +376,8 @@ absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& opti
   auto file = ReadRecords(text, options, begin, [&](const Record& record, PassedOver& passed_over) {
     return reader->Add(record, passed_over);
   });
+  if (!file.ok() && reader.has_value() && reader->lacks_answer())
+    return WithColumnsOfStatuses(file.status(), text, options);
   if (!file.ok()) return file.status();
   if (is_unknown)
     return absl::InvalidArgumentError("isolation is checked only if the initial value is known");

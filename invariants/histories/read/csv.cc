@@ -161,9 +161,9 @@ absl::Status CheckColumns(const Columns& columns) {
     const auto same = std::find(columns.fields.begin(), columns.fields.end(), field);
     const auto other = static_cast<std::size_t>(same - columns.fields.begin());
     if (other != i && field != CallField::kClient) {
-      return absl::InvalidArgumentError("the columns '" + columns.titles[other] + "' and '" +
-                                        columns.titles[i] +
-                                        "' mean the same: take one out, or give it another name");
+      return absl::InvalidArgumentError(
+          "the columns '" + columns.titles[other] + "' and '" + columns.titles[i] +
+          "' mean the same: take one out, or give --column NAME=skip");
     }
     if (field == CallField::kCall) units[0] = UnitOf(columns.titles[i]);
     if (field == CallField::kReturn) units[1] = UnitOf(columns.titles[i]);

@@ -229,11 +229,20 @@ absl::Status SetWhole(const Datum& datum, std::string_view where, bool& has, std
 
 }  // namespace
 
-bool SaysTimeout(std::string_view text) {
+static bool HasAnyOf(std::string_view text, std::initializer_list<const char*> parts) {
   const std::string words = LowerCase(text);
   return std::ranges::any_of(
-      std::array{"timeout", "timed out", "timed_out", "timed-out", "timedout", "deadline"},
-      [&words](const char* word) { return words.find(word) != std::string::npos; });
+      parts, [&words](const char* part) { return words.find(part) != std::string::npos; });
+}
+
+bool SaysTimeout(std::string_view text) {
+  return HasAnyOf(text, {"timeout", "timed out", "timed_out", "timed-out", "timedout", "deadline"});
+}
+
+bool SaysUncertain(std::string_view text) {
+  return text == "502" || text == "504" || SaysTimeout(text) ||
+         HasAnyOf(text, {"unknown", "indetermin", "undetermin", "uncertain", "ambiguous", "maybe",
+                         "reset", "broken pipe", "eof"});
 }
 
 bool SaysOk(std::string_view word) {

@@ -91,6 +91,8 @@ struct Record {
 bool SaysOk(std::string_view word);
 // Whether the text speaks of a timeout or a deadline anywhere.
 bool SaysTimeout(std::string_view text);
+// The same, or of another way to lose an answer. A text that is a number may be an error of HTTP.
+bool SaysUncertain(std::string_view text);
 
 // Counts of skipped input, by description.
 using PassedOver = std::map<std::string, std::uint64_t, std::less<>>;

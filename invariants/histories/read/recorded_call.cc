@@ -71,7 +71,7 @@ std::optional<Outcome> OutcomeOf(std::string_view text, const ReadOptions& optio
     return others->second;
   const auto others = options.outcomes_of_statuses.find("*");
   if (others == options.outcomes_of_statuses.end()) return std::nullopt;
-  return SaysTimeout(word) ? Outcome::kInfo : others->second;
+  return SaysUncertain(word) ? Outcome::kInfo : others->second;
 }
 
 // Whether an operation that is not ok, and has this error, may have taken effect all the same. A
@@ -188,9 +188,8 @@ CallFields WithStatusOfOutput(CallFields fields, const ReadOptions& options, boo
   const Datum* const error =
       output->is_map() && output->items.size() == 2 ? output->Find("error") : nullptr;
   const std::string word = output->is_word() ? output->text : "";
-  const bool named = !word.empty() && std::ranges::any_of(options.outcomes, [&](const auto& known) {
-    return SameWord(known.first, word);
-  });
+  const bool named = !word.empty() && Listed(word, options.outcomes).has_value() &&
+                     (fields.outputs == nullptr || !fields.outputs->HasValue(fields));
   const bool repeats = fields[kInput] != nullptr && TextOf(*fields[kInput]) == word;
   const bool fails = !reads && !repeats && !SameWord(word, "false") &&
                      OutcomeOf(word, ReadOptions()).value_or(Outcome::kOk) != Outcome::kOk;
@@ -223,6 +222,12 @@ std::optional<Outcome> OutcomeOfTransaction(std::string_view word) {
   return std::nullopt;
 }
 
+bool SaysNothing(std::string_view word) {
+  return std::ranges::any_of(
+      std::array{"-", "none", "null", "nil", "<nil>", "na", "n/a", "nan", "\\N", "[]"},
+      [word](const char* nothing) { return SameWord(word, nothing); });
+}
+
 // What a field for true or false holds instead, such as "timeout". Counts and dashes say nothing.
 // A number that may be an error of HTTP is not taken for a count.
 std::string OtherWordIn(const Datum* field) {
@@ -231,11 +236,7 @@ std::string OtherWordIn(const Datum* field) {
       number >= 0 && (number < 400 || number >= 600))
     return "";
   const std::string word = TextOf(*field);
-  for (const char* nothing :
-       {"-", "none", "null", "nil", "<nil>", "na", "n/a", "nan", "\\N", "[]"}) {
-    if (SameWord(word, nothing)) return "";
-  }
-  return word;
+  return SaysNothing(word) ? "" : word;
 }
 
 // The result of a transaction or a write may be recorded before its end, or repeat its input.
@@ -250,12 +251,33 @@ bool HasStatus(const CallFields& fields) {
   });
 }
 
+enum KindOfText : unsigned { kWordText = 1, kTruthText = 2, kCodeText = 4, kNegativeText = 8 };
+
+unsigned KindOf(const Datum& datum) {
+  if (const auto number = datum.AsNumber()) return *number < 0 ? kNegativeText : kCodeText;
+  const std::string word = TextOf(datum);
+  return SameWord(word, "true") || SameWord(word, "false") ? kTruthText : kWordText;
+}
+
+// Of the fields to which `--outcome` applies; 0 if there is none.
+unsigned KindsOfStatuses(const CallFields& fields) {
+  using enum CallField;
+  unsigned kinds = 0;
+  for (const CallField field : {kStatus, kError, kOk, kFailed}) {
+    if (fields[field] == nullptr) continue;
+    const bool is_flag = (field == kOk || field == kFailed) && OtherWordIn(fields[field]).empty();
+    kinds |= is_flag ? kWordText : KindOf(*fields[field]);
+  }
+  return kinds;
+}
+
 // A field for errors may only say whether there was one.
 std::string ErrorIn(const Datum* field, const ReadOptions& options) {
   std::string error = field == nullptr ? "" : TextOf(*field);
-  if (SameWord(error, "false")) return "";
+  if (error.empty() || SameWord(error, "false")) return "";
   const bool is_listed = Listed(error, options.outcomes).has_value() ||
                          Listed(error, options.outcomes_of_statuses).has_value();
+  if (!is_listed && (error == "<nil>" || error == "None")) return "";  // as Go and Python print it
   return SameWord(error, "true") && !is_listed ? "error" : error;
 }
 
@@ -265,22 +287,22 @@ std::string WithoutSeparators(std::string_view error) {
   return word;
 }
 
-// Many clients report an error if a read finds nothing. That is how a lost write shows.
-bool SaysAbsent(std::string_view error) {
-  const std::string word = WithoutSeparators(error);
-  const auto has = [&word](const char* part) { return word.find(part) != std::string::npos; };
-  if (std::ranges::any_of(std::array{"host", "leader", "route", "session", "peer"}, has))
-    return false;  // the request did not reach the object
-  return word == "404" || word.ends_with("empty") || word.ends_with("missing") ||
-         word == "redis:nil" ||
-         std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"}, has);
+bool SaysEnded(std::string_view status) {
+  return std::ranges::any_of(std::array{"done", "complete", "completed", "finished", "returned"},
+                             [status](const char* word) { return SameWord(word, status); });
 }
 
 // The status says only that the operation is not ok, and `reason` may say more.
 absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bool reads,
                          bool versions, Record& end) {
-  if (reason.empty() || SameWord(end.type, "ok")) return absl::OkStatus();
+  if (reason.empty()) return absl::OkStatus();
   auto listed = Listed(reason, options.outcomes);
+  const bool is_doubted =
+      !listed.has_value() && options.outcomes_of_statuses.contains("*") && SaysUncertain(reason);
+  if (SameWord(end.type, "ok")) {
+    if (listed == Outcome::kInfo || is_doubted) end.type = "info";
+    return absl::OkStatus();
+  }
   if (!listed.has_value() && (reason == "ErrMaybe" || (reason == "ErrNoKey" && reads)) &&
       SetLabAnswer(reason, reads, versions, end))
     return absl::OkStatus();
@@ -289,8 +311,8 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
     if (!listed.has_value()) return UnknownOutcome(reason);
   } else if (listed == Outcome::kOk && (!reads || reason == "0")) {
     return absl::OkStatus();  // the word means "no error", and the status still holds
-  } else if (!listed.has_value() && options.outcomes_of_statuses.contains("*") &&
-             MayHaveHappened(reason, options)) {
+  } else if (is_doubted || (!listed.has_value() && options.outcomes_of_statuses.contains("*") &&
+                            reason != "error" && MayHaveHappened(reason, options))) {
     listed = Outcome::kInfo;
   }
   if (listed.has_value()) end.type = EnumName(*listed);
@@ -303,7 +325,10 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   using enum CallField;
   const std::string error = ErrorIn(fields[kError], options);
   const Datum* const status = fields[kStatus];
-  const bool has_status = status != nullptr && !TextOf(*status).empty();
+  // "done" beside an error says only that the client has stopped waiting.
+  const bool has_status =
+      status != nullptr && !TextOf(*status).empty() &&
+      (error.empty() || error == "0" || SaysNothing(error) || !SaysEnded(TextOf(*status)));
   if (fields[kUnknown] != nullptr && fields[kUnknown]->truth) {
     end.type = "info";
     return absl::OkStatus();
@@ -344,7 +369,7 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
   if (!outcome.has_value()) return UnknownOutcome(word);
   if (*outcome != Outcome::kOk) end.type = EnumName(*outcome);
   end.has_error = has_status && !error.empty();
-  end.error = error;
+  end.error = error.empty() && *outcome == Outcome::kFail ? word : error;
   return has_status ? ApplyReason(error, options, reads, versions, end) : absl::OkStatus();
 }
 
@@ -356,6 +381,16 @@ bool IsAnswered(std::string_view function) {
 
 bool HasAnswer(const Record& end) {
   return end.has_value && !end.value.is_nil() && !TextOf(end.value).empty();
+}
+
+bool SaysAbsent(std::string_view error) {
+  const std::string word = WithoutSeparators(error);
+  const auto has = [&word](const char* part) { return word.find(part) != std::string::npos; };
+  if (std::ranges::any_of(std::array{"host", "leader", "route", "session", "peer"}, has))
+    return false;  // the request did not reach the object
+  return word == "404" || word.ends_with("empty") || word.ends_with("missing") ||
+         word == "redis:nil" ||
+         std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"}, has);
 }
 
 bool MayMeanAbsent(std::string_view error, const ReadOptions& options) {
@@ -467,6 +502,8 @@ bool OutputColumn::Examine(const CallFields& fields) {
                             : FunctionOf(*fields[kFunction], fields[kKey] != nullptr);
   const bool reads = function.has_value() && Answers(ParseFunction(*function));
   has_inputs_ = has_inputs_ || fields[kInput] != nullptr;
+  if (!reads) written_.insert(input);
+  kinds_of_statuses_ |= KindsOfStatuses(fields);
   ok_is_written_ = ok_is_written_ || (!reads && SaysOk(input));
   says_ok_ = says_ok_ || SaysOk(output);
   reads_ok_ = reads_ok_ || (reads && SaysOk(output));
@@ -477,8 +514,16 @@ bool OutputColumn::Examine(const CallFields& fields) {
   return ++examined_ < kEnough;
 }
 
+bool OutputColumn::HasValue(const CallFields& fields) const {
+  const Datum& output = *fields[CallField::kOutput];
+  const unsigned kinds = kinds_of_statuses_ | KindsOfStatuses(fields);
+  return kinds != 0 &&
+         (written_.contains(TextOf(output)) || (kinds & KindOf(output) & ~kWordText) != 0);
+}
+
 void OutputColumn::Apply(CallFields& fields) const {
   using enum CallField;
+  fields.outputs = this;
   if (!is_status() || fields[kOutput] == nullptr) return;
   const Datum* const output = fields[kOutput];
   const auto function = fields[kFunction] == nullptr

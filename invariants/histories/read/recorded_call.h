@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -54,9 +56,12 @@ absl::Status ApplyMeanings(const ReadOptions& options, Record& record);
 // The unit suffix of a field name, such as "_ns", or "".
 std::string_view UnitOf(std::string_view name);
 
+class OutputColumn;
+
 // The fields of one operation. A missing field is null.
 struct CallFields {
   std::array<const Datum*, kCallFields> at{};
+  const OutputColumn* outputs = nullptr;  // what the file's first operations have shown
 
   const Datum*& operator[](CallField field) { return at[static_cast<std::size_t>(field)]; }
   const Datum* operator[](CallField field) const { return at[static_cast<std::size_t>(field)]; }
@@ -72,8 +77,13 @@ class OutputColumn {
   }
   // If is_status(), makes the output the status. A read then has its answer as its value.
   void Apply(CallFields& fields) const;
+  // Whether the output is a value, although `--outcome` names it: `200=ok` is meant for the
+  // statuses, and a read may still return 200.
+  bool HasValue(const CallFields& fields) const;
 
  private:
+  std::set<std::string> written_;
+  unsigned kinds_of_statuses_ = 0;
   std::size_t examined_ = 0;
   bool has_inputs_ = false;
   bool says_ok_ = false;
@@ -96,6 +106,8 @@ inline constexpr std::string_view kEmptyStatuses = "empty statuses among others,
 // Whether the function returns a value, as a read does, and whether `end` has one.
 bool IsAnswered(std::string_view function);
 bool HasAnswer(const Record& end);
+// Many clients report an error if a read finds nothing. That is how a lost write shows.
+bool SaysAbsent(std::string_view error);
 // Whether neither its words nor the user rule out that a read with this error found nothing.
 bool MayMeanAbsent(std::string_view error, const ReadOptions& options);
 
