@@ -58,8 +58,8 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     if (!seen.node.is_client()) back_.Add(seen.node);
     const ReplicaSet expected =
         ThePlan().budget.crashes == 0 ? seen.all_replicas() : seen.connectivity->running();
-    // An action may be retried for ever, so the wait has a bound. The pair then stays open.
-    constexpr int kTimeoutsToClose = 12;
+    // Enough for ten tries. With `retries` there is no last one, and the pair then stays open.
+    constexpr int kTimeoutsToClose = 24;
     healed_at_ = healed_at_.value_or(seen.now);
     const bool is_closing = is_calm && !halted() && IsClosingPair(run) &&
                             seen.now - *healed_at_ < ThePlan().timeout * kTimeoutsToClose;

@@ -245,7 +245,6 @@ class Server final : public Node {
       }
       Say("the action " + plan.name + " begins");
       NoteHit(Hit::kAction, plan.name, false);
-      action.has_failed = false;
       running_[place] = Spawn(kernel_, launch);
     }
   }
@@ -264,7 +263,8 @@ class Server final : public Node {
 
 }  // namespace
 
-// A second action that has failed on a sound node leaves no pair open: the cluster has refused it.
+// A second action whose last try has failed on a sound node leaves no pair open: the cluster has
+// refused it.
 std::string OpenPair(const Startup& run, ReplicaSet sound) {
   const std::vector<ActionPlan>& all = ThePlan().actions;
   const auto state = [&run](std::size_t place) {
@@ -276,9 +276,8 @@ std::string OpenPair(const Startup& run, ReplicaSet sound) {
     const Startup::Action second = state(place);
     const bool is_due =
         second.succeeded < first.succeeded && (run.is_healed || !second.owed_by.empty());
-    const bool has_tries = !all[place].retries && !second.owed_by.empty();
     const bool is_refused =
-        second.has_failed && !has_tries && (sound - run.fenced).Contains(second.node);
+        second.has_failed && second.owed_by.empty() && (sound - run.fenced).Contains(second.node);
     if (first.has_failed || !first.owed_by.empty() || (is_due && !is_refused))
       return all[*all[place].after].name;
   }

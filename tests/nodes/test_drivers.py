@@ -235,13 +235,23 @@ def test_the_end_of_a_run_waits_for_the_second_action(tmp_path):
 @pytest.mark.parametrize("retries", [False, True])
 @pytest.mark.parametrize("looks", ["false", "sleep 1; false"])
 def test_a_retry_of_the_second_action_excuses_the_last_driver(tmp_path, retries, looks):
-    slow = "test -e tried || ! touch tried || exit 1; sleep 1.6"
+    slow = "test -e tried || ! touch tried || exit 1; sleep 2.8"
     thaw = {"name": "thaw", "command": slow, "after": "freeze", "retries": retries}
     actions = [{"name": "freeze", "command": "true"}, thaw]
     option = cluster(tmp_path, actions=actions, drivers={"eventually_thawed": looks})
     steps = {"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"heal": "all"}
     code, said = play(tmp_path, option, *steps, {"run": "30s"})
     assert code == 4 and "nothing undid freeze" in said, said
+
+
+@pytest.mark.parametrize(("retries", "wanted"), [(False, 1), (True, 4)])
+def test_only_the_last_try_of_a_second_action_is_a_refusal(tmp_path, retries, wanted):
+    thaw = {"name": "thaw", "command": "false", "after": "freeze", "retries": retries}
+    actions = [{"name": "freeze", "command": "true"}, thaw]
+    option = cluster(tmp_path, actions=actions, drivers={"eventually_thawed": "false"})
+    steps = {"run": "1s"}, {"action": "freeze", "on": "r0"}, {"run": "1s"}, {"heal": "all"}
+    code, said = play(tmp_path, option, *steps, {"run": "30s"})
+    assert code == wanted, said
 
 
 def test_a_pair_that_a_crash_has_left_open_excuses_the_last_driver(tmp_path: Path) -> None:
