@@ -115,6 +115,7 @@ class WordOfAnswers {
     const bool reads = IsAnswered(record.function);
     if (record.type == "invoke") {
       open_[record.call] = word;
+      has_other_ = has_other_ || (answers_ > 0 && word != word_);
       if (!reads && of_writes_.size() < kMostWords) of_writes_.insert(word);
       return;
     }
@@ -124,9 +125,11 @@ class WordOfAnswers {
     differ_ = differ_ || (answers_ > 0 && invoked.mapped() != word_);
     word_ = invoked.mapped();
     ++answers_;
+    is_interleaved_ = has_other_;
   }
   const std::string* word() const {
-    return !differ_ && answers_ >= kEnough && of_writes_.contains(word_) ? &word_ : nullptr;
+    const bool is_shared = !differ_ && answers_ >= kEnough && of_writes_.contains(word_);
+    return is_shared && is_interleaved_ ? &word_ : nullptr;
   }
 
  private:
@@ -138,6 +141,8 @@ class WordOfAnswers {
   std::string word_;
   std::size_t answers_ = 0;
   bool differ_ = false;
+  bool has_other_ = false;
+  bool is_interleaved_ = false;  // unlike the phases of a test, failures come between answers
 };
 
 // The errors that may be how the client says "nothing there", and how many reads have each. Errors
@@ -150,7 +155,7 @@ std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
   std::map<std::string, std::size_t> errors;
   std::set<std::string> of_others;
   std::map<std::uint32_t, std::string> open;
-  bool has_empty_answer = false;
+  bool has_empty_answer = false, only_failures_have_one = !column.empty();
   const auto note = [&](const Record& end) {
     if (end.type == "invoke") {
       if (!column.empty()) open[end.call] = end.has_key ? end.key : "";
@@ -159,8 +164,10 @@ std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
     const auto invoked = open.extract(end.call);
     const std::string& error = invoked.empty() ? end.error : invoked.mapped();
     const bool reads = IsAnswered(end.function);
-    if (end.type == "ok") has_empty_answer = has_empty_answer || (reads && !HasAnswer(end));
+    // With an error, the read is ok only by `--outcome`, and other errors may mean the same.
+    if (end.type == "ok" && reads && !HasAnswer(end) && end.error.empty()) has_empty_answer = true;
     if (error.empty()) return;
+    only_failures_have_one = only_failures_have_one && end.type != "ok";
     const auto function = ParseFunction(end.function);
     if (end.type == "ok" || (!reads && function != Function::kCas && function != Function::kDelete))
       of_others.insert(error);
@@ -170,6 +177,9 @@ std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
   const auto read = column.empty() ? options : internal::WithColumnAsKeys(options, column);
   if (!ForEachRecord(text, read, note).ok() || has_empty_answer) return {};
   std::erase_if(errors, [&](const auto& error) { return of_others.contains(error.first); });
+  if (only_failures_have_one) {  // then it is a column of errors, and one is enough
+    for (auto& [error, count] : errors) count = std::max(count, kMoreThanChance);
+  }
   return errors;
 }
 
@@ -189,8 +199,7 @@ class Questioner {
     if (internal::MayHoldStatuses(recorded_, column) && DependsOnStatuses(column))
       return Refusal(column, "says how the operations ended", ColumnMeaning::kStatus);
     if (DependsOnTimeouts(column)) return internal::RefusalOfTimeouts(column);
-    if (TellsOfAbsentKeys(column))
-      return Refusal(column, "says that failed reads found nothing", ColumnMeaning::kError);
+    if (auto status = AskAboutAbsentKeys(column); !status.ok()) return status;
     if (!guesses.has_answers && is_violation() &&
         VerdictWith(column, ColumnMeaning::kOutput) == Verdict::kOk)
       return Refusal(column, "holds the answers", ColumnMeaning::kOutput);
@@ -235,10 +244,10 @@ class Questioner {
       reads += count;
     }
     if (reads == 0 || !DependsOn(other)) return absl::OkStatus();
-    const std::string error = errors.begin()->first.substr(0, 200);
-    std::string doubt = "the verdict depends on whether a read that failed with '" + error +
-                        "' found nothing: give --outcome '" + error +
-                        "=ok' if it did, or --outcome '*=fail' if no such read did";
+    const std::string& error = errors.begin()->first;
+    std::string doubt = "the verdict depends on whether a read that failed with '" +
+                        error.substr(0, 200) + "' found nothing: give " + AdviceForError(error) +
+                        " if it did, or --outcome '*=fail' if no such read did";
     const bool is_plain_failure = errors.size() == 1 && LowerCase(error).starts_with("fail");
     if (reads >= kMoreThanChance && !is_plain_failure) return absl::FailedPreconditionError(doubt);
     report_.warnings.push_back(std::move(doubt));
@@ -298,18 +307,27 @@ class Questioner {
              event.function == Function::kRead && event.a <= linearizability::ValueTable::kEmpty;
     };
     return !is_violation() && IsTable(recorded_) && recorded_.guesses.has_status &&
-           (recorded_.model > ModelKind::kKv ||
+           (recorded_.model > ModelKind::kKv || !options_.outcomes.empty() ||
             std::ranges::none_of(recorded_.history.events, is_empty_read));
   }
-  bool TellsOfAbsentKeys(const std::string& column) const {
+  absl::Status AskAboutAbsentKeys(const std::string& column) const {
+    if (!MayHideLostWrites()) return absl::OkStatus();
     const auto tells = [&column](const auto& error) {
       // Reads that give up all have the same latency.
       const bool is_measure = error.first.find_first_not_of("0123456789.") == std::string::npos &&
                               !NamesCodes(column) && !NamesAborts(column);
       return SaysAbsent(error.first) || (error.second >= kMoreThanChance && !is_measure);
     };
-    return MayHideLostWrites() &&
-           std::ranges::any_of(ErrorsOfReadsAlone(text_, options_, column), tells);
+    const auto errors = ErrorsOfReadsAlone(text_, options_, column);
+    const auto found = std::ranges::find_if(errors, tells);
+    if (found == errors.end()) return absl::OkStatus();
+    const std::string what = "says that failed reads found nothing";
+    // In a column of errors, false is no error.
+    if (!SameWord(found->first, "false")) return Refusal(column, what, ColumnMeaning::kError);
+    return absl::FailedPreconditionError(
+        "the verdict depends on whether the column '" + column + "' " + what +
+        ": if it does, record those reads as ok without an answer; else give " +
+        Advice("--column", column, "skip"));
   }
   bool HasInitialValue() const { return recorded_.model <= ModelKind::kKv || IsSum(); }
 
@@ -358,7 +376,7 @@ class Questioner {
     return absl::FailedPreconditionError("the verdict depends on whether the column '" + column +
                                          "' " + what + ": give " +
                                          internal::FlagsForMeaning(column, meaning) +
-                                         " if it does, or --column '" + column + "=skip'");
+                                         " if it does, or " + Advice("--column", column, "skip"));
   }
 
   std::string_view text_;
@@ -414,11 +432,12 @@ UnknownStatuses WithUnknownStatuses(std::string_view text, const ReadOptions& op
   bool has_success = false, has_false = false, has_timeout = false;
   const bool may_mark_timeouts = SaysTimeout(column);
   WordOfAnswers of_answers;
+  constexpr std::size_t kMostStatuses = 8;
   std::set<std::string> first_words;
   const auto note = [&](const Record& record) {
     const std::string word = record.has_key ? LowerCase(record.key) : "";
     of_answers.Note(record, word);
-    if (record.type == "invoke" && first_words.size() < 3) first_words.insert(word);
+    if (record.type == "invoke" && first_words.size() <= kMostStatuses) first_words.insert(word);
     const auto known = others_fail.outcomes_of_statuses.find(word);
     has_success =
         has_success || word == "true" || SaysOk(word) ||
@@ -455,7 +474,11 @@ UnknownStatuses WithUnknownStatuses(std::string_view text, const ReadOptions& op
       by_answers.outcomes_of_statuses.emplace(other, outcome);
   }
   if (!readings.empty()) return {.readings = std::move(readings)};
-  if (!NamesStatuses(column) && first_words != std::set<std::string>{"0", "1"}) return {};
+  // Where failures would excuse a violation, any column of a few words is worth a line.
+  const bool may_excuse =
+      outcome == Outcome::kInfo && first_words.size() > 1 && first_words.size() <= kMostStatuses;
+  if (!NamesStatuses(column) && !may_excuse && first_words != std::set<std::string>{"0", "1"})
+    return {};
   return {.warning = "every operation was taken for ok; if the column '" + column +
                      "' says otherwise, give " + FlagsForMeaning(column, ColumnMeaning::kStatus)};
 }
@@ -470,6 +493,7 @@ std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHis
   if (column.empty()) return options;
   for (const char* error : {"error", "err"}) options.columns.emplace(error, ColumnMeaning::kSkip);
   options.columns[column] = ColumnMeaning::kError;
+  if (NamesTimeouts(column)) options.outcomes_of_statuses.emplace("500", Outcome::kOk);  // a limit
   for (const char* word : {"true", "1", "yes"})
     options.outcomes_of_statuses.emplace(word,
                                          SaysUncertain(column) ? Outcome::kInfo : Outcome::kOk);
@@ -478,12 +502,13 @@ std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHis
 
 absl::Status RefusalOfTimeouts(const std::string& column) {
   return absl::FailedPreconditionError(
-      "the verdict depends on whether an operation that failed with a timeout, or lost its answer "
-      "in another way, may have happened: "
+      "the verdict depends on whether an operation that failed with a timeout or another error "
+      "may have happened: "
       "give " +
       (column.empty() ? "--outcome ERROR=info for its error, or =fail"
-                      : "--column '" + column + "=error' and --outcome WORD=info for the word " +
-                            "that says so, or --column '" + column + "=skip'"));
+                      : Advice("--column", column, "error") +
+                            " and --outcome WORD=info for the word that says so, or " +
+                            Advice("--column", column, "skip")));
 }
 
 ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMeaning meaning) {
@@ -495,7 +520,7 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
   };
   if (NamesTimeouts(column)) {  // other numbers are the client's limits
     add(Outcome::kInfo, {"true", "1", "yes"});
-    add(Outcome::kOk, {"false", "*"});
+    add(Outcome::kOk, {"false", "500", "*"});
     return options;
   }
   add(Outcome::kOk, {"200", "201", "202", "204"});
@@ -518,13 +543,13 @@ ReadOptions WithMeaning(ReadOptions options, const std::string& column, ColumnMe
 }
 
 std::string FlagsForMeaning(const std::string& column, ColumnMeaning meaning) {
-  if (meaning == ColumnMeaning::kError) return "--column '" + column + "=error'";
-  return "--column '" + column + "=" + std::string(EnumName(meaning)) +
-         (NamesTimeouts(column)                        ? "' --outcome true=info --outcome false=ok,"
-          : NamesAborts(column) && !NamesCodes(column) ? "' --outcome true=fail --outcome false=ok,"
-          : meaning == ColumnMeaning::kStatus
-              ? "' (--outcome WORD=ok, =fail or =info says what its words mean)"
-              : "'");
+  std::string advice = Advice("--column", column, EnumName(meaning));
+  if (meaning == ColumnMeaning::kError) return advice;
+  if (NamesTimeouts(column)) return advice + " --outcome true=info --outcome false=ok,";
+  if (NamesAborts(column) && !NamesCodes(column))
+    return advice + " --outcome true=fail --outcome false=ok,";
+  if (meaning != ColumnMeaning::kStatus) return advice;
+  return advice + " (--outcome WORD=ok, =fail or =info says what its words mean)";
 }
 
 }  // namespace internal

@@ -361,7 +361,7 @@ absl::Status WithColumnsOfStatuses(const absl::Status& error, std::string_view t
   const std::vector<std::string>& columns = file->guesses.columns;
   for (std::size_t i = 0; i < columns.size() && i < kMostShown; ++i) {
     message += i == 0 ? ". If a skipped column says how it ended, give " : " or ";
-    message += "--column '" + columns[i] + "=status'";
+    message += Advice("--column", columns[i], "status");
   }
   return absl::InvalidArgumentError(message);
 }
@@ -385,7 +385,7 @@ absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& opti
     if (!reader->has_plain() || !GroupsOperations(text, options, column)) continue;
     return absl::FailedPreconditionError(
         "the column '" + column + "' seems to group operations, but " + kOneOperation +
-        ". If each operation is a transaction, give --column '" + column + "=skip'");
+        ". If each operation is a transaction, give " + Advice("--column", column, "skip"));
   }
   return reader->Finish(*std::move(file));
 }
@@ -469,7 +469,7 @@ absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptio
       if (!DependsOnColumn(text, options, *recorded, column, meaning)) continue;
       return absl::FailedPreconditionError(
           "the anomalies depend on what the column '" + column + "' means: give " +
-          internal::FlagsForMeaning(column, meaning) + " or --column '" + column + "=skip'");
+          internal::FlagsForMeaning(column, meaning) + " or " + Advice("--column", column, "skip"));
     }
   }
   return recorded;

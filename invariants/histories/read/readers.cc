@@ -103,9 +103,9 @@ absl::Status NoColumnFor(std::string_view what, ColumnMeaning meaning,
   const std::string name = unknown.size() == 1 ? unknown[0].substr(0, 64) : "NAME";
   // The code tells LooksLikeHistory() that this is one.
   return absl::FailedPreconditionError(
-      text + (unknown.empty() ? ": add one called '" + std::string(EnumName(meaning)) + "'"
-                              : ". If one does, give --column '" + name + "=" +
-                                    std::string(EnumName(meaning)) + "'"));
+      text + (unknown.empty()
+                  ? ": add one called '" + std::string(EnumName(meaning)) + "'"
+                  : ". If one does, give " + Advice("--column", name, EnumName(meaning))));
 }
 
 absl::StatusOr<HistoryFormat> GuessFormat(std::string_view text, const ReadOptions& options) {

@@ -240,9 +240,17 @@ bool SaysTimeout(std::string_view text) {
 }
 
 bool SaysUncertain(std::string_view text) {
-  return text == "502" || text == "504" || SaysTimeout(text) ||
+  return text == "500" || text == "502" || text == "504" || SaysTimeout(text) ||
          HasAnyOf(text, {"unknown", "indetermin", "undetermin", "uncertain", "ambiguous", "maybe",
-                         "reset", "broken pipe", "eof"});
+                         "reset", "broken pipe", "eof", "gateway", "unavailable", "hang up",
+                         "disconnect", "context cancel", "no response", "lost connection",
+                         "connection lost", "connection closed", "closed the connection"});
+}
+
+std::string Advice(std::string_view option, std::string_view name, std::string_view meaning) {
+  std::string advice = std::string(option) + " '";
+  for (const char c : name) advice += c == '\'' ? "'\\''" : std::string(1, c);
+  return advice + "=" + std::string(meaning) + "'";
 }
 
 bool SaysOk(std::string_view word) {

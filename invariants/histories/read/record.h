@@ -93,6 +93,8 @@ bool SaysOk(std::string_view word);
 bool SaysTimeout(std::string_view text);
 // The same, or of another way to lose an answer. A text that is a number may be an error of HTTP.
 bool SaysUncertain(std::string_view text);
+// Advice that a shell reads as it stands, whatever the file has: --column 'NAME=MEANING'.
+std::string Advice(std::string_view option, std::string_view name, std::string_view meaning);
 
 // Counts of skipped input, by description.
 using PassedOver = std::map<std::string, std::uint64_t, std::less<>>;

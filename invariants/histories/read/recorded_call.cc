@@ -40,6 +40,7 @@ const std::vector<NamedField>& Names() {
   return names;
 }
 
+constexpr std::size_t kShownOfError = 60;
 constexpr std::string_view kUnits[] = {"_ns", "_us", "_ms", "_s", "_micros", "_nanos"};
 
 std::string TextOf(const Datum& datum) {
@@ -50,7 +51,15 @@ std::optional<Outcome> Listed(std::string_view text, const decltype(ReadOptions:
   for (const auto& [known, outcome] : table) {
     if (SameWord(known, text)) return outcome;
   }
-  return std::nullopt;
+  // "KeyError*" stands for the errors of all keys.
+  std::optional<Outcome> of_prefix;
+  for (const auto& [known, outcome] : table) {
+    const std::size_t size = known.size() - 1;
+    if (known.size() > 1 && known.back() == '*' &&
+        SameWord(std::string_view(known).substr(0, size), text.substr(0, size)))
+      of_prefix = outcome;
+  }
+  return of_prefix;
 }
 
 // The outcome for a status or error word, or nullopt if the word is unknown.
@@ -83,10 +92,9 @@ bool MayHaveHappened(std::string_view error, const ReadOptions& options) {
 }
 
 absl::Status UnknownOutcome(std::string_view text) {
-  const std::string shown(text.substr(0, 60));
-  return absl::InvalidArgumentError(
-      "'" + shown + "' does not say whether the operation happened: give --outcome '" + shown +
-      "=ok', =fail or =info (it may have)");
+  return absl::InvalidArgumentError("'" + std::string(text.substr(0, kShownOfError)) +
+                                    "' does not say whether the operation happened: give " +
+                                    AdviceForError(text) + ", =fail or =info (it may have)");
 }
 
 // The function name for `op`. Porcupine's examples use numbers, which mean different operations for
@@ -297,10 +305,12 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
                          bool versions, Record& end) {
   if (reason.empty()) return absl::OkStatus();
   auto listed = Listed(reason, options.outcomes);
-  const bool is_doubted =
-      !listed.has_value() && options.outcomes_of_statuses.contains("*") && SaysUncertain(reason);
-  if (SameWord(end.type, "ok")) {
-    if (listed == Outcome::kInfo || is_doubted) end.type = "info";
+  const bool is_guess = !listed.has_value() && options.outcomes_of_statuses.contains("*");
+  if (SameWord(end.type, "ok")) {  // the status may say only that the server has answered
+    if (reason == "0" || SaysNothing(reason) || WithoutSeparators(reason) == "noerror")
+      return absl::OkStatus();
+    if (listed.has_value()) end.type = EnumName(*listed);
+    if (is_guess && OutcomeOf(reason, ReadOptions()) != Outcome::kOk) end.type = "info";
     return absl::OkStatus();
   }
   if (!listed.has_value() && (reason == "ErrMaybe" || (reason == "ErrNoKey" && reads)) &&
@@ -311,8 +321,7 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
     if (!listed.has_value()) return UnknownOutcome(reason);
   } else if (listed == Outcome::kOk && (!reads || reason == "0")) {
     return absl::OkStatus();  // the word means "no error", and the status still holds
-  } else if (is_doubted || (!listed.has_value() && options.outcomes_of_statuses.contains("*") &&
-                            reason != "error" && MayHaveHappened(reason, options))) {
+  } else if (is_guess && reason != "error" && MayHaveHappened(reason, options)) {
     listed = Outcome::kInfo;
   }
   if (listed.has_value()) end.type = EnumName(*listed);
@@ -375,6 +384,11 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
 
 }  // namespace
 
+std::string AdviceForError(std::string_view error) {
+  const std::string rest = error.size() > kShownOfError ? "*" : "";
+  return Advice("--outcome", std::string(error.substr(0, kShownOfError)) + rest, "ok");
+}
+
 bool IsAnswered(std::string_view function) {
   return Answers(ParseFunction(function));
 }
@@ -390,7 +404,8 @@ bool SaysAbsent(std::string_view error) {
     return false;  // the request did not reach the object
   return word == "404" || word.ends_with("empty") || word.ends_with("missing") ||
          word == "redis:nil" ||
-         std::ranges::any_of(std::array{"notfound", "nosuch", "nokey", "enoent", "notexist"}, has);
+         std::ranges::any_of(
+             std::array{"notfound", "nosuch", "nokey", "keyerror", "enoent", "notexist"}, has);
 }
 
 bool MayMeanAbsent(std::string_view error, const ReadOptions& options) {
@@ -399,7 +414,8 @@ bool MayMeanAbsent(std::string_view error, const ReadOptions& options) {
     return false;
   const std::string word = WithoutSeparators(error);
   return std::ranges::none_of(
-      std::array{"connect", "refused", "unavailable", "unreachable", "leader", "nosuchhost"},
+      std::array{"connect", "refused", "unavailable", "unreachable", "leader", "nosuchhost",
+                 "quorum", "replica", "busy", "overload", "throttl"},
       [&word](const char* part) { return word.find(part) != std::string::npos; });
 }
 
@@ -567,6 +583,16 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   const CallFields ending = WithStatusOfOutput(fields, options, reads);
   if (auto status = SetAnswer(ending, invocation, end); !status.ok()) return status;
   auto status = SetOutcome(ending, options, reads, invocation.has_version, end);
+  // A read that has failed may have its error in the place of its answer.
+  const Datum* const output = fields[kOutput];
+  if (status.ok() && reads && end.type != "ok" && !end.has_error && output != nullptr &&
+      output->is_word() && !output->text.empty() && !output->AsNumber().has_value() &&
+      !SaysNothing(output->text) &&
+      (fields.outputs == nullptr || !fields.outputs->HasValue(fields))) {
+    end.error = output->text;
+    end.value.Clear();
+    status = ApplyReason(output->text, options, reads, invocation.has_version, end);
+  }
   if (IsNever(fields[kReturn])) {
     // A failed operation did not happen, so it needs no return time.
     if (status.ok() && end.type == "fail") return status;

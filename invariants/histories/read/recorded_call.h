@@ -103,6 +103,8 @@ struct RecordedCall {
 // What RecordedCalls::Give() counts as passed over.
 inline constexpr std::string_view kEmptyStatuses = "empty statuses among others, taken for ok";
 
+// The option that says that an operation with this error is ok.
+std::string AdviceForError(std::string_view error);
 // Whether the function returns a value, as a read does, and whether `end` has one.
 bool IsAnswered(std::string_view function);
 bool HasAnswer(const Record& end);
