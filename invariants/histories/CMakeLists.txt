@@ -8,8 +8,8 @@ stampede_library(histories
     read/direct_types.h read/elements.h read/history_builder.h read/line_order.h read/notation.h read/readers.h read/record.h
     read/record_interpreter.h read/recorded_call.h read/transactions.h
   SOURCES
-    consistency.cc datum.cc explanation.cc guesses.cc history_check.cc history_reader.cc history_text.cc
-    model_description.cc offline_checker.cc origins.cc shipped_types.cc
+    consistency.cc datum.cc explanation.cc guessed_columns.cc guesses.cc history_check.cc history_reader.cc
+    history_text.cc model_description.cc offline_checker.cc origins.cc shipped_types.cc
     internal/operation_text.cc
     levels/causal.cc levels/order_graph.cc levels/sequential.cc levels/session_guarantees.cc levels/sessions.cc
     levels/unanswered_cas.cc

@@ -2,6 +2,8 @@
 #ifndef STAMPEDE_HISTORIES_GUESSES_H_
 #define STAMPEDE_HISTORIES_GUESSES_H_
 
+#include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +26,16 @@ absl::Status QuestionGuesses(std::string_view text, const ReadOptions& options,
 
 // The reader of transactions asks the same questions.
 namespace internal {
+
+bool IsTable(const RecordedHistory& file);
+// The errors that may be how the client says "nothing there", and how many reads have each. Errors
+// have too many names to list. But no write has such an error, and no read is ok without an answer.
+// They stand in `column`, or in the column of errors if that is "".
+std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
+                                                      const ReadOptions& options,
+                                                      const std::string& column);
+// So many reads with an error that no write has are hardly there by chance.
+inline constexpr std::size_t kMoreThanChance = 3;
 
 // Whether a skipped column may say how the operations of the file ended.
 bool MayHoldStatuses(const RecordedHistory& file, std::string_view column);
