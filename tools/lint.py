@@ -30,6 +30,7 @@ NOT_CODE = ("tests/data/", "tests/contract/")
 HEADERS, SOURCES = (".h", ".hpp"), (".cc", ".cpp", ".c")
 # Programs in C stand for other people's, so they keep the names and habits of C.
 CHECKS_OF_C = "-readability-*,-google-*,-modernize-*,-clang-analyzer-security.insecureAPI.*"
+AS_QUOTED = str.maketrans("<>", '""')
 DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(warning|error): (.*)$", re.M)
 
 # The path from the root, the line, "warning" or "error", and the message.
@@ -48,9 +49,10 @@ class Unit:
         """Each line with its origin. Files are pasted, since some checks read only main files."""
         lines: list[tuple[str, int, str]] = []
         for file in self.files:
-            earlier = {text for _, _, text in lines if text.startswith("#include")}
+            earlier = {text.translate(AS_QUOTED) for _, _, text in lines if text[:8] == "#include"}
             for number, text in enumerate((ROOT / file).read_text().split("\n"), 1):
-                lines.append((file, number, text + "  // NOLINT" * (text in earlier)))
+                repeats = text.translate(AS_QUOTED) in earlier
+                lines.append((file, number, text + "  // NOLINT" * repeats))
         return lines
 
     @property
@@ -115,13 +117,14 @@ def units_of_build(build: Path, files: set[str]) -> list[Unit]:
         if own := [file for file in map(from_root, sources) if file in left]:
             words = shlex.split(entry["command"])
             flags = [flag for flag in words[1 : words.index("-o")] if "-prefix-map=" not in flag]
-            units.append(Unit(own, flags + local_includes(own[0])))
+            units.append(Unit(own, flags + local_includes(own)))
             left.difference_update(own)
     return units
 
 
-def local_includes(file: str) -> list[str]:
-    return ["-iquote", str(Path(file).parent), "-iquote", "."]
+def local_includes(files: list[str]) -> list[str]:
+    folders = dict.fromkeys([*(str(Path(file).parent) for file in files), "."])
+    return [word for folder in folders for word in ("-iquote", folder)]
 
 
 def unit_outside_the_build(files: list[str]) -> Unit:
@@ -131,7 +134,7 @@ def unit_outside_the_build(files: list[str]) -> Unit:
     above = Path(files[0]).parent.parent
     folders = [above, above / "include", Path("app/cli/templates/request-reply")]
     flags = [standard, "-Wall", "-Wextra", "-Iinclude", "-Iinclude/compat/include"]
-    flags += local_includes(files[0])
+    flags += local_includes(files)
     if files[0].endswith(HEADERS):  # a main file is expected to use what it defines
         flags += ["-Wno-unused-function", "-Wno-unused-const-variable"]
     return Unit(files, flags + [f"-idirafter{folder}" for folder in folders])

@@ -309,6 +309,7 @@ struct Binaries {
 
 // For other protocols this is a constant. NewDriver() fills it in.
 template <>
+// NOLINTNEXTLINE(readability-identifier-naming)
 inline stampede::ProtocolFacts stampede::kFactsOf<stampede::binaries::Binaries> = {};
 
 #endif  // STAMPEDE_BINARIES_PROTOCOL_H_

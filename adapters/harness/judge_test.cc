@@ -232,9 +232,10 @@ TEST_P(EachWorkload, TheJudgeAgreesWithATrialOfAllOrders) {
 }
 
 // The operations one after the other, each by a client of its own.
-std::vector<Made> InARow(std::vector<std::pair<Operation, std::optional<Result>>> operations) {
+std::vector<Made> InARow(
+    const std::vector<std::pair<Operation, std::optional<Result>>>& operations) {
   std::vector<Made> history;
-  for (auto& [operation, result] : operations) {
+  for (const auto& [operation, result] : operations) {
     const std::uint64_t step = 10 * history.size() + 10;
     history.push_back(
         {static_cast<std::uint16_t>(history.size()), operation, result, step, step + 1});

@@ -42,6 +42,7 @@ class RealCallWatch {
   void AllowClosing() { allows_closing_ = true; }
 
  private:
+  // NOLINTNEXTLINE(readability-identifier-naming): it takes a static member for a variable
   static inline thread_local RealCallWatch* current_ = nullptr;
   RealCallWatch* outer_;
   bool allows_ = false;

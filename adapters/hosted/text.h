@@ -111,7 +111,7 @@ class Writer {
     }
   }
   void AddNumber(std::uint64_t number, char end) {
-    char digits[20];
+    char digits[20] = {};
     const char* const last = std::to_chars(digits, digits + sizeof(digits), number).ptr;
     for (const char* digit = digits; digit < last; ++digit) text_.push_back(*digit);
     text_.push_back(end);

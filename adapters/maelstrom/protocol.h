@@ -145,6 +145,7 @@ inline bool any_node_has_started = false;
 namespace stampede {
 
 template <>
+// NOLINTNEXTLINE(readability-identifier-naming)
 inline ProtocolFacts kFactsOf<maelstrom::Maelstrom> = {};
 template <>
 inline std::size_t MessageTypeCount<maelstrom::Maelstrom>() {

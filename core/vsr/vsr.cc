@@ -97,6 +97,7 @@ bool Vsr::WithinFaultModel(const Cluster<Vsr>& cluster, std::span<const Replica>
   for (const Replica& replica : replicas) {
     if (newest == nullptr || replica.group.epoch > newest->epoch) newest = &replica.group;
   }
+  if (newest == nullptr) return true;
   int working = 0;
   for (const Replica& replica : replicas) {
     working += replica.group.epoch == newest->epoch && replica.last_normal >= vsr::View(0) ? 1 : 0;

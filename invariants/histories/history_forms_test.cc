@@ -16,8 +16,6 @@
 namespace stampede {
 namespace {
 
-using linearizability::Verdict;
-
 // Draws in which forms a file is written, and remembers their names.
 class Forms {
  public:

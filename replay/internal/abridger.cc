@@ -392,8 +392,9 @@ class Printer {
     std::vector<std::pair<Stretch, Stretch>> pieces;  // what is new, and what is repeated after it
     std::size_t done = 0;
     for (const Repetition& one : repetitions) {
-      pieces.emplace_back(counted(units, {done, one.units.from - done}),
-                          counted(base->units, {one.earlier, one.units.count}));
+      // NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): only a base has repetitions
+      const Stretch repeated = counted(base->units, {one.earlier, one.units.count});
+      pieces.emplace_back(counted(units, {done, one.units.from - done}), repeated);
       done = one.units.from + one.units.count;
     }
     pieces.emplace_back(counted(units, {done, units.size() - done}), Stretch());

@@ -510,6 +510,7 @@ AnyWorld::Stop AnyWorld::Advance(Time end, AnyChecks* checks, std::uint64_t unti
   until = std::min(until, nodes().turn().position->fatal_step);
   while (TakeEvent(end)) {
     if (step_ >= until) return Stop::kUnchecked;
+    // NOLINTNEXTLINE(clang-analyzer-core.CallAndMessage): without checks, `until` is 0
     if (!checks->CheckAfterStep(*this)) return Stop::kViolated;
     if (checks->settled()) return Stop::kSettled;
     EmitEffects();

@@ -102,7 +102,8 @@ void UsesTheStandardLibrary() {
   const auto before = std::chrono::steady_clock::now();
   std::this_thread::sleep_for(std::chrono::milliseconds(30));
   Note("slept " + std::to_string((std::chrono::steady_clock::now() - before).count() / 1'000'000));
-  Note(std::string(std::getenv("LEVEL")) +
+  const char* const level = std::getenv("LEVEL");
+  Note(std::string(level == nullptr ? "" : level) +
        (std::getenv("PATH") == nullptr ? " alone" : ""));  // NOLINT
 }
 
