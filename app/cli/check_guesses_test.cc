@@ -314,7 +314,8 @@ TEST(CheckGuesses, AsksAboutAnErrorThatOnlyReadsHave) {
   ExpectChecks({
       {written + "1,read,,,7,8,false,E17\n", "", 0, asks},
       {written + thrice("E17"), "", 2, asks},
-      {written + thrice("E17"), "--outcome *=fail", 0, "ok"},
+      {written + thrice("E17"), "", 2, "'E17=ok' if it did, or =fail if"},
+      {written + thrice("E17"), "--outcome E17=fail", 0, "ok"},
       {written + thrice("key not found in session"), "", 2, "found nothing"},
       {written + "2,read,,,0,1,false,E1\n" + thrice("E17"), "--outcome E1=ok", 2, asks},
       {written + thrice("KeyError: 'k'"), "", 2, R"(--outcome 'KeyError: '\''k'\''=ok')"},
@@ -384,6 +385,8 @@ TEST(CheckGuesses, TakesNoOperationWithAnErrorForAnswered) {
       {WithStatuses("status,error", "ok,", "ok,busy", "1"), "", 2, "or another error"},
       {WithStatuses("status,error", "ok,", "ok,busy", "1"), "--outcome busy=fail", 0, "ok"},
       {WithStatuses("status,error", "ok,NO_ERROR", "ok,none", "1"), "", 1, "violation"},
+      {WithStatuses("status,node", "ok,n1", "timeout,n2", "3"), "", 1, "violation"},
+      {WithStatuses("status,zone", "ok,unknown", "timeout,n2", "3"), "", 1, "violation"},
       {okay, "--outcome timeout=ok", 1, "violation"},
       {"client,op,value,result,call,return,code\n0,txn,[[:r :x nil]],,1,2,LATE\n",
        "--consistency serializable", 2, "give --column 'code=status'"},

@@ -265,7 +265,10 @@ std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHis
   if (!IsTable(file) || !has_errors) return std::nullopt;
   if (!column.empty() && !SaysUncertain(text) && !NamesCodes(column)) return std::nullopt;
   options.outcomes_of_statuses.emplace("*", Outcome::kOk);
-  if (column.empty()) return options;
+  if (column.empty()) {
+    options.outcomes_of_statuses.emplace(kErrorsBesideOk, Outcome::kInfo);
+    return options;
+  }
   for (const char* error : {"error", "err"}) options.columns.emplace(error, ColumnMeaning::kSkip);
   options.columns[column] = ColumnMeaning::kError;
   if (NamesTimeouts(column)) options.outcomes_of_statuses.emplace("500", Outcome::kOk);  // a limit

@@ -100,7 +100,7 @@ class Questioner {
     const std::string& error = errors.begin()->first;
     std::string doubt = "the verdict depends on whether a read that failed with '" +
                         error.substr(0, 200) + "' found nothing: give " + AdviceForError(error) +
-                        " if it did, or --outcome '*=fail' if no such read did";
+                        " if it did, or =fail if it did not";
     const bool is_plain_failure = errors.size() == 1 && LowerCase(error).starts_with("fail");
     if (reads >= internal::kMoreThanChance && !is_plain_failure)
       return absl::FailedPreconditionError(doubt);

@@ -310,7 +310,10 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
     if (reason == "0" || SaysNothing(reason) || WithoutSeparators(reason) == "noerror")
       return absl::OkStatus();
     if (listed.has_value()) end.type = EnumName(*listed);
-    if (is_guess && OutcomeOf(reason, ReadOptions()) != Outcome::kOk) end.type = "info";
+    const bool is_doubted = options.outcomes_of_statuses.contains(kErrorsBesideOk)
+                                ? OutcomeOf(reason, ReadOptions()) != Outcome::kOk
+                                : SaysTimeout(reason);
+    if (is_guess && is_doubted) end.type = "info";
     return absl::OkStatus();
   }
   if (!listed.has_value() && (reason == "ErrMaybe" || (reason == "ErrNoKey" && reads)) &&
@@ -356,10 +359,8 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
     // A false `ok` may be all that a client says of a missing key, as with a map of Go.
     end.error = !error.empty() ? error : has_status ? word : "no-error";
     const bool tells_more = SaysAbsent(word) || word == "ErrMaybe";
-    return ApplyReason(tells_more ? word
-                       : reads    ? end.error
-                                  : error,
-                       options, reads, versions, end);
+    const std::string reason = reads ? end.error : error;
+    return ApplyReason(tells_more ? word : reason, options, reads, versions, end);
   }
   const bool is_transaction = SameWord(end.function, "txn");
   std::string word = has_status ? TextOf(*status) : error;

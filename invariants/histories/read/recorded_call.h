@@ -100,6 +100,9 @@ struct RecordedCall {
   enum class Status : std::uint8_t { kOther, kSaysOk, kEmpty } status = Status::kOther;
 };
 
+// With this key in ReadOptions::outcomes_of_statuses, any error casts doubt on the status ok.
+inline constexpr std::string_view kErrorsBesideOk = "* beside ok";
+
 // What RecordedCalls::Give() counts as passed over.
 inline constexpr std::string_view kEmptyStatuses = "empty statuses among others, taken for ok";
 
