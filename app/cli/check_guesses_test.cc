@@ -402,6 +402,7 @@ TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
         Words{"success,exception", "true,", "false,TimeoutError", "--column exception=error"},
         Words{"ok,kind", "true,", "false,unknown", "--column kind=error"},
         Words{"ok,indeterminate", "true,false", "false,true", "--column indeterminate=error"},
+        Words{"ok,errno", "1,0", "0,110", "--column errno=error --outcome 0=ok --outcome 110=info"},
         Words{"ok,status", "true,ok", "false,504", "--outcome 504=info"},
         Words{"ok,error", "true,", "false,ECONNRESET", "--outcome ECONNRESET=info"},
         Words{"status,error", "ok,", "failed,timeout", "--outcome timeout=info"}}) {

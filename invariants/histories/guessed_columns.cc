@@ -60,7 +60,7 @@ bool NamesTimeouts(std::string_view column) {
 
 bool NamesCodes(std::string_view column) {
   const std::string name = Squeezed(column);
-  return name.ends_with("code") || name.starts_with("http") || name == "rc";
+  return name.ends_with("code") || name.starts_with("http") || name == "rc" || name == "errno";
 }
 
 bool NamesStatuses(std::string_view column) {

@@ -240,7 +240,8 @@ bool SaysTimeout(std::string_view text) {
 }
 
 bool SaysUncertain(std::string_view text) {
-  return text == "500" || text == "502" || text == "504" || SaysTimeout(text) ||
+  const auto codes = {"500", "502", "504", "104", "110"};  // HTTP's; ECONNRESET and ETIMEDOUT
+  return std::ranges::count(codes, text) > 0 || SaysTimeout(text) ||
          HasAnyOf(text, {"unknown", "indetermin", "undetermin", "uncertain", "ambiguous", "maybe",
                          "reset", "broken pipe", "eof", "gateway", "unavailable", "hang up",
                          "disconnect", "context cancel", "no response", "lost connection",

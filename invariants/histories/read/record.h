@@ -91,7 +91,8 @@ struct Record {
 bool SaysOk(std::string_view word);
 // Whether the text speaks of a timeout or a deadline anywhere.
 bool SaysTimeout(std::string_view text);
-// The same, or of another way to lose an answer. A text that is a number may be an error of HTTP.
+// The same, or of another way to lose an answer. A text that is a number may be the code of such an
+// error.
 bool SaysUncertain(std::string_view text);
 // Advice that a shell reads as it stands, whatever the file has: --column 'NAME=MEANING'.
 std::string Advice(std::string_view option, std::string_view name, std::string_view meaning);
