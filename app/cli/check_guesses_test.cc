@@ -293,7 +293,7 @@ TEST(CheckGuesses, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
          "--column " + name + "=status --outcome " + yes + "=ok --outcome " + no + "=fail"},
         {{"ok,error", "true,", "false," + word(), "false," + name}, "--outcome " + name + "=ok"},
         {{"ok,error", "1,", "0," + word(), "0,"}, "--outcome no-error=ok"}};
-    const auto& [endings, flags] = dialects[i % 3];
+    const auto& [endings, flags] = dialects[static_cast<std::size_t>(i % 3)];
     const std::string text = GeneratedTable(random, endings, is_broken);
     std::ofstream(file) << text;
     const Result plain = Stampede("check " + file);

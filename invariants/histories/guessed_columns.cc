@@ -12,6 +12,7 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/datum.h"
 #include "stampede/histories/guesses.h"
+#include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/readers.h"
 #include "stampede/histories/read/recorded_call.h"
 
@@ -265,6 +266,8 @@ std::optional<ReadOptions> WithTimeouts(std::string_view text, const RecordedHis
   if (!IsTable(file) || !has_errors) return std::nullopt;
   if (!column.empty() && !SaysUncertain(text) && !NamesCodes(column)) return std::nullopt;
   options.outcomes_of_statuses.emplace("*", Outcome::kOk);
+  for (const char* word : {"abort", "aborted", "rollback", "rolled back"})
+    options.outcomes_of_statuses.emplace(word, Outcome::kFail);
   if (column.empty()) {
     options.outcomes_of_statuses.emplace(kErrorsBesideOk, Outcome::kInfo);
     return options;
