@@ -362,6 +362,7 @@ TEST(CheckGuesses, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
   const std::string flagged = table("error,message", "false,", "true,gone");
   ExpectChecks({
       {table("status,reason", "ok,", "failed,not found"), "", 2, asks},
+      {table("status,reason", "ok,", "failed,not found") + "2,read,,,0,1,ok,\n", "", 2, asks},
       {flagged, "", 2, asks},
       {flagged, "--column message=error", 2, "--column NAME=skip"},
       {flagged, "--column message=error --column error=skip --outcome gone=ok", 1, "violation"},

@@ -153,12 +153,12 @@ std::map<std::string, std::size_t> ErrorsOfReadsAlone(std::string_view text,
       ++errors[error];
   };
   const auto read = column.empty() ? options : WithColumnAsKeys(options, column);
-  if (!ForEachRecord(text, read, note).ok() || has_empty_answer) return {};
+  if (!ForEachRecord(text, read, note).ok()) return {};
   // Reads that give up all have the same latency.
   const bool has_measures = !column.empty() && !NamesCodes(column) && !NamesAborts(column);
   std::erase_if(errors, [&](const auto& error) {
     const bool is_number = error.first.find_first_not_of("0123456789.") == std::string::npos;
-    return of_others.contains(error.first) ||
+    return of_others.contains(error.first) || (has_empty_answer && !SaysAbsent(error.first)) ||
            (has_measures && is_number && !SaysAbsent(error.first));
   });
   if (only_failures_have_one) {  // then it is a column of errors, and one is enough

@@ -36,6 +36,17 @@ bool SoundsLikeAmount(const std::string& column) {
   return std::ranges::count(names, LowerCase(column)) > 0;
 }
 
+// A table without any of these has no field for which SaysAbsent() holds.
+bool MaySayAbsent(std::string_view text) {
+  std::string words = LowerCase(text);
+  std::erase_if(words, [](char c) { return c == '_' || c == '-' || c == ' '; });
+  const auto parts = {"notfound", "nosuch", "nokey",   "keyerror",  "enoent",
+                      "notexist", "empty",  "missing", "redis:nil", ",404",
+                      ";404",     "\t404",  "|404",    ":404",      "\"404"};
+  return std::ranges::any_of(
+      parts, [&words](const char* part) { return words.find(part) != std::string::npos; });
+}
+
 class Questioner {
  public:
   Questioner(std::string_view text, const ReadOptions& options, const RecordedHistory& recorded,
@@ -165,7 +176,9 @@ class Questioner {
             std::ranges::none_of(recorded_.history.events, is_empty_read));
   }
   absl::Status AskAboutAbsentKeys(const std::string& column) const {
-    if (!MayHideLostWrites()) return absl::OkStatus();
+    const bool has_failures = internal::IsTable(recorded_) && recorded_.guesses.has_status;
+    if (!MayHideLostWrites() && (is_violation() || !has_failures || !MaySayAbsent(text_)))
+      return absl::OkStatus();
     const auto tells = [](const auto& error) {
       return SaysAbsent(error.first) || error.second >= internal::kMoreThanChance;
     };
