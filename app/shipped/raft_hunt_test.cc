@@ -18,6 +18,7 @@
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/swarm_worker.h"
 #include "tests/hard_defects.h"
+#include "tests/known_runs.h"
 #include "tests/print_defect.h"
 
 namespace stampede {
@@ -27,12 +28,14 @@ namespace {
 template <class P>
 HuntResult HuntRaft(std::uint64_t seed, std::uint64_t runs,
                     raft::Defect defect = raft::Defect::kNone, HuntSettings<P> settings = {},
-                    const typename InvariantsOf<P>::Type& invariants = {}) {
+                    const typename InvariantsOf<P>::Type& invariants = {},
+                    std::uint64_t first = 0) {
   settings.config.defect = defect;
   settings.strategy.reset();
   HuntPlan plan;
   plan.portfolio = true;
   plan.seed = seed;
+  plan.first = first;
   plan.runs = runs;
   plan.jobs = 2;
   const std::atomic<bool> stop{false};
@@ -152,12 +155,17 @@ TEST_P(RaftDefectTest, IsCaughtByTheInvariantItShouldTrip) {
   const auto defect = ParseEnum<raft::Defect>(GetParam().name);
   ASSERT_TRUE(defect.has_value());
   if (GetParam().invariant.empty()) return ExpectHarmless(*defect);
+  const auto one_run = [&](std::uint64_t seed, std::uint64_t run) {
+    return HuntRaft<Raft>(seed, 1, *defect, {}, {}, run);
+  };
+  if (KnownRunFinds("raft", GetParam(), one_run)) return;
   std::set<std::string> tripped;
   for (std::uint64_t seed = 2; seed <= 30; ++seed) {
     const HuntResult result = HuntRaft<Raft>(seed, 200'000, *defect);
     ASSERT_FALSE(result.findings.empty()) << "not found in 200,000 runs";
     tripped.insert(result.findings[0].outcome.violation->invariant);
-    if (tripped.contains(std::string(GetParam().invariant))) return;
+    if (tripped.contains(std::string(GetParam().invariant)))
+      return PrintKnownRun("raft", GetParam(), seed, result.findings[0]);
   }
   FAIL() << "tripped " << testing::PrintToString(tripped) << ", not " << GetParam().invariant;
 }

@@ -15,6 +15,7 @@
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/swarm_worker.h"
 #include "tests/hard_defects.h"
+#include "tests/known_runs.h"
 #include "tests/print_defect.h"
 
 namespace stampede {
@@ -184,6 +185,10 @@ TEST_P(DefectTest, IsCaughtByTheInvariantItShouldTrip) {
     for (const Finding& finding : result.findings) ADD_FAILURE() << Describe(finding);
     return;
   }
+  const auto one_run = [&](std::uint64_t seed, std::uint64_t run) {
+    return HuntVsr({.seed = seed, .first = run}, *defect);
+  };
+  if (KnownRunFinds("vsr", GetParam(), one_run)) return;
   std::set<std::string> tripped;
   Hunting hunting = StartFor(GetParam().name);
   hunting.runs = 100'000;
@@ -191,7 +196,8 @@ TEST_P(DefectTest, IsCaughtByTheInvariantItShouldTrip) {
     const HuntResult result = HuntVsr(hunting, *defect);
     ASSERT_FALSE(result.findings.empty()) << "not found in 100,000 runs";
     tripped.insert(result.findings[0].outcome.violation->invariant);
-    if (tripped.contains(std::string(GetParam().invariant))) return;
+    if (tripped.contains(std::string(GetParam().invariant)))
+      return PrintKnownRun("vsr", GetParam(), hunting.seed, result.findings[0]);
   }
   FAIL() << "tripped " << testing::PrintToString(tripped) << ", not " << GetParam().invariant;
 }

@@ -1,6 +1,6 @@
-# Compiles SOURCE, which must fail with at most 15 lines of diagnostics that hold each text that the
+# Compiles SOURCE, which must fail with at most MAX_LINES lines of diagnostics that hold each text that the
 # source expects (`// expect: TEXT`); a source that expects nothing must compile.
-#   cmake -DSOURCE=... -DCOMMAND="compiler;and;its;flags" -P CheckDiagnostics.cmake
+#   cmake -DSOURCE=... -DCOMMAND="compiler;and;its;flags" -DMAX_LINES=15 -P CheckDiagnostics.cmake
 execute_process(COMMAND ${COMMAND} ${SOURCE}
                 RESULT_VARIABLE result OUTPUT_VARIABLE diagnostics ERROR_VARIABLE diagnostics)
 file(STRINGS ${SOURCE} expected REGEX "^// expect: ")
@@ -16,8 +16,8 @@ endif()
 string(REGEX MATCHALL "\n" line_ends "${diagnostics}")
 list(LENGTH line_ends lines)
 message("${lines} lines")
-if(lines GREATER 15)
-  message(FATAL_ERROR "${lines} lines of diagnostics, more than 15:\n${diagnostics}")
+if(lines GREATER MAX_LINES)
+  message(FATAL_ERROR "${lines} lines of diagnostics, more than ${MAX_LINES}:\n${diagnostics}")
 endif()
 foreach(line IN LISTS expected)
   string(REPLACE "// expect: " "" text "${line}")

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 import textwrap
+import warnings
 from pathlib import Path
 
 import pytest
@@ -18,8 +19,16 @@ os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
 
 
 def count(usual, at_night):
-    """The night makes more runs, never other tests."""
+    """The nightly build makes more runs, and adds the heavy servers."""
     return at_night if os.environ.get("STAMPEDE_NIGHT") else usual
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    """A file's tests share fixtures, and so a worker. The slowest file has no fixtures."""
+    for item in items:
+        if item.path.name != "test_real_systems.py":
+            item.add_marker(pytest.mark.xdist_group(item.path.stem))
 
 
 def from_conda_forge(program, package):
@@ -53,6 +62,26 @@ def hunt(node, *options, runs=10, cwd=None):
     if "--shrink-for" not in options and "--no-shrink" not in options:
         usual += ["--shrink-for", "100ms"]
     return stampede("hunt", *usual, *options, node=node, cwd=cwd)
+
+
+def expect_finding(name, is_expected, *options, runs, seed=1):
+    """Hunts for a violation that `is_expected` accepts, first in the run of known_runs.txt."""
+    rows = [line.split() for line in (HERE.parent / "known_runs.txt").read_text().splitlines()]
+    known = [int(row[2]) for row in rows if row[:2] == [name, str(seed)]]
+    usual = ["hunt", "--seed", seed, "--jobs=1", "--no-shrink", "--format=json", *options]
+    for tried in [f"{run}..{run + 1}" for run in count(known, []) if run < runs] + [runs]:
+        code, said = stampede(*usual, "--runs", tried)
+        lines = [line for line in said.splitlines() if line.startswith('{"finding"')]
+        if code == 1 and is_expected((finding := json.loads(lines[0])["finding"])["violation"]):
+            if finding["run"] not in known:
+                line = f"{name} {seed} {finding['run']}"
+                warnings.warn(f"For tests/known_runs.txt: {line}", stacklevel=2)
+            return
+    pytest.fail(said)
+
+
+def violates(*invariants):
+    return lambda violation: violation["invariant"] in invariants
 
 
 def python(script, *words):

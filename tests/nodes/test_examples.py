@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from conftest import ROOT, count, hunt, stampede
+from conftest import ROOT, count, expect_finding, hunt, stampede, violates
 
 ETCD, PYSYNCOBJ = ROOT / "examples/etcd-raft", ROOT / "examples/pysyncobj"
 SYNCOBJ = shlex.join([sys.executable, str(PYSYNCOBJ / "node.py")])
@@ -57,8 +57,8 @@ assert len(MISUSES) >= 10
 
 @pytest.mark.parametrize(("misuse", "options", "violation"), MISUSES)
 def test_hunts_find_the_misuse(etcd, misuse, options, violation):
-    code, said = hunt(etcd, "--defect", misuse, *options.split(), "--no-shrink", runs=10_000)
-    assert code == 1 and re.search(f"^VIOLATION {violation}$", said, re.M), said
+    words = ["--node", etcd, "--defect", misuse, *options.split()]
+    expect_finding(f"etcd-raft/{misuse}", violates(violation), *words, runs=10_000)
 
 
 def test_the_bugs_of_pysyncobj_need_no_stampede():
