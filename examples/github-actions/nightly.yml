@@ -30,12 +30,15 @@ jobs:
       - uses: actions/checkout@v6
       # For a protocol of your own, build its program here instead: it takes the same commands.
       - run: make install PREFIX="$GITHUB_WORKSPACE/installed"
+      - run: tools/runtime_packages.sh installed/bin/stampede >packages.txt
       # As an archive: artifacts do not keep that a file can be executed.
       - run: tar -czf stampede.tar.gz -C installed/bin stampede
       - uses: actions/upload-artifact@v7
         with:
           name: stampede
-          path: stampede.tar.gz
+          path: |
+            stampede.tar.gz
+            packages.txt
           retention-days: 7
 
   hunt:
@@ -52,14 +55,12 @@ jobs:
       STAMPEDE_SHARD: ${{ matrix.shard }}
       STAMPEDE_SHARDS: ${{ strategy.job-total }}
     steps:
-      - name: Install the libraries that the command needs
-        run: >
-          apt-get update -qq && apt-get install -y -qq --no-install-recommends
-          libabsl20220623 libedit2 libspdlog1.10 libstdc++6 libzstd1 zlib1g
       - uses: actions/download-artifact@v8
         with:
           name: stampede
       - run: tar -xzf stampede.tar.gz -C /usr/local/bin
+      - name: Install the libraries that the command needs
+        run: apt-get update -qq && xargs -a packages.txt apt-get install -y -qq --no-install-recommends
       - name: Take the corpus of the nights before
         uses: actions/cache/restore@v5
         with:
@@ -91,14 +92,12 @@ jobs:
     container: debian:12
     timeout-minutes: 20
     steps:
-      - name: Install the libraries that the command needs
-        run: >
-          apt-get update -qq && apt-get install -y -qq --no-install-recommends
-          libabsl20220623 libedit2 libspdlog1.10 libstdc++6 libzstd1 zlib1g
       - uses: actions/download-artifact@v8
         with:
           name: stampede
       - run: tar -xzf stampede.tar.gz -C /usr/local/bin
+      - name: Install the libraries that the command needs
+        run: apt-get update -qq && xargs -a packages.txt apt-get install -y -qq --no-install-recommends
       - uses: actions/download-artifact@v8
         with:
           pattern: shard-*

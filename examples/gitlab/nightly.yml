@@ -24,16 +24,15 @@ build:
     - apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
     # For a protocol of your own, build its program here instead: it takes the same commands.
     - make install PREFIX="$CI_PROJECT_DIR/installed"
+    - tools/runtime_packages.sh installed/bin/stampede >packages.txt
   artifacts:
-    paths: [installed/bin/stampede]
+    paths: [installed/bin/stampede, packages.txt]
     expire_in: 1 week
 
 .with-the-command:
   extends: .nightly
   before_script:
-    - >
-      apt-get update -qq && apt-get install -y -qq --no-install-recommends
-      libabsl20220623 libedit2 libspdlog1.10 libstdc++6 libzstd1 zlib1g
+    - apt-get update -qq && xargs -a packages.txt apt-get install -y -qq --no-install-recommends
     - export PATH="$CI_PROJECT_DIR/installed/bin:$PATH"
 
 hunt:
