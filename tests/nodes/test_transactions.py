@@ -133,7 +133,7 @@ def test_transactions_on_which_the_search_gives_up_are_checked_for_cycles(tmp_pa
 def test_public_histories_of_registers_get_their_verdicts() -> None:
     expected = PUBLIC.with_name("transactions-6") / "expected.txt"
     if not expected.exists():
-        pytest.skip("../shared/transactions-6 is missing")
+        pytest.skip("the public histories are missing")
     for file, level, code in map(str.split, expected.read_text().splitlines()):
         assert check(expected.with_name(file), "--consistency", level)[0] == int(code), file
 
