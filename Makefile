@@ -1,10 +1,10 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
-.PHONY: help hunt configure build install clean train-pgo train-package pgo deb wheel report-page cluster configure-cluster
+.PHONY: help hunt configure configure-hunt configure-test build install clean train-pgo train-package pgo deb wheel report-page cluster configure-cluster
 .PHONY: test test-all test-long test-package test-nodes test-nodes-all test-cluster test-cluster-all test-browser
-.PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm
+.PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm test-debian13 test-conda test-arm64
 .PHONY: format format-check lint tidy configure-lint check-nodes check-report-page
-.PHONY: nightly night-tests night-users night-benchmarks self-test chaos large campaign random-histories fuzz
-.PHONY: asan tsan debug clang clang-debug bench bench-check bench-cluster bench-compile bench-pages scoreboard
+.PHONY: nightly night-tests night-users night-ports night-benchmarks self-test chaos large campaign random-histories fuzz
+.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages scoreboard
 
 # In a pipe the failure of any command is one.
 SHELL = /bin/bash
@@ -52,7 +52,7 @@ help:
 	@echo 'make bench-pages               how fast the pages of long runs open and scroll'
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
-	@echo 'make debug | asan | tsan | clang | clang-debug     the tests in another build'
+	@echo 'make debug | unoptimized | asan | tsan | clang | clang-debug     the tests in another build'
 	@echo 'make scoreboard                how soon hunts find planted defects: tools/bench/scoreboard.md'
 	@echo 'make campaign [CAMPAIGN_SECONDS=120]   hunts each protocol for so long'
 	@echo 'make fuzz [FUZZ_SECONDS=60]    each fuzzer for so long'
@@ -62,6 +62,7 @@ help:
 	@echo 'make test-deb                  installs them in a bare chroot and uses them there; as root'
 	@echo 'make wheel                     the command and the package for Python, for pip, in build/wheel'
 	@echo 'make test-wheel                installs it in a chroot that has only Python, and uses it there; as root'
+	@echo 'make test-debian13 | test-conda | test-arm64   builds and runs on that system, in a chroot; as root'
 	@echo 'make test-old-programs         builds and tests the examples and new projects of earlier commits'
 	@echo 'make test-old-servers          upgrades a cluster of each earlier commit, process by process'
 	@echo 'make test-slurm                hunts on a Slurm of one host that the test starts; as root'
@@ -94,13 +95,16 @@ test-browser bench-pages: configure
 	  | tee $(CURDIR)/build/browser.txt
 	@[[ $$(grep -cE '^(#|ℹ) (skipped|todo) 0$$' build/browser.txt) -eq 2 ]] || { echo 'a test was skipped' >&2; exit 1; }
 
-# The whole command takes longer to build. A script in its place builds it on first use, and so does stampede-vsr.
-# The script is dated back, or Ninja could take it for the command.
-hunt: configure
+# The whole command takes longer to build, so stampede-vsr stands in for it, and builds it on first need.
+# The copy is dated back, or Ninja could take it for the command.
+COMMAND = build/release/cli/stampede
+FIRST_COMMAND = build/release/protocols/stampede-vsr
+hunt: configure-hunt
 	@cmake --build --preset release -j $(JOBS) --target stampede-vsr
-	@[[ -e build/release/cli/stampede ]] || \
-	  { install tools/build_on_first_use.sh build/release/cli/stampede && touch -d @1 build/release/cli/stampede; }
-	@build/release/protocols/stampede-vsr hunt vsr $(ARGS)
+	@[[ $(COMMAND) -nt $(FIRST_COMMAND) ]] || { install $(FIRST_COMMAND) $(COMMAND) && touch -d @1 $(COMMAND); }
+	@$(COMMAND) hunt vsr $(ARGS)
+	@$(if $(findstring --defect,$(ARGS)),,printf '\nTo see a failure, switch on a planted defect:\n  %s\n' \
+	  '$(COMMAND) hunt vsr --defect transfer-truncates-log' >&2)
 
 # Each run of tests leaves a report, in which tools/check_skips.py looks for skips that nobody expects.
 REPORT = $(CURDIR)/build/$(PRESET)/$@.xml
@@ -109,14 +113,14 @@ CHECK_SKIPS = python3 tools/check_skips.py $(REPORT)
 
 # In a build folder where long tests were never built, CTest lists them by the end of this name.
 # `make random-histories` draws more histories. This target alone does not install Python.
-test: configure
+test: configure-test
 	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede_short_tests
-	STAMPEDE_RANDOM_HISTORIES=1000 $(CTEST) -LE 'long|package' -E '_NOT_BUILT$$'
+	STAMPEDE_RANDOM_HISTORIES=1000 $(CTEST) -LE 'long|package' -E '_NOT_BUILT$$' | tools/ctest_progress.sh
 	@! command -v python3 >/dev/null || $(CHECK_SKIPS)
 
 test-long: build
 	@tools/install-dependencies.sh long
-	$(CTEST) -L long $(CTEST_ARGS)
+	$(CTEST) -L long $(CTEST_ARGS) | tools/ctest_progress.sh
 	@$(CHECK_SKIPS)
 
 test-package: configure
@@ -148,18 +152,22 @@ test-nodes test-nodes-all: configure
 	@[[ -z $$STAMPEDE_NIGHT ]] || tools/install-dependencies.sh servers
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
-	  -p no:cacheprovider -n $(JOBS) --dist loadfile --junitxml $(REPORT) tests/nodes
+	  -p no:cacheprovider -n $(JOBS) --dist loadgroup --junitxml $(REPORT) tests/nodes
 	@$(CHECK_SKIPS)
 	cd go && go test .
 
 configure:
 	@tools/install-dependencies.sh build
-	@cmake --preset $(PRESET) --log-level=WARNING >/dev/null
+	@cmake --preset $(PRESET) -DSTAMPEDE_BUILD_TESTS=ON --log-level=NOTICE >/dev/null
+
+configure-hunt configure-test: configure-%:
+	@tools/install-dependencies.sh $*
+	@cmake --preset $(PRESET) -DSTAMPEDE_BUILD_TESTS=$(if $(filter test,$*),ON,AUTO) --log-level=NOTICE >/dev/null
 
 build: configure
 	@cmake --build --preset $(PRESET) -j $(JOBS)
 
-install: configure
+install: configure-hunt
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
 	cmake --install build/release --prefix $(PREFIX) >/dev/null
 	@echo 'Installed $(PREFIX)/bin/stampede. `stampede new NAME` starts a project for a protocol of yours.'
@@ -216,6 +224,7 @@ test-old-programs:
 	tests/package/old_programs.sh build/installed eb8fd0e $(call few,templates/request-reply)
 	tests/package/old_programs.sh build/installed bfb3673 $(call few,examples/hosted|templates/(python|go)$$)
 	tests/package/old_programs.sh build/installed ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$)
+	tests/package/old_programs.sh build/installed a03eb356 $(call few,examples/accumulator$$|templates/(python|go)$$)
 few = $(if $(filter few,$(OLD_PROGRAMS)),'$1')
 
 test-old-servers: configure-cluster
@@ -256,10 +265,8 @@ campaign: configure
 
 # Random histories of every type and level of consistency against the definitions.
 random-histories: build
-	STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES) build/$(PRESET)/histories/offline_checker_test \
-	  --gtest_filter='*DefinitionTest*'
-	STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES) build/$(PRESET)/histories/consistency_test
-	STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES) build/$(PRESET)/isolation/isolation_test
+	printf '%s\n' 'histories/offline_checker_test --gtest_filter=*DefinitionTest*' histories/consistency_test \
+	  isolation/isolation_test | xargs -P 3 -L 1 env -C build/$(PRESET) GTEST_BRIEF=1 STAMPEDE_RANDOM_HISTORIES=$(RANDOM_HISTORIES)
 
 # The tests of docs/verdicts.md, at length.
 self-test: build
@@ -273,11 +280,13 @@ self-test: build
 
 # The parts of the night. .github/workflows/nightly.yml runs them side by side (tests/readme_test.cc).
 # Nothing here writes into the tree.
-NIGHT = night-tests night-users night-benchmarks asan tsan debug clang clang-debug tidy fuzz
+NIGHT = night-tests night-users night-ports night-benchmarks asan tsan debug unoptimized clang clang-debug tidy fuzz
 nightly: $(NIGHT)
-night-tests: hunt self-test campaign chaos large random-histories test-nodes-all test-cluster-all
+night-tests night-users: export STAMPEDE_NIGHT = 1
+night-tests: hunt test test-long self-test campaign chaos large random-histories test-nodes-all test-cluster-all
 night-users: PREFIX = $(CURDIR)/build/installed
-night-users: install test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
+night-users: install test-package test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
+night-ports: test-debian13 test-conda test-arm64
 night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
 night-benchmarks: bench bench-check bench-compile bench-pages scoreboard
 
@@ -287,6 +296,11 @@ deb: train-package
 	@cpack --preset package
 test-deb: deb
 	tests/package/debian_package.sh build/package
+
+test-debian13 test-conda test-arm64: test-%: configure
+	@tools/install-dependencies.sh package
+	@cmake --build --preset release -j $(JOBS) --target stampede-vsr
+	JOBS=$(JOBS) tests/package/ports.sh $* $(FIRST_COMMAND)
 
 # The three tests that need root. The Debian packages are those of the release build, which is not trained on hunts.
 test-installs: SLURM_TEST_ARGS = --tasks 2 --runs 8000
@@ -333,6 +347,9 @@ fuzz:
 
 asan tsan debug:
 	$(MAKE) test-all PRESET=$@
+# -O0 shows missing definitions and deep stacks, but is too slow for the long tests.
+unoptimized:
+	$(MAKE) test PRESET=$@
 clang clang-debug:
 	@tools/install-dependencies.sh develop
 	$(MAKE) test-all PRESET=$@

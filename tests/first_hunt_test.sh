@@ -5,6 +5,7 @@ set -euo pipefail
 first=$(realpath "$1") whole=$(realpath "$2")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+ln -s "$(realpath "$(dirname "$0")/../scenarios")" "$work"
 cd "$work"
 # The whole command is built already. This cmake only notes that it was asked.
 printf '#!/bin/sh\ntouch %s/built\nexit ${FAILS:-0}\n' "$work" >cmake
@@ -23,7 +24,13 @@ grep -q 'Steps that led to it' first.txt
 read -ra replay < <(sed -n 's/^  Replay it: *[^ ]* //p' first.txt)
 "$first" "${replay[@]}" >replay.txt || [[ $? == 1 ]]
 grep -q VIOLATION replay.txt
-rm built
+"$first" run "scenarios/vsr/long-pause.json" >/dev/null
+[[ ! -e built ]]
+
+for other in "run scenarios/abd" "replay 1 --protocol=raft" "hunt abd --runs 20"; do
+  "$first" $other >/dev/null
+  rm built
+done
 
 "$first" "${hunt[@]}" --out found >/dev/null
 ls built found/groups/*/story.html >/dev/null

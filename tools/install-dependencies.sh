@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs what is missing to build Stampede (`build`, the default), to work on it (`develop`), to
+# Installs what is missing for `make hunt` and `make install` (`hunt`), for `make test` (`test`), to build all of Stampede
+# (`build`, the default), to work on it (`develop`), to
 # make and try its Debian packages (`package`), to try hunts on a Slurm of one host (`slurm`), to build
 # the page of reports (`page`), to try it in a browser (`browser`), or to hunt examples/libraft (`libraft`).
 # `nodes` installs what the packages for Python and Go, binaries and their examples are tested with.
@@ -12,15 +13,16 @@
 # This is the one place that names what a build needs.
 set -euo pipefail
 
-build=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
-       zlib1g-dev libzstd-dev libedit-dev libgtest-dev libgmock-dev libbenchmark-dev libvalijson-dev
-       libboost-context-dev libdw-dev libzydis-dev pkg-config jq)
+hunt=(g++ cmake ninja-build libabsl-dev libasio-dev nlohmann-json3-dev libspdlog-dev libcli11-dev
+      zlib1g-dev libzstd-dev libedit-dev libboost-context-dev libdw-dev libzydis-dev pkg-config)
+test=("${hunt[@]}" libgtest-dev libgmock-dev libvalijson-dev jq)
+build=("${test[@]}" libbenchmark-dev)
 develop=(clang clang-format clang-tidy libclang-rt-dev python3)
 package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
-nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-etcd-server-dev iproute2 libpython3.11-testsuite mosquitto
+nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-etcd-server-dev iproute2 mosquitto
        mypy nats-server nginx-light procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
        python3-venv redis-server "${wheel[@]}")
@@ -32,12 +34,16 @@ command -v node >/dev/null || page+=(nodejs)
 command -v npm >/dev/null || browser+=(npm)
 
 case "${1:-build}" in
+  hunt) wanted=("${hunt[@]}") ;;
+  test) wanted=("${test[@]}") ;;
   build) wanted=("${build[@]}") ;;
   develop) wanted=("${build[@]}" "${develop[@]}") ;;
   package) wanted=("${build[@]}" "${package[@]}") ;;
   slurm) wanted=("${build[@]}" "${slurm[@]}") ;;
   bench) wanted=(valgrind golang-go python3) ;;
-  nodes) wanted=("${nodes[@]}") ;;
+  nodes)
+    "$0" long  # the test suite's package is named after the version of Python
+    wanted=("${nodes[@]}" "lib$(basename "$(realpath /usr/bin/python3)")-testsuite") ;;
   servers) wanted=("${servers[@]}") ;;
   wheel) wanted=("${wheel[@]}") ;;
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
@@ -49,18 +55,33 @@ case "${1:-build}" in
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
   browser) wanted=("${build[@]}" "${page[@]}" "${browser[@]}") ;;
-  *) echo "usage: $0 [build|develop|package|slurm|page|browser|libraft|examples|nodes|servers|wheel|bench|cluster|etcd|postgresql|long|ci]" >&2; exit 2 ;;
+  *) echo "usage: $0 [hunt|test|build|develop|package|slurm|page|browser|libraft|examples|nodes|servers|wheel|bench|cluster|etcd|postgresql|long|ci]" >&2; exit 2 ;;
 esac
 
-if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
-  if command -v cmake >/dev/null && command -v ninja >/dev/null; then exit 0; fi
-  cat >&2 <<'TEXT'
-This is not a Debian system, so nothing was installed. Stampede needs: a C++20 compiler (gcc 12 or
-clang 14 and later), CMake 3.25, Ninja, Abseil 20220623 or later, nlohmann_json 3.11, spdlog 1.10,
-CLI11 2.1, zlib 1.2, Zstandard 1.5, libedit 3.1, GoogleTest 1.12, valijson 1.0 and Google Benchmark 1.7.
+# Ends this script where it can install nothing. CMake then names the missing libraries.
+check_tools() {
+  local tools=() compiler=${CXX:-c++}
+  command -v "${compiler%% *}" >/dev/null || command -v g++ >/dev/null || command -v clang++ >/dev/null ||
+    tools+=("a C++20 compiler: gcc 12 or clang 14, or later")
+  command -v cmake >/dev/null || tools+=("CMake 3.25 or later")
+  command -v ninja >/dev/null || command -v ninja-build >/dev/null || tools+=(Ninja)
+  [[ " ${wanted[*]} " != *" jq "* ]] || command -v jq >/dev/null || tools+=("jq, for tests")
+  [[ ${#tools[@]} -gt 0 ]] || exit 0
+  cat >&2 <<TEXT
+Stampede needs these tools:
+$(printf '  %s\n' "${tools[@]}")
+It also needs these libraries, and will look for them once it has the tools:
+  Abseil, nlohmann/json, spdlog, CLI11, zlib, Zstandard and libedit
+  for \`make test\`: GoogleTest and GoogleMock
+  optional: asio for real servers; Boost.Context for unmodified C sources; that, Zydis and elfutils for binaries
+Install them, or use environment.yml, which needs no root: see docs/compatibility.md.
 TEXT
   exit 1
-fi
+}
+
+command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || check_tools
+# conda's compiler cannot use apt's libraries.
+[[ -z ${CONDA_PREFIX:-} || $(command -v "${CXX:-c++}") != "$CONDA_PREFIX"/* ]] || check_tools
 
 missing=()
 for package in "${wanted[@]}"; do
@@ -71,9 +92,10 @@ done
 
 as_root=()
 if [[ $(id -u) -ne 0 ]]; then
-  if ! command -v sudo >/dev/null; then
-    echo "Please run as root: apt-get install ${missing[*]}" >&2
-    exit 1
+  if ! command -v sudo >/dev/null || ! sudo true; then
+    echo "Some packages are missing. To install them, run as root: apt-get install ${missing[*]}" >&2
+    [[ ${1:-build} =~ ^(hunt|test|build)$ ]] || exit 1
+    check_tools  # they may be optional, or installed elsewhere
   fi
   as_root=(sudo)
 fi

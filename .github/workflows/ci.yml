@@ -51,3 +51,19 @@ jobs:
       - run: .ci/run ${{ matrix.part }}
         env:
           LINT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+
+  first-screen:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {runner: ubuntu-latest, image: "debian:13", options: ""}
+          - {runner: ubuntu-latest, image: "ubuntu:24.04", options: ""}
+          - {runner: ubuntu-24.04-arm, image: "debian:13", options: --without-tests}
+    runs-on: ${{ matrix.runner }}
+    container: ${{ matrix.image }}
+    timeout-minutes: 90
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v6
+      - run: tests/package/first_screen.sh ${{ matrix.options }}

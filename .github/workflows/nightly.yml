@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [night-tests, night-users, night-benchmarks, asan, tsan, debug, clang, clang-debug, tidy, fuzz]
+        part: [night-tests, night-users, night-ports, night-benchmarks, asan, tsan, debug, unoptimized, clang, clang-debug, tidy, fuzz]
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
       - uses: actions/checkout@v6
@@ -32,4 +32,8 @@ jobs:
         with:
           cache: ${{ matrix.part }}
       - run: tools/install-dependencies.sh ci
+      - if: matrix.part == 'night-ports'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: make -k ${{ matrix.part }}

@@ -1,16 +1,23 @@
-// The command for `make hunt`. It holds only what a hunt of VSR calls that prints its findings,
-// because that builds soonest. For all else it builds the whole command, and lets that take over.
+// The command for `make hunt`. It holds only `hunt`, `replay` and `run` for VSR, because that
+// builds soonest. For all else it builds the whole command, and lets that take over.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
+#include <string>
 #include <unistd.h>
 #include <vector>
 
 #include "stampede/cli/command_line.h"
 #include "stampede/cli/internal/commands.h"
+#include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/start_file.h"
+#include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/folder/resume.h"
 #include "stampede/protocols/vsr_driver.h"
+#include "stampede/replay/trace.h"
+#include "stampede/scenarios/scenario.h"
 
 namespace stampede {
 namespace {
@@ -26,9 +33,31 @@ std::vector<const char*> whole_command = {
   std::_Exit(kBadInput);
 }
 
+bool IsOfOtherProtocol(const std::string& file) {
+  const auto text = ReadFile(file);
+  if (!text.ok()) return false;
+  auto protocol = TraceProtocol(*text);
+  if (!protocol.ok()) protocol = ScenarioProtocol(*text);
+  return protocol.ok() && *protocol != "vsr";
+}
+
+// Whether a command-line argument may concern another protocol than VSR.
+bool NeedsWholeCommand(const std::string& word) {
+  const std::size_t equals = word.find('=');
+  for (const char* other : {"raft", "abd", "--node", "--cluster", "--maelstrom", "--bin", "-"}) {
+    if (word.substr(0, equals) == other || word.substr(equals + 1) == other) return true;
+  }
+  std::error_code error;
+  if (!std::filesystem::exists(word, error)) return false;
+  // A pipe can be read only once.
+  if (std::filesystem::is_other(word, error) || internal::HoldsRecords(word)) return true;
+  const auto list = ExpandPaths({word}, {".json"});
+  return list.ok() && std::ranges::any_of(list->files, IsOfOtherProtocol);
+}
+
 }  // namespace
 
-// These stand in for what is not linked; the real `hunt` replaces the weak one. A command hands
+// These stand in for what is not linked; a linked command replaces its weak one. A command hands
 // over before it parses its options, and a hunt with --out or a file before it prints or writes
 // anything.
 #define STAMPEDE_HAND_OVER(group, name, function, help)                    \
@@ -56,6 +85,8 @@ absl::StatusOr<FindingPage> PageOfFinding(const FindingReport&, const ProtocolDr
 
 int main(int argc, char** argv) {
   stampede::whole_command.insert(stampede::whole_command.end(), argv + 1, argv + argc + 1);
+  if (argc > 2 && std::any_of(argv + 2, argv + argc, stampede::NeedsWholeCommand))
+    stampede::HandOver();
   stampede::ProtocolRegistry protocols;
   protocols.Add(stampede::NewProtocolDriver<stampede::Vsr>());
   return stampede::RunCommandLine(argc, argv, protocols);

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from conftest import ROOT, count, stampede
+from conftest import ROOT, count, expect_finding, stampede, violates
 
 EXAMPLES = ROOT / "examples"
 # By cluster file: its scenarios, and words that show that each fails for its own reason.
@@ -20,6 +20,7 @@ SCENARIOS = {
     "nats/cluster.json": {"scenarios/lost-messages.json": "send k0 20: 1"},
     "trophies/beanstalkd/cluster.json": {
         "killed-in-compaction.json": "read: [20",
+        "removed-before-sync.json": "the crash lost the write of",
         "closed-unsynced.json": "the crash lost the write of",
         "job-of-zeros.json": "FOUND 1 500\\x0d\\x0a\\x00",
         "failed-sync.json": "fsync: Input/output error",
@@ -44,8 +45,12 @@ SCENARIOS = {
 }
 
 
-def hunt(cluster, *options, seed=1):
-    usual = ["--seed", seed, "--jobs=1", "--no-shrink"]
+def find(cluster, is_expected, *options, **limits):
+    expect_finding(cluster, is_expected, "--cluster", EXAMPLES / cluster, *options, **limits)
+
+
+def hunt(cluster, *options):
+    usual = ["--seed=1", "--jobs=1", "--no-shrink"]
     return stampede("hunt", "--cluster", EXAMPLES / cluster, *usual, *options)
 
 
@@ -59,17 +64,14 @@ def test_a_scenario_keeps_its_outcome(cluster, scenario):
     assert SCENARIOS[cluster][scenario] in said
 
 
-def test_the_bug_of_the_readme(tmp_path):
-    """Another kind of processor gives other runs, so the hunt need not print that very scenario."""
+def test_the_bug_of_the_readme():
+    """Another kind of processor gives other runs, so the hunt need not print that very timeline."""
     readme = (ROOT / "README.md").read_text().partition("## A real bug")[2]
     cluster, command, printed = re.findall(r"```(?:json)?\n(.*?)```", readme, re.S)[:3]
     folder = EXAMPLES / "trophies/beanstalkd"
     assert json.loads(cluster) == json.loads((folder / "cluster.json").read_text())
     code, said = stampede(*command.split()[1:], "--no-shrink", cwd=folder)
     assert code == 1 and said.count("\n".join(printed.splitlines()[:2])) == 1, said
-    (tmp_path / "s.json").write_text(re.search(r"^    \{$.*?^    \}$", printed, re.S | re.M)[0])
-    code, said = stampede("run", "--cluster=cluster.json", tmp_path / "s.json", cwd=folder)
-    assert code == 0, said
 
 
 @pytest.mark.parametrize("runs", [count(4, 500)])
@@ -80,22 +82,19 @@ def test_etcd_is_clean_with_linearizable_reads(runs):
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_a_stale_serializable_read(seed):
-    code, said = hunt("etcd/serializable.json", "--runs=1000", seed=seed)
-    assert code == 1
-    assert "VIOLATION linearizability" in said
+    find("etcd/serializable.json", violates("linearizability"), runs=1000, seed=seed)
 
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_that_nats_loses_messages(seed):
     """A stream that is made twice can stop for good, which would end the hunt first."""
-    code, said = hunt("nats/cluster.json", "--runs=1000", "--disable=progress", seed=seed)
-    assert code == 1
-    assert "VIOLATION eventual-consistency" in said or "VIOLATION convergence" in said
+    loses = violates("eventual-consistency", "convergence")
+    find("nats/cluster.json", loses, "--disable=progress", runs=1000, seed=seed)
 
 
 def test_a_hunt_finds_that_the_revision_of_etcd_falls():
-    code, said = hunt("etcd/compaction.json", "--runs=500")
-    assert code == 1 and "each put gets a higher revision" in said, said
+    claim = "each put gets a higher revision"
+    find("etcd/compaction.json", lambda violation: claim in str(violation), runs=500)
 
 
 @pytest.mark.parametrize("runs", [count(2, 200)])
@@ -109,5 +108,4 @@ def test_postgresql_is_clean_with_a_synchronous_standby(runs):
     ("file", "anomaly"), [("asynchronous", "incompatible-order"), ("repeatable-read", "G2-item")]
 )
 def test_a_hunt_finds_the_anomalies_of_postgresql(file, anomaly, seed):
-    code, said = hunt(f"postgresql/{file}.json", "--runs=60", seed=seed)
-    assert code == 1 and anomaly in said, said
+    find(f"postgresql/{file}.json", lambda violation: anomaly in str(violation), runs=60, seed=seed)

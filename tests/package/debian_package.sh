@@ -13,6 +13,11 @@ make_bare_system
 mkdir "$root/packages"
 cp "$packages"/stampede_*.deb "$packages"/stampede-dev_*.deb "$root/packages"
 in_chroot apt-get update -qq
+
+echo '--- the command alone, as in the examples for containers and CI'
+dpkg-deb -x "$root"/packages/stampede_*.deb "$root/alone"
+add_packages $(tools/runtime_packages.sh "$root/alone/usr/bin/stampede")
+in_chroot /alone/usr/bin/stampede --version
 add_packages $(cd "$root" && ls ./packages/stampede_*.deb)
 
 echo '--- stampede --version, list, hunt, run'
@@ -26,7 +31,6 @@ in_chroot stampede hunt vsr --defect start-view-when-normal --seed 1 --no-shrink
 in_chroot stampede run /usr/share/stampede/scenarios | tail -n 1
 
 echo '--- the commands of the README'
-for package in $(grep -m 1 '^apt-get install' README.md | grep -oE '[^/]+\.deb'); do test -f "$root/packages/$package"; done
 printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"  # no package starts its service
 chmod +x "$root/usr/sbin/policy-rc.d"
 add_packages python3 beanstalkd

@@ -311,8 +311,8 @@ std::optional<Ended> TellToEnd(const std::string& command, const std::string& fo
   const pid_t process = fork();
   if (process == 0) {
     if (RunsOtherThreads()) _exit(kRunsThreads);
-    std::freopen((folder + "/out").c_str(), "w", stdout);
-    std::freopen((folder + "/err").c_str(), "w", stderr);
+    if (std::freopen((folder + "/out").c_str(), "w", stdout) == nullptr) std::abort();
+    if (std::freopen((folder + "/err").c_str(), "w", stderr) == nullptr) std::abort();
     const int code = ExitCodeOf(WordsOf(command), Protocols());
     std::fflush(nullptr);
     _exit(code);
