@@ -25,6 +25,11 @@ void AddPresent(Hasher& hasher, const Fields&... fields) {
   (add(fields), ...);
 }
 
+Operation WithoutDraw(Operation operation) {
+  operation.value = operation.token = std::nullopt;
+  return operation;
+}
+
 std::optional<Datum> ParseJsonDatum(std::string_view json) {
   TextScanner scanner(json);
   Datum datum;
@@ -99,6 +104,7 @@ void TxnStep::WriteData(internal::ValueWriter& out) const {
 }
 
 std::optional<std::int64_t> Operation::Written() const {
+  if (KeepsItsDraw()) return std::nullopt;
   for (const auto& number : {value, to, element, message, msg}) {
     if (number.has_value()) return number;
   }
@@ -112,6 +118,7 @@ bool Operation::ReadsOnly() const {
 }
 
 std::string Operation::ToString() const {
+  if (KeepsItsDraw()) return WithoutDraw(*this).ToString();
   std::string text = name.value_or(std::string(EnumName(type)));
   if (key.has_value()) text += " " + *key;
   for (const auto& number : {value, from, to, delta, element, message, msg, token}) {
@@ -141,6 +148,7 @@ void Operation::WriteData(internal::ValueWriter& out) const {
 }
 
 void Operation::AddTo(Hasher& hasher) const {
+  if (KeepsItsDraw()) return WithoutDraw(*this).AddTo(hasher);
   AddFingerprint(hasher, type);
   AddFingerprint(hasher, key);
   for (const auto& number : {value, from, to, delta, element}) AddFingerprint(hasher, number);

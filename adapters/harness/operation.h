@@ -94,6 +94,9 @@ struct Operation {
   std::optional<std::int64_t> Written() const;
   // An own operation only reads if its name is "read".
   bool ReadsOnly() const;
+  // Whether it is an own operation that was built from earlier answers. Its `value` and `token` are
+  // then the keys of its draw, and no part of its text or fingerprint.
+  bool KeepsItsDraw() const { return type == OperationType::kOwn && json && value && token; }
   // "write k0 12"
   std::string ToString() const;
   // An object without the fields that are absent. Scenarios read it back.

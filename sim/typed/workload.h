@@ -66,6 +66,9 @@ class Workload : public AnyWorkload {
     if constexpr (kAims) {
       if (!IsFromScript(client, invoked(client)) && !IsQuestion(client, invoked(client)))
         aim_.Point(client, invoked(client), operation);
+      if constexpr (kRedraws) {
+        if (IsFromScript(client, invoked(client))) aim_.Redraw(client, operation);
+      }
       aimed_[client] = {invoked(client), operation};
     }
     if constexpr (kTellsReads) NoteReads(client, P::ReadsOnly(operation));
@@ -80,7 +83,7 @@ class Workload : public AnyWorkload {
   void Learn([[maybe_unused]] std::uint16_t client, [[maybe_unused]] const Input<P>& input,
              [[maybe_unused]] const Effects<P>& effects) {
     if constexpr (kAims) {
-      if (may_draw() || examines_) aim_.Learn(client, input, effects);
+      if (kRedraws || may_draw() || examines_) aim_.Learn(client, input, effects);
     }
   }
 
@@ -106,6 +109,8 @@ class Workload : public AnyWorkload {
  private:
   using Aim = typename decltype(internal::ChooseAim<P>())::type;
   static constexpr bool kAims = !std::is_same_v<Aim, internal::NoAim>;
+  // The Aim can build a scripted operation anew, from the answers of this run.
+  static constexpr bool kRedraws = requires { &Aim::Redraw; };
   static constexpr bool kExamines = internal::kExamines<P>;
   static constexpr bool kTellsReads = requires(const OperationOf<P>& operation) {
     P::ReadsOnly(operation);
