@@ -273,6 +273,15 @@ std::string ShowDifference(const std::string& key, const Json& first, const Json
          Clipped(places[0].second, kLineWidth / 2);
 }
 
+// A change of a table or log, in few words. The step's own line says more than the value written.
+std::string ShowEdit(const Json& edit) {
+  constexpr std::size_t kMaxLength = 36;
+  return Clipped(absl::StrReplaceAll(
+                     JsonLine(edit),
+                     {{"\\\"", ""}, {"\"", ""}, {"{", ""}, {"}", ""}, {":", " "}, {",", ", "}}),
+                 kMaxLength);
+}
+
 // What the step writes: of a whole record, where it differs from the one on the disk.
 std::string ShowWrites(const StepView& view, const RunControl& control) {
   const Json disk = ParseJson(control.DiskOf(view.node)).value_or(Json());
@@ -285,9 +294,11 @@ std::string ShowWrites(const StepView& view, const RunControl& control) {
                            write.size() == disk.size() && write.contains(disk.begin().key());
     if (is_record) edits.clear();
     edits.push_back(is_record ? ChangesInOneLine(StateChanges(JsonLine(disk), JsonLine(write)))
-                              : JsonLine(write));
+                              : ShowEdit(write));
   }
-  const std::string text = absl::StrJoin(edits, " ");
+  if (const std::size_t count = edits.size(); count > 2)
+    edits = {edits[0], "and " + std::to_string(count - 1) + " more"};
+  const std::string text = absl::StrJoin(edits, "; ");
   return "(" + (text.empty() ? "no change" : Clipped(text, kLineWidth)) + ")";
 }
 
@@ -330,6 +341,7 @@ class Teller {
   }
 
   void OnStep(const StepView& view, const RunControl& control) {
+    if (step_ == 0) layout_ = control.layout();
     step_ = view.step;
     unsynced_.OnStep(view);
     const auto chosen = chosen_.find(step_);
@@ -371,10 +383,30 @@ class Teller {
 
   Causes Told() && {
     for (std::size_t i = 0; i < end_.lines.size(); ++i) told_.Add(end_.lines[i], end_.worths[i]);
+    TellLegend();
     return std::move(told_);
   }
 
  private:
+  // Values show a replica by its number in the whole cluster, and r1 need not be worker.r1.
+  void TellLegend() {
+    if (!layout_.is_declared()) return;
+    const Violation& violation = *run_.outcome.violation;
+    std::map<NodeId, std::string> names;
+    for (const auto& lines : {told_.lines, violation.details, {violation.summary}}) {
+      for (const std::string& line : lines) {
+        stampede::internal::RenameNodesIn(line, [&](NodeId node) {
+          if (layout_.NameOf(node) != node.ToString()) names[node] = layout_.NameOf(node);
+          return node;
+        });
+      }
+    }
+    std::string legend;
+    for (const auto& [node, name] : names)
+      legend += (legend.empty() ? "In values, " : ", ") + node.ToString() + " = " + name;
+    if (!legend.empty()) told_.Add(legend + ".", kWorthOfLoop + 2);
+  }
+
   void TellDifferences(const RunControl& control) {
     std::vector<NodeId> nodes = run_.Named().nodes;
     std::erase_if(nodes, [](NodeId node) { return node.is_client(); });
@@ -383,19 +415,22 @@ class Teller {
     const Json second = ParseJson(control.StateOf(nodes[1])).value_or(Json());
     if (!first.is_object() || !second.is_object()) return;
     constexpr int kMostFields = 8;
+    constexpr int kWorthOfFirst = 170;
     int fields = 0;
     for (const auto& [key, value] : first.items()) {
       if (!second.contains(key) || second[key] == value) continue;
       if (fields == 0) {
-        end_.Add("Then the states of " + nodes[0].ToString() + " and " + nodes[1].ToString() +
-                     " differ in:",
-                 150);
+        end_.Add("Then the states of " + layout_.NameOf(nodes[0]) + " and " +
+                     layout_.NameOf(nodes[1]) + " differ in:",
+                 kWorthOfFirst);
       }
-      end_.Add("  " + ShowDifference(key, value, second[key]), 150 - 6 * fields);
+      end_.Add("  " + ShowDifference(key, value, second[key]),
+               fields == 0 ? kWorthOfFirst : 150 - 6 * fields);
       if (++fields == kMostFields) return;
     }
   }
 
+  ClusterLayout layout_;
   const Outline& run_;
   const std::map<std::uint64_t, Chosen> chosen_;
   std::set<std::uint64_t> precede_chosen_;  // the steps that leave the states which those find
