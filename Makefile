@@ -1,10 +1,10 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
 .PHONY: help hunt configure configure-hunt configure-test build install clean train-pgo train-package pgo deb wheel report-page cluster configure-cluster
 .PHONY: test test-all test-long test-package test-nodes test-nodes-all test-cluster test-cluster-all test-browser
-.PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm test-debian13 test-conda test-arm64
+.PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm test-trixie test-conda test-arm
 .PHONY: format format-check lint tidy configure-lint check-nodes check-report-page
 .PHONY: nightly night-tests night-users night-ports night-benchmarks self-test chaos large campaign random-histories fuzz
-.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages scoreboard
+.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages bench-regressions scoreboard
 
 # In a pipe the failure of any command is one.
 SHELL = /bin/bash
@@ -49,6 +49,7 @@ help:
 	@echo 'make bench                     benchmarks'
 	@echo 'make bench-check               how long recorded histories take: the tables of docs/checking.md and transactions.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
+	@echo 'make bench-regressions         whether saved findings still notice their bugs after edits'
 	@echo 'make bench-pages               how fast the pages of long runs open and scroll'
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
@@ -62,7 +63,7 @@ help:
 	@echo 'make test-deb                  installs them in a bare chroot and uses them there; as root'
 	@echo 'make wheel                     the command and the package for Python, for pip, in build/wheel'
 	@echo 'make test-wheel                installs it in a chroot that has only Python, and uses it there; as root'
-	@echo 'make test-debian13 | test-conda | test-arm64   builds and runs on that system, in a chroot; as root'
+	@echo 'make test-trixie | test-conda | test-arm   builds and runs on Debian 13, conda-forge or ARM64, in a chroot; as root'
 	@echo 'make test-old-programs         builds and tests the examples and new projects of earlier commits'
 	@echo 'make test-old-servers          upgrades a cluster of each earlier commit, process by process'
 	@echo 'make test-slurm                hunts on a Slurm of one host that the test starts; as root'
@@ -253,6 +254,12 @@ bench-check: configure
 	@tools/bench_check.sh build/release/cli/stampede
 	@tools/bench_transactions.sh build/release/cli/stampede
 
+bench-regressions: configure
+	@tools/install-dependencies.sh long
+	@cmake --build --preset release -j $(JOBS) --target stampede election
+	@rm -rf build/regressions
+	@/usr/bin/python3 -B tools/bench/regressions/bench.py build/release build/regressions $(ARGS)
+
 scoreboard: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	SCOREBOARD_DOC=$(SCOREBOARD_DOC) tools/scoreboard.sh build/release/cli/stampede $(SCOREBOARD_ARGS)
@@ -286,9 +293,9 @@ night-tests night-users: export STAMPEDE_NIGHT = 1
 night-tests: hunt test test-long self-test campaign chaos large random-histories test-nodes-all test-cluster-all
 night-users: PREFIX = $(CURDIR)/build/installed
 night-users: install test-package test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
-night-ports: test-debian13 test-conda test-arm64
+night-ports: test-trixie test-conda test-arm
 night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
-night-benchmarks: bench bench-check bench-compile bench-pages scoreboard
+night-benchmarks: bench bench-check bench-compile bench-pages bench-regressions scoreboard
 
 deb: train-package
 	@tools/install-dependencies.sh package
@@ -297,7 +304,7 @@ deb: train-package
 test-deb: deb
 	tests/package/debian_package.sh build/package
 
-test-debian13 test-conda test-arm64: test-%: configure
+test-trixie test-conda test-arm: test-%: configure
 	@tools/install-dependencies.sh package
 	@cmake --build --preset release -j $(JOBS) --target stampede-vsr
 	JOBS=$(JOBS) tests/package/ports.sh $* $(FIRST_COMMAND)

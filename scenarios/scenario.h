@@ -91,7 +91,14 @@ struct OnMessages {
   Which which = Which::kOldest;
   Duration by;                             // the delay of kDelay, or of the copy of kDuplicate
   std::vector<Condition::Test> with = {};  // only messages whose fields pass these
-  STAMPEDE_FIELDS(OnMessages, verb, messages, which, by, with)
+  // Empty, or for each message the fields that identify it: "Prepare r0->r1 with op == 2".
+  std::vector<std::vector<Condition::Test>> contents = {};
+  std::optional<Duration> span = {};  // of kEvery: how long it lasts
+  STAMPEDE_FIELDS(OnMessages, verb, messages, which, by, with, contents, span)
+
+  std::vector<Condition::Test> ContentOf(std::size_t message) const {
+    return message < contents.size() ? contents[message] : std::vector<Condition::Test>();
+  }
 };
 // Begins a fault of nodes or links for `span`. Without a span it ends at healing, unless `lasts`.
 struct Inject {
@@ -241,6 +248,31 @@ struct RandomFaults {
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };
 
+// Replay that follows changed code. It skips steps with nothing to act on, and under manual
+// delivery it delivers message types that the file does not name.
+struct Flexible {
+  std::vector<std::string> holds;  // message types that stay in flight, though no step names them
+  std::uint64_t variation = 0;  // decides among messages and timers that may stand in; 0: none do
+  // Messages and timers of the file that the protocol no longer has. Their steps were left out.
+  std::vector<std::string> unknown_names;
+  friend bool operator==(const Flexible&, const Flexible&) = default;
+};
+
+// What a generated scenario records of its failure. See replay/regression/regression.h.
+struct SavedFinding {
+  std::string violation;
+  // The situation that a run must reach: these inputs in order, and this ScenarioResult::applied.
+  std::vector<std::string> reaches;
+  std::uint64_t applied = 0;
+  // A digest of the failing run before its last step. With `is_fixed`, of the whole passing run.
+  std::string run;
+  bool is_fixed = false;                   // `run --update` has seen it pass
+  bool is_beyond_fault_model = false;      // the failing run was, so later ones may be
+  bool demands_progress = false;           // see RunSettings
+  Duration max_jump = ClockBounds().jump;  // the hunt's bound on clock jumps
+  friend bool operator==(const SavedFinding&, const SavedFinding&) = default;
+};
+
 struct Scenario {
   std::string title;
   std::string why;
@@ -277,6 +309,8 @@ struct Scenario {
   bool bounds_on_leaders = false;
   std::uint32_t first_version = 0;       // of all nodes; 0: the newest
   std::optional<ExamOptions> exam = {};  // see ExamOf()
+  std::optional<Flexible> flexible = {};
+  std::optional<SavedFinding> finding = {};
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 
@@ -285,7 +319,8 @@ struct Scenario {
 namespace stampede {
 
 // The exam that follows the scenario's last step. A scenario that does not say has one only if it
-// ends with `settle` and expects a violation, so that an old one keeps its outcome.
+// ends with `settle`, expects a violation and has no `finding`, so that an old one keeps its
+// outcome.
 ExamOptions ExamOf(const scenario::Scenario& scenario);
 
 // The name of the scenario's protocol, or an error if `text` is not a scenario.
@@ -304,6 +339,10 @@ std::string ShowPlaceOfStep(std::size_t index, std::uint32_t line);
 // The text of a scenario file, one step per line. `schema` is a path or URL for editors.
 std::string WriteScenario(const scenario::Scenario& scenario, const Vocabulary& vocabulary,
                           std::string_view schema);
+
+// Message `i` of the step, with the content that identifies it.
+std::string ShowMessageOf(const scenario::OnMessages& on, std::size_t i,
+                          const Vocabulary& vocabulary);
 
 // One step as its line in the file, without its note.
 std::string ShowStepOf(const scenario::Step& step, const Vocabulary& vocabulary);

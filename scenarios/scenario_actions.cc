@@ -30,21 +30,32 @@ MessageFault MessageFaultOf(const scenario::OnMessages& action) {
   return fault;
 }
 
+std::vector<Condition::Test> TestsOf(const scenario::OnMessages& on, std::size_t message) {
+  std::vector<Condition::Test> tests = on.ContentOf(message);
+  tests.insert(tests.end(), on.with.begin(), on.with.end());
+  return tests;
+}
+
 }  // namespace
 
 void ScenarioDriver::ArmNamed(const scenario::OnMessages& on, std::size_t index, RunControl& run) {
-  for (const MessagePattern& pattern : on.messages) {
-    rules_[AdversaryOf(run).Rule(pattern, MessageFaultOf(on), false)] = index;
+  for (std::size_t i = 0; i < on.messages.size(); ++i) {
+    if (!skips() && !on.ContentOf(i).empty())
+      conditions_.HasFields(index, on.messages[i], on.contents[i], run);
+    AddRule(on, i, false, index, run);
   }
 }
 
-bool ScenarioDriver::AddRule(const scenario::OnMessages& on, const MessagePattern& pattern,
-                             bool every, std::size_t index, RunControl& run) {
+bool ScenarioDriver::AddRule(const scenario::OnMessages& on, std::size_t message, bool every,
+                             std::size_t index, RunControl& run) {
   if (!AcceptsFaults(run)) return false;
+  const MessagePattern& pattern = on.messages[message];
   ScenarioAdversary::Filter filter;
-  if (!on.with.empty()) {
-    filter = [tests = on.with, type = vocabulary_.messages[*pattern.type]](const RunControl& its) {
-      return internal::PassesTests(tests, type, std::nullopt, its);
+  if (const auto tests = TestsOf(on, message); !tests.empty() || on.span.has_value()) {
+    filter = [tests, type = tests.empty() ? "" : vocabulary_.messages[*pattern.type],
+              since = run.now(), span = on.span](const RunControl& its) {
+      return (!span.has_value() || its.now() < since + *span) &&
+             internal::PassesTests(tests, type, std::nullopt, its);
     };
   }
   AdversaryOf(run).SetRun(run);
@@ -78,7 +89,14 @@ bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, 
 }
 
 bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, RunControl& run) {
-  if (run.Do(FireTimer{action.node, action.timer, action.value})) return true;
+  FireTimer fire{action.node, action.timer, action.value};
+  if (Varies("any content")) fire.value.clear();
+  if (Unblock(
+          {{}, action.node, {}, {}}, [&] { return run.Do(fire); }, run)) {
+    if (adapts()) last_fired_[action.node] = fire;
+    if (Varies("fire twice") && Varies("tick") && !run.ended()) run.Do(fire);
+    return true;
+  }
   std::vector<std::string> values;
   run.ForEachTimer([&](NodeId node, std::uint64_t name, Time) {
     if (node == action.node && TimerOfName(name) == action.timer)
@@ -104,41 +122,63 @@ bool ScenarioDriver::Perform(const scenario::OnMessages& action, std::size_t ind
                              RunControl& run) {
   armed_.insert(index);
   bool did = false;
-  for (const MessagePattern& pattern : action.messages) {
+  for (std::size_t i = 0; i < action.messages.size(); ++i) {
+    if (i > 0 && Varies("flow early")) FlowAll({}, run);
     if (run.ended()) return did;
-    if (ActOn(action, pattern, index, run)) {
-      did = true;
-    } else if (!tolerant_) {
-      return false;
-    }
+    const bool acted = ActOn(action, i, index, run);
+    if (!acted && !skips()) return false;
+    if (!acted && !tolerant_) partly_skipped_.insert(index);
+    CountAction(acted);
+    did |= acted;
   }
   return did;
 }
 
-bool ScenarioDriver::ActOn(const scenario::OnMessages& action, const MessagePattern& pattern,
+std::vector<MessageName> ScenarioDriver::Candidates(const scenario::OnMessages& action,
+                                                    std::size_t message, RunControl& run) {
+  using Verb = scenario::OnMessages::Verb;
+  MessagePattern pattern = action.messages[message];
+  std::vector<Condition::Test> tests = TestsOf(action, message);
+  std::vector<MessageName> names;
+  const auto find = [&] {
+    names = InFlight(pattern, action.verb == Verb::kRelease, run);
+    std::erase_if(names, [&](const MessageName& name) {
+      return !internal::PassesTests(tests, vocabulary_.messages[name.type], name, run);
+    });
+    return !names.empty();
+  };
+  if (!find() && Varies("any content")) {
+    pattern.count.reset();
+    tests = action.with;
+  }
+  if (names.empty() && adapts() && action.verb == Verb::kDeliver) Unblock(pattern, find, run);
+  if (action.which != scenario::OnMessages::Which::kOldest || names.size() < 2 || Varies("all"))
+    return names;
+  return {Varies("newest") ? names.back() : Varies("second") ? names[1] : names.front()};
+}
+
+bool ScenarioDriver::ActOn(const scenario::OnMessages& action, std::size_t message,
                            std::size_t index, RunControl& run) {
+  const MessagePattern& pattern = action.messages[message];
   using Verb = scenario::OnMessages::Verb;
   using Which = scenario::OnMessages::Which;
   const bool to_be_sent =
       action.verb == Verb::kDuplicate || action.verb == Verb::kDelay || action.verb == Verb::kHold;
-  if (!action.with.empty() && !conditions_.HasFields(index, pattern, action.with, run))
-    return false;
-  if (to_be_sent) return AddRule(action, pattern, action.which != Which::kOldest, index, run);
+  const auto tests = skips() ? action.with : TestsOf(action, message);
+  if (!tests.empty() && !conditions_.HasFields(index, pattern, tests, run)) return false;
+  if (to_be_sent) return AddRule(action, message, action.which != Which::kOldest, index, run);
   DrainDisks(run);  // finish the syncs that the previous message caused
-  std::vector<MessageName> names = InFlight(pattern, action.verb == Verb::kRelease, run);
-  std::erase_if(names, [&](const MessageName& name) {
-    return !internal::PassesTests(action.with, vocabulary_.messages[name.type], name, run);
-  });
+  const std::vector<MessageName> names = Candidates(action, message, run);
   const bool none = names.empty();
   if (!none) armed_.erase(index);
-  if (action.which == Which::kOldest && names.size() > 1) names.resize(1);
   for (const MessageName& name : names) {
     if (run.ended()) return true;
     const Command command = action.verb == Verb::kDeliver   ? Command(DeliverMessage{name})
                             : action.verb == Verb::kRelease ? Command(ReleaseMessage{name})
                                                             : Command(DropMessage{name});
     DrainDisks(run);
-    if (run.Do(command)) continue;
+    if (run.Do(command) || (action.verb == Verb::kDeliver && DeliverBehindOthers(name, run)))
+      continue;
     why_ =
         name.to.ToString() + " is down or paused" +
         (run.settings().network.ordered ? ", or an older message is ahead on the link: " : ": ") +
@@ -146,9 +186,9 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, const MessagePatt
     return false;
   }
   if (action.verb == Verb::kDrop && (none || action.which == Which::kEvery))
-    return AddRule(action, pattern, action.which == Which::kEvery, index, run);
+    return AddRule(action, message, action.which == Which::kEvery, index, run);
   if (!none || action.which == Which::kAll) return true;
-  why_ = "no " + ShowPattern(pattern, vocabulary_) +
+  why_ = "no " + ShowMessageOf(action, message, vocabulary_) +
          (action.with.empty() ? "" : " with such fields") + " is in flight; these are:";
   const auto all = InFlight({}, false, run);
   for (std::size_t i = 0; i < all.size() && i < 20; ++i) {

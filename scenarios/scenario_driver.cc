@@ -20,8 +20,12 @@ bool IsAboutNames(const scenario::OnMessages& action) {
   using Verb = scenario::OnMessages::Verb;
   if (action.verb == Verb::kDeliver || action.verb == Verb::kRelease || !action.with.empty())
     return false;
-  return std::all_of(action.messages.begin(), action.messages.end(),
-                     [](const MessagePattern& pattern) { return pattern.IsName(); });
+  for (std::size_t i = 0; i < action.messages.size(); ++i) {
+    const bool is_one =
+        action.which == scenario::OnMessages::Which::kOldest && !action.ContentOf(i).empty();
+    if (!action.messages[i].IsName() && !is_one) return false;
+  }
+  return true;
 }
 
 bool IsCheck(const scenario::Action& action) {
@@ -62,7 +66,8 @@ bool LooksAfterHealing(const scenario::Scenario& scenario) {
 }  // namespace
 
 ExamOptions ExamOf(const scenario::Scenario& scenario) {
-  const bool is_implied = !scenario.expect.violation.empty() && !scenario.steps.empty() &&
+  const bool is_implied = !scenario.finding.has_value() && !scenario.expect.violation.empty() &&
+                          !scenario.steps.empty() &&
                           std::holds_alternative<scenario::Settle>(scenario.steps.back().action);
   return scenario.exam.value_or(ExamOptions{is_implied ? kTimeoutsOfRest : 0});
 }
@@ -91,7 +96,8 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.clock_offset_max = scenario.clock_offset_max;
   const scenario::Expectation& expect = scenario.expect;
   settings.liveness_bound = expect.no_progress_within.value_or(scenario.liveness_bound);
-  settings.demand_progress = expect.progress || expect.no_progress_within.has_value();
+  settings.demand_progress = expect.progress || expect.no_progress_within.has_value() ||
+                             (scenario.finding.has_value() && scenario.finding->demands_progress);
   settings.manual_timers = scenario.manual_timers;
   settings.served = scenario.served;
   settings.version = scenario.first_version;
@@ -149,6 +155,8 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   if (HasFailed() || !AnswersFit(run)) return DriverAct::kStuck;
   if (DoDue(run)) return result_.stuck.empty() ? DriverAct::kActed : DriverAct::kStuck;
   if (next_in_order_ == in_order_.size()) {
+    if (!waiting_) FlowAll({}, run);
+    if (run.ended()) return DriverAct::kActed;
     const bool settles = tolerant_ || run.settings().demand_progress || has_exam_;
     if (!settles || (IsSettled(!std::exchange(waiting_, true), run) && !BeginsExam(run)))
       return Linger(run);
@@ -224,6 +232,8 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
         NodeId::Client(first->first.first).ToString() + " was not answered before the end";
   }
   ListSteps(went_well, run);
+  if (!scenario_->manual_delivery)
+    result_.applied = done_.size() - result_.idle.size() - result_.not_reached.size();
   if (went_well && !tolerant_ && result_.stuck.empty() && outcome.ending != Ending::kInterrupted)
     RequireChecks();
   for (const auto& [step, field] : conditions_.absent()) {
@@ -286,7 +296,8 @@ void ScenarioDriver::ListSteps(bool went_well, RunControl& run) {
                    std::ranges::count(stall->nodes, one.stall.node) > 0;
           });
     }
-    if ((done_[i] && !armed_.contains(i)) || i == result_.stuck_at) continue;
+    if ((done_[i] && !armed_.contains(i) && !partly_skipped_.contains(i)) || i == result_.stuck_at)
+      continue;
     (ahead[i] && !went_well ? result_.not_reached : result_.idle).push_back(i);
   }
 }
@@ -296,6 +307,7 @@ void ScenarioDriver::Arrange(RunControl& run) {
   const auto& steps = scenario_->steps;
   ScenarioAdversary& adversary = AdversaryOf(run);
   done_.assign(steps.size(), false);
+  if (adapts()) scheduled_types_ = ScheduledTypes(*scenario_, vocabulary_);
   has_exam_ = ExamOf(*scenario_).timeouts > 0;
   conditions_.Start(*scenario_, vocabulary_, run);
   for (std::size_t i = 0; i < steps.size(); ++i) {
@@ -441,13 +453,16 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
       if (run.ended()) return Progress::kWaits;
       DrainDisks(run);
     }
+    if (Varies("flow early")) FlowAll({}, run);
+    if (run.ended()) return Progress::kWaits;
     const bool did = Perform(index, run);
+    if (!std::holds_alternative<scenario::OnMessages>(action)) CountAction(did);
     if (did && std::holds_alternative<scenario::Invoke>(action)) {  // let the client invoke it now
       while (!run.ended() && run.AdvanceBefore(run.now() + Microseconds(1))) {
       }
     }
     if (!CrashesNext()) DrainDisks(run);
-    if (!did) return tolerant_ ? go_on() : stuck();
+    if (!did) return tolerant_ || (skips() && !IsCheck(action)) ? go_on() : stuck();
   }
   const Progress progress = go_on();
   Finished(index, run);

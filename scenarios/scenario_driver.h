@@ -27,6 +27,9 @@ RunSettings SettingsOf(const scenario::Scenario& scenario);
 // `beneath`, the swarm of the scenario's random faults.
 std::unique_ptr<Adversary> AdversaryOf(const scenario::Scenario& scenario, AnyAdversary beneath);
 
+// By message type: whether the scenario names it, in a step or in Flexible::holds.
+std::vector<bool> ScheduledTypes(const scenario::Scenario& scenario, const Vocabulary& vocabulary);
+
 // Executes the in-order steps in sequence, and the other steps when their triggers fire. REQUIRES:
 // the run uses SettingsOf() and AdversaryOf() of the same scenario.
 //
@@ -58,8 +61,8 @@ class ScenarioDriver final : public RunDriver {
   void Arrange(RunControl& run);
   void NoteTriggeredInvocations();
   void ArmNamed(const scenario::OnMessages& on, std::size_t index, RunControl& run);
-  bool AddRule(const scenario::OnMessages& on, const MessagePattern& pattern, bool every,
-               std::size_t index, RunControl& run);
+  bool AddRule(const scenario::OnMessages& on, std::size_t message, bool every, std::size_t index,
+               RunControl& run);
   void CutWhatIsInFlight(const scenario::Inject& action, std::size_t index, RunControl& run);
   bool DoDue(RunControl& run);
   enum class Progress { kDone, kWaits, kStuck };
@@ -116,16 +119,41 @@ class ScenarioDriver final : public RunDriver {
   // False after healing, with the reason in why_: the World no longer asks its adversary.
   bool AcceptsFaults(const RunControl& run);
 
-  bool ActOn(const scenario::OnMessages& action, const MessagePattern& pattern, std::size_t index,
+  bool ActOn(const scenario::OnMessages& action, std::size_t message, std::size_t index,
              RunControl& run);
   // Applies the adversary's active faults to the run now, plus `instant` once if it is not null.
   void ApplyFaults(const TimedFault* instant, RunControl& run);
   static std::vector<MessageName> InFlight(const MessagePattern& pattern, bool held_only,
                                            const RunControl& run);
+  // The messages in flight that this message of the step stands for.
+  std::vector<MessageName> Candidates(const scenario::OnMessages& action, std::size_t message,
+                                      RunControl& run);
+
+  // Flexible replay: see flexible_replay.cc.
+  bool skips() const { return tolerant_ || scenario_->flexible.has_value(); }
+  bool adapts() const { return scenario_->flexible.has_value() && scenario_->manual_delivery; }
+  // Whether the scenario's variation makes this choice at the current action.
+  bool Varies(std::string_view choice) const;
+  // Deliver messages of types that the scenario does not name, first between the ends of the link.
+  bool FlowOne(const MessagePattern& near, RunControl& run) const;
+  void FlowAll(const MessagePattern& link, RunControl& run) const;
+  // Lets other things happen until an action, which waits for the sender of `wanted`, is possible.
+  bool Unblock(const MessagePattern& wanted, absl::FunctionRef<bool()> is_possible,
+               RunControl& run);
+  bool Nudge(const MessagePattern& wanted, std::uint64_t attempt, RunControl& run) const;
+  // Delivers the message on an ordered link, after those that are ahead of it.
+  bool DeliverBehindOthers(const MessageName& name, RunControl& run) const;
+  bool CrashesNow() const;
+  void CountAction(bool did);
 
   std::shared_ptr<const scenario::Scenario> scenario_;
   Vocabulary vocabulary_;
   bool tolerant_ = false;
+
+  std::vector<bool> scheduled_types_;
+  std::map<NodeId, FireTimer> last_fired_;
+  std::uint64_t actions_ = 0;             // done or skipped so far
+  std::set<std::size_t> partly_skipped_;  // steps
 
   bool arranged_ = false;
   std::string why_;

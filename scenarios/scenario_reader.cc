@@ -10,6 +10,7 @@
 #include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/internal/migrate.h"
 #include "stampede/scenarios/internal/object_reader.h"
@@ -213,8 +214,12 @@ absl::Status ReadSteps(const Json* json, const Vocabulary& vocabulary, Scenario&
   }
   const ClusterLayout layout(vocabulary.roles, scenario.groups, scenario.replicas);
   for (std::size_t i = 0; i < json->size(); ++i) {
+    Json written = (*json)[i];
+    if (scenario.flexible.has_value() &&
+        !internal::RemoveUnknownNames(written, vocabulary, scenario.flexible->unknown_names))
+      continue;
     auto step =
-        internal::ReadStepWithRoles((*json)[i], "/steps/" + std::to_string(i), vocabulary, layout);
+        internal::ReadStepWithRoles(written, "/steps/" + std::to_string(i), vocabulary, layout);
     if (!step.ok() && layout.is_declared()) {
       return absl::InvalidArgumentError(std::string(step.status().message()) + " (the groups are " +
                                         layout.ToString() + ")");
@@ -278,6 +283,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.ReportError(ReadExam(fields.Find("exam"), scenario));
   fields.Get("disable", scenario.disable);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
+  internal::ReadFinding(fields, layout, scenario);
   fields.ReportError(ReadSteps(fields.Find("steps"), vocabulary, scenario));
   fields.ReportError(ReadExpectation(fields.Find("expect"), layout, scenario));
   if (const Json* verdict = fields.Find("without_defect"); verdict != nullptr) {

@@ -31,8 +31,11 @@ struct ScenarioResult {
   // Sentences on what a reader may take for checked, though it was not.
   std::vector<std::string> remarks = {};
   std::uint32_t stuck_line = 0;  // of the step `stuck_at`; 0: not known
+  // How far the run followed the steps. With manual delivery, the actions before the first that was
+  // skipped. Otherwise, the steps that had an effect.
+  std::uint64_t applied = 0;
   STAMPEDE_FIELDS(ScenarioResult, run, stuck, stuck_at, idle, not_reached, checked, remarks,
-                  stuck_line)
+                  stuck_line, applied)
 };
 
 // A sentence that says how the result differs from the expectation; empty if they agree.

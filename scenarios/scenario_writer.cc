@@ -6,6 +6,7 @@
 #include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/scenario.h"
 
@@ -13,6 +14,10 @@ namespace stampede {
 namespace {
 
 using namespace scenario;  // NOLINT(google-build-using-namespace): the vocabulary of the format
+
+std::string ShowFieldTest(const Condition::Test& test) {
+  return test.path + " " + std::string(EnumName(test.relation)) + " " + test.value;
+}
 
 // Adds an action's keys to a step.
 class ActionWriter {
@@ -39,18 +44,17 @@ class ActionWriter {
     constexpr std::array<const char*, 6> kVerbs = {"drop", "duplicate", "delay",
                                                    "hold", "release",   "deliver"};
     Json list = Json::array();
-    for (const MessagePattern& message : action.messages) {
-      list.push_back(ShowPattern(message, vocabulary_));
-    }
+    for (std::size_t i = 0; i < action.messages.size(); ++i)
+      list.push_back(ShowMessageOf(action, i, vocabulary_));
     json_[kVerbs[static_cast<std::size_t>(action.verb)]] = list.size() == 1 ? list[0] : list;
     const bool must_say = action.verb == OnMessages::Verb::kDelay;
     if (must_say || action.by != Duration()) json_["by"] = ShowDuration(action.by);
     if (action.which == OnMessages::Which::kAll) json_["which"] = "all";
     if (action.which == OnMessages::Which::kEvery) json_["which"] = "every";
     Json tests = Json::array();
-    for (const Condition::Test& test : action.with)
-      tests.push_back(test.path + " " + std::string(EnumName(test.relation)) + " " + test.value);
+    for (const Condition::Test& test : action.with) tests.push_back(ShowFieldTest(test));
     if (!tests.empty()) json_["with"] = tests.size() == 1 ? tests[0] : tests;
+    For(action.span);
   }
   void operator()(const Inject& action) {
     WriteFault(action.fault, json_);
@@ -236,6 +240,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
     if (!is_usual && !exam->operations.empty()) json["exam"]["operations"] = exam->operations;
   }
   if (!scenario.disable.empty()) json["disable"] = scenario.disable;
+  internal::WriteFinding(scenario, layout, json);
   return json;
 }
 
@@ -256,6 +261,12 @@ Json ExpectationToJson(const Expectation& expect, const ClusterLayout& layout) {
 std::string ShowPlaceOfStep(std::size_t index, std::uint32_t line) {
   return (line == 0 ? "" : "line " + std::to_string(line) + ", ") + "step " +
          std::to_string(index + 1);
+}
+
+std::string ShowMessageOf(const OnMessages& on, std::size_t i, const Vocabulary& vocabulary) {
+  std::string text = ShowPattern(on.messages[i], vocabulary);
+  for (const Condition::Test& test : on.ContentOf(i)) text += " with " + ShowFieldTest(test);
+  return text;
 }
 
 std::string ShowStepOf(const Step& step, const Vocabulary& vocabulary) {

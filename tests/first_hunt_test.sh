@@ -14,7 +14,7 @@ PATH=$work:$PATH
 trap 'echo "failed in line $LINENO" >&2' ERR
 
 hunt=(hunt vsr --defect transfer-truncates-log --seed 22 --jobs 1 --shrink-for 1h --expect-finding)
-finding() { sed -n '/^VIOLATION/,/Replay it/p' | grep -v 'Replay it'; }
+finding() { sed -n '/^VIOLATION/,/Replay it/p' | grep -vE 'Replay it|Save a test'; }
 "$first" "${hunt[@]}" >first.txt
 diff <(finding <first.txt) <("$whole" "${hunt[@]}" | finding)
 grep -q 'Steps that led to it' first.txt

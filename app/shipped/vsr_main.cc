@@ -1,5 +1,5 @@
-// The command for `make hunt`. It holds only `hunt`, `replay` and `run` for VSR, because that
-// builds soonest. For all else it builds the whole command, and lets that take over.
+// The command for `make hunt`. It holds only `hunt`, `replay`, `shrink`, `save` and `run` for VSR,
+// because that builds soonest. For all else it builds the whole command, and lets that take over.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>

@@ -137,7 +137,11 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   std::string text = hunt->warnings;
   if (!hunt->blind.empty()) text += "NOT LOOKED AT: " + hunt->blind + "\n";
   for (const std::string& name : hunt->never_reached) text += "NEVER CAME UP: " + name + "\n";
-  for (const FindingReport& finding : hunt->findings) text += ShowFinding(finding) + "\n";
+  for (FindingReport finding : hunt->findings) {
+    if (!finding.scenario_file.empty())
+      finding.save_command = "YOUR_COMMAND save " + finding.scenario_file;
+    text += ShowFinding(finding) + "\n";
+  }
   if (!hunt->nondeterministic.empty() &&
       hunt->nondeterministic.front().where == RepeatedIn::kSecondOpinion) {
     const Nondeterminism& first = hunt->nondeterministic.front();

@@ -143,6 +143,14 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
       !scenario.expect.no_progress_within.has_value()) {
     spec.settings.liveness_bound = protocol.LivenessBoundOf(spec);
   }
+  if (const auto& finding = scenario.finding) {
+    // With longer timeouts, correct code needs longer than when the finding was saved.
+    const bool is_chosen = finding->demands_progress || finding->is_beyond_fault_model;
+    if (!is_chosen)
+      spec.settings.liveness_bound =
+          std::max(spec.settings.liveness_bound, protocol.LivenessBoundOf(spec));
+    if (finding->demands_progress) spec.settings.liveness_bound = scenario.liveness_bound;
+  }
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {
     const auto* on = std::get_if<scenario::OnMessages>(&scenario.steps[i].action);
     if (on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate &&

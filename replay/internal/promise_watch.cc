@@ -74,7 +74,19 @@ void PromiseWatch::OnRun(const AnyRun& run) {
   }
 }
 
+bool PromiseWatch::has_mistimed_timer() const {
+  return std::ranges::count(kinds_, "timer") > 0;
+}
+
 void PromiseWatch::OnStep(const StepView& step) {
+  // A node whose lease timer is overdue would still serve reads.
+  if (run_ != nullptr && scenario_.manual_timers && max_jump_ < ClockBounds().jump &&
+      !run_->healed()) {
+    run_->ForEachTimer([&](NodeId node, std::uint64_t, Time due) {
+      if (node == step.node && due + max_jump_ < step.at)
+        Demand("timer", node, nullptr, "a timer of " + node.ToString() + " is overdue" + AtNow());
+    });
+  }
   if (step.input != InputKind::kBoot || !losses_.contains(step.node)) return;
   // LookAtCrash() has seen a boot in which the node crashed.
   if (!step.crashed) LookAtRestart(step.node, losses_.extract(step.node).mapped());
@@ -150,8 +162,9 @@ void PromiseWatch::LookAtTimer(const FireTimer& fire) {
       early = std::min(early.value_or(due - run_->now()), due - run_->now());
   });
   if (early.value_or(Duration()) <= Duration()) return;
-  const auto allows = [by = *early](const FaultBudget& budget) {
-    return by <= budget.clocks.jump || budget.clocks.jump >= ClockBounds().jump;
+  const auto allows = [by = *early, this](const FaultBudget& budget) {
+    const Duration bound = std::min(budget.clocks.jump, max_jump_);
+    return by <= bound || bound >= ClockBounds().jump;
   };
   Demand("timer", fire.node, allows,
          "the timer " + std::string(protocol_->vocabulary().timers[fire.timer]) + " of " +

@@ -22,8 +22,12 @@ namespace stampede::internal {
 
 class PromiseWatch final : public WholeRunObserver {
  public:
-  // REQUIRES: `scenario` outlives this.
-  explicit PromiseWatch(const scenario::Scenario& scenario) : scenario_(scenario) {}
+  // `max_jump` narrows the protocol's bound on clock jumps. REQUIRES: `scenario` outlives this.
+  explicit PromiseWatch(const scenario::Scenario& scenario, Duration max_jump = ClockBounds().jump)
+      : scenario_(scenario), max_jump_(max_jump) {}
+
+  // Whether a timer has fired earlier or later than a bounded clock allows.
+  bool has_mistimed_timer() const;
 
   // A sentence on the faults that may explain why the run has failed; "" if there are none, or if
   // it has not failed. REQUIRES: the run has ended with `result`.
@@ -59,6 +63,7 @@ class PromiseWatch final : public WholeRunObserver {
   std::string AtNow() const;
 
   const scenario::Scenario& scenario_;
+  const Duration max_jump_;
   const ProtocolDriver* protocol_ = nullptr;
   RunSpec spec_;
   std::unique_ptr<AnyOptions> options_;

@@ -73,7 +73,8 @@ std::string MessagesIn(const scenario::OnMessages& on, const Vocabulary& vocabul
                       : on.which == scenario::OnMessages::Which::kEvery ? "every "
                                                                         : "";
   return which + Enumerate(on.messages, [&](const MessagePattern& pattern) {
-           return ShowPattern(pattern, vocabulary);
+           return ShowMessageOf(on, static_cast<std::size_t>(&pattern - on.messages.data()),
+                                vocabulary);
          });
 }
 
@@ -131,7 +132,7 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
             return "the " + std::string(vocabulary.timers[fire.timer]) + " timer of " +
                    fire.node.ToString() + " runs out";
           },
-          [&](const scenario::OnMessages& on) { return Does(on, vocabulary); },
+          [&](const scenario::OnMessages& on) { return Does(on, vocabulary) + For(on.span); },
           [](const scenario::Inject& inject) {
             return InPlainWords(inject.fault) + For(inject.span) +
                    (inject.lasts ? ", and never heals" : "");

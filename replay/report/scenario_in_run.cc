@@ -62,10 +62,12 @@ class Finder {
     return next;
   }
 
-  // The first sent message that matches `pattern`.
-  const Message* Sent(const MessagePattern& pattern) const {
+  // The first sent message that matches `pattern`, and with `has_fault` had a fault.
+  const Message* Sent(const MessagePattern& pattern, bool has_fault) const {
     for (const Message& message : run_.messages) {
-      if (pattern.Matches(message.name)) return &message;
+      const bool is_plain =
+          !message.lost() && !message.held && message.delay == Duration() && message.name.copy == 0;
+      if (pattern.Matches(message.name) && !(has_fault && is_plain)) return &message;
     }
     return nullptr;
   }
@@ -92,7 +94,7 @@ void Place(const scenario::Action& action, const RecordedRun& run, Finder& finde
            ScenarioStepInRun& found) {
   if (const auto* on = std::get_if<scenario::OnMessages>(&action)) {
     // Show a message at the step that received it, or else at the step that sent it.
-    const Message* message = finder.Sent(on->messages.front());
+    const Message* message = finder.Sent(on->messages.front(), !on->ContentOf(0).empty());
     if (on->verb == scenario::OnMessages::Verb::kDeliver) {
       // Use the last delivery, because the author's note describes the state after it.
       for (const MessagePattern& pattern : on->messages) {

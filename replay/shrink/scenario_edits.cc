@@ -41,10 +41,17 @@ std::optional<Duration>* SpanOf(Action& action) {
     return IsInstant(inject->fault) ? nullptr : &inject->span;
   }
   if (auto* crash = std::get_if<Crash>(&action)) return &crash->span;
+  if (auto* on = std::get_if<OnMessages>(&action); on != nullptr && on->span) return &on->span;
   return nullptr;
 }
 
 }  // namespace
+
+bool MovesClock(const Action& action) {
+  const auto* inject = std::get_if<Inject>(&action);
+  return inject != nullptr && (std::holds_alternative<fault::ClockJump>(inject->fault) ||
+                               std::holds_alternative<fault::ClockSetBack>(inject->fault));
+}
 
 Duration* LengthOf(Action& action) {
   std::optional<Duration>* span = SpanOf(action);

@@ -8,6 +8,11 @@
 
 namespace stampede::scenario::edits {
 
+// The longest duration that a file can hold.
+inline constexpr Duration kMaxSpan = Seconds(3600);
+
+// Whether the action makes a clock jump, forward or back.
+bool MovesClock(const Action& action);
 // The duration of the action's fault or crash; null if it has none.
 Duration* LengthOf(Action& action);
 // The action's delay or clock jump, which can be shortened or rounded; null if it has none.

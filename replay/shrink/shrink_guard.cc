@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/driver/protocol_run.h"
+#include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -83,6 +84,7 @@ RunChoices ChoicesOfFile(const scenario::Scenario& scenario) {
       scenario.latency_max > scenario.latency_min + kDrawnSpread) {
     choices.profile.latency = LatencyRange{scenario.latency_min, scenario.latency_max};
   }
+  if (scenario.finding.has_value()) choices.profile.faults.clocks.jump = scenario.finding->max_jump;
   if (scenario.workload.has_value()) choices.workload.weights = scenario.workload->mix;
   if (scenario.random.has_value()) {
     choices.profile.faults = scenario.random->faults;
@@ -167,7 +169,7 @@ bool ShrinkGuard::AdmitsSetup(const scenario::Scenario& variant) const {
           among(choices.clients, variant.clients));
 }
 
-// The conditions are those under which a hunt makes walks, whose clocks jump as they like.
+// The conditions are those under which a hunt makes walks, but clock jumps may be bounded.
 bool ShrinkGuard::AdmitsScheduleOf(const scenario::Scenario& scenario) const {
   if (original_->manual_timers) return true;
   const Profile& profile = choices_->profile;
@@ -175,13 +177,27 @@ bool ShrinkGuard::AdmitsScheduleOf(const scenario::Scenario& scenario) const {
       (profile.latency.has_value() || MissingFor(Strategy::kWalks, profile.faults).has_value())) {
     return false;
   }
-  const ClockBounds clocks = Narrower(profile.faults.clocks, ShapeOf(scenario).budget.clocks);
-  return profile.faults.Allows(FaultKind::kClockJump) && clocks.jump >= ClockBounds().jump;
+  return MaxJump(scenario) > Duration();
+}
+
+Duration ShrinkGuard::MaxJump(const scenario::Scenario& scenario) const {
+  const FaultChoice& faults = choices_->profile.faults;
+  if (!faults.Allows(FaultKind::kClockJump)) return Duration();
+  return Narrower(faults.clocks, ShapeOf(scenario).budget.clocks).jump;
+}
+
+bool ShrinkGuard::KeepsClockBound(const scenario::Scenario& schedule) const {
+  const Duration bound = MaxJump(schedule);
+  if (bound >= ClockBounds().jump) return true;
+  internal::PromiseWatch promises(schedule, bound);
+  RunOutputs outputs;
+  outputs.observer = &promises;
+  return protocol_->RunScenario(schedule, false, outputs).ok() && !promises.has_mistimed_timer();
 }
 
 bool ShrinkGuard::KeepsPromise(const scenario::Scenario& variant) const {
   const bool is_schedule = variant.manual_timers && !original_->manual_timers;
-  return (!is_schedule || AdmitsScheduleOf(variant)) &&
+  return (!is_schedule || (AdmitsScheduleOf(variant) && KeepsClockBound(variant))) &&
          std::ranges::includes(beyond_budget_, BeyondBudget(variant)) &&
          !(watches_crashes_ && LosesTooMany(variant));
 }

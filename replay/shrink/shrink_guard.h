@@ -35,6 +35,8 @@ class ShrinkGuard {
   // Whether the scenario may become an exact schedule. A schedule keeps messages back and fires
   // timers early, though no step says so. REQUIRES: the scenario fits the protocol.
   bool AdmitsScheduleOf(const scenario::Scenario& scenario) const;
+  // The longest clock jump that the hunt and the protocol allow.
+  Duration MaxJump(const scenario::Scenario& scenario) const;
   // Whether this replica may crash now in `run`, in which the replicas `lost` never restart.
   bool AdmitsCrash(const AnyRun& run, NodeId node, ReplicaSet lost) const;
 
@@ -49,6 +51,8 @@ class ShrinkGuard {
 
  private:
   SwarmShape ShapeOf(scenario::Scenario scenario) const;
+  // Whether the schedule fires each timer within MaxJump() of its time.
+  bool KeepsClockBound(const scenario::Scenario& schedule) const;
   // The names of the scenario's faults that the protocol's Budget does not cover.
   std::set<std::string> BeyondBudget(const scenario::Scenario& scenario) const;
   // Whether a crash of the scenario's run is one too many for the protocol's WithinFaultModel.

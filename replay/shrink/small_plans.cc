@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "stampede/core/keyed_random.h"
@@ -69,6 +70,31 @@ class LinkWatcher final : public WholeRunObserver {
   std::map<std::pair<NodeId, NodeId>, std::vector<Outage>> by_link_;
 };
 
+// For each link from a server that lost messages, a fault that loses only the data of its streams.
+// Connections still open, so a request is executed and its reply is lost. A cut would stop the
+// handshake. Links between servers come first.
+std::vector<scenario::Action> LostReplies(const std::vector<LinkWatcher::Outage>& outages,
+                                          const Vocabulary& vocabulary) {
+  std::set<std::pair<NodeId, NodeId>> links;  // the receiver first
+  for (const LinkWatcher::Outage& outage : outages) {
+    for (const LinkPattern& link : outage.links) {
+      if (outage.drops && !link.from->is_client()) links.emplace(*link.to, *link.from);
+    }
+  }
+  std::vector<scenario::Action> faults;
+  for (const auto& [to, from] : links) {
+    scenario::OnMessages drop;
+    drop.which = scenario::OnMessages::Which::kEvery;
+    drop.span = Duration();
+    for (std::size_t type = 0; type < vocabulary.messages.size(); ++type) {
+      if (vocabulary.messages[type] == "Data" || vocabulary.messages[type] == "Close")
+        drop.messages.push_back({static_cast<std::uint8_t>(type), from, to, {}});
+    }
+    if (!drop.messages.empty()) faults.emplace_back(std::move(drop));
+  }
+  return faults;
+}
+
 }  // namespace
 
 SmallPlans::SmallPlans(const ProtocolDriver& protocol, const scenario::Scenario& whole)
@@ -97,6 +123,7 @@ SmallPlans::SmallPlans(const ProtocolDriver& protocol, const scenario::Scenario&
       AddFault(step.action, timeout_);
     }
   }
+  lost_replies_ = LostReplies(watcher.Outages(), protocol.vocabulary());
   for (const LinkWatcher::Outage& outage : watcher.Outages()) {
     const TimedFault fault = outage.drops ? TimedFault(fault::Cut{outage.links})
                                           : TimedFault(fault::SlowLink{outage.links, timeout_ * 2});
@@ -125,10 +152,17 @@ scenario::Scenario SmallPlans::Draw(std::uint64_t number) const {
   std::vector<std::pair<std::int64_t, scenario::Action>> timed;  // by tick
 
   std::int64_t end = 4;
-  for (std::uint64_t left = number == 0 ? 0 : 1 + (number - 1) % 3; left > 0; --left) {
-    const auto& faults = hard_.empty() || (!soft_.empty() && below(5) == 0) ? soft_ : hard_;
+  const bool loses_reply = number % 5 == 4 && !lost_replies_.empty();
+  for (std::uint64_t left = number == 0   ? 0
+                            : loses_reply ? 1
+                                          : 1 + (number - 1) % 3;
+       left > 0; --left) {
+    const auto& faults = loses_reply                                          ? lost_replies_
+                         : hard_.empty() || (!soft_.empty() && below(5) == 0) ? soft_
+                                                                              : hard_;
     if (faults.empty()) break;
-    scenario::Action fault = faults[static_cast<std::size_t>(below(faults.size()))];
+    scenario::Action fault = faults[loses_reply ? number / 5 % faults.size()
+                                                : static_cast<std::size_t>(below(faults.size()))];
     const std::int64_t at = 4 + below(8);
     // A crash does its harm at once. Other faults must outlast the timeouts of the nodes.
     const bool is_short = std::holds_alternative<scenario::Crash>(fault) && below(2) == 0;

@@ -29,6 +29,7 @@ class SmallPlans {
   std::vector<scenario::Action> operations_;
   std::vector<scenario::Action> hard_;  // faults that stop a node or a link for some time
   std::vector<scenario::Action> soft_;
+  std::vector<scenario::Action> lost_replies_;
 };
 
 }  // namespace stampede::internal

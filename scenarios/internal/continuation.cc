@@ -44,6 +44,7 @@ scenario::Scenario BeforeHealing(scenario::Scenario scenario) {
         {"", "", scenario::InOrder{}, scenario::Run{last + Microseconds(1) - Time()}});
   scenario.expect = {};
   scenario.exam.reset();
+  scenario.finding.reset();
   scenario.passes_without_defect = false;
   return scenario;
 }

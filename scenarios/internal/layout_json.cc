@@ -12,17 +12,20 @@ bool IsCondition(const std::string& key) {
   return key == "with" || key == "when" || key == "until" || key == "check" || key == "never";
 }
 
-Json Numbered(const Json& value, const ClusterLayout& layout) {
+Json Numbered(const Json& value, const ClusterLayout& layout, bool has_content) {
   if (value.is_string()) {
     const auto& text = value.get_ref<const std::string&>();
     const ReplicaSet members = layout.MembersOf(text);
-    if (members.empty() || layout.Parse(text).has_value()) return layout.WithNumbers(text);
+    // The field that identifies a message may be named like a role.
+    const std::size_t end = has_content ? std::min(text.find(" with "), text.size()) : text.size();
+    if (members.empty() || layout.Parse(text).has_value())
+      return layout.WithNumbers(text.substr(0, end)) + text.substr(end);
     return members.size() == 1 ? ToJson(*members.begin()) : ToJson(members);
   }
   if (!value.is_array()) return value;
   Json list = Json::array();
   for (const Json& element : value) {
-    const Json numbered = Numbered(element, layout);
+    const Json numbered = Numbered(element, layout, has_content);
     if (element.is_string() && numbered.is_array()) {
       list.insert(list.end(), numbered.begin(), numbered.end());
     } else {
@@ -33,7 +36,11 @@ Json Numbered(const Json& value, const ClusterLayout& layout) {
 }
 
 void Name(Json& value, const ClusterLayout& layout) {
-  if (value.is_string()) value = layout.WithNames(value.get<std::string>());
+  if (value.is_string()) {
+    const std::string text = value.get<std::string>();
+    const std::size_t end = std::min(text.find(" with "), text.size());
+    value = layout.WithNames(text.substr(0, end)) + text.substr(end);
+  }
   if (!value.is_array()) return;
   for (Json& element : value) Name(element, layout);
 }
@@ -83,7 +90,7 @@ Json StepWithNumbers(Json step, const ClusterLayout& layout) {
                item.value().is_string()) {
       item.value() = layout.WithNumbers(item.value().get<std::string>());  // one node, no group
     } else {
-      item.value() = Numbered(item.value(), layout);
+      item.value() = Numbered(item.value(), layout, !IsCondition(item.key()));
     }
   }
   return step;

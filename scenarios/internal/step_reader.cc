@@ -214,9 +214,7 @@ class StepReader {
       if ((verb == Verb::kHold || verb == Verb::kRelease) && ReadSync(key)) continue;
       OnMessages on;
       on.verb = verb;
-      fields_.GetAll(key, on.messages, [this](const std::string& text) {
-        return ParseMessagePattern(text, vocabulary_);
-      });
+      ReadMessages(key, on);
       const bool has_by =
           (verb == Verb::kDelay || verb == Verb::kDuplicate) && fields_.Get("by", on.by);
       if (verb == Verb::kDelay) Need(has_by, "by", "how much later the message arrives");
@@ -235,6 +233,7 @@ class StepReader {
             (verb == Verb::kRelease ? "released" : "delivered") + " now; oldest or all"));
       }
       ReadTests(on);
+      if (on.which == OnMessages::Which::kEvery) fields_.Get("for", on.span);
       step_.action = std::move(on);
     }
   }
@@ -258,21 +257,41 @@ class StepReader {
     return true;
   }
 
+  using Tests = std::vector<Condition::Test>;
+  absl::StatusOr<Tests> ParseTests(std::span<const MessagePattern> of,
+                                   const std::string& text) const {
+    const auto has_type = [](const MessagePattern& one) { return one.type.has_value(); };
+    if (of.empty() || !std::ranges::all_of(of, has_type))
+      return absl::InvalidArgumentError("it needs the type of the message, not *");
+    const auto parsed = ParseCondition(
+        "received " + ShowPattern(of[0], vocabulary_) + " with " + text, vocabulary_);
+    if (parsed.ok() && parsed->rest.empty() && parsed->times == 1 && !parsed->again)
+      return parsed->tests;
+    return absl::InvalidArgumentError(
+        "it compares one field, as in \"term >= 2\", or is a list of such; not \"" +
+        text.substr(0, 64) + "\"");
+  }
+
+  void ReadMessages(std::string_view key, OnMessages& on) {
+    fields_.GetAll(key, on.messages,
+                   [&](const std::string& text) -> absl::StatusOr<MessagePattern> {
+                     constexpr std::string_view kWith = " with ";
+                     const std::size_t with = text.find(kWith);
+                     auto pattern = ParseMessagePattern(text.substr(0, with), vocabulary_);
+                     if (!pattern.ok() || with == std::string::npos) return pattern;
+                     auto tests = ParseTests({&*pattern, 1}, text.substr(with + kWith.size()));
+                     if (!tests.ok()) return tests.status();
+                     on.contents.resize(on.messages.size());
+                     on.contents.back() = *std::move(tests);
+                     return pattern;
+                   });
+    if (!on.contents.empty()) on.contents.resize(on.messages.size());
+  }
+
   void ReadTests(OnMessages& on) {
-    using Tests = std::vector<Condition::Test>;
     std::vector<Tests> lists;
-    fields_.GetAll("with", lists, [&](const std::string& text) -> absl::StatusOr<Tests> {
-      const auto has_type = [](const MessagePattern& one) { return one.type.has_value(); };
-      if (on.messages.empty() || !std::ranges::all_of(on.messages, has_type))
-        return absl::InvalidArgumentError("it needs the type of the message, not *");
-      const auto parsed = ParseCondition(
-          "received " + ShowPattern(on.messages[0], vocabulary_) + " with " + text, vocabulary_);
-      if (parsed.ok() && parsed->rest.empty() && parsed->times == 1 && !parsed->again)
-        return parsed->tests;
-      return absl::InvalidArgumentError(
-          "it compares one field, as in \"term >= 2\", or is a list of such; not \"" +
-          text.substr(0, 64) + "\"");
-    });
+    fields_.GetAll("with", lists,
+                   [&](const std::string& text) { return ParseTests(on.messages, text); });
     for (const Tests& tests : lists) on.with.insert(on.with.end(), tests.begin(), tests.end());
   }
 

@@ -24,6 +24,7 @@
 #include "stampede/explore/internal/search.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/shrink/shrink.h"
 #include "stampede/sim/adversaries/adversary.h"
 
@@ -208,6 +209,8 @@ void ReplayInTheWorld(const internal::Found& found, internal::Nodes& nodes,
                      : "An exhaustive search found this schedule.";
   schedule.expect.violation = report.violation->invariant;
   if (report.repeats && !report.shortest && !is_fatal) Shorten(protocol, report);
+  if (report.repeats && !is_fatal)
+    schedule = internal::AsRegressionTest(protocol, schedule, *report.violation);
 }
 
 }  // namespace

@@ -2,7 +2,37 @@
 
 #include <algorithm>
 
+#include "stampede/replay/regression/regression.h"
+
 namespace stampede {
+namespace {
+
+// Gives a report that was not shrunk the scenario of its whole run.
+absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs,
+                              const RunExecutor& executor) {
+  const Violation& violation = *report.outcome.violation;
+  const Vocabulary vocabulary = runs.protocol().vocabulary();
+  const auto record = [&] {
+    scenario::Scenario whole;
+    RunOutputs outputs;
+    outputs.scenario = &whole;
+    runs.Record(report.outcome.seed, outputs);
+    return WriteScenario(internal::AsRegressionTest(runs.protocol(), whole, violation), vocabulary,
+                         "");
+  };
+  CallOptions call;
+  call.known_violation = violation.invariant;
+  const auto called = executor.Call(record, call);
+  if (!called.ok()) return called.status();
+  const auto whole = ParseScenario(called->value, vocabulary);
+  if (!whole.ok())
+    return absl::UnavailableError("the corpus cannot keep this run: " + report.replay_command);
+  report.scenario = called->value;
+  report.scenario_steps.resize(whole->steps.size());
+  return absl::OkStatus();
+}
+
+}  // namespace
 
 absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<bool>& stop,
                                 const std::function<void(const CorpusVerdict&)>& on_verdict) {
@@ -10,9 +40,13 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
   const auto entries = ReadCorpus(setup_.corpus, std::string(setup_.protocol->name()));
   if (!entries.ok()) return entries.status();
   for (const CorpusEntry& entry : *entries) {
+    earlier_.insert(entry.id);
     if (entry.defect != setup_.defect || stop) continue;
     const CorpusVerdict verdict = RunEntry(setup_.corpus, entry, *setup_.protocol, limits);
-    known_[entry.id] = entry;
+    ++entries_run_;
+    // Another bug often breaks the same invariant, also in the long run of the entry's trace.
+    if (verdict.fails && verdict.decisions == 0) known_[entry.id] = entry;
+    if (!verdict.violation.empty()) ++new_findings_;
     if (StillFails(verdict)) failing_.push_back(verdict);
     on_verdict(verdict);
   }
@@ -20,30 +54,46 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
 }
 
 bool KnownFindings::Stop(HuntPlan& plan) const {
-  if (failing_.empty() || plan.keep_going || setup_.allow_known) return false;
+  if (setup_.allow_known && !known_.empty()) {
+    plan.keep_going = true;
+    plan.most_findings = ~std::size_t{0};
+  }
+  if (known_.empty() || plan.keep_going || setup_.allow_known) return false;
   plan.runs = 0;
   return true;
 }
 
-void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) const {
+void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) {
   for (FindingGroups::Group& group : groups) {
     for (const auto& [id, entry] : known_) {
-      if (!Knows(group.id) && IsOfSameKind(entry, group.report)) group.id = id;
+      if (!IsOfSameKind(entry, group.report)) continue;
+      group.id = *matched_.insert(id).first;
+      break;
     }
   }
   std::stable_partition(groups.begin(), groups.end(),
                         [this](const FindingGroups::Group& group) { return !Knows(group.id); });
 }
 
-absl::Status KnownFindings::Add(const FindingGroups::Group& group) {
-  const FindingReport& report = group.report;
-  if (!Knows(group.id)) new_findings_ += report.count;
-  if (setup_.corpus.empty() || report.provisional || report.scenario.empty() ||
-      group.id != GroupId(report.signature))
-    return absl::OkStatus();
+absl::Status KnownFindings::Add(const FindingGroups::Group& group, const SeededRuns& runs,
+                                const RunExecutor& executor) {
+  if (Knows(group.id)) return absl::OkStatus();
+  new_findings_ += group.report.count;
+  const auto is_kept = [&group](const auto& known) {
+    return known.second.run_seed == group.report.outcome.seed &&
+           known.second.signature == group.report.signature;
+  };
+  if (setup_.corpus.empty() || std::ranges::any_of(known_, is_kept)) return absl::OkStatus();
+  FindingReport report = group.report;
+  if (report.scenario.empty()) {
+    if (auto status = AddWholeScenario(report, runs, executor); !status.ok()) return status;
+  }
   CorpusEntry entry;
   entry.protocol = std::string(setup_.protocol->name());
   entry.defect = setup_.defect;
+  // An earlier entry of this kind guards a bug that was fixed, and must stay.
+  entry.id = GroupId(report.signature);
+  while (earlier_.contains(entry.id)) entry.id = GroupId(entry.id);
   return AddToCorpus(setup_.corpus, std::move(entry), report).status();
 }
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,24 +38,29 @@ class KnownFindings {
   absl::Status Run(const ChildLimits& limits, const std::atomic<bool>& stop,
                    const std::function<void(const CorpusVerdict&)>& on_verdict);
   // An entry that still fails stops a hunt as any other finding does. If so, takes all runs from
-  // `plan` and returns true.
+  // `plan` and returns true. With `allow_known`, makes the hunt continue after findings instead.
   bool Stop(HuntPlan& plan) const;
 
-  // Whether Run() has run an entry of this group.
-  bool Knows(const std::string& group) const { return known_.contains(group); }
+  // Whether PutNewFirst() has matched this group with an entry whose scenario still fails.
+  bool Knows(const std::string& group) const { return matched_.contains(group); }
   // Moves the groups that are not known to the front. The others get the ids of their entries.
-  void PutNewFirst(std::vector<FindingGroups::Group>& groups) const;
-  // Counts a group of the hunt, and adds it to the corpus if it was shrunk completely.
-  absl::Status Add(const FindingGroups::Group& group);
+  void PutNewFirst(std::vector<FindingGroups::Group>& groups);
+  // Counts a group of the hunt, and adds it to the corpus unless it is known. `runs` are the
+  // hunt's.
+  absl::Status Add(const FindingGroups::Group& group, const SeededRuns& runs,
+                   const RunExecutor& executor);
 
   // How many violations count, if the hunt's own runs had `found`. Call after Add().
   std::uint64_t Violations(std::uint64_t found) const;
-  std::uint64_t entries_run() const { return known_.size(); }
+  std::uint64_t entries_run() const { return entries_run_; }
   const std::vector<CorpusVerdict>& failing() const { return failing_; }
 
  private:
   const Setup setup_;
   std::map<std::string, CorpusEntry> known_;  // by id
+  std::set<std::string> matched_;
+  std::set<std::string> earlier_;  // the ids of all entries from before this hunt
+  std::uint64_t entries_run_ = 0;
   std::vector<CorpusVerdict> failing_;
   std::uint64_t new_findings_ = 0;  // findings in groups that are not known
 };

@@ -154,11 +154,11 @@ def test_bench_finds_the_defect(python_project):
 
 
 def test_the_python_project_passes_its_tests(python_project):
-    assert "2 passed" in run(sys.executable, "-m", "pytest", "-q", cwd=python_project)
+    assert "3 passed" in run(sys.executable, "-m", "pytest", "-q", cwd=python_project)
 
 
 def test_the_go_project_passes_its_tests(go_project):
-    assert run("go", "test", "-v", cwd=go_project).count("--- PASS") == 2
+    assert run("go", "test", "-v", cwd=go_project).count("--- PASS") == 3
 
 
 @pytest.fixture(scope="module")

@@ -31,6 +31,7 @@ fi
 # As `stampede new` did, but the protocol keeps the name that the template has.
 for scenario in templates/*/scenarios/*.json; do
   project=${scenario%/scenarios/*}
+  [[ -f $project/protocol_name.h ]] || continue
   cp -rn templates/common/. "$project"
   find "$project" -type f -exec sed -i "s/planted-defect/$(basename "$scenario" .json)/g" {} +
 done

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a copy of this tree on another kind of system, and compares its runs with those of STAMPEDE. Needs root.
-#   tests/package/ports.sh debian13|conda|arm64 STAMPEDE
+#   tests/package/ports.sh trixie|conda|arm STAMPEDE
 set -euo pipefail
 stampede=$(realpath "$2")
 cd "$(dirname "$0")/../.."
@@ -14,7 +14,7 @@ copy_tree() {
 
 seeds=$(seq -s ' ' 100)
 case $1 in
-  debian13)
+  trixie)  # Debian 13
     make_bare_system trixie
     in_chroot apt-get update -qq
     add_packages make
@@ -35,7 +35,7 @@ case $1 in
         tests/readme_commands.sh build/release/cli/stampede
         build/release/cli/stampede replay $seeds >replays.txt'"
     ;;
-  arm64)
+  arm)
     make_bare_system
     in_chroot dpkg --add-architecture arm64
     in_chroot apt-get update -qq
@@ -51,7 +51,7 @@ case $1 in
       stampede hunt vsr --defect transfer-truncates-log --seed 5 --expect-finding
       stampede replay $seeds >replays.txt"
     ;;
-  *) echo "usage: $0 debian13|conda|arm64 STAMPEDE" >&2; exit 2 ;;
+  *) echo "usage: $0 trixie|conda|arm STAMPEDE" >&2; exit 2 ;;
 esac
 [[ $(grep -c '^Fingerprint' "$root/src/replays.txt") -eq 100 ]]
 diff <(grep '^Fingerprint' "$root/src/replays.txt") <("$stampede" replay $seeds | grep '^Fingerprint')

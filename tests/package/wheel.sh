@@ -18,5 +18,5 @@ in_chroot_with_proc '
   cd mine
   /venv/bin/python -m pytest -v | tee said
   grep -q "test_checks_notice_the_planted_defect PASSED" said
-  grep -q "2 passed" said'
+  grep -q "3 passed" said'
 echo 'make test-wheel: passed'

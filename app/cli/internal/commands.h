@@ -67,6 +67,7 @@ using CommandFunction = CommandWork(Subcommand& command, const CommandContext& c
           "Make runs again, by their run seeds or traces")                                         \
   COMMAND("Understand a finding", "shrink", ShrinkCommand,                                         \
           "Make failing runs as short as possible")                                                \
+  COMMAND("Understand a finding", "save", SaveCommand, "Save a finding as a regression test")      \
   COMMAND("Understand a finding", "report", ReportCommand,                                         \
           "Show a run, two runs side by side, or a hunt as a page or picture")                     \
   COMMAND("Understand a finding", "debug", DebugCommand,                                           \

@@ -30,11 +30,13 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
     CorpusVerdict verdict;
     verdict.entry = entry;
     if (protocol.ok()) {
-      verdict = RunEntry(options.corpus, entry, **protocol, options.children.limits());
+      verdict =
+          RunEntry(options.corpus, entry, **protocol, options.children.limits(), /*searches=*/true);
     } else {
       verdict.error = std::string(protocol.status().message());
     }
-    const bool dropped = prune && verdict.error.empty() && !verdict.fails;
+    const bool dropped =
+        prune && verdict.error.empty() && !verdict.fails && verdict.violation.empty();
     if (dropped) {
       const auto status = RemoveFromCorpus(options.corpus, entry);
       if (!status.ok()) return RefuseInput(status);

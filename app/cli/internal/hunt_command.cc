@@ -196,14 +196,15 @@ class OneHunt {
     HuntRecorder recorder(folder_.get(), *chosen_.protocol, reporting.recorded_command);
     recorder.Demand(options_.required, options_.possible_faults);
     recorder.NoteDisabled(chosen_.runs->disabled());
-    FindingGroups stories(
-        {.driver = chosen_.protocol,
-         .runs = chosen_.runs.get(),
-         .options = std::move(reporting),
-         .limits = options_.children.limits(),
-         .folder = folder_.get(),
-         .in_process = executor_.in_process(),
-         .most = folder_ == nullptr && options_.human() ? kMostReported : ~std::size_t{0}});
+    FindingGroups stories({.driver = chosen_.protocol,
+                           .runs = chosen_.runs.get(),
+                           .options = std::move(reporting),
+                           .limits = options_.children.limits(),
+                           .folder = folder_.get(),
+                           .in_process = executor_.in_process(),
+                           .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
+                                       ? kMostReported
+                                       : ~std::size_t{0}});
     auto hunted = MakeRuns(recorder, stories);
     if (!hunted.ok()) return ReportFailure(hunted.status());
     HuntResult& result = *hunted;
@@ -364,7 +365,11 @@ class OneHunt {
                 << ShowCaveats(caveats, style_)
                 << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
                 << performance << ShowRunsMade(result, verdict, elapsed)
-                << ShowVerdict(result, verdict, style_) << std::flush;
+                << ShowVerdict(result, verdict, style_)
+                << (known_.Violations(result.findings.size()) == 0
+                        ? "All findings are known to the corpus.\n"
+                        : "")
+                << std::flush;
       return;
     }
     std::cout << ShowCaveats(caveats, style_)
@@ -381,7 +386,11 @@ class OneHunt {
               << ShowVerdict(result, verdict, style_) << std::flush;
   }
 
-  std::string Shown(const FindingReport& report) const {
+  std::string Shown(FindingReport report) const {
+    report.save_command = program_.Typed(
+        "save " + (report.scenario_file.empty()
+                       ? std::to_string(report.outcome.seed) + chosen_.command_options
+                       : ShellWord(report.scenario_file)));
     if (options_.whole_findings) return ShowFinding(report, style_);
     const std::string& trace = report.trace_file;
     return ShowFindingOnScreen(
@@ -436,7 +445,7 @@ class OneHunt {
     std::vector<FindingReport> reports;
     for (FindingGroups::Group& group : finished->groups) {
       const bool known = known_.Knows(group.id);
-      Note(known_.Add(group));
+      Note(known_.Add(group, *chosen_.runs, executor_));
       if (options_.human()) {
         std::cout << "\n"
                   << (known ? "Known, as " + group.id + " of the corpus:\n" : "")

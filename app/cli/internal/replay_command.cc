@@ -15,6 +15,7 @@
 #include "stampede/hunt/process/debuggers.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/records/record_replay.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/state_text.h"
 #include "stampede/replay/trace.h"
@@ -247,13 +248,18 @@ class ReplayOutput {
     return absl::InvalidArgumentError((options_.out.empty() ? "--trace: " : "--out: ") +
                                       std::string(status.message()));
   }
+  void OfferToSave(const std::string& run) {
+    report_.save_command = options_.context.program.Typed("save " + run);
+  }
   const RunOutputs& outputs() const { return outputs_; }
 
   // Closes the trace and writes the scenario and history files. Call after the run has ended.
-  absl::Status WriteFiles(const ProtocolDriver& protocol) {
+  absl::Status WriteFiles(const ProtocolDriver& protocol, const RunOutcome& outcome) {
     if (const auto status = trace_.Close(); !status.ok()) return status;
     if (!disks_.ok()) return disks_;
     if (!options_.scenario.empty()) {
+      if (outcome.violation.has_value())
+        scenario_ = internal::AsRegressionTest(protocol, scenario_, *outcome.violation);
       const auto status =
           WriteFile(options_.scenario, WriteScenario(scenario_, protocol.vocabulary(), ""));
       if (!status.ok()) return status;
@@ -329,12 +335,13 @@ int ExitCodeOfRun(const RunOutcome& outcome) {
 int ReplaySeed(std::uint64_t seed, const ReplayOptions& options) {
   const ChosenRuns& chosen = *options.chosen;
   ReplayOutput recording(options, chosen.ReplayArguments(seed));
+  recording.OfferToSave(std::to_string(seed) + chosen.command_options);
   absl::Status status =
       recording.OpenTrace(*chosen.protocol, std::string(chosen.protocol->name()) + "-" +
                                                 std::to_string(seed) + ".trace.jsonl");
   if (!status.ok()) return RefuseInput(status);
   const RunOutcome outcome = chosen.runs->Record(seed, recording.outputs());
-  status = recording.WriteFiles(*chosen.protocol);
+  status = recording.WriteFiles(*chosen.protocol, outcome);
   if (!outcome.violation.has_value())
     std::cout << internal::ShowCaveats(internal::CaveatsOf(*chosen.runs));
   recording.Show(outcome, *chosen.protocol,
@@ -365,7 +372,7 @@ int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
   if (!status.ok()) return RefuseInput(status);
   const auto replayed = (*protocol)->Replay(trace.text, options.of_traces, recording.outputs());
   if (!replayed.ok()) return RefuseInput(replayed.status(), trace.name);
-  status = recording.WriteFiles(**protocol);
+  status = recording.WriteFiles(**protocol, replayed->outcome);
   if (status.ok()) status = recording.CheckShown(replayed->outcome);
   const int written = status.ok() ? kNothingFound : RefuseInput(status);
 
@@ -409,7 +416,7 @@ int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions&
   if (!status.ok()) return RefuseInput(status);
   const auto replayed = internal::ReplayRecords(**protocol, records, recording.outputs());
   if (!replayed.ok()) return RefuseInput(replayed.status(), name);
-  status = recording.WriteFiles(**protocol);
+  status = recording.WriteFiles(**protocol, replayed->outcome);
   if (status.ok()) status = recording.CheckShown(replayed->outcome);
 
   std::cout << internal::ShowCaveats(replayed->gaps);

@@ -7,6 +7,7 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
+#include "stampede/hunt/folder/hunt_description.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/process/debuggers.h"
 #include "stampede/hunt/process/usable_machine.h"
@@ -35,8 +36,7 @@ absl::Status CheckScenarioOptions(ScenarioOptions& options) {
   options.run.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
   if (internal::NodeIsDebugger()) options.run.jobs = 1;
   options.run.limits = options.children.limits();
-  options.run.timeout = errors.Take(ParseSpan(options.timeout), "--timeout") *
-                        static_cast<std::int64_t>(options.trace.runs);
+  options.run.timeout = errors.Take(ParseSpan(options.timeout), "--timeout");
   errors.RefuseIf(options.update && options.trace.runs > 1,
                   "--update and --runs: only one of them");
   return errors.first();
@@ -45,7 +45,7 @@ absl::Status CheckScenarioOptions(ScenarioOptions& options) {
 std::vector<ScenarioFileResult> RunFiles(const std::vector<std::string>& files,
                                          const ScenarioOptions& options,
                                          const ProtocolRegistry& protocols,
-                                         const ScenarioTrace& trace = {}) {
+                                         const ScenarioTrace& trace) {
   ScenarioRunOptions run = options.run;
   run.trace = trace;
   return options.children.executor().RunScenarioFiles(files, protocols, run);
@@ -53,7 +53,7 @@ std::vector<ScenarioFileResult> RunFiles(const std::vector<std::string>& files,
 
 // Rewrites the scenario file with the actual results of its checks, and runs it again.
 void Update(ScenarioFileResult& result, const ScenarioOptions& options,
-            const ProtocolRegistry& protocols) {
+            const ProtocolRegistry& protocols, const std::string& build) {
   std::error_code error;
   if (result.file == "-" || !std::filesystem::is_regular_file(result.file, error)) {
     result.error = "--update: what comes from a pipe cannot be rewritten";
@@ -64,7 +64,9 @@ void Update(ScenarioFileResult& result, const ScenarioOptions& options,
     return;
   }
   LogInfo(result.file + " was rewritten");
-  result = RunFiles({result.file}, options, protocols).front();
+  ScenarioTrace again;
+  again.build = build;
+  result = RunFiles({result.file}, options, protocols, again).front();
 }
 
 // The most steps without effect that are shown. The later ones often have the same cause.
@@ -79,8 +81,10 @@ void ShowSteps(const std::vector<std::string>& steps, std::string_view what) {
 }
 
 void ShowFailure(const ScenarioFileResult& result, const Style& style) {
-  std::cout << style.red << style.bold << "FAIL  " << style.plain << result.file << "\n";
-  if (!result.title.empty()) std::cout << "      " << OneLine(result.title) << "\n";
+  std::cout << style.red << style.bold << (result.stale ? "STALE " : "FAIL  ") << style.plain
+            << result.file << "\n";
+  if (!result.title.empty() && !result.stale)
+    std::cout << "      " << OneLine(result.title) << "\n";
   std::cout << "      " << (result.variant.empty() ? "" : result.variant + ": ") << result.error
             << (result.error.empty() || result.failure.empty() ? "" : "; ") << result.failure
             << "\n";
@@ -114,6 +118,39 @@ void ShowResults(const std::vector<ScenarioFileResult>& results, bool verbose) {
             << "\n";
 }
 
+// The build of binaries covers only the files that the cluster file names, and a script may import
+// any other. So this covers the files beside it. One too many only costs a search.
+std::string ProjectDigest(const CommandContext& context,
+                          const std::vector<std::string>& scenarios) {
+  namespace fs = std::filesystem;
+  std::vector<std::string> words = context.typed;
+  const std::string cluster = TakeNodeOption(words, "--cluster");
+  if (cluster.empty()) return "";
+  std::error_code error;
+  const fs::path project = fs::absolute(cluster, error).parent_path();
+  constexpr std::uintmax_t kMaxBytes = 1 << 20;
+  constexpr int kMaxFiles = 5'000;
+  std::uint64_t digest = 0;  // a sum, since directories have no order
+  int files = 0;
+  for (fs::recursive_directory_iterator
+           entry(project, fs::directory_options::skip_permission_denied, error),
+       end;
+       entry != end && files < kMaxFiles; entry.increment(error), ++files) {
+    const fs::path& path = entry->path();
+    const std::string name = path.filename().string();
+    const auto is_it = [&](const std::string& file) { return fs::equivalent(file, path, error); };
+    if (name.starts_with('.') || name == "scenarios" || name == "__pycache__") {
+      entry.disable_recursion_pending();
+    } else if (entry->is_regular_file(error) &&
+               !(name.ends_with(".json") && std::ranges::any_of(scenarios, is_it))) {
+      const std::uintmax_t size = entry->file_size(error);
+      digest +=
+          SubKey(SubKey(size, name), size > kMaxBytes ? "" : ReadFile(path.string()).value_or(""));
+    }
+  }
+  return std::to_string(digest);
+}
+
 int RunScenarios(const ScenarioOptions& options, const CommandContext& context) {
   LetChildrenPrintToError(options.format != "human");
   const auto list = ExpandPaths(options.paths, {".json"});
@@ -121,6 +158,9 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
   const std::vector<std::string>& files = list->files;
   ScenarioTrace trace = options.trace;
   trace.story = LogsDebug();
+  trace.updates = options.update;
+  trace.build =
+      context.node_build.empty() ? BuildId() : context.node_build + ProjectDigest(context, files);
   if (!trace.file.empty()) {
     if (files.size() != 1) {
       return RefuseInput(absl::InvalidArgumentError("a trace is of one scenario, not of " +
@@ -138,7 +178,8 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
     for (const std::string& line : result.story) LogDebug(line);
   }
   for (ScenarioFileResult& result : results) {
-    if (options.update && !result.updated.empty()) Update(result, options, context.protocols);
+    if (options.update && !result.updated.empty())
+      Update(result, options, context.protocols, trace.build);
   }
   if (options.format == "json") {
     WriteAsJson(results, std::cout);
@@ -178,7 +219,9 @@ CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
       .IsOutputFile(options->trace.file);
   command.AddFlag("--states", options->trace.states,
                   "With --trace: write the node's state after each step into the trace");
-  command.AddFlag("--update", options->update, "Rewrite the files with what each check found");
+  command.AddFlag("--update", options->update,
+                  "Rewrite the files with what each check found. For a saved finding, record that "
+                  "its bug is fixed, or repair it if it is stale");
   command.AddFlag("--verbose", options->verbose,
                   "Also name the steps that an expected violation kept from being done");
   options->children.AddTo(command);

@@ -1,4 +1,5 @@
 // `stampede shrink`: reduces failing runs to the shortest scenarios that it can find.
+// `stampede save` does the same, and writes the result as a regression test.
 #include <atomic>
 #include <chrono>
 #include <cstdio>
@@ -13,6 +14,7 @@
 #include "stampede/replay/readable.h"
 #include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/trace.h"
+#include "stampede/scenarios/condition.h"
 
 namespace stampede {
 namespace {
@@ -23,6 +25,9 @@ struct ShrinkCommandOptions : RunsOptions {
   std::string out;
   std::string time;
   bool any_setup = false;
+  std::optional<std::uint64_t> shrink_runs;
+  bool saves = false;
+  std::string name;  // of the test to save
   // Parsed from the options above.
   std::optional<std::chrono::milliseconds> most_time;  // for each run
   std::vector<std::string> outputs;  // the output file of each run; "": print the scenario
@@ -52,6 +57,43 @@ absl::StatusOr<std::vector<std::string>> OutputsOf(const ShrinkCommandOptions& o
   return outputs;
 }
 
+std::string TestFile(const ShrinkCommandOptions& options, const std::string& name) {
+  return (std::filesystem::path(options.out) / (name.ends_with(".json") ? name : name + ".json"))
+      .string();
+}
+
+// Writes a finding's scenario as a test that expects no violation.
+int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
+             const ShrinkCommandOptions& options) {
+  if (!test.finding.has_value()) {
+    LogError("the shrunk run did not fail again, so no test was saved");
+    return kNondeterminism;
+  }
+  std::string name = options.name;
+  if (name.empty()) {
+    constexpr std::size_t kMaxLength = 60;
+    name = AsOneWord(test.finding->violation).substr(0, kMaxLength);
+    std::erase_if(name,
+                  [](unsigned char letter) { return !std::isalnum(letter) && letter != '-'; });
+    if (name.empty()) name = "finding";
+  }
+  std::string file = TestFile(options, name);
+  std::error_code error;
+  for (int number = 2; std::filesystem::exists(file, error); ++number)
+    file = TestFile(options, name + "-" + std::to_string(number));
+  test.expect = {};
+  test.passes_without_defect = false;
+  if (const auto status = WriteFile(file, WriteScenario(test, protocol.vocabulary(), ""));
+      !status.ok())
+    return RefuseInput(status);
+  const std::string run = options.context.program.Typed("run " + ShellWord(file));
+  std::cout << "Saved " << file << ". It fails until the bug is fixed"
+            << (test.defect.empty() ? "" : R"(, or its key "defect" is removed)") << ":\n  " << run
+            << "\nRight after the fix, record how correct code runs it:\n  " << run
+            << " --update\n";
+  return kNothingFound;
+}
+
 absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
   options.GatherRecords();
   OptionErrors errors;
@@ -59,7 +101,16 @@ absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
   errors.Note(options.children.Parse());
   errors.Note(CheckInputs(options.runs));
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
-  options.outputs = errors.Take(OutputsOf(options));
+  options.outputs = options.saves ? std::vector<std::string>(options.runs.size())
+                                  : errors.Take(OutputsOf(options));
+  errors.RefuseIf(!options.name.empty() && options.runs.size() > 1,
+                  "--name: it names one test, so give one run");
+  errors.RefuseIf(options.name.find('/') != std::string::npos,
+                  "--name: a name has no '/'; --out chooses the directory");
+  std::error_code error;
+  const std::string file = TestFile(options, options.name);
+  errors.RefuseIf(!options.name.empty() && std::filesystem::exists(file, error),
+                  "--name: " + file + " exists already; remove it, or choose another name");
   return errors.first();
 }
 
@@ -138,8 +189,12 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
            const Executor& variants) {
   const auto failing = AsScenario(run, options);
   if (!failing.ok()) return RefuseInput(failing.status());
+  // The scenario of a finding is saved as it is.
+  if (options.saves && failing->scenario.finding.has_value())
+    return SaveTest(failing->scenario, *failing->protocol, options);
   ProgressLine line;
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
+  limits.runs = options.shrink_runs.value_or(limits.runs);
   limits.stop = &ListenForInterrupts();
   limits.children = variants.children();
   limits.choices = ChoicesOf(run, *failing, options);
@@ -149,6 +204,10 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   const std::string where = options.runs.size() == 1 ? "" : run.name;
   if (!report.ok()) return RefuseInput(report.status(), where);
   const std::string file = ShrunkFile(*report, *failing->protocol, run.name);
+  if (options.saves) {
+    const auto test = ParseScenario(file, failing->protocol->vocabulary());
+    return test.ok() ? SaveTest(*test, *failing->protocol, options) : RefuseInput(test.status());
+  }
   char summary[160];
   std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
                 report->actions_before, CountActions(report->shrunk.scenario),
@@ -201,6 +260,12 @@ int ShrinkRuns(const ShrinkCommandOptions& options) {
   return exit_code;
 }
 
+CommandWork ShrinkWork(const std::shared_ptr<ShrinkCommandOptions>& options) {
+  return {.run = [options] { return ShrinkRuns(*options); },
+          .check = [options] { return CheckShrinkOptions(*options); },
+          .chosen = &options->chosen};
+}
+
 }  // namespace
 
 CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
@@ -218,13 +283,30 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   command.AddFlag("--any-setup", options->any_setup,
                   "Also try default settings, knobs and latencies, and fewer nodes, than a file "
                   "or the options give");
+  command.Add("--shrink-runs", options->shrink_runs, "Shrink each run in at most N runs");
   options->children.AddTo(command);
   command.Usual({"--out", "--for"});
   command.AddExample("12345 -o finding.json",
                      "Shrink the run of a run seed, with the options of its hunt");
-  return {.run = [options] { return ShrinkRuns(*options); },
-          .check = [options] { return CheckShrinkOptions(*options); },
-          .chosen = &options->chosen};
+  return ShrinkWork(options);
+}
+
+CommandWork SaveCommand(Subcommand& command, const CommandContext& context) {
+  const auto options = std::make_shared<ShrinkCommandOptions>(context);
+  options->saves = true;
+  options->out = "scenarios";
+  options->AddRuns(command, "Failing run seeds, traces or scenarios. - is standard input");
+  command.Add("--name", options->name, "The test's file name. Default: the violated invariant");
+  command.Add("-o,--out", options->out, "The directory of the project's tests").IsFolder();
+  command.Add("--for,--timeout,--shrink-for", options->time,
+              "Stop shrinking after this time for each run");
+  command.Add("--shrink-runs", options->shrink_runs, "Shrink each run in at most N runs");
+  options->children.AddTo(command);
+  command.Usual({"--name", "--out"});
+  command.AddExample(
+      "12345 --name lost-write",
+      "Shrink the run of a seed, with the options of its hunt, into scenarios/lost-write.json");
+  return ShrinkWork(options);
 }
 
 }  // namespace stampede

@@ -34,7 +34,8 @@ report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDrive
     report.story_signature = shrunk->story_signature;
     report.needs = shrunk->needs;
   }
-  for (const scenario::Step& step : shrunk->shrunk.scenario.steps) {
+  for (const scenario::Step& step :
+       (shrunk->test ? *shrunk->test : shrunk->shrunk.scenario).steps) {
     report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
   }
   report.last_events = shrunk->last_events;

@@ -48,10 +48,11 @@ struct FindingReport {
   // See ShrinkReport. A provisional report, and one of an earlier version, has neither.
   std::string story_signature = {};
   std::optional<std::vector<std::string>> needs = {};
-  std::string strategy = {};     // that made the run; empty if not known
-  std::vector<int> worths = {};  // of `causes`
-  bool is_small_plan = false;    // see ShrinkReport
-  bool has_logs = false;         // they are beside `trace_file`
+  std::string strategy = {};      // that made the run; empty if not known
+  std::vector<int> worths = {};   // of `causes`
+  bool is_small_plan = false;     // see ShrinkReport
+  bool has_logs = false;          // they are beside `trace_file`
+  std::string save_command = {};  // for display only; it is not stored
 
   void SetCauses(report::Causes told) {
     causes = std::move(told.lines);
@@ -68,6 +69,7 @@ struct FindingReport {
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
                   asides, story_signature, needs, strategy, worths, is_small_plan, has_logs)
+  STAMPEDE_LEFT_OUT(save_command)
 };
 
 struct FindingReportOptions {

@@ -70,6 +70,7 @@ Lines FootOf(const FindingReport& report) {
   if (!report.not_written.empty()) foot.push_back("  Not written: " + report.not_written);
   if (!report.strategy.empty())
     foot.push_back("  Found by:    --strategy " + WithoutNewlines(report.strategy));
+  if (!report.save_command.empty()) foot.push_back("  Save a test: " + report.save_command);
   foot.push_back("  Replay it:   " + report.replay_command);
   if (report.scenario_violation.has_value()) {
     foot.push_back(

@@ -15,8 +15,8 @@
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/process/debuggers.h"
-#include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -55,34 +55,14 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
   return texts;
 }
 
-// With other binaries or another processor the random bits lead elsewhere. The scenario then gets
-// the first of a few salts under which its faults still bring a violation about, if any does.
-std::string FitToOtherPrograms(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
-  constexpr std::uint64_t kSalts = 5;
-  // A bug that needs a write to cross a page shows under one salt in ten.
-  constexpr std::uint64_t kMostSalts = 40;
-  constexpr std::uint64_t kMostSteps = 75'000;
-  const Json stored =
-      ParseJson(scenario.options).value_or(Json::object()).value("programs", Json());
-  const std::string programs(protocol.vocabulary().programs);
-  if (programs.empty() || !stored.is_string() || stored == programs) return "";
-  const std::string said =
-      "It was recorded with other programs or another processor, so its faults were tried under ";
-  const std::string& expected = scenario.expect.violation;
-  std::uint64_t tried = 0;
-  for (std::uint64_t steps = 0;
-       tried < kSalts || (!expected.empty() && tried < kMostSalts && steps < kMostSteps); ++tried) {
-    scenario::Scenario other = scenario;
-    other.entropy_salt += tried;
-    const auto ran = protocol.RunScenario(other, false, {});
-    steps += ran.ok() ? ran->run.steps : kMostSteps;
-    if (!ran.ok() || !ran->run.violation.has_value()) continue;
-    if (!expected.empty() && ran->run.violation->invariant != expected) continue;
-    scenario = std::move(other);
-    return said + std::to_string(tried + 1) + " of " + std::to_string(std::max(tried + 1, kSalts)) +
-           " seeds.";
-  }
-  return said + std::to_string(tried) + " seeds.";
+// Earlier versions left the exam of a finding to its `expect`.
+bool HasLostItsExam(scenario::Scenario scenario) {
+  const bool is_generated =
+      scenario.why.starts_with("Shrunk from ") ||
+      (scenario.title.empty() && ParseJson(scenario.options).value_or(Json()).contains("programs"));
+  const ExamOptions exam = ExamOf(scenario);
+  scenario.expect.violation = "any";
+  return is_generated && ExamOf(scenario) != exam;
 }
 
 // Runs the scenario under other salts, where it has none. If such a run is not as expected,
@@ -104,16 +84,17 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
     if (other.random.has_value()) vary(other.random->seed, R"(the random "seed")");
     for (const bool without_defect : {false, true}) {
       if (without_defect && !other.passes_without_defect) break;
-      const auto ran = protocol.RunScenario(other, without_defect, {});
+      const auto ran = internal::RunAttempt(protocol, other, without_defect);
       if (!ran.ok() ||
-          !Disagreement(without_defect ? scenario::Expectation() : other.expect, *ran).empty()) {
+          !Disagreement(without_defect ? scenario::Expectation() : other.expect, ran->result)
+               .empty()) {
         scenario = std::move(other);
         return salt == 0
                    ? ""
                    : "This was run " + std::to_string(salt + 1) + ". To repeat it, set these to " +
                          std::to_string(salt) + ": " + set + ".";
       }
-      if (!without_defect) different.insert(ran->run.fingerprint);
+      if (!without_defect) different.insert(ran->result.run.fingerprint);
     }
   }
   return std::to_string(runs) + " runs, " +
@@ -121,77 +102,110 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
                                 : std::to_string(different.size()) + " of them different.");
 }
 
+// Makes one run, with its trace and last events, and writes its verdict into `result`.
+absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
+                                              const scenario::Scenario& scenario,
+                                              bool without_defect, const ScenarioTrace& trace,
+                                              ScenarioFileResult& result, absl::Status& traced) {
+  LastEvents events;
+  RunOutputs outputs;
+  outputs.story = [&](const std::string& line) {
+    events.Add(line);
+    if (trace.story) result.story.push_back(line);
+  };
+  if (!without_defect) result.story.clear();
+  if (trace.story && without_defect) result.story.emplace_back("without its defect:");
+  outputs.command = trace.command;
+  outputs.states = trace.states;
+  OutputFile trace_file(OutputFile::Unclosed::kIsDropped);
+  if (!without_defect && !trace.file.empty()) traced = trace_file.Open(trace.file);
+  std::optional<internal::TraceCheck> trace_check;
+  if (trace_file.stream() != nullptr)
+    outputs.trace = trace_check.emplace(*trace_file.stream(), protocol.vocabulary()).stream();
+  auto attempt = internal::RunAttempt(protocol, scenario, without_defect, outputs);
+  if (!attempt.ok()) return attempt;
+  const ScenarioResult& ran = attempt->result;
+  if (!without_defect && traced.ok()) traced = trace_file.Close();
+  if (trace_check.has_value() && traced.ok()) traced = trace_check->Finish(trace.file);
+  result.failure = Disagreement(without_defect ? scenario::Expectation() : scenario.expect, ran);
+  if (!result.failure.empty() && !attempt->beyond.empty()) result.failure += ". " + attempt->beyond;
+  result.undecided = ran.run.undecided && ran.stuck.empty();
+  if (ran.run.undecided && MayLackCalls(protocol.vocabulary()) &&
+      ran.run.ending == Ending::kBrief) {
+    result.undecided = true;
+    result.failure = "the run is undecided.";
+    for (const internal::Caveat& caveat : internal::CaveatsOf(protocol))
+      result.failure += " " + caveat.text;
+  }
+  result.steps += ran.run.steps;
+  ++result.runs;
+  result.last_events = result.passed() ? LastEvents() : events;
+  if (!result.passed() && without_defect) result.variant = "without its defect";
+  return attempt;
+}
+
 // Runs the scenario in `text` and fills in `result`.
 absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
                      const ScenarioTrace& trace, ScenarioFileResult& result) {
   const auto named = ScenarioProtocol(text);
   if (!named.ok()) return named.status();
-  const auto protocol = protocols.Find(*named);
-  if (!protocol.ok()) return WithLine(protocol.status(), text);
-  auto scenario = ParseScenario(text, (*protocol)->vocabulary());
+  const auto found = protocols.Find(*named);
+  if (!found.ok()) return WithLine(found.status(), text);
+  const ProtocolDriver& protocol = **found;
+  const Vocabulary vocabulary = protocol.vocabulary();
+  auto scenario = ParseScenario(text, vocabulary);
   if (!scenario.ok()) return scenario.status();
   result.title = scenario->title;
-  const std::string of_salts = trace.runs > 1 ? VarySalts(**protocol, trace.runs, *scenario)
-                                              : FitToOtherPrograms(**protocol, *scenario);
+  result.expected_violation = scenario->expect.violation;
+  const std::string of_salts = trace.runs > 1 ? VarySalts(protocol, trace.runs, *scenario) : "";
 
   absl::Status traced;
-  for (const bool without_defect : {false, true}) {
-    if (without_defect && (!scenario->passes_without_defect || !result.passed())) break;
-    LastEvents events;
-    RunOutputs outputs;
-    outputs.story = [&](const std::string& line) {
-      events.Add(line);
-      if (trace.story) result.story.push_back(line);
-    };
-    if (trace.story && without_defect) result.story.emplace_back("without its defect:");
-    outputs.command = trace.command;
-    outputs.states = trace.states;
-    OutputFile trace_file(OutputFile::Unclosed::kIsDropped);
-    if (!without_defect && !trace.file.empty()) traced = trace_file.Open(trace.file);
-    std::optional<internal::TraceCheck> trace_check;
-    if (trace_file.stream() != nullptr)
-      outputs.trace = trace_check.emplace(*trace_file.stream(), (*protocol)->vocabulary()).stream();
-    internal::PromiseWatch promises(*scenario);
-    outputs.observer = &promises;
-    const auto ran = (*protocol)->RunScenario(*scenario, without_defect, outputs);
-    if (!ran.ok()) return ran.status();
-    if (!without_defect && traced.ok()) traced = trace_file.Close();
-    if (trace_check.has_value() && traced.ok()) traced = trace_check->Finish(trace.file);
-    const scenario::Expectation pass;
-    result.failure = Disagreement(without_defect ? pass : scenario->expect, *ran);
-    if (const std::string why = result.failure.empty() ? "" : promises.Explain(*ran); !why.empty())
-      result.failure += ". " + why;
-    result.undecided = ran->run.undecided && ran->stuck.empty();
-    if (ran->run.undecided && MayLackCalls((*protocol)->vocabulary()) &&
-        ran->run.ending == Ending::kBrief) {
-      result.undecided = true;
-      result.failure = "the run is undecided.";
-      for (const internal::Caveat& caveat : internal::CaveatsOf(**protocol))
-        result.failure += " " + caveat.text;
-    }
-    result.steps += ran->run.steps;
-    if (!result.passed()) {
-      result.last_events = events;
-      if (without_defect) result.variant = "without its defect";
-    }
-    const auto shown = [&](std::size_t step) {
-      return ShowPlaceOfStep(step, scenario->steps[step].line.value) + " " +
-             ShowStepOf(scenario->steps[step], (*protocol)->vocabulary());
-    };
-    if (without_defect) {  // a step may be there for this run alone
-      std::set<std::string> idle;
-      for (const std::size_t step : ran->idle) idle.insert(shown(step));
-      std::erase_if(result.idle, [&idle](const std::string& step) { return !idle.contains(step); });
-      continue;
-    }
-    if (result.passed()) result.not_checked = NotChecked(**protocol, *ran);
-    result.expected_violation = scenario->expect.violation;
-    result.updated = Updated(*scenario, *ran, (*protocol)->vocabulary(), SchemaOf(text));
-    for (const std::size_t step : ran->idle) result.idle.push_back(shown(step));
-    for (const std::size_t step : ran->not_reached) result.not_reached.push_back(shown(step));
+  auto attempt = RunAndJudge(protocol, *scenario, false, trace, result, traced);
+  if (!attempt.ok()) return attempt.status();
+  internal::Rechecked rechecked;
+  if (trace.runs == 1 || (scenario->flexible.has_value() && result.passed()))
+    rechecked = internal::Recheck(protocol, *scenario, *attempt, {trace.updates, trace.build});
+  result.runs += rechecked.runs;
+  if (rechecked.failing.has_value()) {
+    *scenario = *rechecked.failing;
+    attempt = RunAndJudge(protocol, *scenario, false, trace, result, traced);
+    if (!attempt.ok()) return attempt.status();
   }
-  if (!of_salts.empty() && result.passed()) result.not_checked.push_back(of_salts);
-  if (!of_salts.empty() && !result.failure.empty()) result.failure += ". " + of_salts;
+  if (rechecked.is_stale) {
+    result.stale = result.undecided = true;
+    result.failure = "the test is stale: it may no longer notice its bug";
+  }
+  ScenarioResult& ran = attempt->result;
+  if (result.passed()) result.not_checked = NotChecked(protocol, ran);
+  if (result.passed() && HasLostItsExam(*scenario)) {
+    result.not_checked.emplace_back(
+        R"(This finding of an earlier version lost its exam when it was changed to expect "pass", )"
+        R"(so it may pass with its bug. Add "exam": true.)");
+  }
+  result.updated = rechecked.updated.has_value()
+                       ? WriteScenario(*rechecked.updated, vocabulary, SchemaOf(text))
+                       : Updated(*scenario, ran, vocabulary, SchemaOf(text));
+  if (scenario->passes_without_defect && result.passed()) {
+    const auto without = RunAndJudge(protocol, *scenario, true, trace, result, traced);
+    if (!without.ok()) return without.status();
+    // A step may be there for that run alone.
+    std::erase_if(ran.idle, [&](std::size_t step) {
+      return !std::ranges::binary_search(without->result.idle, step);
+    });
+  }
+  // Only the bug made these steps possible.
+  if (result.passed() && scenario->finding.has_value() && scenario->finding->is_fixed)
+    ran.idle.clear();
+  const auto shown = [&](std::size_t step) {
+    return ShowPlaceOfStep(step, scenario->steps[step].line.value) + " " +
+           ShowStepOf(scenario->steps[step], vocabulary);
+  };
+  for (const std::size_t step : ran.idle) result.idle.push_back(shown(step));
+  for (const std::size_t step : ran.not_reached) result.not_reached.push_back(shown(step));
+  for (const std::string& note : {of_salts, rechecked.note}) {
+    if (!note.empty() && result.passed()) result.not_checked.push_back(note);
+    if (!note.empty() && !result.failure.empty()) result.failure += ". " + note;
+  }
   return traced;
 }
 
@@ -246,7 +260,12 @@ class FileInChild {
   bool Watch() {
     if (child_ == nullptr) return false;
     const auto taken = std::chrono::steady_clock::now() - start_;
-    if (taken - (internal::TimeInDebuggers() - debugged_before_) > options_.timeout) {
+    const auto working = taken - (internal::TimeInDebuggers() - debugged_before_);
+    if (const std::uint64_t runs = child_->runs(); runs > runs_) {
+      runs_ = runs;
+      before_run_ = working;
+    }
+    if (working - before_run_ > options_.timeout) {
       const std::string step = std::to_string(child_->step());
       child_ = nullptr;
       return Fail("it did not end within " + std::to_string(options_.timeout.count()) +
@@ -278,6 +297,7 @@ class FileInChild {
         options_.limits, ChildProcess::StandardError::kKept);
     if (child.ok()) {
       child_ = *std::move(child);
+      runs_ = 0;
     } else {
       Fail(std::string(child.status().message()));
     }
@@ -307,6 +327,8 @@ class FileInChild {
   ScenarioFileResult& result_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   const std::chrono::nanoseconds debugged_before_ = internal::TimeInDebuggers();
+  std::uint64_t runs_ = 0;
+  std::chrono::nanoseconds before_run_{};  // the time that earlier runs took
   std::vector<FatalStep> fatal_steps_;
   std::unique_ptr<ChildProcess> child_;
 };
@@ -342,6 +364,8 @@ void WriteAsJson(const std::vector<ScenarioFileResult>& results, std::ostream& o
     if (!result.idle.empty()) json["idle"] = result.idle;
     if (!result.not_reached.empty()) json["not_reached"] = result.not_reached;
     if (!result.not_checked.empty()) json["not_checked"] = result.not_checked;
+    if (result.stale) json["stale"] = true;
+    if (result.runs > 1) json["runs"] = result.runs;
     json["steps"] = result.steps;
     out << JsonLine(json) << "\n";
   }

@@ -32,8 +32,11 @@ struct ScenarioFileResult {
   std::chrono::duration<double> seconds{};
   bool undecided = false;                // `failure` says that a check gave up
   std::vector<std::string> not_checked;  // what the run left out, though it passed
+  bool stale = false;                    // it can no longer test its bug. It is `undecided` too
+  std::uint64_t runs = 0;                // of the file and its variations
   STAMPEDE_FIELDS(ScenarioFileResult, file, title, error, failure, variant, expected_violation,
-                  idle, not_reached, last_events, story, updated, steps, undecided, not_checked)
+                  idle, not_reached, last_events, story, updated, steps, undecided, not_checked,
+                  stale, runs)
   STAMPEDE_LEFT_OUT(seconds)
 
   bool passed() const { return error.empty() && failure.empty(); }
@@ -47,6 +50,8 @@ struct ScenarioTrace {
   bool story = false;   // every event, in ScenarioFileResult::story
   // Each further run has other salts, where the file has none. The first that fails is recorded.
   std::uint64_t runs = 1;
+  bool updates = false;    // the caller will store ScenarioFileResult::updated
+  std::string build = {};  // identifies the code under test; empty: not known
 };
 
 // Runs one file. If the file says that the run passes without its defect, also runs that variant.
@@ -61,7 +66,7 @@ std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>&
 struct ScenarioRunOptions {
   unsigned jobs = 1;
   ChildLimits limits;
-  std::chrono::milliseconds timeout = std::chrono::seconds(60);  // real time, for each file
+  std::chrono::milliseconds timeout = std::chrono::seconds(60);  // real time, for each run
   ScenarioTrace trace = {};
 };
 

@@ -15,6 +15,7 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/readable.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
@@ -75,8 +76,10 @@ class LimitedShrinker {
     if (invariant_ == kHangName) ConfirmHang();
     report_.shrunk.finished &= !budget_.reached_limit;
     report_.shrunk.runs = runs_;
+    AddMargins();
     MakeLastRun();
     SignKind();
+    MakeTest();
     report_.cut_short = budget_.cut_short;
     report_.seconds = budget_.elapsed();
     return std::move(report_);
@@ -418,6 +421,29 @@ class LimitedShrinker {
       report_.shrunk = {original_, 0, false};
   }
 
+  // A margin may exceed the faults of the run that was found, but not the fault model.
+  void AddMargins() {
+    if (is_fatal_ || is_storm_ || is_slow()) return;
+    Scenario& best = report_.shrunk.scenario;
+    best = internal::WithMargins(best, guard_->MaxJump(best), [this](const Scenario& variant) {
+      return !IsStopped() && FailsUnguarded(variant) && guard_->KeepsPromise(variant);
+    });
+  }
+
+  void MakeTest() {
+    const Scenario& best = report_.shrunk.scenario;
+    if (report_.violation.invariant.empty()) return;
+    const Vocabulary vocabulary = protocol_.vocabulary();
+    const auto called = executor_.Call([&] {
+      return WriteScenario(
+          internal::AsRegressionTest(protocol_, best, report_.violation, guard_->MaxJump(best)),
+          vocabulary, "");
+    });
+    if (!called.ok() || called->death.has_value()) return;
+    if (auto test = ParseScenario(called->value, vocabulary); test.ok())
+      report_.test = *std::move(test);
+  }
+
   void MakeLastRun() {
     const Scenario& best = report_.shrunk.scenario;
     LastRun last = executor_.in_process() ? LastRun() : TellInChild(best);
@@ -580,7 +606,7 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
 
 std::string ShrunkFile(const ShrinkReport& report, const ProtocolDriver& protocol,
                        const std::string& source) {
-  Scenario scenario = report.shrunk.scenario;
+  Scenario scenario = report.test.value_or(report.shrunk.scenario);
   if (scenario.title.empty() && !report.violation.invariant.empty()) {
     scenario.title = internal::HeadlineOf(report.violation);
   }

@@ -61,6 +61,7 @@ struct ShrinkReport {
   std::vector<int> worths;                  // of `causes`
   std::map<std::string, std::string> logs;  // see report::Causes
   bool is_small_plan = false;               // see small_plans.h
+  std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test
 };
 
 // Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is

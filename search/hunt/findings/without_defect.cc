@@ -1,5 +1,6 @@
 #include "stampede/hunt/findings/without_defect.h"
 
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
 
 namespace stampede::internal {
@@ -13,9 +14,11 @@ std::string SayIfDefectIsNeedless(const SeededRuns& runs, std::uint64_t run_seed
     const RunOutcome with = runs.Record(run_seed, outputs);
     const std::string& defect = scenario.defect;
     if (defect.empty() || defect == "none") return "";
-    const auto without = runs.protocol().RunScenario(scenario, /*without_defect=*/true, {});
-    if (!with.violation.has_value() || !without.ok() || !without->run.violation.has_value() ||
-        SignatureOf(*with.violation) != SignatureOf(*without->run.violation))
+    scenario.flexible.emplace();
+    const auto without = RunAttempt(runs.protocol(), scenario, /*without_defect=*/true);
+    if (!with.violation.has_value() || !without.ok() ||
+        !without->result.run.violation.has_value() ||
+        SignatureOf(*with.violation) != SignatureOf(*without->result.run.violation))
       return "";
     return "Run seed " + std::to_string(run_seed) + " fails alike without the defect " + defect +
            ". It shows another bug, and the defect does not count as found.";

@@ -12,7 +12,7 @@
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/process/run_executor.h"
-#include "stampede/hunt/process/scenario_in_child.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/shrink/shrink.h"
 
 namespace stampede {
@@ -72,6 +72,26 @@ absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
   return verdict;
 }
 
+absl::StatusOr<ScenarioResult> RecheckInChild(const ProtocolDriver& protocol,
+                                              const scenario::Scenario& scenario,
+                                              const ChildLimits& limits, bool searches) {
+  const auto recheck = [&]() -> absl::StatusOr<ScenarioResult> {
+    const auto first = internal::RunAttempt(protocol, scenario);
+    if (!first.ok()) return first.status();
+    const auto failing =
+        searches ? internal::Recheck(protocol, scenario, *first, {}).failing : std::nullopt;
+    return failing.has_value() ? protocol.RunScenario(*failing, false, {}) : first->result;
+  };
+  const auto called = RunExecutor(limits).Call([&] { return internal::ResultText(recheck()); });
+  if (!called.ok()) return called.status();
+  if (!called->death.has_value()) return internal::ReadResult<ScenarioResult>(called->value);
+  if (called->death->from_outside)
+    return absl::ResourceExhaustedError("its process was " + called->death->how);
+  ScenarioResult result;
+  result.run = called->death->AsOutcome();
+  return result;
+}
+
 }  // namespace
 
 std::string FolderOf(const std::string& corpus, const CorpusEntry& entry) {
@@ -99,6 +119,9 @@ absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
 
 bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
   const Violation& violation = *report.outcome.violation;
+  // Without its causes, a finding looks like any other bug that breaks this invariant.
+  if (entry.tells_causes && !report.needs.has_value() && !IsKnownByPlace(violation)) return false;
+  if (entry.signature == report.signature) return true;
   if (entry.invariant != violation.invariant) return false;
   const auto without_lines = [](std::string text) {
     std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
@@ -116,7 +139,7 @@ bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
 
 absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
                                  const FindingReport& report) {
-  entry.id = GroupId(report.signature);
+  if (entry.id.empty()) entry.id = GroupId(report.signature);
   entry.signature = report.signature;
   entry.invariant = report.outcome.violation->invariant;
   entry.summary = report.outcome.violation->summary;
@@ -124,7 +147,9 @@ absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
   entry.actions = report.scenario_steps.size();
   entry.replay_command = report.replay_command;
   entry.added = UtcNow();
-  entry.tells_causes = report.needs.has_value() || IsKnownByPlace(*report.outcome.violation);
+  // A provisional signature equals no other, so such an entry excuses nothing.
+  entry.tells_causes =
+      report.provisional || report.needs.has_value() || IsKnownByPlace(*report.outcome.violation);
   const std::string place = FolderOf(corpus, entry);
   std::error_code error;
   if (fs::exists(place + "/" + kEntryFile, error)) {
@@ -155,17 +180,18 @@ absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entr
 }
 
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
-                       const ProtocolDriver& protocol, const ChildLimits& limits) {
+                       const ProtocolDriver& protocol, const ChildLimits& limits, bool searches) {
   CorpusVerdict verdict;
   verdict.entry = entry;
   const std::string folder = FolderOf(corpus, entry);
   const auto judge = [&](const std::string& invariant) {
-    verdict.fails = invariant == entry.invariant;
+    // The claim of an assertion may hold data, which shrinking changes.
+    verdict.fails = internal::WithoutData(invariant) == internal::WithoutData(entry.invariant);
     verdict.violation = verdict.fails ? "" : invariant;
   };
   const auto scenario = ReadScenario(folder, protocol);
-  const auto result = scenario.ok() ? RunScenarioInChild(protocol, *scenario, false, {}, limits)
-                                    : scenario.status();
+  const auto result =
+      scenario.ok() ? RecheckInChild(protocol, *scenario, limits, searches) : scenario.status();
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
@@ -229,7 +255,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
     if (!report.ok()) return report.status();
     CorpusEntry shorter = entry;
     if (!report->signature.empty()) shorter.signature = report->signature;
-    shorter.id = GroupId(shorter.signature);
+    if (shorter.signature != entry.signature) shorter.id = GroupId(shorter.signature);
     shorter.actions = report->shrunk.scenario.steps.size();
     return Shorter(shorter, ShrunkFile(*report, protocol, entry.replay_command));
   };
@@ -242,7 +268,14 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
   }
   const auto shortened = internal::ReadResult<Shorter>(called->value);
   if (!shortened.ok()) return shortened.status();
-  const auto& [smaller, text] = *shortened;
+  auto [smaller, text] = *shortened;
+  // An entry that no longer fails guards another bug, so the two are not merged.
+  if (const auto other = ReadEntry(FolderOf(corpus, smaller));
+      smaller.id != entry.id && other.ok()) {
+    const CorpusVerdict verdict = RunEntry(corpus, *other, protocol, limits);
+    if (!verdict.fails || verdict.decisions > 0 || other->defect != entry.defect)
+      smaller.id = entry.id;
+  }
   if (smaller == entry) return entry;
   const std::string place = FolderOf(corpus, smaller);
   std::error_code error;

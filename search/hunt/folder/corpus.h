@@ -40,12 +40,13 @@ absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
                                                     const std::string& protocol = "");
 std::string FolderOf(const std::string& corpus, const CorpusEntry& entry);
 
-// Whether the entry is of the report's kind though their ids differ: an earlier version made the
-// entry, or the line of its place has moved.
+// Whether the entry is of the report's kind. Their ids differ if it is the second of its kind,
+// an earlier version made it, or the line of its place has moved.
 bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report);
 
-// Adds the report unless the corpus has an equally short or shorter one for its group. Returns
-// whether it was added. The entry appears atomically, so several hunts may add at once.
+// Adds the report unless the corpus has an equally short or shorter one under `entry.id`, which by
+// default is its group's. Returns whether it was added. The entry appears atomically, so several
+// hunts may add at once.
 absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
                                  const FindingReport& report);
 absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entry);
@@ -62,8 +63,10 @@ struct CorpusVerdict {
   STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions)
 };
 // Runs the scenario and, if that has no violation, replays the trace tolerantly. Uses children.
+// With `searches`, also runs variations of the scenario, as `run` does.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
-                       const ProtocolDriver& protocol, const ChildLimits& limits);
+                       const ProtocolDriver& protocol, const ChildLimits& limits,
+                       bool searches = false);
 // The verdict as one human-readable line.
 std::string ShowVerdict(const CorpusVerdict& verdict);
 

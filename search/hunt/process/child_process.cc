@@ -284,6 +284,10 @@ std::uint64_t ChildProcess::step() const {
   return (*shared_)->position.step.load();
 }
 
+std::uint64_t ChildProcess::runs() const {
+  return (*shared_)->position.runs;
+}
+
 Time ChildProcess::at() const {
   return Time((*shared_)->position.at.load());
 }

@@ -98,7 +98,8 @@ class ChildProcess {
   void Kill();
   // The child's current step.
   std::uint64_t step() const;
-  Time at() const;  // the child's virtual time
+  std::uint64_t runs() const;  // that it has begun
+  Time at() const;             // the child's virtual time
   // Sets the child's ChildStop().
   void AskToStop();
 

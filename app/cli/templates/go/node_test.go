@@ -13,3 +13,7 @@ func TestSurvivesFaults(t *testing.T) {
 func TestChecksNoticeThePlantedDefect(t *testing.T) {
 	stampedetest.Find(t, 1000, "--defect", "planted-defect", stampedetest.Expect("same-commands"))
 }
+
+func TestScenarios(t *testing.T) {
+	stampedetest.Run(t, "scenarios")
+}

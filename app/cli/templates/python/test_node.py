@@ -11,3 +11,7 @@ def test_survives_faults():
 
 def test_checks_notice_the_planted_defect():
     stampede.find(NODE, defect="planted-defect", violation="same-commands")
+
+
+def test_scenarios():
+    stampede.run(NODE, NODE.with_name("scenarios"))

@@ -1,0 +1,6 @@
+#!/bin/sh
+# The project's tests: the findings that `stampede save` has put into scenarios/, then a short hunt.
+set -e
+cd "$(dirname "$0")"
+[ ! -d scenarios ] || stampede run --cluster cluster.json scenarios
+stampede hunt --cluster cluster.json --runs 30 --seed 1

@@ -1,0 +1,166 @@
+// Scenarios near a saved one. Each undoes what some ordinary edit may have done to it: other
+// timeouts stretch the run, a new round trip shifts it, and an extra message renumbers later ones.
+#include <algorithm>
+#include <utility>
+
+#include "stampede/replay/regression/regression.h"
+#include "stampede/replay/shrink/scenario_edits.h"
+
+namespace stampede::internal {
+namespace {
+
+class Variator {
+ public:
+  Variator(std::uint64_t number, const scenario::Scenario& scenario)
+      : key_(Draw(SubKey(0, "variation"), number)),
+        max_jump_(scenario.finding.value_or(scenario::SavedFinding()).max_jump),
+        hop_(scenario.latency_max),
+        stretch_(Has("stretch", 60) ? Factor(SubKey(key_, "factor")) : 100) {}
+
+  bool Has(std::string_view choice, std::uint64_t percent) const {
+    return Below(Draw(SubKey(key_, choice), 0), 100) < percent;
+  }
+
+  void Vary(scenario::Step& step, std::size_t index) {
+    using namespace scenario::edits;  // NOLINT(google-build-using-namespace)
+    step_key_ = Draw(key_, index);
+    if (auto* at = std::get_if<scenario::AtTime>(&step.trigger);
+        at != nullptr && !std::holds_alternative<scenario::Upgrade>(step.action)) {
+      if (Here("shift")) shift_ = shift_ + hop_ * Between(SubKey(step_key_, "hops"), 0, 6);
+      const Duration gap = at->at - std::exchange(old_time_, at->at);
+      // A short gap is the time of a few messages, which no timeout changes.
+      const bool stays = gap < hop_ * 10 && (gap < Duration() || Has("short gaps stay", 70));
+      new_time_ = new_time_ + (stays ? gap : Scaled(gap, "gap"));
+      const Duration own = hop_ * (Here("alone") ? Between(SubKey(step_key_, "own"), -2, 6) : 0);
+      at->at = std::clamp(new_time_ + shift_ + own, Time(), Time() + kMaxSpan);
+    }
+    if (auto* after = std::get_if<scenario::AfterInput>(&step.trigger)) {
+      Renumber(after->input);
+      if (Here("later")) after->plus = after->plus + hop_ * Between(step_key_, 1, 4);
+    }
+    if (Duration* length = LengthOf(step.action)) *length = Scaled(*length, "length");
+    if (Duration* amount = AmountOf(step.action)) {
+      const Duration limit = MovesClock(step.action) ? std::max(*amount, max_jump_) : kMaxSpan;
+      *amount = std::min(Scaled(*amount, "amount"), limit);
+    }
+    if (auto* wait = std::get_if<scenario::Run>(&step.action)) {
+      wait->span = std::min(kMaxSpan, std::max(Scaled(wait->span, "wait") + shift_,
+                                               wait->span + (new_time_ - old_time_)));
+    }
+    if (auto* crash = std::get_if<scenario::Crash>(&step.action); crash && crash->input) {
+      Renumber(*crash->input);
+      if (Here("effects")) crash->effects = static_cast<std::uint32_t>(Below(step_key_, 8));
+    }
+    if (auto* on = std::get_if<scenario::OnMessages>(&step.action)) Vary(*on);
+  }
+
+  // A new heartbeat may bring the news that the lost message would have brought. Returns a step
+  // that also loses or delays what follows on that link. Call it after Vary().
+  std::optional<scenario::Step> WholeLinkFault(const scenario::Step& step) const {
+    using Verb = scenario::OnMessages::Verb;
+    const auto* on = std::get_if<scenario::OnMessages>(&step.action);
+    if (on == nullptr || on->messages.empty() || !Here("link") ||
+        (on->verb != Verb::kDrop && on->verb != Verb::kHold && on->verb != Verb::kDelay))
+      return std::nullopt;
+    Condition sent;
+    sent.kind = Condition::Kind::kSent;
+    sent.message = on->messages[0];
+    scenario::OnMessages link{on->verb == Verb::kDrop ? Verb::kDrop : Verb::kDelay,
+                              {{{}, sent.message.from, sent.message.to, {}}},
+                              scenario::OnMessages::Which::kEvery,
+                              {}};
+    link.span = hop_ * (4 << Below(Draw(step_key_, 1), 7));
+    if (link.verb == Verb::kDelay) link.by = on->verb == Verb::kDelay ? on->by : *link.span;
+    return scenario::Step{"", "", scenario::When{sent}, link};
+  }
+
+ private:
+  // In percent. Timeouts are usually changed by round factors.
+  static std::int64_t Factor(std::uint64_t key) {
+    constexpr std::int64_t kRound[] = {50, 75, 80, 110, 120, 120, 125, 150, 150, 200, 200, 300};
+    return Below(Draw(key, 0), 2) == 0 ? kRound[Below(Draw(key, 1), std::size(kRound))]
+                                       : Between(Draw(key, 1), 50, 200);
+  }
+  // Most variations make few kinds of changes, or hardly any would keep what the bug needs.
+  bool Here(std::string_view choice) const {
+    return Has(choice, 30) && Below(Draw(SubKey(step_key_, choice), 0), 2) == 0;
+  }
+  Duration Scaled(Duration span, std::string_view what) const {
+    const std::int64_t percent = Here(what) ? Factor(Draw(SubKey(step_key_, what), 1)) : stretch_;
+    return std::min(Duration((span.microseconds() * percent + 99) / 100),
+                    scenario::edits::kMaxSpan);
+  }
+
+  // Depends only on the name, so that a hold and its release stay a pair.
+  void Renumber(std::uint64_t& input) const {
+    constexpr std::uint64_t kCountBits = 0xFFFFFFF;
+    constexpr int kTypeShift = 56;
+    const std::uint64_t key =
+        Draw(SubKey(key_, "number"), Has("by type", 60) ? input >> kTypeShift : input);
+    if (!Has("renumber", 40) || Below(Draw(key, 2), 3) == 0) return;
+    const auto count = static_cast<std::int64_t>(input & kCountBits);
+    const std::int64_t other = Has("proportional", 40) ? (count * Factor(key) + 50) / 100
+                                                       : count + Between(Draw(key, 3), -2, 3);
+    input = (input & ~kCountBits) |
+            static_cast<std::uint64_t>(std::clamp<std::int64_t>(other, 1, kCountBits));
+  }
+
+  void Vary(scenario::OnMessages& on) const {
+    using Verb = scenario::OnMessages::Verb;
+    if (on.verb == Verb::kDeliver || on.messages.empty()) return;  // the driver varies those
+    for (std::size_t i = 0; i < on.messages.size(); ++i) {
+      MessagePattern& pattern = on.messages[i];
+      if (!on.ContentOf(i).empty() && Has("other content", 30) && Here("content")) {
+        on.contents[i].clear();
+        pattern.count = static_cast<std::uint32_t>(Between(Draw(step_key_, i), 1, 4));
+      } else if (pattern.IsName()) {
+        std::uint64_t name = pattern.Name().Packed();
+        Renumber(name);
+        pattern.count = MessageName::Unpack(name).count;
+      }
+    }
+    // A further retry must not get through either.
+    if (on.verb == Verb::kRelease || !(Has("all retries", 15) || Here("retries"))) return;
+    for (std::int64_t more = Between(SubKey(key_, "more"), 1, 4); more > 0; --more) {
+      on.messages.push_back(on.messages.back());
+      if (!on.contents.empty()) on.contents.push_back(on.contents.back());
+      if (auto& count = on.messages.back().count) ++*count;
+    }
+  }
+
+  const std::uint64_t key_;
+  const Duration max_jump_;
+  const Duration hop_;
+  const std::int64_t stretch_;
+  std::uint64_t step_key_ = 0;
+  Time old_time_;  // of the latest timed step
+  Time new_time_;
+  Duration shift_;
+};
+
+}  // namespace
+
+scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number) {
+  Variator variator(number, scenario);
+  std::vector<scenario::Step> steps;
+  for (std::size_t i = 0; i < scenario.steps.size(); ++i) {
+    scenario::Step& step = steps.emplace_back(std::move(scenario.steps[i]));
+    if (!step.with_roles.empty()) continue;
+    variator.Vary(step, i);
+    if (auto wider = variator.WholeLinkFault(step); wider && !scenario.manual_delivery)
+      steps.push_back(*std::move(wider));
+  }
+  scenario.steps = std::move(steps);
+  if (scenario.manual_delivery) scenario.flexible->variation = number;
+  if (variator.Has("entropy", 40)) scenario.entropy_salt = number;
+  if (variator.Has("latencies", 40)) scenario.network_salt = number;
+  // A race that the network's jitter decided has no step, and a new round trip outlasts that
+  // jitter. Latencies that the user has chosen stay.
+  if (variator.Has("jitter", 20) && scenario.latency_min == scenario::Scenario().latency_min) {
+    scenario.latency_max = scenario.latency_max + Milliseconds(4);
+    scenario.network_salt = number;
+  }
+  return scenario;
+}
+
+}  // namespace stampede::internal

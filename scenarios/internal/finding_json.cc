@@ -1,0 +1,86 @@
+#include "stampede/scenarios/internal/finding_json.h"
+
+#include <algorithm>
+
+#include "stampede/core/internal/time_text.h"
+
+namespace stampede::internal {
+
+void ReadFinding(ObjectReader& file, const ClusterLayout& layout, scenario::Scenario& scenario) {
+  if (const Json* json = file.Find("flexible"); json != nullptr && *json != false) {
+    scenario::Flexible& flexible = scenario.flexible.emplace();
+    if (*json != true) {
+      ObjectReader fields(*json, "/flexible");
+      fields.Get("holds", flexible.holds);
+      fields.Get("variation", flexible.variation);
+      file.ReportError(fields.Finish());
+    }
+  }
+  const Json* json = file.Find("finding");
+  if (json == nullptr) return;
+  scenario::SavedFinding& finding = scenario.finding.emplace();
+  ObjectReader fields(*json, "/finding");
+  fields.Get("violates", finding.violation);
+  fields.Get("reaches", finding.reaches);
+  for (std::string& event : finding.reaches) {
+    const std::size_t nodes = event.rfind(' ') + 1;  // a timer may be named like a role
+    event = event.substr(0, nodes) + layout.WithNumbers(event.substr(nodes));
+  }
+  fields.Get("applied", finding.applied);
+  fields.Get("digest", finding.run);
+  fields.Get("fixed", finding.is_fixed);
+  fields.Get("beyond_fault_model", finding.is_beyond_fault_model);
+  fields.Get("demands_progress", finding.demands_progress);
+  fields.Get("max_clock_jump", finding.max_jump);
+  file.ReportError(fields.Finish());
+}
+
+void WriteFinding(const scenario::Scenario& scenario, const ClusterLayout& layout, Json& file) {
+  if (const auto& flexible = scenario.flexible) {
+    Json& json = file["flexible"];
+    if (!flexible->holds.empty()) json["holds"] = flexible->holds;
+    if (flexible->variation != 0) json["variation"] = ToJson(flexible->variation);
+    if (json.is_null()) json = true;
+  }
+  if (const auto& finding = scenario.finding) {
+    Json& json = file["finding"];
+    json["violates"] = finding->violation;
+    for (const std::string& event : finding->reaches)
+      json["reaches"].push_back(layout.WithNames(event));
+    json["applied"] = ToJson(finding->applied);
+    json["digest"] = finding->run;
+    if (finding->is_fixed) json["fixed"] = true;
+    if (finding->is_beyond_fault_model) json["beyond_fault_model"] = true;
+    if (finding->demands_progress) json["demands_progress"] = true;
+    if (finding->max_jump != ClockBounds().jump)
+      json["max_clock_jump"] = ShowDuration(finding->max_jump);
+  }
+}
+
+bool RemoveUnknownNames(Json& step, const Vocabulary& vocabulary,
+                        std::vector<std::string>& unknown) {
+  const auto is_unknown = [&](const Json& value) {
+    const std::string text = value.is_string() ? value.get<std::string>() : "";
+    const std::string name = text.substr(0, text.find_first_of(" #{"));
+    const auto among = [&name](const auto& all) { return std::ranges::count(all, name) > 0; };
+    if (text.find(' ') == std::string::npos || name == "*" || name == "sync" || name == "boot" ||
+        among(vocabulary.messages) || among(vocabulary.timers))
+      return false;
+    if (!among(unknown)) unknown.push_back(name);
+    return true;
+  };
+  for (const std::string key :
+       {"deliver", "release", "drop", "duplicate", "delay", "hold", "fire", "in", "after"}) {
+    if (!step.contains(key)) continue;
+    Json& value = step[key];
+    if (key == "after" && JsonLine(value).find('#') == std::string::npos)
+      continue;  // a step's name
+    if (is_unknown(value)) return false;
+    if (!value.is_array()) continue;
+    value.erase(std::remove_if(value.begin(), value.end(), is_unknown), value.end());
+    if (value.empty()) return false;
+  }
+  return true;
+}
+
+}  // namespace stampede::internal

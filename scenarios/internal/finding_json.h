@@ -1,0 +1,23 @@
+// The keys "flexible" and "finding" of a scenario file.
+#ifndef STAMPEDE_SCENARIOS_INTERNAL_FINDING_JSON_H_
+#define STAMPEDE_SCENARIOS_INTERNAL_FINDING_JSON_H_
+
+#include <string>
+#include <vector>
+
+#include "stampede/scenarios/internal/object_reader.h"
+#include "stampede/scenarios/scenario.h"
+
+namespace stampede::internal {
+
+void ReadFinding(ObjectReader& file, const ClusterLayout& layout, scenario::Scenario& scenario);
+void WriteFinding(const scenario::Scenario& scenario, const ClusterLayout& layout, Json& file);
+
+// Removes from a step the messages and timers that the protocol does not have, and adds their names
+// to `unknown`. Returns false if nothing is left of the step.
+bool RemoveUnknownNames(Json& step, const Vocabulary& vocabulary,
+                        std::vector<std::string>& unknown);
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_SCENARIOS_INTERNAL_FINDING_JSON_H_

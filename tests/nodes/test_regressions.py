@@ -1,0 +1,278 @@
+"""A saved finding fails with its bug, passes without it, and says when it can no longer tell."""
+
+import json
+import re
+import shlex
+import shutil
+import sys
+
+import pytest
+
+from conftest import count, new_project, stampede
+
+NODE = shlex.join([sys.executable, "-B", "node.py"])
+# r1 takes a lock from r0, returns it and takes it again. A late Return must not free it.
+LOCK = """
+import stampede
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.turn, self.holds, self.taken = 0, False, False
+        if self.env.id == 1:
+            self.env.set_timer("next", 0.01)
+
+    def on_timer(self, timer):
+        if self.holds:
+            self.env.send(0, "Return", {"turn": self.turn})
+        self.turn, self.holds = self.turn + 1, False
+        self.env.send(0, "Take", {"turn": self.turn})
+
+    def on_message(self, message):
+        sender, kind, body = message
+        if kind == "Knock":
+            self.env.send(sender, "Take" if self.env.id else "Knock", body)
+        elif kind == "Take" and body["turn"] > self.turn:
+            self.turn, self.taken = body["turn"], True
+            self.env.send(1, "Given", body)
+        elif kind == "Return" and body["turn"] == self.turn:
+            self.taken = False
+        elif kind == "Given" and body["turn"] == self.turn and not self.holds:
+            self.holds = True
+            if self.turn < 3:
+                self.env.set_timer("next", 0.01)
+
+def held_is_taken(nodes):
+    "r0 knows that the lock is held."
+    assert len(nodes) < 2 or nodes[0].taken or not nodes[1].holds
+
+stampede.serve(Node, name="lock", messages=["Take", "Given", "Return", "Knock"], timers=["next"],
+               invariants=[held_is_taken], faults=stampede.Faults(crashes=0, restarts=False))
+"""
+BUG = ('"Return" and body["turn"] == self.turn', '"Return"')
+OTHER_BUG = ('kind == "Return"', 'kind in ("Return", "Take")')  # it needs a duplicate
+ROUND_TRIP = ('send(0, "Take"', 'send(0, "Knock"')
+EDITS = [ROUND_TRIP, ("0.01", "0.015"), ('{"turn": self', '{"by": 1, "turn": self')]
+HUNT = ["hunt", "--replicas=2", "--seed=1", "--jobs=1", "--runs=60", "--no-faults=duplicate"]
+SCHEDULE = {
+    "protocol": "lock",
+    "cluster": {"replicas": 2, "clients": 0},
+    "network": {"delivery": "manual"},
+    "timers": "manual",
+    "steps": [{"fire": "next r1"}, {"deliver": ["Take r1->r0", "Given r0->r1"]}] * 2
+    + [{"deliver": "Return r1->r0"}],
+    "expect": "pass",
+}
+
+
+@pytest.fixture
+def lock(tmp_path):
+    def command(*words, edits=()):
+        source = LOCK
+        for old, new in edits:
+            assert old in source
+            source = source.replace(old, new)
+        (tmp_path / "node.py").write_text(source)
+        return stampede(*words, node=NODE, cwd=tmp_path)
+
+    return command
+
+
+def save(said, folder):
+    """Runs the command that a finding has printed."""
+    code, told = stampede(*shlex.split(re.search("Save a test: (.*)", said)[1])[1:], cwd=folder)
+    assert code == 0, told
+    return folder / re.search(r"Saved (\S+json)", told)[1]
+
+
+@pytest.fixture
+def saved(lock, tmp_path):
+    return save(lock(*HUNT, edits=[BUG])[1], tmp_path)
+
+
+def test_a_saved_finding_follows_its_bug_through_edits(lock, saved):
+    assert lock("run", saved, "--update", edits=[BUG])[0] == 1
+    assert lock("run", saved)[0] == 0
+    assert lock("run", saved, "--update")[0] == 0
+    assert "runs" not in json.loads(lock("run", saved, "--format=json")[1])
+    for edit in EDITS:
+        assert lock("run", saved, edits=[edit])[0] == 0, edit
+        code, said = lock("run", saved, edits=[edit, BUG])
+        assert code == 1 and "held-is-taken was violated" in said, said
+
+
+def test_a_test_that_misses_its_situation_is_stale(lock, saved):
+    edit = ("if self.holds:", "if False:")
+    lock("run", saved, "--update")
+    text = saved.read_text()
+    code, said = lock("run", saved, "--update", edits=[edit])
+    assert code == 4 and said.startswith("STALE") and saved.read_text() == text, said
+    assert 'failures="1"' in lock("run", saved, "--format=junit", edits=[edit])[1]
+
+
+def test_a_fix_may_rule_the_situation_out(lock, saved):
+    never_returns = [BUG, ("if self.holds:", "if False:")]
+    code, said = lock("run", saved, edits=never_returns)
+    assert code == 0 and "None reached" in said, said
+    assert lock("run", saved, "--update", edits=never_returns)[0] == 0
+    assert lock("run", saved, edits=[BUG])[0] == 1
+
+
+def test_a_fault_at_time_zero_moves_behind_a_new_round_trip(lock, tmp_path):
+    steps = [{"at": "0us", "slow-link": "r1->r0", "by": "50ms", "for": "1ms"}, {"run": "100ms"}]
+    timed = {"network": {"latency": "1ms"}, "timers": "automatic", "steps": steps}
+    record = {"flexible": True, "finding": {"violates": "exception"}}
+    (tmp_path / "s.json").write_text(json.dumps(SCHEDULE | timed | record))
+    at_once = ('self.env.set_timer("next", 0.01)', "self.turn or self.on_timer(None)")
+    knocked = ('if kind == "Knock":', 'if kind == "Knock":\n            self.since = self.env.now')
+    too_late = ('self.env.send(1, "Given", body)', "1 / (self.env.now - self.since < 0.02)")
+    code, said = lock("run", "s.json", edits=[ROUND_TRIP, at_once, knocked, too_late])
+    assert code == 1 and "variation" in said, said
+
+
+def test_saving_overwrites_no_test(lock, saved):
+    assert lock("save", saved, "--name", saved.stem, edits=[BUG])[0] == 2
+    assert lock("save", saved, edits=[BUG])[0] == 0
+    assert len(list(saved.parent.iterdir())) == 2
+
+
+def test_a_written_scenario_is_strict_unless_it_asks(lock, tmp_path):
+    def run(keys, *edits):
+        (tmp_path / "s.json").write_text(json.dumps(SCHEDULE | keys))
+        return lock("run", "s.json", edits=[ROUND_TRIP, *edits])
+
+    assert "no Take r1->r0 is in flight" in run({})[1]
+    assert run({"flexible": True})[0] == 0
+    assert run({"flexible": True}, ("Return", "Free"))[0] == 4
+    assert "held-is-taken was violated" in run({"flexible": True}, BUG)[1]
+    assert run({"flexible": True, "steps": [*SCHEDULE["steps"], {"check": "r0 is down"}]})[0] == 1
+
+
+@pytest.mark.parametrize("shrinking", ["--shrink-runs=200", "--no-shrink"])
+def test_a_fixed_entry_of_the_corpus_hides_no_new_bug(lock, tmp_path, shrinking):
+    hunt = [*HUNT, "--corpus=corpus", "--allow-known", shrinking]
+    assert lock(*hunt, edits=[BUG])[0] == 1
+    (story,) = tmp_path.glob("corpus/*/*/story.json")
+    text = story.read_text()
+    code, said = lock(*hunt, edits=[BUG])
+    assert code == (shrinking == "--no-shrink") and "\n60 runs" in said, said
+    hunt.remove("--no-faults=duplicate")
+    assert lock(*hunt, edits=[OTHER_BUG])[0] == 1
+    assert story.read_text() == text and len(list(tmp_path.glob("corpus/*/*/story.json"))) == 2
+
+
+def test_an_operation_that_was_built_from_a_wrong_answer_blames_no_fix(tmp_path):
+    (tmp_path / "node.py").write_text("""
+import stampede
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.issued, self.used = 0, 0
+
+    def on_request(self, request):
+        if request["type"] == "use":
+            self.used = request["operands"]
+        self.issued += request["type"] == "issue"
+        self.env.reply(request, self.issued + self.env.is_planted("skips"))
+
+def draw(turn):
+    tickets = [0] + [call.value for call in turn.recent if call.outcome == "ok"]
+    return tickets[-1] if turn.type == "use" else 0
+
+def was_issued(nodes):
+    "Only issued tickets are used."
+    return all(node.used <= node.issued for node in nodes.values())
+
+stampede.serve(Node, name="t", defects={"skips": "off by one"}, invariants=[was_issued],
+               workload=stampede.Operations(draw, writes=["issue", "use"]),
+               faults=stampede.Faults(restarts=False))
+""")
+    options = ["--replicas=1", "--seed=1", "--runs=40", "--defect=skips", "--expect-finding"]
+    code, said = stampede("hunt", *options, "--out=found", node=NODE, cwd=tmp_path)
+    assert code == 0, said
+    expect_to_need_its_defect(save(said, tmp_path), node=NODE, cwd=tmp_path)
+
+
+def expect_to_need_its_defect(test, **how):
+    code, said = stampede("run", test, **how)
+    assert code == 1 and "was violated" in said, said
+    test.write_text(json.dumps(json.loads(test.read_text()) | {"defect": ""}))
+    code, said = stampede("run", test, **how)
+    assert code == 0, said
+
+
+OWN_INVARIANTS = {
+    "vsr": "normal-view,epochs,promise,recovered,log-match,quorum-durability,client-table,"
+    "checkpoints,lone-view-change",
+    "raft": "votes,healthy-leader,log-matching,copies,leader-completeness,one-winner,current-reads",
+}
+
+
+@pytest.mark.parametrize("only_generic", [False, True])
+@pytest.mark.parametrize(
+    ("protocol", "defect"),
+    [
+        ("vsr", "recovering-votes"),
+        ("vsr", "transfer-truncates-log"),
+        ("vsr", "small-view-change-quorum"),
+        ("vsr", "commit-without-quorum"),
+        ("vsr", "never-catches-up"),
+        ("raft", "commits-beyond-match"),
+        ("raft", "acknowledges-whole-log"),
+        ("raft", "reads-without-quorum"),
+    ],
+)
+def test_findings_of_planted_defects(tmp_path, protocol, defect, only_generic):
+    options = [
+        "--defect",
+        defect,
+        "--seed=1",
+        "--runs=50000",
+        f"--shrink-runs={count(500, 20_000)}",
+    ]
+    options += [f"--disable={name}" for name in OWN_INVARIANTS[protocol].split(",")] * only_generic
+    code, said = stampede("hunt", protocol, *options, "--jobs=1", "--out", tmp_path / "found")
+    assert code == 1, said
+    expect_to_need_its_defect(save(said, tmp_path))
+
+
+def test_a_schedule_stays_short_and_within_a_bound_on_clock_jumps():
+    def scenario(bound):
+        options = ["--defect=transfer-truncates-log", "--seed=2", "--shrink-runs=2000"]
+        said = stampede("hunt", "vsr", *options, "--clock-jump", bound, "--format=json")[1]
+        return json.loads(said.splitlines()[0])["finding"]["scenario"]
+
+    wide, narrow = scenario("350ms"), scenario("1ms")
+    assert len(wide["steps"]) <= 10 and wide["finding"]["max_clock_jump"] == "350ms"
+    assert not any("fire" in step for step in narrow["steps"])
+
+
+def test_the_finding_of_a_new_binary_project(tmp_path):
+    project = new_project(tmp_path, "binary")
+    cluster = project / "cluster.json"
+    options = ["--seed=1", "--runs=30", "--jobs=1", "--shrink-runs=30", "--out", tmp_path / "found"]
+    test = save(stampede("hunt", "--cluster", cluster, *options)[1], project)
+    assert stampede("run", test, "--cluster", cluster)[0] == 1
+    cluster.write_text(cluster.read_text().replace("everysec", "always"))
+    code, said = stampede("run", test, "--cluster", cluster, "--update")
+    assert code == 0 and "variations" not in said, said
+    shutil.copy(project / "client.py", project / "helper.py")
+    code, said = stampede("run", test, "--cluster", cluster)
+    assert code == 0 and "variations" in said, said
+
+
+def test_an_old_finding_that_lost_its_exam_gets_a_warning():
+    old = {"why": "Shrunk from 1", "protocol": "vsr", "steps": [{"settle": True}], "expect": "pass"}
+    assert "lost its exam" in stampede("run", "-", stdin=json.dumps(old))[1]
+    assert "lost its exam" not in stampede("run", "-", stdin=json.dumps(old | {"exam": True}))[1]
+
+
+def test_a_drop_of_every_message_ends_after_its_span():
+    steps = [
+        {"drop": "Request c0->*", "which": "every", "for": "100ms"},
+        {"invoke": "put x 1"},
+        {"never": "clients done", "for": "100ms"},
+        {"until": "clients done", "within": "1s"},
+    ]
+    scenario = {"protocol": "vsr", "steps": steps, "expect": "pass"}
+    code, said = stampede("run", "-", stdin=json.dumps(scenario))
+    assert code == 0, said
