@@ -1,0 +1,3 @@
+"""bench.py rewrites this file in a copy of the service."""
+
+BUG, EDIT = "", ""
