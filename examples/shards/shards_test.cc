@@ -11,7 +11,16 @@
 // The seed of a run that fails with the defect. A hunt finds the same run each time, so the slow
 // ones first try what they found last time.
 static std::uint64_t FailingSeed(const std::string& defect) {
-  const std::map<std::string, std::uint64_t> known = {};
+  const std::map<std::string, std::uint64_t> known = {
+      {"frozen-reads", 7583811963610770535U},
+      {"copies-before-freeze", 6317345649731742563U},
+      {"installs-again", 6317412302509681844U},
+      {"old-drop", 17709946054204400524U},
+      {"drops-before-install", 17009736703414733602U},
+      {"table-stays-behind", 6316094471750607346U},
+      {"retry-is-new", 6315065568540760034U},
+      {"forgets-move", 6315411525000381246U},
+  };
   stampede::HuntOptions options{.runs = 50'000, .choices = {.defect = defect}, .shrink_for = {}};
   if (known.contains(defect) && std::getenv("STAMPEDE_NIGHT") == nullptr) {
     options.only_run = known.at(defect);
