@@ -421,12 +421,11 @@ class LimitedShrinker {
       report_.shrunk = {original_, 0, false};
   }
 
-  // A margin may exceed the faults of the run that was found, but not the fault model.
   void AddMargins() {
     if (is_fatal_ || is_storm_ || is_slow()) return;
     Scenario& best = report_.shrunk.scenario;
     best = internal::WithMargins(best, guard_->MaxJump(best), [this](const Scenario& variant) {
-      return !IsStopped() && FailsUnguarded(variant) && guard_->KeepsPromise(variant);
+      return !IsStopped() && FailsAlike(variant);
     });
   }
 
