@@ -275,8 +275,9 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   } else if (of_liveness && settings.exam.timeouts > 0) {
     scenario.exam = {kTimeoutsOfRest, settings.exam.operations};
   }
-  if ((!violated && outcome.ending != Ending::kBrief && !ends_before_restart) || of_liveness ||
-      is_examined_) {
+  if ((!violated && outcome.ending != Ending::kBrief && outcome.ending != Ending::kExcused &&
+       !ends_before_restart) ||
+      of_liveness || is_examined_) {
     if (healed_at_.has_value()) append(scenario::Run{*healed_at_ + Microseconds(1) - Time()});
     append(scenario::Settle{});
   } else {

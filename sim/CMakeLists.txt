@@ -1,7 +1,7 @@
 stampede_library(sim
   HEADERS
     command.h hunt_settings.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
-    traits_of_runs.h
+    caveat_kind.h run_notes.h traits_of_runs.h
     performance.h run_totals.h sabotage.h swarm_worker.h workload_choice.h world.h
     adversaries/adversary.h adversaries/crash_points.h
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
@@ -23,7 +23,7 @@ stampede_library(sim
     typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
     typed/protocol_options.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
-    names.cc performance.cc run_options.cc run_totals.cc workload_choice.cc
+    names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
     adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walk_habits.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc

@@ -64,6 +64,14 @@ NodeId TakerOf(std::uint64_t input);
 // The packed name `input` after `rename` has changed each node in it.
 std::uint64_t WithNodesRenamed(std::uint64_t input, absl::FunctionRef<void(NodeId&)> rename);
 
+// What an adapter tells generic code about its runs. sim/traits_of_runs.h explains each field.
+struct RunTraits {
+  bool runs_are_slow = false;
+  bool steps_are_opaque = false;
+  bool has_threads = false;
+  bool may_lack_calls = false;
+};
+
 // The protocol's words from which names are built.
 struct Vocabulary {
   std::span<const std::string_view> messages;  // names of its message types
@@ -81,6 +89,7 @@ struct Vocabulary {
   // timer is set while its command may begin, and only FireTimer expires it.
   std::uint8_t actions = 0;
   std::uint8_t drivers = 0;
+  RunTraits traits = {};
 
   bool IsDriver(std::size_t timer) const { return timer + drivers >= timers.size(); }
   bool IsCommand(std::size_t timer) const { return timer + drivers + actions >= timers.size(); }

@@ -11,6 +11,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/time.h"
 #include "stampede/core/violation.h"
+#include "stampede/sim/run_notes.h"
 
 namespace stampede {
 
@@ -23,10 +24,11 @@ enum class Ending : std::uint8_t {
   kStuck,        // the driver or the run waited for something that never happened
   kInterrupted,  // Interrupt() was called
   kBrief,        // RunSettings::calm_events ended the run before its liveness was judged
+  kExcused,      // something failed that is not blamed on the code under test: see the notes
 };
 constexpr auto EnumNames(Ending) {
   return std::to_array<std::string_view>(
-      {"none", "done", "violation", "halted", "stuck", "interrupted", "brief"});
+      {"none", "done", "violation", "halted", "stuck", "interrupted", "brief", "excused"});
 }
 
 struct RunOutcome {
@@ -37,7 +39,8 @@ struct RunOutcome {
   Ending ending = Ending::kNone;
   std::optional<Violation> violation;
   bool undecided = false;  // no violation was found, but some check gave up without a verdict
-  STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided)
+  internal::RunNotes notes = {};
+  STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided, notes)
 
   bool halted() const { return ending == Ending::kHalted; }
 };

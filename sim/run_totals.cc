@@ -40,7 +40,6 @@ void RunTotals::Add(const RunTotals& other) {
   AddAll(by_role, other.by_role);
   AddAll(crash_points, other.crash_points);
   AddAll(timers, other.timers);
-  if (other.performance.Outranks(performance)) performance = other.performance;
 }
 
 }  // namespace stampede

@@ -87,9 +87,10 @@ struct RunTotals {
   std::vector<Tally> crash_points;  // see crash_gaps.h
   std::vector<Tally> timers;        // as in Coverage
   Performance performance;          // of a protocol with a workload of the harness
+  internal::RunNotes notes = {};
   STAMPEDE_FIELDS(RunTotals, runs, events, fewest_events, undecided, undecided_seed, halted,
                   virtual_time, fingerprint, faults, cuts, marks, measures, received, transitions,
-                  struck, answers, brief, by_role, checks, crash_points, timers, performance)
+                  struck, answers, brief, by_role, checks, crash_points, timers, performance, notes)
 
   void Add(const RunTotals& other);
 };
@@ -115,6 +116,8 @@ void AddCommonTotals(Sum& sum, const Other& other) {
   sum.cuts.Add(other.cuts);
   sum.answers.Add(other.answers);
   AddChecks(sum.checks, other.checks);
+  sum.notes.Add(other.notes);
+  if (other.performance.Outranks(sum.performance)) sum.performance = other.performance;
 }
 
 }  // namespace internal

@@ -3,7 +3,6 @@
 #define STAMPEDE_SIM_TRAITS_OF_RUNS_H_
 
 #include <cstdint>
-#include <string_view>
 
 #include "stampede/sim/names.h"
 
@@ -12,7 +11,7 @@ namespace stampede {
 // A run takes seconds, and a start many steps. So faults are few and paced by the protocol's
 // timeout, and the shrinker has few tries.
 inline bool RunsAreSlow(const Vocabulary& words) {
-  return !words.programs.empty();
+  return words.traits.runs_are_slow;
 }
 
 // These bits of a run seed name the start from which the run goes on.
@@ -22,20 +21,18 @@ inline constexpr std::uint64_t kStartBits = std::uint64_t{0xFF} << kStartShift;
 // Messages, timers and states are those of a kernel. They tell a reader nothing, and a scenario
 // cannot aim at them; what the nodes print tells the story.
 inline bool StepsAreOpaque(const Vocabulary& words) {
-  return !words.programs.empty();
+  return words.traits.steps_are_opaque;
 }
 
 // The nodes have threads, which can stall.
 inline bool HasThreads(const Vocabulary& words) {
-  return !words.programs.empty();
+  return words.traits.has_threads;
 }
 
-// The kernel may lack a call. The checks then demand kExcuseName, and a run with a violation ends
-// undecided.
+// The simulated kernel may lack a call, which leaves a run undecided.
 inline bool MayLackCalls(const Vocabulary& words) {
-  return !words.programs.empty();
+  return words.traits.may_lack_calls;
 }
-inline constexpr std::string_view kExcuseName = "an excuse";
 
 }  // namespace stampede
 

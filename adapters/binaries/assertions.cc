@@ -4,7 +4,6 @@
 #include <sys/sysmacros.h>
 
 #include "absl/strings/str_replace.h"
-#include "stampede/binaries/hits.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 
@@ -53,7 +52,10 @@ class ReportFile final : public kernel::Description {
  private:
   bool IsBlank() const { return line_.find_first_not_of(" \t\r") == line_.npos; }
   bool EndsObject() const { return !IsBlank() && line_[line_.find_last_not_of(" \t\r")] == '}'; }
-  void NoteUnread() const { NoteHit(Hit::kUnread, internal::AsAscii(line_.substr(0, 60)), false); }
+  void NoteUnread() const {
+    assertions_.listener().notes().Note(CaveatKind::kUnreadAssertion,
+                                        internal::AsAscii(line_.substr(0, 60)));
+  }
 
   const Assertions& assertions_;
   std::string line_;
@@ -140,7 +142,8 @@ bool Assertions::Hear(std::string_view line) const {
   if (is_hit && !condition.is_boolean()) return false;
   const bool holds = is_hit && condition == true;
   const bool fails = is_hit && !holds && type != "sometimes";
-  if (MemberOf(assertion, "must_hit") != false) NoteHit(Hit::kAssertion, message, holds || fails);
+  if (MemberOf(assertion, "must_hit") != false)
+    listener_.notes().Note(CaveatKind::kAssertion, message, holds || fails);
   if (holds && (type == "sometimes" || type == "reachability")) listener_.on_hit(message);
   // A name without a space would be taken for that of an invariant.
   if (fails)

@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_BINARIES_ASSERTIONS_H_
 #define STAMPEDE_BINARIES_ASSERTIONS_H_
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -10,15 +11,21 @@
 #include <vector>
 
 #include "stampede/kernel/disk/mount.h"
+#include "stampede/kernel/tasks/run_record.h"
 
 namespace stampede::binaries {
+
+using kernel::CaveatKind;
 
 inline constexpr std::string_view kFolderOfAssertions = "/dev/assertions";
 
 // A claim that does not hold.
 struct Failure {
+  enum class Kind : std::uint8_t { kAssertion, kDriver, kProgram };
+
   std::string claim;
   std::vector<std::string> details = {};
+  Kind kind = Kind::kAssertion;
 };
 
 class Assertions final : public kernel::Mount {
@@ -27,11 +34,13 @@ class Assertions final : public kernel::Mount {
     std::function<void(Failure)> on_failure;
     std::function<void(const std::string& message)> on_hit;  // of `sometimes` or `reachable`
     std::function<void(const std::string& line)> on_line;    // for the story
+    std::function<stampede::internal::RunNotes&()> notes;
   };
   explicit Assertions(Listener listener) : listener_(std::move(listener)) {}
 
   // Returns false if the line is no whole JSON.
   bool Hear(std::string_view line) const;
+  const Listener& listener() const { return listener_; }
 
   bool Holds(const std::string& path) const override {
     return kernel::IsAtOrBelow(path, kFolderOfAssertions);

@@ -3,6 +3,7 @@
 #include <optional>
 #include <set>
 
+#include "stampede/binaries/excuses.h"
 #include "stampede/binaries/node.h"
 #include "stampede/external/own_answers.h"
 #include "stampede/replay/driver/define_checks.h"
@@ -90,7 +91,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
 }  // namespace
 
 std::unique_ptr<internal::AnyDriverChecks> NewChecks() {
-  return std::make_unique<internal::DriverChecks<Binaries, UnlessCallsLack<ChecksWithDrivers>>>();
+  return std::make_unique<internal::DriverChecks<Binaries, WithExcuses<ChecksWithDrivers>>>();
 }
 
 }  // namespace stampede::binaries

@@ -6,88 +6,19 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/binaries/checks.h"
-#include "stampede/binaries/hits.h"
 #include "stampede/binaries/ready_cluster.h"
 #include "stampede/core/internal/caveats.h"
 #include "stampede/external/driver.h"
 #include "stampede/external/own_operations.h"
 #include "stampede/harness/internal/promise_caveat.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/kernel/tasks/refusals.h"
 #include "stampede/replay/driver/define_driver.h"
 
 namespace stampede::binaries {
 namespace {
 
-void AddNeverHit(Hit kind, const std::string& begin, const char* brief,
-                 std::vector<internal::ProcessCaveat>& caveats) {
-  constexpr std::size_t kMostShown = 8;
-  std::vector<std::string> names = NeverHit(kind);
-  if (names.empty()) return;
-  const std::string more =
-      names.size() > kMostShown ? absl::StrCat(" and ", names.size() - kMostShown, " more") : "";
-  names.resize(std::min(names.size(), kMostShown));
-  caveats.push_back(
-      {begin + ": \"" + absl::StrJoin(names, "\", \"") + "\"" + more + ".", brief, false});
-}
-
 void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
   harness::AddCaveatOf(ThePlan().workload, caveats);
-  AddNeverHit(Hit::kUnread,
-              "Programs reported lines that are no assertions in JSON, and were not judged",
-              "some assertions could not be read", caveats);
-  AddNeverHit(Hit::kDriver, "These drivers never ran to their end", "some drivers never ended",
-              caveats);
-  AddNeverHit(Hit::kAction, "These actions never succeeded", "some actions never succeeded",
-              caveats);
-  AddNeverHit(Hit::kAssertion, "These assertions must come true at least once, and never did",
-              "some assertions never came true", caveats);
-  const auto list = [](kernel::Refusal kind) { return absl::StrJoin(RefusalsOf(kind), ", "); };
-  using enum kernel::Refusal;
-  std::string refused;
-  if (!list(kAsLinuxMay).empty())
-    refused = "The kernel refused these, as Linux may: " + list(kAsLinuxMay) + ".";
-  if (!list(kIgnored).empty())
-    refused += (refused.empty() ? "" : " ") + ("It ignored these: " + list(kIgnored) + ".");
-  if (!refused.empty()) caveats.push_back({refused, "", false});
-  if (!list(kGuessedSpin).empty()) {
-    caveats.push_back({"A thread ran for so long without a call that it was taken to spin, " +
-                           RefusalsOf(kGuessedSpin).front() +
-                           ". The real clock chose where it gave way, so such runs may not repeat.",
-                       "", false});
-  }
-  if (!list(kOpenSpin).empty()) {
-    caveats.push_back({"A thread was still spinning when its run or its node ended, " +
-                           RefusalsOf(kOpenSpin).front() +
-                           ". Nothing had ever released it, so that may be an endless loop.",
-                       "a thread may spin for ever", false});
-  }
-  if (!list(kNoSites).empty()) {
-    caveats.push_back({"Threads stalled only at system calls in the own code of " + list(kNoSites) +
-                           ", which has neither symbols nor tables for unwinding. Do not strip it.",
-                       "races were hardly looked for", false});
-  }
-  if (!RefusalsOf(kRealCpuid).empty()) {
-    caveats.push_back(
-        {"A program pinned a thread, and on this machine cpuid names the real processor. If the "
-         "program asks cpuid where it runs, this verdict cannot judge it.",
-         "", false});
-  }
-  if (!list(kOpenPair).empty()) {
-    caveats.push_back(
-        {"Some runs did not recover, and were not judged, since nothing undid " + list(kOpenPair) +
-             ": it had failed, an action had not ended, or its node was lost or cut "
-             "off. If it fails, give it \"retries\": true, and let it succeed when it "
-             "is repeated.",
-         "a pair of actions stayed open", false, true});
-  }
-  if (list(kLacked).empty()) return;
-  std::string lacked = "The simulated kernel lacks what every Linux has: " + list(kLacked) + ".";
-  if (!list(kFailure).empty())
-    lacked +=
-        " What failed after that is not blamed on the programs: " + list(kFailure) +
-        ". If they can do without a call, name it under \"optional_calls\" in the cluster file.";
-  caveats.push_back({lacked, "the kernel lacks some calls", false, !list(kFailure).empty()});
 }
 
 // Binaries report no roles, so strategies guess the leader.
@@ -111,6 +42,8 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
   vocabulary.summarizes = false;
   vocabulary.only_replicas = static_cast<std::uint16_t>(plan.servers.size());
   vocabulary.programs = plan.programs;
+  vocabulary.traits = {
+      .runs_are_slow = true, .steps_are_opaque = true, .has_threads = true, .may_lack_calls = true};
   vocabulary.versions = plan.versions;
   return {.vocabulary = vocabulary,
           .marks = vocabulary.marks,
@@ -178,8 +111,6 @@ void Binaries::Vary(std::uint64_t key, Cluster<Binaries>& cluster, const FixedSe
 absl::Status PrepareToRunPrograms() {
   if (const auto guest = kernel::Guest::Blank(*std::make_unique<kernel::Registers>()); !guest.ok())
     return guest.status();
-  RefusalsOf(kernel::Refusal::kLacked);
-  NeverHit(Hit::kUnread);
   // Each file that a program maps from its disk takes a descriptor of ours.
   if (rlimit limit{}; getrlimit(RLIMIT_NOFILE, &limit) == 0) {
     limit.rlim_cur = std::max(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 1 << 16));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "stampede/binaries/hits.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 
@@ -17,7 +16,8 @@ Duration LongestDriver() {
 }  // namespace
 
 void Drivers::PowerOn() {
-  for (const DriverPlan& driver : ThePlan().drivers) NoteHit(Hit::kDriver, driver.name, false);
+  for (const DriverPlan& driver : ThePlan().drivers)
+    startup().notes.Note(CaveatKind::kDriver, driver.name, false);
   Start(for_drivers_);
   Tick();
 }
@@ -74,9 +74,9 @@ void Drivers::Follow(Running& one) {
                               : "it has not ended after " + ShowDuration(LongestDriver());
   const bool succeeds = one.command->has_ended() && one.command->status == 0;
   Say(driver.name + (succeeds ? " succeeds" : " fails: " + how));
-  NoteHit(Hit::kDriver, driver.name, true);
+  startup().notes.Note(CaveatKind::kDriver, driver.name, true);
   if (!succeeds) {
-    Failure failure = {"the driver " + driver.name + " succeeds", {how}};
+    Failure failure = {"the driver " + driver.name + " succeeds", {how}, Failure::Kind::kDriver};
     for (const std::string& line : last_lines_) failure.details.push_back("| " + line);
     Fail(std::move(failure));
     MachineOf(for_drivers_)->Kill(*one.command);
@@ -117,7 +117,8 @@ void Drivers::Close() {
       if (waits_long && one.driver->kind != Kind::kAnytime &&
           startup().closing == Startup::Closing::kDue)
         Fail({"the driver " + one.driver->name + " succeeds",
-              {"it has not ended " + ShowDuration(LongestDriver()) + " after healing"}});
+              {"it has not ended " + ShowDuration(LongestDriver()) + " after healing"},
+              Failure::Kind::kDriver});
       MachineOf(for_drivers_)->Kill(*one.command);
     }
     last_ = std::move(last);

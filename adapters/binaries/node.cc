@@ -123,15 +123,18 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
       traits_(TraitsOf(context, plan_)),
       varies_threads_(context.config.varies_threads),
       assertions_({[this](Failure failure) {
-                     Say("an assertion fails: " + failure.claim);
-                     Fail(std::move(failure));
+  Say("an assertion fails: " + failure.claim);
+  Fail(std::move(failure));
                    },
                    [this](const std::string& message) {
-                     const std::vector<std::string>& marks = ThePlan().marks;
-                     if (const auto found = std::ranges::find(marks, message); found != marks.end())
-                       host_.env().Note(static_cast<Binaries::Mark>(1 + found - marks.begin()));
+  const std::vector<std::string>& marks = ThePlan().marks;
+  if (const auto found = std::ranges::find(marks, message); found != marks.end())
+    host_.env().Note(static_cast<Binaries::Mark>(1 + found - marks.begin()));
                    },
-                   [this](const std::string& line) { OnLine(line); }}) {
+                   [this](const std::string& line) {
+  OnLine(line); }, [this]() -> auto& { return startup_->notes;
+}  // namespace stampede::binaries
+}) {
   if (context.self == NodeId::Replica(0) && boot.incarnation == 0)
     StallLog::OfThisThread().entries.clear();
   host_.transport().SetPace(
@@ -196,7 +199,7 @@ void Node::Report(Effects<Binaries>& out) {
     startup_->failure = std::move(failures_.front());
     failures_.pop_front();
   } else if (has_stopped) {
-    startup_->failure = {host_.failed_claim()};
+    startup_->failure = {host_.failed_claim(), {}, Failure::Kind::kProgram};
     for (const kernel::Machine* const one : machines()) {
       if (!one->details().empty()) startup_->failure.details = one->details();
     }
@@ -272,7 +275,6 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
   const bool starts_alike = is_client && host_.env().incarnation() == 0 && starts_++ == 0;
   const auto on_lack = [this](const std::string& call) {
     const bool is_optional = std::ranges::count(ThePlan().optional_calls, call) > 0;
-    startup_->lacks_a_call |= !is_optional;
     if (!is_optional) host_.env().Note(Binaries::Mark::kTells);
     return is_optional;
   };
@@ -283,7 +285,8 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
   return std::make_unique<kernel::Machine>(
       system,
       kernel::Machine::Settings{
-          plan_.files, slack, ThePlan().timeout, stalls_, on_stall,
+          plan_.files, slack, ThePlan().timeout, stalls_,
+          [this]() -> kernel::RunRecord& { return *startup_; }, on_stall,
           StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
           [this](const std::string& line) { Say(line); }, on_lack, plan_.may_exit, &assertions_},

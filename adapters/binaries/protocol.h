@@ -22,7 +22,6 @@
 #include "stampede/harness/final_reads.h"
 #include "stampede/hosted/internal/disk.h"
 #include "stampede/hosted/internal/node_traits.h"
-#include "stampede/kernel/tasks/refusals.h"
 #include "stampede/sim/engine/protocol_facts.h"
 #include "stampede/sim/faults/stalls.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -35,7 +34,7 @@ ClusterPlan& ThePlan();
 class ReadyCluster;
 
 // What the nodes of one run share: how far the cluster has started, and what its operator has done.
-struct Startup {
+struct Startup : kernel::RunRecord {
   struct Action {
     std::uint32_t begun = 0;
     std::uint32_t succeeded = 0;
@@ -59,8 +58,7 @@ struct Startup {
   Closing closing{};
   std::string open_at_closing;  // the last driver may have looked before this pair was closed
 
-  bool lacks_a_call = false;  // a program has made one that the kernel lacks
-  Failure failure;            // the latest
+  Failure failure;  // the latest
   // For WriteDisks(), by replica.
   std::map<std::uint16_t, hosted::internal::Disk> disks;
   std::map<std::uint16_t, std::string> logs;
@@ -96,59 +94,6 @@ std::shared_ptr<const Startup> LatestStartup();
 // The first action of a pair that may have had its effect, if the second has not undone it; or "".
 // `sound` are the nodes that run, and that no lasting fault parts from another.
 std::string OpenPair(const Startup& run, ReplicaSet sound);
-
-// The checks `Set`, with the details of a claim. A failure after a call that the kernel lacks is
-// not the program's, so the run ends undecided. So does one that fails to recover while a pair of
-// actions is open: a "freeze" that a crash has cut short may have had its effect.
-template <class Set>
-class UnlessCallsLack : public Set {
- public:
-  bool CheckAfterStep(const auto& seen) {
-    sound_ = seen.up;
-    if (const Connectivity* links = seen.connectivity; links != nullptr) {
-      sound_ = {};
-      for (const NodeId id : links->running()) {
-        if (links->InTouchWith(id) == links->running()) sound_.Add(id);
-      }
-    }
-    if (Set::CheckAfterStep(seen)) return true;
-    failure_ = Set::violation();
-    if (const auto startup = LatestStartup(); startup != nullptr && failure_.details.empty() &&
-                                              failure_.invariant == startup->failure.claim)
-      failure_.details = startup->failure.details;
-    return false;
-  }
-  const Violation& violation() const {
-    return failure_.invariant.empty() ? Set::violation() : failure_;
-  }
-  bool Demands(std::string_view name) const {
-    if (name != kExcuseName) return Set::Demands(name);
-    const std::shared_ptr<const Startup> run = LatestStartup();
-    if (run == nullptr) return false;
-    const std::string failed = failure_.invariant.empty() ? "liveness" : failure_.invariant;
-    const bool needs_recovery =
-        failure_.invariant.empty() || stampede::IsOfLiveness(failed) ||
-        (run->closing != Startup::Closing::kNotYet && failed.starts_with("the driver "));
-    const std::string open_pair = needs_recovery ? OpenPair(*run, sound_) : "";
-    is_excused_ = run->lacks_a_call || !open_pair.empty();
-    if (run->lacks_a_call)
-      NoteRefusal(kernel::Refusal::kFailure, failed);
-    else if (is_excused_)
-      NoteRefusal(kernel::Refusal::kOpenPair, open_pair);
-    return is_excused_;
-  }
-  bool undecided() const { return is_excused_ || Set::undecided(); }
-  void Start(const auto& cluster, const LivenessDemand& demand) {
-    is_excused_ = false;
-    failure_ = {};
-    Set::Start(cluster, demand);
-  }
-
- private:
-  Violation failure_;
-  ReplicaSet sound_;
-  mutable bool is_excused_ = false;
-};
 
 // A trace shows the disk after each write, and PostgreSQL's has a thousand files.
 struct LargeDisk : hosted::internal::Disk {

@@ -3,7 +3,6 @@
 #include <map>
 
 #include "absl/strings/str_join.h"
-#include "stampede/binaries/hits.h"
 #include "stampede/binaries/node.h"
 #include "stampede/binaries/ready_cluster.h"
 #include "stampede/kernel/disk/paths.h"
@@ -225,7 +224,7 @@ class Server final : public Node {
         const int status = running->second->status;
         Say("the action " + plan.name +
             (status == 0 ? " succeeds" : " fails: " + kernel::HowItEnds(status)));
-        NoteHit(Hit::kAction, plan.name, status == 0);
+        startup().notes.Note(CaveatKind::kAction, plan.name, status == 0);
         status == 0 ? OnSuccessOf(place) : OnFailureOf(place);
         running_.erase(running);
         next_try_ = host_.env().Now() + Timeouts(1);
@@ -244,7 +243,7 @@ class Server final : public Node {
         Say(ThePlan().servers[other.index()].host + " is switched off for good");
       }
       Say("the action " + plan.name + " begins");
-      NoteHit(Hit::kAction, plan.name, false);
+      startup().notes.Note(CaveatKind::kAction, plan.name, false);
       running_[place] = Spawn(kernel_, launch);
     }
   }

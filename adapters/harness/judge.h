@@ -75,7 +75,8 @@ struct Successes {
 
   stampede::internal::Judged AsJudged(std::string_view name, bool is_required) const {
     constexpr std::uint64_t kFewMisses = 5;  // a short hunt may lack a success by chance
-    return {name, "successes", successes, successes > 0 || misses >= kFewMisses, is_required};
+    return {name, stampede::internal::kUnitOfSuccesses, successes,
+            successes > 0 || misses >= kFewMisses, is_required};
   }
 };
 

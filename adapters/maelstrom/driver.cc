@@ -6,8 +6,8 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/binaries/driver.h"
+#include "stampede/binaries/excuses.h"
 #include "stampede/binaries/node.h"
-#include "stampede/core/internal/caveats.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/maelstrom/availability.h"
@@ -45,8 +45,7 @@ struct WireProtocol {
   }
 };
 
-struct AllChecks
-    : binaries::UnlessCallsLack<harness::Checks<Maelstrom, WireProtocol, Availability>> {
+struct AllChecks : binaries::WithExcuses<harness::Checks<Maelstrom, WireProtocol, Availability>> {
   void Count(internal::JudgedSink sink) const {
     // The set shows its invariants only to those who may change them.
     const auto& availability =
@@ -59,16 +58,6 @@ struct AllChecks
   }
 };
 
-void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
-  const std::set<std::string> noted = NotedTypes();
-  if (noted.empty()) return;
-  caveats.push_back(
-      {"Some messages went under the name `other`. To name them in scenarios, add "
-       "--message-types " +
-           absl::StrJoin(noted, ",") + ".",
-       "some messages had no name", false});
-}
-
 std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   static constexpr auto kMarks = EnumNames(Maelstrom::Mark());
   static constexpr auto kTransactions = Names("txn");
@@ -80,7 +69,11 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
                      .marks = kMarks,
                      .summarizes = false,
                      .only_replicas = TheOptions().node_count,
-                     .programs = plan.programs},
+                     .programs = plan.programs,
+                     .traits = {.runs_are_slow = true,
+                                .steps_are_opaque = true,
+                                .has_threads = true,
+                                .may_lack_calls = true}},
       .marks = kMarks,
       .statuses = {},
       .knobs = {},
@@ -151,7 +144,6 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(
   if (!plan.ok()) return plan.status();
   ThePlan() = *std::move(plan);
   if (const absl::Status status = binaries::PrepareToRunPrograms(); !status.ok()) return status;
-  [[maybe_unused]] static const bool has_caveats = internal::AddSourceOfCaveats(AddCaveats);
 
   std::set<std::string> types(TheOptions().message_types.begin(), TheOptions().message_types.end());
   types.insert("error");

@@ -204,6 +204,9 @@ class ReplicaStep {
                     {Shown(text), R"(expected "in_reply_to": the msg_id of the request)"});
     if (line->dest == kStarter) return HearOfStart(text, line->body);
     if (is_answer) context_.config.services.get()->EndRequest(NameOf(context_.self));
+    if (const std::string type(StringMember(line->body, "type"));
+        PlaceOfType(type) == 0 && IsNameOfType(type))
+      self_.node->startup().notes.Note(internal::CaveatKind::kUnnamedMessage, type);
     if (!is_answer) Tell(out_, [&] { return "sends " + line->dest + " " + Shown(line->body); });
     const std::optional<Service> service = ParseEnum<Service>(line->dest);
     // A service answers whoever is named as the sender, and nobody would take this answer.

@@ -58,10 +58,10 @@ void Judge(const HuntResult& result, const ProtocolDriver& protocol,
     if (caveat.code == internal::kNothingFound)
       report.warnings += internal::ShowCaveats({&caveat, 1});
     const bool is_unasked =
-        caveat.code == internal::kNeverReached && caveat.name.starts_with(internal::kIdle);
+        caveat.code == internal::kNeverReached && caveat.kind != internal::CaveatKind::kRequired;
     if (caveat.code != internal::kUndecided && !is_unasked) continue;
     report.blind += (report.blind.empty() ? "" : " ") + caveat.text;
-    if (caveat.name == "undecided runs")
+    if (caveat.kind == internal::CaveatKind::kUndecidedRuns)
       report.blind += " HuntOptions::allow_undecided accepts more.";
   }
 }

@@ -1,5 +1,5 @@
 // Caveats that hold for all runs of this process, such as a guard that is off under a debugger. The
-// adapters supply them, and verdicts show them.
+// adapters supply them, and a hunt stores them. What only runs can show belongs in sim/run_notes.h.
 #ifndef STAMPEDE_CORE_INTERNAL_CAVEATS_H_
 #define STAMPEDE_CORE_INTERNAL_CAVEATS_H_
 
@@ -12,7 +12,6 @@ struct ProcessCaveat {
   std::string text;           // whole sentences
   std::string brief;          // completes "Nothing found, but"
   bool is_of_hosting = true;  // it concerns only hosted nodes
-  bool excuses_runs = false;  // it says why some are undecided
 };
 using SourceOfCaveats = void (*)(std::vector<ProcessCaveat>& caveats);
 

@@ -9,6 +9,8 @@
 
 namespace stampede::internal {
 
+// Hunt directories store these as keys, so they never change.
+inline constexpr std::string_view kUnitOfSuccesses = "successes";
 inline constexpr std::string_view kUnitOfAnswers = "answers";
 inline constexpr std::string_view kUnitOfCalls = "calls";
 inline constexpr std::string_view kUnitOfNodes = "nodes seen";

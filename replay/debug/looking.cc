@@ -80,6 +80,7 @@ std::string Debugger::ShowEnd() const {
     case Ending::kStuck:
       text += "stuck: what it waits for never comes, or a check of its scenario failed";
       break;
+    case Ending::kExcused: text += "with a failure that is not blamed on the programs"; break;
     case Ending::kBrief: text += "as a brief run does, before its liveness is judged"; break;
     case Ending::kInterrupted: text += "interrupted"; break;
     default:

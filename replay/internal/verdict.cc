@@ -8,6 +8,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
 #include "stampede/invariants/internal/leader_watch.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/sim/engine/calm.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -32,16 +33,10 @@ void AddUnjudgedBounds(const SeededRuns& runs, std::vector<Caveat>& caveats) {
          {kCrash, kRestart, kTargetedCrash, kLastingPause, kLastingIsolation}) {
       if (shape.faults.Allows(kind)) return;
     }
-    caveats.push_back({kNothingFound, "failover",
-                       "No failover is checked: none of the chosen faults takes a leader away."});
-    return;
+    return caveats.push_back(MakeCaveat(CaveatKind::kNoFailover));
   }
-  caveats.push_back({kNothingFound,
-                     "bounds on leaders",
-                     "The bounds on leaders are not checked: a message and a sync take more than a "
-                     "sixteenth of the timeout.",
-                     {"Choose a lower --latency, or longer timers."},
-                     "the bounds on leaders were not checked"});
+  caveats.push_back(
+      MakeCaveat(CaveatKind::kNoLeaderBounds, {}, {"Choose a lower --latency, or longer timers."}));
 }
 
 void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Caveat>& caveats) {
@@ -60,16 +55,15 @@ void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Caveat>& caveats) {
             ? R"(the scenario begins in the newest version; give its "cluster" an older "version".)"
             : "the protocol allows no restart.";
   }
-  if (!why.empty())
-    caveats.push_back(
-        {kNothingFound, "upgrade", "No upgrade is tried: " + why, {}, "no upgrade was tried"});
+  if (!why.empty()) caveats.push_back(MakeCaveat(CaveatKind::kNoUpgrade, {why}));
 }
 
 Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
-  Caveat caveat{kNothingFound, std::string(kAnswersUnchecked),
-                "No invariant checks the answers that clients get."};
-  if (!protocol.judges().empty()) return caveat;  // the user has disabled them
-  caveat.brief = "no invariant checks the answers";
+  Caveat caveat = MakeCaveat(CaveatKind::kAnswersUnchecked);
+  if (!protocol.judges().empty()) {  // the user has disabled them
+    caveat.brief.clear();
+    return caveat;
+  }
   if (LanguageOfNodes() != NodeLanguage::kCpp) {
     caveat.advice = {
         Hint("", "Hold the workload to a promise, such as linearizable: see {workload}.")};
@@ -102,11 +96,10 @@ Verdict Decide(Evidence evidence) {
   Verdict verdict{kNothingFound, std::move(evidence.caveats)};
   const bool found = evidence.violations > 0 || evidence.contradictions > 0;
   if (evidence.checked == 0 && !evidence.asked_for_nothing && !found) {
-    verdict.caveats.push_back({kUndecided, "nothing checked", "Nothing was checked to its end."});
+    verdict.caveats.push_back(MakeCaveat(CaveatKind::kNothingChecked));
   }
   if (evidence.wish == Evidence::Wish::kViolation && evidence.violations == 0) {
-    verdict.caveats.push_back(
-        {kViolationFound, "expected finding", "A violation was expected, and none was found."});
+    verdict.caveats.push_back(MakeCaveat(CaveatKind::kExpectedFinding));
   }
   if (evidence.wish == Evidence::Wish::kNoViolation && evidence.violations > 0)
     verdict.code = kViolationFound;
@@ -120,7 +113,7 @@ std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
   std::vector<Caveat> caveats;
   for (const ProcessCaveat& caveat : AllCaveats()) {
     if (!caveat.is_of_hosting || protocol.has_files())  // only hosted nodes have files
-      caveats.push_back({kNothingFound, "real world", caveat.text, {}, caveat.brief});
+      caveats.push_back(MakeCaveat(CaveatKind::kEnvironment, {caveat.text, caveat.brief}));
   }
   const auto is_off = [disabled](std::string_view name) {
     return std::ranges::find(disabled, name) != disabled.end();
@@ -132,20 +125,20 @@ std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
     caveats.push_back(AnswersUnchecked(protocol));
   }
   for (const std::string& slip : protocol.slips())
-    caveats.push_back(
-        {kNothingFound, "slip", slip + ".", {}, "a type hides something from the checks"});
+    caveats.push_back(MakeCaveat(CaveatKind::kHiddenField, {slip}));
   const std::vector<InvariantInfo> invariants = protocol.invariants();
   if (invariants.size() == 1 && !protocol.has_clients()) {
-    caveats.push_back({kNothingFound,
-                       "no invariants",
-                       "The protocol names no invariant, so only its assertions are checked.",
-                       {Hint("If a header has its InvariantsOf, name that header as INVARIANTS of "
-                             "stampede_add_protocol.",
-                             "Declare {workload}, {checks} or {invariants}.")}});
+    caveats.push_back(
+        MakeCaveat(CaveatKind::kNoInvariants, {},
+                   {Hint("If a header has its InvariantsOf, name that header as INVARIANTS of "
+                         "stampede_add_protocol.",
+                         "Declare {workload}, {checks} or {invariants}.")}));
   }
   if (!disabled.empty()) {
-    caveats.push_back(
-        {kNothingFound, "disabled", "Not checked: " + absl::StrJoin(disabled, ", ") + "."});
+    caveats.push_back(MakeCaveat(std::ranges::any_of(disabled, IsOfLiveness)
+                                     ? CaveatKind::kLivenessDisabled
+                                     : CaveatKind::kDisabled,
+                                 {absl::StrJoin(disabled, ", ")}));
   }
   return caveats;
 }
@@ -153,12 +146,9 @@ std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
 std::vector<Caveat> CaveatsOf(const SeededRuns& runs) {
   std::vector<Caveat> caveats = CaveatsOf(runs.protocol(), runs.disabled());
   if (const std::string why = runs.why_no_liveness(); !why.empty()) {
-    caveats.push_back(
-        {kNothingFound,
-         "liveness",
-         "Liveness is not checked: " + why + ".",
-         {"The protocol promises it only with timers that fit each other and the latency."},
-         "liveness was not checked"});
+    caveats.push_back(MakeCaveat(
+        CaveatKind::kNoLiveness, {why},
+        {"The protocol promises it only with timers that fit each other and the latency."}));
   } else {
     AddUnjudgedBounds(runs, caveats);
   }
@@ -170,11 +160,14 @@ std::vector<Caveat> CaveatsOf(const SeededRuns& runs) {
 Evidence EvidenceOf(const RunOutcome& outcome) {
   Evidence evidence;
   evidence.checked = 1;
+  if (!outcome.violation.has_value()) evidence.caveats = CaveatsOf(outcome.notes);
   if (outcome.violation.has_value()) {
     evidence.violations = 1;
     evidence.contradictions = outcome.violation->invariant == kInternalErrorName ? 1 : 0;
   } else if (outcome.undecided) {
-    evidence.caveats.push_back({kUndecided, "undecided runs", "Undecided: a check gave up."});
+    evidence.caveats.push_back({kUndecided, "undecided runs",
+                                ExplainsUndecided(outcome.notes) ? "The run is undecided."
+                                                                 : "Undecided: a check gave up."});
   } else if (outcome.halted()) {
     evidence.caveats.push_back(
         {kNothingFound, "halted runs",

@@ -13,17 +13,9 @@
 
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/exit_codes.h"
+#include "stampede/replay/internal/caveat_table.h"
 
 namespace stampede::internal {
-
-// Something that was not checked.
-struct Caveat {
-  int code = kUndecided;  // kNothingFound if it was not asked for, or the user accepts it
-  std::string name;       // stable, for JUnit and JSON: "undecided runs"
-  std::string text;       // whole sentences
-  std::vector<std::string> advice = {};
-  std::string brief = {};  // completes "Nothing found, but"; empty if the user knows
-};
 
 struct Evidence {
   // What was asked.
@@ -48,14 +40,8 @@ struct Verdict {
 
 Verdict Decide(Evidence evidence);
 
-// The name of the caveat of a protocol whose answers no invariant judges.
-inline constexpr std::string_view kAnswersUnchecked = "answers unchecked";
-
 // What a check counts that judges only the run with the user's load.
 inline constexpr std::string_view kUnitOfLoad = "requests of a load";
-
-// The name of the caveat of a check that judged nothing begins so, and goes on with the check's.
-inline constexpr std::string_view kIdle = "idle ";
 
 // What no run of the protocol checks if the invariants `disabled` are off.
 std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,

@@ -42,6 +42,10 @@ class AnyChecks {
   virtual void Disturb(Time now) = 0;
   virtual std::optional<Violation> Conclude(const AnyWorld& world) = 0;
 
+  // With an excuse the violation does not count, and the run ends undecided.
+  virtual std::optional<internal::Excuse> ExcuseFor(const Violation&) const { return std::nullopt; }
+  virtual void AddNotes(internal::RunNotes&) const {}
+
   // For the exam: whether this liveness invariant or part of the exam is on, and what it watches.
   virtual bool Demands(std::string_view /*name*/) const { return false; }
   virtual Agreement AgreementIn(const AnyWorld&) { return {}; }

@@ -11,7 +11,6 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
 #include "stampede/sim/engine/waits.h"
-#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 
@@ -246,9 +245,10 @@ void CheckedRun::ViolateNow(std::string_view invariant, std::string summary,
 
 void CheckedRun::Violate(Violation violation) {
   // The parent of a process expects a step that has ended it to be reported.
-  if (MayLackCalls(world_->nodes().facts().vocabulary) && !IsFatal(violation.invariant) &&
-      checks_->Demands(kExcuseName)) {
-    outcome_.ending = Ending::kBrief;
+  if (const auto excuse = checks_->ExcuseFor(violation);
+      excuse.has_value() && !IsFatal(violation.invariant)) {
+    outcome_.notes.Note(excuse->kind, excuse->subject);
+    outcome_.ending = Ending::kExcused;
     return;
   }
   if (checks_->IsOfLiveness(violation.invariant)) SayWhatWaits(violation);
@@ -282,8 +282,7 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
   const std::string faults = internal::DescribeFaults(world_->faults());
   lines.push_back(faults.empty() ? "no fault of nodes or links lasts"
                                  : "these faults last: " + faults);
-  const auto names_exam = [](const std::string& detail) { return detail.starts_with("the exam"); };
-  if (exam_.is_under_way() && std::ranges::none_of(violation.details, names_exam)) {
+  if (exam_.is_under_way()) {
     lines.push_back("the exam found this: the cluster had recovered, and was left idle for up to " +
                     std::to_string(world_->settings().exam.timeouts) + " timeouts");
   }
@@ -295,7 +294,11 @@ RunOutcome CheckedRun::outcome() const {
   outcome.steps = world_->steps();
   outcome.fingerprint = world_->fingerprint();
   outcome.end = world_->now();
-  outcome.undecided = !outcome.violation.has_value() && checks_->undecided();
+  outcome.undecided = !outcome.violation.has_value() &&
+                      (outcome.ending == Ending::kExcused || checks_->undecided());
+  checks_->AddNotes(outcome.notes);
+  for (internal::RunNote& note : outcome.notes.all)
+    note.run_seed = note.met == 0 ? outcome.seed : 0;
   return outcome;
 }
 

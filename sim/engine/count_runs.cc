@@ -61,6 +61,7 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
     if (IsCut(static_cast<FaultKind>(i))) cuts += count;
   }
   totals.cuts.Add(cuts);
+  totals.notes.Add(outcome.notes);
   totals.halted += outcome.halted() ? 1 : 0;
   totals.brief += outcome.ending == Ending::kBrief ? 1 : 0;
   if (outcome.undecided) {

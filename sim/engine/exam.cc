@@ -21,7 +21,7 @@ constexpr std::string_view kConvergence = "convergence";
 constexpr std::string_view kStability = "stability";
 
 std::string HowToDisable(std::string_view part) {
-  return "the exam found this; if the system is right to do so, disable " + std::string(part);
+  return "if the system is right to do so, disable " + std::string(part);
 }
 
 // How long it takes until each running clock has passed what any clock shows now. After that, a

@@ -69,6 +69,15 @@ class ProtocolChecks : public Base {
     return std::nullopt;
   }
 
+  std::optional<internal::Excuse> ExcuseFor(
+      [[maybe_unused]] const Violation& violation) const final {
+    if constexpr (requires { checks_.ExcuseFor(violation); }) return checks_.ExcuseFor(violation);
+    return std::nullopt;
+  }
+  void AddNotes([[maybe_unused]] internal::RunNotes& notes) const final {
+    if constexpr (requires { checks_.AddNotes(notes); }) checks_.AddNotes(notes);
+  }
+
   bool Demands([[maybe_unused]] std::string_view name) const final {
     if constexpr (requires { checks_.Demands(name); }) return checks_.Demands(name);
     return false;

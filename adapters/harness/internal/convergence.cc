@@ -413,7 +413,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   }
   if (RelapsesAgain(*round, shortfall)) {
     judged_ += round->reads;
-    shortfall.details.push_back("the exam found this; if the system is right to do so, disable " +
+    shortfall.details.push_back("if the system is right to do so, disable " +
                                 std::string(kExamRestName));
     return Finding("final reads agree only for a while, and then lack something again",
                    std::move(shortfall.details));

@@ -27,7 +27,6 @@
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/hunt/process/system_process.h"
 #include "stampede/kernel/tasks/embedded.h"
-#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 
@@ -124,6 +123,7 @@ class Stage {
   std::unique_ptr<Guest> blank;
   Registers first_registers{};
   int on_one_core = 0;
+  bool cannot_patch = false;
   int core = -1;
   cpu_set_t usable{};
   std::unique_ptr<RealFile> claim;
@@ -180,6 +180,10 @@ void ReapGuestsOfFork(int from_fork) {
 }
 
 }  // namespace
+
+bool Guest::cannot_be_patched() const {
+  return stage_.cannot_patch;
+}
 
 const void* Guest::Family() {
   return &Stage::OfThisThread();
@@ -391,8 +395,7 @@ void Guest::Apply(std::span<const Patch> patches, Address bias) {
       memory_ = std::make_unique<RealFile>(open(path.c_str(), O_WRONLY | O_CLOEXEC));
     }
     if (pwrite(memory_->number(), bytes.data(), bytes.size(), static_cast<off_t>(first + bias)) < 0)
-      NoteRefusal(Refusal::kLacked,
-                  "the right to change a child's code (/proc/PID/mem), and so stalls");
+      stage_.cannot_patch = true;
   }
 }
 

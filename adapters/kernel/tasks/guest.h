@@ -102,6 +102,8 @@ class Guest {
   // Changes code at `bias` plus these addresses, which ascend. It leaves out a byte that is not
   // `from`.
   void Apply(std::span<const Patch> patches, Address bias);
+  // Whether the host has refused that.
+  bool cannot_be_patched() const;
   // The stub chooses addresses from this one on.
   void MapFrom(Address at) { Give(Order::kMapFrom, {static_cast<std::int64_t>(at)}); }
   // As mmap(2); without a file the memory is anonymous. Returns the address, or minus an errno.

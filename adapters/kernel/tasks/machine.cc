@@ -15,7 +15,6 @@
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/dispatch.h"
-#include "stampede/kernel/tasks/refusals.h"
 #include "stampede/kernel/tasks/stacks.h"
 
 namespace stampede::kernel {
@@ -69,7 +68,8 @@ Machine::Machine(System& system, Settings settings, const Launch& launch)
       settings_(std::move(settings)),
       shared_mappings_(*this),
       stalls_({Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout,
-               settings_.on_stall, settings_.names_random_stalls}) {
+               settings_.on_stall, settings_.names_random_stalls,
+               [this](const std::string& path) { Note(CaveatKind::kNoStallSites, path); }}) {
   mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
   if (settings_.also_mounted != nullptr) mounts.push_back(settings_.also_mounted);
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
@@ -135,7 +135,7 @@ void Machine::UseProcessor(std::int64_t nanoseconds) {
 // --- What programs do not get --------------------------------------------------------------------
 
 Result Machine::Refuse(std::string_view what, int error) {
-  NoteRefusal(error == 0 ? Refusal::kIgnored : Refusal::kAsLinuxMay, what);
+  Note(error == 0 ? CaveatKind::kIgnoredCall : CaveatKind::kRefusedCall, what);
   return -error;
 }
 
@@ -151,7 +151,7 @@ Result Machine::HostLacks(std::string_view what, int error) {
 Result Machine::NoteLack(const std::string& call, const std::string& what, int error) {
   if (settings_.on_lack(call)) return Refuse(what, error);
   env().Log("the simulated kernel lacks {}", what);
-  NoteRefusal(Refusal::kLacked, what);
+  Note(CaveatKind::kMissingCall, what);
   return -error;
 }
 
@@ -400,6 +400,7 @@ void Machine::RunProgram() {
       guest().on_long_turn = std::bind_front(&Machine::TellWhereItHangs, this);
   }
   RunUntilTrap();
+  if (guest().cannot_be_patched()) Note(CaveatKind::kNoStalls, "");
   for (const auto& other : threads_) {
     if (other->spin.waits) other->looked_at = 0;  // its memory may have changed
   }

@@ -16,6 +16,7 @@
 #include "stampede/kernel/tasks/host_files.h"
 #include "stampede/kernel/tasks/proc_files.h"
 #include "stampede/kernel/tasks/record_locks.h"
+#include "stampede/kernel/tasks/run_record.h"
 #include "stampede/kernel/tasks/sanitizer_report.h"
 #include "stampede/kernel/tasks/shared_mappings.h"
 #include "stampede/kernel/tasks/stalls.h"
@@ -42,6 +43,7 @@ class Machine final : public Process {
     Duration slack;  // timers expire at multiples of it, because each wake-up is a step of the run
     Duration timeout;
     const StallPlan& stalls;
+    std::function<RunRecord&()> record;  // a machine of a shared start gets that of its run later
     std::function<void(StallRule)> on_stall = {};  // this and the next as in Stalls::Settings
     bool names_random_stalls = false;
     // The seed also chooses whom a futex wakes, and who goes on at a sleep of a few microseconds.
@@ -115,6 +117,9 @@ class Machine final : public Process {
   // Call it before the current thread waits for its futex.
   void CheckForDeadlock();
 
+  void Note(CaveatKind kind, std::string_view subject) const {
+    settings_.record().notes.Note(kind, subject);
+  }
   // As Lacks(), for a limit of the host or of this kernel.
   Result HostLacks(std::string_view what, int error);
   // The current call is refused. If the program ends soon after, it counts as lacked.

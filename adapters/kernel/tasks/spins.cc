@@ -9,7 +9,6 @@
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/machine.h"
-#include "stampede/kernel/tasks/refusals.h"
 #include "stampede/kernel/tasks/stacks.h"
 
 namespace stampede::kernel {
@@ -79,7 +78,7 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
     if (!goes_on || threads_.size() == 1 ||
         (!is_known && computed < internal::OwnStepTimeout() / 3))
       return true;
-    if (!is_known) NoteRefusal(Refusal::kGuessedSpin, WhereIs(self, /*is_in_call=*/true));
+    if (!is_known) Note(CaveatKind::kGuessedSpin, WhereIs(self, /*is_in_call=*/true));
     known.instructions.merge(spin.seen);
     known.longest_round = std::max(known.longest_round, loop.length);
     loop.head = kGuessed;
@@ -127,7 +126,7 @@ void Machine::NoteOpenSpins() const {
   for (const auto& one : threads_) {
     if (!one->has_ended && one->spin.waits && one->spin.in_vain * 5 > settings_.timeout &&
         !one->task->program.released_spins.contains(one->spin.loop.head))
-      NoteRefusal(Refusal::kOpenSpin, WhereIs(*one, /*is_in_call=*/true));
+      Note(CaveatKind::kOpenSpin, WhereIs(*one, /*is_in_call=*/true));
   }
 }
 

@@ -6,7 +6,6 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/tasks/dispatch.h"
-#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 namespace {
@@ -98,7 +97,7 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   if (!is_program && code.IsOfRuntime()) return;
   const bool is_own = is_program || code.path().starts_with("/project/");
   if (is_own && (HidesMostCode(code) || (is_program && code.HidesMain())))
-    NoteRefusal(Refusal::kNoSites, code.path());
+    settings_.on_file_without_sites(code.path());
   const std::size_t most = is_own ? 8'000 : 1'000;
   const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
   const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;

@@ -57,6 +57,7 @@ class Stalls {
     // salt; and only if `names_random`, since names take the program's symbols.
     std::function<void(StallRule)> on_stall;
     bool names_random = false;
+    std::function<void(const std::string& path)> on_file_without_sites;
   };
   explicit Stalls(Settings settings) : settings_(std::move(settings)) {}
 

@@ -196,6 +196,7 @@ class OneHunt {
     HuntRecorder recorder(folder_.get(), *chosen_.protocol, reporting.recorded_command);
     recorder.Demand(options_.required, options_.possible_faults);
     recorder.NoteDisabled(chosen_.runs->disabled());
+    recorder.SetConditions(Conditions());
     FindingGroups stories({.driver = chosen_.protocol,
                            .runs = chosen_.runs.get(),
                            .options = std::move(reporting),
@@ -216,13 +217,14 @@ class OneHunt {
     const bool has_found = !result.findings.empty();
     if (options_.human() && !has_found) ShowWhatWasDone(result, state);
     if (!options_.history.empty()) Note(WriteHistoryOf(result));
-    const auto reports = ReportFindings(result, stories);
+    const auto reports = ReportFindings(result, stories, recorder);
     if (!reports.ok()) {
       LogError(std::string(reports.status().message()));
       failed_.push_back({absl::IsInternal(reports.status()) ? kNondeterminism : kBadInput, "report",
                          std::string(reports.status().message())});
     }
     if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
+    if (!needless_.empty()) recorder.SetConditions(Conditions());
     const internal::Verdict verdict = VerdictOn(result);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
     if (reports.ok()) Summarize(result, verdict, *reports, state);
@@ -425,7 +427,8 @@ class OneHunt {
 
   // Reports the story of each group. Adds findings that do not repeat to `result.nondeterministic`.
   absl::StatusOr<std::vector<FindingReport>> ReportFindings(HuntResult& result,
-                                                            FindingGroups& stories) {
+                                                            FindingGroups& stories,
+                                                            HuntRecorder& recorder) {
     auto finished = stories.Finish(result.findings, ListenForInterrupts());
     shrinking_.Clear();
     if (!finished.ok()) return finished.status();
@@ -440,6 +443,7 @@ class OneHunt {
         LogError("the first time it violated " + violation->invariant + ": " + violation->summary);
       }
       result.nondeterministic.push_back(found);
+      recorder.OnNondeterminism(found);
     }
     known_.PutNewFirst(finished->groups);
     std::vector<FindingReport> reports;
@@ -468,9 +472,10 @@ class OneHunt {
   void TryWithoutDefect(const std::vector<FindingReport>& reports) {
     if (chosen_.choices.defect.empty()) return;
     for (const FindingReport& report : reports) {
-      std::string text = internal::SayIfDefectIsNeedless(
+      const std::string text = internal::SayIfDefectIsNeedless(
           *chosen_.runs, report.outcome.seed, report.outcome.violation->invariant, executor_);
-      if (!text.empty()) needless_.push_back({kNothingFound, "needless defect", std::move(text)});
+      if (!text.empty())
+        needless_.push_back(MakeCaveat(internal::CaveatKind::kNeedlessDefect, {text}));
     }
     is_defect_needless_ = !reports.empty() && needless_.size() == reports.size();
   }
@@ -514,6 +519,17 @@ class OneHunt {
     return options_.shard.has_value() ? std::vector<std::string>() : options_.required;
   }
 
+  HuntConditions Conditions() const {
+    HuntConditions conditions{
+        .caveats = standing_caveats_,
+        .allow_undecided = options_.allow_undecided,
+        .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty(),
+        .is_shard = options_.shard.has_value(),
+        .has_time_limit = plan_.time.has_value()};
+    conditions.caveats.insert(conditions.caveats.end(), needless_.begin(), needless_.end());
+    return conditions;
+  }
+
   internal::Verdict VerdictOn(const HuntResult& result) const {
     using Wish = internal::Evidence::Wish;
     internal::HuntDemands demands{
@@ -522,19 +538,14 @@ class OneHunt {
                                         : Wish::kNoViolation,
         .allowance = options_.allowance,
         .required = Required(),
-        .standing_caveats = standing_caveats_,
+        .standing_caveats = Conditions().caveats,
         .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); },
         .is_partial = options_.shard.has_value(),
-        .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty()};
-    demands.standing_caveats.insert(demands.standing_caveats.end(), failed_.begin(), failed_.end());
+        .has_fewer_faults = Conditions().has_fewer_faults};
+    demands.standing_caveats.insert(demands.standing_caveats.begin(), failed_.begin(),
+                                    failed_.end());
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);
-    evidence.caveats.insert(evidence.caveats.end(), needless_.begin(), needless_.end());
-    // Only runs show which calls the programs make.
-    for (const internal::Caveat& caveat : internal::CaveatsOf(*chosen_.runs)) {
-      if (std::ranges::count(standing_caveats_, caveat.text, &internal::Caveat::text) == 0)
-        evidence.caveats.push_back(caveat);
-    }
     if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
     if (options_.whole.empty()) evidence.checked += known_.entries_run();  // only the corpus is run
     if (options_.shard.has_value()) {

@@ -123,10 +123,13 @@ std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& 
   std::size_t unfinished = 0;
   for (const internal::Caveat& caveat : caveats) {
     // The verdict's own lines and the log say these.
-    if ((caveat.code == internal::kNeverReached && !caveat.name.starts_with(internal::kIdle)) ||
-        caveat.code == internal::kWasInterrupted || caveat.name == "nothing checked")
+    using internal::CaveatKind;
+    if (caveat.kind == CaveatKind::kRequired || caveat.kind == CaveatKind::kNothingChecked ||
+        caveat.code == internal::kWasInterrupted)
       continue;
-    if (caveat.name.starts_with("unfinished") && ++unfinished > kMostUnfinished) continue;
+    const bool is_unfinished =
+        caveat.kind == CaveatKind::kUnfinishedRun || caveat.kind == CaveatKind::kKilledRun;
+    if (is_unfinished && ++unfinished > kMostUnfinished) continue;
     text += Colored(style.yellow, OneLine(caveat.text), style) + "\n";
     for (const std::string& line : caveat.advice) text += "  " + line + "\n";
   }
@@ -241,8 +244,7 @@ std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verd
                      ShowSpan(static_cast<std::int64_t>(seconds * 1e6)) + " (" +
                      Speed(totals.runs, totals.events, seconds) + ")\n";
   if (totals.halted > 0) {
-    const bool has_disabled = std::ranges::find(verdict.caveats, "disabled",
-                                                &internal::Caveat::name) != verdict.caveats.end();
+    const bool has_disabled = HasCaveat(verdict.caveats, internal::CaveatKind::kLivenessDisabled);
     text += Counted(totals.halted, "run", "runs") +
             " halted, which is no violation: more failed than the protocol promises to survive" +
             (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");

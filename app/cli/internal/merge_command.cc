@@ -7,31 +7,12 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
-#include "stampede/hunt/internal/evidence.h"
+#include "stampede/hunt/internal/stored_verdict.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 
 namespace stampede {
 namespace {
-
-// Converts the merged hunt to the result that a single process would have produced.
-HuntResult AsOneResult(const MergedHunt& merged, const ProtocolDriver& protocol) {
-  HuntResult result;
-  result.totals = TotalsOf(merged.state.counts, protocol);
-  result.made = merged.state.made;
-  result.unfinished = merged.state.unfinished;
-  result.repetitions.same_process = merged.state.repeated_runs;
-  result.repetitions.second_process = merged.state.repeated_in_second_process;
-  result.repetitions.second_opinions = merged.state.second_opinions;
-  result.repetitions.time = std::chrono::duration<double>(merged.state.repetition_seconds);
-  for (const RecordedFinding& finding : merged.findings) {
-    if (finding.outcome.has_value()) result.findings.push_back({finding.run, *finding.outcome});
-    if (finding.nondeterminism.has_value()) {
-      result.nondeterministic.push_back(*finding.nondeterminism);
-    }
-  }
-  return result;
-}
 
 // The faults that the hunt could draw. Folders of earlier versions do not record them; then all
 // faults count as possible, provided that some fault occurred.
@@ -47,23 +28,11 @@ std::vector<std::string> PossibleFaultsOf(const HuntState& state) {
 
 internal::Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& protocol,
                             const Program& program, internal::HuntDemands demands) {
-  demands.standing_caveats = internal::CaveatsOf(protocol, merged.state.disabled);
   demands.replay_command = [&](std::uint64_t run_seed) {
     return program.Typed("replay " + std::to_string(run_seed) + " --protocol " +
                          ShellWord(merged.hunt.protocol) + QuotedOptions(merged.hunt));
   };
-  internal::Evidence evidence =
-      internal::EvidenceOf(AsOneResult(merged, protocol), protocol, demands);
-  if (!merged.damaged.empty()) {  // what seems to be missing may be in those files
-    evidence.asked_for_nothing = true;
-    std::erase_if(evidence.caveats,
-                  [](const internal::Caveat& caveat) { return caveat.code != kNothingFound; });
-    evidence.caveats.push_back({kBadInput, "damaged", "Some files are damaged."});
-  } else if (!merged.not_covered.empty() || !merged.unread.empty()) {
-    evidence.caveats.push_back(
-        {kWasInterrupted, "not covered", "The shards have not made all runs."});
-  }
-  return internal::Decide(std::move(evidence));
+  return internal::VerdictOn(merged, protocol, demands);
 }
 
 std::string ShowGroups(const MergedHunt& merged, const std::string& out, const Style& style) {
@@ -89,7 +58,7 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
 std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decided,
                        const ProtocolDriver& protocol, const std::string& out,
                        const Program& program, const Style& style) {
-  const HuntResult result = AsOneResult(merged, protocol);
+  const HuntResult result = internal::AsOneResult(merged, protocol);
   const HuntDescription& hunt = merged.hunt;
   std::string text = "Hunt of " + std::string(protocol.title()) + ": hunt seed " +
                      std::to_string(hunt.hunt_seed) +
@@ -157,7 +126,7 @@ std::string ShowNotEnded(const MergedHunt& merged) {
 
 Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
                   const ProtocolDriver& protocol, const std::vector<std::string>& required) {
-  Json json = HuntToJson(AsOneResult(merged, protocol), merged.hunt.hunt_seed,
+  Json json = HuntToJson(internal::AsOneResult(merged, protocol), merged.hunt.hunt_seed,
                          std::chrono::duration<double>(merged.state.seconds), protocol);
   json["core_seconds"] = merged.state.core_seconds;
   json["folders"] = merged.folders;
@@ -185,7 +154,7 @@ struct MergeOptions {
   std::string out;
   bool exit_zero = false;
   std::vector<std::string> required;
-  std::string allow_undecided = "0";
+  std::string allow_undecided;
   std::string format = "human";
 };
 
@@ -194,7 +163,9 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
   if (!merged.ok()) return RefuseInput(merged.status());
   const auto protocol = context.protocols.Find(merged->hunt.protocol);
   if (!protocol.ok()) return RefuseInput(protocol.status());
-  const auto allowance = ParseAllowance(options.allow_undecided);
+  internal::HuntDemands demands = internal::StoredDemands(*merged, **protocol);
+  const auto allowance =
+      options.allow_undecided.empty() ? demands.allowance : ParseAllowance(options.allow_undecided);
   if (!allowance.ok()) return RefuseInput(allowance.status(), "--allow-undecided");
   auto required = ParseRequired(options.required, **protocol, PossibleFaultsOf(merged->state));
   if (!required.ok()) return RefuseInput(required.status(), "--require");
@@ -202,10 +173,10 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
   const auto status = WriteMerged(*merged, options.out, &ListenForInterrupts());
   if (absl::IsCancelled(status)) return kWasInterrupted;
   if (!status.ok()) return RefuseInput(status);
-  using Wish = internal::Evidence::Wish;
-  const internal::Verdict verdict =
-      VerdictOn(*merged, **protocol, context.program,
-                {options.exit_zero ? Wish::kEither : Wish::kNoViolation, *allowance, *required});
+  if (options.exit_zero) demands.wish = internal::Evidence::Wish::kEither;
+  demands.allowance = *allowance;
+  demands.required = *required;
+  const internal::Verdict verdict = VerdictOn(*merged, **protocol, context.program, demands);
   if (options.format == "json") {
     std::cout << JsonLine(MergedToJson(*merged, verdict, **protocol, *required)) << "\n";
   } else {
@@ -247,7 +218,7 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
   const auto protocol = context.protocols.Find(merged->hunt.protocol);
   if (!protocol.ok()) return RefuseInput(protocol.status());
   const internal::Verdict verdict =
-      VerdictOn(*merged, **protocol, context.program, {.required = merged->state.required});
+      VerdictOn(*merged, **protocol, context.program, internal::StoredDemands(*merged, **protocol));
   if (options.format == "json") {
     std::cout << JsonLine(MergedToJson(*merged, verdict, **protocol, merged->state.required))
               << "\n";
@@ -274,7 +245,7 @@ CommandWork MergeCommand(Subcommand& command, const CommandContext& context) {
               "Fail if one of these marks or faults never came up in any shard, such as a,b, or "
               "all. Default: what the shards were told to require");
   command.Add("--allow-undecided", options->allow_undecided,
-              "Accept N undecided runs, such as 20 or 1%");
+              "Accept N undecided runs, such as 20 or 1%. Default: what the shards were told");
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
   return {.run = [options, &context] { return Merge(*options, context); }};
 }

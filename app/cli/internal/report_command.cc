@@ -11,6 +11,7 @@
 #include "stampede/hunt/folder/hunt_page.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/merge.h"
+#include "stampede/hunt/internal/stored_verdict.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/other_formats.h"
@@ -213,7 +214,10 @@ int ReportHunt(const ReportOptions& options) {
   const std::string folder = options.out == "-" ? "" : fs::path(options.out).parent_path().string();
   const std::string text = HuntPage(
       *merged, folders->size() == 1 ? ReadProgress(folders->front()) : std::vector<HuntState>(),
-      title, folder);
+      title, folder,
+      protocol.ok()
+          ? internal::VerdictOn(*merged, **protocol, internal::StoredDemands(*merged, **protocol))
+          : internal::Decide({.violations = merged->findings.size()}));
   const int written = WriteReport(text, options);
   return FirstOf(written, merged->damaged.empty() ? kNothingFound : kBadInput);
 }

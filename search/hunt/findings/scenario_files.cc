@@ -19,7 +19,6 @@
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/scenario.h"
-#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -130,11 +129,10 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   result.failure = Disagreement(without_defect ? scenario::Expectation() : scenario.expect, ran);
   if (!result.failure.empty() && !attempt->beyond.empty()) result.failure += ". " + attempt->beyond;
   result.undecided = ran.run.undecided && ran.stuck.empty();
-  if (ran.run.undecided && MayLackCalls(protocol.vocabulary()) &&
-      ran.run.ending == Ending::kBrief) {
+  if (ran.run.undecided && internal::ExplainsUndecided(ran.run.notes)) {
     result.undecided = true;
     result.failure = "the run is undecided.";
-    for (const internal::Caveat& caveat : internal::CaveatsOf(protocol))
+    for (const internal::Caveat& caveat : internal::CaveatsOf(ran.run.notes))
       result.failure += " " + caveat.text;
   }
   result.steps += ran.run.steps;

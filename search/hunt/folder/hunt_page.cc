@@ -120,7 +120,8 @@ std::vector<HuntState> ReadProgress(const std::string& folder) {
 }
 
 std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& progress,
-                     const std::string& title, const std::string& page_folder) {
+                     const std::string& title, const std::string& page_folder,
+                     const internal::Verdict& verdict) {
   Json hunt = Json::object();
   hunt["facts"] = FactsOf(merged);
   hunt["runs"] = merged.state.made.size();
@@ -139,6 +140,9 @@ std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& pro
   if (progress.empty()) hunt["progress"].push_back(ProgressOf(merged.state));
   hunt["growth"] = merged.state.growth;
   hunt["notCovered"] = merged.not_covered.empty() ? "" : ShowRanges(merged.not_covered);
+  hunt["exitCode"] = verdict.code;
+  hunt["notChecked"] = Json::array();
+  for (const internal::Caveat& caveat : verdict.caveats) hunt["notChecked"].push_back(caveat.text);
   report::PageContents contents;
   contents.title = title;
   contents.hunt = JsonLine(hunt);

@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/folder/merge.h"
+#include "stampede/replay/internal/verdict.h"
 
 namespace stampede {
 
@@ -16,7 +17,8 @@ std::vector<HuntState> ReadProgress(const std::string& folder);
 
 // Returns the page. Links to the groups' pages are relative to `page_folder`, the page's folder.
 std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& progress,
-                     const std::string& title, const std::string& page_folder);
+                     const std::string& title, const std::string& page_folder,
+                     const internal::Verdict& verdict = {});
 
 }  // namespace stampede
 

@@ -23,6 +23,11 @@ void HuntRecorder::Note(const absl::Status& status) {
   if (unwritten_.ok()) unwritten_ = status;
 }
 
+void HuntRecorder::SetConditions(HuntConditions conditions) {
+  state_.conditions = conditions_ = std::move(conditions);
+  if (state_.ended && folder_ != nullptr) Note(folder_->Update(state_));
+}
+
 void HuntRecorder::OnFinding(const Finding& finding) {
   if (folder_ == nullptr) return;
   Note(folder_->Add(Record(finding, replay_command_(finding.outcome.seed))));
@@ -61,6 +66,7 @@ HuntState HuntRecorder::StateAt(const RunTotals& totals, const RunRanges& made,
   state.second_opinions = before_.second_opinions + repetitions.second_opinions;
   state.growth = growth_;
   state.disabled = disabled_;
+  state.conditions = conditions_;
   state.unfinished = before_.unfinished;
   state.required = required_;
   state.possible_faults = possible_faults_;
@@ -101,6 +107,7 @@ void HuntRecorder::End(const HuntPlan& plan, HuntResult& result) {
   state_ =
       StateAt(result.totals, result.made, findings.size(), result.repetitions, result.core_time);
   state_.ended = true;
+  if (state_.conditions.has_value()) state_.conditions->was_interrupted = result.interrupted;
   std::vector<UnfinishedRun>& unfinished = state_.unfinished;
   std::erase_if(unfinished, [&](const UnfinishedRun& before) {
     return state_.made.Contains(before.run) ||

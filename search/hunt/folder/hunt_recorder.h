@@ -32,6 +32,8 @@ class HuntRecorder {
 
   // Sets the invariants that the runs do not check, so that `merge` can name them.
   void NoteDisabled(std::vector<std::string> disabled) { disabled_ = std::move(disabled); }
+  // After End(), this writes the last line of progress again.
+  void SetConditions(HuntConditions conditions);
 
   void OnFinding(const Finding& finding);
   void OnNondeterminism(const Nondeterminism& found);
@@ -64,6 +66,7 @@ class HuntRecorder {
   std::vector<std::string> required_;
   std::vector<std::string> possible_faults_;
   std::vector<std::string> disabled_;
+  std::optional<HuntConditions> conditions_;
   absl::Status unwritten_;
 };
 

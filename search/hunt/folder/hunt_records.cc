@@ -16,6 +16,7 @@
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/replay/shrink/shrink.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -98,8 +99,13 @@ bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   const RunRange part = hunt.part();
   if (finding.run < part.from || finding.run >= part.to) return false;
   const Strategy named = StrategyOf(finding.run_seed, std::nullopt);
-  if (finding.run_seed != SeedNaming(named, RunSeed(hunt.hunt_seed, finding.run, named)) &&
-      finding.run_seed != RunSeed(hunt.hunt_seed, finding.run, Strategy::kBranches)) {
+  // Earlier versions chose other strategies and shared starts, so only the other bits must match.
+  const auto differs = [&](std::uint64_t seed) {
+    return ((finding.run_seed ^ seed) & ~kStartBits) != 0;
+  };
+  if (differs(SeedNaming(named, RunSeed(hunt.hunt_seed, finding.run, named))) &&
+      differs(RunSeed(hunt.hunt_seed, finding.run)) &&
+      differs(RunSeed(hunt.hunt_seed, finding.run, Strategy::kBranches))) {
     return false;
   }
   const std::string seed = " replay " + std::to_string(finding.run_seed);

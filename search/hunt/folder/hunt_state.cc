@@ -93,9 +93,20 @@ void ForEachField(State& state, const F& f) {
   f("disabled", state.disabled);
   f("brief", state.counts.brief);
   f("checks", state.counts.checks);
+  f("notes", state.counts.notes.all);
+  f("performance", state.counts.performance);
+  f("conditions", state.conditions);
 }
 
 }  // namespace
+
+void HuntConditions::Add(const HuntConditions& other) {
+  for (const internal::Caveat& caveat : other.caveats) {
+    if (std::ranges::count(caveats, caveat) == 0) caveats.push_back(caveat);
+  }
+  is_shard = true;
+  has_time_limit |= other.has_time_limit;
+}
 
 void NamedCounts::Add(const NamedCounts& other) {
   internal::AddCommonTotals(*this, other);

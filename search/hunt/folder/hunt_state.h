@@ -3,6 +3,7 @@
 #define STAMPEDE_HUNT_FOLDER_HUNT_STATE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/hunt/runs/run_ranges.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/internal/caveat_table.h"
 #include "stampede/sim/run_totals.h"
 
 namespace stampede {
@@ -32,6 +34,8 @@ struct NamedCounts {
   AnswerCounts answers = {};
   std::uint64_t brief = 0;
   std::vector<CheckTally> checks = {};
+  internal::RunNotes notes = {};
+  Performance performance = {};
 
   void Add(const NamedCounts& other);
 };
@@ -45,6 +49,21 @@ std::uint64_t CoveredBy(const RunTotals& totals);
 
 // Pairs (runs, coverage), one for each time that coverage grew. Both values increase.
 using CoverageGrowth = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
+
+// What a hunt's verdict depends on besides its runs.
+struct HuntConditions {
+  std::vector<internal::Caveat> caveats = {};  // of its options and its process
+  std::string allow_undecided = "0";
+  bool has_fewer_faults = false;
+  bool is_shard = false;
+  bool was_interrupted = false;
+  bool has_time_limit = false;
+  STAMPEDE_FIELDS(HuntConditions, caveats, allow_undecided, has_fewer_faults, is_shard,
+                  was_interrupted, has_time_limit)
+
+  // For a merge.
+  void Add(const HuntConditions& other);
+};
 
 // A snapshot of a hunt's results. It covers exactly the runs in `made`.
 struct HuntState {
@@ -65,9 +84,10 @@ struct HuntState {
   std::vector<UnfinishedRun> unfinished;  // not in `made`
   // The marks and faults that must occur in the whole hunt; see demands.h.
   std::vector<std::string> required;
-  std::vector<std::string> possible_faults;  // the kinds of faults that the runs may have
-  std::vector<std::string> disabled;         // the invariants that the runs do not check
-  bool ended = false;                        // the hunt finished or was interrupted
+  std::vector<std::string> possible_faults;       // the kinds of faults that the runs may have
+  std::vector<std::string> disabled;              // the invariants that the runs do not check
+  bool ended = false;                             // the hunt finished or was interrupted
+  std::optional<HuntConditions> conditions = {};  // earlier versions stored none
 };
 nlohmann::ordered_json StateToJson(const HuntState& state);
 absl::StatusOr<HuntState> StateFromJson(const nlohmann::ordered_json& json);

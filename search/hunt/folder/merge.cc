@@ -191,6 +191,11 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   merged_.made_twice.Add(state.made.Without(state.made.Without(sum.made)));
   sum.made.Add(state.made);
   sum.counts.Add(state.counts);
+  if (merged_.folders == 1) {
+    sum.conditions = state.conditions;
+  } else if (sum.conditions.has_value()) {
+    sum.conditions->Add(state.conditions.value_or(HuntConditions()));
+  }
   sum.unfinished.insert(sum.unfinished.end(), state.unfinished.begin(), state.unfinished.end());
   for (auto [to, from] : {std::pair(&sum.required, &state.required),
                           std::pair(&sum.possible_faults, &state.possible_faults),

@@ -1,11 +1,14 @@
 #include "stampede/hunt/runs/hunt_job.h"
 
 #include <algorithm>
+#include <cstring>
 #include <iterator>
 #include <string>
 #include <thread>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/check.h"
 
 namespace stampede::internal {
@@ -47,6 +50,25 @@ void ForEachNumber(Totals& totals, const F& f) {
     tally(check.tally);
     f(check.runs_on);
   }
+}
+
+// A job does this after each run, so JSON would be too slow. No subject holds a zero byte.
+std::string EncodeNotes(const RunNotes& notes) {
+  const std::string end(1, '\0');
+  std::string text;
+  for (const RunNote& note : notes.all)
+    absl::StrAppend(&text, note.kind, end, note.subject, end, note.due, end, note.met, end,
+                    note.run_seed, end);
+  return text;
+}
+
+RunNotes DecodeNotes(const std::string& text) {
+  const std::vector<std::string> words = absl::StrSplit(text, '\0');
+  RunNotes notes;
+  for (std::size_t i = 0; i + 5 < words.size(); i += 5)
+    notes.all.push_back({words[i], words[i + 1], std::stoull(words[i + 2]),
+                         std::stoull(words[i + 3]), std::stoull(words[i + 4])});
+  return notes;
 }
 
 }  // namespace
@@ -101,6 +123,14 @@ void JobProgress::WriteTotals(const RunTotals& totals, Copy& copy) {
   ForEachNumber(totals,
                 [&](const std::uint64_t& number) { copy.totals[i++].store(number, kRelease); });
   copy.virtual_time.store(static_cast<std::uint64_t>(totals.virtual_time.microseconds()), kRelease);
+  const std::string notes = EncodeNotes(totals.notes);
+  const std::size_t size = std::min(notes.size(), 8 * kMaxNoteWords);
+  for (std::size_t at = 0; at < size; at += 8) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, &notes[at], std::min<std::size_t>(8, size - at));
+    copy.notes[at / 8].store(word, kRelease);
+  }
+  copy.note_bytes.store(size, kRelease);
 }
 
 void JobProgress::Clear(const RunTotals& none) {
@@ -167,6 +197,7 @@ void JobWatch::Read(RunRanges& made) {
   // Each load is an acquire, so that the second load of `ended_` cannot move before it.
   constexpr auto kAcquire = std::memory_order_acquire;
   RunTotals totals = none_;
+  std::string notes;
   std::uint64_t spans = 0;
   std::uint64_t next = 0;
   std::uint64_t ended = job_->ended_.load(kAcquire);
@@ -175,6 +206,11 @@ void JobWatch::Read(RunRanges& made) {
     std::size_t i = 0;
     ForEachNumber(totals, [&](std::uint64_t& number) { number = copy.totals[i++].load(kAcquire); });
     totals.virtual_time = Duration(static_cast<std::int64_t>(copy.virtual_time.load(kAcquire)));
+    notes.resize(copy.note_bytes.load(kAcquire));
+    for (std::size_t at = 0; at < notes.size(); at += 8) {
+      const std::uint64_t word = copy.notes[at / 8].load(kAcquire);
+      std::memcpy(&notes[at], &word, std::min<std::size_t>(8, notes.size() - at));
+    }
     spans = copy.spans.load(kAcquire);
     next = copy.next.load(kAcquire);
     const std::uint64_t now = job_->ended_.load(kAcquire);
@@ -183,6 +219,7 @@ void JobWatch::Read(RunRanges& made) {
   }
   if (ended == 0) return;
   totals_ = std::move(totals);
+  totals_.notes = DecodeNotes(notes);
   for (std::uint64_t i = job_->spans_read_.load(); i + 1 < spans; ++i) {
     const JobProgress::Span& span = job_->latest_[i % JobProgress::kSpans];
     made.Add({span.from.load(), span.to.load()});

@@ -96,12 +96,16 @@ class JobProgress {
   friend class JobWatch;
   static constexpr std::size_t kSpans = 1'024;
   static constexpr std::size_t kMostNumbers = std::size_t{1} << 13;
+  static constexpr std::size_t kMaxNoteWords =
+      RunNotes::kMaxNotes * (RunNotes::kMaxSubjectSize + 120) / 8;
 
   struct Copy {
     Number spans{0};  // the value of spans_ when this copy was written
     Number next{0};   // the number of the last finished run, plus 1
     Number virtual_time{0};
     std::array<Number, kMostNumbers> totals{};
+    Number note_bytes{0};
+    std::array<Number, kMaxNoteWords> notes{};  // as text
   };
   struct Span {
     Number from{0};

@@ -281,7 +281,11 @@ class ProcessHunt {
     const bool is_same = in_run && again.has_value() && again->seed == seed &&
                          again->kind == death.kind &&
                          (again->step == death.step || death.kind == Death::Kind::kMemory);
-    if (is_same || death.from_outside) return AddFinding(run, seed, OutcomeWithout(*again, seed));
+    if (is_same || death.from_outside) {
+      RunOutcome outcome = OutcomeWithout(*again, seed);
+      result_.totals.notes.Add(outcome.notes);
+      return AddFinding(run, seed, std::move(outcome));
+    }
     internal::Keep(plan_, {run, seed, RepeatedIn::kAlone, HowItDiffers(death, again, progress)},
                    result_);
     shared_->Found(run);

@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "stampede/kernel/tasks/dispatch.h"
-#include "stampede/kernel/tasks/refusals.h"
 
 namespace stampede::kernel {
 namespace {
@@ -276,7 +275,8 @@ Result SetAffinity(Machine& machine, int id, std::size_t size, Pointer<std::uint
   thread->was_moved |= std::exchange(thread->processors, processors) != processors;
   // To allow cpuid changes nothing, and fails where it cannot be made to fault: arch_prctl(2).
   static const bool is_cpuid_real = syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) != 0;
-  if (is_cpuid_real && processors != AllProcessors(machine)) NoteRefusal(Refusal::kRealCpuid, "");
+  if (is_cpuid_real && processors != AllProcessors(machine))
+    machine.Note(CaveatKind::kRealCpuid, "");
   return 0;
 }
 Result UsableProcessors(Machine& machine, int id, std::size_t size, Pointer<std::uint64_t> set) {

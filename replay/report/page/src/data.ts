@@ -206,6 +206,8 @@ export interface Hunt {
   progress: { seconds: number; runs: number; events: number; covered: number; findings: number }[];
   growth: [runs: number, covered: number][];
   notCovered: string; // describes the runs that were skipped; "" if none was
+  exitCode?: number;
+  notChecked?: string[];
 }
 export interface HuntGroup {
   id: string;

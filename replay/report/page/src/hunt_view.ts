@@ -11,13 +11,16 @@ const BESIDE = /^(?!.*\.\.)[\w\-.]+(\/[\w\-.]+)*$/;
 
 export function huntView(hunt: Hunt): HTMLElement {
   const {groups} = hunt;
-  const found = hunt.findings === 0 ? '\u2713 Nothing was found' : `\u2717 ${capital(many(hunt.findings, 'finding'))} in ${many(groups.length, 'group')}`;
+  const passed = hunt.findings === 0 && !hunt.exitCode;
+  const nothing = passed ? '\u2713 Nothing was found' : `Undecided (exit code ${hunt.exitCode}): nothing was found`;
+  const found = hunt.findings === 0 ? nothing : `\u2717 ${capital(many(hunt.findings, 'finding'))} in ${many(groups.length, 'group')}`;
   return h(
     'section',
     {class: 'hunt document'},
-    h('p', {class: hunt.findings > 0 ? 'outcome' : 'outcome fine'}, h('b', {}, found), ` in ${count(hunt.runs)} runs and ${count(hunt.events)} events.`),
+    h('p', {class: passed ? 'outcome fine' : 'outcome'}, h('b', {}, found), ` in ${count(hunt.runs)} runs and ${count(hunt.events)} events.`),
     h('dl', {class: 'figures'}, ...figures(hunt).map(([title, value]) => h('div', {}, h('dt', {}, title), h('dd', {}, value)))),
     hunt.notCovered !== '' && h('p', {class: 'problem'}, `Not made: ${hunt.notCovered}.`),
+    ...(hunt.notChecked ?? []).map((text) => h('p', {class: 'problem'}, text)),
     h('h2', {}, 'What was found'),
     groups.length === 0 ? h('p', {class: 'quiet'}, 'No invariant was violated.') : h('div', {class: 'groups'}, ...groups.map(groupCard)),
     h('h2', {}, 'How it went'),

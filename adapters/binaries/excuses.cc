@@ -1,0 +1,24 @@
+#include "stampede/binaries/excuses.h"
+
+#include "stampede/sim/run_outcome.h"
+
+namespace stampede::binaries {
+
+std::optional<internal::Excuse> FindExcuse(const Violation& violation, const Startup& run,
+                                           ReplicaSet sound) {
+  const std::string& failed = violation.invariant;
+  const auto is = [&](Failure::Kind kind) {
+    return failed == run.failure.claim && run.failure.kind == kind;
+  };
+  const bool is_of_liveness = IsOfLiveness(failed) || failed == kStormName;
+  if (run.notes.Has(CaveatKind::kMissingCall))
+    return {{CaveatKind::kFailureAfterMissingCall, failed}};
+  // A "freeze" that a crash has cut short may have had its effect, so the cluster need not recover.
+  if (is_of_liveness || (is(Failure::Kind::kDriver) && run.closing != Startup::Closing::kNotYet)) {
+    if (const std::string pair = OpenPair(run, sound); !pair.empty())
+      return {{CaveatKind::kOpenActionPair, pair}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace stampede::binaries

@@ -1,0 +1,81 @@
+// The reasons why something was not checked. Their names are stored in hunt directories and shown
+// in JSON, so they never change. replay/internal/caveat_table.cc has a row for each.
+#ifndef STAMPEDE_SIM_CAVEAT_KIND_H_
+#define STAMPEDE_SIM_CAVEAT_KIND_H_
+
+#include <cstdint>
+
+#include "stampede/core/enum_names.h"
+
+namespace stampede::internal {
+
+enum class CaveatKind : std::uint8_t {
+  // Known before the first run.
+  kOther,
+  kEnvironment,
+  kAnswersUnchecked,
+  kHiddenField,
+  kNoInvariants,
+  kDisabled,
+  kLivenessDisabled,
+  kNoLiveness,
+  kNoFailover,
+  kNoLeaderBounds,
+  kNoUpgrade,
+  // Derived from the totals of a hunt.
+  kNothingChecked,
+  kExpectedFinding,
+  kNeedlessDefect,
+  kUnfinishedRun,
+  kKilledRun,
+  kUndecidedRuns,
+  kNoAnswers,
+  kAnswersLeftOut,
+  kNoReads,
+  kFewAnswers,
+  kBriefRuns,
+  kHaltedRuns,
+  kIdleCheck,
+  kUnaskedCheck,
+  kNoRestarts,
+  kIdleTimer,
+  kNoLoad,
+  kNoWipe,
+  kRequired,
+  kInterrupted,
+  kUnfinishedShard,
+  kNotCovered,
+  kDamaged,
+  // Noted by runs.
+  kUnreadAssertion,
+  kDriver,
+  kAction,
+  kAssertion,
+  kUnnamedMessage,
+  kRefusedCall,
+  kIgnoredCall,
+  kMissingCall,
+  kFailureAfterMissingCall,
+  kOpenActionPair,
+  kGuessedSpin,
+  kOpenSpin,
+  kNoStallSites,
+  kNoStalls,
+  kRealCpuid,
+};
+constexpr auto EnumNames(CaveatKind) {
+  return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
+               "disabled", "liveness-disabled", "no-liveness", "no-failover", "no-leader-bounds",
+               "no-upgrade", "nothing-checked", "expected-finding", "needless-defect",
+               "unfinished-run", "killed-run", "undecided-runs", "no-answers", "answers-left-out",
+               "no-reads", "few-answers", "brief-runs", "halted-runs", "idle-check",
+               "unasked-check", "no-restarts", "idle-timer", "no-load", "no-wipe", "required",
+               "interrupted", "unfinished-shard", "not-covered", "damaged", "unread-assertion",
+               "driver", "action", "assertion", "unnamed-message", "refused-call", "ignored-call",
+               "missing-call", "failure-after-missing-call", "open-action-pair", "guessed-spin",
+               "open-spin", "no-stall-sites", "no-stalls", "real-cpuid");
+}
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_SIM_CAVEAT_KIND_H_
