@@ -23,6 +23,13 @@ struct Violation {
   STAMPEDE_FIELDS(Violation, invariant, summary, details, step, at, node)
 };
 
+namespace internal {
+
+// The summary of a failed assertion begins with this. Stored findings rely on it.
+inline constexpr char kClaimPrefix[] = "this does not hold at ";
+
+}  // namespace internal
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_CORE_VIOLATION_H_

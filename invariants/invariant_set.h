@@ -475,9 +475,10 @@ class InvariantSet {
     const std::string claim(seen.effects.failed_claim());
     const auto off = std::find(claims_off_.begin(), claims_off_.end(), claim);
     if (assertions_off_ || off != claims_off_.end()) return false;
-    violation_ = Violation{claim,    "this does not hold at " + seen.node.ToString() + ": " + claim,
-                           {},       seen.step,
-                           seen.now, seen.node};
+    violation_ =
+        Violation{claim,    stampede::internal::kClaimPrefix + seen.node.ToString() + ": " + claim,
+                  {},       seen.step,
+                  seen.now, seen.node};
     return true;
   }
 

@@ -45,7 +45,8 @@ RunRecorder::RunRecorder(const ProtocolDriver& protocol, const RunSpec& spec,
   const auto named = [layout = spec.layout(protocol.vocabulary()),
                       show = outputs.story ? outputs.story : outputs.between_steps](
                          const std::string& line) { show(layout.WithNames(line)); };
-  story_.emplace(protocol.vocabulary(), spec.settings.window, named, bool{outputs.story});
+  story_.emplace(protocol.vocabulary(), spec.settings.window, named, bool{outputs.story},
+                 outputs.tags_lines);
 }
 
 void RunRecorder::Attach(AnyRun* run) {

@@ -157,7 +157,7 @@ std::string WithoutData(std::string_view text) {
 }
 
 bool IsClaim(const Violation& violation) {
-  return violation.summary.starts_with("this does not hold at ") &&
+  return violation.summary.starts_with(stampede::internal::kClaimPrefix) &&
          violation.summary.ends_with(": " + violation.invariant);
 }
 

@@ -53,11 +53,11 @@ std::string ShowCrash(DiskLoss loss) {
 
 }  // namespace
 
-void StoryWriter::Between(const std::string& at, const std::string& who,
-                          const std::string& what) const {
+void StoryWriter::Between(const std::string& at, const std::string& who, const std::string& what,
+                          internal::LineKind kind) const {
   char head[64];
   std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", "", at.c_str(), who.c_str());
-  line_(head + what);
+  line_(tags_lines_ ? Tagged(kind, head + what) : head + what);
 }
 
 void StoryWriter::OnStep(const StepView& step) {
@@ -65,11 +65,13 @@ void StoryWriter::OnStep(const StepView& step) {
   unsynced_.OnStep(step);
   if (!step.crashed) return;
   const std::string text = ShowCrash(loss_in_step_) + unsynced_.TellCrash(step.node, loss_in_step_);
-  Between(ShowMilliseconds(step.at), step.node.ToString(), text);
+  Between(ShowMilliseconds(step.at), step.node.ToString(), text, internal::LineKind::kCrash);
 }
 
 void StoryWriter::OnLost(const MessageName& name, Loss why) {
-  Between("", "", ShowName(name, vocabulary_) + " is lost: " + std::string(EnumName(why)));
+  Between("", "", ShowName(name, vocabulary_) + " is lost: " + std::string(EnumName(why)),
+          why == Loss::kDropped ? internal::LineKind::kDroppedMessage
+                                : internal::LineKind::kLostMessage);
 }
 
 void StoryWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
@@ -78,7 +80,8 @@ void StoryWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
 
 void StoryWriter::OnHeal(const FaultState& lasting) {
   const std::string rest = ShowFaults(FaultsIn(lasting), lasting.slots());
-  Between("", "", "all faults end" + (rest.empty() ? "" : " but these, for good: " + rest));
+  Between("", "", "all faults end" + (rest.empty() ? "" : " but these, for good: " + rest),
+          rest.empty() ? internal::LineKind::kHealing : internal::LineKind::kHealingWithFaults);
   faults_.Clear();
   faults_.Set(Time(), lasting);
 }
@@ -88,7 +91,7 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
     std::string text = ShowCrash(crash->loss);
     if (crash->down != Duration()) text += ", restarts after " + ShowDuration(crash->down);
     text += unsynced_.TellCrash(crash->node, crash->loss);
-    Between(ShowMilliseconds(now), crash->node.ToString(), text);
+    Between(ShowMilliseconds(now), crash->node.ToString(), text, internal::LineKind::kCrash);
   } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
     Between(ShowMilliseconds(now), upgrade->node.ToString(),
             "starts next in version " + std::to_string(upgrade->version));

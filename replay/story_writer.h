@@ -8,6 +8,7 @@
 
 #include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/sim/faults/fault_spans.h"
+#include "stampede/sim/line_kind.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
@@ -19,8 +20,13 @@ class StoryWriter final : public RunObserver {
   using Line = std::function<void(const std::string& line)>;
 
   // `window` is the length of the run's windows.
-  StoryWriter(const Vocabulary& vocabulary, Duration window, Line line, bool with_steps = true)
-      : vocabulary_(vocabulary), window_(window), line_(std::move(line)), with_steps_(with_steps) {}
+  StoryWriter(const Vocabulary& vocabulary, Duration window, Line line, bool with_steps = true,
+              bool tags_lines = false)
+      : vocabulary_(vocabulary),
+        window_(window),
+        line_(std::move(line)),
+        with_steps_(with_steps),
+        tags_lines_(tags_lines) {}
 
   void OnStep(const StepView& step) override;
   void OnCrash(const CrashPoint& crash) override { loss_in_step_ = crash.loss; }
@@ -31,13 +37,15 @@ class StoryWriter final : public RunObserver {
 
  private:
   // Writes a line for an event between steps. `at` and `who` may be "".
-  void Between(const std::string& at, const std::string& who, const std::string& what) const;
+  void Between(const std::string& at, const std::string& who, const std::string& what,
+               internal::LineKind kind = internal::LineKind::kFault) const;
   void NoteFaults(Time at, const FaultState& faults);
 
   const Vocabulary vocabulary_;
   const Duration window_;
   const Line line_;
   const bool with_steps_;
+  const bool tags_lines_;
   FaultSpans faults_;
   internal::UnsyncedWrites unsynced_;
   DiskLoss loss_in_step_{};

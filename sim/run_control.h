@@ -187,6 +187,8 @@ struct StepView {
     virtual std::uint64_t Digest() const { return 0; }
     // Whether the node has a file system, which logs its own writes, syncs and losses.
     virtual bool has_files() const { return false; }
+    // The lines that the step has logged, with the tags of sim/line_kind.h.
+    virtual std::span<const std::string> log() const { return {}; }
   };
   const Text* text = nullptr;
   LocalTime local;  // the time on the node's own clock

@@ -16,6 +16,7 @@
 namespace stampede::binaries {
 
 using kernel::CaveatKind;
+using kernel::LineKind;
 
 inline constexpr std::string_view kFolderOfAssertions = "/dev/assertions";
 

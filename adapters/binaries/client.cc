@@ -79,7 +79,7 @@ class ClientStep {
     std::string line = external::RequestText(context_.self.index(), self_.number, self_.operation);
     line.pop_back();
     absl::StrAppend(&line, R"(,"host":")", ThePlan().servers[server.index()].host, "\"}\n");
-    Node::Tell(out_, "asks " + self_.operation.ToString());
+    Node::Tell(out_, "asks " + self_.operation.ToString(), LineKind::kRoutine);
     Run([&] {
       if (std::exchange(self_.is_busy, true) || !node.has_program()) node.StartProgram();
       node.Feed(line);

@@ -63,7 +63,7 @@ void Drivers::Follow(Running& one) {
   const LocalTime now = host_.env().Now();
   if (one.command == nullptr) {
     if (!startup().is_set_up && driver.kind != Kind::kFirst) return;
-    Say(driver.name + " starts");
+    Say(driver.name + " starts", LineKind::kStart);
     last_lines_.clear();
     one = {&driver, Spawn(for_drivers_, driver.launch), now};
   }
@@ -73,7 +73,8 @@ void Drivers::Follow(Running& one) {
                               ? kernel::HowItEnds(one.command->status)
                               : "it has not ended after " + ShowDuration(LongestDriver());
   const bool succeeds = one.command->has_ended() && one.command->status == 0;
-  Say(driver.name + (succeeds ? " succeeds" : " fails: " + how));
+  Say(driver.name + (succeeds ? " succeeds" : " fails: " + how),
+      succeeds ? LineKind::kRoutine : LineKind::kOther);
   startup().notes.Note(CaveatKind::kDriver, driver.name, true);
   if (!succeeds) {
     Failure failure = {"the driver " + driver.name + " succeeds", {how}, Failure::Kind::kDriver};

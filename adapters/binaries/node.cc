@@ -51,11 +51,16 @@ class ToEffects final : public hosted::internal::Outlet {
   }
   bool Logs() const override { return out_.logs(); }
   void Log(const std::string& line) override { out_.Log("{}", line); }
-  // A finding leaves out lines that are indented.
   void LogOf(EffectKind next, const std::string& line) override {
-    if (!node_.is_client()) out_.LogOf(next, "  " + line);
+    const LineKind kind = next == EffectKind::kWrite ? LineKind::kDiskWrite : LineKind::kDetail;
+    if (!node_.is_client()) out_.LogOf(next, Tagged(kind, "  " + line));
   }
-  void LogSynced(const std::string& line) override { Log("  " + line); }
+  void LogSynced(const std::string& line) override { Log(Tagged(LineKind::kDetail, "  " + line)); }
+  void LogCrash(const std::string& line) override {
+    Log(Tagged(
+        hosted::internal::TellsOfLoss(line) ? LineKind::kLostInCrash : LineKind::kKeptInCrash,
+        line));
+  }
 
  private:
   NodeId node_;
@@ -269,7 +274,7 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
     output_ = std::make_shared<kernel::Pipe>(kernel::Pipe{.readers = 1});
     printed_.clear();
   }
-  if (!launch.path.empty()) Say(plan_.host + " starts");
+  if (!launch.path.empty()) Say(plan_.host + " starts", LineKind::kStart);
   const Duration slack =
       std::min(Duration(ThePlan().timeout.microseconds() / 100), Milliseconds(10));
   const bool starts_alike = is_client && host_.env().incarnation() == 0 && starts_++ == 0;
@@ -289,7 +294,8 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
           [this]() -> kernel::RunRecord& { return *startup_; }, on_stall,
           StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
-          [this](const std::string& line) { Say(line); }, on_lack, plan_.may_exit, &assertions_},
+          [this](const std::string& line, LineKind kind) { Say(line, kind); }, on_lack,
+          plan_.may_exit, &assertions_},
       launch);
 }
 
@@ -297,18 +303,18 @@ void Node::OnLine(const std::string& line) {
   hosted::Env& env = host_.env();
   env.Note(Binaries::Mark::kTells);
   if (!env.Logs()) return;
-  env.Log("{}: {}", plan_.host, internal::AsAscii(line));
+  Say(plan_.host + ": " + internal::AsAscii(line), LineKind::kOutput);
   if (!host_.node().is_client()) startup_->logs[env.self()].append(line).push_back('\n');
 }
 
-void Node::Say(const std::string& line) {
+void Node::Say(const std::string& line, LineKind kind) {
   host_.env().Note(Binaries::Mark::kTells);
-  host_.env().Log("{}", line);
+  host_.env().Log("{}", Tagged(kind, line));
 }
 
-void Node::Tell(Effects<Binaries>& out, const std::string& line) {
+void Node::Tell(Effects<Binaries>& out, const std::string& line, LineKind kind) {
   out.Note(Binaries::Mark::kTells);
-  out.Log("{}", line);
+  out.Log("{}", Tagged(kind, line));
 }
 
 void Node::Feed(const std::string& bytes) {
@@ -357,7 +363,7 @@ void Node::Offer(std::uint64_t places, Effects<Binaries>& out) {
 
 void Node::EndSetup() {
   startup_->is_set_up = true;
-  if (!startup_->is_of_shared_start) Say("the cluster is ready");
+  if (!startup_->is_of_shared_start) Say("the cluster is ready", LineKind::kReady);
 }
 
 }  // namespace stampede::binaries

@@ -52,7 +52,8 @@ class Node {
   // A whole line of that.
   std::optional<std::string> TakeLine();
   // Adds a line to the story, and marks the step.
-  static void Tell(Effects<Binaries>& out, const std::string& line);
+  static void Tell(Effects<Binaries>& out, const std::string& line,
+                   LineKind kind = LineKind::kOther);
   // Whether some claim has failed that no step has reported yet.
   bool has_failures() const { return !failures_.empty(); }
   bool has_program() const { return kernel_.has_value(); }
@@ -79,7 +80,7 @@ class Node {
   void Start(std::optional<kernel::Kernel>& kernel);
   // REQUIRES: the kernel has a machine.
   static Command Spawn(std::optional<kernel::Kernel>& kernel, const kernel::Launch& launch);
-  void Say(const std::string& line);
+  void Say(const std::string& line, LineKind kind = LineKind::kOther);
   // The node goes on, so that the claim can be disabled.
   void Fail(Failure failure) {
     if (failed_claims_.insert(failure.claim).second) failures_.push_back(std::move(failure));

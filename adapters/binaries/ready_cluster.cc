@@ -142,7 +142,9 @@ void ReadyCluster::TakeStep() {
   Emit(id, out);
   constexpr std::size_t kMostLines = 5'000;
   for (std::string& line : lines) {
-    if (!line.starts_with(' ')) member.lines.push_back(std::move(line));
+    const LineKind kind = internal::KindOfLine(line);
+    if (kind != LineKind::kDetail && kind != LineKind::kDiskWrite)
+      member.lines.push_back(std::move(line));
     if (member.lines.size() > kMostLines) member.lines.pop_front();
   }
   if (!out.failed_claim().empty()) {
@@ -179,8 +181,9 @@ bool ReadyCluster::Join(const Context<Binaries>& context, LocalTime now,
   run.ahead[context.self] = LocalTime() + (now_ - Time()) + member.offset - now;
   node = std::move(member.node());
   node->Join(context, member.synced);
-  for (const std::string& line : member.lines) Node::Tell(out, line);
-  if (members_.empty() && run.is_set_up) Node::Tell(out, "the cluster is ready");
+  for (const std::string& line : member.lines)
+    Node::Tell(out, internal::Untagged(line), internal::KindOfLine(line));
+  if (members_.empty() && run.is_set_up) Node::Tell(out, "the cluster is ready", LineKind::kReady);
   if (!context.self.is_client()) out.Write({{member.latest, member.synced}});
   for (const auto& [due, event] : events_) {
     if (const auto* receive = std::get_if<Receive<Binaries>>(&event.what)) {

@@ -193,7 +193,8 @@ class Server final : public Node {
 
   void Begin(std::size_t place) override {
     if (!MayBegin(place))
-      return Say("the action " + ThePlan().actions[place].name + " may no longer begin");
+      return Say("the action " + ThePlan().actions[place].name + " may no longer begin",
+                 LineKind::kAction);
     Startup::Action& action = startup().actions[place];
     ++action.begun;
     action.has_failed = false;
@@ -223,7 +224,8 @@ class Server final : public Node {
       if (running != running_.end() && running->second->has_ended()) {
         const int status = running->second->status;
         Say("the action " + plan.name +
-            (status == 0 ? " succeeds" : " fails: " + kernel::HowItEnds(status)));
+                (status == 0 ? " succeeds" : " fails: " + kernel::HowItEnds(status)),
+            LineKind::kAction);
         startup().notes.Note(CaveatKind::kAction, plan.name, status == 0);
         status == 0 ? OnSuccessOf(place) : OnFailureOf(place);
         running_.erase(running);
@@ -240,9 +242,9 @@ class Server final : public Node {
       for (const NodeId other : plan.fences - startup().fenced) {
         if (other == host_.node()) continue;
         startup().fenced.Add(other);
-        Say(ThePlan().servers[other.index()].host + " is switched off for good");
+        Say(ThePlan().servers[other.index()].host + " is switched off for good", LineKind::kAction);
       }
-      Say("the action " + plan.name + " begins");
+      Say("the action " + plan.name + " begins", LineKind::kAction);
       startup().notes.Note(CaveatKind::kAction, plan.name, false);
       running_[place] = Spawn(kernel_, launch);
     }

@@ -319,7 +319,10 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
   }
   for (const auto& item : out.items()) {
     if (item.kind == EffectKind::kSend && self.waits)
-      Tell(out, [&] { return "asks " + item.to.ToString() + " " + self.operation.ToString(); });
+      Tell(out, [&] {
+        return Tagged(internal::LineKind::kRoutine,
+                      "asks " + item.to.ToString() + " " + self.operation.ToString());
+      });
     if (item.kind == EffectKind::kGiveUp)
       Tell(out, [&] { return "gives up " + self.operation.ToString(); });
   }

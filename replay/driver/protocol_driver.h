@@ -93,6 +93,7 @@ struct RunOutputs {
   // Like `story`, but without the lines of steps, which take most of the time. Not with `story`.
   std::function<void(const std::string& line)> between_steps = nullptr;
   bool whole_values = false;  // no value in the trace refers to an earlier one
+  bool tags_lines = false;    // the lines of `between_steps` have the tags of sim/line_kind.h
 };
 
 // How a trace is replayed.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/sim/line_kind.h"
 #include "stampede/sim/names.h"
 
 namespace stampede::internal {
@@ -66,7 +67,9 @@ void StepText::Write(const StepView& step, bool with_state, ValueWriter& out) co
   std::vector<std::string_view> marks;
   for (const std::uint8_t mark : step.marks) marks.push_back(nodes_.facts().marks[mark]);
   if (!marks.empty()) WriteField(out, "marks", marks);
-  if (!log_.empty()) WriteField(out, "log", log_);
+  std::vector<std::string> lines;
+  for (const std::string& line : log_) lines.push_back(Untagged(line));
+  if (!lines.empty()) WriteField(out, "log", lines);
   if (!step.node.is_client()) WriteField(out, "summary", nodes_.summaries()[step.node.index()]);
   WriteField(out, "fingerprint", std::to_string(step.fingerprint));
   if (with_state) {
@@ -100,7 +103,7 @@ std::string StepText::Show(const StepView& step) const {
   }
   if (const std::string done = ShowEffects(step); !done.empty()) line += "  =>  " + done;
   for (const std::string& text : log_) {
-    line += "\n" + std::string(sizeof("    123      0.000 ms  ") - 1, ' ') + "| " + text;
+    line += "\n" + std::string(sizeof("    123      0.000 ms  ") - 1, ' ') + "| " + Untagged(text);
   }
   return nodes_.layout().WithNames(line);
 }

@@ -26,6 +26,7 @@ class StepText final : public StepView::Text {
   std::string State() const override;
   std::uint64_t Digest() const override { return values_.DigestOfStep(nodes_); }
   bool has_files() const override { return nodes_.facts().has_files; }
+  std::span<const std::string> log() const override { return log_; }
 
  private:
   std::string ShowEffects(const StepView& step) const;

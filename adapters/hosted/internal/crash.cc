@@ -15,6 +15,10 @@ namespace {
 // Not Kind, which a unity build sees in other sources.
 using Does = Change::Kind;
 
+constexpr char kCachedPrefix[] = "readable, but not durable: the ";
+constexpr char kKeptPrefix[] = "the crash kept the ";
+constexpr char kOmittedPrefix[] = "... ";
+
 enum class Fate : std::uint8_t {
   kDurable,
   kKept,
@@ -388,8 +392,8 @@ class Crasher {
 
   std::string Tell(const Row& row, std::string what) const {
     if (row.dropped) what += ", whose sync had failed";
-    if (row.fate == Fate::kCached) return "readable, but not durable: the " + what;
-    if (row.fate == Fate::kKept) return "the crash kept the " + what;
+    if (row.fate == Fate::kCached) return kCachedPrefix + what;
+    if (row.fate == Fate::kKept) return kKeptPrefix + what;
     const bool shows = row.fate != Fate::kLost && row.appends();
     return "the crash lost the " + what +
            (!shows                     ? ""
@@ -412,6 +416,11 @@ Journal AfterCrash(const Crash& crash) {
   return Crasher(crash).Left(damage);
 }
 
+bool TellsOfLoss(std::string_view line) {
+  return !line.starts_with(kCachedPrefix) && !line.starts_with(kKeptPrefix) &&
+         !line.starts_with(kOmittedPrefix);
+}
+
 std::vector<std::string> TellCrash(const Crash& crash) {
   const Crasher crasher(crash);
   std::vector<std::string> lines = crasher.Lines();
@@ -420,7 +429,8 @@ std::vector<std::string> TellCrash(const Crash& crash) {
     const std::size_t left_out = lines.size() - kMost + 1;
     lines.erase(lines.begin() + kMost / 2,
                 lines.begin() + static_cast<std::ptrdiff_t>(kMost / 2 + left_out - 1));
-    lines[kMost / 2] = "... " + std::to_string(left_out) + " more changes that were not durable";
+    lines[kMost / 2] =
+        kOmittedPrefix + std::to_string(left_out) + " more changes that were not durable";
   }
   crasher.Left(lines);
   return lines;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "stampede/core/disk_faults.h"
@@ -24,6 +25,9 @@ struct Crash {
 Journal AfterCrash(const Crash& crash);
 // What the crash lost and kept of the changes that were not durable, as lines.
 std::vector<std::string> TellCrash(const Crash& crash);
+
+// Whether that line tells of lost or damaged data.
+bool TellsOfLoss(std::string_view line);
 
 }  // namespace stampede::hosted::internal
 

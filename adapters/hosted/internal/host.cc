@@ -42,7 +42,7 @@ void Host::Begin(Outlet& outlet, LocalTime now, std::uint64_t entropy, FileFault
   env_.failed_claim_.clear();
   if (env_.has_sockets_) env_.transport_.BeginStep(env_.now_, entropy, faults);
   if (std::exchange(has_begun_, true) || !env_.Logs()) return;
-  for (const std::string& line : written_.TellCrash()) env_.AddLine(line);
+  for (const std::string& line : written_.TellCrash()) outlet.LogCrash(line);
 }
 
 // Runs one callback. Timers that are due at the same time get a step each.

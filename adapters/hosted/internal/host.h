@@ -39,6 +39,7 @@ class Outlet {
   // A line that tells of the next Write or Sync. A crash that cuts that off takes the line too.
   virtual void LogOf(EffectKind next, const std::string& line) = 0;
   virtual void LogSynced(const std::string& line) { Log(line); }
+  virtual void LogCrash(const std::string& line) { Log(line); }
 
  protected:
   ~Outlet() = default;

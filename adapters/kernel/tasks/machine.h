@@ -55,7 +55,7 @@ class Machine final : public Process {
     bool starts_alike = false;
     std::function<void(const std::string& line)> on_line = {};
     // It gets a line of our own for the story. That is whole only if the run keeps one.
-    std::function<void(const std::string& line)> on_note = {};
+    std::function<void(const std::string& line, LineKind)> on_note = {};
     // It gets the name of a call that every Linux has, and this kernel lacks. It returns whether
     // the user has said that the program can do without.
     std::function<bool(const std::string& call)> on_lack = {};

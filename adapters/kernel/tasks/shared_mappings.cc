@@ -6,6 +6,7 @@
 
 #include "stampede/core/check.h"
 #include "stampede/kernel/disk/open_file.h"
+#include "stampede/sim/line_kind.h"
 
 namespace stampede::kernel {
 
@@ -81,7 +82,9 @@ void SharedMappings::WriteAllBack() {
   if (changes.empty()) return;
   for (const auto& change : std::span(changes).first(changes.size() - 1)) {
     if (process_.env().Logs())
-      process_.env().Log("  {}", volume_.image().Show(change, change.data.view().size()));
+      process_.env().Log("{}",
+                         Tagged(stampede::internal::LineKind::kDiskWrite,
+                                "  " + volume_.image().Show(change, change.data.view().size())));
     volume_.Note(change);
   }
   volume_.Write(changes.back().inode, changes.back().offset, changes.back().data.view());

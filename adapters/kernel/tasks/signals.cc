@@ -172,7 +172,7 @@ void Machine::DeliverSignals(bool restarts) {
       if (IsCrash(cause) && env().Logs()) {
         for (const std::string& frame :
              Backtrace(task(), self.general(REG_RIP), self.general(REG_RSP), self.general(REG_RBP)))
-          env().Log("{}", frame);
+          env().Log("{}", Tagged(LineKind::kStackFrame, frame));
       }
       if (task().id != id) JudgeEndOfChild(cause, *info);
       EndTask(task(), cause);

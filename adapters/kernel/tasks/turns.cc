@@ -127,7 +127,7 @@ bool Machine::PerhapsStall(Stalls::Site site) {
     Sleep(std::min(until, env().Now() + settings_.timeout));
   stalls_.End(site);
   self.stalls_at.reset();
-  if (self.untold_stall.has_value()) settings_.on_note(*self.untold_stall);
+  if (self.untold_stall.has_value()) settings_.on_note(*self.untold_stall, LineKind::kStall);
   self.untold_stall.reset();
   // A thread that is pinned to the same processor cannot have run inside the instruction, and a
   // thread moves to another processor only between two.
@@ -137,7 +137,8 @@ bool Machine::PerhapsStall(Stalls::Site site) {
     if (now != loaded && env().Logs()) {
       settings_.on_note(absl::StrCat(NameOfThread(self),
                                      " overwrites what another has written "
-                                     "since it loaded that memory: its instruction has no lock"));
+                                     "since it loaded that memory: its instruction has no lock"),
+                        LineKind::kRace);
     }
     if (now != loaded) guest().Write(update->at, loaded);
   }
@@ -157,7 +158,8 @@ std::optional<Update> Machine::UpdateAt(Stalls::Site site) {
 void Machine::TellStallsOfOthers() {
   for (const auto& other : threads_) {
     if (!other->untold_stall.has_value() || other->has_ended) continue;
-    settings_.on_note(*other->untold_stall + ", while " + NameOfThread(*thread_) + " runs");
+    settings_.on_note(*other->untold_stall + ", while " + NameOfThread(*thread_) + " runs",
+                      LineKind::kRace);
     other->untold_stall.reset();
   }
 }

@@ -308,8 +308,8 @@ bool IsBuiltInClient(NodeId node, const std::string& state) {
   return ParseJson(state).value_or(Json()).contains("built_in");
 }
 
-bool IsLoss(const std::string& line) {
-  return line.find(" is lost: ") != std::string::npos;
+bool IsLoss(LineKind kind) {
+  return kind == LineKind::kDroppedMessage || kind == LineKind::kLostMessage;
 }
 
 // A second pass, which tells the chosen steps.
@@ -327,15 +327,16 @@ class Teller {
       late_crashes_from_ = std::ranges::min(std::span(run.before_restarts).last(kLateCrashes));
   }
 
-  void OnLine(const std::string& line) {
-    const bool is_loss = IsLoss(line);
-    if (is_loss && !chosen_.contains(step_) && !line.ends_with("dropped")) return;
-    const bool is_crash = line.find(" crashes") != line.npos;
+  void OnLine(LineKind kind, const std::string& line) {
+    const bool is_loss = IsLoss(kind);
+    if (kind == LineKind::kLostMessage && !chosen_.contains(step_)) return;
+    const bool is_crash = kind == LineKind::kCrash;
     if (!is_crash && (is_loss ? ++losses_ > kMostToldLosses : ++faults_ > kMostToldFaults)) return;
     // Of many crashes, the last ones tell most.
     const bool is_late = is_crash && step_ + 1 >= late_crashes_from_;
     if (is_crash && !is_late && ++crashes_ > kMostToldFaults) return;
-    const bool heals = line.find("all faults end") != line.npos;
+    const bool heals = kind == LineKind::kHealing || kind == LineKind::kHealingWithFaults;
+    is_last_aside_a_crash_ = is_crash;
     const int worth = is_loss ? 110 : 150 - 3 * static_cast<int>(faults_ + crashes_);
     told_.Add(Clipped(line, 2 * kLineWidth), is_late || heals ? kWorthOfMust : worth, true);
   }
@@ -362,8 +363,8 @@ class Teller {
     told_.Add(std::move(line), worth);
     // The line of a crash in this step has come first.
     if (const std::size_t size = told_.lines.size();
-        view.crashed && size > 1 && told_.lines[size - 2].find(" crashes") != std::string::npos &&
-        !told_.asides.empty() && told_.asides.back() == size - 2) {
+        view.crashed && size > 1 && is_last_aside_a_crash_ && !told_.asides.empty() &&
+        told_.asides.back() == size - 2) {
       std::swap(told_.lines[size - 2], told_.lines[size - 1]);
       std::swap(told_.worths[size - 2], told_.worths[size - 1]);
       ++told_.asides.back();
@@ -441,6 +442,7 @@ class Teller {
   std::size_t crashes_ = 0;
   std::uint64_t late_crashes_from_ = 0;  // a step
   bool has_told_loop_ = false;
+  bool is_last_aside_a_crash_ = false;
   stampede::internal::UnsyncedWrites unsynced_;
   Causes told_;
   Causes end_;  // the lines after the last step
@@ -455,8 +457,9 @@ Causes TellLines(const RunOutcome& outcome, const std::function<void(const RunOu
     chooser.OnStep(step);
   };
   outputs.between_steps = [&](const std::string& line) {
-    if (!IsLoss(line)) chooser.OnFault(line);
+    if (!IsLoss(KindOfLine(line))) chooser.OnFault(KindOfLine(line), Untagged(line));
   };
+  outputs.tags_lines = true;
   make(outputs);
   Causes told;
   for (const ToldLine& line : chooser.Choose(outcome.violation, nodes)) {
@@ -498,7 +501,10 @@ Causes TellCauses(const RunOutcome& outcome, const Vocabulary& vocabulary,
   Teller teller(sketcher.run(), sketcher.Choose());
   RunOutputs second;
   second.on_step = [&](const StepView& step, const RunControl& run) { teller.OnStep(step, run); };
-  second.between_steps = [&](const std::string& line) { teller.OnLine(line); };
+  second.between_steps = [&](const std::string& line) {
+    teller.OnLine(KindOfLine(line), Untagged(line));
+  };
+  second.tags_lines = true;
   make(second);
   return std::move(teller).Told();
 }

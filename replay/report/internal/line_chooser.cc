@@ -35,12 +35,8 @@ std::set<std::string> NumbersIn(const std::string& text) {
   return numbers;
 }
 
-int WorthOfServerLine(const std::string& text) {
-  if (text.starts_with("the crash ")) return text.starts_with("the crash kept") ? 100 : 200;
-  if (text.starts_with('#')) return 205;  // a frame of a backtrace
-  if (text.starts_with("the action ") || text.ends_with(" for good")) return 215;
-  if (text.starts_with("thread "))
-    return HasAnyOf(text, {", while thread "}) ? 200 : 80;  // a stall
+// Programs give their lines no kind, so only their words can rank them.
+int WorthOfOutput(const std::string& text) {
   // The name of its host comes first.
   const std::size_t host = text.find(' ');
   const std::string lower = absl::AsciiStrToLower(text.substr(host == text.npos ? 0 : host));
@@ -50,43 +46,53 @@ int WorthOfServerLine(const std::string& text) {
   if (HasAnyOf(lower, {"switch", "elected", "became", "becom", "promot", "demot", "convert"}))
     return 150;
   if (HasAnyOf(lower, {"leader", "master", "primary", "elect", "failover", "down"})) return 105;
-  if (text.ends_with(" starts") || HasAnyOf(lower, {"fail", "warn", "cannot", "lost"})) return 90;
+  if (HasAnyOf(lower, {"fail", "warn", "cannot", "lost"})) return 90;
   return 40;
+}
+
+int WorthOfLine(NodeId node, LineKind kind, const std::string& text) {
+  if (node.is_client()) return kind == LineKind::kStart || kind == LineKind::kRoutine ? 60 : 115;
+  switch (kind) {
+    case LineKind::kAction: return 215;
+    case LineKind::kStackFrame: return 205;
+    case LineKind::kLostInCrash:
+    case LineKind::kRace: return 200;
+    case LineKind::kKeptInCrash: return 100;
+    case LineKind::kStart: return 90;
+    case LineKind::kStall: return 80;
+    default: return WorthOfOutput(text);
+  }
 }
 
 }  // namespace
 
-// Only steps with a mark have something to tell. Their indented lines are details.
+// Only steps with a mark have something to tell.
 void LineChooser::OnStep(const StepView& step) {
   step_ = step.step;
   if (step.marks.empty() &&
       std::ranges::count(step.effects, EffectKind::kWrite, &EffectView::kind) == 0)
     return;
-  const std::vector<std::string> shown = absl::StrSplit(step.Show(), '\n');
-  for (const std::string& line : std::span(shown).subspan(1)) {
-    std::string text = line.substr(std::min(line.find('|') + 2, line.size()));
-    if (text.starts_with("  write"))
+  for (const std::string& line : step.text->log()) {
+    const LineKind kind = KindOfLine(line);
+    std::string text = Untagged(line);
+    if (kind == LineKind::kDiskWrite)
       latest_write_[step.node] = {step_, step.at, step.node, text.substr(2), 195};
-    if (text.starts_with(' ')) continue;
+    if (kind == LineKind::kDiskWrite || kind == LineKind::kDetail) continue;
     // The write that no sync has followed is the guilty step.
     if (const auto write = latest_write_.find(step.node);
-        write != latest_write_.end() && text.starts_with("the crash lost")) {
+        write != latest_write_.end() && kind == LineKind::kLostInCrash) {
       lines_.insert(std::ranges::upper_bound(lines_, write->second.step, {}, &ToldLine::step),
                     write->second);
       latest_write_.erase(write);
     }
-    const int worth =
-        !step.node.is_client() ? WorthOfServerLine(text)
-        : text.starts_with("asks ") || text.ends_with(" starts") || text.ends_with(" succeeds")
-            ? 60
-            : 115;
-    lines_.push_back({step_, step.at, step.node, std::move(text), worth});
+    const int worth = WorthOfLine(step.node, kind, text);
+    lines_.push_back({step_, step.at, step.node, std::move(text), worth, kind});
   }
 }
 
-void LineChooser::OnFault(const std::string& line) {
-  if (step_ == 0 && line.ends_with("all faults end")) return;
-  lines_.push_back({step_, {}, std::nullopt, line, HasAnyOf(line, {" crashes"}) ? 210 : 185});
+void LineChooser::OnFault(LineKind kind, const std::string& line) {
+  if (step_ == 0 && kind == LineKind::kHealing) return;
+  lines_.push_back({step_, {}, std::nullopt, line, kind == LineKind::kCrash ? 210 : 185, kind});
 }
 
 std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violation,
@@ -101,8 +107,8 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
   values.merge(NumbersIn(violation.value_or(Violation()).summary));
   // Whatever servers print until they are ready, they print in good runs too.
   const auto begins = std::ranges::find_if(lines_, [](const ToldLine& line) {
-    return line.text == "the cluster is ready" ||
-           (line.node.has_value() && line.node->is_client() && !line.text.ends_with(" starts"));
+    return line.kind == LineKind::kReady ||
+           (line.node.has_value() && line.node->is_client() && line.kind != LineKind::kStart);
   });
   const auto first = static_cast<std::size_t>(begins == lines_.end() ? 0 : begins - lines_.begin());
 
@@ -134,12 +140,12 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
       continue;
     }
     line.worth += i < first ? -120 : static_cast<int>(10 * i / lines.size());
-    if (!line.text.starts_with('#')) line.worth -= std::min(30 * seen, 120);
+    if (line.kind != LineKind::kStackFrame) line.worth -= std::min(30 * seen, 120);
     if (std::ranges::count(named.nodes, *line.node) > 0) line.worth += is_named ? 30 : 10;
     if (i >= first) repeats[{*line.node, shape}].push_back(i);
   }
   for (const auto& [what, places] : repeats) {
-    if (places.size() < 3 || lines[places[0]].text.starts_with('#')) continue;
+    if (places.size() < 3 || lines[places[0]].kind == LineKind::kStackFrame) continue;
     lines[places[0]].text += " (and " + std::to_string(places.size() - 1) + " more like it)";
     for (const std::size_t place : std::span(places).subspan(1)) lines[place].worth -= 60;
   }

@@ -10,9 +10,14 @@
 #include <vector>
 
 #include "stampede/core/violation.h"
+#include "stampede/sim/line_kind.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede::report {
+
+using stampede::internal::KindOfLine;
+using stampede::internal::LineKind;
+using stampede::internal::Untagged;
 
 struct ToldLine {
   std::uint64_t step = 0;  // of a fault: the step before it
@@ -20,12 +25,13 @@ struct ToldLine {
   std::optional<NodeId> node;  // none: a line of StoryWriter, which says its time and node itself
   std::string text;
   int worth = 0;  // see Causes
+  LineKind kind = LineKind::kOther;
 };
 
 class LineChooser {
  public:
   void OnStep(const StepView& step);
-  void OnFault(const std::string& line);
+  void OnFault(LineKind kind, const std::string& line);
 
   // The most telling lines in their order. One that repeats says how often.
   std::vector<ToldLine> Choose(const std::optional<Violation>& violation,
