@@ -79,7 +79,7 @@ std::string WithoutOddValues(std::string_view line) {
 // Finds the keys that decide, in a line whose details are no JSON.
 Json Salvaged(std::string_view line) {
   Json keys;
-  for (const std::string key : {"assert_type", "condition", "hit", "message"}) {
+  for (const std::string key : {"assert_type", "condition", "display_type", "hit", "message"}) {
     const std::size_t colon = line.find(':', line.find('"' + key + '"'));
     const std::string_view rest = colon == line.npos ? "" : line.substr(colon + 1, 2'000);
     for (std::size_t end = 0;
@@ -139,10 +139,12 @@ bool Assertions::Hear(std::string_view line) const {
   const bool is_hit = MemberOf(assertion, "hit") != false;
   const Json& condition = MemberOf(assertion, "condition");
   const std::string type = TextIn(assertion, "assert_type");
-  if (is_hit && !condition.is_boolean()) return false;
-  const bool holds = is_hit && condition == true;
+  // The Python SDK reports it with a true condition, and the other SDKs with a false one.
+  const bool is_unreachable = TextIn(assertion, "display_type") == "Unreachable";
+  if (is_hit && !condition.is_boolean() && !is_unreachable) return false;
+  const bool holds = is_hit && condition == true && !is_unreachable;
   const bool fails = is_hit && !holds && type != "sometimes";
-  if (MemberOf(assertion, "must_hit") != false)
+  if (MemberOf(assertion, "must_hit") != false && !is_unreachable)
     listener_.notes().Note(CaveatKind::kAssertion, message, holds || fails);
   if (holds && (type == "sometimes" || type == "reachability")) listener_.on_hit(message);
   // A name without a space would be taken for that of an invariant.

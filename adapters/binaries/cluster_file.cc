@@ -499,6 +499,10 @@ absl::StatusOr<ClusterPlan> ReadClusterFile(const std::string& path) {
 }
 
 absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::string& project) {
+  constexpr std::size_t kMaxSize = 4 << 20;
+  if (text.size() > kMaxSize)
+    return absl::InvalidArgumentError(
+        "it is larger than 4 MiB; put large files beside it, and read them from /project");
   auto json = ParseJson(text, /*comments=*/true);
   if (!json.ok()) return json.status();
   auto read = ReadKeys(*json);

@@ -46,15 +46,21 @@ struct WireProtocol {
 };
 
 struct AllChecks : binaries::WithExcuses<harness::Checks<Maelstrom, WireProtocol, Availability>> {
+  // The set shows its invariants only to those who may change them.
+  const Availability& availability() const {
+    return std::get<Availability>(const_cast<AllChecks*>(this)->memory().invariants);
+  }
+  void AddNotes(internal::RunNotes& notes) const {
+    WithExcuses::AddNotes(notes);
+    for (const NodeId node : availability().silent())
+      notes.Note(internal::CaveatKind::kSilentNode, node.ToString());
+  }
   void Count(internal::JudgedSink sink) const {
-    // The set shows its invariants only to those who may change them.
-    const auto& availability =
-        std::get<Availability>(const_cast<AllChecks*>(this)->memory().invariants);
     Checks::Count([&](internal::Judged judged) {
-      if (judged.check == Availability::kInfo.name) judged.is_on &= availability.is_demanded();
+      if (judged.check == Availability::kInfo.name) judged.is_on &= availability().is_demanded();
       sink(judged);
     });
-    availability.CountSuccesses(sink);
+    availability().CountSuccesses(sink);
   }
 };
 

@@ -62,6 +62,9 @@ constexpr CaveatRow kCaveatRows[] = {
      "Run $0 (run seed $1) was not finished: its process was twice $3. It had come to $2."},
     {CaveatKind::kUndecidedRuns, "undecided runs", kUndecided,
      "$0 undecided, $1 of all, that of run seed $2 among them$3."},
+    {CaveatKind::kTooFewRuns, "too few runs", kNothingFound,
+     "The time limit ended the hunt after $0. Most bugs need hundreds of runs.",
+     "$0 is too few (100 would take about $1)"},
     {CaveatKind::kNoAnswers, "no answers", kUndecided,
      "No operation was answered, so no answer was checked.", "no answer was checked"},
     {CaveatKind::kAnswersLeftOut, "answers left out", kUndecided,
@@ -94,6 +97,19 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kNotCovered, "not covered", kWasInterrupted, "The shards have not made all runs."},
     {CaveatKind::kDamaged, "damaged", kBadInput, "Some files are damaged."},
 
+    {CaveatKind::kExam, "exam", kUndecided,
+     "The exam was skipped in each run that was to have one ($0), because $1. So nothing checked "
+     "that the cluster keeps working after it has recovered.", "no run had the exam"},
+    {CaveatKind::kStillRecovering, "still recovering", kNothingFound,
+     "These nodes were still recovering when a run ended, although all faults had healed: $0.",
+     "some nodes did not finish recovering", FromNotes::kWithRun},
+    {CaveatKind::kNotReady, "not ready", kNothingFound,
+     "After a restart, these servers were still not ready 40 timeouts after the faults had healed: "
+     "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},
+    {CaveatKind::kSilentNode, "silent node", kNothingFound,
+     "These nodes ignored their last requests of a run, also after the faults had healed: $0. "
+     "--availability total makes that a violation.", "some nodes may be stuck",
+     FromNotes::kWithRun},
     {CaveatKind::kUnreadAssertion, kRealWorld, kNothingFound,
      "Programs reported lines that are no assertions in JSON, and were not judged: $0.",
      "some assertions could not be read", FromNotes::kNeverMet},

@@ -437,9 +437,15 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
   ReplayedRecords result;
   result.gaps = records.gaps;
   RecordJoiner joiner(protocol, records, spec, result);
-  RunRecorder recorder(protocol, spec, outputs,
-                       {std::string(protocol.name()), 0, "recorded", outputs.command},
-                       [&joiner](const StepView& step) { return joiner.Compare(step); });
+  bool has_requests = false;
+  bool has_answers = false;
+  RunRecorder recorder(
+      protocol, spec, outputs, {std::string(protocol.name()), 0, "recorded", outputs.command},
+      [&](const StepView& step) {
+        has_requests |= step.input == InputKind::kInvoke;
+        has_answers |= std::ranges::count(step.effects, EffectKind::kReturn, &EffectView::kind) > 0;
+        return joiner.Compare(step);
+      });
   const auto run = protocol.Begin(spec,
                                   {0, std::make_unique<JoinedAdversary>(joiner),
                                    std::make_unique<JoinedDriver>(joiner), &recorder},
@@ -466,6 +472,10 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
     result.gaps.push_back({was_asked ? kNothingFound : kUndecided, "steps left",
                            absl::StrCat("Not checked: ", records.steps - result.same_steps, " of ",
                                         records.steps, " recorded steps.")});
+  }
+  if (protocol.has_clients() && !has_answers && result.same_steps == records.steps) {
+    result.gaps.push_back(MakeCaveat(CaveatKind::kNoAnswers));
+    if (!has_requests) result.gaps.back().code = kNothingFound;
   }
   for (Caveat& caveat : CaveatsOf(protocol)) result.gaps.push_back(std::move(caveat));
   result.gaps.push_back({kNothingFound, "liveness",

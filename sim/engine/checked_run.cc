@@ -297,6 +297,8 @@ RunOutcome CheckedRun::outcome() const {
   outcome.undecided = !outcome.violation.has_value() &&
                       (outcome.ending == Ending::kExcused || checks_->undecided());
   checks_->AddNotes(outcome.notes);
+  if (outcome.ending == Ending::kDone || outcome.halted())
+    exam_.AddNotes(*world_, *checks_, outcome.notes);
   for (internal::RunNote& note : outcome.notes.all)
     note.run_seed = note.met == 0 ? outcome.seed : 0;
   return outcome;

@@ -9,6 +9,7 @@
 
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/show.h"
+#include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
 
@@ -288,11 +289,13 @@ Exam::~Exam() = default;
 void Exam::Start(const ExamOptions& options) {
   stage_ = options.timeouts > 0 ? Stage::kDue : Stage::kNone;
   sitting_.clear();
+  was_demanded_ = false;
 }
 
 bool Exam::Begin(AnyWorld& world, AnyChecks& checks) {
   stage_ = Stage::kNone;
-  if (checks.halted() || !checks.Demands(kExamName) || !checks.demands_liveness()) return false;
+  was_demanded_ = checks.Demands(kExamName) && checks.demands_liveness();
+  if (checks.halted() || !was_demanded_) return false;
   const Agreement agreement = checks.AgreementIn(world);
   if (!agreement.is_promised || !sitting_.emplace_back().Begin(world, checks, agreement))
     return false;
@@ -308,6 +311,19 @@ std::optional<Violation> Exam::GoOn(AnyWorld& world, AnyChecks& checks, bool is_
   std::optional<Violation> violation = sitting_.front().GoOn(world, checks, is_quiet);
   if (sitting_.front().is_over()) stage_ = Stage::kNone;
   return violation;
+}
+
+void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
+                    internal::RunNotes& notes) const {
+  if (!was_demanded_) return;
+  notes.Note(internal::CaveatKind::kExam, "", !sitting_.empty());
+  if (world.connectivity().anything_lasts()) return;
+  const ReplicaSet members = world.nodes().NewestMembers(world.up());
+  const ReplicaSet recovering = Recovering(world.summaries(), members & world.up());
+  // A replica may need the others in order to recover, so more losses than that explain a halt.
+  if (checks.halted() && (recovering | (members - world.up())).size() > 1) return;
+  for (const NodeId id : recovering)
+    notes.Note(internal::CaveatKind::kStillRecovering, world.nodes().layout().NameOf(id));
 }
 
 void Exam::Count(internal::JudgedSink sink) const {

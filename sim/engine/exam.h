@@ -12,6 +12,7 @@
 
 #include "stampede/core/internal/judged.h"
 #include "stampede/core/violation.h"
+#include "stampede/sim/run_notes.h"
 #include "stampede/sim/run_options.h"
 
 namespace stampede {
@@ -39,12 +40,15 @@ class Exam {
   std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet);
 
   void Count(internal::JudgedSink sink) const;
+  // Whether it was held, and which replicas have not recovered by the end of the run.
+  void AddNotes(const AnyWorld& world, const AnyChecks& checks, internal::RunNotes& notes) const;
 
  private:
   enum class Stage : std::uint8_t { kNone, kDue, kUnderWay };
   class Sitting;
 
   Stage stage_ = Stage::kNone;
+  bool was_demanded_ = false;
   std::vector<Sitting> sitting_;  // at most one. A vector copies it without showing its type here
 };
 

@@ -225,7 +225,7 @@ class OneHunt {
     }
     if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
     if (!needless_.empty()) recorder.SetConditions(Conditions());
-    const internal::Verdict verdict = VerdictOn(result);
+    const internal::Verdict verdict = VerdictOn(result, state);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
     if (reports.ok()) Summarize(result, verdict, *reports, state);
     for (const internal::Caveat& caveat : verdict.caveats) {
@@ -354,7 +354,7 @@ class OneHunt {
     const std::chrono::duration<double> elapsed(state.seconds);
     const ProtocolDriver& protocol = *chosen_.protocol;
     const auto never = NeverCameUp(NameTotals(result.totals, protocol), options_.possible_faults);
-    const internal::Verdict verdict = VerdictOn(result);
+    const internal::Verdict verdict = VerdictOn(result, state);
     // The caveats stand at the top, and the log has what failed.
     const auto caveats =
         std::span(verdict.caveats).subspan(standing_caveats_.size() + failed_.size());
@@ -530,7 +530,7 @@ class OneHunt {
     return conditions;
   }
 
-  internal::Verdict VerdictOn(const HuntResult& result) const {
+  internal::Verdict VerdictOn(const HuntResult& result, const HuntState& state) const {
     using Wish = internal::Evidence::Wish;
     internal::HuntDemands demands{
         .wish = options_.expect_finding ? Wish::kViolation
@@ -544,6 +544,8 @@ class OneHunt {
         .has_fewer_faults = Conditions().has_fewer_faults};
     demands.standing_caveats.insert(demands.standing_caveats.begin(), failed_.begin(),
                                     failed_.end());
+    if (plan_.time.has_value() && result.totals.runs < options_.plan.runs)
+      demands.seconds_until_limit = state.seconds;
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
     evidence.violations = known_.Violations(evidence.violations);
     if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;

@@ -90,6 +90,32 @@ class HuntCaveats {
     }
   }
 
+  // Lasting faults may rule a few exams out by chance.
+  void AddSkippedExams() {
+    constexpr std::uint64_t kFew = 10;
+    const bool is_stuck = Has(CaveatKind::kStillRecovering);
+    if (!is_stuck && (Has(CaveatKind::kHaltedRuns) || Has(CaveatKind::kLivenessDisabled))) return;
+    for (const RunNote& exams : totals_.notes.Of(CaveatKind::kExam)) {
+      if (exams.met > 0) continue;
+      Add(CaveatKind::kExam,
+          {WithCommas(exams.due),
+           is_stuck ? "a node was still recovering" : "the protocol promised no progress"},
+          LookAt(exams.run_seed));
+      AcceptIf(!is_stuck && exams.due < kFew);
+    }
+  }
+
+  void AddTooFewRuns() {
+    constexpr std::uint64_t kEnough = 100;
+    if (demands_.seconds_until_limit <= 0 || result_.interrupted || totals_.runs == 0 ||
+        totals_.runs >= kEnough / 2)
+      return;
+    const double seconds =
+        demands_.seconds_until_limit * kEnough / static_cast<double>(totals_.runs);
+    Add(CaveatKind::kTooFewRuns,
+        {Counted(totals_.runs, "run", "runs"), ShowSpan(static_cast<std::int64_t>(seconds * 1e6))});
+  }
+
   // One caveat for each check that was on and judged nothing.
   void AddIdle(const ProtocolDriver& protocol) {
     std::set<std::string_view> seen;
@@ -216,6 +242,8 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
   if (result.findings.empty()) {
     caveats.AddUnjudged();
     caveats.AddHalted();
+    caveats.AddSkippedExams();
+    caveats.AddTooFewRuns();
     if (protocol.has_load()) caveats.AddMissingLoad();
     caveats.AddIdle(protocol);
     if (protocol.has_disks()) caveats.AddUnreadDisks();

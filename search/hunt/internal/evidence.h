@@ -29,6 +29,7 @@ struct HuntDemands {
   bool is_partial = false;
   // The user has switched faults off, and a check may be about just those.
   bool has_fewer_faults = false;
+  double seconds_until_limit = 0;  // how long it took, if its time limit ended it
 };
 
 Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,

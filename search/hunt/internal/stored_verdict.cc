@@ -29,7 +29,11 @@ HuntDemands StoredDemands(const MergedHunt& merged, const ProtocolDriver& protoc
   return {.allowance = ParseAllowance(conditions.allow_undecided).value_or(UndecidedAllowance()),
           .required = state.required,
           .standing_caveats = conditions.caveats,
-          .has_fewer_faults = conditions.has_fewer_faults};
+          .has_fewer_faults = conditions.has_fewer_faults,
+          .seconds_until_limit = conditions.has_time_limit && state.ended &&
+                                         state.counts.runs < merged.hunt.runs.size()
+                                     ? state.seconds
+                                     : 0};
 }
 
 Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& protocol,
