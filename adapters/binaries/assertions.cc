@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <sys/sysmacros.h>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
+#include "stampede/kernel/process.h"
 
 namespace stampede::binaries {
 namespace {
@@ -59,6 +61,34 @@ class ReportFile final : public kernel::Description {
 
   const Assertions& assertions_;
   std::string line_;
+};
+
+// A write of a number of seconds waits until the faults of the run have ended. If it ended them, a
+// driver that always asks for a quiet period would leave a hunt without faults.
+constexpr std::string_view kQuietDevice = "/dev/assertions/quiet";
+class QuietDevice final : public kernel::Description {
+ public:
+  QuietDevice(kernel::Process& process, const Assertions& assertions)
+      : Description(process, O_WRONLY), assertions_(assertions) {}
+
+  kernel::Result Read(std::span<char>) override { return 0; }
+  kernel::Result Write(std::string_view bytes) override {
+    constexpr double kMaxSeconds = 3'600;
+    double seconds = 0;
+    if (!absl::SimpleAtod({bytes.data(), bytes.size()}, &seconds) || !(seconds >= 0))
+      return -EINVAL;
+    const Duration period = Seconds(static_cast<std::int64_t>(std::min(seconds, kMaxSeconds)));
+    while (seconds > 0 && !assertions_.listener().have_faults_stopped(period)) {
+      const LocalTime next = process_.env().Now() + Milliseconds(200);
+      process_.WaitUntil([] { return false; }, next);
+      if (process_.env().Now() < next) return -EAGAIN;  // a signal has come
+    }
+    return std::ssize(bytes);
+  }
+  void Stat(struct stat& status) const override { StatAsTerminal(status); }
+
+ private:
+  const Assertions& assertions_;
 };
 
 // Makes null of the numbers that JSON lacks, and a space of each control and each byte outside of
@@ -157,12 +187,21 @@ bool Assertions::Hear(std::string_view line) const {
 kernel::Result Assertions::Look(File& file, bool) const {
   StatAsTerminal(file.status);
   if (file.path == kFolderOfAssertions) file.status.st_mode = S_IFDIR | 0777;
+  if (file.path == kStopFaultsProgram) {
+    file.text = "#!/bin/sh\necho \"${1:-1}\" >" + std::string(kQuietDevice) + "\n";
+    file.status.st_mode = S_IFREG | 0555;
+    file.status.st_size = std::ssize(file.text);
+  }
   return 0;
 }
 
 kernel::Result Assertions::Open(kernel::Process& process, const std::string& path, int flags,
                                 std::shared_ptr<kernel::Description>& opened) const {
-  if (path == kFolderOfAssertions || (flags & O_DIRECTORY) != 0)
+  if (path == kQuietDevice) {
+    opened = std::make_shared<QuietDevice>(process, *this);
+    return 0;
+  }
+  if (path == kFolderOfAssertions || path == kStopFaultsProgram || (flags & O_DIRECTORY) != 0)
     return Mount::Open(process, path, flags, opened);
   opened =
       std::make_shared<ReportFile>(process, flags & (O_ACCMODE | O_APPEND | O_NONBLOCK), *this);

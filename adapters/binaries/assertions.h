@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "stampede/core/time.h"
 #include "stampede/kernel/disk/mount.h"
 #include "stampede/kernel/tasks/run_record.h"
 
@@ -19,6 +20,7 @@ using kernel::CaveatKind;
 using kernel::LineKind;
 
 inline constexpr std::string_view kFolderOfAssertions = "/dev/assertions";
+inline constexpr std::string_view kStopFaultsProgram = "/dev/assertions/stop-faults";
 
 // A claim that does not hold.
 struct Failure {
@@ -36,6 +38,7 @@ class Assertions final : public kernel::Mount {
     std::function<void(const std::string& message)> on_hit;  // of `sometimes` or `reachable`
     std::function<void(const std::string& line)> on_line;    // for the story
     std::function<stampede::internal::RunNotes&()> notes;
+    std::function<bool(Duration period)> have_faults_stopped;
   };
   explicit Assertions(Listener listener) : listener_(std::move(listener)) {}
 

@@ -54,6 +54,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     if (!seen.healed) return true;
     Startup& run = *seen.cluster.config.startup.get();
     const bool is_calm = seen.connectivity->whole() && !seen.connectivity->anything_lasts();
+    run.do_faults_last = !is_calm;
     const bool is_due = !ThePlan().drivers.empty() || seen.cluster.config.strikes_start;
     // A last driver may ask every server, so it waits for those that have yet to restart.
     if (!seen.node.is_client()) back_.Add(seen.node);
@@ -64,15 +65,20 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     healed_at_ = healed_at_.value_or(seen.now);
     const bool is_closing = is_calm && !halted() && IsClosingPair(run) &&
                             seen.now - *healed_at_ < ThePlan().timeout * kTimeoutsToClose;
+    const bool awaits_servers =
+        is_calm && !halted() && !((run.restarting - run.fenced) & seen.up).empty();
+    run.is_calm =
+        is_calm && run.is_set_up && (expected - run.fenced - back_).empty() && !awaits_servers;
     if (run.closing == Startup::Closing::kNotYet && ChecksOfAnswers::settled() && !is_closing &&
-        (!is_calm || (run.is_set_up && (expected - run.fenced - back_).empty()))) {
+        (!is_calm || run.is_calm)) {
       if (!ThePlan().drivers.empty() && IsClosingPair(run))
         run.open_at_closing = OpenPair(run, expected);
       run.closing = ThePlan().drivers.empty() || !run.is_set_up ? Startup::Closing::kDone
                     : is_calm && !halted()                      ? Startup::Closing::kDue
                                                                 : Startup::Closing::kDueUnderFaults;
     }
-    waits_ = (is_due && run.closing != Startup::Closing::kDone) || !owing_.empty() || is_closing;
+    waits_ = (is_due && run.closing != Startup::Closing::kDone) || !owing_.empty() || is_closing ||
+             awaits_servers;
     return true;
   }
   const Violation& violation() const {

@@ -30,8 +30,8 @@ using kernel::kProjectFolder;
 using kernel::Launch;
 using kernel::Normalized;
 
-// It grows when a change of the kernel gives seeds other runs, as a change of programs does.
-constexpr std::uint64_t kKernelVersion = 7;
+// Stored scenarios hold hashes with this salt.
+constexpr std::uint64_t kHashSalt = 7;
 
 std::string AddressOf(NodeId node) {
   const std::string endpoint = kernel::Endpoint{kernel::HostOf(node)}.ToString();
@@ -550,7 +550,7 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
     return Wrong("faults/rollbacks", "no role has an \"upgraded_command\"");
   if (!planner.status().ok()) return planner.status();
   plan.programs =
-      planner.HashOfPrograms(SubKey(kKernelVersion, JsonLine(*json) + absl::StrJoin(listed, "/")));
+      planner.HashOfPrograms(SubKey(kHashSalt, JsonLine(*json) + absl::StrJoin(listed, "/")));
   return plan;
 }
 

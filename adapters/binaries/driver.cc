@@ -98,6 +98,7 @@ void Binaries::Vary(std::uint64_t key, Cluster<Binaries>& cluster, const FixedSe
   config.programs = plan.programs;
   config.processors = plan.processors.value_or(kUsualProcessors);
   config.varies_threads = true;
+  config.kernel = kernel::kLatestVersion;
   config.keeps_alive_as_linux = Chance(SubKey(key, "keep-alive"), kMillion / 2);
   config.renames_fail = Chance(SubKey(key, "renames"), kMillion / 2);
   config.strikes_start = plan.strikes_start && Chance(SubKey(key, "at start"), kMillion / 3);

@@ -109,7 +109,8 @@ void Drivers::Close() {
                                                  CountRunning(Kind::kSingleton) > 0);
     if ((!last.empty() || !running_.empty()) &&
         now - *closes_from_ <
-            (waits_long ? LongestDriver() : ThePlan().timeout * kTimeoutsToSettle))
+            (waits_long ? LongestDriver() : ThePlan().timeout * kTimeoutsToSettle) +
+                (running_.empty() || !startup().is_calm ? Duration() : startup().quiet_period))
       return;
     if (has_open_drivers) std::erase_if(last, is_final);
     std::stable_partition(last.begin(), last.end(), is_final);

@@ -90,7 +90,20 @@ kernel::Traits TraitsOf(const Context<Binaries>& context, const NodePlan& plan) 
           ThePlan().date,
           /*checks_modes=*/true,
           context.config.keeps_alive_as_linux,
-          context.config.renames_fail && plan.command.hazards.failing_calls};
+          context.config.renames_fail && plan.command.hazards.failing_calls,
+          context.config.kernel};
+}
+
+// LeakSanitizer stops the threads with ptrace, which the kernel lacks.
+kernel::Launch WithVariables(kernel::Launch launch, const kernel::Traits& traits) {
+  if (traits.version < 2) return launch;
+  constexpr char kOptions[] = "LSAN_OPTIONS=";
+  std::vector<std::string>& all = launch.environment;
+  const auto own =
+      std::ranges::find_if(all, [&](const std::string& one) { return one.starts_with(kOptions); });
+  (own == all.end() ? all.emplace_back(kOptions) : *own) += ":detect_leaks=0";
+  all.push_back("ANTITHESIS_STOP_FAULTS=" + std::string(kStopFaultsProgram));
+  return launch;
 }
 
 }  // namespace
@@ -138,6 +151,10 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
                    },
                    [this](const std::string& line) {
   OnLine(line); }, [this]() -> auto& { return startup_->notes;
+}  // namespace stampede::binaries
+, [this](Duration period) {
+  startup_->quiet_period = std::max(startup_->quiet_period, period);
+  return !startup_->is_set_up || startup_->is_calm;
 }  // namespace stampede::binaries
 }) {
   if (context.self == NodeId::Replica(0) && boot.incarnation == 0)
@@ -267,7 +284,8 @@ kernel::Launch Node::LaunchOfProgram() {
 }
 
 std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool is_for_drivers) {
-  const kernel::Launch launch = is_for_drivers ? kernel::Launch() : LaunchOfProgram();
+  const kernel::Launch launch =
+      is_for_drivers ? kernel::Launch() : WithVariables(LaunchOfProgram(), traits_);
   const bool is_client = host_.node().is_client() && !is_for_drivers;
   if (is_client || plan_.has_pipes) {
     input_ = std::make_shared<kernel::Pipe>(kernel::Pipe{.writers = 1});
@@ -295,7 +313,7 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
           StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
           [this](const std::string& line, LineKind kind) { Say(line, kind); }, on_lack,
-          plan_.may_exit, &assertions_},
+          plan_.may_exit, &assertions_, [this] { return IsStarting(); }},
       launch);
 }
 
@@ -346,7 +364,7 @@ void Node::Tick() {
 // --- Commands beside the program -----------------------------------------------------------------
 
 Node::Command Node::Spawn(std::optional<kernel::Kernel>& kernel, const kernel::Launch& launch) {
-  Command command = MachineOf(kernel)->Spawn(launch);
+  Command command = MachineOf(kernel)->Spawn(WithVariables(launch, kernel->system().traits));
   kernel->Resume();
   return command;
 }

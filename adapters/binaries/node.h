@@ -70,6 +70,8 @@ class Node {
   // What the program is at this start. Without a path, the machine waits for commands.
   virtual kernel::Launch LaunchOfProgram();
   virtual void OnLine(const std::string& line);
+  // Whether the program has yet to meet the conditions of `ready`.
+  virtual bool IsStarting() { return false; }
   // The timer of an action or a driver was fired. `place` is among those of the plan, actions
   // first.
   virtual void Begin(std::size_t /*place*/) {}
@@ -87,6 +89,7 @@ class Node {
   }
   // Call it when the servers are set up and the first driver has ended.
   void EndSetup();
+  int kernel_version() const { return traits_.version; }
 
   const NodePlan& plan_;
   hosted::internal::Host host_;

@@ -53,6 +53,10 @@ struct Startup : kernel::RunRecord {
   bool servers_are_set_up = false;
   bool is_set_up = false;  // the first driver has ended too
   bool is_healed = false;
+  bool do_faults_last = false;
+  bool is_calm = false;                   // healed, no fault lasts, and all servers are back
+  ReplicaSet restarting;                  // not yet ready again
+  Duration quiet_period;                  // the longest that a program has asked for
   std::map<std::size_t, Action> actions;  // by their places in the plan
   ReplicaSet fenced;
   Closing closing{};
@@ -148,10 +152,11 @@ struct Binaries {
     std::uint16_t start = 0;      // the shared one that the run goes on from; 0: it makes its own
     bool strikes_start = false;   // faults begin at once
     std::string last_driver;      // the one that runs after healing; empty: all
+    std::uint8_t kernel = 1;      // see kernel::Traits::version
     OfRun<Startup> startup;
     external::SessionOfRun session;  // of the model
     STAMPEDE_FIELDS(Config, file_system, programs, processors, keeps_alive_as_linux, renames_fail,
-                    varies_threads, start, strikes_start, last_driver)
+                    varies_threads, start, strikes_start, last_driver, kernel)
     STAMPEDE_LEFT_OUT(startup, session)
   };
   struct Durable {
@@ -223,6 +228,8 @@ struct Binaries {
   static absl::Status Validate(const Cluster<Binaries>& cluster) {
     if (cluster.config.processors < 1 || cluster.config.processors > kMostProcessors)
       return absl::InvalidArgumentError("processors: from 1 to 64");
+    if (cluster.config.kernel < 1 || cluster.config.kernel > kernel::kLatestVersion)
+      return absl::InvalidArgumentError("kernel: this Stampede has versions 1 and 2");
     if (cluster.clients == 0 && !ThePlan().drivers.empty())
       return absl::InvalidArgumentError("drivers run on the first client, so a run needs one");
     if (cluster.replicas == ThePlan().servers.size() && cluster.clients <= kMostClientPrograms)

@@ -34,6 +34,8 @@ class Server final : public Node {
   }
 
   void GoOn(const Input<Binaries>& input, FileFaults faults, Effects<Binaries>& out) override {
+    if (startup().restarting.Contains(host_.node()) && startup().is_healed)
+      Run(input, faults, out, [this] { WatchRestart(); });
     if (!needs_init_ && plan_.actions.empty()) return;
     Run(input, faults, out, [this] { needs_init_ ? Initialize() : FollowActions(); });
     std::uint64_t places = 0;
@@ -50,6 +52,12 @@ class Server final : public Node {
 
   kernel::Launch LaunchOfProgram() override {
     if (needs_init_) return {};
+    if (startup().ready.Contains(host_.node()) && plan_.ready != Readiness() &&
+        kernel_version() > 1) {
+      has_printed_ready_ = false;
+      probe_ = nullptr;
+      if (!has_given_up_) startup().restarting.Add(host_.node());
+    }
     const bool is_first = plan_.first.has_value() && !startup().ready.Contains(host_.node());
     return is_first ? *plan_.first : Node::LaunchOfProgram();
   }
@@ -92,8 +100,28 @@ class Server final : public Node {
 
   // --- The start of the cluster
 
-  // What it has yet to do in order to be ready; "" if it is.
-  std::string WhyNotReady() {
+  bool IsStarting() override {
+    if (plan_.ready == Readiness()) return false;
+    return !WhyNotUp().empty() ||
+           (plan_.probe.has_value() && !startup().ready.Contains(host_.node()));
+  }
+
+  // That is no violation, since a server may print its line only at its first start.
+  void WatchRestart() {
+    constexpr int kTimeoutsToRestart = 40;
+    const LocalTime now = host_.env().Now();
+    if (now < next_look_.value_or(now)) return;
+    next_look_ = now + Timeouts(0.25);
+    watched_since_ = watched_since_.value_or(now);
+    const std::string why = WhyNotReady();
+    has_given_up_ = !why.empty() && now - *watched_since_ > Timeouts(kTimeoutsToRestart);
+    if (why.empty() || has_given_up_) startup().restarting.Remove(host_.node());
+    if (has_given_up_ && !startup().do_faults_last)
+      startup().notes.Note(CaveatKind::kNotReady, plan_.host + " " + why);
+  }
+
+  // What it has yet to do in order to be ready, apart from the command; "" if nothing.
+  std::string WhyNotUp() const {
     const auto listens = [this](const kernel::Socket& one) {
       return (one.is_listening() || one.type == SOCK_DGRAM) && one.own.port == plan_.ready.port;
     };
@@ -103,6 +131,10 @@ class Server final : public Node {
     if (machine() == nullptr ||
         (plan_.ready.port != 0 && machine()->FindAny<kernel::Socket>(listens) == nullptr))
       return "does not listen on port " + std::to_string(plan_.ready.port);
+    return "";
+  }
+  std::string WhyNotReady() {
+    if (std::string why = WhyNotUp(); !why.empty()) return why;
     if (!plan_.probe.has_value() ||
         (probe_ != nullptr && probe_->has_ended() && probe_->status == 0))
       return "";
@@ -124,6 +156,7 @@ class Server final : public Node {
 
     if (!began_.has_value() || (strikes_start_ && !run.is_healed)) began_ = env.Now();
     if (env.Now() - *began_ > Timeouts(kTimeoutsToStart)) {
+      if (!why.empty() || are_ready) NoteOpenDoubts();
       if (!why.empty())
         return env.Fail("each node becomes ready within 100 timeouts: " + plan_.host + " " + why);
       if (are_ready)
@@ -131,6 +164,14 @@ class Server final : public Node {
                         std::to_string(run.commands_done + 1) + " does not succeed");
     }
     env.SetTimer(Timeouts(0.25), [this] { Prepare(); });
+  }
+
+  // The start may have failed for lack of a call, also on another node.
+  void NoteOpenDoubts() {
+    for (const auto& [where, doubt] : startup().doubts) {
+      if (!doubt.has_fallen_back && std::ranges::count(ThePlan().optional_calls, doubt.call) == 0)
+        startup().notes.Note(CaveatKind::kMissingCall, where.second);
+    }
   }
 
   // Each command is repeated until it succeeds, so it can also wait for something.
@@ -258,6 +299,9 @@ class Server final : public Node {
   std::optional<LocalTime> began_;
   bool has_printed_ready_ = false;
   Command probe_;
+  std::optional<LocalTime> watched_since_;  // these three are for WatchRestart()
+  std::optional<LocalTime> next_look_;
+  bool has_given_up_ = false;
   Command of_setup_;
   std::map<std::size_t, Command> running_;  // actions, by their places
 };

@@ -35,6 +35,8 @@ struct Command {
   Hazards hazards = {};
 };
 
+inline constexpr int kLatestVersion = 2;
+
 // What differs between the machines of binaries. A linked program has the defaults.
 struct Traits {
   std::string host = {};  // for uname; if empty, the node's id
@@ -43,6 +45,8 @@ struct Traits {
   bool checks_modes = false;               // of files and folders
   bool keeps_alive_as_linux = false;       // the first probe of TCP comes after two hours
   bool renames_fail = false;               // while writes are short, or reads fail
+  // A scenario keeps the version that it was recorded with. docs/binaries.md lists the changes.
+  int version = 1;
 };
 
 }  // namespace stampede::kernel

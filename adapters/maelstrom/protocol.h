@@ -56,7 +56,7 @@ struct Maelstrom {
     bool has_more_keys = false;  // see Maelstrom::DrawOperation
     binaries::OfRun<Services> services;
     STAMPEDE_FIELDS(Config, file_system, programs, availability, processors, varies_threads,
-                    waits_as_maelstrom, has_load, adds_zero, has_more_keys)
+                    waits_as_maelstrom, has_load, adds_zero, has_more_keys, kernel)
     STAMPEDE_LEFT_OUT(keeps_alive_as_linux, renames_fail, start, strikes_start, last_driver,
                       startup, session, services)
   };

@@ -365,6 +365,7 @@ void Maelstrom::Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSett
   cluster.config.programs = ThePlan().programs;
   cluster.config.processors = binaries::kUsualProcessors;
   cluster.config.varies_threads = true;
+  cluster.config.kernel = kernel::kLatestVersion;
   cluster.config.has_more_keys = Harness().kind == harness::WorkloadKind::kKv ||
                                  Harness().kind == harness::WorkloadKind::kKafka ||
                                  HasTransactions(Harness().kind);

@@ -132,36 +132,6 @@ void Machine::UseProcessor(std::int64_t nanoseconds) {
   task().processor_time += nanoseconds;
 }
 
-// --- What programs do not get --------------------------------------------------------------------
-
-Result Machine::Refuse(std::string_view what, int error) {
-  Note(error == 0 ? CaveatKind::kIgnoredCall : CaveatKind::kRefusedCall, what);
-  return -error;
-}
-
-Result Machine::OnLack(std::string_view what, int error) {
-  const std::string call = latest_call();
-  return NoteLack(call, what.empty() ? call : call + " " + std::string(what), error);
-}
-
-Result Machine::HostLacks(std::string_view what, int error) {
-  return NoteLack("", "more " + std::string(what), error);
-}
-
-Result Machine::NoteLack(const std::string& call, const std::string& what, int error) {
-  if (settings_.on_lack(call)) return Refuse(what, error);
-  env().Log("the simulated kernel lacks {}", what);
-  Note(CaveatKind::kMissingCall, what);
-  return -error;
-}
-
-// Python takes about a hundred calls to print an exception and exit.
-void Machine::WeighDoubt() {
-  constexpr std::uint64_t kSoon = 300;
-  if (doubt_.has_value() && all_calls_ - doubt_->second < kSoon)
-    NoteLack(doubt_->first, doubt_->first, ENOSYS);
-}
-
 // --- Who runs ------------------------------------------------------------------------------------
 
 Thread& Machine::AddThread(std::shared_ptr<Task> owner, int thread_id) {
@@ -214,6 +184,7 @@ void Machine::Resume() {
     thread_->fiber->Resume();
   }
   thread_ = nullptr;
+  if (!end_.has_value()) SettleDoubts();
   shared_mappings_.WriteAllBack();
   if (report_.has_begun()) EndAtReport();
   if (end_.has_value()) return;
@@ -548,6 +519,8 @@ void Machine::EndThread(int status) {
 
 void Machine::EndTask(Task& ended, int status) {
   const bool is_own = thread_ != nullptr && &task() == &ended;
+  if (ended.id == id) WeighDoubt();
+  if (ended.id != id && status == 0) SettleDoubts(&ended);
   for (const auto& one : threads_) {
     if (one->task.get() == &ended && !std::exchange(one->has_ended, true)) ReleaseRobustLocks(*one);
   }
@@ -572,7 +545,6 @@ void Machine::EndTask(Task& ended, int status) {
   ++changes_;
   if (ended.id == id) {
     Print("\n");
-    WeighDoubt();
     // A failed call of the disk excuses an exit or an abort, but no bad pointer.
     const bool is_fault = WIFSIGNALED(status) && (kFaultSignals & SignalBit(WTERMSIG(status))) != 0;
     end_ = {(is_fault ? "the program keeps running: " : "") + HowItEnds(status), is_fault};

@@ -61,6 +61,7 @@ class Machine final : public Process {
     std::function<bool(const std::string& call)> on_lack = {};
     bool may_exit = false;
     const Mount* also_mounted = nullptr;
+    std::function<bool()> is_starting = {};  // the server is not ready yet
   };
 
   // If `launch` has no path, the machine only runs what Spawn() starts.
@@ -122,8 +123,8 @@ class Machine final : public Process {
   }
   // As Lacks(), for a limit of the host or of this kernel.
   Result HostLacks(std::string_view what, int error);
-  // The current call is refused. If the program ends soon after, it counts as lacked.
-  void NoteDoubt() { doubt_ = {latest_call(), all_calls_}; }
+  // See Doubt. Refuse() calls this unless the error is EPERM.
+  void NoteDoubt(std::string_view what);
 
   // Opens a file of the host or of the disk, in order to map it.
   Result OpenExecutable(const std::string& path, Executable& opened);
@@ -163,6 +164,7 @@ class Machine final : public Process {
   void RingAlarms();
   void UseProcessor(std::int64_t nanoseconds);
   Result NoteLack(const std::string& call, const std::string& what, int error);
+  void SettleDoubts(const Task* succeeded = nullptr);
   void WeighDoubt();
   void ReleaseRobustLocks(const Thread& owner);
   Result OnLack(std::string_view what, int error) override;
@@ -223,7 +225,7 @@ class Machine final : public Process {
   int calls_left_ = 0;                                   // until time has passed
   std::optional<LocalTime> latest_resume_;
   std::uint64_t all_calls_ = 0;
-  std::optional<std::pair<const char*, std::uint64_t>> doubt_;  // a call, and all_calls_ then
+  std::vector<std::string> doubts_;  // those of RunRecord::doubts that are open here
   std::uint64_t switch_one_in_ = 1;
   ClockPage clocks_{};
   bool is_loading_ = false;

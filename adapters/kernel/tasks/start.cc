@@ -50,6 +50,13 @@ Result Machine::OpenExecutable(const std::string& path, Executable& opened) {
               AbsolutePathOf(volume().image(), place.inode)};
     return opened.file != nullptr ? 0 : HostLacks("descriptors", ENOMEM);
   }
+  if (place.mount == settings_.also_mounted) {
+    Mount::File file;
+    file.path = place.path;
+    place.mount->Look(file, /*follows=*/true);
+    opened = {RealFile::InMemory(file.text), place.path};
+    return 0;
+  }
   opened = {host_files().OpenReal(place.path), place.path, /*is_of_host=*/true};
   std::error_code error;
   if (host_files().RealPathOf(place.path) == place.path)
@@ -257,14 +264,14 @@ std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
   if (folder.is_folder()) made->own.folder = folder.inode;
 
   // The kept processes of a parent are not those of its child, and are never ended.
-  using Key = std::tuple<const void*, int, int, bool, std::vector<std::string>>;
+  using Key = std::tuple<const void*, int, int, int, bool, std::vector<std::string>>;
   thread_local auto& kept = *new std::map<Key, Loaded>();
   const bool starts_alike = is_first && settings_.starts_alike;
   // A program on the disk may differ from start to start.
   Loaded once;
   Loaded& loaded = MountOf(launch.path) != nullptr
-                       ? kept[{Guest::Family(), made->id, system().traits.processors, starts_alike,
-                               launch.arguments}]
+                       ? kept[{Guest::Family(), made->id, system().traits.processors,
+                               system().traits.version, starts_alike, launch.arguments}]
                        : once;
   const absl::Status status =
       loaded.guest != nullptr ? absl::OkStatus() : Load(launch, starts_alike, loaded);

@@ -216,7 +216,6 @@ Result ControlTask(Machine& machine, int what, Address argument) {
   // libcap counts the capabilities so, and Go names its memory where Linux can.
   if (what == PR_CAPBSET_READ || what == kSetVma)
     return what == PR_CAPBSET_READ && argument <= CAP_AUDIT_READ ? 0 : -EINVAL;
-  machine.NoteDoubt();
   return machine.Refuse("prctl " + std::to_string(what), EINVAL);
 }
 

@@ -1,0 +1,63 @@
+// What programs do not get, and whether a later failure may be due to that.
+#include <algorithm>
+
+#include "stampede/kernel/tasks/machine.h"
+
+namespace stampede::kernel {
+
+Result Machine::Refuse(std::string_view what, int error) {
+  Note(error == 0 ? CaveatKind::kIgnoredCall : CaveatKind::kRefusedCall, what);
+  if (error != 0 && error != EPERM) NoteDoubt(what);
+  return -error;
+}
+
+Result Machine::OnLack(std::string_view what, int error) {
+  const std::string call = latest_call();
+  return NoteLack(call, what.empty() ? call : call + " " + std::string(what), error);
+}
+
+Result Machine::HostLacks(std::string_view what, int error) {
+  return NoteLack("", "more " + std::string(what), error);
+}
+
+Result Machine::NoteLack(const std::string& call, const std::string& what, int error) {
+  if (settings_.on_lack(call)) {
+    Note(error == 0 ? CaveatKind::kIgnoredCall : CaveatKind::kRefusedCall, what);
+    return -error;
+  }
+  env().Log("the simulated kernel lacks {}", what);
+  Note(CaveatKind::kMissingCall, what);
+  return -error;
+}
+
+// Commands beside the program may fail in any way.
+void Machine::NoteDoubt(std::string_view what) {
+  if (is_loading_ || task().group < id || std::ranges::count(doubts_, what) > 0) return;
+  Doubt& doubt = settings_.record().doubts[{node(), std::string(what)}];
+  if (doubt.has_fallen_back) return;
+  doubt = {latest_call(), task().id, env().Now(), all_calls_, settings_.is_starting()};
+  doubts_.emplace_back(what);
+}
+
+// A server that was starting has fallen back once it is ready. Any other has if it lives on: Python
+// takes about a hundred calls to print an exception and exit.
+void Machine::SettleDoubts(const Task* succeeded) {
+  constexpr std::uint64_t kSoon = 300;
+  std::erase_if(doubts_, [&](const std::string& what) {
+    Doubt& doubt = settings_.record().doubts.at({node(), what});
+    const Duration age = env().Now() - doubt.at;
+    const bool lives_on =
+        age > (all_calls_ - doubt.calls < kSoon ? settings_.timeout : settings_.slack);
+    doubt.has_fallen_back = (succeeded != nullptr && succeeded->id == doubt.task) ||
+                            (doubt.was_starting ? !settings_.is_starting() : lives_on);
+    return doubt.has_fallen_back;
+  });
+}
+
+void Machine::WeighDoubt() {
+  SettleDoubts();
+  for (const std::string& what : doubts_)
+    NoteLack(settings_.record().doubts.at({node(), what}).call, what, ENOSYS);
+}
+
+}  // namespace stampede::kernel
