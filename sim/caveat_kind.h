@@ -61,25 +61,27 @@ enum class CaveatKind : std::uint8_t {
   kIgnoredCall,
   kMissingCall,
   kFailureAfterMissingCall,
+  kHostLimit,
   kOpenActionPair,
   kGuessedSpin,
+  kUndecidedLoop,
   kOpenSpin,
   kNoStallSites,
   kNoStalls,
   kRealCpuid,
 };
 constexpr auto EnumNames(CaveatKind) {
-  return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
-               "disabled", "liveness-disabled", "no-liveness", "no-failover", "no-leader-bounds",
-               "no-upgrade", "nothing-checked", "expected-finding", "needless-defect",
-               "unfinished-run", "killed-run", "undecided-runs", "too-few-runs", "no-answers",
-               "answers-left-out", "no-reads", "few-answers", "brief-runs", "halted-runs",
-               "idle-check", "unasked-check", "no-restarts", "idle-timer", "no-load", "no-wipe",
-               "required", "interrupted", "unfinished-shard", "not-covered", "damaged", "exam",
-               "still-recovering", "not-ready", "silent-node", "unread-assertion", "driver",
-               "action", "assertion", "unnamed-message", "refused-call", "ignored-call",
-               "missing-call", "failure-after-missing-call", "open-action-pair", "guessed-spin",
-               "open-spin", "no-stall-sites", "no-stalls", "real-cpuid");
+  return Names(
+      "other", "environment", "answers-unchecked", "hidden-field", "no-invariants", "disabled",
+      "liveness-disabled", "no-liveness", "no-failover", "no-leader-bounds", "no-upgrade",
+      "nothing-checked", "expected-finding", "needless-defect", "unfinished-run", "killed-run",
+      "undecided-runs", "too-few-runs", "no-answers", "answers-left-out", "no-reads", "few-answers",
+      "brief-runs", "halted-runs", "idle-check", "unasked-check", "no-restarts", "idle-timer",
+      "no-load", "no-wipe", "required", "interrupted", "unfinished-shard", "not-covered", "damaged",
+      "exam", "still-recovering", "not-ready", "silent-node", "unread-assertion", "driver",
+      "action", "assertion", "unnamed-message", "refused-call", "ignored-call", "missing-call",
+      "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
+      "undecided-loop", "open-spin", "no-stall-sites", "no-stalls", "real-cpuid");
 }
 
 }  // namespace stampede::internal

@@ -13,6 +13,11 @@ std::optional<internal::Excuse> FindExcuse(const Violation& violation, const Sta
   const bool is_of_liveness = IsOfLiveness(failed) || failed == kStormName;
   if (run.notes.Has(CaveatKind::kMissingCall))
     return {{CaveatKind::kFailureAfterMissingCall, failed}};
+  if (kernel::Guest::HasHostRefusedMemory()) return {{CaveatKind::kHostLimit, failed}};
+  // A thread may be that late on Linux too, so a wrong answer still counts. A timeout does not.
+  if (run.notes.Has(CaveatKind::kGuessedSpin) &&
+      (is_of_liveness || is(Failure::Kind::kDriver) || is(Failure::Kind::kProgram)))
+    return {{CaveatKind::kUndecidedLoop, failed}};
   // A "freeze" that a crash has cut short may have had its effect, so the cluster need not recover.
   if (is_of_liveness || (is(Failure::Kind::kDriver) && run.closing != Startup::Closing::kNotYet)) {
     if (const std::string pair = OpenPair(run, sound); !pair.empty())

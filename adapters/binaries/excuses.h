@@ -43,6 +43,9 @@ class WithExcuses : public Set {
   std::optional<internal::Excuse> ExcuseFor(const Violation& failed) const {
     return run_ == nullptr ? std::nullopt : FindExcuse(failed, *run_, sound_);
   }
+  bool undecided() const {
+    return Set::undecided() || (run_ != nullptr && run_->notes.Has(CaveatKind::kUndecidedLoop));
+  }
   void AddNotes(internal::RunNotes& notes) const {
     if (run_ != nullptr) notes.Add(run_->notes);
   }

@@ -133,17 +133,24 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kFailureAfterMissingCall, kRealWorld, kNothingFound,
      "What failed after that is not blamed on the programs: $0. If they can do without a call, "
      "name it under \"optional_calls\" in the cluster file.", "", FromNotes::kExcuse},
+    {CaveatKind::kHostLimit, kRealWorld, kNothingFound,
+     "The host refused memory to a program, so this is not blamed on it: $0. Raise ulimit -v and "
+     "ulimit -d, or allow overcommit.", "the host limits memory", FromNotes::kExcuse},
     {CaveatKind::kOpenActionPair, kRealWorld, kNothingFound,
      "Some runs did not recover, and were not judged, since nothing undid $0: it had failed, an "
      "action had not ended, or its node was lost or cut off. If it fails, give it \"retries\": "
      "true, and let it succeed when it is repeated.", "a pair of actions stayed open",
      FromNotes::kExcuse},
     {CaveatKind::kGuessedSpin, kRealWorld, kNothingFound,
-     "A thread ran for so long without a call that it was taken to spin, $0. The real clock chose "
-     "where it gave way, so such runs may not repeat.", "", FromNotes::kListed},
+     "A thread ran for all of --step-timeout without a system call, and was taken to spin, $0. "
+     "Such runs may not repeat, and were not checked for determinism.", "", FromNotes::kListed},
+    {CaveatKind::kUndecidedLoop, kRealWorld, kNothingFound,
+     "That may be a long computation, a busy wait or an endless loop, so nobody is blamed for "
+     "this: $0. If the thread computes, raise --step-timeout.", "", FromNotes::kExcuse},
     {CaveatKind::kOpenSpin, kRealWorld, kNothingFound,
      "A thread was still spinning when its run or its node ended, $0. Nothing had ever released "
-     "it, so that may be an endless loop.", "a thread may spin for ever", FromNotes::kWithRun},
+     "it, so that is an idle worker or an endless loop.", "a thread may spin for ever",
+     FromNotes::kWithRun},
     {CaveatKind::kNoStallSites, kRealWorld, kNothingFound,
      "Threads stalled only at system calls in the own code of $0, which has neither symbols nor "
      "tables for unwinding. Do not strip it.", "races were hardly looked for", FromNotes::kListed},

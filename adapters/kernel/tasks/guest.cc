@@ -24,6 +24,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/hunt/process/system_process.h"
 #include "stampede/kernel/tasks/embedded.h"
@@ -138,10 +139,12 @@ class Stage {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != owner) _exit(1);
     // A job limits its addresses, and Go reserves gigabytes.
-    rlimit addresses{};
-    getrlimit(RLIMIT_AS, &addresses);
-    addresses.rlim_cur = addresses.rlim_max;
-    setrlimit(RLIMIT_AS, &addresses);
+    for (const auto resource : {RLIMIT_AS, RLIMIT_DATA, RLIMIT_NPROC}) {
+      rlimit limit{};
+      getrlimit(resource, &limit);
+      limit.rlim_cur = limit.rlim_max;
+      setrlimit(resource, &limit);
+    }
     stub = fcntl(stub, F_DUPFD_CLOEXEC, kChannelDescriptor + 1);
     dup2(fcntl(memory, F_DUPFD_CLOEXEC, kChannelDescriptor + 1), kChannelDescriptor);
     char name[] = "stampede-guest";
@@ -183,6 +186,17 @@ void ReapGuestsOfFork(int from_fork) {
 
 bool Guest::cannot_be_patched() const {
   return stage_.cannot_patch;
+}
+
+// Without a limit, ENOMEM is what the program would get on any host.
+bool Guest::HasHostRefusedMemory() {
+  const Channel* const channel = Stage::OfThisThread().channel;
+  if (channel == nullptr || !channel->lacks_memory) return false;
+  for (const auto resource : {RLIMIT_AS, RLIMIT_DATA}) {
+    if (rlimit limit{}; getrlimit(resource, &limit) == 0 && limit.rlim_max != RLIM_INFINITY)
+      return true;
+  }
+  return std::ifstream("/proc/sys/vm/overcommit_memory").get() == '2';  // never: proc(5)
 }
 
 const void* Guest::Family() {
@@ -283,6 +297,7 @@ Trap Guest::Run(Registers& registers, ClockPage& clocks, bool traps_remaps) {
   channel.clocks = clocks;
   channel.traps_remaps = traps_remaps;
   Give(Order::kResume);
+  EndIfHelpersExceedMemory();
   if (is_gone_) return {SIGKILL, 0, 0};
   channel.registers.vector_bytes = registers.vector_bytes;  // the program can write there
   CopyRegisters(channel.registers, registers);

@@ -75,6 +75,9 @@ class Guest {
   static std::optional<std::string> CallInFork(const std::function<std::string()>& call);
   // The same for a thread and those forks, and another for any other thread or child.
   static const void* Family();
+  // Whether a limit of the host, such as ulimit -v, has made a call of some guest fail. That stays
+  // so, because later runs fork from processes that earlier ones have loaded.
+  static bool HasHostRefusedMemory();
 
   pid_t id() const { return id_; }
   // False in those forks, for the guests that they have inherited.

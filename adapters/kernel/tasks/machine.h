@@ -183,6 +183,7 @@ class Machine final : public Process {
   bool SkipPause();
   bool LookForSpin(std::size_t steps, std::chrono::nanoseconds computed);
   bool IsEndless(const Thread& one) const;
+  bool HasInput() const;
   void SleepInSpin(LocalTime until);
   bool MoveOnInSpin();
   void WaitInSpin();

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -29,9 +30,16 @@ struct Doubt {
   bool has_fallen_back = false;
 };
 
+// The loops of one program that were taken for spins without a proof.
+struct GuessedCode {
+  std::set<std::uint64_t> instructions;
+  std::size_t longest_round = 0;  // a thread that has found its round stops in it as the seed says
+};
+
 struct RunRecord {
   stampede::internal::RunNotes notes;
   std::map<std::pair<NodeId, std::string>, Doubt> doubts;  // by what was refused
+  std::map<std::string, GuessedCode> guessed;              // by path
 };
 
 }  // namespace stampede::kernel

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <map>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/run_position.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/machine.h"
@@ -15,12 +15,6 @@ namespace stampede::kernel {
 namespace {
 
 constexpr Address kGuessed = 0;  // stands for the head of each loop without a proof
-
-// Of one program.
-struct GuessedCode {
-  std::set<Address> instructions;
-  std::size_t longest_round = 0;  // a thread that has found its round stops in it as the seed says
-};
 
 std::string MemoryOf(const EndlessLoop& loop, const Guest& guest) {
   std::string all;
@@ -51,14 +45,14 @@ void Machine::GiveWay() {
 }
 
 // A loop may have no proof because its counter decides a jump: it backs off, or checks for an
-// overflow. That looks like any long computation. So the thread gives way only when the step is a
-// third of the way to a hang, and sooner if the same code has been there before. The run still
-// repeats, unless the program shows how many rounds it has made.
+// overflow. That looks like any long computation. So the thread runs on until it has used the whole
+// limit of a step, where it would otherwise hang. Only then does it give way, and sooner if the
+// same code has been there before in this run. The run's notes say so, and excuse what the delay
+// may cause.
 //
 // Returns false if the loop is endless. The watchdog then ends the step.
 bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) {
   constexpr std::chrono::milliseconds kUntilKnown(40);
-  thread_local auto& guessed = *new std::map<std::string, GuessedCode>();
   Thread& self = *thread_;
   Thread::Spin& spin = self.spin;
   spin.seen.clear();
@@ -71,13 +65,13 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
       },
       steps);
   if (!loop.is_proven) {
-    GuessedCode& known = guessed[task().program.path];
+    GuessedCode& known = settings_.record().guessed[task().program.path];
     const bool is_known = (spin.guesses > 0 || computed > kUntilKnown) &&
                           (spin.guesses > 0 || steps >= 2 * known.longest_round) &&
                           std::ranges::includes(known.instructions, spin.seen);
-    if (!goes_on || threads_.size() == 1 ||
-        (!is_known && computed < internal::OwnStepTimeout() / 3))
-      return true;
+    if (!goes_on || threads_.size() == 1) return true;
+    NoteSearching();  // the limit is applied here, and not by the watchdog
+    if (!is_known && computed < internal::OwnStepTimeout()) return true;
     if (!is_known) Note(CaveatKind::kGuessedSpin, WhereIs(self, /*is_in_call=*/true));
     known.instructions.merge(spin.seen);
     known.longest_round = std::max(known.longest_round, loop.length);
@@ -93,13 +87,21 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
   return true;
 }
 
-// Nothing tells an idle worker that polls a queue from a walk round a broken list, but the worker
-// gets work at some time. So a loop is endless if it has never been released, long after the faults
-// have ended.
+// Nothing tells an idle worker that polls a queue from a walk round a broken list. So a loop is
+// endless only in the main thread of a node that nobody can send work to, if it has never been
+// released long after the faults. Any other shows in the clients' answers, or as a caveat.
 bool Machine::IsEndless(const Thread& one) const {
   constexpr int kTimeoutsInVain = 4;
+  if (system().traits.version > 1 &&
+      (!one.spin.loop.is_proven || one.id != one.task->id || HasInput()))
+    return false;
   return one.spin.in_vain >= settings_.timeout * kTimeoutsInVain &&
          !one.task->program.released_spins.contains(one.spin.loop.head);
+}
+
+bool Machine::HasInput() const {
+  return settings_.input != nullptr ||
+         FindAny<Socket>([](const Socket&) { return true; }) != nullptr;
 }
 
 // Until healing the release may be late for a good reason: it comes over the network, or from a
@@ -113,9 +115,7 @@ void Machine::SleepInSpin(LocalTime until) {
             one->deadline > begin + Duration(settings_.timeout.microseconds() / 10));
   };
   const bool may_be_late =
-      !settings_.stalls.is_healed &&
-      (settings_.input != nullptr || std::ranges::any_of(threads_, is_held_up) ||
-       FindAny<Socket>([](const Socket&) { return true; }) != nullptr);
+      !settings_.stalls.is_healed && (HasInput() || std::ranges::any_of(threads_, is_held_up));
   Sleep(until);
   const Duration slept = std::min(env().Now() - begin, settings_.timeout);
   thread_->spin.in_vain = thread_->spin.in_vain +
@@ -124,9 +124,11 @@ void Machine::SleepInSpin(LocalTime until) {
 
 void Machine::NoteOpenSpins() const {
   for (const auto& one : threads_) {
-    if (!one->has_ended && one->spin.waits && one->spin.in_vain * 5 > settings_.timeout &&
-        !one->task->program.released_spins.contains(one->spin.loop.head))
-      Note(CaveatKind::kOpenSpin, WhereIs(*one, /*is_in_call=*/true));
+    if (one->has_ended || !one->spin.waits || one->spin.in_vain * 5 <= settings_.timeout ||
+        one->task->program.released_spins.contains(one->spin.loop.head))
+      continue;
+    one->spin.loop.is_proven ? Note(CaveatKind::kOpenSpin, WhereIs(*one, /*is_in_call=*/true))
+                             : Note(CaveatKind::kUndecidedLoop, "the loop never ended");
   }
 }
 

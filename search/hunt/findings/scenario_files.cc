@@ -258,7 +258,7 @@ class FileInChild {
   bool Watch() {
     if (child_ == nullptr) return false;
     const auto taken = std::chrono::steady_clock::now() - start_;
-    const auto working = taken - (internal::TimeInDebuggers() - debugged_before_);
+    const auto working = child_->worked() - (internal::TimeInDebuggers() - debugged_before_);
     if (const std::uint64_t runs = child_->runs(); runs > runs_) {
       runs_ = runs;
       before_run_ = working;
@@ -296,6 +296,7 @@ class FileInChild {
     if (child.ok()) {
       child_ = *std::move(child);
       runs_ = 0;
+      before_run_ = {};
     } else {
       Fail(std::string(child.status().message()));
     }

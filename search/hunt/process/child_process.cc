@@ -32,6 +32,7 @@ using std::chrono::nanoseconds;
 constexpr int kDone = 89;
 constexpr int kThrew = 90;
 constexpr int kTookTooMuch = 91;
+constexpr int kHelpersTookTooMuch = 92;
 
 constexpr std::size_t kMostSaid = 4'096;  // bytes of standard error that are kept
 
@@ -60,7 +61,8 @@ std::string SignalText(int signal) {
 
 // SIGINT and SIGTERM are not listed because children ignore them.
 bool ComesFromOutside(int signal) {
-  return signal == SIGKILL || signal == SIGHUP || signal == SIGQUIT || signal == SIGXCPU;
+  return signal == SIGKILL || signal == SIGHUP || signal == SIGQUIT || signal == SIGXCPU ||
+         signal == SIGXFSZ;
 }
 
 std::string KilledText(int signal) {
@@ -71,6 +73,7 @@ std::string KilledText(int signal) {
     return text + ", probably out of processor time: ulimit -t allows " +
            std::to_string(time.rlim_cur) + " s";
   }
+  if (signal == SIGXFSZ) return text + ", because ulimit -f limits the size of files";
   if (signal != SIGKILL) return text;
   const MemoryLimit memory = UsableMemory();
   return text + ", probably out of memory: there are " + std::to_string(memory.bytes >> 20) +
@@ -111,6 +114,7 @@ const std::atomic<bool> kNever{false};
 const std::atomic<bool>* child_stop = &kNever;
 bool keeps_standard_error = false;  // true in a child whose parent reads its standard error
 bool children_print_to_error = false;
+std::uint64_t own_memory_limit = 0;
 int visible_standard_error = STDERR_FILENO;
 }  // namespace
 
@@ -220,6 +224,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
     const std::function<void(int out)>& body, const ChildLimits& limits, StandardError error) {
   auto child = std::unique_ptr<ChildProcess>(new ChildProcess());
   child->limits_ = limits;
+  child->looked_at_ = std::chrono::steady_clock::now();
   child->shared_ = std::make_unique<SharedMemory<Shared>>();
   internal::FileDescriptor out;
   if (!internal::OpenPipe(child->out_, out))
@@ -248,6 +253,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   KeepRunPositionIn(shared.position);
   internal::KeepHelpersIn(shared.helpers);
   internal::OwnStepTimeout() = limits.step_timeout;
+  own_memory_limit = limits.memory;
   child_stop = &shared.stop;
   const auto threw = [&shared](const char* type, const char* what) {
     int status = 0;
@@ -333,6 +339,13 @@ void ChildProcess::LookForHang() {
   const nanoseconds taken = ProcessorTime();
   const auto now = std::chrono::steady_clock::now();
   const nanoseconds since_last_look = now - std::exchange(looked_at_, now);
+  // After a long gap this process was stopped or busy, and does not know what the child did.
+  constexpr nanoseconds kLongestGap = std::chrono::milliseconds(250);
+  const nanoseconds computed = std::max(taken - std::exchange(taken_, taken), nanoseconds());
+  const bool sleeps =
+      2 * computed < since_last_look && Sleeps(process_) && !(*shared_)->helpers.AnyRuns();
+  const nanoseconds slept = sleeps ? std::min(since_last_look, kLongestGap) : nanoseconds();
+  worked_ += computed + slept;
   if (run != seen_run_ || step != seen_step_ || in_step != seen_in_step_) {
     seen_run_ = run;
     seen_step_ = step;
@@ -341,10 +354,7 @@ void ChildProcess::LookForHang() {
     waited_ = {};
     return;
   }
-  // After a long gap this process was stopped or busy, and does not know what the child did.
-  constexpr nanoseconds kLongestGap = std::chrono::milliseconds(250);
-  if (in_step && Sleeps(process_) && !(*shared_)->helpers.AnyRuns())
-    waited_ += std::min(since_last_look, kLongestGap);
+  if (in_step) waited_ += slept;
   const int outside = run == 0 ? kPatienceAtFirst : kPatience;
   if (killed_ || taken - seen_at_ + waited_ < (in_step ? 1 : outside) * limits_.step_timeout)
     return;
@@ -352,10 +362,10 @@ void ChildProcess::LookForHang() {
   hangs_ = true;
 }
 
-// Runtimes such as Go's reserve far more addresses than they use, so no rlimit suits a helper.
+// Runtimes such as Go's reserve far more addresses than they use, so no rlimit suits a helper. The
+// child checks after each turn of one; this ends a turn that never does.
 void ChildProcess::LookAtHelpers() {
-  if (killed_ || limits_.memory == 0 || (*shared_)->helpers.MemoryGrowth() <= limits_.memory)
-    return;
+  if (killed_ || !(*shared_)->helpers.ExceedMemory(limits_.memory, next_memory_look_)) return;
   Kill();
   helpers_took_too_much_ = true;
 }
@@ -367,6 +377,7 @@ void ChildProcess::Reap(int options) {
   internal::OwnHelpers().Adopt((*shared_)->helpers);
   Read();
   const bool fine = WIFEXITED(status) && WEXITSTATUS(status) == kDone;
+  helpers_took_too_much_ |= WIFEXITED(status) && WEXITSTATUS(status) == kHelpersTookTooMuch;
   if (!hangs_ && !helpers_took_too_much_ && (fine || killed_)) return;
   death_ = Death{};
   const RunPosition& position = (*shared_)->position;
@@ -391,10 +402,16 @@ void ChildProcess::Reap(int options) {
     death_->how = death_->from_outside ? KilledText(signal) : SignalText(signal);
   } else if (WEXITSTATUS(status) == kTookTooMuch) {
     death_->kind = Death::Kind::kMemory;
-    rlimit hard{};
-    const bool lower = getrlimit(RLIMIT_AS, &hard) == 0 && hard.rlim_max < limits_.memory;
-    death_->how = std::to_string((lower ? hard.rlim_max : limits_.memory) >> 20) + " MiB" +
-                  (lower ? ", which ulimit -v allows" : "");
+    death_->how = std::to_string(limits_.memory >> 20) + " MiB";
+    for (const auto& [resource, flag] : {std::pair(RLIMIT_AS, "-v"), {RLIMIT_DATA, "-d"}}) {
+      rlimit limit{};
+      getrlimit(resource, &limit);
+      const rlim_t bytes = resource == RLIMIT_AS ? limit.rlim_max : limit.rlim_cur;
+      if (bytes == RLIM_INFINITY || (limits_.memory != 0 && bytes >= limits_.memory)) continue;
+      death_->from_outside = true;
+      death_->how = "out of memory at " + std::to_string(bytes >> 20) + " MiB, which ulimit " +
+                    flag + " allows";
+    }
   } else if (WEXITSTATUS(status) == kThrew) {
     death_->how = (*shared_)->how;
   } else {
@@ -431,6 +448,11 @@ void BoundKeptStandardError() {
   constexpr off_t kMost = off_t{1} << 20;
   if (!keeps_standard_error || lseek(STDERR_FILENO, 0, SEEK_CUR) <= kMost) return;
   if (ftruncate(STDERR_FILENO, 0) == 0) lseek(STDERR_FILENO, 0, SEEK_SET);
+}
+
+void EndIfHelpersExceedMemory() {
+  thread_local std::chrono::steady_clock::time_point next_look;
+  if (internal::OwnHelpers().ExceedMemory(own_memory_limit, next_look)) _exit(kHelpersTookTooMuch);
 }
 
 void LimitMemoryGrowth(std::uint64_t bytes) {

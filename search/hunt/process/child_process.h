@@ -105,6 +105,9 @@ class ChildProcess {
 
   // The processor time that the child and its helpers (helpers.h) have used.
   std::chrono::nanoseconds ProcessorTime() const;
+  // That, and the time in which it has slept. Time in which the host did not let it run is left
+  // out.
+  std::chrono::nanoseconds worked() const { return worked_; }
 
  private:
   struct Shared;
@@ -131,11 +134,16 @@ class ChildProcess {
   std::chrono::nanoseconds seen_at_{};
   std::chrono::nanoseconds waited_{};  // in that step
   std::chrono::steady_clock::time_point looked_at_;
+  std::chrono::nanoseconds taken_{};  // its processor time then
+  std::chrono::nanoseconds worked_{};
+  std::chrono::steady_clock::time_point next_memory_look_;
 };
 
 // In a child: lets the address space grow by at most `bytes` from now on. Beyond that, the child
 // dies with Death::Kind::kMemory. Does nothing if `bytes` is 0.
 void LimitMemoryGrowth(std::uint64_t bytes);
+// In a child, after a helper has run: dies in that way if the helpers exceed the limit.
+void EndIfHelpersExceedMemory();
 
 // In a child, before each of many runs: discards the kept standard error if it exceeds 1 MiB.
 void BoundKeptStandardError();

@@ -1,9 +1,10 @@
 #include "stampede/hunt/process/helpers.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <unistd.h>
+#include <optional>
 
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/process/system_process.h"
@@ -14,11 +15,35 @@ namespace {
 HelperTable first_helpers;
 HelperTable* own_helpers = &first_helpers;
 
-std::uint64_t ResidentBytes(pid_t process) {
-  std::uint64_t size = 0;
-  std::uint64_t resident = 0;
-  std::ifstream("/proc/" + std::to_string(process) + "/statm") >> size >> resident;
-  return resident * static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
+// A file of /proc/PID with lines such as "VmRSS: 12 kB".
+class MemoryFile {
+ public:
+  MemoryFile(pid_t process, const char* name) {
+    std::getline(std::ifstream("/proc/" + std::to_string(process) + "/" + name), text_, '\0');
+  }
+  std::optional<std::uint64_t> Bytes(const std::string& key) const {
+    const std::size_t at = text_.find("\n" + key + ":");
+    if (at == std::string::npos) return std::nullopt;
+    return std::strtoull(&text_[at + key.size() + 2], nullptr, 10) << 10;
+  }
+
+ private:
+  std::string text_;
+};
+
+std::uint64_t PeakBytes(pid_t process) {
+  return MemoryFile(process, "status").Bytes("VmHWM").value_or(0);
+}
+
+// The process's share of its pages, and what it has freed since its peak. Pages of files are left
+// out, since their shares depend on what else runs on the host. This walks the page tables.
+std::uint64_t ShareOfPeak(pid_t process) {
+  const MemoryFile status(process, "status");
+  const MemoryFile shares(process, "smaps_rollup");
+  const std::uint64_t resident = status.Bytes("VmRSS").value_or(0);
+  const std::uint64_t own =
+      shares.Bytes("Pss").value_or(resident) - shares.Bytes("Pss_File").value_or(0);
+  return own + status.Bytes("VmHWM").value_or(0) - resident;
 }
 
 }  // namespace
@@ -60,7 +85,7 @@ void HelperTable::Add(pid_t helper) {
   for (Helper& place : helpers_) {
     if (pid_t free = 0; !place.id.compare_exchange_strong(free, kTaken)) continue;
     place.time = 0;
-    place.resident = ResidentBytes(helper);
+    place.resident = PeakBytes(helper);
     place.id = helper;
     const auto count = static_cast<std::size_t>(&place - helpers_.data()) + 1;
     for (std::size_t before = used_;
@@ -94,20 +119,31 @@ std::chrono::nanoseconds HelperTable::Time() {
   return std::chrono::nanoseconds(sum);
 }
 
-std::uint64_t HelperTable::MemoryGrowth() const {
+bool HelperTable::ExceedMemory(std::uint64_t limit,
+                               std::chrono::steady_clock::time_point& next_look) const {
+  constexpr std::uint64_t kMaxBytesPerNanosecond = 32;  // no process gets new pages that fast
+  if (limit == 0 || std::chrono::steady_clock::now() < next_look) return false;
   std::uint64_t sum = 0;
   for (const Helper& place : used()) {
-    const pid_t id = place.id;
     const std::uint64_t first = place.resident;
-    if (id > 0) sum += std::max(ResidentBytes(id), first) - first;
+    if (const pid_t id = place.id; id > 0) sum += std::max(PeakBytes(id), first) - first;
   }
-  return sum;
+  if (sum > limit) {
+    sum = 0;
+    for (const Helper& place : used()) {
+      if (const pid_t id = place.id; id > 0) sum += ShareOfPeak(id);
+    }
+  }
+  if (sum > limit) return true;
+  next_look = std::chrono::steady_clock::now() +
+              std::chrono::nanoseconds((limit - sum) / kMaxBytesPerNanosecond);
+  return false;
 }
 
 bool HelperTable::AnyRuns() const {
   return std::ranges::any_of(used(), [](const Helper& place) {
     const pid_t id = place.id;
-    return id > 0 && StatOf(id).starts_with('R');
+    return id > 0 && StatOf(id).find_first_of("RDT") == 0;
   });
 }
 

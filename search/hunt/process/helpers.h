@@ -30,9 +30,12 @@ class HelperTable {
   std::chrono::nanoseconds Time();
   // What getrusage(RUSAGE_CHILDREN) lacks of the helpers of children, less what it has of our own.
   std::chrono::nanoseconds unreported() const { return std::chrono::nanoseconds(unreported_); }
-  // The bytes by which the helpers' resident memory has grown since they were added.
-  std::uint64_t MemoryGrowth() const;
-  // Whether some helper computes, or waits for a processor.
+  // Whether the helpers' peaks of memory add up to more than `limit` bytes. Shared pages count
+  // once. A peak stays until its process ends, so the answer does not depend on when one looks. If
+  // not, `next_look` becomes the earliest time at which they could, and calls until then only read
+  // the clock.
+  bool ExceedMemory(std::uint64_t limit, std::chrono::steady_clock::time_point& next_look) const;
+  // Whether some helper computes, or would if the host let it.
   bool AnyRuns() const;
 
   // Ends the helpers and waits for them. A child calls it, if it is set, before it exits.

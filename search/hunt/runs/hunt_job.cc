@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/check.h"
+#include "stampede/sim/caveat_kind.h"
 
 namespace stampede::internal {
 namespace {
@@ -292,7 +293,8 @@ void HuntJob::MakeRun(std::uint64_t run) {
   if (second_ != nullptr && IsRepeated(plan_, run)) [[unlikely]] {
     const auto start = Clock::now();
     outcome = worker_.Run(plan_.SeedOf(run));
-    made = Made{run, outcome.seed, DigestOf(outcome, worker_), Clock::now() - start};
+    if (!outcome.notes.Has(CaveatKind::kGuessedSpin))
+      made = Made{run, outcome.seed, DigestOf(outcome, worker_), Clock::now() - start};
   } else {
     outcome = worker_.Run(plan_.SeedOf(run));
   }

@@ -58,6 +58,7 @@ struct Channel {
   std::int64_t result;
   char path[64];
   bool traps_remaps;  // mprotect and mremap go to the simulator
+  bool lacks_memory;  // some real call has failed with ENOMEM
   Trap trap;
   ClockPage clocks;
   Registers registers;

@@ -41,6 +41,7 @@ Word Raw(Word number, Word a = 0, Word b = 0, Word c = 0, Word d = 0, Word e = 0
                : "+a"(number)
                : "D"(a), "S"(b), "d"(c), "r"(d), "r"(e), "r"(f)
                : "rcx", "r8", "r9", "r10", "r11", "memory");
+  if (number == -ENOMEM) TheChannel().lacks_memory = true;
   return number;
 }
 Word At(const void* pointer) {
