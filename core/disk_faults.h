@@ -58,6 +58,8 @@ struct FileFaults {
   bool fragments = false;
   bool full_buffers = false;
   Duration clock_set_back = {};  // the node's wall clock reads this much less, if it has one
+  bool stopped = false;
+  bool lost_replies = false;
 };
 
 // Whether the nodes of P have a file system. Then P has two more members:

@@ -248,6 +248,13 @@ bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t index, 
     if (!has_threads) why_ = "only the threads of servers that are binaries can stall";
     if (!has_threads) return false;
   }
+  if (std::holds_alternative<fault::Stop>(action.fault) ||
+      std::holds_alternative<fault::LostReplies>(action.fault)) {
+    bool are_servers = HasServerFaults(vocabulary_);
+    VisitNodes(action.fault, [&](NodeId node) { are_servers &= !node.is_client(); });
+    if (!are_servers) why_ = "only the servers of a cluster file can get this fault";
+    if (!are_servers) return false;
+  }
   if (IsInstant(action.fault)) {
     ApplyFaults(&action.fault, run);
     return true;

@@ -7,7 +7,7 @@ stampede_library(sim
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
     adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
     adversaries/turns/long_runs.h adversaries/turns/loss_adversary.h adversaries/turns/operator.h
-    adversaries/turns/load_adversary.h adversaries/paced_adversary.h
+    adversaries/turns/load_adversary.h adversaries/turns/server_faults.h adversaries/paced_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walk.h adversaries/walk_adversary.h
@@ -19,7 +19,7 @@ stampede_library(sim
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/waits.h engine/who_must_progress.h
     faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h
-    faults/faults.h faults/patterns.h faults/profile.h faults/stalls.h faults/struck_by.h
+    faults/faults.h faults/patterns.h faults/profile.h faults/spare.h faults/stalls.h faults/struck_by.h
     typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
     typed/protocol_options.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
@@ -28,7 +28,7 @@ stampede_library(sim
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
     adversaries/turns/long_runs.cc adversaries/turns/loss_adversary.cc adversaries/turns/operator.cc
-    adversaries/turns/load_adversary.cc adversaries/paced_adversary.cc
+    adversaries/turns/load_adversary.cc adversaries/turns/server_faults.cc adversaries/paced_adversary.cc
     adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walk.cc
@@ -39,7 +39,7 @@ stampede_library(sim
     engine/coverage.cc engine/draw_options.cc engine/exam.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc
     engine/who_must_progress.cc engine/world_commands.cc engine/world_faults.cc
-    faults/fault_choice.cc faults/fault_spans.cc faults/faults.cc faults/patterns.cc faults/profile.cc
+    faults/fault_choice.cc faults/fault_spans.cc faults/faults.cc faults/patterns.cc faults/profile.cc faults/spare.cc
   DEPENDS
     stampede::core absl::flat_hash_map absl::strings)
 

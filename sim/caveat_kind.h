@@ -66,6 +66,7 @@ enum class CaveatKind : std::uint8_t {
   kGuessedSpin,
   kUndecidedLoop,
   kOpenSpin,
+  kOldKernel,
   kNoStallSites,
   kNoStalls,
   kRealCpuid,
@@ -81,7 +82,7 @@ constexpr auto EnumNames(CaveatKind) {
       "exam", "still-recovering", "not-ready", "silent-node", "unread-assertion", "driver",
       "action", "assertion", "unnamed-message", "refused-call", "ignored-call", "missing-call",
       "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
-      "undecided-loop", "open-spin", "no-stall-sites", "no-stalls", "real-cpuid");
+      "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls", "real-cpuid");
 }
 
 }  // namespace stampede::internal

@@ -70,6 +70,7 @@ struct RunTraits {
   bool steps_are_opaque = false;
   bool has_threads = false;
   bool may_lack_calls = false;
+  bool has_server_faults = false;
 };
 
 // The protocol's words from which names are built.

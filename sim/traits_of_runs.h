@@ -29,6 +29,11 @@ inline bool HasThreads(const Vocabulary& words) {
   return words.traits.has_threads;
 }
 
+// A process can fail while its machine stays up: see IsOfServers().
+inline bool HasServerFaults(const Vocabulary& words) {
+  return words.traits.has_server_faults;
+}
+
 // The simulated kernel may lack a call, which leaves a run undecided.
 inline bool MayLackCalls(const Vocabulary& words) {
   return words.traits.may_lack_calls;

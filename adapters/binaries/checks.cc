@@ -57,7 +57,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     run.do_faults_last = !is_calm;
     const bool is_due = !ThePlan().drivers.empty() || seen.cluster.config.strikes_start;
     // A last driver may ask every server, so it waits for those that have yet to restart.
-    if (!seen.node.is_client()) back_.Add(seen.node);
+    if (!seen.node.is_client() && !seen.replica().is_killed) back_.Add(seen.node);
     const ReplicaSet expected =
         ThePlan().budget.crashes == 0 ? seen.all_replicas() : seen.connectivity->running();
     // Enough for ten tries. With `retries` there is no last one, and the pair then stays open.

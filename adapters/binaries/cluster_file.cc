@@ -14,6 +14,7 @@
 #include "absl/strings/str_split.h"
 #include "stampede/binaries/assertions.h"
 #include "stampede/binaries/cluster_keys.h"
+#include "stampede/binaries/fault_plan.h"
 #include "stampede/binaries/interpreters.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/keyed_random.h"
@@ -421,21 +422,6 @@ class Planner {
   std::set<std::string> programs_;
   absl::Status status_;
 };
-
-// Clients start slowly, and seldom crash in ways that matter to a server.
-void PlanFaults(const ClusterKeys& keys, ClusterPlan& plan) {
-  const FaultKeys& faults = keys.faults;
-  plan.budget = {faults.crashes, faults.restarts, faults.wipes, /*client_crashes=*/false,
-                 faults.clocks};
-  plan.strikes_start = faults.at_start;
-  plan.faults.SwitchOff(faults.off);
-  // A slow leader keeps its followers, and may answer later than the client's library ever waits.
-  plan.faults.SwitchOff({FaultKind::kLastingSlowNode});
-  if (!faults.power_failures) plan.faults.SetRate({FaultKind::kKill, kMillion});
-  plan.majority_progresses = keys.progress == ProgressKey::kConnectedMajority;
-  if (!plan.majority_progresses)
-    plan.faults.SwitchOff({kLastingFaults.begin(), kLastingFaults.end()});
-}
 
 void PlanServers(const ClusterKeys& keys, Planner& planner, ClusterPlan& plan) {
   std::vector<ReplicaSet> actors;

@@ -99,6 +99,8 @@ struct ClusterPlan {
   FaultBudget budget;
   Versions versions;
   FaultChoice faults;
+  std::vector<SparedFaults> spared;       // by server
+  std::vector<std::string> spared_roles;  // for the summary: "db gets no faults"
   bool majority_progresses = false;
   std::optional<std::uint8_t> processors;
   Duration date = kernel::Traits().date;

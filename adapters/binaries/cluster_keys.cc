@@ -23,6 +23,11 @@ void ExpandProgram(Json& program) {
   for (const char* key : {"command", "upgraded_command", "first_command", "init"}) {
     if (program.contains(key)) ExpandCommand(program[key]);
   }
+  if (program.contains("faults")) {
+    Json& faults = program["faults"];
+    if (faults == "none" || faults == false) faults = Json::array();
+    if (faults.is_array()) faults = Json{{"only", faults}};
+  }
   if (program.contains("ready")) ExpandProgram(program["ready"]);
   if (!program.contains("files") || !program["files"].is_object()) return;
   for (Json& content : program["files"]) {
@@ -61,6 +66,7 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
   }
   if (nodes == 0 || nodes > kMostReplicas) return Wrong("roles", "1 to 64 nodes in all");
   if (keys.faults.crashes >= nodes) return Wrong("faults/crashes", "fewer than there are nodes");
+  if (keys.faults.rots > nodes) return Wrong("faults/rots", "at most as many as there are nodes");
   if (keys.hazards.descriptors < 8 || keys.hazards.descriptors > 1 << 20)
     return Wrong("hazards/descriptors", "from 8 to 1048576");
   if (keys.processors.value_or(1) < 1 || keys.processors > kMostProcessors)

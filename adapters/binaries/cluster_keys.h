@@ -16,6 +16,14 @@ namespace stampede::binaries {
 using Words = std::vector<std::string>;
 using Texts = std::map<std::string, std::string>;
 
+struct RoleFaultKeys {
+  std::optional<std::vector<FaultKind>> only;
+  std::vector<FaultKind> off;
+  bool restarts = true;
+  bool power_failures = true;
+  STAMPEDE_FIELDS(RoleFaultKeys, only, off, restarts, power_failures)
+};
+
 struct RoleKeys {
   std::string name;
   std::uint16_t count = 1;
@@ -30,8 +38,9 @@ struct RoleKeys {
   Words first_command;
   Words init;
   std::string root;
+  RoleFaultKeys faults;
   STAMPEDE_FIELDS(RoleKeys, name, count, command, environment, folder, files, ready, serves_clients,
-                  may_exit, upgraded_command, first_command, init, root)
+                  may_exit, upgraded_command, first_command, init, root, faults)
 };
 
 struct ClientKeys {
@@ -63,8 +72,9 @@ struct FaultKeys {
   std::vector<FaultKind> off;
   bool rollbacks = false;
   bool at_start = false;
+  std::uint8_t rots = 0;
   STAMPEDE_FIELDS(FaultKeys, crashes, restarts, power_failures, wipes, clocks, off, rollbacks,
-                  at_start)
+                  at_start, rots)
 };
 
 enum class ProgressKey : std::uint8_t { kWholeNetwork, kConnectedMajority };

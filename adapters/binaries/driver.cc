@@ -19,6 +19,10 @@ namespace {
 
 void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
   harness::AddCaveatOf(ThePlan().workload, caveats);
+  if (!ThePlan().spared_roles.empty())
+    caveats.push_back(
+        {"Hunts spare these roles: " + absl::StrJoin(ThePlan().spared_roles, "; ") + ".", "",
+         false});
 }
 
 // Binaries report no roles, so strategies guess the leader.
@@ -42,8 +46,11 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
   vocabulary.summarizes = false;
   vocabulary.only_replicas = static_cast<std::uint16_t>(plan.servers.size());
   vocabulary.programs = plan.programs;
-  vocabulary.traits = {
-      .runs_are_slow = true, .steps_are_opaque = true, .has_threads = true, .may_lack_calls = true};
+  vocabulary.traits = {.runs_are_slow = true,
+                       .steps_are_opaque = true,
+                       .has_threads = true,
+                       .may_lack_calls = true,
+                       .has_server_faults = true};
   vocabulary.versions = plan.versions;
   return {.vocabulary = vocabulary,
           .marks = vocabulary.marks,
@@ -58,7 +65,8 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
           .has_sockets = true,
           .faults = &plan.faults,
           .has_harness = true,
-          .has_wall_clock = true};
+          .has_wall_clock = true,
+          .spared = plan.spared_roles.empty() ? nullptr : plan.spared.data()};
 }
 
 absl::Status ReadModel(ClusterPlan& plan) {

@@ -162,6 +162,9 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
   host_.transport().SetPace(
       std::clamp<std::int64_t>(ThePlan().timeout.microseconds() / 100'000, 1, 50));
   if (!context.self.is_client()) startup_->disks[context.self.index()] = boot.disk.disk;
+  if (traits_.version < 2) return;
+  host_.transport().SplitWrites();
+  if (boot.disk.disk.was_damaged()) startup_->damaged.Add(context.self);
 }
 
 Node::~Node() {
@@ -207,11 +210,25 @@ void Node::Run(const Input<Binaries>& input, FileFaults faults, Effects<Binaries
   host_.Begin(outlet, input.now + startup_->ahead[host_.node()], Mix(input.entropy, ++runs_),
               faults);
   act();
+  FollowStop(faults.stopped);
   host_.End([this](Transport::Id id) {
     if (kernel_.has_value()) kernel_->OnConnection(id);
     if (for_drivers_.has_value()) for_drivers_->OnConnection(id);
   });
   if (out.failed_claim().empty()) Report(out);
+}
+
+// The World tells a node of its faults only in a step, so a stopped one looks now and then.
+void Node::FollowStop(bool is_stopped) {
+  if (std::exchange(was_stopped_, is_stopped) && !is_stopped && kernel_.has_value())
+    kernel_->Resume();
+  if (!is_stopped || stalls_.is_healed || std::exchange(awaits_end_of_stop_, true)) return;
+  host_.env().SetTimer(Duration(ThePlan().timeout.microseconds() / 20),
+                       [this] { awaits_end_of_stop_ = false; });
+}
+
+bool Node::MayExit() const {
+  return plan_.may_exit || (!host_.node().is_client() && startup_->damaged.Contains(host_.node()));
 }
 
 // A shared start keeps its failures for the run, which knows whether they are disabled.
@@ -275,7 +292,7 @@ void Node::Start(std::optional<kernel::Kernel>& kernel) {
     return NewMachine(system, is_for_drivers);
   };
   kernel.emplace(host_,
-                 kernel::Kernel::Service{start, plan_.command, plan_.may_exit,
+                 kernel::Kernel::Service{start, plan_.command, MayExit(),
                                          Duration(ThePlan().timeout.microseconds() / 2), traits_});
 }
 
@@ -312,8 +329,8 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
           [this]() -> kernel::RunRecord& { return *startup_; }, on_stall,
           StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
-          [this](const std::string& line, LineKind kind) { Say(line, kind); }, on_lack,
-          plan_.may_exit, &assertions_, [this] { return IsStarting(); }},
+          [this](const std::string& line, LineKind kind) { Say(line, kind); }, on_lack, MayExit(),
+          &assertions_, [this] { return IsStarting(); }},
       launch);
 }
 

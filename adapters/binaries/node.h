@@ -57,6 +57,8 @@ class Node {
   // Whether some claim has failed that no step has reported yet.
   bool has_failures() const { return !failures_.empty(); }
   bool has_program() const { return kernel_.has_value(); }
+  int kernel_version() const { return traits_.version; }
+  std::uint32_t incarnation() { return host_.env().incarnation(); }
   // A hash of the system calls of its programs, and their number.
   std::uint64_t calls() const;
   std::uint64_t CountCalls() const;
@@ -89,7 +91,6 @@ class Node {
   }
   // Call it when the servers are set up and the first driver has ended.
   void EndSetup();
-  int kernel_version() const { return traits_.version; }
 
   const NodePlan& plan_;
   hosted::internal::Host host_;
@@ -99,6 +100,8 @@ class Node {
  private:
   std::unique_ptr<kernel::Process> NewMachine(kernel::System& system, bool is_for_drivers);
   void Report(Effects<Binaries>& out);
+  void FollowStop(bool is_stopped);
+  bool MayExit() const;
 
   std::shared_ptr<Startup> startup_;
   kernel::Traits traits_;
@@ -108,6 +111,8 @@ class Node {
   hosted::internal::Disk synced_before_;
   std::uint64_t runs_ = 0;  // of Run()
   int starts_ = 0;
+  bool was_stopped_ = false;
+  bool awaits_end_of_stop_ = false;
   std::uint64_t offered_ = 0;
   std::set<std::string> failed_claims_;
   std::deque<Failure> failures_;  // a step reports one

@@ -59,6 +59,7 @@ struct Startup : kernel::RunRecord {
   Duration quiet_period;                  // the longest that a program has asked for
   std::map<std::size_t, Action> actions;  // by their places in the plan
   ReplicaSet fenced;
+  ReplicaSet damaged;  // a fault has changed what they had synced
   Closing closing{};
   std::string open_at_closing;  // the last driver may have looked before this pair was closed
 
@@ -169,8 +170,10 @@ struct Binaries {
     std::unique_ptr<Node, EndNode> node;
     FileFaults faults;
     StallsOfRun stalls;
+    bool is_killed = false;
+    bool is_damaged = false;
     STAMPEDE_FIELDS(Replica, has_started, calls)
-    STAMPEDE_LEFT_OUT(node, faults, stalls)
+    STAMPEDE_LEFT_OUT(node, faults, stalls, is_killed, is_damaged)
   };
   struct Client : harness::WorkloadClient {
     bool is_held = false;  // until the cluster is set up
@@ -193,6 +196,7 @@ struct Binaries {
   static void Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
                    Effects<Binaries>& out);
   static void End(Replica& replica) { replica.node.reset(); }
+  static bool KillProcesses(Replica& replica);
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
   static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
     replica.stalls = {stalls, is_healed};
@@ -248,6 +252,15 @@ struct Binaries {
     FaultBudget budget = ThePlan().budget;
     if (cluster.config.strikes_start) budget.crashes = 0;
     return budget;
+  }
+  // A server may refuse to start on damaged files, so it counts as lost.
+  static bool WithinFaultModel(const Cluster<Binaries>& cluster, std::span<const Replica> replicas,
+                               const ReplicaLosses& losses) {
+    ReplicaSet lost = losses.crashed;
+    for (const NodeId id : ReplicaSet::First(replicas.size())) {
+      if (replicas[id.index()].is_damaged) lost.Add(id);
+    }
+    return lost.size() <= Budget(cluster).crashes;
   }
   static ReplicaSet CanProgress(const Cluster<Binaries>& cluster, ReplicaSet members,
                                 const Connectivity& connectivity) {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/binaries/node.h"
 #include "stampede/binaries/ready_cluster.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/socket.h"
 
@@ -23,6 +24,7 @@ class Server final : public Node {
 
   // For `act`.
   void PowerOn() {
+    startup().restarting.Remove(host_.node());
     needs_init_ = plan_.init.has_value() && !HasMarkOfInit();
     for (auto& [place, action] : startup().actions) {
       // The node may have been down when the run healed, and nobody would begin the action again.
@@ -56,7 +58,8 @@ class Server final : public Node {
         kernel_version() > 1) {
       has_printed_ready_ = false;
       probe_ = nullptr;
-      if (!has_given_up_) startup().restarting.Add(host_.node());
+      if (!has_given_up_ && !startup().damaged.Contains(host_.node()))
+        startup().restarting.Add(host_.node());
     }
     const bool is_first = plan_.first.has_value() && !startup().ready.Contains(host_.node());
     return is_first ? *plan_.first : Node::LaunchOfProgram();
@@ -306,6 +309,29 @@ class Server final : public Node {
   std::map<std::size_t, Command> running_;  // actions, by their places
 };
 
+// The kernel closes the sockets of the dead processes, and resets whatever arrives after that.
+void StepWithoutProcesses(const Context<Binaries>& context, Binaries::Replica& self,
+                          const Input<Binaries>& input, Effects<Binaries>& out) {
+  using hosted::internal::SegmentKind;
+  hosted::internal::Transport transport(context.self, self.node->incarnation() + 1);
+  if (const auto* const receive = std::get_if<Receive<Binaries>>(&input.event)) {
+    const auto take = [&](const auto& message) {
+      if (message.kKind != SegmentKind::kDatagram)
+        transport.Take(receive->from, message.kKind, message.segment);
+    };
+    internal::Visit(take, receive->message);
+  } else {
+    for (const NodeId peer : ReplicaSet::First(context.replicas)) {
+      if (peer != context.self) transport.TellOfKill(peer);
+    }
+    for (std::uint16_t client = 0; client < context.clients; ++client)
+      transport.TellOfKill(NodeId::Client(client));
+  }
+  for (auto& segment : transport.outgoing())
+    hosted::internal::WithMessageOf(
+        segment, [&](auto message) { out.SendNow(segment.to, std::move(message)); });
+}
+
 }  // namespace
 
 // A second action whose last try has failed on a sound node leaves no pair open: the cluster has
@@ -329,6 +355,13 @@ std::string OpenPair(const Startup& run, ReplicaSet sound) {
   return run.open_at_closing;
 }
 
+bool Binaries::KillProcesses(Replica& replica) {
+  if (replica.node == nullptr) return false;
+  replica.is_killed = replica.node->kernel_version() > 1;
+  if (!replica.is_killed) replica.node->startup().notes.Note(CaveatKind::kOldKernel);
+  return replica.is_killed;
+}
+
 // A node that is fenced takes its next step only after that, so it does nothing more.
 void Binaries::Step(const Context<Binaries>& context, Replica& self, const Input<Binaries>& input,
                     Effects<Binaries>& out) {
@@ -340,6 +373,7 @@ void Binaries::Step(const Context<Binaries>& context, Replica& self, const Input
     self.has_started = true;
     return;
   }
+  if (self.is_killed) return StepWithoutProcesses(context, self, input, out);
   const auto* const boot = std::get_if<Boot<Binaries>>(&input.event);
   const bool has_joined = boot != nullptr && JoinReadyCluster(context, input, self.node, out);
   if (boot != nullptr && !has_joined) self.node.reset(new Server(context, *boot));
@@ -351,6 +385,7 @@ void Binaries::Step(const Context<Binaries>& context, Replica& self, const Input
   });
   node.GoOn(input, self.faults, out);
   self.calls = node.calls();
+  self.is_damaged = run.damaged.Contains(context.self);
   self.has_started = context.config.strikes_start ||
                      (context.self.index() == 0 ? run.is_set_up : run.ready.Contains(context.self));
 }

@@ -49,7 +49,7 @@ void Kernel::TakeDatagram(NodeId from, const hosted::internal::Segment& datagram
 
 // To stop when the disk fails is what careful programs do. A supervisor then starts them again.
 void Kernel::Resume() {
-  if (process_ == nullptr) return;
+  if (process_ == nullptr || host_.volume().faults().stopped) return;
   if (system_->hazards.clock_set_back > Duration())
     system_->clocks.set_back = host_.volume().faults().clock_set_back;
   const Duration date = host_.env().Now() - LocalTime() + *system_->clocks.OriginOf(CLOCK_REALTIME);

@@ -63,7 +63,7 @@ TEST(VsrHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     if (const auto kind = static_cast<FaultKind>(i);
         IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack ||
-        kind == FaultKind::kStall || kind == FaultKind::kAction)
+        kind == FaultKind::kStall || kind == FaultKind::kAction || IsOfServers(kind))
       continue;
     if (static_cast<FaultKind>(i) == FaultKind::kLastingLoss) continue;  // the swarm has none
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));

@@ -151,6 +151,9 @@ constexpr CaveatRow kCaveatRows[] = {
      "A thread was still spinning when its run or its node ended, $0. Nothing had ever released "
      "it, so that is an idle worker or an endless loop.", "a thread may spin for ever",
      FromNotes::kWithRun},
+    {CaveatKind::kOldKernel, kRealWorld, kNothingFound,
+     "In version 1 of the simulated kernel, peers notice a kill only at the restart. For today's "
+     "behavior, add \"kernel\": 2 to the scenario's \"options\".", "", FromNotes::kListed},
     {CaveatKind::kNoStallSites, kRealWorld, kNothingFound,
      "Threads stalled only at system calls in the own code of $0, which has neither symbols nor "
      "tables for unwinding. Do not strip it.", "races were hardly looked for", FromNotes::kListed},

@@ -262,6 +262,15 @@ std::string InPlainWords(const TimedFault& fault) {
                  [](const fault::FullBuffers& full) {
                    return "the send buffers of " + Show(full.nodes) + " are nearly full";
                  },
+                 [](const fault::Stop& stop) {
+                   return "the processes of " + Show(stop.nodes) + " are stopped";
+                 },
+                 [](const fault::LostReplies& lost) {
+                   return "the replies of " + Show(lost.nodes) + " are lost";
+                 },
+                 [](const fault::HungDisk& hung) {
+                   return "syncs of " + Owners("disk", "disks", hung.nodes) + " hang";
+                 },
                  [](const fault::ClockSetBack& back) {
                    return Owners("wall clock", "wall clocks", back.nodes) +
                           (back.nodes.size() == 1 ? " is" : " are") + " set back by " +

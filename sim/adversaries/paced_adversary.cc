@@ -6,6 +6,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/engine/checked_run.h"
+#include "stampede/sim/faults/spare.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
@@ -44,6 +45,7 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   all_serve_ = is_over_ = false;
   first_.reset();
   operator_.reset();
+  server_faults_.reset();
   const std::uint64_t key = SubKey(seed, "stalls");
   const bool stalls =
       shape.faults.Allows(FaultKind::kStall) &&
@@ -58,10 +60,14 @@ void PacedAdversary::Direct(CheckedRun& run) {
   if (is_over_) return static_cast<void>(run.Do(HealAll{}));
   const AnyWorld& world = run.any_world();
   const Vocabulary& words = world.nodes().facts().vocabulary;
+  const Duration span = shape().window * static_cast<std::int64_t>(windows_);
+  if (first_.has_value() && HasServerFaults(words)) {
+    if (!server_faults_.has_value()) server_faults_.emplace(seed_, shape(), world, span);
+    watches_steps_ = true;
+    server_faults_->Direct(run, [this](FaultKind kind) { Count(kind); });
+  }
   if (first_.has_value() && words.actions + words.drivers > 0) {
-    if (!operator_.has_value())
-      operator_.emplace().Start(seed_, shape(), world.now(),
-                                shape().window * static_cast<std::int64_t>(windows_));
+    if (!operator_.has_value()) operator_.emplace().Start(seed_, shape(), world.now(), span);
     const std::uint64_t before = world.steps();
     operator_->Direct(run, [this](FaultKind kind) { Count(kind); });
     if (run.ended() || world.steps() != before) return;
@@ -116,6 +122,10 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   for (const NodeId id : ReplicaSet::First(stall_salt_ == 0 ? 0 : shape().replicas))
     faults.Stall({id, stall_salt_});
   if (!shape().sockets) MendLinksOfClients(shape().replicas, faults);
+  internal::Spare(shape().spared, /*are_lasting=*/false, faults);
+  if (server_faults_.has_value())
+    server_faults_->OnWindow(Time() + shape().window * static_cast<std::int64_t>(start.window),
+                             faults);
   is_over_ = first_.has_value() && Shifted(start).window >= windows_ && !shape().exact_events &&
              !HealsByItself(strategy_);
 }
@@ -129,13 +139,17 @@ MessageFault PacedAdversary::OnSend(const MessageName& message) {
     const Duration delay(fault.delay.microseconds() % (kNominalTimeout.microseconds() / 10));
     fault = {.delay = delay, .copy_delay = {}};
   }
+  internal::Spare(shape().spared, message, fault);
   fault.delay = Stretched(fault.delay);
   fault.copy_delay = Stretched(fault.copy_delay);
   return fault;
 }
 
 bool PacedAdversary::NextCrash(const WindowStart& start, CrashPoint& crash) {
-  return crashes_left_ > 0 && WrappingAdversary::NextCrash(Shifted(start), crash) && Take(crash);
+  while (crashes_left_ > 0 && WrappingAdversary::NextCrash(Shifted(start), crash)) {
+    if (Take(crash)) return true;
+  }
+  return false;
 }
 
 bool PacedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t node_step,
@@ -145,6 +159,9 @@ bool PacedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t 
 }
 
 bool PacedAdversary::CrashInStep(const AnyWorld& world, CrashPoint& crash) {
+  if (server_faults_.has_value() &&
+      server_faults_->OnStep(world, crash, [this](FaultKind kind) { Count(kind); }))
+    return true;
   return crashes_left_ > 0 && WrappingAdversary::CrashInStep(world, crash) && Take(crash);
 }
 
@@ -155,6 +172,9 @@ std::optional<SeededAdversary::Horizon> PacedAdversary::HorizonOf(const AnyWorld
 }
 
 bool PacedAdversary::Take(CrashPoint& crash) {
+  if (shape().spared != nullptr && !crash.node.is_client() &&
+      shape().spared[crash.node.index()].HasCrash(crash.down))
+    return false;
   crash.down = Stretched(crash.down);
   --crashes_left_;
   return true;
@@ -167,6 +187,9 @@ bool PacedAdversary::Releases(const MessageName& message, const ReleasePoint& po
 void PacedAdversary::OnHeal(const Healing& healing, FaultState& faults) {
   WrappingAdversary::OnHeal(healing, faults);
   Stretch(faults);
+  internal::Spare(shape().spared, /*are_lasting=*/true, faults);
+  if (server_faults_.has_value())
+    server_faults_->OnHeal(healing, faults, [this](FaultKind kind) { Count(kind); });
 }
 
 }  // namespace stampede

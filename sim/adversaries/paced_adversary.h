@@ -10,6 +10,7 @@
 
 #include "stampede/sim/adversaries/strategy.h"
 #include "stampede/sim/adversaries/turns/operator.h"
+#include "stampede/sim/adversaries/turns/server_faults.h"
 #include "stampede/sim/adversaries/wrapping_adversary.h"
 #include "stampede/sim/engine/protocol_facts.h"
 
@@ -62,6 +63,7 @@ class PacedAdversary final : public WrappingAdversary {
   bool is_over_ = false;
   std::optional<WindowStart> first_;  // of those windows
   std::optional<Operator> operator_;
+  std::optional<ServerFaults> server_faults_;
 };
 
 // The adversary of a whole run of this protocol.

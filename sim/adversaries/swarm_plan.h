@@ -35,12 +35,13 @@ struct SwarmShape {
   bool files = false;                 // replicas have file systems
   ClusterLayout layout = {};
   std::vector<FaultBudget> group_budgets = {};  // if the layout is declared
-  bool brief = false;         // the run ends soon after healing, so no fault lasts
-  bool exact_events = false;  // the run must not heal before `fault_events`
-  bool syncs_fail = false;    // replicas expect that the sync of a file may fail
-  bool sockets = false;       // replicas have sockets
-  bool upgrades = false;      // the protocol has several versions
-  bool wall_clocks = false;   // replicas can read one
+  bool brief = false;                    // the run ends soon after healing, so no fault lasts
+  bool exact_events = false;             // the run must not heal before `fault_events`
+  bool syncs_fail = false;               // replicas expect that the sync of a file may fail
+  bool sockets = false;                  // replicas have sockets
+  bool upgrades = false;                 // the protocol has several versions
+  bool wall_clocks = false;              // replicas can read one
+  const SparedFaults* spared = nullptr;  // as in ProtocolFacts
 };
 
 struct SwarmPlan {

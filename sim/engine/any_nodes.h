@@ -56,6 +56,9 @@ class AnyNodes {
   virtual void Invoke(OperationNumber number) = 0;
   // Gives the replica the faults of its file system, wall clock and threads, before a step.
   virtual void SetFileFaults(std::size_t slot, const FaultState& all, bool healed) = 0;
+  // The replica was killed. Returns whether its machine stays up. Until its restart it then takes
+  // steps although it is down: one for its first timer, and one for each message.
+  virtual bool KillProcesses(std::size_t /*slot*/) { return false; }
   // Replaces the node's state by a new one, before a restart.
   virtual void Renew(std::size_t slot) = 0;
   // Calls P::End as step `step`. Returns false instead if that step is known to end the process.

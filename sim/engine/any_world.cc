@@ -113,6 +113,8 @@ template <class Give>
 void AnyWorld::ReactToStep(Node& node) {
   const Turn& turn = nodes().turn();
   role_changed_ = false;
+  // The steps of a machine without processes do not count towards the node's next crash.
+  if (!node.up) return static_cast<void>(--node.steps);
   if (turn.summary_changed || input_ == InputKind::kBoot) ReactToChange(node);
   if (guesses_roles_ && !healed_ && !node.id.is_client()) ReactToGuess(node);
   if (adversary_.has_urgent_crash()) PlanCrashes(window_start());
@@ -350,7 +352,7 @@ void AnyWorld::TakeTimer(Node& node, std::uint32_t place) {
   AnyNetwork& network = *parts_.network;
   const AnyNetwork::Envelope& envelope = network[event.index()];
   Node& node = states_[envelope.receiver];
-  if (envelope.in_flight && node.up) [[likely]] {
+  if (envelope.in_flight && node.takes_steps()) [[likely]] {
     if (PutOffWhilePaused(event, node.slot)) return false;
     // Without latency a message can overtake the first Boot of its receiver.
     if (node.starts == 0 && now_ == Time()) [[unlikely]] {
@@ -361,7 +363,7 @@ void AnyWorld::TakeTimer(Node& node, std::uint32_t place) {
   }
   if (network.ordered() && envelope.in_flight) network.PutOldestFirst(event.index());
   if (!network.Arrive(event.index())) return false;
-  if (!node.up) {
+  if (!node.takes_steps()) {
     parts_.observer->OnLost(envelope.name, Loss::kReceiverDown);
     if (network.ordered()) network.Break(envelope.name, now_, *parts_.observer, queue_);
     return false;
@@ -372,7 +374,7 @@ void AnyWorld::TakeTimer(Node& node, std::uint32_t place) {
 
 [[gnu::always_inline]] inline bool AnyWorld::ExpireTimer(const Scheduled& event) {
   Node& node = states_[timers_.at(event.index()).slot];
-  if (!timers_.IsDue(event, node.up, queue_)) return false;
+  if (!timers_.IsDue(event, node.takes_steps(), queue_)) return false;
   if (PutOffWhilePaused(event, node.slot)) {
     timers_.KeepQueued(event.index(), event.at());
     return false;
@@ -413,7 +415,8 @@ bool AnyWorld::EndSync(const Scheduled& event) {
   DiskQueue& disk = node.disk;
   if (!node.up || !disk.syncing || disk.sync_done != now_)
     return false;  // a crash has discarded it
-  if (faults_.node(node.slot).disk_full || faults_.node(node.slot).paused) {
+  if (const NodeFaults& faults = faults_.node(node.slot);
+      faults.disk_full || faults.disk_hung || faults.paused) {
     disk.put_off = true;
     paused_events_.push_back(event);
     return false;
@@ -437,6 +440,7 @@ bool AnyWorld::BootNode(Node& node) {
   if (node.starts > 0) {
     if (node.up) return false;  // a command has already restarted the node
     node.up = true;
+    if (std::exchange(node.is_machine_up, false)) timers_.CancelAll(node.slot);
     if (node.id.is_client()) {
       nodes().Renew(node.slot);
       parts_.workload->Restarted(node.id.index());

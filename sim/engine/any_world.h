@@ -134,7 +134,7 @@ class AnyWorld : public internal::WorldView {
   const Cause& cause() const { return cause_; }
   InputKind input() const { return input_; }
   NodeId latest_node() const { return latest().id; }
-  bool is_latest_node_up() const { return latest().up; }
+  bool is_latest_node_up() const { return latest().takes_steps(); }
 
   // Between the halves of a step: discards all its effects.
   void DiscardEffects() { nodes().DiscardEffects(); }
@@ -194,12 +194,15 @@ class AnyWorld : public internal::WorldView {
   };
   // What the World knows of a node.
   struct Node {
+    bool takes_steps() const { return up || is_machine_up; }
+
     NodeId id;
     std::uint32_t slot = 0;
     bool up = true;
-    bool returns = false;     // while down: whether a restart is scheduled
-    bool may_crash = false;   // `crashes` or `planned` is not empty
-    bool is_steered = false;  // a client whose messages reach only `steered_to`
+    bool is_machine_up = false;  // while down: see AnyNodes::KillProcesses()
+    bool returns = false;        // while down: whether a restart is scheduled
+    bool may_crash = false;      // `crashes` or `planned` is not empty
+    bool is_steered = false;     // a client whose messages reach only `steered_to`
     NodeId steered_to;
     Time returns_at;           // the time of that restart
     std::uint32_t starts = 0;  // boots so far

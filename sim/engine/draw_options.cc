@@ -368,7 +368,8 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
       .syncs_fail = options.facts().syncs_fail,
       .sockets = options.facts().has_sockets,
       .upgrades = options.facts().vocabulary.versions.are_several(),
-      .wall_clocks = options.facts().has_wall_clock};
+      .wall_clocks = options.facts().has_wall_clock,
+      .spared = options.facts().spared};
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings) {

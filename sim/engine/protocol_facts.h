@@ -15,6 +15,7 @@ namespace stampede {
 
 struct FaultChoice;
 struct Load;
+struct SparedFaults;
 
 struct ProtocolFacts {
   using Names = std::span<const std::string_view>;
@@ -37,7 +38,8 @@ struct ProtocolFacts {
   const FaultChoice* faults = nullptr;  // of binaries: what their cluster file chooses
   bool has_harness = false;             // its clients and workload are those of adapters/harness
   bool has_wall_clock = false;
-  const Load* load = nullptr;  // that the user asks for
+  const Load* load = nullptr;            // that the user asks for
+  const SparedFaults* spared = nullptr;  // one for each replica, if any is spared
 };
 
 namespace internal {

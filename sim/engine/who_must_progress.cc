@@ -8,6 +8,10 @@
 namespace stampede {
 namespace {
 
+bool IsOutOfService(const NodeFaults& node) {
+  return node.paused || node.stopped || node.disk_hung || node.lost_replies;
+}
+
 // Computes which nodes reach each other if the scene's faults last.
 void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connectivity) {
   const NodeSlots& slots = scene.nodes.slots();
@@ -29,7 +33,7 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
         if (scene.settings.network.ordered) connectivity.Lossy(slots.IdOf(b), slots.IdOf(a));
       }
       if (from.slow + to.slow + faults.SlownessOf(a, b) >= late || from.disk_slow >= late ||
-          from.disk_full || from.paused) {
+          from.disk_full || IsOutOfService(from)) {
         connectivity.Slow(slots.IdOf(a), slots.IdOf(b));
       }
     }
@@ -39,7 +43,7 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
 ReplicaSet NotPaused(ReplicaSet among, const FaultState& faults) {
   ReplicaSet running;
   for (const NodeId id : among) {
-    if (!faults.node(id.index()).paused) running.Add(id);
+    if (!IsOutOfService(faults.node(id.index()))) running.Add(id);
   }
   return running;
 }

@@ -161,7 +161,7 @@ AnyWorld::Did AnyWorld::DoNow(const FinishSync& command) {
   Node& node = states_[slots_.SlotOf(command.node)];
   const NodeFaults& faults = faults_.node(node.slot);
   if (!node.up || !node.disk.syncing || node.disk.sync_done != kForever || faults.paused ||
-      faults.disk_full) {
+      faults.disk_full || faults.disk_hung) {
     return Did::kNothing;
   }
   observer().OnCommand(command, now_);

@@ -6,6 +6,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/engine/any_world.h"
 #include "stampede/sim/names.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 
@@ -65,6 +66,12 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tea
   node.disk.syncing = node.disk.put_off = false;
   node.disk.waiting.clear();
   nodes().Crash(node.slot, loss, std::exchange(node.disk.unsynced, 0), tear);
+  if (loss == DiskLoss::kKilled && !node.id.is_client() && nodes().KillProcesses(node.slot)) {
+    node.is_machine_up = node.may_crash = true;  // the latter sends its steps to ReactToStep()
+    // The end of a stream must not overtake its last bytes.
+    timers_.Set(timers_.PlaceOf(node.slot, 0), now_ + settings().network.latency_max, step_,
+                queue_);
+  }
   if (node.returns) calm_.DisturbUntil(node.returns_at);
   if (!node.returns && !node.id.is_client()) calm_.OnLoss(now_);
   if (network().ordered()) parts_.network->LoseAllTo(node.id, now_, *parts_.observer, queue_);
@@ -120,20 +127,32 @@ void AnyWorld::PlanCrash(CrashPoint& crash) {
 
 // The replicas that may rot are neighbours, from a place that each run draws.
 void AnyWorld::ChooseLossOfFiles(CrashPoint& crash) {
-  if (crash.node.is_client() || crash.down == Duration()) return;
-  if (crash.within_fault_model && nodes().IsOnlyWiped(crash.node))
+  const ProtocolFacts& facts = nodes().facts();
+  const bool returns = crash.down != Duration();
+  if (crash.node.is_client() || (!returns && !HasServerFaults(facts.vocabulary))) return;
+  if (returns && crash.within_fault_model && nodes().IsOnlyWiped(crash.node))
     crash.loss = DiskLoss::kEverything;
   if (!has_files_) return;
   const std::uint64_t key = SubKey(entropy_salt_, "files");
   const Node& node = states_[crash.node.index()];
   const auto place = static_cast<int>((node.slot + Below(key, slots_.replicas)) % slots_.replicas);
   const std::uint64_t draw = Draw(Draw(key, node.slot), Mix(node.starts, crash.step));
-  crash.loss = adversary_.get().LossOfFiles({settings().faults, key, draw, place < nodes().Rots()},
+  FaultChoice faults = settings().faults;
+  if (facts.spared != nullptr) {
+    const SparedFaults& spared = facts.spared[node.slot];
+    for (const FaultKind kind : {FaultKind::kKill, FaultKind::kGarbage, FaultKind::kRot}) {
+      if (spared.Has(kind)) faults.SwitchOff({kind});
+    }
+    if (spared.power_failures) faults.SetRate({FaultKind::kKill, kMillion});
+  }
+  crash.loss = adversary_.get().LossOfFiles({faults, key, draw, returns && place < nodes().Rots()},
                                             crash.loss);
 }
 
 bool AnyWorld::IsWithinFaultModel(const CrashPoint& crash) const {
   if (crash.node.is_client()) return true;
+  const SparedFaults* const spared = nodes().facts().spared;
+  if (spared != nullptr && spared[crash.node.index()].HasCrash(crash.down)) return false;
   ReplicaLosses losses;
   for (const NodeId id : ReplicaSet::First(slots_.replicas)) {
     const Node& node = states_[id.index()];

@@ -102,7 +102,8 @@ INSTANTIATE_TEST_SUITE_P(Every, FaultKindTest, testing::ValuesIn([] {
                              const auto kind = static_cast<FaultKind>(i);
                              // faults_hunt_test.cc and tests/nodes have those.
                              if (!IsOfCrashedFiles(kind) && kind != FaultKind::kUpgrade &&
-                                 kind != FaultKind::kStall && kind != FaultKind::kAction)
+                                 kind != FaultKind::kStall && kind != FaultKind::kAction &&
+                                 !IsOfServers(kind))
                                kinds.push_back(kind);
                            }
                            return kinds;

@@ -56,6 +56,11 @@ enum class FaultKind : std::uint8_t {
   kClockSetBack = 37,
   kStall = 38,
   kAction = 39,
+  kStop = 40,
+  kLostReplies = 41,
+  kHungDisk = 42,
+  kLastingStop = 43,
+  kLastingHungDisk = 44,
 };
 constexpr auto EnumNames(FaultKind) {
   return std::to_array<std::string_view>({"drop",
@@ -97,7 +102,12 @@ constexpr auto EnumNames(FaultKind) {
                                           "upgrade",
                                           "clock-set-back",
                                           "stall",
-                                          "action"});
+                                          "action",
+                                          "stop",
+                                          "lost-replies",
+                                          "hung-disk",
+                                          "lasting-stop",
+                                          "lasting-hung-disk"});
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
@@ -131,7 +141,7 @@ constexpr std::string_view Describe(FaultKind kind) {
       "after healing, links between replicas stay cut, as the protocol promises to survive",
       "after healing, clocks go on to run fast or slow",
       "reads of files fail",
-      "writes to files take only half of the bytes",
+      "writes to files take only some of the bytes",
       "after healing, all links go on to lose a few of their messages",
       "a crash ends only the process: its files' unsynced bytes stay, and can be lost later",
       "a crash leaves garbage where a file lacks its data",
@@ -144,6 +154,11 @@ constexpr std::string_view Describe(FaultKind kind) {
       "a node's wall clock steps back, and is put right later",
       "a thread of a binary stops for a moment, while the node's other threads go on",
       "an operator runs a command that the cluster file names",
+      "a server's processes stop, as by SIGSTOP, while its kernel accepts connections and data",
+      "a server executes requests, but its replies are lost or late",
+      "a server's syncs block for a while",
+      "after healing, a server's processes stay stopped",
+      "after healing, a server's syncs block permanently",
   };
   return kText[static_cast<std::size_t>(kind)];
 }
@@ -187,8 +202,26 @@ constexpr bool IsLasting(FaultKind kind) {
   for (const FaultKind lasting : kLastingFaults) {
     if (kind == lasting) return true;
   }
-  return kind == FaultKind::kLastingLoss;
+  return kind == FaultKind::kLastingLoss || kind == FaultKind::kLastingStop ||
+         kind == FaultKind::kLastingHungDisk;
 }
+
+// Whether hunts inject the kind only into the servers of a cluster file.
+constexpr bool IsOfServers(FaultKind kind) {
+  return FaultKind::kStop <= kind && kind <= FaultKind::kLastingHungDisk;
+}
+
+// The faults that hunts keep away from one replica.
+struct SparedFaults {
+  std::array<bool, kFaultKindCount> kinds{};
+  bool power_failures = false;  // each of its crashes is a kill
+
+  bool Has(FaultKind kind) const { return kinds[static_cast<std::size_t>(kind)]; }
+  // A crash without a time to be `down` is permanent.
+  bool HasCrash(Duration down) const {
+    return Has(down == Duration() ? FaultKind::kCrash : FaultKind::kRestart);
+  }
+};
 
 // One row of kSwarmFaults: how a swarm draws a temporary fault of nodes or links.
 struct SwarmFault {

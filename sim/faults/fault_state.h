@@ -32,15 +32,19 @@ struct NodeFaults {
   bool fragments = false;
   bool full_buffers = false;
   Duration clock_set_back;  // the node's wall clock reads this much less, if it has one
+  bool stopped = false;     // its processes do not run, but its kernel does
+  bool lost_replies = false;
+  bool disk_hung = false;  // no sync completes, and writes succeed
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
                   read_errors, short_writes, sync_errors, resets, fragments, full_buffers,
-                  clock_set_back)
+                  clock_set_back, stopped, lost_replies, disk_hung)
 
   bool IsNone() const {  // branch-free: called for every node in every window
     return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} | int{sync_errors} |
-            int{resets} | int{fragments} | int{full_buffers} | int{slow != Duration()} |
-            int{disk_slow != Duration()} | int{clock_rate != std::int64_t{kMillion}} |
-            int{clock_jump != Duration()} | int{clock_set_back != Duration()}) == 0;
+            int{resets} | int{fragments} | int{full_buffers} | int{stopped} | int{lost_replies} |
+            int{disk_hung} | int{slow != Duration()} | int{disk_slow != Duration()} |
+            int{clock_rate != std::int64_t{kMillion}} | int{clock_jump != Duration()} |
+            int{clock_set_back != Duration()}) == 0;
   }
 };
 
@@ -166,6 +170,9 @@ class FaultState {
       node.resets |= added.resets;
       node.fragments |= added.fragments;
       node.full_buffers |= added.full_buffers;
+      node.stopped |= added.stopped;
+      node.lost_replies |= added.lost_replies;
+      node.disk_hung |= added.disk_hung;
       node.clock_set_back = std::max(node.clock_set_back, added.clock_set_back);
       node.slow = std::max(node.slow, added.slow);
       node.disk_slow = std::max(node.disk_slow, added.disk_slow);

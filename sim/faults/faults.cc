@@ -83,4 +83,26 @@ std::vector<TimedFault> Unite(const std::vector<TimedFault>& faults) {
   return united;
 }
 
+void fault::Stop::Apply(FaultState& state) const {
+  ForEachNode(nodes, state, [](NodeFaults& node) { node.stopped = true; });
+}
+std::vector<fault::Stop> fault::Stop::In(const FaultState& state) {
+  return OfNodes<Stop>(state, [](const NodeFaults& node, Stop&) { return node.stopped; });
+}
+
+void fault::LostReplies::Apply(FaultState& state) const {
+  ForEachNode(nodes, state, [](NodeFaults& node) { node.lost_replies = true; });
+}
+std::vector<fault::LostReplies> fault::LostReplies::In(const FaultState& state) {
+  return OfNodes<LostReplies>(
+      state, [](const NodeFaults& node, LostReplies&) { return node.lost_replies; });
+}
+
+void fault::HungDisk::Apply(FaultState& state) const {
+  ForEachNode(nodes, state, [](NodeFaults& node) { node.disk_hung = true; });
+}
+std::vector<fault::HungDisk> fault::HungDisk::In(const FaultState& state) {
+  return OfNodes<HungDisk>(state, [](const NodeFaults& node, HungDisk&) { return node.disk_hung; });
+}
+
 }  // namespace stampede

@@ -287,6 +287,33 @@ struct FullBuffers {  // the nodes' streams take only a few bytes at a time
   }
 };
 
+struct Stop {  // the nodes' processes do not run; their kernels accept connections and data
+  static constexpr std::string_view kName = "stop";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(Stop, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<Stop> In(const FaultState& state);
+};
+
+struct LostReplies {  // what the nodes send on connections that they have accepted is lost
+  static constexpr std::string_view kName = "lost-replies";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(LostReplies, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<LostReplies> In(const FaultState& state);
+};
+
+struct HungDisk {  // no sync of the nodes completes
+  static constexpr std::string_view kName = "hung-disk";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(HungDisk, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<HungDisk> In(const FaultState& state);
+};
+
 struct ClockDrift {  // the nodes' clocks advance by `rate` microseconds per second
   static constexpr std::string_view kName = "clock-drift";
   std::vector<NodeId> nodes;
@@ -375,7 +402,8 @@ using TimedFault =
                  fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
                  fault::ReadErrors, fault::ShortWrites, fault::LossyLink, fault::SyncErrors,
                  fault::Resets, fault::Fragments, fault::FullBuffers, fault::ClockSetBack,
-                 fault::RandomStalls, fault::Stall>;
+                 fault::RandomStalls, fault::Stall, fault::Stop, fault::LostReplies,
+                 fault::HungDisk>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

@@ -157,13 +157,19 @@ class ProtocolNodes final : public AnyNodes {
     if constexpr (requires { P::SetStalls(replicas_[slot], all.stalls(), healed); })
       P::SetStalls(replicas_[slot], all.stalls(), healed);
     if constexpr (kHasFiles<P>) {
-      P::SetFileFaults(replicas_[slot], {faults.disk_full, faults.read_errors, faults.short_writes,
-                                         faults.sync_errors, faults.resets, faults.fragments,
-                                         faults.full_buffers, faults.clock_set_back});
+      P::SetFileFaults(replicas_[slot],
+                       {faults.disk_full, faults.read_errors, faults.short_writes,
+                        faults.sync_errors, faults.resets, faults.fragments, faults.full_buffers,
+                        faults.clock_set_back, faults.stopped, faults.lost_replies});
     } else if constexpr (internal::kHasWallClock<P> &&
                          requires { replicas_[slot].clock_set_back; }) {
       replicas_[slot].clock_set_back = faults.clock_set_back;
     }
+  }
+  bool KillProcesses([[maybe_unused]] std::size_t slot) override {
+    if constexpr (requires { P::KillProcesses(replicas_[slot]); })
+      return P::KillProcesses(replicas_[slot]);
+    return false;
   }
   void Renew(std::size_t slot) override {
     if (slot >= slots_.replicas) {

@@ -38,6 +38,7 @@ class Disk {
   // Of the crash that has left this disk, if one has: what it lost and kept, as lines.
   std::vector<std::string> TellCrash() const;
   bool was_killed() const { return crashed_ && crashed_->crash.loss == DiskLoss::kKilled; }
+  bool was_damaged() const { return crashed_ && crashed_->crash.loss >= DiskLoss::kRotten; }
   // Whether the disk holds exactly these files, with the same contents.
   bool Holds(const std::map<std::string, File>& files) const;
 

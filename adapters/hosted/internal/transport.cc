@@ -109,6 +109,12 @@ std::size_t Transport::Write(Id id, std::string_view bytes) {
   if (connection == nullptr || connection->failed() || connection->shut) return 0;
   const std::size_t size =
       std::min(RoomOf(*connection), faults_.full_buffers ? (bytes.size() + 1) / 2 : bytes.size());
+  if (splits_writes_ && connection->peer != self_ && size > 0) {
+    constexpr std::size_t kLargeWrite = 64 << 10;
+    const std::uint64_t at = connection->written() + (size > kLargeWrite ? size / 2 : 0);
+    if (connection->split_at <= connection->sent || (Mix(entropy_, at) & 1) != 0)
+      connection->split_at = at;
+  }
   connection->unacked.append(bytes.substr(0, size));
   if (size < bytes.size() && !std::exchange(connection->blocked, true))
     connection->sends_now = connection->state == StreamState::kOpen;
@@ -186,6 +192,12 @@ void Transport::Send(SegmentKind kind, Connection& connection, std::string_view 
   connection.sent += bytes.size();
   connection.sends_now = false;
   connection.ack_at.reset();
+  // The request is still acknowledged. TCP sends the reply again, so it may yet arrive late.
+  if (faults_.lost_replies && !segment.from_caller && connection.peer != self_ &&
+      kind != SegmentKind::kReset) {
+    kind = SegmentKind::kAck;
+    segment.bytes = {};
+  }
   outgoing_.push_back({connection.peer, kind, std::move(segment)});
 }
 
@@ -228,6 +240,10 @@ void Transport::FlushOne(Connection& connection) {
   if (connection.state == StreamState::kConnecting) {
     if (connection.sends_now) Send(SegmentKind::kConnect, connection);
   } else if (ends || connection.sent < connection.written()) {
+    if (const std::uint64_t at = std::exchange(connection.split_at, 0); at > connection.sent)
+      Send(SegmentKind::kData, connection,
+           std::string_view(connection.unacked)
+               .substr(connection.sent - connection.acked, at - connection.sent));
     connection.end_sent = connection.shut;
     Send(ends ? SegmentKind::kClose : SegmentKind::kData, connection,
          std::string_view(connection.unacked).substr(connection.sent - connection.acked));

@@ -63,6 +63,7 @@ class Transport {
     std::string unacked;  // from `acked` on
     std::uint64_t acked = 0;
     std::uint64_t sent = 0;
+    std::uint64_t split_at = 0;  // where the unsent bytes become two segments
     std::uint64_t read_by_peer = 0;
     bool shut = false;  // nothing more will be written
     bool end_sent = false;
@@ -113,6 +114,8 @@ class Transport {
   void SetAddress(Address address) { address_ = address; }
   // Makes all waits this many times as long, for programs whose timeouts are above 100 ms.
   void SetPace(std::int64_t pace) { pace_ = pace; }
+  // Two writes, or a large one, then leave as two segments, so that a kill can fall between them.
+  void SplitWrites() { splits_writes_ = true; }
   void BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults& faults);
 
   // For the owner of the sockets. What a node sends to itself arrives before the call returns.
@@ -187,6 +190,7 @@ class Transport {
   Address address_ = kAnyAddress;
   std::uint32_t incarnation_ = 0;
   std::int64_t pace_ = 1;
+  bool splits_writes_ = false;
   LocalTime now_;
   std::uint64_t entropy_ = 0;
   FileFaults faults_;

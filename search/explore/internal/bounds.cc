@@ -48,6 +48,11 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
     case FaultKind::kClockSetBack:
     case FaultKind::kStall:
     case FaultKind::kAction:
+    case FaultKind::kStop:
+    case FaultKind::kLostReplies:
+    case FaultKind::kHungDisk:
+    case FaultKind::kLastingStop:
+    case FaultKind::kLastingHungDisk:
     case FaultKind::kShortWrites: return "";
     case FaultKind::kUpgrade: return protocol.vocabulary().versions.are_several() ? "upgrades" : "";
     case FaultKind::kDuplicate:

@@ -128,6 +128,7 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
     if (IsOfFiles(kind) && !protocol.has_files()) continue;
     if (kind == FaultKind::kClockSetBack && !protocol.has_wall_clock()) continue;
     if (kind == FaultKind::kStall && !HasThreads(protocol.vocabulary())) continue;
+    if (IsOfServers(kind) && !HasServerFaults(protocol.vocabulary())) continue;
     if (kind == FaultKind::kAction && protocol.vocabulary().actions == 0) continue;
     if (kind == FaultKind::kUpgrade && !protocol.vocabulary().versions.are_several()) continue;
     named.faults.push_back({std::string(EnumName(kind)), totals.faults[i]});

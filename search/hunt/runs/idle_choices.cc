@@ -22,6 +22,12 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
   const ClockBounds clocks = Narrower(shape.faults.clocks, shape.budget.clocks);
   if (!shape.faults.Allows(kind)) return "it is switched off";
   if (IsCut(kind)) return unless(shape.replicas + shape.clients > 1, "there is only one node");
+  if (IsOfServers(kind) && !HasServerFaults(protocol.vocabulary()))
+    return "only the servers of a cluster file get it";
+  if (shape.spared != nullptr &&
+      std::all_of(shape.spared, shape.spared + shape.replicas,
+                  [kind](const SparedFaults& one) { return one.Has(kind); }))
+    return "each role is spared";
   switch (kind) {
     case FaultKind::kDuplicate:
     case FaultKind::kReorder: return unless(!shape.ordered, "the network is ordered");

@@ -6,6 +6,7 @@
 
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/engine/checked_run.h"
+#include "stampede/sim/faults/spare.h"
 
 namespace stampede {
 
@@ -70,6 +71,7 @@ void OutageAdversary::Begin(CheckedRun& run) {
     FaultState faults = world.faults();
     OnWindow({}, faults);
     Count(FaultKind::kPartition);
+    internal::Spare(shape().spared, /*are_lasting=*/false, faults);
     run.Do(ChangeFaults{std::move(faults)});
   }
 }

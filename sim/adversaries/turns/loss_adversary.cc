@@ -4,6 +4,7 @@
 
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/engine/checked_run.h"
+#include "stampede/sim/faults/spare.h"
 
 namespace stampede {
 namespace {
@@ -86,6 +87,7 @@ void LossAdversary::CutOff(CheckedRun& run) {
   OnWindow({}, faults);
   if (!cut_.empty()) Count(FaultKind::kPartition);
   if (slows_disks_) Count(FaultKind::kSlowDisk);
+  internal::Spare(shape().spared, /*are_lasting=*/false, faults);
   run.Do(ChangeFaults{std::move(faults)});
 }
 

@@ -1,0 +1,150 @@
+#include "stampede/sim/adversaries/turns/server_faults.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "stampede/sim/adversaries/named_draws.h"
+#include "stampede/sim/engine/checked_run.h"
+
+namespace stampede {
+namespace {
+
+void SetServerFault(FaultKind kind, NodeFaults& node) {
+  node.stopped |= kind == FaultKind::kStop || kind == FaultKind::kLastingStop;
+  node.disk_hung |= kind == FaultKind::kHungDisk || kind == FaultKind::kLastingHungDisk;
+  node.lost_replies |= kind == FaultKind::kLostReplies;
+  node.read_errors |= kind == FaultKind::kReadErrors;
+}
+
+// Files are read at a start, so read errors come with a restart.
+bool NeedsRestart(FaultKind kind) {
+  return kind == FaultKind::kKill || kind == FaultKind::kReadErrors;
+}
+
+std::uint8_t TypeOfData(const Vocabulary& words) {
+  return static_cast<std::uint8_t>(std::ranges::find(words.messages, "Data") -
+                                   words.messages.begin());
+}
+
+}  // namespace
+
+ServerFaults::ServerFaults(std::uint64_t seed, const SwarmShape& shape, const AnyWorld& world,
+                           Duration span)
+    : key_(SubKey(seed, "server faults")),
+      shape_(shape),
+      span_(span),
+      data_type_(TypeOfData(world.nodes().facts().vocabulary)) {
+  constexpr std::pair<FaultKind, std::uint32_t> kSharesOfRuns[] = {
+      {FaultKind::kStop, kMillion / 2},
+      {FaultKind::kLostReplies, kMillion / 3},
+      {FaultKind::kKill, kMillion / 3},
+      {FaultKind::kHungDisk, kMillion / 4},
+      {FaultKind::kReadErrors, kMillion / 6}};
+  for (const auto& [kind, usual] : kSharesOfRuns) {
+    const std::uint32_t share =
+        IsOfServers(kind) ? shape.faults.RateOf(kind).value_or(usual) : usual;
+    bool has_victim = false;
+    for (const NodeId node : ReplicaSet::First(shape.replicas)) has_victim |= MayInject(kind, node);
+    if (has_victim && internal::NamedDraws(key_).Of(kind).Flip("on", share)) kinds_.push_back(kind);
+  }
+  PlanNext(world.now());
+}
+
+bool ServerFaults::MayInject(FaultKind kind, NodeId node) const {
+  if (node.is_client() || !shape_.faults.Allows(kind)) return false;
+  if (shape_.spared != nullptr && shape_.spared[node.index()].Has(kind)) return false;
+  return !NeedsRestart(kind) || (shape_.budget.restarts && MayInject(FaultKind::kRestart, node));
+}
+
+void ServerFaults::PlanNext(Time after) {
+  constexpr std::uint64_t kMaxEpisodes = 6;
+  victim_.reset();
+  due_.reset();
+  if (kinds_.empty() || number_++ == kMaxEpisodes) return;
+  const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
+  kind_ = kinds_[Below(draw.Bits("kind"), kinds_.size())];
+  due_ = after + Duration(draw.Uniform("pause", 0, span_.microseconds() / 4));
+  steps_to_skip_ = draw.Uniform("skip", 0, 11);
+}
+
+bool ServerFaults::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count) {
+  if (!due_.has_value() || world.now() < *due_ || victim_.has_value()) return false;
+  const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
+  const std::span<const Effect> effects = world.nodes().turn().effects();
+  std::vector<std::uint32_t> sends;
+  for (std::uint32_t i = 0; i < effects.size(); ++i) {
+    if (effects[i].kind == EffectKind::kSend && effects[i].which == data_type_) sends.push_back(i);
+  }
+  // A quiet cluster gets its fault too.
+  const bool is_overdue = world.now() > *due_ + shape_.timeout * 3;
+  if (sends.empty() && !is_overdue) return false;
+  const std::uint32_t send = sends.empty() ? 0 : sends[Below(draw.Bits("send"), sends.size())];
+  const bool hits_receiver = kind_ == FaultKind::kLostReplies ||
+                             (kind_ != FaultKind::kKill && draw.Flip("receiver", kMillion / 2));
+  const NodeId node = hits_receiver && !sends.empty() ? effects[send].to : world.latest_node();
+  if (!MayInject(kind_, node) || !world.IsUp(node) || steps_to_skip_-- > 0) return false;
+  if (kind_ != FaultKind::kKill) {
+    victim_ = node;
+    return false;
+  }
+  const std::int64_t timeout = shape_.timeout.microseconds();
+  crash = {.node = node,
+           .step = world.StepsOf(node),
+           .effect = send + (draw.Flip("sent", kMillion / 2) ? 1 : 0),
+           .loss = DiskLoss::kKilled,
+           .down = Duration(draw.Logarithmic("down", timeout / 8, timeout * 3)),
+           .within_fault_model = true};
+  count(FaultKind::kRestart);
+  count(FaultKind::kKill);
+  PlanNext(world.now() + crash.down);
+  return true;
+}
+
+void ServerFaults::Direct(CheckedRun& run, Counter count) {
+  if (!victim_.has_value()) return;
+  AnyWorld& world = run.any_world();
+  const std::int64_t timeout = shape_.timeout.microseconds();
+  const Duration length(
+      kind_ == FaultKind::kReadErrors
+          ? timeout / 2
+          : internal::NamedDraws(key_).At(number_).Logarithmic("length", timeout, timeout * 8));
+  episodes_.push_back({kind_, *victim_, world.now() + length});
+  count(kind_);
+  FaultState faults = world.faults();
+  faults.ClearJumps();
+  SetServerFault(kind_, faults.node(victim_->index()));
+  run.Do(ChangeFaults{std::move(faults)});
+  if (CrashPoint crash{
+          .node = *victim_, .down = Duration(timeout / 10), .within_fault_model = true};
+      NeedsRestart(kind_) && world.IsWithinFaultModel(crash)) {
+    world.ChooseLossOfFiles(crash);
+    if (run.Do(CrashNode{crash.node, crash.loss, crash.down})) count(FaultKind::kRestart);
+  }
+  PlanNext(episodes_.back().until);
+}
+
+void ServerFaults::OnWindow(Time now, FaultState& faults) const {
+  for (const Episode& episode : episodes_) {
+    if (now < episode.until) SetServerFault(episode.kind, faults.node(episode.node.index()));
+  }
+}
+
+// These replace the lasting faults of the strategy, if the cluster promises to survive them.
+void ServerFaults::OnHeal(const Healing& healing, FaultState& faults, Counter count) const {
+  for (const FaultKind kind : {FaultKind::kLastingStop, FaultKind::kLastingHungDisk}) {
+    const internal::NamedDraws draw = internal::NamedDraws(key_).Of(kind);
+    const NodeId node =
+        NodeId::Replica(static_cast<std::uint16_t>(Below(draw.Bits("node"), shape_.replicas)));
+    if (shape_.budget.crashes == 0 || !healing.up.Contains(node) || !MayInject(kind, node) ||
+        !draw.Flip("on", shape_.faults.RateOf(kind).value_or(kMillion / 6)))
+      continue;
+    FaultState lasting;
+    lasting.Reset(healing.slots);
+    SetServerFault(kind, lasting.node(node.index()));
+    if (!healing.promises_progress(lasting)) continue;
+    faults = lasting;
+    return count(kind);
+  }
+}
+
+}  // namespace stampede

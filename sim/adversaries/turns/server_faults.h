@@ -1,0 +1,56 @@
+// Faults of servers that are aimed at requests. A request takes milliseconds, so a fault that
+// begins with a window would hardly ever fall between taking a lock and using it.
+#ifndef STAMPEDE_SIM_ADVERSARIES_TURNS_SERVER_FAULTS_H_
+#define STAMPEDE_SIM_ADVERSARIES_TURNS_SERVER_FAULTS_H_
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "stampede/sim/adversaries/seeded_adversary.h"
+
+namespace stampede {
+
+class ServerFaults {
+ public:
+  using Counter = absl::FunctionRef<void(FaultKind)>;
+
+  // The run has faults for `span` from now on.
+  ServerFaults(std::uint64_t seed, const SwarmShape& shape, const AnyWorld& world, Duration span);
+
+  // Call it in each step. Returns whether the step ends with `crash`.
+  bool OnStep(const AnyWorld& world, CrashPoint& crash, Counter count);
+  // Call it between steps.
+  void Direct(CheckedRun& run, Counter count);
+  void OnWindow(Time now, FaultState& faults) const;
+  void OnHeal(const Healing& healing, FaultState& faults, Counter count) const;
+
+ private:
+  struct Episode {
+    FaultKind kind{};
+    NodeId node;
+    Time until;
+  };
+
+  bool MayInject(FaultKind kind, NodeId node) const;
+  void PlanNext(Time after);
+
+  std::uint64_t key_;
+  SwarmShape shape_;
+  Duration span_;
+  std::uint8_t data_type_;        // the message that carries the bytes of a stream
+  std::vector<FaultKind> kinds_;  // that this run has
+  std::vector<Episode> episodes_;
+
+  // The next episode.
+  std::uint64_t number_ = 0;
+  FaultKind kind_{};
+  std::optional<Time> due_;
+  std::int64_t steps_to_skip_ = 0;  // of those that send data, once it is due
+  std::optional<NodeId> victim_;
+};
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_SIM_ADVERSARIES_TURNS_SERVER_FAULTS_H_
