@@ -80,6 +80,7 @@ hosted::internal::Start StartOf(const Context<Binaries>& context, const Boot<Bin
   start.disk = boot.disk.disk;
   start.file_system = context.config.file_system;
   start.has_sockets = true;
+  start.has_old_disk = context.config.kernel < 2;
   start.socket_clients = context.clients;
   return start;
 }

@@ -82,7 +82,7 @@ absl::StatusOr<std::size_t> FileSystem::Write(std::string_view path, std::uint64
     return absl::ResourceExhaustedError(std::string(path) + ": no space left on device");
   }
   const std::uint64_t inode = Exists(path) ? *InodeOf(path) : volume_.Create(PlainPath(path));
-  if (volume_.faults().short_writes) bytes.remove_suffix(bytes.size() / 2);
+  bytes = bytes.substr(0, volume_.SizeOfWrite(inode, offset, bytes.size()));
   volume_.Write(inode, offset, bytes);
   return bytes.size();
 }

@@ -15,6 +15,8 @@ namespace {
 // Not Kind, which a unity build sees in other sources.
 using Does = Change::Kind;
 
+constexpr std::uint64_t kCachePage = 4'096;
+
 constexpr char kCachedPrefix[] = "readable, but not durable: the ";
 constexpr char kKeptPrefix[] = "the crash kept the ";
 constexpr char kOmittedPrefix[] = "... ";
@@ -164,6 +166,8 @@ class Crasher {
   // The sync of a file does not cover its name; see fsync(2). ext4 logs the name with the inode.
   void FindSynced() {
     std::set<std::uint64_t> files;
+    std::set<std::uint64_t> whole;  // those of them whose sync was not one of O_SYNC
+    std::set<std::pair<std::uint64_t, std::uint64_t>> pages;
     std::set<std::uint64_t> failed;  // the next sync of these has failed
     std::set<std::string_view> folders;
     bool all = false;
@@ -175,6 +179,8 @@ class Crasher {
         const bool names = change.kind == Does::kName;
         row.synced = all || ((!names || ext4_) && files.contains(change.inode)) ||
                      (names && folders.contains(FolderOf(name.view())));
+        if (row.writes() && !all && !whole.contains(change.inode))
+          row.synced = pages.contains({change.inode, change.offset / kCachePage});
         row.dropped = row.writes() && failed.contains(change.inode);
       } else if (change.kind == Does::kSyncFailed) {
         failed.insert(change.inode);
@@ -184,6 +190,9 @@ class Crasher {
         failed.clear();
       } else if (change.kind == Does::kSyncFile && place <= crash_.done) {
         files.insert(change.inode);
+        if (change.end == 0) whole.insert(change.inode);
+        for (auto page = change.offset / kCachePage; page * kCachePage < change.end; ++page)
+          pages.emplace(change.inode, page);
         failed.erase(change.inode);
       } else if (change.kind == Does::kSyncFolder && place <= crash_.done) {
         folders.insert(change.path.view());
@@ -194,12 +203,11 @@ class Crasher {
   // A later write makes its whole page dirty again. The bytes that a failed sync has dropped from
   // that page are still in the cache, and reach the disk with it.
   void FindRewritten() {
-    constexpr std::uint64_t kPageSize = 4'096;
     std::map<std::pair<std::uint64_t, std::uint64_t>, bool> is_synced;  // by inode and page
     for (std::size_t place = rows_.size(); place > 0; --place) {
       Row& row = rows_[place - 1];
       if (!row.writes()) continue;
-      const std::pair page(row.change->inode, row.change->offset / kPageSize);
+      const std::pair page(row.change->inode, row.change->offset / kCachePage);
       if (!row.dropped) {
         is_synced[page] |= row.synced;
       } else if (const auto later = is_synced.find(page); later != is_synced.end()) {

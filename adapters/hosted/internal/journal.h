@@ -25,7 +25,7 @@ struct Change {
     kWrite,       // writes `data` at `offset`, within one sector
     kResize,      // resizes the file to `offset` bytes
     kName,        // the inode loses the name `data` and gets the name `path`; either may be empty
-    kSyncFile,    // syncs the inode
+    kSyncFile,    // syncs the inode; with an `end`, only the pages from `offset` to there
     kSyncFolder,  // syncs the folder `path`
     kSyncAll,
     kBlock,       // the node waits here until the syncs before it are done

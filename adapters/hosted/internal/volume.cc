@@ -1,5 +1,6 @@
 #include "stampede/hosted/internal/volume.h"
 
+#include <algorithm>
 #include <iterator>
 #include <sys/stat.h>
 
@@ -56,6 +57,21 @@ void Volume::Write(std::uint64_t inode, std::uint64_t offset, std::string_view b
   env_.AfterChangeOfFile();
 }
 
+// ext4 stops a write only where it needs a new block, and finds none.
+std::size_t Volume::SizeOfWrite(std::uint64_t inode, std::uint64_t offset, std::size_t size,
+                                bool is_direct) const {
+  if (!faults_.short_writes) return size;
+  const Host& host = *env_.host_;
+  if (host.has_old_disk() || (host.file_system() == FileSystemKind::kPosix && !is_direct))
+    return size - size / 2;
+  constexpr std::uint64_t kBlock = Content::kBlockSize;
+  const std::uint64_t first = std::max(offset + kBlock, offset + size / 2) / kBlock * kBlock;
+  for (std::uint64_t at = first; at < offset + size && !is_direct; at += kBlock) {
+    if (!image_.contents.at(inode).HasRoom(at, at + 1)) return at - offset;
+  }
+  return size;
+}
+
 // The target lies in the inode, so no crash leaves a link without it.
 void Volume::CreateSymbolicLink(std::string_view name, std::string_view target) {
   const Change change = NewName(name, /*is_folder=*/false);
@@ -87,14 +103,15 @@ void Volume::GiveContent(std::uint64_t inode, std::string_view bytes) {
   Do({Change::Kind::kGiven});
 }
 
-bool Volume::SyncFile(std::uint64_t inode, Done done) {
+bool Volume::SyncFile(std::uint64_t inode, Done done, std::uint64_t begin, std::uint64_t end) {
   if (faults_.sync_errors) {
     TellFailure("sync", inode, "the dirty pages will never be written");
     Do({Change::Kind::kSyncFailed, inode});
     env_.AfterChangeOfFile();
     return false;
   }
-  Sync({Change::Kind::kSyncFile, inode}, std::move(done));
+  Sync({.kind = Change::Kind::kSyncFile, .inode = inode, .offset = begin, .end = end},
+       std::move(done));
   return true;
 }
 

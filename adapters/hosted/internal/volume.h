@@ -42,6 +42,9 @@ class Volume {
   void CreateSymbolicLink(std::string_view name, std::string_view target);
   void Link(std::uint64_t inode, std::string_view name);
   void Write(std::uint64_t inode, std::uint64_t offset, std::string_view bytes);
+  // How many bytes a write takes. Under the fault `short-writes` that may be fewer than `size`.
+  std::size_t SizeOfWrite(std::uint64_t inode, std::uint64_t offset, std::size_t size,
+                          bool is_direct = false) const;
   void Resize(std::uint64_t inode, std::uint64_t size, bool reserves = true);
   // For a change that no crash can fall before, and for the kWrite of a mapped file.
   void Note(const Change& change) { Do(change); }
@@ -52,8 +55,9 @@ class Volume {
   void GiveContent(std::uint64_t inode, std::string_view bytes);
 
   // Without `done` these block, as Env::SyncNow does. SyncFile returns false under the fault
-  // `sync-errors`, and then never calls `done`.
-  bool SyncFile(std::uint64_t inode, Done done);
+  // `sync-errors`, and then never calls `done`. With an `end` it syncs only the pages of that
+  // range.
+  bool SyncFile(std::uint64_t inode, Done done, std::uint64_t begin = 0, std::uint64_t end = 0);
   void SyncFolder(std::string_view folder, Done done);
   void SyncAll(Done done);
   // The World has finished the syncs up to this number.

@@ -77,6 +77,11 @@ bool IsBelow(const hosted::internal::Image& image, std::string_view name, std::u
   return false;
 }
 
+bool CrossesPartitions(Process& process, const Place& from, const Place& to) {
+  return !from.name.empty() && PartitionOf(process, hosted::internal::ParentOf(from.name)) !=
+                                   PartitionOf(process, hosted::internal::ParentOf(to.name));
+}
+
 Result RenameAtWith(Process& process, int from_folder, const char* from_path, int to_folder,
                     const char* to_path, unsigned flags) {
   if ((flags & ~unsigned{RENAME_NOREPLACE}) != 0)
@@ -87,6 +92,7 @@ Result RenameAtWith(Process& process, int from_folder, const char* from_path, in
   if (from.error != 0 || to.error != 0) return from.error != 0 ? from.error : to.error;
   if (from.mount != nullptr || to.mount != nullptr) return from.mount == to.mount ? -EROFS : -EXDEV;
   if (from.name.empty() || to.name.empty()) return -EBUSY;
+  if (CrossesPartitions(process, from, to)) return -EXDEV;
   if (from.inode == 0) return -ENOENT;
   if (flags != 0 && to.inode != 0) return -EEXIST;
   if (!from.is_folder() && (from.wants_folder || to.wants_folder)) return -ENOTDIR;
@@ -160,6 +166,7 @@ Result LinkAt(Process& process, int from_folder, const char* from_path, int to_f
   const Place to = ResolveName(process, to_folder, to_path);
   if (const Result error = CheckNewName(process, to)) return error;
   if (from.mount != nullptr || from.is_folder()) return from.is_folder() ? -EPERM : -EXDEV;
+  if (CrossesPartitions(process, from, to)) return -EXDEV;
   process.volume().Link(from.inode, to.name);
   return 0;
 }

@@ -36,7 +36,8 @@ Result CheckRoomForName(Process& process, std::string_view call, std::string_vie
 // On a full disk the temporary file fails first, so no rename would ever meet that.
 Result CheckRename(Process& process, std::uint64_t folder) {
   const FileFaults& faults = process.volume().faults();
-  if (!process.system().traits.renames_fail || !(faults.short_writes || faults.read_errors))
+  if (!process.system().traits.renames_fail || !(faults.short_writes || faults.read_errors) ||
+      PartitionOf(process, folder) == Partition::kSharedMemory)
     return 0;
   return Struck(process, "rename into a folder", folder, faults.short_writes ? ENOSPC : EIO);
 }
@@ -103,7 +104,8 @@ Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
   if (is_folder()) return -EISDIR;
   if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   if (offset >= size() || bytes.empty()) return 0;
-  if (process_.volume().faults().read_errors) return Struck(process_, "read", inode_, EIO);
+  if (process_.volume().faults().read_errors && partition_ != Partition::kSharedMemory)
+    return Struck(process_, "read", inode_, EIO);
   process_.BeforeUseOf(inode_);
   const hosted::internal::Content& content = process_.volume().image().contents.at(inode_);
   return static_cast<Result>(content.Read(static_cast<std::uint64_t>(offset), bytes));
@@ -120,7 +122,8 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   if (volume.faults().full &&
       !volume.image().contents.at(inode_).HasRoom(begin, begin + bytes.size()))
     return Struck(process_, "write", inode_, ENOSPC);
-  const std::size_t taken = bytes.size() - (volume.faults().short_writes ? bytes.size() / 2 : 0);
+  const std::size_t taken =
+      volume.SizeOfWrite(inode_, begin, bytes.size(), (flags & O_DIRECT) != 0);
   process_.allowed_exits.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
   bytes = bytes.substr(0, taken);
   process_.BeforeUseOf(inode_);
@@ -128,7 +131,9 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   process_.AfterChangeOf(inode_, offset, bytes);
   // Another thread may write through this descriptor while the sync is under way.
   if (advances) offset_ = offset + std::ssize(bytes);
-  const Result synced = (flags & O_DSYNC) != 0 ? Sync() : 0;
+  const Result synced = (flags & O_DSYNC) == 0                  ? 0
+                        : process_.system().host.has_old_disk() ? Sync()
+                                                                : SyncRange(begin, begin + taken);
   if (synced != 0 && advances && offset_ == offset + std::ssize(bytes)) offset_ = offset;
   return synced != 0 ? synced : std::ssize(bytes);
 }
@@ -143,10 +148,11 @@ Result OpenFile::Write(std::string_view bytes) {
   return Put(offset_, bytes, /*advances=*/true);
 }
 
-Result OpenFile::Sync() {
+Result OpenFile::SyncRange(std::uint64_t begin, std::uint64_t end) {
+  if (partition_ == Partition::kSharedMemory) return 0;
   process_.BeforeUseOf(inode_);
-  const bool synced = process_.WaitForDisk([this](std::function<void()> done) {
-    if (!is_folder()) return process_.volume().SyncFile(inode_, std::move(done));
+  const bool synced = process_.WaitForDisk([&](std::function<void()> done) {
+    if (!is_folder()) return process_.volume().SyncFile(inode_, std::move(done), begin, end);
     process_.volume().SyncFolder(hosted::internal::FolderOf(hosted::internal::PrefixOf(inode_)),
                                  std::move(done));
     return true;
@@ -196,6 +202,7 @@ Result OpenFile::Reserve(std::int64_t begin, std::int64_t end, bool grows) {
 
 void OpenFile::Stat(struct stat& status) const {
   StatOf(process_, {.name = {}, .inode = inode_}, status);
+  status.st_dev = static_cast<dev_t>(partition_);
 }
 
 std::string OpenFile::Path() const {

@@ -9,6 +9,7 @@
 
 #include "stampede/hosted/internal/journal.h"
 #include "stampede/kernel/description.h"
+#include "stampede/kernel/disk/paths.h"
 
 namespace stampede::kernel {
 
@@ -41,16 +42,18 @@ class OpenFile final : public Description {
   }
   Result Truncate(std::int64_t size) override;
   Result Reserve(std::int64_t begin, std::int64_t end, bool grows) override;
-  Result Sync();
+  Result Sync() { return SyncRange(0, 0); }
 
   int lock = LOCK_UN;     // of flock
   bool replaces = false;  // opening has cut the file to nothing
 
  private:
   Result Put(std::int64_t offset, std::string_view bytes, bool advances);
+  Result SyncRange(std::uint64_t begin, std::uint64_t end);
   void Resize(std::int64_t size, bool reserves);
 
   const std::uint64_t inode_;
+  const Partition partition_ = PartitionOf(process_, inode_);  // it outlasts the name
   std::int64_t offset_ = 0;
 };
 

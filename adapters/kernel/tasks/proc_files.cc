@@ -190,9 +190,16 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
               task->program.name, state, task->id, id, task->parent, threads, allowed,
               ListOf(allowed)));
     }
-    add(folder + "/mounts", "/dev/root / ext4 rw,noatime 0 0\nproc /proc proc rw 0 0\n");
-    add(folder + "/mountinfo",
-        "1 0 0:1 / / rw,noatime - ext4 /dev/root rw\n2 1 0:3 / /proc rw - proc proc rw\n");
+    std::string mounts = "/dev/root / ext4 rw,noatime 0 0\nproc /proc proc rw 0 0\n";
+    std::string details =
+        "1 0 0:1 / / rw,noatime - ext4 /dev/root rw\n2 1 0:3 / /proc rw - proc proc rw\n";
+    if (machine_.system().traits.version > 1) {
+      mounts += "/dev/data /data ext4 rw,noatime 0 0\nshm /dev/shm tmpfs rw 0 0\n";
+      details +=
+          "3 1 0:5 / /data rw,noatime - ext4 /dev/data rw\n4 1 0:6 / /dev/shm rw - tmpfs shm rw\n";
+    }
+    add(folder + "/mounts", mounts);
+    add(folder + "/mountinfo", details);
     add(folder + "/limits",
         absl::StrFormat(
             "Limit                     Soft Limit           Hard Limit           Units\n"
