@@ -8,6 +8,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/sim/adversaries/strategy.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -104,8 +105,14 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,
                          const ProtocolDriver& protocol) {
   const RunTotals& totals = progress.totals;
+  std::string doing;
+  for (const auto& [jobs, what] : {std::pair(progress.starting, " starting, "),
+                                   {progress.running, " running, "},
+                                   {progress.repeating, " repeating, "}}) {
+    if (jobs > 0 && RunsAreSlow(protocol.vocabulary())) doing += std::to_string(jobs) + what;
+  }
   // A narrow terminal cuts off the end.
-  std::string text = WithCommas(totals.runs) + " runs, " +
+  std::string text = WithCommas(totals.runs) + " runs, " + doing +
                      Counted(progress.findings, "finding, ", "findings, ") +
                      Speed(totals.runs, totals.events, SecondsOf(elapsed)) + ", " +
                      ShowSpan(totals.virtual_time.microseconds()) + " virtual";

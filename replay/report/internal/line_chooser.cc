@@ -35,6 +35,8 @@ std::set<std::string> NumbersIn(const std::string& text) {
   return numbers;
 }
 
+constexpr int kWorthOfError = 160;
+
 // Programs give their lines no kind, so only their words can rank them.
 int WorthOfOutput(const std::string& text) {
   // The name of its host comes first.
@@ -42,7 +44,7 @@ int WorthOfOutput(const std::string& text) {
   const std::string lower = absl::AsciiStrToLower(text.substr(host == text.npos ? 0 : host));
   if (HasAnyOf(lower, {"fatal", "panic", "assert", "exception", "traceback", "corrupt"}))
     return 190;
-  if (HasAnyOf(lower, {"error", "\"s\":\"e\"", "\"s\":\"f\"", " e | "})) return 160;
+  if (HasAnyOf(lower, {"error", "\"s\":\"e\"", "\"s\":\"f\"", " e | "})) return kWorthOfError;
   if (HasAnyOf(lower, {"switch", "elected", "became", "becom", "promot", "demot", "convert"}))
     return 150;
   if (HasAnyOf(lower, {"leader", "master", "primary", "elect", "failover", "down"})) return 105;
@@ -149,11 +151,23 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
     lines[places[0]].text += " (and " + std::to_string(places.size() - 1) + " more like it)";
     for (const std::size_t place : std::span(places).subspan(1)) lines[place].worth -= 60;
   }
-  // A node that ends says why in its last lines.
-  for (int i = static_cast<int>(lines.size()), bonus = 100; i-- > 0 && bonus > 0;) {
+  // A shrunk run has only the stalls that matter. Of a hundred, none says anything.
+  constexpr int kFewStalls = 8;
+  const bool has_many_stalls =
+      std::ranges::count(lines, LineKind::kRace, &ToldLine::kind) > kFewStalls;
+  // A process that fails says why in its last lines, or in its last error before a long shutdown.
+  int last_words = violation.has_value() && stampede::internal::IsClaim(*violation) ? 250 : 0;
+  bool has_error = last_words == 0;
+  for (int i = static_cast<int>(lines.size()), bonus = 100; i-- > 0;) {
     ToldLine& line = lines[static_cast<std::size_t>(i)];
-    if (violation.has_value() && line.node == violation->node && !violation->node.is_client())
-      line.worth += std::exchange(bonus, bonus - 15);
+    const bool is_stall = line.kind == LineKind::kRace || line.kind == LineKind::kStall;
+    if (is_stall && has_many_stalls) line.worth = std::min(line.worth, 30);
+    if (is_stall || !violation.has_value() || line.node != violation->node) continue;
+    if (!violation->node.is_client()) line.worth += std::exchange(bonus, std::max(bonus - 15, 0));
+    if (line.kind != LineKind::kOutput) continue;
+    line.worth = std::max(line.worth, std::exchange(last_words, last_words - 12));
+    if (WorthOfOutput(line.text) >= kWorthOfError && !std::exchange(has_error, true))
+      line.worth = std::max(line.worth, 260);
   }
 
   std::vector<std::size_t> order(lines.size());

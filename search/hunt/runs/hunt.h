@@ -105,6 +105,10 @@ struct HuntProgress {
   std::uint64_t findings = 0;
   Repetitions repetitions;
   std::chrono::duration<double> core_time{};  // processor time used so far
+  // How many jobs start a cluster, make a run, or repeat one to check determinism.
+  unsigned starting = 0;
+  unsigned running = 0;
+  unsigned repeating = 0;
 };
 
 // Makes the runs of `plan` in this process. Each job is a thread with its own worker. Jobs take

@@ -375,6 +375,8 @@ class ProcessHunt {
       if (job.child == nullptr) continue;
       job.watch->AddTo(now.totals, now.made, now.repetitions);
       now.core_time += job.child->ProcessorTime();
+      const bool is_repeating = job.child->runs() > 0 && !(*job.progress)->in_run();
+      ++(is_repeating ? now.repeating : job.child->step() <= 1 ? now.starting : now.running);
     }
     return now;
   }
