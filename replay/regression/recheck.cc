@@ -144,7 +144,10 @@ class Rechecker {
     if (run.is_excused || result.run.violation || result.run.undecided || !result.stuck.empty())
       return false;
     if (!scenario_.finding.has_value()) return result.idle.empty();
-    return result.applied >= finding_.applied &&
+    // A finding that shrinking has left long has steps that its bug does not need.
+    constexpr std::uint64_t kShort = 12;
+    const std::uint64_t spare = (std::max<std::uint64_t>(finding_.applied, kShort) - kShort) / 2;
+    return result.applied + spare >= finding_.applied &&
            ReachedEvents(finding_.reaches, run) == finding_.reaches;
   }
 

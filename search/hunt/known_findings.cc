@@ -78,12 +78,14 @@ void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) {
 absl::Status KnownFindings::Add(const FindingGroups::Group& group, const SeededRuns& runs,
                                 const RunExecutor& executor) {
   if (Knows(group.id)) return absl::OkStatus();
-  new_findings_ += group.report.count;
   const auto is_kept = [&group](const auto& known) {
     return known.second.run_seed == group.report.outcome.seed &&
            known.second.signature == group.report.signature;
   };
-  if (setup_.corpus.empty() || std::ranges::any_of(known_, is_kept)) return absl::OkStatus();
+  // The entry's own run is known even if it was not shrunk. Others of its group may be other bugs.
+  const bool is_same_run = std::ranges::any_of(known_, is_kept);
+  new_findings_ += group.report.count - (is_same_run ? 1 : 0);
+  if (setup_.corpus.empty() || is_same_run) return absl::OkStatus();
   FindingReport report = group.report;
   if (report.scenario.empty()) {
     if (auto status = AddWholeScenario(report, runs, executor); !status.ok()) return status;

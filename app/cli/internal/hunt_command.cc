@@ -454,6 +454,11 @@ class OneHunt {
         std::cout << "\n"
                   << (known ? "Known, as " + group.id + " of the corpus:\n" : "")
                   << Shown(group.report);
+        if (options_.allow_known && !known && !group.report.needs.has_value() &&
+            !IsKnownByPlace(*group.report.outcome.violation))
+          std::cout
+              << "Only a fully shrunk finding can be matched with the corpus, so runs that it does "
+                 "not hold count as new. Use --shrink-runs, not --shrink-for or --no-shrink.\n";
       } else if (options_.format == "json") {
         Json json = FindingToJson(group.report);
         json["group"] = group.id;

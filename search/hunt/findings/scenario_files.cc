@@ -48,7 +48,11 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
   const RunOutcome& outcome = ran.run;
   std::vector<std::string> texts = ran.remarks;
   if (outcome.violation.has_value()) return texts;
-  for (const internal::Caveat& caveat : internal::CaveatsOf(protocol)) texts.push_back(caveat.text);
+  for (const internal::Caveat& caveat : internal::CaveatsOf(protocol)) {
+    // A hunt prints general remarks once. They would be noise under each file.
+    if (caveat.kind != internal::CaveatKind::kEnvironment || !caveat.brief.empty())
+      texts.push_back(caveat.text);
+  }
   for (const internal::Caveat& caveat : internal::EvidenceOf(outcome).caveats)
     texts.push_back(caveat.text);
   return texts;
@@ -155,6 +159,17 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   if (!scenario.ok()) return scenario.status();
   result.title = scenario->title;
   result.expected_violation = scenario->expect.violation;
+  // Deleting a planted defect is one way to fix it.
+  const auto defects = protocol.defects();
+  const bool has_lost_defect =
+      scenario->finding.has_value() && scenario->expect.violation.empty() &&
+      !scenario->defect.empty() &&
+      std::ranges::none_of(defects, [&](const auto& one) { return one.name == scenario->defect; });
+  const std::string of_defect =
+      has_lost_defect
+          ? "The defect '" + std::exchange(scenario->defect, "") +
+                "' no longer exists, so this ran without it. `run --update` removes the key."
+          : "";
   const std::string of_salts = trace.runs > 1 ? VarySalts(protocol, trace.runs, *scenario) : "";
 
   absl::Status traced;
@@ -200,7 +215,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   };
   for (const std::size_t step : ran.idle) result.idle.push_back(shown(step));
   for (const std::size_t step : ran.not_reached) result.not_reached.push_back(shown(step));
-  for (const std::string& note : {of_salts, rechecked.note}) {
+  for (const std::string& note : {of_salts, of_defect, rechecked.note}) {
     if (!note.empty() && result.passed()) result.not_checked.push_back(note);
     if (!note.empty() && !result.failure.empty()) result.failure += ". " + note;
   }
