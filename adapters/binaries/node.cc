@@ -331,7 +331,7 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
           StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
           [this](const std::string& line, LineKind kind) { Say(line, kind); }, on_lack, MayExit(),
-          &assertions_, [this] { return IsStarting(); }},
+          &assertions_, [this](const kernel::Machine& one) { return IsStarting(one); }},
       launch);
 }
 

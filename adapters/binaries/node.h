@@ -73,7 +73,7 @@ class Node {
   virtual kernel::Launch LaunchOfProgram();
   virtual void OnLine(const std::string& line);
   // Whether the program has yet to meet the conditions of `ready`.
-  virtual bool IsStarting() { return false; }
+  virtual bool IsStarting(const kernel::Machine&) const { return false; }
   // The timer of an action or a driver was fired. `place` is among those of the plan, actions
   // first.
   virtual void Begin(std::size_t /*place*/) {}

@@ -103,9 +103,9 @@ class Server final : public Node {
 
   // --- The start of the cluster
 
-  bool IsStarting() override {
+  bool IsStarting(const kernel::Machine& own) const override {
     if (plan_.ready == Readiness()) return false;
-    return !WhyNotUp().empty() ||
+    return !WhyNotUp(&own).empty() ||
            (plan_.probe.has_value() && !startup().ready.Contains(host_.node()));
   }
 
@@ -124,20 +124,20 @@ class Server final : public Node {
   }
 
   // What it has yet to do in order to be ready, apart from the command; "" if nothing.
-  std::string WhyNotUp() const {
+  std::string WhyNotUp(const kernel::Machine* own) const {
     const auto listens = [this](const kernel::Socket& one) {
       return (one.is_listening() || one.type == SOCK_DGRAM) && one.own.port == plan_.ready.port;
     };
     if (needs_init_) return "does not get through `init`";
     if (!plan_.ready.line.empty() && !has_printed_ready_)
       return "prints no line that has the text of `ready`";
-    if (machine() == nullptr ||
-        (plan_.ready.port != 0 && machine()->FindAny<kernel::Socket>(listens) == nullptr))
+    if (own == nullptr ||
+        (plan_.ready.port != 0 && own->FindAny<kernel::Socket>(listens) == nullptr))
       return "does not listen on port " + std::to_string(plan_.ready.port);
     return "";
   }
   std::string WhyNotReady() {
-    if (std::string why = WhyNotUp(); !why.empty()) return why;
+    if (std::string why = WhyNotUp(machine()); !why.empty()) return why;
     if (!plan_.probe.has_value() ||
         (probe_ != nullptr && probe_->has_ended() && probe_->status == 0))
       return "";

@@ -27,7 +27,6 @@ std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
   if (!seen.node.is_client()) return std::nullopt;
   if (std::holds_alternative<Boot<Maelstrom>>(seen.input.event)) open_.erase(seen.node);
   if (const auto* const reply = std::get_if<Receive<Maelstrom>>(&seen.input.event)) {
-    ignored_.erase(reply->from);
     silent_.Remove(reply->from);
   }
 
@@ -37,7 +36,7 @@ std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
     const bool asks = item.kind == EffectKind::kSend && seen.client().waits;
     if (!asks && item.kind != EffectKind::kReturn && item.kind != EffectKind::kGiveUp) continue;
     const auto ended = open_.extract(seen.node);
-    if (asks) open_[seen.node] = {item.to, !all_serve, seen.healed && seen.connectivity->whole()};
+    if (asks) open_[seen.node] = {item.to, !all_serve};
     if (ended.empty()) continue;
     const Request& request = ended.mapped();
     if (!seen.healed)
@@ -46,10 +45,7 @@ std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
       ++nodes_[request.node].successes;
     } else if (!request.is_excused) {
       ++nodes_[request.node].misses;
-      // One request may go to a leader that the node has yet to learn is gone.
-      if (!std::holds_alternative<Receive<Maelstrom>>(seen.input.event) &&
-          ++ignored_[request.node] > 1 && request.is_after_healing)
-        silent_.Add(request.node);
+      if (!std::holds_alternative<Receive<Maelstrom>>(seen.input.event)) silent_.Add(request.node);
       if (!is_total_) continue;
       return Violated(kInfo, seen, request.node.ToString() + " has not served a request",
                       {seen.node.ToString() + " got an error, or no reply in time, for " +

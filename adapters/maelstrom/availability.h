@@ -25,7 +25,7 @@ class Availability {
                                  const GhostState<Maelstrom>&) const;
   // Reports the answers of each node.
   void CountSuccesses(internal::JudgedSink sink) const;
-  // The nodes that have ignored their last requests, the very last one after healing.
+  // The nodes that have ignored a request, and have not replied to any since.
   ReplicaSet silent() const { return silent_; }
   bool is_demanded() const { return is_total_ || share_ > 0; }
 
@@ -33,7 +33,6 @@ class Availability {
   struct Request {
     NodeId node;
     bool is_excused = false;  // some node was down or starting meanwhile
-    bool is_after_healing = false;
   };
 
   bool is_total_ = false;
@@ -41,7 +40,6 @@ class Availability {
   harness::Successes until_healing_;
   std::map<NodeId, Request> open_;  // by client
   std::map<NodeId, harness::Successes> nodes_;
-  std::map<NodeId, int> ignored_;  // requests in a row, since the node last replied
   ReplicaSet silent_;
 };
 

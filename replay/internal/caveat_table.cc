@@ -107,9 +107,8 @@ constexpr CaveatRow kCaveatRows[] = {
      "After a restart, these servers were still not ready 40 timeouts after the faults had healed: "
      "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},
     {CaveatKind::kSilentNode, "silent node", kNothingFound,
-     "These nodes ignored their last requests of a run, also after the faults had healed: $0. "
-     "--availability total makes that a violation.", "some nodes may be stuck",
-     FromNotes::kWithRun},
+     "These nodes ignored their last requests of a run, and may have been stuck while others "
+     "answered: $0. --availability total makes that a violation.", "", FromNotes::kWithRun},
     {CaveatKind::kUnreadAssertion, kRealWorld, kNothingFound,
      "Programs reported lines that are no assertions in JSON, and were not judged: $0.",
      "some assertions could not be read", FromNotes::kNeverMet},

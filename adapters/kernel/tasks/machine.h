@@ -61,7 +61,7 @@ class Machine final : public Process {
     std::function<bool(const std::string& call)> on_lack = {};
     bool may_exit = false;
     const Mount* also_mounted = nullptr;
-    std::function<bool()> is_starting = {};  // the server is not ready yet
+    std::function<bool(const Machine&)> is_starting = {};  // the server is not ready yet
   };
 
   // If `launch` has no path, the machine only runs what Spawn() starts.

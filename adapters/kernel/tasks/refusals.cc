@@ -35,7 +35,7 @@ void Machine::NoteDoubt(std::string_view what) {
   if (is_loading_ || task().group < id || std::ranges::count(doubts_, what) > 0) return;
   Doubt& doubt = settings_.record().doubts[{node(), std::string(what)}];
   if (doubt.has_fallen_back) return;
-  doubt = {latest_call(), task().id, env().Now(), all_calls_, settings_.is_starting()};
+  doubt = {latest_call(), task().id, env().Now(), all_calls_, settings_.is_starting(*this)};
   doubts_.emplace_back(what);
 }
 
@@ -49,7 +49,7 @@ void Machine::SettleDoubts(const Task* succeeded) {
     const bool lives_on =
         age > (all_calls_ - doubt.calls < kSoon ? settings_.timeout : settings_.slack);
     doubt.has_fallen_back = (succeeded != nullptr && succeeded->id == doubt.task) ||
-                            (doubt.was_starting ? !settings_.is_starting() : lives_on);
+                            (doubt.was_starting ? !settings_.is_starting(*this) : lives_on);
     return doubt.has_fallen_back;
   });
 }

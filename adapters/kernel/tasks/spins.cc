@@ -60,6 +60,8 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
   EndlessLoop loop = FindEndlessLoop(
       guest(), self.context.registers,
       [&] {
+        if (threads_.size() > 1)
+          NoteSearching();  // the limit is applied below, not by the watchdog
         spin.seen.insert(self.general(REG_RIP));
         return goes_on = StepOnce();
       },
@@ -70,7 +72,6 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
                           (spin.guesses > 0 || steps >= 2 * known.longest_round) &&
                           std::ranges::includes(known.instructions, spin.seen);
     if (!goes_on || threads_.size() == 1) return true;
-    NoteSearching();  // the limit is applied here, and not by the watchdog
     if (!is_known && computed < internal::OwnStepTimeout()) return true;
     if (!is_known) Note(CaveatKind::kGuessedSpin, WhereIs(self, /*is_in_call=*/true));
     known.instructions.merge(spin.seen);

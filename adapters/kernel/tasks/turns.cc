@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/stacks.h"
 
@@ -27,7 +28,9 @@ bool IsOurTrap(const Trap& trap) {
 // Returns with the thread's trap, or without one after it has waited.
 void Machine::RunUntilTrap() {
   constexpr std::size_t kFirstLook = 8;  // for a spin, in real milliseconds
-  constexpr std::size_t kLongestPause = 512;
+  const auto longest_pause = std::clamp<std::size_t>(
+      std::bit_floor(static_cast<std::size_t>(internal::OwnStepTimeout().count()) / 4), kFirstLook,
+      512);
   constexpr std::size_t kStepsOfAMillisecond = 16;  // so the search adds a fifth to a long turn
   Thread& self = *thread_;
   const std::int64_t pauses = settings_.varies_threads ? kPausesInATurn : kPausesInOlderRuns;
@@ -46,7 +49,7 @@ void Machine::RunUntilTrap() {
       if (!first_look.has_value()) first_look = guest().ProcessorTime();
       may_wait = LookForSpin(steps, guest().ProcessorTime() - *first_look);
       if (!self.context.trap.has_value()) return;
-      milliseconds = std::min(2 * milliseconds, kLongestPause);
+      milliseconds = std::min(2 * milliseconds, longest_pause);
       steps = std::max(steps, kStepsOfAMillisecond * milliseconds);
     }
     if (IsOurTrap(*self.context.trap)) {
