@@ -18,6 +18,7 @@
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
+#include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
 #include "stampede/replay/shrink/fewer_stalls.h"
 #include "stampede/replay/shrink/schedule_reducer.h"
@@ -158,22 +159,31 @@ class LimitedShrinker {
   bool ShrinkSmallPlan(const Scenario& whole, double share) {
     constexpr std::uint64_t kMostPlans = 60;
     if (whole.steps.size() <= kFewSteps || !executor_.in_process()) return false;
-    const internal::SmallPlans plans(protocol_, whole);
     const ShrinkGuard of_run = *guard_;
     budget_.share = share;
-    for (std::uint64_t number = 0; number < kMostPlans && !budget_.IsOver(); ++number) {
-      const Scenario plan = plans.Draw(number);
+    std::optional<Scenario> found;
+    const auto is_done = [&](const Scenario& plan) {
+      if (budget_.IsOver()) return true;
       guard_ = of_run.WithFaultsOf(plan);
-      if (limits_.progress) limits_.progress(scenario_.steps.size(), {runs_, fewest_steps_});
-      if (!FailsAlike(plan)) continue;
-      budget_.share = 1;
-      ShortenPatience(plan);
-      report_.shrunk = ShrinkFurther(plan);
-      return report_.is_small_plan = true;
+      if (FailsAlike(plan)) found = plan;
+      return found.has_value();
+    };
+    if (HasServerFaults(protocol_.vocabulary()))
+      internal::TryAimedPlans(protocol_, original_, is_done);
+    if (!found.has_value() && !IsStopped()) {
+      const internal::SmallPlans plans(protocol_, whole);
+      for (std::uint64_t number = 0; number < kMostPlans; ++number) {
+        if (is_done(plans.Draw(number))) break;
+      }
     }
-    guard_ = of_run;
     budget_.share = 1;
-    return false;
+    if (!found.has_value()) {
+      guard_ = of_run;
+      return false;
+    }
+    ShortenPatience(*found);
+    report_.shrunk = ShrinkFurther(*found);
+    return report_.is_small_plan = true;
   }
 
   // Makes further runs of the hunt, and shrinks those that fail alike. It ends when a quarter of
@@ -434,9 +444,11 @@ class LimitedShrinker {
     if (report_.violation.invariant.empty()) return;
     const Vocabulary vocabulary = protocol_.vocabulary();
     const auto called = executor_.Call([&] {
-      return WriteScenario(
-          internal::AsRegressionTest(protocol_, best, report_.violation, guard_->MaxJump(best)),
-          vocabulary, "");
+      return KeepingStart(best, [&] {
+        return WriteScenario(
+            internal::AsRegressionTest(protocol_, best, report_.violation, guard_->MaxJump(best)),
+            vocabulary, "");
+      });
     });
     if (!called.ok() || called->death.has_value()) return;
     if (auto test = ParseScenario(called->value, vocabulary); test.ok())
@@ -447,7 +459,7 @@ class LimitedShrinker {
     const Scenario& best = report_.shrunk.scenario;
     LastRun last = executor_.in_process() ? LastRun() : TellInChild(best);
     if (!last.outcome.violation.has_value()) {
-      last.outcome = executor_.RunScenario(protocol_, best, {}).value_or(ScenarioResult()).run;
+      last.outcome = RunFromStart(best, {}).value_or(ScenarioResult()).run;
     }
     // A run near the memory limit may end otherwise each time.
     if (!last.outcome.violation.has_value() ||
@@ -457,7 +469,12 @@ class LimitedShrinker {
     report_.shrunk.scenario.expect.violation = report_.violation.invariant;
     report_.steps = last.outcome.steps;
     report_.last_events = std::move(last.events);
-    if (executor_.in_process()) last.causes = CausesOf(last.outcome, best);
+    if (executor_.in_process()) {
+      const std::string told = KeepingStart(best, [&] {
+        return internal::ResultText(absl::StatusOr<report::Causes>(CausesOf(last.outcome, best)));
+      });
+      last.causes = internal::ReadResult<report::Causes>(told).value_or(report::Causes());
+    }
     report_.causes = std::move(last.causes.lines);
     report_.asides = std::move(last.causes.asides);
     report_.worths = std::move(last.causes.worths);
@@ -495,7 +512,8 @@ class LimitedShrinker {
   void SignKind() {
     constexpr std::size_t kMostSteps = 40;
     const Scenario& best = report_.shrunk.scenario;
-    if (!is_fatal_) report_.story_signature = StorySignature(protocol_, best);
+    if (!is_fatal_)
+      report_.story_signature = KeepingStart(best, [&] { return StorySignature(protocol_, best); });
     report_.signature = is_known_by_place_ ? signature_ : report_.story_signature;
     if (is_known_by_place_ || report_.signature.empty() || IsStopped() ||
         (best.steps.size() > kMostSteps && !report_.shrunk.finished)) {
@@ -532,6 +550,8 @@ class LimitedShrinker {
     return result.run.violation.has_value() && SignatureOf(*result.run.violation) == signature_;
   }
   bool FailsAlike(const Scenario& variant) {
+    if (limits_.progress && is_opaque())
+      limits_.progress(scenario_.steps.size(), {runs_, fewest_steps_});
     ++runs_;
     return IsAlike(run_(variant));
   }
@@ -552,11 +572,12 @@ class LimitedShrinker {
                                               const RunOutputs& outputs) const {
     const auto run = [&] { return executor_.RunScenario(protocol_, variant, outputs); };
     if (!protocol_.shares_starts() || !executor_.in_process()) return run();
-    const auto spec = SpecOfScenario(protocol_, variant);
-    if (!spec.ok()) return spec.status();
-    const auto text =
-        protocol_.CallFromStart(*spec, 0, [&] { return internal::ResultText(run()); });
-    return text.has_value() ? internal::ReadResult<ScenarioResult>(*text) : run();
+    return internal::ReadResult<ScenarioResult>(
+        KeepingStart(variant, [&] { return internal::ResultText(run()); }));
+  }
+  std::string KeepingStart(const Scenario& variant,
+                           const std::function<std::string()>& call) const {
+    return executor_.in_process() ? internal::CallKeepingStart(protocol_, variant, call) : call();
   }
 
   bool IsStopped() { return budget_.IsStopped(); }

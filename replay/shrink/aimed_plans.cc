@@ -1,0 +1,155 @@
+#include "stampede/replay/shrink/aimed_plans.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/shrink/scenario_edits.h"
+
+namespace stampede::internal {
+namespace {
+
+struct SeenStep {
+  std::uint64_t input = 0;
+  Time at;
+  int node = 0;  // its code
+  bool sends_data = false;
+  std::string text;  // its input and effects, without numbers other than those of replicas
+};
+
+std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
+  const std::string lines = CallKeepingStart(protocol, scenario, [&] {
+    const Vocabulary words = protocol.vocabulary();
+    std::string all;
+    RunOutputs outputs;
+    outputs.on_step = [&](const StepView& step, const RunControl&) {
+      const bool sends_data = std::ranges::any_of(step.effects, [&](const EffectView& effect) {
+        return effect.kind == EffectKind::kSend && words.messages[effect.type] == "Data";
+      });
+      absl::StrAppend(&all, step.cause.packed_name, " ", step.at.microseconds(), " ",
+                      step.node.code(), sends_data ? " 1 " : " 0 ");
+      const std::string shown = step.Show();
+      for (const char c : shown.substr(0, shown.find('\n'))) {
+        if (c != ' ' && (!absl::ascii_isdigit(c) || all.back() == 'r')) all += c;
+      }
+      all += '\n';
+    };
+    protocol.RunScenario(scenario, false, outputs).status().IgnoreError();
+    return all;
+  });
+  std::vector<SeenStep> steps;
+  for (const auto line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
+    const std::vector<std::string> words = absl::StrSplit(line, ' ');
+    steps.push_back({std::stoull(words[0]), Time(std::stoll(words[1])), std::stoi(words[2]),
+                     words[3] == "1", words[4]});
+  }
+  return steps;
+}
+
+// The length of the common prefix and suffix.
+std::ptrdiff_t Similarity(const SeenStep& one, const SeenStep& other) {
+  const std::string& a = one.text;
+  const std::string& b = other.text;
+  return (std::ranges::mismatch(a, b).in1 - a.begin()) +
+         (std::mismatch(a.rbegin(), a.rend(), b.rbegin(), b.rend()).first - a.rbegin());
+}
+
+// The inputs of the steps in which the node of `struck` sends data, the most similar first, and
+// one of each text. The others count too: the fault may have hit another thread's request.
+std::vector<std::uint64_t> TargetsLike(const SeenStep& struck, std::vector<SeenStep> steps,
+                                       Time from) {
+  std::ranges::stable_sort(steps, std::greater(),
+                           [&](const SeenStep& step) { return Similarity(step, struck); });
+  std::vector<std::uint64_t> targets;
+  std::set<std::string> texts;
+  for (const SeenStep& step : steps) {
+    if (step.node != struck.node || step.at < from) continue;
+    const bool is_same = step.text == struck.text && targets.size() < 3;
+    if ((texts.insert(step.text).second && step.sends_data) || is_same)
+      targets.push_back(step.input);
+  }
+  return targets;
+}
+
+// The input at which a fault that ends is aimed, or null.
+std::uint64_t* TargetOfFault(scenario::Step& step) {
+  if (auto* crash = std::get_if<scenario::Crash>(&step.action)) {
+    const bool is_aimed = crash->input && crash->span && !crash->node.is_client();
+    return is_aimed ? &*crash->input : nullptr;
+  }
+  auto* after = std::get_if<scenario::AfterInput>(&step.trigger);
+  const auto* inject = std::get_if<scenario::Inject>(&step.action);
+  return after != nullptr && inject != nullptr && !inject->lasts ? &after->input : nullptr;
+}
+
+}  // namespace
+
+std::string CallKeepingStart(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                             const std::function<std::string()>& call) {
+  if (!protocol.shares_starts()) return call();
+  const auto spec = SpecOfScenario(protocol, scenario);
+  auto text = spec.ok() ? protocol.CallFromStart(*spec, 0, call) : std::nullopt;
+  return text.has_value() ? *std::move(text) : call();
+}
+
+void TryAimedPlans(const ProtocolDriver& protocol, const scenario::Scenario& whole,
+                   const std::function<bool(const scenario::Scenario&)>& is_done) {
+  constexpr std::size_t kMaxFaults = 8;
+  constexpr int kMaxPlans = 64;
+  constexpr std::size_t kBefore = 5;  // operations
+  constexpr std::size_t kAfter = 2;
+  // Each with the number of operations before it.
+  std::vector<std::pair<scenario::Step, std::size_t>> faults;
+  std::vector<scenario::Step> operations;
+  for (scenario::Step step : whole.steps) {
+    if (std::holds_alternative<scenario::Invoke>(step.action)) operations.push_back(step);
+    if (TargetOfFault(step) != nullptr && !operations.empty())
+      faults.emplace_back(step, operations.size());
+  }
+  if (faults.empty()) return;
+  std::ranges::reverse(faults);
+  faults.resize(std::min(faults.size(), kMaxFaults));
+
+  const std::vector<SeenStep> original = SeeSteps(protocol, whole);
+  scenario::Scenario setup = whole;
+  setup.steps.clear();
+  const Duration timeout = protocol.ShapeOf(SpecOfScenario(protocol, setup).value()).timeout;
+  const Duration gap(timeout.microseconds() / 2);
+  // Clients wait until the cluster is ready.
+  const auto* first = std::get_if<scenario::AtTime>(&operations[0].trigger);
+  const Time ready =
+      Time() + timeout * (1 + (first ? first->at.microseconds() / timeout.microseconds() : 0));
+
+  std::vector<std::vector<std::uint64_t>> targets(faults.size());
+  int tried = 0;
+  for (std::size_t rank = 0; rank < kMaxPlans; ++rank) {
+    for (std::size_t which = 0; which < faults.size(); ++which) {
+      auto [fault, place] = faults[which];
+      scenario::Scenario plan = setup;
+      Time at = ready;
+      for (std::size_t i = place - std::min(place, kBefore);
+           i < std::min(place + kAfter, operations.size()); ++i, at = at + gap)
+        plan.steps.push_back({"", "", scenario::AtTime{at}, operations[i].action});
+      plan.steps.push_back({"", "", scenario::InOrder{}, scenario::Run{at + timeout - Time()}});
+      const auto struck = std::ranges::find(original, *TargetOfFault(fault), &SeenStep::input);
+      if (rank == 0 && struck != original.end())
+        targets[which] = TargetsLike(*struck, SeeSteps(protocol, plan), ready);
+      if (rank >= targets[which].size()) continue;
+
+      *TargetOfFault(fault) = targets[which][rank];
+      const Duration* length = scenario::edits::LengthOf(fault.action);
+      plan.steps.back() = fault;
+      plan.steps.push_back({"", "", scenario::InOrder{},
+                            scenario::Run{at + (length ? *length : timeout * 8) - Time()}});
+      plan.steps.push_back({"", "", scenario::InOrder{}, scenario::Settle{}});
+      if (is_done(plan) || ++tried == kMaxPlans) return;
+    }
+  }
+}
+
+}  // namespace stampede::internal
