@@ -41,7 +41,11 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   seed_ = seed;
   windows_ = static_cast<std::uint64_t>(LogBetween(SubKey(seed, "timeouts of faults"), 4, 31) *
                                         shape.timeout.microseconds() / shape.window.microseconds());
-  crashes_left_ = kCrashesOfAReplica * shape.replicas;
+  crashes_left_ = 0;
+  for (std::size_t i = 0; i < shape.replicas; ++i) {
+    const bool restarts = shape.spared == nullptr || !shape.spared[i].Has(FaultKind::kRestart);
+    crashes_left_ += restarts ? kCrashesOfAReplica : shape.spared[i].Has(FaultKind::kCrash) ? 0 : 1;
+  }
   all_serve_ = is_over_ = false;
   first_.reset();
   operator_.reset();
@@ -61,7 +65,7 @@ void PacedAdversary::Direct(CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   const Vocabulary& words = world.nodes().facts().vocabulary;
   const Duration span = shape().window * static_cast<std::int64_t>(windows_);
-  if (first_.has_value() && HasServerFaults(words)) {
+  if (all_serve_ && HasServerFaults(words)) {
     if (!server_faults_.has_value()) server_faults_.emplace(seed_, shape(), world, span);
     watches_steps_ = true;
     server_faults_->Direct(run, [this](FaultKind kind) { Count(kind); });
@@ -111,8 +115,12 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
     nominal.window = Duration(shape().window.microseconds() * kNominalTimeout.microseconds() /
                               shape().timeout.microseconds());
     nominal.fault_events = SwarmShape().fault_events;
+    // A lock that expires during a stop does harm only if another node is well enough to take it.
+    const bool is_only_aimed = strategy_ == Strategy::kSprints && server_faults_.has_value() &&
+                               !server_faults_->empty() &&
+                               Chance(SubKey(seed_, "only aimed faults"), kMillion / 2);
     SetInner(NewAdversary(strategy_, std::span<const LayoutRole>()));
-    StartInner(seed_, nominal);
+    if (!is_only_aimed) StartInner(seed_, nominal);
   }
   WrappingAdversary::OnWindow(Shifted(start), faults);
   Stretch(faults);

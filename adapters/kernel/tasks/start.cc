@@ -144,6 +144,8 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
     const Place place = Resolve(*this, folder, given.c_str());
     if (place.mount != nullptr)
       return (begins_in_mount || starts_alike) && place.mount->IsSteady(place.path);
+    // The dynamic linker's first call.
+    if (given == "/etc/ld.so.preload" && system().traits.version > 1) return place.Missing() != 0;
     return starts_alike && (!opens || place.Missing() != 0);
   };
   const bool is_of_host = Find<MountedFile>(first) != nullptr;
@@ -157,6 +159,12 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
     case SYS_stat:
     case SYS_lstat:
     case SYS_readlink: return only_looks(AT_FDCWD, self.general(REG_RDI), false);
+    // Python tries to make __pycache__ in the read-only project.
+    case SYS_mkdir: {
+      const std::string path = TextAt(guest(), self.general(REG_RDI));
+      return system().traits.version > 1 && path.starts_with('/') &&
+             MountOf(Normalized(path)) == &host_files();
+    }
     case SYS_read:
     case SYS_pread64:
     case SYS_getdents64: return is_of_host;

@@ -19,6 +19,8 @@ class ServerFaults {
   // The run has faults for `span` from now on.
   ServerFaults(std::uint64_t seed, const SwarmShape& shape, const AnyWorld& world, Duration span);
 
+  bool empty() const { return kinds_.empty(); }
+
   // Call it in each step. Returns whether the step ends with `crash`.
   bool OnStep(const AnyWorld& world, CrashPoint& crash, Counter count);
   // Call it between steps.
