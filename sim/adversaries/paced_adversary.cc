@@ -131,11 +131,12 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
     faults.Stall({id, stall_salt_});
   if (!shape().sockets) MendLinksOfClients(shape().replicas, faults);
   internal::Spare(shape().spared, /*are_lasting=*/false, faults);
-  if (server_faults_.has_value())
-    server_faults_->OnWindow(Time() + shape().window * static_cast<std::int64_t>(start.window),
-                             faults);
   is_over_ = first_.has_value() && Shifted(start).window >= windows_ && !shape().exact_events &&
              !HealsByItself(strategy_);
+  if (!server_faults_.has_value()) return;
+  const Time now = Time() + shape().window * static_cast<std::int64_t>(start.window);
+  server_faults_->OnWindow(now, faults);
+  is_over_ &= has_inner() || !server_faults_->IsActive(now);
 }
 
 MessageFault PacedAdversary::OnSend(const MessageName& message) {

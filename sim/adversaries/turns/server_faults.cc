@@ -104,10 +104,11 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
   if (!victim_.has_value()) return;
   AnyWorld& world = run.any_world();
   const std::int64_t timeout = shape_.timeout.microseconds();
+  const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
+  // Buffers take long to fill, and a lease may last many timeouts.
+  const std::int64_t unit = draw.Flip("long", kMillion / 4) ? timeout * 5 : timeout;
   const Duration length(
-      kind_ == FaultKind::kReadErrors
-          ? timeout / 2
-          : internal::NamedDraws(key_).At(number_).Logarithmic("length", timeout, timeout * 8));
+      kind_ == FaultKind::kReadErrors ? timeout / 2 : draw.Logarithmic("length", unit, unit * 8));
   episodes_.push_back({kind_, *victim_, world.now() + length});
   count(kind_);
   FaultState faults = world.faults();

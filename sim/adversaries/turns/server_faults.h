@@ -20,6 +20,7 @@ class ServerFaults {
   ServerFaults(std::uint64_t seed, const SwarmShape& shape, const AnyWorld& world, Duration span);
 
   bool empty() const { return kinds_.empty(); }
+  bool IsActive(Time now) const { return !episodes_.empty() && now < episodes_.back().until; }
 
   // Call it in each step. Returns whether the step ends with `crash`.
   bool OnStep(const AnyWorld& world, CrashPoint& crash, Counter count);
