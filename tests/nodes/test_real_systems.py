@@ -64,6 +64,18 @@ def test_a_scenario_keeps_its_outcome(cluster, scenario):
     assert SCENARIOS[cluster][scenario] in said
 
 
+@pytest.mark.parametrize(
+    "scenario", ["etcd/scenarios/half-a-record.json", "trophies/beanstalkd/failed-write.json"]
+)
+def test_a_withdrawn_scenario_passes_with_the_short_writes_of_ext4(tmp_path, scenario):
+    file = EXAMPLES / scenario
+    today = json.loads(file.read_text()) | {"options": {"kernel": 2}, "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(today))
+    folder = file.parent.parent if file.parent.name == "scenarios" else file.parent
+    code, said = stampede("run", "--cluster", folder / "cluster.json", tmp_path / "s.json")
+    assert code == 0, said
+
+
 def test_the_bug_of_the_readme():
     """Another kind of processor gives other runs, so the hunt need not print that very timeline."""
     readme = (ROOT / "README.md").read_text().partition("## A real bug")[2]
