@@ -129,6 +129,31 @@ def test_a_fault_at_time_zero_moves_behind_a_new_round_trip(lock, tmp_path):
     assert code == 1 and "variation" in said, said
 
 
+def test_deleting_a_planted_defect_is_a_fix(lock, saved):
+    saved.write_text(json.dumps(json.loads(saved.read_text()) | {"defect": "gone"}))
+    code, said = lock("run", saved, "--update")
+    assert code == 0 and "'gone' no longer exists" in said, said
+    assert "gone" not in saved.read_text()
+
+
+def test_a_long_finding_may_lose_some_steps(lock, tmp_path):
+    steps = [{"at": f"{at}ms", "pause": "r0", "for": "100us"} for at in range(1, 20)]
+    test = {"version": 2, "protocol": "lock", "cluster": SCHEDULE["cluster"], "flexible": True}
+    test |= {"steps": [*steps, {"run": "20ms"}], "expect": "pass"}
+    for applied, code in (24, 0), (40, 4):
+        finding = {"violates": "held-is-taken", "applied": applied, "fixed": True}
+        (tmp_path / "s.json").write_text(json.dumps(test | {"finding": finding}))
+        assert lock("run", "s.json")[0] == code
+
+
+def test_the_run_of_an_unshrunk_entry_is_known(lock):
+    found = lock(*HUNT, "--no-shrink", "--format=json", edits=[BUG])[1]
+    run = json.loads(re.search(r'^\{"finding".*', found, re.M)[0])["finding"]["run"]
+    hunt = [word.replace("=60", f"={run + 1}") for word in HUNT]
+    hunt += ["--no-shrink", "--corpus=corpus", "--allow-known"]
+    assert [lock(*hunt, edits=[BUG])[0] for _ in range(2)] == [1, 0]
+
+
 def test_saving_overwrites_no_test(lock, saved):
     assert lock("save", saved, "--name", saved.stem, edits=[BUG])[0] == 2
     assert lock("save", saved, edits=[BUG])[0] == 0

@@ -4,7 +4,8 @@
 
 For each bug: hunt, save, fix, and `run --update`. Then for each harmless edit: run the test on
 correct code, and with the bug back. The subjects vsr, raft and abd try their planted defects, and
-get no edits. Findings in WORK_FOLDER are reused.
+get no edits. So does the absolute path of a protocol's own command, or of a node in Python.
+Findings in WORK_FOLDER are reused.
 """
 
 import argparse
@@ -30,6 +31,15 @@ BUGS = {
 SUBJECTS = ["election", "election-timed", "synod", "synod-timed", "service", "vsr", "raft", "abd"]
 
 
+def command_line(subject: str, build: Path, *words: str) -> list[str]:
+    program = build / ("bench/election" if subject == "election" else "cli/stampede")
+    node = str(HERE / "synod.py") if subject == "synod" else subject
+    if node.endswith(".py"):
+        return [str(program), *words, "--node", f"{sys.executable} {node}"]
+    options = ["--cluster", "service/cluster.json"] if subject == "service" else []
+    return [subject if "/" in subject else str(program), *words, *options]
+
+
 @dataclasses.dataclass
 class Project:
     """One bug of one subject."""
@@ -41,18 +51,13 @@ class Project:
 
     def command(self, *words: str, has_bug: bool, edit: str = "") -> int:
         bug = self.bug if has_bug else ""
-        program = "bench/election" if self.subject == "election" else "cli/stampede"
-        options = {
-            "synod": ["--node", f"{sys.executable} {HERE / 'synod.py'}"],
-            "service": ["--cluster", "service/cluster.json"],
-        }.get(self.subject, [])
         if self.subject == "service":
             shutil.copytree(HERE / "service", self.folder / "service", dirs_exist_ok=True)
             (self.folder / "service/version.py").write_text(f"BUG, EDIT = {bug!r}, {edit!r}\n")
         with (self.folder / "log.txt").open("a") as log:
             print("$", *words, f"BUG={bug} EDIT={edit}", file=log, flush=True)
             return subprocess.run(
-                [str(self.build / program), *words, *options],
+                command_line(self.subject, self.build, *words),
                 cwd=self.folder,
                 env={**os.environ, "BUG": bug, "EDIT": edit},
                 stdout=log,
@@ -94,10 +99,11 @@ class Project:
 def bugs_of(subject: str, build: Path) -> list[str]:
     if subject in BUGS:
         return BUGS[subject].split()
-    listed = subprocess.check_output(
-        [build / "cli/stampede", "list", "defects", subject], text=True
+    words = ["list", "defects"] + [subject] * ("/" not in subject)
+    listed = subprocess.check_output(command_line(subject, build, *words), text=True)
+    return re.findall(
+        r"^  (\S+)  " if "/" in subject else r"^  (\S+) .*\n.*; violates", listed, re.MULTILINE
     )
-    return re.findall(r"^  (\S+) .*\n.*; violates", listed, re.MULTILINE)
 
 
 def main() -> None:
@@ -107,16 +113,19 @@ def main() -> None:
     parser.add_argument("subjects", nargs="*", default=SUBJECTS)
     parser.add_argument("--seeds", nargs="+", default=["1"])
     parser.add_argument("--hunt", default="--for=30s", help="options of the hunts")
-    given = parser.parse_args()
+    given = parser.parse_intermixed_args()
     for name in given.subjects:
         subject = name.removesuffix("-timed")
         totals: collections.Counter[str] = collections.Counter()
         for bug in bugs_of(subject, given.build):
             options = given.hunt.split() + ["--no-faults=clock-jump"] * (name != subject)
             if subject != "service":
-                options += ["--replicas=3"] if subject in BUGS else [subject, f"--defect={bug}"]
+                options += ["--replicas=3"] if subject in BUGS else [f"--defect={bug}"]
+                options += [subject] * (subject in SUBJECTS and subject not in BUGS)
             for seed in given.seeds:
-                project = Project(given.build, given.work / name / f"{bug}-{seed}", subject, bug)
+                project = Project(
+                    given.build, given.work / name.lstrip("/") / f"{bug}-{seed}", subject, bug
+                )
                 for edit, outcome in project.outcomes(*options, f"--seed={seed}"):
                     totals[outcome] += 1
                     if outcome != "works":

@@ -1,0 +1,132 @@
+"""Small servers that each mishandle one fault: failures.py FUNCTION broken|correct [HOST PORT]."""
+
+import os
+import socket
+import sys
+import threading
+import time
+import zlib
+
+BROKEN = sys.argv[2] == "broken"
+SERVER = (sys.argv[3], int(sys.argv[4])) if sys.argv[3:] else ("server", 7000)
+TIMEOUT = 0.2
+
+
+def require(condition):
+    line = '{"antithesis_assert": {"condition": false, "message": "the planted rule holds"}}'
+    if not condition:
+        with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as output:
+            print(line, file=output)
+
+
+def serve(handle):
+    listener = socket.create_server(SERVER)
+    while True:
+        try:
+            with listener.accept()[0] as peer:
+                peer.settimeout(TIMEOUT)
+                handle(peer.makefile().readline())
+                peer.sendall(b"ok")
+        except OSError:
+            pass
+
+
+def call(*parts):
+    try:
+        with socket.create_connection(SERVER, TIMEOUT) as peer:
+            for part in parts:
+                peer.sendall(part.encode())
+            return peer.recv(2) == b"ok"
+    except OSError:
+        return False
+
+
+def ledger():
+    keys = {}
+    serve(lambda line: line.endswith("\n") and require(keys.setdefault(line[:16], line) == line))
+
+
+def retries():
+    while True:
+        order, key = os.urandom(8).hex(), 0
+        while not call(f"{order} {key}\n"):
+            key += BROKEN
+            time.sleep(TIMEOUT / 2)
+        time.sleep(TIMEOUT / 2)
+
+
+def reader():
+    serve(lambda line: (line if BROKEN else line.endswith("\n")) and require(line == "100\n"))
+
+
+def writer():
+    while True:
+        call("1", "00\n")
+        time.sleep(TIMEOUT / 2)
+
+
+def gives_up():
+    """It promises to try for a timeout."""
+    while True:
+        time.sleep(TIMEOUT / 2)
+        began = time.monotonic()
+        done = any(call("job\n") or time.sleep(0 if BROKEN else TIMEOUT) for _ in range(3))
+        require(done or time.monotonic() - began >= TIMEOUT / 2)
+
+
+def acknowledges():
+    log = os.open("log", os.O_CREAT | os.O_WRONLY)
+    while True:
+        syncing = threading.Thread(target=os.fsync, args=[log])
+        syncing.start()
+        syncing.join(3 * TIMEOUT if BROKEN else None)
+        require(not syncing.is_alive())
+        time.sleep(TIMEOUT)
+
+
+def recovers():
+    try:
+        with open("vote", "rb") as file:
+            vote = file.read()
+    except OSError:
+        vote = b"" if BROKEN else sys.exit(1)
+    if not BROKEN and zlib.crc32(vote) != zlib.crc32(b"for node 2"):
+        sys.exit(1)
+    require(vote == b"for node 2")
+    time.sleep(9999)
+
+
+def echo():
+    listener = socket.create_server(SERVER)
+    print(listener.getsockname()[1], flush=True)
+    while True:
+        peer = listener.accept()[0]
+        threading.Thread(target=lambda peer=peer: peer.sendall(peer.recv(4))).start()
+
+
+def probe():
+    """Says what a peer sees of a server that fails within a second, and may be back after three."""
+
+    def outcome(function):
+        try:
+            return repr(function())
+        except OSError as error:
+            return type(error).__name__
+
+    time.sleep(0.2)
+    old, new, full = (socket.socket() for _ in range(3))
+    for each in (old, new, full):
+        each.settimeout(0.3)
+    old.connect(SERVER)
+    print("connected", flush=True)
+    time.sleep(1)
+    seen = [outcome(lambda: old.recv(1))]
+    seen.append(outcome(lambda: new.connect(SERVER) or new.send(b"late")))
+    seen.append(outcome(lambda: full.connect(SERVER) or full.sendall(bytes(32 << 20))))
+    print(*seen, flush=True)
+    new.settimeout(30)
+    print(seen[1] == "4" and new.recv(4), flush=True)
+    time.sleep(9999)
+
+
+globals()[sys.argv[1]]()

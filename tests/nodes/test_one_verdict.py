@@ -1,0 +1,268 @@
+"""Every command reports the same verdict, and the host decides none."""
+
+import base64
+import gzip
+import json
+import os
+import re
+import resource
+import signal
+import subprocess
+import sys
+import time
+from xml.etree import ElementTree
+
+import pytest
+from test_binaries import cluster, hunt
+from test_kernel import compiled
+from test_maelstrom import node as maelstrom_node
+
+from conftest import HERE, stampede
+
+STUCK_STORE = """
+import sys, stampede
+class Store(stampede.Node):
+    value = None
+    def on_start(self):
+        self.env.report(recovering=True)
+    def on_request(self, request):
+        if self.env.id != 0:
+            return self.env.reply_error(request, "temporarily-unavailable")
+        if request["type"] == "write" and not sys.argv[1:]:
+            self.value = request["value"]
+        self.env.reply(request, *[self.value] * (request["type"] == "read"))
+stampede.serve(Store, name="t", workload="register", faults=stampede.Faults(restarts=False))
+"""
+LOSES_REPLIES = """
+import json, sys
+for count, line in enumerate(sys.stdin):
+    message = json.loads(line)
+    body = message["body"] | {"type": message["body"]["type"] + "_ok"}
+    body["in_reply_to"] = body.pop("msg_id")
+    if message["dest"] != "n1" or count < 3:
+        print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}))
+        sys.stdout.flush()
+"""
+
+
+def report(**keys):
+    return f"echo '{json.dumps({'antithesis_assert': keys})}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT"
+
+
+def summary(said):
+    return json.loads(re.search(r'^\{"hunt".*', said, re.M)[0])["hunt"]
+
+
+def kinds(option, *options, runs=2):
+    code, said = hunt(option, "--format=json", "--no-shrink", *options, runs=runs)
+    return code, {caveat["kind"] for caveat in summary(said)["not_checked"]}
+
+
+def subject(request, folder, adapter, has_bug):
+    """The options of all commands, those of hunts, and a caveat that is due."""
+    if adapter == "c++":
+        bug = ["--saboteur=wrong-answer"] * has_bug
+        return [], ["vsr", "--latency=20ms..30ms", "--disable=exam", *bug], "disabled"
+    if adapter == "python":
+        (folder / "node.py").write_text(STUCK_STORE)
+        node = f"--node={sys.executable} {folder}/node.py" + " forgets" * has_bug
+        return (
+            [node],
+            ["--faults=none", "--strategy=swarm", "--events=200"],
+            None if has_bug else "exam",
+        )
+    if adapter == "go":
+        project = request.getfixturevalue("go_project")
+        subprocess.run(["go", "build", "-o", folder / "node"], cwd=project, check=True)
+        return [f"--node={folder}/node"], ["--saboteur=wrong-answer"] * has_bug, "environment"
+    if adapter == "maelstrom":
+        return (
+            maelstrom_node("echo"),
+            ["--events=100"] + ["--saboteur=wrong-answer"] * has_bug,
+            None,
+        )
+    # So many calls make the start a shared one, and only that start reports the assertion.
+    start = "dd if=/dev/zero of=/dev/null count=6000; "
+    start += report(assert_type="sometimes", condition=False, message="never true")
+    drivers = {"first_a": start, "eventually_b": "false" if has_bug else "true"}
+    return [cluster(folder, ["sleep", "9999"], drivers=drivers)], [], "assertion"
+
+
+@pytest.mark.parametrize("has_bug", [False, True])
+@pytest.mark.parametrize("adapter", ["c++", "python", "go", "maelstrom", "binaries"])
+def test_all_commands_agree(request, tmp_path, adapter, has_bug):
+    common, own, due = subject(request, tmp_path, adapter, has_bug)
+    words = ["hunt", *own, "--runs=6", "--seed=1", "--jobs=1", "--no-shrink", "--keep-going"]
+    words.append("--repeat-every=0")
+
+    def command(*given):
+        return stampede(*given, *common, cwd=tmp_path)
+
+    def verdict(*given):
+        code, said = command(*given, "--format=json")
+        found = summary(said)
+        assert code == (0 if given[0] == "status" else found["exit_code"]), said
+        return found["exit_code"], found["findings"], found["not_checked"]
+
+    whole = code, _, caveats = verdict(*words, "--out=whole")
+    assert (code == 1) == has_bug and due in [None] + [caveat["kind"] for caveat in caveats]
+    for shard in range(2):
+        command(*words, f"--shard={shard}/2", f"--out=shards/{shard}")
+    assert verdict("merge", "shards", "--out=merged") == whole
+    assert verdict(*words, "--out=whole", "--resume") == whole
+    for folder in ("whole", "shards", "merged"):
+        assert verdict("status", folder) == whole
+    texts = [caveat["text"] for caveat in caveats]
+    page = command("report", "merged", "--out=-")[1]
+    page = gzip.decompress(base64.b64decode(re.search(r"H4sI[\w+/=]+", page)[0])).decode()
+    assert f'"exitCode":{code},' in page
+    assert json.JSONDecoder().raw_decode(page.split('"notChecked":')[1])[0] == texts
+    same, said = command(*words, "--out=whole", "--resume", "--format=junit")
+    suite = ElementTree.fromstring(said[said.index("<?xml") : said.rindex(">") + 1])
+    assert same == code and set(texts) <= {each.get("message") for each in suite.iter()}
+    assert (suite.find(".//failure") is None) == (code == 0)
+
+
+def test_a_directory_that_an_earlier_version_could_not_read_opens(tmp_path):
+    option = cluster(tmp_path, ["false"], {"ready": {"line": "up"}})
+    code, said = stampede("status", option, HERE.parent / "data/hunt_of_binaries", "--format=json")
+    assert (code, summary(said)["findings"], summary(said)["damaged"]) == (0, 1, []), said
+
+
+# --- Nothing is skipped in silence
+
+
+def test_a_hunt_without_any_exam_is_undecided_whatever_else_is_disabled(request, tmp_path):
+    (node,), own, _ = subject(request, tmp_path, "python", False)
+    code, found = kinds(node, *own, "--disable=failed-operations", runs=6)
+    assert code == 4 and {"exam", "still-recovering"} <= found
+
+
+@pytest.mark.parametrize("ready", [{"line": "up"}, {"command": "pgrep -f 'sleep [9]999'"}])
+@pytest.mark.parametrize("pause", [1, 8888])
+def test_a_server_must_become_ready_after_a_restart(tmp_path, ready, pause):
+    script = f"test -e seen && sleep {pause}; touch seen; sync; echo up; exec sleep $((9998 + 1))"
+    code, found = kinds(
+        cluster(tmp_path, script, {"ready": ready}), "--faults=restart,kill", runs=8
+    )
+    assert code == 0 and ("not-ready" in found) == (pause > 1)
+
+
+def test_a_stuck_node_of_maelstrom_is_named(tmp_path):
+    (tmp_path / "node.py").write_text(LOSES_REPLIES)
+    program = [f"--maelstrom=python3 -S {tmp_path}/node.py", "--workload=echo", "--node-count=2"]
+    assert "silent-node" in kinds(*program, "--availability=0.01", runs=8)[1]
+
+
+def test_a_handful_of_runs_is_too_few(tmp_path):
+    option = cluster(tmp_path, "dd if=/dev/zero of=/dev/null count=30000; exec sleep 9999")
+    said = stampede("hunt", option, "--for=1s", "--jobs=1", "--faults=none", "--repeat-every=0")[1]
+    assert re.search(r"too few \(100 would take about \d", said.splitlines()[-1]), said
+
+
+@pytest.mark.parametrize("condition", [False, True])
+@pytest.mark.parametrize("hit", [False, True])
+def test_a_reached_unreachable_fails(tmp_path, condition, hit):
+    keys = {"assert_type": "reachability", "display_type": "Unreachable", "must_hit": False}
+    line = report(**keys, condition=condition, hit=hit, message="no such state")
+    assert kinds(cluster(tmp_path, line + "; exec sleep 9999"))[0] == hit
+
+
+@pytest.mark.parametrize(("first", "code"), [("true", 1), ('"$ANTITHESIS_STOP_FAULTS" 9', 0)])
+def test_a_driver_can_wait_until_faults_stop(tmp_path, first, code):
+    server = "import socket\ns = socket.create_server(('', 7000))\nwhile True: s.accept()"
+    asks = "for i in `seq 12`; do timeout 0.1 bash -c ': </dev/tcp/node/7000'; sleep 0.2; done"
+    drivers = {"serial_driver_asks": f"set -e; {first}; {asks}"}
+    role = {"ready": {"port": 7000}}
+    option = cluster(tmp_path, ["python3", "-Sc", server], role, drivers=drivers)
+    got, found = kinds(option, "--repeat-every=0", runs=8)
+    assert got == code and "driver" not in found
+
+
+UP = 'puts("up"); fflush(stdout);'
+
+
+@pytest.mark.parametrize("call", ["SYS_io_setup", "SYS_adjtimex", "SYS_fsetxattr"])
+@pytest.mark.parametrize(
+    ("then", "code"), [("sleep(1); abort();", 4), ("", 4), (UP, 0), (UP + "abort();", 1)]
+)
+def test_a_missing_call_excuses_only_a_server_that_does_not_fall_back(tmp_path, call, then, code):
+    compiled(tmp_path, f"syscall({call}, 0, 0); {then}", "#include <sys/syscall.h>\n")
+    got, found = kinds(cluster(tmp_path, ["./node"], {"ready": {"line": "up"}}), "--faults=none")
+    assert got == code and ("failure-after-missing-call" in found) == (code == 4)
+
+
+def test_a_program_with_asan_exits(tmp_path):
+    words = ["cc", "-xc", "-", "-fsanitize=address", "-o", tmp_path / "tool"]
+    subprocess.run(words, input="int main() {}", text=True, check=True)
+    option = cluster(tmp_path, ["sleep", "9999"], drivers={"eventually_a": "/project/tool; exit"})
+    code, found = kinds(option, "--faults=none")
+    assert code == 0 and not found & {"driver", "missing-call"}
+
+
+# --- The host decides nothing
+
+THREADS = """volatile long jobs; pthread_t other;
+    void* Idle(void* unused) { for (;;) sleep(1); } void* Poll(void* unused) { while (!jobs); }"""
+
+
+def test_a_long_computation_gives_one_run_or_is_undecided(tmp_path):
+    body = "pthread_create(&other, 0, Idle, 0); for (long i = 3; i < 4e7; ++i) jobs += jobs/i + 7;"
+    compiled(tmp_path, body + UP, THREADS)
+    option = cluster(tmp_path, ["./node"], {"ready": {"line": "up"}})
+
+    def replay(limit):
+        return stampede("replay", 1, option, "--faults=none", f"--step-timeout={int(limit)}ms")
+
+    began = time.monotonic()
+    code, said = replay(100_000)
+    took = 1000 * (time.monotonic() - began)
+    assert code == 0 and replay(2 * took)[1] == said
+    compiled(tmp_path, body.replace("4e7", "2e18") + UP, THREADS)
+    cluster(tmp_path, ["./node"], {"ready": {"line": "up"}})
+    code, said = replay(300)
+    assert code == 4 and "raise --step-timeout" in said, said
+
+
+def test_a_worker_that_polls_and_gets_no_work_is_not_blamed(tmp_path):
+    option = compiled(tmp_path, "pthread_create(&other, 0, Poll, 0);", THREADS)
+    code, found = kinds(option, "--faults=none", "--step-timeout=1s")
+    assert code == 0 and "open-spin" in found
+
+
+@pytest.mark.parametrize(("flag", "code"), [("MAP_SHARED", 0), ("MAP_PRIVATE", 1)])
+def test_shared_pages_count_once(tmp_path, flag, code):
+    body = f"char* all = mmap(0, 32 << 20, 3, {flag} | MAP_ANONYMOUS, -1, 0);"
+    option = compiled(tmp_path, body + "fork(); fork(); fork(); memset(all, 1, 32 << 20);")
+    assert kinds(option, "--faults=none", "--memory=100MiB", runs=1)[0] == code
+
+
+def test_a_short_peak_of_memory_always_counts(tmp_path):
+    option = compiled(tmp_path, "usleep(9); free(memset(malloc(66 << 20), 1, 66 << 20));")
+    words = ["replay", 1, option, "--faults=none", "--memory=64MiB"]
+    ((code, said),) = {stampede(*words) for _ in range(8)}
+    assert code == 1 and "VIOLATION memory" in said
+
+
+def test_a_limit_of_the_host_is_not_blamed_on_the_server(tmp_path):
+    body = "if (mmap(0, 1L << 36, 0, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) == MAP_FAILED) abort();"
+    done = subprocess.run(
+        [os.environ["STAMPEDE"], "hunt", compiled(tmp_path, body), "--runs=2", "--no-shrink"],
+        preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (8 << 30, 8 << 30)),
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 4 and "ulimit -v" in done.stdout, done.stdout
+
+
+def test_time_in_which_a_scenario_is_stopped_does_not_count(tmp_path):
+    option = cluster(tmp_path, "dd if=/dev/zero of=/dev/null count=15000; exec sleep 9999")
+    scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}, "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(scenario | {"steps": [{"run": "1s"}]}))
+    words = [os.environ["STAMPEDE"], "run", option, tmp_path / "s.json", "--timeout=4s"]
+    with subprocess.Popen(words, start_new_session=True) as run:
+        time.sleep(0.15)
+        os.killpg(run.pid, signal.SIGSTOP)
+        time.sleep(4.5)
+        os.killpg(run.pid, signal.SIGCONT)
+    assert run.returncode == 0

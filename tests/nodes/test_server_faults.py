@@ -1,0 +1,175 @@
+"""Faults of processes and disks: hunts inject them, and they look as they do on Linux."""
+
+import json
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+import pytest
+from test_binaries import cluster, hunt
+
+from conftest import HERE, count, stampede
+
+SCRIPT = HERE / "binaries/failures.py"
+# The fault, the kinds that a hunt needs for it, and the programs.
+CASES = {
+    "stop": ("stop", "ledger", "retries"),
+    "lost reply": ("lost-replies", "ledger", "retries"),
+    "refusal": ("restart,kill", "ledger", "gives_up"),
+    "half a message": ("restart,kill", "reader", "writer"),
+    "hung disk": ("hung-disk", "acknowledges"),
+    "read error": ("restart,read-errors", "recovers"),
+    "damage": ("restart,rot", "recovers"),
+}
+
+
+def pair(folder, functions, how, own=({}, {}), **keys):
+    shutil.copy(SCRIPT, folder)
+    roles = [
+        {"name": name, "command": ["python3", "-S", "/project/failures.py", function, how]}
+        | {"files": {"vote": "for node 2"}}
+        | more
+        for name, function, more in zip(["server", "caller"], functions, own, strict=False)
+    ]
+    return cluster(folder, "", roles=roles, timeout="200ms", **keys)
+
+
+def printed(folder, option, *steps, replicas=1, kernel=2):
+    scenario = {"protocol": "t", "cluster": {"replicas": replicas, "clients": 0}, "expect": "pass"}
+    scenario |= {"options": {"kernel": kernel}, "steps": steps}
+    (folder / "s.json").write_text(json.dumps(scenario))
+    code, said = stampede("run", option, folder / "s.json", "--log=debug")
+    assert code == 0, said[-3000:]
+    return re.findall(r"\| (?:node|caller)-0: (.*)", said)
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_a_hunt_catches_the_broken_server_and_not_its_twin(tmp_path, case):
+    kinds, *functions = CASES[case]
+    faults = {"rots": 1, "off": ["read-errors"]} if case == "damage" else {}
+    quick = ["--no-shrink", "--repeat-every=0"]
+    for only in ([], ["--faults", kinds]):
+        option = pair(tmp_path, functions, "broken", faults=faults)
+        code, said = hunt(option, *quick, *only, runs=150)
+        assert code == 1 and "the planted rule holds" in said, said
+    option = pair(tmp_path, functions, "correct", faults=faults)
+    code, said = hunt(option, *quick, runs=count(8, 150))
+    assert code == 0, said
+
+
+@pytest.mark.parametrize(
+    ("real", "step"),
+    [(signal.SIGSTOP, {"stop": "r0"}), (signal.SIGKILL, {"crash": "r0", "loss": "killed"})],
+)
+def test_a_peer_sees_what_it_does_on_linux(tmp_path, real, step):
+    def start(function, port):
+        words = [sys.executable, SCRIPT, function, "correct", "127.0.0.1", port]
+        return subprocess.Popen(words, stdout=subprocess.PIPE, text=True)
+
+    with start("echo", "0") as server, start("probe", server.stdout.readline()) as peer:
+        lines = [peer.stdout.readline()]
+        time.sleep(0.3)
+        server.send_signal(real)
+        lines.append(peer.stdout.readline())
+        server.send_signal(signal.SIGCONT)
+        lines.append(peer.stdout.readline())
+        peer.kill()
+        server.kill()
+    option = pair(tmp_path, ["echo", "probe"], "correct")
+    steps = [{"at": "700ms", "for": "3s"} | step, {"run": "5s"}]
+    assert printed(tmp_path, option, *steps, replicas=2) == [line.strip() for line in lines]
+    if real == signal.SIGKILL:
+        assert "TimeoutError" in printed(tmp_path, option, *steps, replicas=2, kernel=1)[1]
+
+
+@pytest.mark.parametrize("kind", ["lasting-stop", "lasting-hung-disk"])
+def test_a_fault_lasts_only_where_a_node_may_be_lost(tmp_path, kind):
+    def times(role, **keys):
+        option = cluster(tmp_path, ["sleep", "9999"], {"count": 3} | role, **keys)
+        return json.loads(hunt(option, "--format=json", runs=40)[1])["hunt"]["faults"][kind]["runs"]
+
+    lost = {"faults": {"crashes": 1}, "progress": "connected-majority"}
+    assert times({}, **lost) > 0
+    assert times({}) == times({"faults": {"off": [kind]}}, **lost) == 0
+
+
+@pytest.mark.parametrize(
+    ("faults", "summary", "gets"),
+    [("none", "no faults", set()), (["kill", "stop"], "only kill, stop", {"killed", "stop"})],
+)
+def test_a_role_gets_only_its_faults(tmp_path, faults, summary, gets):
+    worker = {"name": "worker", "count": 2, "command": ["sleep", "9999"]}
+    roles = [worker | {"name": "db", "count": 1, "faults": faults}, worker]
+    option = cluster(tmp_path, "", roles=roles, faults={"crashes": 1})
+    assert f"db gets {summary}." in hunt(option, runs=1)[1]
+    seen = {"r0": set(), "r1": set()}
+    for seed in range(1, 41):
+        stampede(
+            "replay", option, seed * 0x9E3779B97F4A7C15 % 2**64, "--scenario", tmp_path / "s.json"
+        )
+        for step in json.loads((tmp_path / "s.json").read_text())["steps"]:
+            for key, value in step.items():
+                for node in seen:
+                    if node == value or (isinstance(value, list) and node in value):
+                        seen[node].add(step.get("loss", key))
+    assert seen["r0"] == gets and len(seen["r1"]) > 5
+
+
+def python_node(folder, source):
+    (folder / "node.py").write_text(f"import os, time\n{source}\ntime.sleep(9999)")
+    return cluster(folder, ["python3", "-S", "/project/node.py"])
+
+
+def test_a_write_is_short_only_where_it_needs_a_new_block(tmp_path):
+    source = """
+time.sleep(0.1)
+grows, reserved = (os.open(name, os.O_CREAT | os.O_WRONLY) for name in "ab")
+os.posix_fallocate(reserved, 0, 1 << 20)
+for size in range(1, 20000, 997):
+    took = os.write(grows, bytes(size))
+    print(took < size, os.fstat(grows).st_size % 4096 == 0, os.write(reserved, bytes(size)) < size)
+"""
+    steps = [{"short-writes": "r0"}, {"run": "1s"}]
+    option = python_node(tmp_path, source)
+    assert set(printed(tmp_path, option, *steps)) == {"False False False", "True True False"}
+    assert "True False True" in printed(tmp_path, option, *steps, kernel=1)
+
+
+@pytest.mark.parametrize(("loss", "left"), [("killed", "1 1 ['table']"), ("unsynced", "0 1 []")])
+def test_o_sync_and_shared_memory_make_nothing_else_durable(tmp_path, loss, left):
+    source = """
+if os.path.exists("file"):
+    data = open("file", "rb").read()
+    print(data[0], data[8192], os.listdir("/dev/shm"))
+os.fsync(os.open("/dev/shm/table", os.O_CREAT | os.O_WRONLY))
+os.pwrite(os.open("file", os.O_CREAT | os.O_WRONLY), b"\\1", 0)
+os.pwrite(os.open("file", os.O_WRONLY | os.O_SYNC), b"\\1", 8192)
+"""
+    steps = [{"at": "1s", "crash": "r0", "loss": loss, "for": "10ms"}, {"run": "2s"}]
+    assert printed(tmp_path, python_node(tmp_path, source), *steps) == [left]
+
+
+def test_data_is_a_device_of_its_own(tmp_path):
+    script = "mountpoint /data; touch /tmp/a; ln /tmp/a b; mv /tmp/a c; ls; exec sleep 99"
+    lines = printed(tmp_path, cluster(tmp_path, script), {"run": "1s"})
+    assert lines[0] == "/data is a mountpoint" and "cross-device" in lines[1] and lines[2:] == ["c"]
+
+
+def test_an_unshrunk_finding_shows_the_last_error_among_many_stalls(tmp_path):
+    source = """
+import threading
+for _ in range(3):
+    threading.Thread(target=lambda: [time.sleep(0.003) for _ in range(9999)]).start()
+time.sleep(0.3)
+print("KeyError: 'tenant'")
+for letter in range(26):
+    print("closing", chr(97 + letter) * 3)
+    time.sleep(0.002)
+os._exit(1)
+"""
+    stalls = ["--faults=stall", "--fault-rate=stall=1", "--no-shrink"]
+    code, said = hunt(python_node(tmp_path, source), *stalls)
+    assert code == 1 and "KeyError: 'tenant'" in said, said
