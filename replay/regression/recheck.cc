@@ -12,6 +12,7 @@
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
 #include "stampede/replay/internal/promise_watch.h"
+#include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -165,6 +166,10 @@ class Rechecker {
           (runs >= effort * limits.runs || steps >= effort * limits.steps))
         return;
       scenario::Scenario other = VariationOf(scenario_, ++runs);
+      if (const auto taken = StepsIfUneventful(other, outputs)) {
+        steps += *taken;
+        continue;
+      }
       const auto run = RunAttempt(protocol_, other, false, outputs);
       if (!run.ok()) continue;
       steps += run->result.run.steps;
@@ -179,6 +184,23 @@ class Rechecker {
         other_violation_ = violation->invariant;
       if (!rechecked_.updated.has_value() && Reaches(*run)) Record(std::move(other), *run);
     }
+  }
+
+  // Tries the variation in a fork of the shared start, since starting a database takes as long as
+  // ten runs. Returns nullopt if the search needs more of its run than the number of steps.
+  std::optional<std::uint64_t> StepsIfUneventful(const scenario::Scenario& other,
+                                                 const RunOutputs& outputs) const {
+    if (!protocol_.shares_starts()) return std::nullopt;
+    const auto spec = SpecOfScenario(protocol_, other);
+    if (!spec.ok()) return std::nullopt;
+    const auto steps = protocol_.CallFromStart(*spec, 0, [&] {
+      const auto run = RunAttempt(protocol_, other, false, outputs);
+      const bool matters = !run.ok() || run->is_fatal || run->result.run.violation.has_value() ||
+                           (!rechecked_.updated.has_value() && Reaches(*run));
+      return matters ? "" : std::to_string(run->result.run.steps);
+    });
+    if (!steps.has_value() || steps->empty()) return std::nullopt;
+    return std::stoull(*steps);
   }
 
   void JudgeWithoutFailure() {

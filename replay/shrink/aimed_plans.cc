@@ -17,8 +17,8 @@ namespace {
 struct SeenStep {
   std::uint64_t input = 0;
   Time at;
-  int node = 0;  // its code
-  bool sends_data = false;
+  int node = 0;      // its code
+  int cut = 0;       // the number of its effects up to the first that sends data; 0: none does
   std::string text;  // its input and effects, without numbers other than those of replicas
 };
 
@@ -28,11 +28,12 @@ std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::S
     std::string all;
     RunOutputs outputs;
     outputs.on_step = [&](const StepView& step, const RunControl&) {
-      const bool sends_data = std::ranges::any_of(step.effects, [&](const EffectView& effect) {
+      const auto data = std::ranges::find_if(step.effects, [&](const EffectView& effect) {
         return effect.kind == EffectKind::kSend && words.messages[effect.type] == "Data";
       });
       absl::StrAppend(&all, step.cause.packed_name, " ", step.at.microseconds(), " ",
-                      step.node.code(), sends_data ? " 1 " : " 0 ");
+                      step.node.code(), " ",
+                      data == step.effects.end() ? 0 : data - step.effects.begin() + 1, " ");
       const std::string shown = step.Show();
       for (const char c : shown.substr(0, shown.find('\n'))) {
         if (c != ' ' && (!absl::ascii_isdigit(c) || all.back() == 'r')) all += c;
@@ -46,7 +47,7 @@ std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::S
   for (const auto line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
     steps.push_back({std::stoull(words[0]), Time(std::stoll(words[1])), std::stoi(words[2]),
-                     words[3] == "1", words[4]});
+                     std::stoi(words[3]), words[4]});
   }
   return steps;
 }
@@ -59,19 +60,17 @@ std::ptrdiff_t Similarity(const SeenStep& one, const SeenStep& other) {
          (std::mismatch(a.rbegin(), a.rend(), b.rbegin(), b.rend()).first - a.rbegin());
 }
 
-// The inputs of the steps in which the node of `struck` sends data, the most similar first, and
+// The steps in which the node of `struck` sends data, the most similar first, and
 // one of each text. The others count too: the fault may have hit another thread's request.
-std::vector<std::uint64_t> TargetsLike(const SeenStep& struck, std::vector<SeenStep> steps,
-                                       Time from) {
+std::vector<SeenStep> TargetsLike(const SeenStep& struck, std::vector<SeenStep> steps, Time from) {
   std::ranges::stable_sort(steps, std::greater(),
                            [&](const SeenStep& step) { return Similarity(step, struck); });
-  std::vector<std::uint64_t> targets;
+  std::vector<SeenStep> targets;
   std::set<std::string> texts;
   for (const SeenStep& step : steps) {
     if (step.node != struck.node || step.at < from) continue;
     const bool is_same = step.text == struck.text && targets.size() < 3;
-    if ((texts.insert(step.text).second && step.sends_data) || is_same)
-      targets.push_back(step.input);
+    if ((texts.insert(step.text).second && step.cut > 0) || is_same) targets.push_back(step);
   }
   return targets;
 }
@@ -125,7 +124,7 @@ void TryAimedPlans(const ProtocolDriver& protocol, const scenario::Scenario& who
   const Time ready =
       Time() + timeout * (1 + (first ? first->at.microseconds() / timeout.microseconds() : 0));
 
-  std::vector<std::vector<std::uint64_t>> targets(faults.size());
+  std::vector<std::vector<SeenStep>> targets(faults.size());
   int tried = 0;
   for (std::size_t rank = 0; rank < kMaxPlans; ++rank) {
     for (std::size_t which = 0; which < faults.size(); ++which) {
@@ -141,7 +140,12 @@ void TryAimedPlans(const ProtocolDriver& protocol, const scenario::Scenario& who
         targets[which] = TargetsLike(*struck, SeeSteps(protocol, plan), ready);
       if (rank >= targets[which].size()) continue;
 
-      *TargetOfFault(fault) = targets[which][rank];
+      const SeenStep& target = targets[which][rank];
+      *TargetOfFault(fault) = target.input;
+      // In another step, the crash leaves half a message.
+      if (auto* crash = std::get_if<scenario::Crash>(&fault.action);
+          crash && target.text != struck->text)
+        crash->effects = static_cast<std::uint32_t>(target.cut);
       const Duration* length = scenario::edits::LengthOf(fault.action);
       plan.steps.back() = fault;
       plan.steps.push_back({"", "", scenario::InOrder{},
