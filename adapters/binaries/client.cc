@@ -143,7 +143,8 @@ class ClientStep {
 
 void Binaries::Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
                     Effects<Binaries>& out) {
-  ClientStep(context, self, input, out).Step();
+  // A scenario has a client by default, even if the cluster file has none.
+  if (!ThePlan().clients.empty()) ClientStep(context, self, input, out).Step();
 }
 
 }  // namespace stampede::binaries

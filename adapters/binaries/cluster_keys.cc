@@ -102,6 +102,17 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
       return Wrong(key + "/name", "'" + action.name + "' is taken");
     if (action.most == 0) return Wrong(key + "/most", "at least 1");
   }
+  for (const RoleKeys& role : keys.roles) {
+    const std::string key = absl::StrCat("roles/", &role - keys.roles.data(), "/faults");
+    for (const FaultKind kind : role.faults.only.value_or(std::vector<FaultKind>())) {
+      if (kind == FaultKind::kCrash && keys.faults.crashes == 0)
+        return Wrong(
+            key,
+            R"(a "crash" is for good, and needs "crashes" in the cluster's "faults". Did you mean "kill" or "restart"?)");
+      if (kind == FaultKind::kRot && keys.faults.rots == 0)
+        return Wrong(key, R"("rot" needs "rots" in the cluster's "faults")");
+    }
+  }
   if (has_client && std::ranges::none_of(keys.roles, &RoleKeys::serves_clients))
     return Wrong("roles", "there is a workload, so some role serves clients");
   for (const std::string& path : keys.paths) {

@@ -8,6 +8,13 @@
 namespace stampede::binaries {
 namespace {
 
+std::vector<FaultKind> WithLastingForms(std::vector<FaultKind> kinds) {
+  using enum FaultKind;
+  if (std::ranges::count(kinds, kStop) > 0) kinds.push_back(kLastingStop);
+  if (std::ranges::count(kinds, kHungDisk) > 0) kinds.push_back(kLastingHungDisk);
+  return kinds;
+}
+
 SparedFaults SparedBy(const RoleFaultKeys& keys) {
   SparedFaults spared{.power_failures = !keys.power_failures};
   const auto is_spared = [&](FaultKind kind) -> bool& {
@@ -38,7 +45,7 @@ SparedFaults SparedBy(const RoleFaultKeys& keys) {
     }
     spared.power_failures &= !spared.Has(FaultKind::kKill);
   }
-  for (const FaultKind kind : keys.off) set(kind, true);
+  for (const FaultKind kind : WithLastingForms(keys.off)) set(kind, true);
   if (!keys.restarts) set(FaultKind::kRestart, true);
   // The cluster file gives these to a role by keys of their own.
   for (const FaultKind kind : {FaultKind::kAction, FaultKind::kUpgrade}) set(kind, false);
@@ -69,7 +76,7 @@ void PlanFaults(const ClusterKeys& keys, ClusterPlan& plan) {
   plan.budget = {faults.crashes,           faults.restarts, faults.wipes,
                  /*client_crashes=*/false, faults.clocks,   faults.rots};
   plan.strikes_start = faults.at_start;
-  plan.faults.SwitchOff(faults.off);
+  plan.faults.SwitchOff(WithLastingForms(faults.off));
   // A slow leader keeps its followers, and may answer later than the client's library ever waits.
   plan.faults.SwitchOff({FaultKind::kLastingSlowNode});
   if (!faults.power_failures) plan.faults.SetRate({FaultKind::kKill, kMillion});

@@ -238,9 +238,11 @@ struct Binaries {
       return absl::InvalidArgumentError("drivers run on the first client, so a run needs one");
     if (cluster.replicas == ThePlan().servers.size() && cluster.clients <= kMostClientPrograms)
       return absl::OkStatus();
-    return absl::InvalidArgumentError("the cluster file has " +
-                                      std::to_string(ThePlan().servers.size()) +
-                                      " replicas, and at most 16 clients can run");
+    const std::string count = std::to_string(ThePlan().servers.size());
+    return absl::InvalidArgumentError(
+        "the cluster file has " + count +
+        " replicas, and at most 16 clients can run. A scenario needs " +
+        R"("cluster": {"replicas": )" + count + "}");
   }
   static Duration Timeout(const Cluster<Binaries>&) { return ThePlan().timeout; }
   // Each timeout of a real server takes hundreds of steps.

@@ -60,6 +60,7 @@ class ReadyCluster {
 
   // Loads the programs of so many clients into this process, so that its forks need not.
   void LoadClients(std::uint16_t clients) {
+    if (ThePlan().clients.empty()) return;
     for (; loaded_ < clients && !ThePlan().clients[0].launch.path.empty(); ++loaded_) {
       const Cluster<Binaries> apart = cluster_;
       Node node(Context<Binaries>(apart, NodeId::Client(loaded_)), {});

@@ -196,10 +196,10 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
   outputs.on_step = [&](const StepView& step, const auto&) { facts.OnStep(step, vocabulary); };
   if (is_fatal) outputs.until_step = violation.step - 1;
   ScenarioResult result;
-  if (!is_fatal || violation.step > 1)
-    result = protocol.RunScenario(failing, false, outputs).value_or(result);
+  const bool has_steps = !is_fatal || violation.step > 1;
+  if (has_steps) result = protocol.RunScenario(failing, false, outputs).value_or(result);
   result.run.violation = violation;
-  const bool is_beyond = !promises.Explain(result).empty();
+  const bool is_beyond = has_steps && !promises.Explain(result).empty();
 
   DetachFromExpectation(protocol, failing);
   scenario::SavedFinding& finding = *failing.finding;

@@ -192,6 +192,26 @@ def test_a_missing_call_excuses_only_a_server_that_does_not_fall_back(tmp_path, 
     assert got == code and ("failure-after-missing-call" in found) == (code == 4)
 
 
+@pytest.mark.parametrize(("status", "code"), [(1, 4), (0, 1)])
+@pytest.mark.parametrize("where", ["init", "setup"])
+def test_a_missing_call_excuses_a_command_of_the_start(tmp_path, where, status, code):
+    compiled(tmp_path, f"syscall(SYS_io_setup, 0, 0); exit({status});", "#include <syscall.h>\n")
+    line = "/project/node && false"
+    role, keys = ({"init": line}, {}) if where == "init" else ({}, {"setup": [line]})
+    option = cluster(tmp_path, ["sleep", "9999"], role, **keys)
+    assert kinds(option, "--faults=none", runs=1)[0] == code
+
+
+def test_printed_commands_keep_the_limits(tmp_path):
+    option = compiled(tmp_path, "memset(malloc(300 << 20), 1, 300 << 20);")
+    said = hunt(option, "--memory=200M", "--no-shrink", "--faults=none", runs=1)[1]
+    replay, save = (re.search(f"{it}: (.*)", said)[1] for it in ("Replay it", "Save a test"))
+    assert stampede(*replay.split()[1:])[0] == 1
+    code, said = stampede(*save.split()[1:], cwd=tmp_path)
+    assert code == 0, said
+    assert stampede(*re.search("fixed:\n(.*)", said)[1].split()[1:], cwd=tmp_path)[0] == 1
+
+
 def test_a_program_with_asan_exits(tmp_path):
     words = ["cc", "-xc", "-", "-fsanitize=address", "-o", tmp_path / "tool"]
     subprocess.run(words, input="int main() {}", text=True, check=True)

@@ -24,6 +24,22 @@ CASES = {
     "read error": ("restart,read-errors", "recovers"),
     "damage": ("restart,rot", "recovers"),
 }
+ID_SERVER = """
+import os, socket
+listener = socket.create_server(("", 7000))
+while True:
+    with listener.accept()[0] as peer:
+        peer.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        peer.send(b"1")
+        peer.send(b"%d" % int.from_bytes(os.urandom(6)))
+"""
+ID_CLIENT = """
+while read -r; do
+  id=; read -r -t 0.2 id </dev/tcp/node/7000
+  [[ $id != 1 ]] || exit 1
+  [[ $id ]] && echo '{"id": '$id'}' || echo '{"error": "timeout"}'
+done
+"""
 
 
 def pair(folder, functions, how, own=({}, {}), **keys):
@@ -94,6 +110,38 @@ def test_a_fault_lasts_only_where_a_node_may_be_lost(tmp_path, kind):
     lost = {"faults": {"crashes": 1}, "progress": "connected-majority"}
     assert times({}, **lost) > 0
     assert times({}) == times({"faults": {"off": [kind]}}, **lost) == 0
+    assert times({"faults": {"off": [kind.removeprefix("lasting-")]}}, **lost) == 0
+
+
+@pytest.mark.parametrize(("kind", "key"), [("crash", '"crashes"'), ("rot", '"rots"')])
+def test_a_role_cannot_ask_for_a_fault_that_the_cluster_forbids(tmp_path, kind, key):
+    code, said = hunt(cluster(tmp_path, ["sleep", "9999"], {"faults": [kind]}))
+    assert code == 2 and key in said, said
+
+
+@pytest.mark.parametrize(
+    ("end", "hangs", "code"), [("exit 1", "9s", 0), ("exit 1", "1s", 1), ("kill -ABRT $$", "9s", 1)]
+)
+def test_a_watchdog_may_exit_while_the_disk_hangs(tmp_path, end, hangs, code):
+    """The scenario also has the default client, which the cluster file lacks."""
+    option = cluster(tmp_path, f"sleep 0.1; echo >file; sync file & sleep 2; {end}")
+    scenario = {"protocol": "t", "cluster": {"replicas": 1}, "options": {"kernel": 2}}
+    scenario |= {"steps": [{"hung-disk": "r0", "for": hangs}, {"run": "3s"}], "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(scenario))
+    got, said = stampede("run", option, tmp_path / "s.json")
+    assert got == code and ("keeps running" in said) == code, said
+
+
+def test_a_kill_between_two_writes_of_a_request_shrinks(tmp_path):
+    (tmp_path / "client.sh").write_text(ID_CLIENT)
+    role = {"ready": {"port": 7000}, "faults": ["kill"]}
+    keys = {"client": {"command": ["bash", "client.sh"]}, "workload": "unique-ids"}
+    option = cluster(tmp_path, ["python3", "-Sc", ID_SERVER], role, **keys)
+    quick = ["--repeat-every=0", "--faults=restart,kill", "--shrink-runs=40"]
+    code, said = hunt(option, *quick, "--out", tmp_path / "found", runs=150)
+    assert code == 1, said
+    (story,) = tmp_path.glob("found/groups/*/story.json")
+    assert len(json.loads(story.read_text())["steps"]) <= 10
 
 
 @pytest.mark.parametrize(

@@ -203,7 +203,12 @@ Result StatVolume(Process& process, const char* path, Status* status) {
   const Place place = Resolve(process, AT_FDCWD, path);
   if (const Result missing = place.Missing()) return missing;
   *status = {};
-  return place.mount != nullptr ? 0 : DescribeVolume(process, status);
+  if (place.mount != nullptr) return 0;
+  DescribeVolume(process, status);
+  if constexpr (std::is_same_v<Status, struct statfs>) {
+    if (PartitionOf(process, place.inode) == Partition::kSharedMemory) status->f_type = TMPFS_MAGIC;
+  }
+  return 0;
 }
 template <class Status>
 Result StatVolumeOf(Process& process, int number, Status* status) {

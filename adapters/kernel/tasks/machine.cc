@@ -292,6 +292,7 @@ bool Machine::WaitForDisk(absl::FunctionRef<bool(std::function<void()>)> sync) {
   };
   if (!sync(done)) return false;
   thread_->syncs = true;
+  thread_->sync_began = env().Now();
   Sleep(std::nullopt);
   return true;
 }
@@ -519,6 +520,13 @@ void Machine::EndThread(int status) {
 
 void Machine::EndTask(Task& ended, int status) {
   const bool is_own = thread_ != nullptr && &task() == &ended;
+  // A watchdog may give up on a hung disk. An abort may be a race that the slow sync has exposed.
+  const auto is_hung = [this](const auto& one) {
+    return !one->has_ended && one->syncs && env().Now() - one->sync_began >= Seconds(1);
+  };
+  if (system().traits.version > 1 && WIFEXITED(status) && status != 0 && ended.group >= id &&
+      std::ranges::any_of(threads_, is_hung))
+    allowed_exits.NoteFailedCall();
   if (ended.id == id) WeighDoubt();
   if (ended.id != id && status == 0) SettleDoubts(&ended);
   for (const auto& one : threads_) {

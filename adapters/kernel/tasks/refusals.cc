@@ -30,9 +30,14 @@ Result Machine::NoteLack(const std::string& call, const std::string& what, int e
   return -error;
 }
 
-// Commands beside the program may fail in any way.
 void Machine::NoteDoubt(std::string_view what) {
-  if (is_loading_ || task().group < id || std::ranges::count(doubts_, what) > 0) return;
+  if (is_loading_ || std::ranges::count(doubts_, what) > 0) return;
+  // A command beside the program, such as `init`, can only keep the cluster from starting.
+  if (task().group < id) {
+    settings_.record().doubts[{node(), std::string(what) + " in a command"}] = {
+        latest_call(), task().id, env().Now(), all_calls_, true};
+    return;
+  }
   Doubt& doubt = settings_.record().doubts[{node(), std::string(what)}];
   if (doubt.has_fallen_back) return;
   doubt = {latest_call(), task().id, env().Now(), all_calls_, settings_.is_starting(*this)};
@@ -43,6 +48,10 @@ void Machine::NoteDoubt(std::string_view what) {
 // takes about a hundred calls to print an exception and exit.
 void Machine::SettleDoubts(const Task* succeeded) {
   constexpr std::uint64_t kSoon = 300;
+  if (succeeded != nullptr && succeeded->group < id) {
+    for (auto& [where, doubt] : settings_.record().doubts)
+      doubt.has_fallen_back |= where.first == node() && doubt.task == succeeded->id;
+  }
   std::erase_if(doubts_, [&](const std::string& what) {
     Doubt& doubt = settings_.record().doubts.at({node(), what});
     const Duration age = env().Now() - doubt.at;

@@ -137,7 +137,7 @@ void Machine::RingAlarms() {
 // A fault can be neither blocked nor ignored.
 void Machine::Fault(const Trap& trap) {
   if (trap.signal == SIGKILL) {
-    HostLacks("memory, or has killed a process for another reason", 0);
+    HostLacks("memory or CPU time (the host killed a process: check ulimit -t and free memory)", 0);
     Fail("the host lets the program's processes live");
   }
   Action& action = task().program.actions[static_cast<std::size_t>(trap.signal)];

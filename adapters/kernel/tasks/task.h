@@ -177,6 +177,7 @@ struct Thread {
   const RecordLock* lock = nullptr;
   Semaphores semaphores;
   bool syncs = false;
+  LocalTime sync_began;
   int polls = 0;
   Spin spin;
   std::optional<std::pair<CodeFile*, Address>> stalls_at;

@@ -304,7 +304,7 @@ class OneHunt {
   }
 
   std::string ReplayLine(std::uint64_t run_seed) const {
-    return program_.Typed(chosen_.ReplayArguments(run_seed));
+    return program_.Typed(chosen_.ReplayArguments(run_seed) + options_.children.Arguments());
   }
 
   FindingReportOptions HowToReport() {
@@ -389,10 +389,12 @@ class OneHunt {
   }
 
   std::string Shown(FindingReport report) const {
-    report.save_command = program_.Typed(
-        "save " + (report.scenario_file.empty()
-                       ? std::to_string(report.outcome.seed) + chosen_.command_options
-                       : ShellWord(report.scenario_file)));
+    report.save_command =
+        program_.Typed("save " +
+                       (report.scenario_file.empty()
+                            ? std::to_string(report.outcome.seed) + chosen_.command_options
+                            : ShellWord(report.scenario_file)) +
+                       options_.children.Arguments());
     if (options_.whole_findings) return ShowFinding(report, style_);
     const std::string& trace = report.trace_file;
     return ShowFindingOnScreen(

@@ -64,6 +64,13 @@ absl::Status ChildOptions::Parse() {
   return errors.first();
 }
 
+std::string ChildOptions::Arguments() const {
+  const ChildOptions usual;
+  return (step_timeout_ == usual.step_timeout_ ? ""
+                                               : " --step-timeout " + ShellWord(step_timeout_)) +
+         (memory_ == usual.memory_ ? "" : " --memory " + ShellWord(memory_));
+}
+
 std::string CallPrinting(const std::function<int()>& body) {
   std::ostringstream printed;
   std::streambuf* const before = std::cout.rdbuf(printed.rdbuf());

@@ -25,6 +25,8 @@ class ChildOptions {
   // Valid after Parse().
   const ChildLimits& limits() const { return limits_; }
   bool in_process() const { return in_process_; }
+  // The limits that are not the defaults, each after a space, for a command that repeats a run.
+  std::string Arguments() const;
   // An executor with these limits, in this process or in children.
   Executor executor() const { return Executor::For(limits_, in_process_); }
   // Calls `body` and returns its exit code. It runs in this process, or in a child whose output is

@@ -205,7 +205,8 @@ class ReplayOutput {
   // `arguments` are the command-line arguments that replay the run.
   ReplayOutput(const ReplayOptions& options, const std::string& arguments)
       : options_(options), states_(options.shown, options.at) {
-    report_.replay_command = options.context.program.Typed(arguments);
+    report_.replay_command =
+        options.context.program.Typed(arguments + options.children.Arguments());
     outputs_.command = options.context.program.Recorded(arguments);
     outputs_.states = options.states;
     outputs_.whole_values = options.whole;
@@ -249,7 +250,8 @@ class ReplayOutput {
                                       std::string(status.message()));
   }
   void OfferToSave(const std::string& run) {
-    report_.save_command = options_.context.program.Typed("save " + run);
+    report_.save_command =
+        options_.context.program.Typed("save " + run + options_.children.Arguments());
   }
   const RunOutputs& outputs() const { return outputs_; }
 

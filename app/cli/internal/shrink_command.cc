@@ -86,7 +86,8 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
   if (const auto status = WriteFile(file, WriteScenario(test, protocol.vocabulary(), ""));
       !status.ok())
     return RefuseInput(status);
-  const std::string run = options.context.program.Typed("run " + ShellWord(file));
+  const std::string run =
+      options.context.program.Typed("run " + ShellWord(file) + options.children.Arguments());
   std::cout << "Saved " << file << ". It fails until the bug is fixed"
             << (test.defect.empty() ? "" : R"(, or its key "defect" is removed)") << ":\n  " << run
             << "\nRight after the fix, record how correct code runs it:\n  " << run
