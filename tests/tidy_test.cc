@@ -121,7 +121,8 @@ const std::map<std::string, std::set<std::string>>& MayInclude() {
       {"invariants", {"core", "invariants"}},
       {"harness", {"core", "invariants", "histories", "isolation", "harness"}},
       {"hosted", {"core", "invariants", "harness", "hosted"}},
-      {"kernel", {"core", "hunt", "hosted", "kernel"}},
+      // Its tasks/ write the notes of a run, and only the command links them.
+      {"kernel", {"core", "sim", "hunt", "hosted", "kernel"}},
       {"posix", {"core", "invariants", "harness", "hosted", "kernel", "posix"}},
       {"histories", {"core", "invariants", "histories"}},
       {"isolation", {"core", "invariants", "histories", "isolation"}},

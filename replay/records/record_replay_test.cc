@@ -87,6 +87,14 @@ TEST(RecordReplay, RandomEffectsAmongKillsAreThoseOfTheWorld) {
   EXPECT_EQ(again->outcome.fingerprint, judged.replayed.outcome.fingerprint);
 }
 
+TEST(RecordReplay, SaysThatNothingWasAnswered) {
+  TestCluster<Scribbler> cluster(3);
+  cluster.StartAll();
+  cluster.KillAll();
+  EXPECT_THAT(ReplayScribbles({cluster.options.record}).text,
+              HasSubstr("No operation was answered"));
+}
+
 TEST(RecordReplay, AFailedAssertionOfTheServerIsAViolation) {
   TestCluster<Scribbler> cluster(3);
   cluster.StartAll();

@@ -310,6 +310,7 @@ def test_each_call_of_linux_has_a_row(tmp_path):
         ("msgget", "exit(1)", {"optional_calls": ["msgget"]}, 1),
         ("inotify_init1", "raise OSError", {}, 4),
         ("inotify_init1", "[os.getpid() for _ in range(999)], exit(1)", {}, 1),
+        ("inotify_init1", "[os.write(2, b'.') for _ in range(999)], exit(1)", {}, 4),
         ("chroot", "exit(1)", {}, 1),
         ("prctl", "exit(1)", {}, 4),
     ],

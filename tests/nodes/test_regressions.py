@@ -131,8 +131,9 @@ def test_a_fault_at_time_zero_moves_behind_a_new_round_trip(lock, tmp_path):
 
 def test_deleting_a_planted_defect_is_a_fix(lock, saved):
     saved.write_text(json.dumps(json.loads(saved.read_text()) | {"defect": "gone"}))
-    code, said = lock("run", saved, "--update")
+    code, said = lock("run", saved)
     assert code == 0 and "'gone' no longer exists" in said, said
+    assert lock("run", saved, "--update")[0] == 0
     assert "gone" not in saved.read_text()
 
 

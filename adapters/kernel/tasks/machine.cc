@@ -453,6 +453,10 @@ void Machine::MakeCall() {
   self.general(REG_RAX) = static_cast<std::uint64_t>(result);
   if (is_loading_) return;
   ++all_calls_;
+  // Printing is no sign of life: Go takes thousands of writes for the stacks of a crash.
+  if (self.number == SYS_write && self.arguments[0] == STDERR_FILENO) {
+    for (const std::string& what : doubts_) ++settings_.record().doubts.at({node(), what}).calls;
+  }
   ++system().calls;
   UseProcessor(1'000);
   for (const std::int64_t each : {self.number, self.arguments[0], result})

@@ -55,8 +55,7 @@ void Machine::SettleDoubts(const Task* succeeded) {
   std::erase_if(doubts_, [&](const std::string& what) {
     Doubt& doubt = settings_.record().doubts.at({node(), what});
     const Duration age = env().Now() - doubt.at;
-    const bool lives_on =
-        age > (all_calls_ - doubt.calls < kSoon ? settings_.timeout : settings_.slack);
+    const bool lives_on = age > settings_.timeout || all_calls_ - doubt.calls >= kSoon;
     doubt.has_fallen_back = (succeeded != nullptr && succeeded->id == doubt.task) ||
                             (doubt.was_starting ? !settings_.is_starting(*this) : lives_on);
     return doubt.has_fallen_back;

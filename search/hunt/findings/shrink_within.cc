@@ -168,13 +168,12 @@ class LimitedShrinker {
       if (FailsAlike(plan)) found = plan;
       return found.has_value();
     };
-    if (HasServerFaults(protocol_.vocabulary()))
-      internal::TryAimedPlans(protocol_, original_, is_done);
-    if (!found.has_value() && !IsStopped()) {
-      const internal::SmallPlans plans(protocol_, whole);
-      for (std::uint64_t number = 0; number < kMostPlans; ++number) {
-        if (is_done(plans.Draw(number))) break;
-      }
+    // A plan without message numbers follows changes of the code better, so some come first.
+    const internal::SmallPlans plans(protocol_, whole);
+    for (std::uint64_t number = 0; number < kMostPlans && !found.has_value(); ++number) {
+      if (is_done(plans.Draw(number))) break;
+      if (number == kMostPlans / 4 && HasServerFaults(protocol_.vocabulary()))
+        internal::TryAimedPlans(protocol_, original_, is_done);
     }
     budget_.share = 1;
     if (!found.has_value()) {
