@@ -47,6 +47,6 @@ for line in sys.stdin:
         result = answer(json.loads(line))
     except ConnectionRefusedError:
         result = {"error": "temporarily-unavailable"}  # it was not sent
-    except (OSError, http.client.HTTPException):
+    except (OSError, ValueError, http.client.HTTPException):
         result = {"error": "timeout"}  # it may have had its effect
     print(json.dumps(result), flush=True)

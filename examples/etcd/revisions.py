@@ -13,8 +13,8 @@ from typing import Any
 KEY = base64.b64encode(b"key").decode()
 # Drivers share a disk.
 LATEST = Path("/tmp/revision")
-# A fault is no failure of a driver.
-despite_faults = contextlib.suppress(OSError, http.client.HTTPException)
+# A fault is no failure of a driver. A kill can leave half a reply, which gives ValueError.
+despite_faults = contextlib.suppress(OSError, ValueError, http.client.HTTPException)
 
 
 def always(condition: bool, message: str, **details: object) -> None:
