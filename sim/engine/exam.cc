@@ -322,8 +322,16 @@ void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
   const ReplicaSet recovering = Recovering(world.summaries(), members & world.up());
   // A replica may need the others in order to recover, so more losses than that explain a halt.
   if (checks.halted() && (recovering | (members - world.up())).size() > 1) return;
-  for (const NodeId id : recovering)
-    notes.Note(internal::CaveatKind::kStillRecovering, world.nodes().layout().NameOf(id));
+  for (const NodeId id : recovering) {
+    // A Raft replica that lost its disk never votes again, by design. It is not stuck, because it
+    // keeps up with the log.
+    const ReplicaSummary& own = world.summaries()[id.index()];
+    bool keeps_up = false;
+    for (const NodeId peer : (members & world.up()) - recovering)
+      keeps_up |= own.serving && own.last > 0 && own.last >= world.summaries()[peer.index()].committed;
+    if (checks.halted() || !keeps_up)
+      notes.Note(internal::CaveatKind::kStillRecovering, world.nodes().layout().NameOf(id));
+  }
 }
 
 void Exam::Count(internal::JudgedSink sink) const {
