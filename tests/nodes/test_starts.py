@@ -72,6 +72,18 @@ def test_a_run_from_a_fork_is_the_run_of_its_seed(dear):
     assert len(prints) == 1
 
 
+def test_a_call_that_waits_across_the_fork_can_still_read_its_arguments(tmp_path):
+    waits = """if True:
+        import os, select
+        [os.getppid() for _ in range(12000)], print("booted", flush=True)
+        while True:
+            select.select([], [], [], 0.3)"""
+    poison = {"GLIBC_TUNABLES": "glibc.malloc.perturb=85:glibc.malloc.tcache_count=0"}
+    option = cluster(tmp_path, ["python3", "-c", waits], {"ready": {"line": "booted"}})
+    code, said = stampede("hunt", option, "--runs=2", "--seed=1", "--faults=none", env=poison)
+    assert code == 0, said
+
+
 def test_a_seed_names_its_start_and_each_restart_is_new(dear, tmp_path):
     def draws(start, entropy):
         steps = [{"run": "1s"}, {"crash": "r0", "for": "10ms"}, {"run": "1s"}]

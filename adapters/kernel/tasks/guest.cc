@@ -291,6 +291,17 @@ std::unique_ptr<Guest> Guest::Fork() {
   return child;
 }
 
+bool Guest::ReplaceByFork() {
+  const std::unique_ptr<Guest> other = Fork();
+  if (other == nullptr) return false;
+  std::swap(slot_, other->slot_);
+  std::swap(id_, other->id_);
+  std::swap(maker_, other->maker_);
+  std::swap(memory_, other->memory_);
+  std::swap(on_long_turn, other->on_long_turn);
+  return true;
+}
+
 Trap Guest::Run(Registers& registers, ClockPage& clocks, bool traps_remaps) {
   Channel& channel = *stage_.channel;
   CopyRegisters(registers, channel.registers);

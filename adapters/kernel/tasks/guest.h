@@ -84,6 +84,9 @@ class Guest {
   bool is_own() const;
   // Null if the machine has no room for another process.
   std::unique_ptr<Guest> Fork();
+  // Makes this object stand for a fork of its process. Its address must stay, because a call that
+  // waits, such as select, still points to it. Returns false if Fork() fails.
+  bool ReplaceByFork();
   // Runs the thread until it makes a call or faults. The signal is SIGKILL if the process is gone.
   // The stub makes the calls about memory itself; with `traps_remaps`, not mprotect and mremap.
   Trap Run(Registers& registers, ClockPage& clocks, bool traps_remaps);
@@ -124,9 +127,9 @@ class Guest {
   void FollowCore();
 
   Stage& stage_;
-  const int slot_;
-  const pid_t id_;
-  const pid_t maker_;
+  int slot_;
+  pid_t id_;
+  pid_t maker_;
   bool is_gone_ = false;
   int core_ = -1;
   std::unique_ptr<RealFile> memory_;  // /proc/PID/mem

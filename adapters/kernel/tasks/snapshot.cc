@@ -87,8 +87,8 @@ void Snapshot::Restore() {
     STAMPEDE_CHECK(is_restored, "there is memory for what processes share");
   }
   for (const auto& [task, advised] : tasks_) {
-    if (!task->guest->is_own()) task->guest = task->guest->Fork();
-    STAMPEDE_CHECK(task->guest != nullptr, "there is room for a copy of each process");
+    const bool is_own = task->guest->is_own() || task->guest->ReplaceByFork();
+    STAMPEDE_CHECK(is_own, "there is room for a copy of each process");
     for (const Advice& one : advised) {
       task->guest->Remap({SYS_madvise, static_cast<std::int64_t>(one.begin),
                           static_cast<std::int64_t>(one.end - one.begin), one.advice});
