@@ -13,7 +13,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from conftest import HERE, ROOT, count, new_project, stampede
+from conftest import HERE, ROOT, count, expect_finding, new_project, stampede
 
 SENTINEL = ROOT / "examples/redis"
 SCHEMA = ROOT / "app/cli/templates/binary/cluster.schema.json"
@@ -432,9 +432,8 @@ def test_sentinel_loses_an_acknowledged_write_in_a_failover():
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_that_loss(seed):
     option = f"--cluster={SENTINEL}/cluster.json"
-    code, said = stampede("hunt", option, "--runs=1000", "--jobs=1", "--seed", seed, "--no-shrink")
-    assert code == 1
-    assert "final reads lack something that was acknowledged" in said
+    lost = "final reads lack something that was acknowledged"
+    expect_finding("redis/sentinel", lambda found: lost in str(found), option, runs=1000, seed=seed)
 
 
 @pytest.mark.parametrize("runs", [count(10, 2000)])

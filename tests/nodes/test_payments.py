@@ -45,4 +45,5 @@ def test_the_correct_application_is_clean(runs):
 @pytest.mark.parametrize("bug", BUGS)
 def test_a_hunt_finds_the_bug(tmp_path, bug, seed):
     option = with_bug(tmp_path, bug)
-    expect_finding(bug, lambda found: BUGS[bug] in str(found), option, runs=100, seed=seed)
+    name = f"payments/{bug}"
+    expect_finding(name, lambda found: BUGS[bug] in str(found), option, runs=100, seed=seed)
