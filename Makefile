@@ -4,7 +4,7 @@
 .PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm test-trixie test-conda test-arm
 .PHONY: format format-check lint tidy configure-lint check-nodes check-report-page
 .PHONY: nightly night-tests night-users night-ports night-benchmarks self-test chaos large campaign random-histories fuzz
-.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages bench-regressions scoreboard
+.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages bench-regressions bench-mutants scoreboard
 
 # In a pipe the failure of any command is one.
 SHELL = /bin/bash
@@ -50,6 +50,7 @@ help:
 	@echo 'make bench-check               how long recorded histories take: the tables of docs/checking.md and transactions.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
 	@echo 'make bench-regressions         whether saved findings still notice their bugs after edits'
+	@echo 'make bench-mutants             whether default hunts find mechanical mutants of three examples'
 	@echo 'make bench-pages               how fast the pages of long runs open and scroll'
 	@echo 'make random-histories          the checkers of histories against their definitions, 100,000 of each kind'
 	@echo 'make self-test                 the saboteur, and the swarms of options and scenarios, at length'
@@ -260,6 +261,10 @@ bench-regressions: configure
 	@rm -rf build/regressions
 	@/usr/bin/python3 -B tools/bench/regressions/bench.py build/release build/regressions $(ARGS)
 
+bench-mutants:
+	@$(MAKE) --no-print-directory install PREFIX=build/installed
+	@python3 -B tools/bench/mutants.py build/installed build/mutants $(ARGS)
+
 scoreboard: configure
 	@cmake --build --preset release -j $(JOBS) --target stampede
 	SCOREBOARD_DOC=$(SCOREBOARD_DOC) tools/scoreboard.sh build/release/cli/stampede $(SCOREBOARD_ARGS)
@@ -295,7 +300,7 @@ night-users: PREFIX = $(CURDIR)/build/installed
 night-users: install test-package test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
 night-ports: test-trixie test-conda test-arm
 night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
-night-benchmarks: bench bench-check bench-compile bench-pages bench-regressions scoreboard
+night-benchmarks: bench bench-check bench-compile bench-pages bench-regressions bench-mutants scoreboard
 
 deb: train-package
 	@tools/install-dependencies.sh package

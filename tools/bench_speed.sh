@@ -8,8 +8,7 @@ program=$(realpath "$1")
 cd "$(dirname "$0")/.."
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-world=(--replicas 5 --clients 4 --seed 1 --jobs 1 --format json)
-today=(--strategy swarm --repeat-every 0)
+world=(--seed 1 --jobs 1 --format json)
 
 build_commit() {
   local tree=build/baseline/$1
@@ -54,7 +53,7 @@ events_a_second() {
 # A function counts for the first part whose pattern its name matches, with all that is inlined in it.
 split_by_part() {
   hunt valgrind --tool=callgrind --callgrind-out-file="$scratch/profile" \
-    "$1" hunt "$2" "${today[@]}" --in-process --runs 200
+    "$1" hunt "$2" --in-process --runs 200
   callgrind_annotate --threshold=100 --auto=no "$scratch/profile" | awk -v events="$(events)" '
     !/^ *[0-9,]+ \(.*:/ { next }
     {
@@ -90,7 +89,7 @@ jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' tools/bench/
       # Both at once: the kernel lets them take turns, so a machine that changes its speed slows both alike.
       # shellcheck disable=SC2086  # the options are words
       events_a_second "$earlier" hunt "$protocol" $options >"$scratch/before" &
-      now=$(events_a_second "$present" hunt "$protocol" "${today[@]}")
+      now=$(events_a_second "$present" hunt "$protocol")
       wait $!
       before=$(<"$scratch/before")
       awk "BEGIN { print $now / $before, $now / 1e6 }"
