@@ -10,8 +10,8 @@ stampede_library(sim
     adversaries/turns/load_adversary.h adversaries/turns/server_faults.h adversaries/paced_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
-    adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walk.h adversaries/walk_adversary.h
-    adversaries/walk_style.h adversaries/wrapping_adversary.h
+    adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walks/walk.h adversaries/walks/walk_adversary.h
+    adversaries/walks/walk_style.h adversaries/wrapping_adversary.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
     engine/count_runs.h engine/exam.h
@@ -24,15 +24,15 @@ stampede_library(sim
     typed/protocol_options.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
     names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
-    adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walk_habits.cc
+    adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walks/walk_habits.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
     adversaries/turns/long_runs.cc adversaries/turns/loss_adversary.cc adversaries/turns/operator.cc
     adversaries/turns/load_adversary.cc adversaries/turns/server_faults.cc adversaries/paced_adversary.cc
     adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
-    adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walk.cc
-    adversaries/walk_adversary.cc adversaries/walk_phases.cc adversaries/walk_style.cc
+    adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walks/walk.cc
+    adversaries/walks/walk_adversary.cc adversaries/walks/walk_loose.cc adversaries/walks/walk_phases.cc adversaries/walks/walk_style.cc
     adversaries/wrapping_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc

@@ -182,7 +182,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
   EXPECT_EQ(worker.Run(1).fingerprint, 15517595375058399996u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 1016599438893332255u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 12774124794768593174u);
 }
 
 }  // namespace

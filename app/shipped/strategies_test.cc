@@ -175,6 +175,14 @@ TEST(DefaultHunts, HaveNoFaultThatIsOffAndKeepTheirOtherStrategies) {
   }
 }
 
+TEST(ScriptedStrategies, AlsoDisturbTheRepair) {
+  for (const Strategy strategy : {Strategy::kLosses, Strategy::kOutages, Strategy::kExiles}) {
+    EXPECT_THAT(SeenInHunt("raft", {.strategy = strategy}, 20),
+                testing::IsSupersetOf({"drop", "delay"}))
+        << EnumName(strategy);
+  }
+}
+
 TEST(DefaultHunts, FireLongTimersWithoutLongJumps) {
   const RunChoices slow{.settings = {{"election_timeout", "900ms"}}, .strategy = Strategy::kWalks};
   const std::set<std::string> seen = SeenInHunt("raft", slow, 100);

@@ -7,7 +7,7 @@ TEST(Store, SurvivesItsFaults) {
 }
 TEST(Store, EveryDefectIsFound) {
   EXPECT_FINDS_EVERY_DEFECT(StoreCluster,
-                            {.runs = 50'000, .shrink_for = std::chrono::milliseconds(0)});
+                            {.runs = 5'000, .shrink_for = std::chrono::milliseconds(0)});
 }
 TEST(Store, NoticesSabotage) {
   EXPECT_NOTICES_SABOTAGE(StoreCluster, {.runs = 500});

@@ -36,7 +36,8 @@ std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::S
                       data == step.effects.end() ? 0 : data - step.effects.begin() + 1, " ");
       const std::string shown = step.Show();
       for (const char c : shown.substr(0, shown.find('\n'))) {
-        if (c != ' ' && (!absl::ascii_isdigit(static_cast<unsigned char>(c)) || all.back() == 'r')) all += c;
+        if (c != ' ' && (!absl::ascii_isdigit(static_cast<unsigned char>(c)) || all.back() == 'r'))
+          all += c;
       }
       all += '\n';
     };

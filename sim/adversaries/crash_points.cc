@@ -4,7 +4,7 @@
 
 #include "stampede/core/internal/step_rules.h"
 #include "stampede/sim/adversaries/named_draws.h"
-#include "stampede/sim/adversaries/walk_style.h"
+#include "stampede/sim/adversaries/walks/walk_style.h"
 #include "stampede/sim/engine/any_world.h"
 
 namespace stampede::internal {
@@ -54,19 +54,29 @@ void CrashPoints::Start(std::uint64_t key, int most) {
   of_classes_ = draw.Rate("classes", kMillion / 16, kMillion / 2);
   patience_ = static_cast<std::uint64_t>(draw.Logarithmic("patience", 1, 7));
   seen_.clear();
+  again_.reset();
 }
 
 std::optional<CrashPoint> CrashPoints::In(const AnyWorld& world, const SwarmShape& shape) {
   const NodeId node = world.latest_node();
   const std::span<const Effect> effects = world.nodes().turn().effects();
   const auto acts = [](const Effect& effect) { return !IsOfTimer(effect.kind); };
-  if (left_ <= 0 || node.is_client() || !BudgetOf(node, shape).restarts ||
-      world.StepsOf(node) == 1 || std::ranges::none_of(effects, acts)) {
+  if (again_.has_value() && again_->node == node && world.StepsOf(node) >= again_->step) {
+    CrashPoint crash = *std::exchange(again_, std::nullopt);
+    crash.step = world.StepsOf(node);
+    crash.effect = static_cast<std::uint32_t>(effects.size());
+    if (world.IsWithinFaultModel(crash)) return crash;
+  }
+  if (left_ <= 0 || (again_.has_value() && again_->node == node) || node.is_client() ||
+      !BudgetOf(node, shape).restarts || world.StepsOf(node) == 1 ||
+      std::ranges::none_of(effects, acts)) {
     return std::nullopt;
   }
   const std::uint64_t step_class = ClassOfStep(world);
   const bool promises = HasUnsyncedPromise(world);
-  if (!Chance(Draw(key_, step_class), promises ? kMillion / 2 + of_classes_ : of_classes_))
+  const bool writes = std::ranges::count(effects, EffectKind::kWrite, &Effect::kind) > 0;
+  if (!Chance(Draw(key_, step_class),
+              promises || (shape.files && writes) ? kMillion / 2 + of_classes_ : of_classes_))
     return std::nullopt;
   auto seen = std::ranges::find(seen_, step_class, &std::pair<std::uint64_t, std::uint64_t>::first);
   if (seen == seen_.end()) seen = seen_.insert(seen, {step_class, 0});
@@ -75,7 +85,7 @@ std::optional<CrashPoint> CrashPoints::In(const AnyWorld& world, const SwarmShap
 
   const auto all = static_cast<std::int64_t>(effects.size());
   const bool is_after = draw.Flip("after", promises ? kMillion / 4 * 3 : kMillion / 4);
-  const CrashPoint crash = {
+  CrashPoint crash = {
       .node = node,
       .step = world.StepsOf(node),
       .effect = static_cast<std::uint32_t>(is_after ? all : draw.Uniform("gap", 1, all)),
@@ -85,6 +95,15 @@ std::optional<CrashPoint> CrashPoints::In(const AnyWorld& world, const SwarmShap
       .within_fault_model = true};
   if (!world.IsWithinFaultModel(crash)) return std::nullopt;
   --left_;
+  // What a killed process wrote is readable, but not durable. If its recovery trusts that data, a
+  // power failure before the next sync shows it.
+  if (shape.files && writes && draw.Flip("twice", kMillion / 4 * 3)) {
+    crash.effect = static_cast<std::uint32_t>(all);
+    again_ = crash;
+    again_->loss = DiskLoss::kUnsynced;
+    again_->step += static_cast<std::uint64_t>(draw.Logarithmic("recovery", 4, 63));
+    crash.loss = DiskLoss::kKilled;
+  }
   return crash;
 }
 

@@ -24,12 +24,13 @@ class CrashPoints {
 
   // The run has at most `most` of them.
   void Start(std::uint64_t key, int most);
-  bool has_more() const { return left_ > 0; }
+  bool has_more() const { return left_ > 0 || again_.has_value(); }
   // Call it in each step. Returns the crash of this step, if it has one. The node restarts at once.
   std::optional<CrashPoint> In(const AnyWorld& world, const SwarmShape& shape);
 
  private:
   std::uint64_t key_ = 0;
+  std::optional<CrashPoint> again_;  // the power failure that follows a kill
   int left_ = 0;
   std::uint32_t of_classes_ = 0;  // the chance that a class is drawn
   std::uint64_t patience_ = 1;    // a drawn class is struck in about one of this many steps

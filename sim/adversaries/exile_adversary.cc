@@ -25,7 +25,7 @@ void ExileAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
 }
 
 void ExileAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
-  if (is_away_) CutOff(faults);
+  if (is_away_ && !is_repairing()) CutOff(faults);
   is_due_ = start.step >= leaves_at_;
 }
 
@@ -45,6 +45,7 @@ void ExileAdversary::CutOff(FaultState& faults) const {
 
 // Looks at the group once in each window.
 void ExileAdversary::Direct(CheckedRun& run) {
+  if (DirectsRepair(run)) return;
   if (!std::exchange(is_due_, false)) return run.Wait(AnyWorld::kForever);
   const AnyWorld& world = run.any_world();
   members_ = world.nodes().NewestMembers(world.up());
@@ -65,7 +66,8 @@ void ExileAdversary::Direct(CheckedRun& run) {
     if (world.nodes().IsOnlyWiped(exile_)) crash.loss = DiskLoss::kEverything;
     run.Do(CrashNode{exile_, crash.loss, crash.down});
   }
-  run.Do(HealAll{});
+  // If the members have changed, the old ones must be off before the exile can reach them.
+  EndScript(key_, changes_ ? 0 : kMillion / 2, run);
 }
 
 void ExileAdversary::Leave(CheckedRun& run) {

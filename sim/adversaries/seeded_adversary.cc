@@ -17,6 +17,8 @@ DiskLoss SeededAdversary::LossOfFiles(const FileCrash& crash, DiskLoss loss) {
     Count(kind);
     return true;
   };
+  if (loss == DiskLoss::kKilled)
+    return strikes(FaultKind::kKill, kMillion, kMillion) ? loss : DiskLoss::kUnsynced;
   if (loss != DiskLoss::kUnsynced && loss != DiskLoss::kNothing && loss != DiskLoss::kTorn)
     return loss;
   if (crash.may_rot && strikes(FaultKind::kRot, kMillion / 2, kMillion / 2))

@@ -17,7 +17,7 @@
 #include "stampede/sim/adversaries/turns/long_runs.h"
 #include "stampede/sim/adversaries/turns/loss_adversary.h"
 #include "stampede/sim/adversaries/twisted_adversary.h"
-#include "stampede/sim/adversaries/walk_adversary.h"
+#include "stampede/sim/adversaries/walks/walk_adversary.h"
 
 namespace stampede {
 namespace {
@@ -70,10 +70,10 @@ constexpr StrategyRow WalkRow(Strategy strategy, std::uint32_t share,
 // clang-format off
 constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
     {Strategy::kSwarm, 15'000, Make<SwarmAdversary>},
-    {Strategy::kExceptions, 15'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
-    {Strategy::kPlaces, 30'000, Make<PlannedAdversary, DrawPlaces>, {FaultKind::kRestart, FaultKind::kTargetedCrash}},
+    {Strategy::kExceptions, 5'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kPlaces, 20'000, Make<PlannedAdversary, DrawPlaces>, {FaultKind::kRestart, FaultKind::kTargetedCrash}},
     {Strategy::kSprints, 50'000, Make<SwarmAdversary>},
-    {Strategy::kQuorums, 210'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kQuorums, 230'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
     {Strategy::kPriorities, 20'000, Make<PriorityAdversary>, {FaultKind::kDelay, FaultKind::kReorder}},
     WalkRow(Strategy::kWalks, 450'000, MakeFor<WalkAdversary, /*branches=*/false>),
     WalkRow(Strategy::kBranches, 100'000, MakeFor<WalkAdversary, /*branches=*/true>),

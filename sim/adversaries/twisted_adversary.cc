@@ -20,7 +20,8 @@ void TwistedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
     on_[twist] = IsPossible(static_cast<Twist>(twist)) &&
                  Chance(Draw(Mix(key_, 1), twist), alone_ ? kMillion / 2 : kMillion / 8);
   }
-  if (crashes_ && draw.Flip("crash points", kMillion / 4 * 3))
+  if ((crashes_ || shape.files) &&
+      draw.Flip("crash points", crashes_ ? kMillion / 4 * 3 : kMillion / 3))
     on_[kCrashPoints] = IsPossible(kCrashPoints);
   held_.clear();
   deaf_.Clear();

@@ -1,6 +1,11 @@
 #include "stampede/sim/adversaries/wrapping_adversary.h"
 
+#include <algorithm>
 #include <cstddef>
+#include <utility>
+
+#include "stampede/sim/adversaries/named_draws.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -11,7 +16,9 @@ WrappingAdversary::WrappingAdversary(const WrappingAdversary& other)
       decides_(other.decides_),
       shape_(other.shape_),
       off_(other.off_),
-      of_inner_(other.of_inner_) {}
+      of_inner_(other.of_inner_),
+      repair_ends_(other.repair_ends_),
+      repair_key_(other.repair_key_) {}
 
 void WrappingAdversary::Reset(const SwarmShape& shape) {
   ResetCounts();
@@ -22,6 +29,7 @@ void WrappingAdversary::Reset(const SwarmShape& shape) {
   decides_ = has_urgent_crash_ = watches_replicas_ = watches_steps_ = false;
   leaves_entropy_ = true;
   directs_from_ = kNever;
+  repair_ends_.reset();
 }
 
 void WrappingAdversary::StartInner(std::uint64_t seed, const SwarmShape& shape) {
@@ -47,8 +55,42 @@ const std::array<std::uint64_t, kFaultKindCount>& WrappingAdversary::counts() co
   return all_counts_;
 }
 
+void WrappingAdversary::EndScript(std::uint64_t key, std::uint32_t chance, CheckedRun& run) {
+  const internal::NamedDraws draw(repair_key_ = SubKey(key, "repair"));
+  if (!draw.Flip("faults", chance)) return static_cast<void>(run.Do(HealAll{}));
+  const AnyWorld& world = run.any_world();
+  repair_ends_ = world.now() + world.nodes().Timeout() * draw.Logarithmic("timeouts", 2, 15);
+  FaultState none;
+  none.Reset(world.slots());
+  run.Do(ChangeFaults{std::move(none)});
+}
+
+bool WrappingAdversary::DirectsRepair(CheckedRun& run) {
+  if (!repair_ends_.has_value()) return false;
+  run.any_world().now() < *repair_ends_ ? run.Wait(*repair_ends_)
+                                        : static_cast<void>(run.Do(HealAll{}));
+  return true;
+}
+
+MessageFault WrappingAdversary::FaultDuringRepair(const MessageName& message) {
+  const std::uint64_t draw = Draw(repair_key_, message.Packed());
+  MessageFault fault;
+  // Each type has its own rate, so that heartbeats may pass while a transfer is hit.
+  if (!Chance(draw, kMillion / 2 >> Below(Draw(repair_key_, message.type), 4))) return fault;
+  if (Allows(FaultKind::kDrop) && Chance(Mix(draw, 1), kMillion / 2)) {
+    fault.drop = true;
+    Count(FaultKind::kDrop);
+  } else if (Allows(FaultKind::kDelay) && Allows(FaultKind::kReorder)) {
+    // Healing does not end a delay, and liveness bounds allow for half a second.
+    const auto timeout = std::clamp<std::int64_t>(shape_.timeout.microseconds(), 16, 125'000);
+    fault.delay = Microseconds(LogBetween(Mix(draw, 2), timeout / 16, 2 * timeout));
+    Count(FaultKind::kDelay);
+  }
+  return fault;
+}
+
 MessageFault WrappingAdversary::OnSend(const MessageName& message) {
-  if (!decides_) return {};
+  if (!decides_) return is_repairing() ? FaultDuringRepair(message) : MessageFault();
   MessageFault fault = inner_->OnSend(message);
   NoteUrgency();
   if (off_.none()) return fault;

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "stampede/sim/adversaries/seeded_adversary.h"
@@ -44,11 +45,19 @@ class WrappingAdversary : public SeededAdversary {
   bool has_inner() const { return decides_; }
   SeededAdversary& inner() const { return *inner_; }
 
+  // Ends a scripted fault. With the given chance, messages are still dropped and delayed for some
+  // timeouts, while the protocol repairs the damage. Otherwise the run heals at once.
+  void EndScript(std::uint64_t key, std::uint32_t chance, CheckedRun& run);
+  // After EndScript(), takes the place of Direct() and returns true.
+  bool DirectsRepair(CheckedRun& run);
+  bool is_repairing() const { return repair_ends_.has_value(); }
+
   const SwarmShape& shape() const { return shape_; }
   bool Allows(FaultKind kind) const { return !off_[static_cast<std::size_t>(kind)]; }
 
  private:
   bool Allows(const CrashPoint& crash) const;
+  MessageFault FaultDuringRepair(const MessageName& message);
   void NoteUrgency() { has_urgent_crash_ = inner_->has_urgent_crash(); }
 
   std::unique_ptr<SeededAdversary> inner_;  // a copy has it only while it decides
@@ -57,6 +66,8 @@ class WrappingAdversary : public SeededAdversary {
   std::bitset<kFaultKindCount> off_;
   std::array<std::uint64_t, kFaultKindCount> of_inner_{};  // its counts, once it is dismissed
   mutable std::array<std::uint64_t, kFaultKindCount> all_counts_{};
+  std::optional<Time> repair_ends_;
+  std::uint64_t repair_key_ = 0;
 };
 
 }  // namespace stampede

@@ -78,7 +78,7 @@ void AnyNetwork::TakeOut(std::uint32_t index) {
   --in_flight_;
   envelopes_[index].in_flight = false;
   if (!envelopes_[index].held) return;
-  std::erase(held_, index);
+  held_.erase(std::find(held_.rbegin(), held_.rend(), index).base() - 1);
   Free(index);
 }
 
@@ -137,10 +137,15 @@ void AnyNetwork::SendOff(std::uint32_t index, Time now, EventQueue& queue) {
 
 std::optional<std::uint32_t> AnyNetwork::Find(const MessageName& name) const {
   const std::uint64_t packed_name = name.Packed();
-  for (std::uint32_t i = 0; i < envelopes_.size(); ++i) {
-    const Envelope& envelope = envelopes_[i];
-    if (envelope.packed_name == packed_name && envelope.in_flight && envelope.name == name)
-      return i;
+  const auto matches = [&](std::uint32_t index) {
+    const Envelope& envelope = envelopes_[index];
+    return envelope.packed_name == packed_name && envelope.in_flight && envelope.name == name;
+  };
+  // A walk holds every message, and mostly delivers recent ones.
+  const auto held = std::find_if(held_.rbegin(), held_.rend(), matches);
+  if (held != held_.rend()) return *held;
+  for (std::uint32_t i = 0; held_.size() < in_flight_ && i < envelopes_.size(); ++i) {
+    if (matches(i)) return i;
   }
   return std::nullopt;
 }

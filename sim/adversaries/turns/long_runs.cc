@@ -34,6 +34,7 @@ void OutageAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults)
 }
 
 void OutageAdversary::Direct(CheckedRun& run) {
+  if (DirectsRepair(run)) return;
   const AnyWorld& world = run.any_world();
   const Duration timeout = world.nodes().Timeout();
   if (!begins_.has_value()) begins_ = world.now() + timeout * Between(Draw(key_, 2), 1, 8);
@@ -46,7 +47,7 @@ void OutageAdversary::Direct(CheckedRun& run) {
   if (world.now() < *ends_ && !is_dear && !is_last_step) return run.Wait(*ends_);
   is_cut_off_ = is_quiet_ = false;
   if (!world.IsUp(away_) && run.Do(RestartNode{away_})) return;
-  shape().exact_events ? run.Wait(AnyWorld::kForever) : static_cast<void>(run.Do(HealAll{}));
+  shape().exact_events ? run.Wait(AnyWorld::kForever) : EndScript(key_, kMillion / 2, run);
 }
 
 void OutageAdversary::Begin(CheckedRun& run) {

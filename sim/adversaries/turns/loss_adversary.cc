@@ -31,10 +31,11 @@ void LossAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
 MessageFault LossAdversary::OnSend(const MessageName& message) {
   if (stage_ == Stage::kCut && message.from == victim_ && !message.to.is_client())
     written_to_.Add(message.to);
-  return {};
+  return WrappingAdversary::OnSend(message);
 }
 
 void LossAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults) {
+  if (is_repairing()) return;
   for (const NodeId peer : cut_) {
     faults.Cut(victim_.index(), peer.index());
     faults.Cut(peer.index(), victim_.index());
@@ -46,6 +47,7 @@ void LossAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults) {
 }
 
 void LossAdversary::Direct(CheckedRun& run) {
+  if (DirectsRepair(run)) return;
   const AnyWorld& world = run.any_world();
   const Duration patience = world.nodes().Timeout() * kTimeoutsOfAStage;
   if (stage_ == Stage::kNew) {
@@ -107,7 +109,7 @@ void LossAdversary::Lose(CheckedRun& run) {
                            draw.At(peer.index()).Flip("too", kMillion / 4 * 3))
       Crash(run, peer, moment);
   }
-  if (!shape().exact_events) run.Do(HealAll{});
+  if (!shape().exact_events) EndScript(key_, kMillion / 3 * 2, run);
 }
 
 // Returns false if the user or the protocol rules the crash out.

@@ -54,7 +54,9 @@ class Synod(stampede.Node):
             self.save()
             self.env.send(sender, "Promise", {"ballot": ballot, "had": self.saved["accepted"]})
         elif kind == "Accept" and (ballot >= self.saved["promised"] or BUG == "accepts-all"):
-            self.saved.update(promised=ballot, accepted=[ballot, body["value"]])
+            self.saved["accepted"] = [ballot, body["value"]]
+            if BUG != "accept-keeps-promise":
+                self.saved["promised"] = ballot
             self.save(syncs=BUG != "no-sync")
             self.env.send(sender, "Accepted", {"ballot": ballot})
         elif kind == self.awaits and (ballot == self.ballot or BUG == "old-reply"):

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/sim/adversaries/walk.h"
+#include "stampede/sim/adversaries/walks/walk.h"
 #include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
@@ -36,12 +36,13 @@ void Walk::GiveOldAnswers(const AnyWorld& world) {
   const SendsOfStep sends(world);
   if (sends.is_answer)
     answers_[(world.cause().packed_name >> 56) % 64] |= std::uint64_t{1} << sends.type;
-  if (sends.count < 2 || !Flip(style_.old_answers)) return;
+  if (sends.count < 2 || answers_[sends.type] == 0 || !Flip(style_.old_answers)) return;
   const std::uint64_t key = Next();
+  const NodeId node = world.latest_node();
   const bool takes_newest = Flip(kMillion / 2);
   std::vector<Ready> old;  // one for each sender
   world.network().ForEachInFlight([&](const MessageName& message, bool held, std::uint64_t step) {
-    if (!held || message.to != world.latest_node() || message.from.is_client() ||
+    if (message.to != node || !held || message.from.is_client() ||
         (answers_[sends.type] >> message.type % 64 & 1) == 0 ||
         (style_.old_from_outside && circle_.Contains(message.from))) {
       return;
@@ -133,7 +134,8 @@ void Walk::PlanWitness(NodeId restarted, const AnyWorld& world) {
 // that.
 void Walk::PlanTurnOfDuel(const AnyWorld& world) {
   const NodeId leader = *leader_;
-  const ReplicaSet group = world.nodes().layout().GroupOf(leader).members();
+  ReplicaSet group = world.nodes().layout().GroupOf(leader).members();
+  if (elector_.has_value()) group.Remove(*elector_);
   if (group.size() < 2) return;
   const ReplicaSet others = ReplicaSet::First(roles_.size()) - group;
 

@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "stampede/sim/adversaries/walk.h"
+#include "stampede/sim/adversaries/walks/walk.h"
 #include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
@@ -36,14 +36,13 @@ constexpr std::uint32_t kTrustsGuessedLeader = kMillion / 4;
 constexpr std::uint32_t kRestartWipes = kMillion / 2;
 constexpr std::uint32_t kFollowsPlan = kMillion / 8 * 7;
 
-// REQUIRES: `from` is not empty.
-NodeId SomeReplicaOf(ReplicaSet from, std::uint64_t draw) {
+}  // namespace
+
+NodeId Walk::SomeReplicaOf(ReplicaSet from, std::uint64_t draw) {
   auto at = from.begin();
   for (auto i = Below(draw, static_cast<std::uint64_t>(from.size())); i > 0; --i) ++at;
   return *at;
 }
-
-}  // namespace
 
 void Walk::BeginPhase(CheckedRun& run) {
   const AnyWorld& world = run.any_world();
@@ -74,6 +73,7 @@ void Walk::BeginSequel(const AnyWorld& world) {
   DrawCircle(world, move_);
   if (!style_.flows && (sequel.keeps_circle || !sequel.circle.empty()))
     circle_ = sequel.keeps_circle ? before : sequel.circle;
+  if (elector_.has_value() && move_ == Move::kElect) circle_.Add(*elector_);
   if (move_ == Move::kRestart && favourite_.has_value()) mover_ = *favourite_;
   probes_ = false;
   end_ = End::kDelivery;
@@ -140,6 +140,7 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
     inside.Add(mover_);
     if (probes_ && Flip(kProbeExcludesLeader)) outside.Add(*leader_);
   }
+  if (elector_.has_value() && !probes_) inside.Add(*elector_);
   if (move == Move::kRestart) {
     mover_ = ChooseVictim(world);
     if (!mover_.is_client()) inside.Add(mover_);
@@ -152,7 +153,7 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
   for (const ReplicaGroup group : world.nodes().layout()) {
     ReplicaSet members;
     for (const NodeId id : group.members()) {
-      if (roles_[id.index()].member) {
+      if (roles_[id.index()].member && id != elector_) {
         members.Add(id);
       } else if (!inside.Contains(id) && Flip(kExcludesNonMember)) {
         circle_.Remove(id);
@@ -198,8 +199,14 @@ void Walk::Reach(const ReplicaSummary& before, const ReplicaSummary& after, Node
   const bool ascends = after.leading && !before.leading;
   if (ascends) {
     leader_ = replica;
+    led_.Add(replica);
+    // A controller has no log and never leads. Without it in the circle, no election ends.
+    if (last_timer_ != 0 && !elector_.has_value() && roles_[timer_node_.index()].last == 0)
+      elector_ = timer_node_;
     if (move_ == Move::kElect) timers_ = 0;
   }
+  if (elector_.has_value() && (led_.Contains(*elector_) || roles_[elector_->index()].last > 0))
+    elector_.reset();
   const bool new_role =
       before.term != after.term || before.serving != after.serving || before.epoch != after.epoch;
   if (new_role) changed_ = replica;
@@ -310,13 +317,16 @@ bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
   return true;
 }
 
-// A timer of a replica in the circle. Each kind has a weight for the whole walk.
+// A timer of a replica in the circle. Each kind has a random weight, which falls while it
+// changes nothing.
 std::optional<Walk::SetTimer> Walk::ChooseTimer(const AnyWorld& world) {
   std::optional<SetTimer> chosen;
   std::uint64_t total = 0;
   for (const NodeId node : circle_) {
     world.timers().ForEachSet(node.index(), [&](std::uint32_t place) {
-      const auto weight = std::uint64_t{1} << Below(Draw(~key_, world.timers().at(place).kind), 4);
+      const auto kind = world.timers().at(place).kind;
+      const auto weight =
+          std::uint64_t{8} << Below(Draw(~key_, kind), 4) >> (futile_[kind % 64] / 2);
       total += weight;
       if (Below(Next(), total) < weight) chosen = {node, place};
     });

@@ -1,6 +1,6 @@
 // Each walk (walk.h) draws a style, as each run of the swarm draws its kinds of faults.
-#ifndef STAMPEDE_SIM_ADVERSARIES_WALK_STYLE_H_
-#define STAMPEDE_SIM_ADVERSARIES_WALK_STYLE_H_
+#ifndef STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_STYLE_H_
+#define STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_STYLE_H_
 
 #include <array>
 #include <cstddef>
@@ -46,6 +46,12 @@ struct WalkStyle {
   bool hasty = false;           // messages arrive while syncs are under way
   std::array<std::uint32_t, kMoves> weights{};  // by Move
   int most_restarts = 0;
+  // Loose schedules: see walk_loose.cc.
+  std::uint32_t scatter = 0;    // that a broadcast chooses its own receivers
+  std::uint32_t overtaken = 0;  // that a message is followed by a waiting one of its type
+  std::uint32_t interrupt = 0;  // without phases: that a move comes although messages are ready
+  bool is_loose = false;        // no phases before there is a leader
+  bool has_phases = true;       // after that
   // Habits: see walk_habits.cc.
   std::uint32_t old_answers = 0;   // that a replica which has broadcast first gets old answers
   bool old_from_outside = false;   // only from replicas outside the circle
@@ -70,4 +76,4 @@ T OneOf(std::uint64_t draw, std::initializer_list<T> choices) {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_SIM_ADVERSARIES_WALK_STYLE_H_
+#endif  // STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_STYLE_H_

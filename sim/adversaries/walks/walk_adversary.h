@@ -1,7 +1,7 @@
 // The strategies `walks` and `branches`. A walk (walk.h) begins with the run, or at a *branch*:
 // just after a run of another strategy has done something rare, or has changed a role.
-#ifndef STAMPEDE_SIM_ADVERSARIES_WALK_ADVERSARY_H_
-#define STAMPEDE_SIM_ADVERSARIES_WALK_ADVERSARY_H_
+#ifndef STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_ADVERSARY_H_
+#define STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_ADVERSARY_H_
 
 #include <array>
 #include <cstddef>
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "stampede/core/groups/layout.h"
-#include "stampede/sim/adversaries/walk.h"
+#include "stampede/sim/adversaries/walks/walk.h"
 #include "stampede/sim/adversaries/wrapping_adversary.h"
 #include "stampede/sim/engine/coverage.h"
 
@@ -63,4 +63,4 @@ class WalkAdversary final : public WrappingAdversary {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_SIM_ADVERSARIES_WALK_ADVERSARY_H_
+#endif  // STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_ADVERSARY_H_

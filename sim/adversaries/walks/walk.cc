@@ -1,4 +1,4 @@
-#include "stampede/sim/adversaries/walk.h"
+#include "stampede/sim/adversaries/walks/walk.h"
 
 #include <algorithm>
 #include <utility>
@@ -26,6 +26,13 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   leap_.reset();
   if (!shape.faults.Allows(FaultKind::kClockJump)) longest_jump_ = Duration();
   last_step_ = shape.exact_events ? Adversary::kNever : world.steps() + style_.steps;
+  free_steps_ = shape.exact_events ? 0 : style_.steps;
+  idle_steps_ = last_timer_ = 0;
+  futile_.fill(0);
+  elector_.reset();
+  led_.Clear();
+  left_out_.Clear();
+  short_broadcasts_ = 0;
   seen_steps_ = world.steps();
   until_ = world.steps() == 0 ? world.now() + kMoment : world.now();
   idle_ = 0;
@@ -67,6 +74,8 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
     if (timer.set && timer.count == leap->count) Fire(leap->timer, leap->along, run);
   } else if (!std::exchange(is_made_, true)) {
     Make(move_, shape, run);
+  } else if (style_.is_loose && !(style_.has_phases && leader_.has_value())) {
+    ActWithoutPhases(shape, run);
   } else if (left_ <= 0 || !(Deliver(run) || AwaitsDisks(world) || GoOn(run))) {
     BeginPhase(run);
   }
@@ -78,6 +87,7 @@ void Walk::NoticeStep(const SwarmShape& shape, CheckedRun& run) {
   idle_ = 0;
   const NodeId node = world.latest_node();
   if (!node.is_client()) {
+    NoticeProgress(world);
     const ReplicaSummary& role = world.roles()[node.index()];
     Reach(std::exchange(roles_[node.index()], role), role, node);
   }
@@ -109,6 +119,33 @@ void Walk::NoticeStep(const SwarmShape& shape, CheckedRun& run) {
                         style_.weights[static_cast<std::size_t>(Move::kRestart)] > 0 &&
                         Flip(kMillion / 2);
   if (!style_.hasty && !may_tear) until_ = std::max(until_, disk.sync_done + kMoment);
+}
+
+// A replica makes progress if it writes, answers a client, or changes its summary. Heartbeats do
+// none of that, so a long series of them does not use up the steps of a walk that has not answered
+// a client yet, or whose elections depend on them.
+void Walk::NoticeProgress(const AnyWorld& world) {
+  constexpr std::uint8_t kMaxFutile = 6;
+  const NodeId node = world.latest_node();
+  if (world.input() == InputKind::kExpire) {
+    last_timer_ = world.cause().packed_name;
+    timer_node_ = node;
+    std::uint8_t& futile = futile_[TimerOfName(last_timer_) % 64];
+    if (futile < kMaxFutile) ++futile;
+  }
+  const auto is_progress = [](const Effect& effect) {
+    return effect.kind == EffectKind::kWrite ||
+           (effect.kind == EffectKind::kSend && effect.to.is_client());
+  };
+  if (roles_[node.index()] != world.roles()[node.index()] ||
+      std::ranges::any_of(world.nodes().turn().effects(), is_progress)) {
+    idle_steps_ = 0;
+    if (last_timer_ != 0 && move_ != Move::kAsk) futile_[TimerOfName(last_timer_) % 64] = 0;
+  } else if (++idle_steps_ > roles_.size() && free_steps_ > 0 &&
+             (elector_.has_value() || world.workload().answers() == 0)) {
+    --free_steps_;
+    ++last_step_;
+  }
 }
 
 // Whether a sync is under way. The World then advances to its end.
@@ -178,6 +215,7 @@ MessageFault Walk::OnSend(const MessageName& message) {
   if (!arrives) return fault;
   // A broadcast reaches its receivers in any order.
   MakeReady(message, (seen_steps_ + 1) << 8 | Next() >> 56);
+  ready_.back().is_new = !message.to.is_client();
   fault.duplicate = Flip(style_.duplicate);
   if (!fault.duplicate) return fault;
   Count(FaultKind::kDuplicate);
@@ -189,6 +227,7 @@ MessageFault Walk::OnSend(const MessageName& message) {
 
 bool Walk::Deliver(CheckedRun& run) {
   const AnyNetwork& network = run.any_world().network();
+  if (style_.scatter > 0) Scatter(run.any_world());
   while (!ready_.empty()) {
     const auto next =
         style_.order == WalkStyle::Order::kAny
@@ -201,6 +240,7 @@ bool Walk::Deliver(CheckedRun& run) {
     ready_.pop_back();
     heard_ = message.from;
     if (!run.Do(DeliverMessage{message})) continue;
+    if (Flip(style_.overtaken)) ReviveOne(run.any_world(), &message);
     if (end_ == End::kDelivery) --left_;
     return true;
   }
@@ -219,12 +259,16 @@ void Walk::Revive(const AnyWorld& world) {
   if (move_ == Move::kRevive)
     chance = internal::OneOf(Next(), {kMillion / 8, kMillion / 2, kMillion});
   if (idle_ > 4) chance = kMillion;
-  if (chance == 0) return;
+  // A phase delivers about this many. More would only lengthen each search for the next message.
+  const std::size_t enough = 16 * roles_.size();
+  if (chance == 0 || ready_.size() >= enough) return;
+  chance = static_cast<std::uint32_t>(
+      std::min<std::size_t>(chance, 2 * enough * kMillion / (world.network().in_flight() + 1)));
   // They arrive before the messages of the move, or among them.
   const bool first = Flip(kMillion / 2);
   world.network().ForEachInFlight([&](const MessageName& message, bool, std::uint64_t step) {
     const std::uint64_t draw = Draw(phase_key_, message.Packed());
-    if (IsInside(message) && Chance(draw, chance))
+    if (Chance(draw, chance) && IsInside(message))
       MakeReady(message, (first ? step : seen_steps_ + 1 + (draw & 7)) << 8);
   });
 }

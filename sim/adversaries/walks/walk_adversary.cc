@@ -1,4 +1,4 @@
-#include "stampede/sim/adversaries/walk_adversary.h"
+#include "stampede/sim/adversaries/walks/walk_adversary.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "stampede/sim/adversaries/walk_style.h"
+#include "stampede/sim/adversaries/walks/walk_style.h"
 
 #include <algorithm>
 #include <string_view>
@@ -92,6 +92,19 @@ WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_lea
   if (allowed(FaultKind::kRestart) && allowed(FaultKind::kTargetedCrash)) {
     weigh(Move::kRestart, {shape.budget.wipes ? 4u : 0u, 1, 2, 6});
     style.most_restarts = static_cast<int>(draw.Logarithmic("most restarts", 1, 7));
+  }
+  if (draw.Flip("loose", kMillion / 16 * 5)) {
+    style.has_phases = has_leaders && draw.Flip("phases", kMillion / 4 * 3);
+    style.is_loose = true;
+    style.scatter = chance("scatter", {0, 8, 16, 16, 16, 16, 16, 16});
+    style.interrupt =
+        style.scatter == 0 ? chance("interrupt", {1, 2, 3}) : chance("interrupt", {0, 0, 0, 1});
+    style.overtaken = chance("overtaken", {0, 8, 16, 16});
+    weigh(Move::kRevive, {0, 1, 1, 4});
+    if (style.scatter == 0) style.order = Order::kAny;
+    style.split = style.late = style.revive = 0;
+    style.stall = 0;
+    return style;
   }
   DrawHabits(internal::NamedDraws(draw.Bits("habits")), shape, style);
   if (!has_leaders && shape.clients > 1 && draw.Flip("race", kMillion / 12)) {

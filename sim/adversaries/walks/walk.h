@@ -7,12 +7,14 @@
 // Implementations Using Communication Closure, OOPSLA 2020). The orders of delivery include those
 // of PCT (Burckhardt et al., ASPLOS 2010) and of partial-order sampling (Yuan et al., CAV 2018).
 //
+// Some walks have no circles, or no phases at all: see walk_loose.cc.
+//
 // A timer fires early because its node's clock jumps. So a walk does nothing that the fault model
 // lacks, and the timers of one node keep their order. No jump is longer than the bound on clocks.
 // With the usual bound a clock may jump in several windows in a row, as in the swarm. If that is
 // not enough, or the protocol's bound is lower, the walk lets the time pass instead.
-#ifndef STAMPEDE_SIM_ADVERSARIES_WALK_H_
-#define STAMPEDE_SIM_ADVERSARIES_WALK_H_
+#ifndef STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_H_
+#define STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_H_
 
 #include <array>
 #include <cstddef>
@@ -26,7 +28,7 @@
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/adversaries/crash_points.h"
 #include "stampede/sim/adversaries/swarm_plan.h"
-#include "stampede/sim/adversaries/walk_style.h"
+#include "stampede/sim/adversaries/walks/walk_style.h"
 #include "stampede/sim/faults/fault_kinds.h"
 
 namespace stampede {
@@ -51,6 +53,7 @@ class Walk {
   struct Ready {
     MessageName name;
     std::uint64_t priority = 0;
+    bool is_new = false;  // it was sent since the last delivery
   };
   // The events that end a phase.
   enum class End : std::uint8_t { kDelivery, kRoleChange, kLeader, kAppend, kCommit };
@@ -76,6 +79,9 @@ class Walk {
     ReplicaSet along;
   };
 
+  // REQUIRES: `from` is not empty.
+  static NodeId SomeReplicaOf(ReplicaSet from, std::uint64_t draw);
+
   static constexpr Duration kMoment = Microseconds(1);
 
   std::uint64_t Next() { return Draw(key_, ++draws_); }
@@ -84,12 +90,19 @@ class Walk {
 
   // Steps and messages: walk.cc.
   void NoticeStep(const SwarmShape& shape, CheckedRun& run);
+  void NoticeProgress(const AnyWorld& world);
   bool AwaitsDisks(const AnyWorld& world);
   void ChangeStalls(ReplicaSet stalled, CheckedRun& run);
   bool IsInside(const MessageName& message) const;
   void MakeReady(const MessageName& message, std::uint64_t age);
   bool Deliver(CheckedRun& run);
   void Revive(const AnyWorld& world);
+
+  // Loose schedules: walk_loose.cc.
+  void Scatter(const AnyWorld& world);
+  ReplicaSet DrawReceivers(ReplicaSet all, std::uint8_t type, bool sender_votes);
+  bool ReviveOne(const AnyWorld& world, const MessageName* like);
+  void ActWithoutPhases(const SwarmShape& shape, CheckedRun& run);
 
   // Habits: walk_habits.cc.
   void GiveOldAnswers(const AnyWorld& world);
@@ -135,6 +148,18 @@ class Walk {
   std::optional<NodeId> leader_;   // the latest
   std::optional<NodeId> changed_;  // the replica with the latest change of role
 
+  // What the walk has learned about progress.
+  std::uint64_t free_steps_ = 0;  // how many more idle steps do not count
+  std::uint64_t idle_steps_ = 0;  // in a row
+  std::uint64_t last_timer_ = 0;  // the name of the replica's timer that fired last, or 0
+  std::array<std::uint8_t, 64>
+      futile_{};                   // by kind of timer: firings in a row that changed nothing
+  NodeId timer_node_;              // of `last_timer_`
+  std::optional<NodeId> elector_;  // its timer has made another replica the leader
+  ReplicaSet led_;                 // the replicas that have led
+  unsigned short_broadcasts_ = 0;  // that reached no majority
+  ReplicaSet left_out_;            // by the latest scattered broadcast
+
   internal::CrashPoints crash_points_;
   std::array<std::uint64_t, 64> answers_{};  // by type of message: a bit for each that answers it
   ReplicaSet answered_;                      // replicas whose latest message was an answer
@@ -164,4 +189,4 @@ class Walk {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_SIM_ADVERSARIES_WALK_H_
+#endif  // STAMPEDE_SIM_ADVERSARIES_WALKS_WALK_H_
