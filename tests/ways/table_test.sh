@@ -66,16 +66,23 @@ expect() {
   fi
 }
 
+# finds DEFECT CHECK: a hunt violates CHECK. It begins at the run of known_runs.txt, if there is one.
+finds() {
+  local first=
+  [[ -n ${STAMPEDE_NIGHT:-} ]] || first=$(awk -v name="ways/$way/$1" '$1 == name { print $3 }' "$here/../known_runs.txt")
+  expect "finds $1" 1 "VIOLATION $2" "$1" --runs "${first:-0}..5000"
+}
+
 expect "passes the correct store" 0 "" none --runs $clean_runs
 expect "notices each saboteur" 0 "" none --runs 200 --sabotage
 for bug in "${of_safety[@]}"; do
-  expect "finds $bug" 1 "VIOLATION linearizability" "$bug" --runs 5000
+  finds "$bug" linearizability
   if grep -Eq '^ +> .*waits: ' "$work/said"; then
     echo "FAILED $way: the finding shows the state of a client"
     failed=1
   fi
 done
 for bug in "${of_progress[@]}"; do
-  expect "finds $bug" 1 "VIOLATION progress" "$bug" --runs 5000
+  finds "$bug" progress
 done
 exit $failed
