@@ -23,7 +23,7 @@ def test_the_scenarios_end_as_they_say():
     assert code == 0, said
 
 
-@pytest.mark.parametrize("runs", [count(30, 5_000)])
+@pytest.mark.parametrize("runs", [count(80, 5_000)])
 def test_the_correct_protocol_passes(runs):
     code, said = hunt(NODE, runs=runs)
     assert code == 0 and "judged nothing" not in said, said
