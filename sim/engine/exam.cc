@@ -327,9 +327,10 @@ void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
     // keeps up with the log.
     const ReplicaSummary& own = world.summaries()[id.index()];
     bool keeps_up = false;
-    for (const NodeId peer : (members & world.up()) - recovering)
-      keeps_up |=
-          own.serving && own.last > 0 && own.last >= world.summaries()[peer.index()].committed;
+    for (const NodeId peer : (members & world.up()) - recovering) {
+      const std::uint64_t committed = world.summaries()[peer.index()].committed;
+      keeps_up |= own.serving && committed > 0 && own.last >= committed;
+    }
     if (checks.halted() || !keeps_up)
       notes.Note(internal::CaveatKind::kStillRecovering, world.nodes().layout().NameOf(id));
   }
