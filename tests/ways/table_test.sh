@@ -66,11 +66,15 @@ expect() {
   fi
 }
 
-# finds DEFECT CHECK: a hunt violates CHECK. It begins at the run of known_runs.txt, if there is one.
+# finds DEFECT CHECK: a hunt violates CHECK. It first tries the run of known_runs.txt, if there is one.
 finds() {
   local first=
   [[ -n ${STAMPEDE_NIGHT:-} ]] || first=$(awk -v name="ways/$way/$1" '$1 == name { print $3 }' "$here/../known_runs.txt")
-  expect "finds $1" 1 "VIOLATION $2" "$1" --runs "${first:-0}..5000"
+  if [[ -n $first ]]; then
+    (failed=0 && expect "finds $1" 1 "VIOLATION $2" "$1" --runs "$first..$((first + 1))" >/dev/null && exit $failed) && return
+    echo "$way: the known run of $1 is stale"
+  fi
+  expect "finds $1" 1 "VIOLATION $2" "$1" --runs 5000
 }
 
 expect "passes the correct store" 0 "" none --runs $clean_runs
