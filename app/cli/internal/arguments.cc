@@ -29,6 +29,23 @@ const CLI::Validator& WholeNumber() {
   return validator;
 }
 
+// Replaces a commit hash with the value of its first 16 hex digits. A decimal number that fits in
+// 64 bits stays a number. Returns an error message, or "".
+std::string CommitHashToNumber(std::string& text) {
+  std::uint64_t number = 0;
+  if (internal::ParseNumber(text, number)) {
+    // CLI11 takes a leading 0 for octal, and would reject a short hash such as 0123489.
+    if (text.find_first_of("89") != std::string::npos) text = std::to_string(number);
+    return "";
+  }
+  if (text.size() < 7 || text.size() > 64 ||
+      text.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
+    return "'" + text + "' is not a whole number or a commit hash (7 to 64 hex digits)";
+  }
+  text = std::to_string(std::stoull(text.substr(0, 16), nullptr, 16));
+  return "";
+}
+
 // An option has the same kind of value in every command.
 std::string ValueNameOf(const CLI::Option& option) {
   static const std::map<std::string, std::string> value_names = {
@@ -119,6 +136,11 @@ SubcommandOption& SubcommandOption::OffersByProtocol(ValuesByProtocol values) {
   for (const auto& [protocol, its] : values) all.insert(its.begin(), its.end());
   facts_->options[option_].by_protocol = std::move(values);
   return Offers({all.begin(), all.end()});
+}
+
+SubcommandOption& SubcommandOption::AcceptsCommitHash() {
+  option_->transform(CLI::Validator(CommitHashToNumber, ""));  // runs before all checks
+  return *this;
 }
 
 SubcommandOption& SubcommandOption::IsFolder() {

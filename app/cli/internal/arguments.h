@@ -61,6 +61,8 @@ class SubcommandOption {
   // Sets the values that shell completion offers. Other values are accepted too.
   SubcommandOption& Offers(std::vector<std::string> values);
   SubcommandOption& OffersByProtocol(ValuesByProtocol values);
+  // The numeric option is a seed, so it also accepts a commit hash.
+  SubcommandOption& AcceptsCommitHash();
   // The option names a folder, so it refuses `-`.
   SubcommandOption& IsFolder();
   // The option names a file to write, so `-` means standard output. `path` is its variable.

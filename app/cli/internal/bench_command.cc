@@ -600,9 +600,11 @@ CommandWork BenchCommand(Subcommand& command, const CommandContext& context) {
       .Between(1, 1'000);
   command.Add("--cap", options->plan.cap,
               "A hunt that has made N events starts no further run, and has not found the defect");
-  command.Add("--seed", options->plan.seed,
-              "The seed of all hunt seeds. They are the same for every defect, so a new defect "
-              "changes none");
+  command
+      .Add("--seed", options->plan.seed,
+           "A number or commit hash from which the hunt seeds are derived. Every defect gets the "
+           "same seeds, so adding a defect changes no results")
+      .AcceptsCommitHash();
   command
       .Add("--jobs", options->jobs,
            "Hunts at a time, each in one process. Default: one for each core")

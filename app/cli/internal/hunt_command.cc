@@ -628,7 +628,10 @@ void AddHowLong(Subcommand& command, HuntOptions& options) {
   command.Add("--runs", options.runs, "Make N runs, or those from FROM up to TO: FROM..TO");
   command.Add("--for,--timeout", options.time,
               "Stop after this time, such as 10m. Default: 60s without --runs, else no limit");
-  command.Add("--seed", options.seed, "The hunt seed. Default: a random one, which is printed");
+  command
+      .Add("--seed", options.seed,
+           "The hunt seed: a number or a commit hash. Default: random, and printed")
+      .AcceptsCommitHash();
   command.Add("--jobs", options.jobs, "Processes that make runs. Default: one for each core")
       .Between(1, 256);
   command.AddFlag("--keep-going", options.plan.keep_going, "Do not stop at the first violation");

@@ -8,6 +8,7 @@
 #include "stampede/core/internal/suggest.h"
 #include "stampede/histories/model_description.h"
 #include "stampede/histories/shipped_types.h"
+#include "stampede/sim/adversaries/strategy.h"
 #include "stampede/sim/faults/fault_kinds.h"
 
 namespace stampede {
@@ -66,6 +67,37 @@ void ListFaults() {
   }
 }
 
+std::string_view DescribeStrategy(Strategy strategy) {
+  switch (strategy) {
+    case Strategy::kSwarm: return "many faults of a random subset of the fault types";
+    case Strategy::kExceptions: return "silences leaders and delays a few messages";
+    case Strategy::kPlaces:
+      return "crashes a node right after an event, such as suspecting its leader";
+    case Strategy::kSprints: return "like swarm, in short, busy runs";
+    case Strategy::kQuorums:
+      return "connects only some replicas, and others when a leader makes progress";
+    case Strategy::kPriorities:
+      return "loses nothing, but slows down low-priority links or messages";
+    case Strategy::kWalks: return "random walks that ignore time: any message or timer may be next";
+    case Strategy::kBranches: return "random walks from a state that another strategy has reached";
+    case Strategy::kFailovers: return "lets the cluster settle, then takes out its leader";
+    case Strategy::kTwists: return "a few targeted faults in an otherwise quiet run";
+    case Strategy::kExiles: return "keeps one node away while the membership changes";
+    case Strategy::kLosses: return "permanently loses a replica just after it acknowledges a write";
+    case Strategy::kOutages:
+      return "keeps one replica down or disconnected for 64 to 1,000 timeouts";
+    case Strategy::kMarathons: return "long, quiet runs with thousands of operations";
+  }
+  return "";
+}
+
+void ListStrategies() {
+  for (std::size_t i = 0; i < kStrategyCount; ++i) {
+    PrintNamed(EnumName(static_cast<Strategy>(i)), DescribeStrategy(static_cast<Strategy>(i)));
+  }
+  PrintNamed(kPortfolio, "the default: a mix of all strategies, one for each run");
+}
+
 void ListModel(std::string_view name, std::string_view what,
                const std::vector<OperationDescription>& operations) {
   PrintNamed(name, what);
@@ -100,6 +132,7 @@ constexpr std::pair<std::string_view, std::string_view> kLists[] = {
     {"marks", "points of a protocol that runs should reach; hunts count them"},
     {"defects", "bugs that can be planted: `--defect NAME`"},
     {"faults", "what goes wrong: `--faults`, `--no-faults`, `--fault-rate`"},
+    {"strategies", "how a run chooses its faults: `--strategy NAME`"},
     {"models", "types of objects whose histories are checked: `check --model NAME`"},
 };
 
@@ -134,6 +167,8 @@ int PrintList(const ListOptions& options, const ProtocolRegistry& protocols) {
     for (const auto& [name, what] : kLists) PrintNamed(name, what);
   } else if (list == "faults") {  // faults are the same for all protocols
     ListFaults();
+  } else if (list == "strategies") {
+    ListStrategies();
   } else if (list == "models") {
     ListModels();
   } else {
@@ -157,7 +192,8 @@ CommandWork ListCommand(Subcommand& command, const CommandContext& context) {
   const ProtocolRegistry& protocols = context.protocols;
   command
       .Add("list", options->list,
-           "protocols, invariants, settings, knobs, words, marks, defects, faults or models")
+           "protocols, invariants, settings, knobs, words, marks, defects, faults, strategies or "
+           "models")
       .Offers(NamesOfLists());
   std::vector<std::string> names;
   for (const auto& protocol : protocols.protocols()) names.emplace_back(protocol->name());
