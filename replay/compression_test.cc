@@ -61,8 +61,8 @@ TEST_P(CompressionTest, WhatIsCompressedTwiceIsRefused) {
 TEST_P(CompressionTest, WhatIsCutShortIsRefused) {
   const std::string bytes = Compress(Lines(20), GetParam());
   for (std::size_t size = 4; size < bytes.size(); ++size) {
-    EXPECT_THAT(Refusal(bytes.substr(0, size)), HasSubstr("it is cut short: the end of its "));
-    EXPECT_THAT(Refusal(bytes + bytes.substr(0, size)), HasSubstr("it is cut short"));
+    EXPECT_THAT(Refusal(bytes.substr(0, size)), HasSubstr("it is truncated: the end of its "));
+    EXPECT_THAT(Refusal(bytes + bytes.substr(0, size)), HasSubstr("it is truncated"));
   }
 }
 
@@ -70,7 +70,7 @@ TEST_P(CompressionTest, WhatIsDamagedIsRefusedOrTheSameText) {
   const std::string text = Lines(20);
   const std::string bytes = Compress(text, GetParam());
   EXPECT_THAT(Refusal(bytes + "x", kMostBytes),
-              testing::AnyOf(HasSubstr("damaged"), HasSubstr("cut")));
+              testing::AnyOf(HasSubstr("damaged"), HasSubstr("truncated")));
   EXPECT_THAT(Refusal(bytes + "more text"), HasSubstr("it is damaged: its "));
   std::size_t refused = 0;
   for (std::size_t i = 4; i < bytes.size(); ++i) {
@@ -167,7 +167,7 @@ TEST(Compression, FramesToBeSkippedAreSkipped) {
         std::string("\x04\0\0\0", 4) + static_cast<char>(frame.size()) + std::string(3, '\0');
     EXPECT_EQ(Decompress(skipped + frame + skipped + frame, kMostBytes).value(), "a\na\n");
     EXPECT_EQ(Decompress(skipped, kMostBytes).value(), "");
-    EXPECT_THAT(Refusal(skipped.substr(0, 10)), HasSubstr("it is cut short"));
+    EXPECT_THAT(Refusal(skipped.substr(0, 10)), HasSubstr("it is truncated"));
   }
 }
 

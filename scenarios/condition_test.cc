@@ -63,7 +63,7 @@ TEST(Conditions, ANeverDoesNotPassThroughAValueThatCannotBe) {
   for (const auto& [condition, says] : cases)
     EXPECT_THAT(never(condition), HasSubstr(says)) << condition;
   EXPECT_EQ(never(R"(r0.log.entries contains {"term":2})"), "");
-  EXPECT_THAT(FailureOfCheck("not r0.term changes"), HasSubstr("in the moment of a check"));
+  EXPECT_THAT(FailureOfCheck("not r0.term changes"), HasSubstr("a check sees a single moment"));
 }
 
 TEST(Conditions, AllMeansTheReplicasThatAreUp) {
@@ -152,7 +152,8 @@ TEST(Conditions, SayWhatHolds) {
 TEST(Conditions, NameTheWordsThatWouldFit) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"r1 is leadr",
-       "did you mean 'leader'?; one of follower, pre-candidate, candidate, leader, primary"},
+       "did you mean 'leader'? It must be one of follower, pre-candidate, candidate, leader, "
+       "primary"},
       {"c0 is leader", "a client cannot be 'leader'; one of up, down, waiting"},
       {"r1.trem == 9", "the state has no 'trem', did you mean 'term'?"},
       {"any.log.lenght == 9", "log has no 'lenght'; one of size, dropped, entries"},
@@ -162,7 +163,7 @@ TEST(Conditions, NameTheWordsThatWouldFit) {
       {"r1.term == high", "it is a number, and cannot be compared"},
       {"r1.hears_leader == yes", "it is true or false"},
       {"r1.vote == 7", "it is a node"},
-      {"r1.log > 3", "it is no number"},
+      {"r1.log > 3", "it is not a number"},
       {"r1.log == r0.lgo", "has no 'lgo'"},
       {"r1.log.entries.99.term == 9", "nothing was checked: r1.log.entries.99.term did not exist"},
       {"r2 is leader and r1.trem == 9", "has no 'trem'"},
@@ -172,8 +173,8 @@ TEST(Conditions, NameTheWordsThatWouldFit) {
       {"r7 is leader", "there is no r7"},
       {"r0 is up and r7.term == 1", "there is no r7"},
       {"r1 is leader r2", "expected \"and\", \"or\" or the end"},
-      {"r1 is leader and", "a condition reads"},
-      {"(quiet)", "no parentheses"},
+      {"r1 is leader and", "expected a condition such as"},
+      {"(quiet)", "cannot contain parentheses"},
   };
   for (const auto& [condition, says] : cases) {
     const std::string failure =
@@ -200,7 +201,7 @@ TEST(Conditions, NeverWatchesEveryStepFromItsOwnOn) {
   EXPECT_THAT(FailureOfSteps(R"({"run": "1ms"}, {"never": "r1 is leader"})"),
               HasSubstr("nothing was checked"));
   EXPECT_THAT(FailureOfSteps(R"({"at": "1s", "never": "r1 is leader"}, {"run": "1ms"})"),
-              HasSubstr("never made"));
+              HasSubstr("never ran"));
 }
 
 TEST(Conditions, WaitForTheNextEventAndForBoots) {
@@ -213,7 +214,7 @@ TEST(Conditions, WaitForTheNextEventAndForBoots) {
   EXPECT_THAT(FailureOfSteps(R"({"until": "r0 is follower", "within": "1s"})"),
               HasSubstr("now r0: leader, term 1"));
   EXPECT_THAT(FailureOfSteps(R"({"when": "r1.term changes", "check": "quiet"}, {"run": "1s"})"),
-              HasSubstr("never made"));
+              HasSubstr("never ran"));
 }
 
 // Numbers, strings and truths of a state, with their paths.

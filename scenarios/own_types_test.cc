@@ -213,7 +213,9 @@ TEST(OwnTypes, AFailureNamesWhatARoleOrTheNetworkDoesNotPromise) {
         .failure;
   };
   EXPECT_THAT(failure("office"), HasSubstr("; office restarts at "));
-  EXPECT_THAT(failure("shed.r0"), testing::Not(HasSubstr("promises")));
+  EXPECT_THAT(
+      failure("shed.r0"),
+      testing::Not(testing::ContainsRegex("promises|is declared to survive|does not guarantee")));
   EXPECT_THAT(failure("shed.r0", R"("network": {"ordered": false}, )"),
               HasSubstr("the network is not \"ordered\""));
 }

@@ -132,7 +132,8 @@ TEST(Scenario, FailsIfAFaultComesAfterHealing) {
        {R"({"pause": "r0"})", R"({"clock-jump": "r1", "by": "1s"})", R"({"hold": "Commit r0->r1"})",
         R"({"delay": "Commit r0->r1", "by": "1ms"})", R"({"drop": "Prepare r0->r1"})"}) {
     EXPECT_EQ(ComplaintAbout(fault + R"(, {"heal": "all"})"), "") << fault;
-    EXPECT_THAT(ComplaintAbout(R"({"heal": "all"}, )" + fault), testing::HasSubstr("has healed"))
+    EXPECT_THAT(ComplaintAbout(R"({"heal": "all"}, )" + fault),
+                testing::HasSubstr("have already healed"))
         << fault;
   }
 }

@@ -105,9 +105,8 @@ TEST(Mix, OfKindsThatThereAreNotIsRefused) {
     return std::string(Validate(options).message());
   };
   EXPECT_EQ(complaint({{"two", 1}}), "");
-  EXPECT_THAT(complaint({{"tow", 1}}),
-              HasSubstr("there is no kind of operation 'tow', did you mean "
-                        "'two'?; one of one, two, three"));
+  EXPECT_THAT(complaint({{"tow", 1}}), HasSubstr("there is no operation type 'tow', did you mean "
+                                                 "'two'? It must be one of one, two, three"));
   EXPECT_THAT(complaint({{"two", 0}}), HasSubstr("must have a weight above 0"));
 }
 

@@ -143,7 +143,7 @@ void Chaos::TwoInOneFolder() {
     if (at == std::string::npos) {
       ++refused;
       EXPECT_TRUE(hunt->err().find("is being written by process") != std::string::npos ||
-                  hunt->err().find("holds a hunt already") != std::string::npos)
+                  hunt->err().find("already contains a hunt") != std::string::npos)
           << hunt->err();
     } else {
       counted += std::stoul(out.substr(at + 11));

@@ -252,8 +252,8 @@ TEST(IdleChecks, TheCountsAreThoseThatAnInvariantMakesItself) {
 
 TEST(IdleChecks, AnOwnInvariantThatIsNeverAskedFailsTheHunt) {
   const Result hunt = Hunt("--set audits=false", 20);
-  EXPECT_THAT(hunt, Says(5, "The check audit was never asked."));
-  EXPECT_LT(hunt.out.find("never asked"), hunt.out.find("20 runs, "));
+  EXPECT_THAT(hunt, Says(5, "The check audit was never evaluated."));
+  EXPECT_LT(hunt.out.find("never evaluated"), hunt.out.find("20 runs, "));
   EXPECT_THAT(hunt.out, Not(HasSubstr("Nothing found.")));
   EXPECT_THAT(Hunt("--set audits=false --disable audit", 20), Says(0, "Not checked: audit"));
 }
@@ -268,18 +268,19 @@ TEST(IdleChecks, ShardsLeaveThatToTheMerge) {
   for (const std::string shard : {"0", "1"}) {
     EXPECT_THAT(
         Hunt("--set audits=false --shard " + shard + "/2 --out " + folder + "/" + shard, 20),
-        Says(0, "never asked"));
+        Says(0, "never evaluated"));
   }
   EXPECT_THAT(
       Stampede("merge " + folder + "/0 " + folder + "/1 --out " + folder + "/all", Protocols()),
-      Says(5, "The check audit was never asked."));
+      Says(5, "The check audit was never evaluated."));
 }
 
 TEST(IdleChecks, AShippedInvariantThatJudgedNothingIsNamed) {
-  EXPECT_THAT(Hunt("--set chiefs=0", 20), Says(0, "The check election-safety judged nothing"));
+  EXPECT_THAT(Hunt("--set chiefs=0", 20),
+              Says(0, "The check election-safety had nothing to check"));
   const std::string hunt = "hunt raft --seed 1 --jobs 1 --runs 200 ";
   EXPECT_THAT(Stampede(hunt + "--replicas 1 --set members=1 --set group_operations=0"),
-              Says(0, "log-agreement judged nothing: no comparisons of two nodes"));
+              Says(0, "log-agreement had nothing to check: no comparisons of two nodes"));
   EXPECT_THAT(Stampede(hunt + "--coverage"), Says(0, "log-agreement: comparisons of two nodes"));
 }
 

@@ -23,5 +23,5 @@ violation=$(grep -m 1 '^VIOLATION' 1.txt)
 grep -qxF "$violation" 2.txt
 grep -qF "$violation" "$tree/README.md"
 build/release/cli/stampede replay run.jsonl >trace.txt || [[ $? == 1 ]]
-grep -q 'Every step is as recorded' trace.txt
+grep -q 'Every step matches the trace' trace.txt
 grep -q '^ok ' 3.txt

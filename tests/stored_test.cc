@@ -41,19 +41,19 @@ TEST_F(Stored, AHuntThatEndedIsReadAsItWas) {
   const std::string said = Run("status", "finished", 0);
   EXPECT_THAT(said, HasSubstr("600 runs, "));
   EXPECT_THAT(said, HasSubstr("149 runs violate an invariant."));
-  EXPECT_THAT(said, HasSubstr("1 folder, 1 at an end"));
+  EXPECT_THAT(said, HasSubstr("1 directory, 1 finished"));
   EXPECT_THAT(said, Not(HasSubstr("error")));
   EXPECT_THAT(Run("merge -o " + (folder_ / "merged").string(), "finished", 1),
               HasSubstr("149 runs violate an invariant."));
 }
 
 TEST_F(Stored, AHuntThatWasKilledGoesOn) {
-  EXPECT_THAT(Run("status", "killed", 0), HasSubstr("1 folder, 0 at an end"));
+  EXPECT_THAT(Run("status", "killed", 0), HasSubstr("1 directory, 0 finished"));
   const std::string said =
       Run("hunt vsr --defect counts-acks-per-message --seed 7 --runs 600 --keep-going "
           "--shrink-runs 50 --resume-with-this-build --out",
           "killed", 1);
-  EXPECT_THAT(said, HasSubstr("runs were made before"));
+  EXPECT_THAT(said, HasSubstr("runs were already done"));
   EXPECT_THAT(said, Not(HasSubstr("not deterministic"))) << "run seeds may mean other runs now";
   EXPECT_THAT(Run("status", "killed", 0), HasSubstr("600 runs, "));
 }

@@ -128,7 +128,7 @@ MATCHER_P2(Ends, code, text, "") {
 
 TEST(Verdicts, TheLedgerWithoutDefectsPasses) {
   // Its one member has nobody to converge with.
-  EXPECT_THAT(HuntFlawed(""), Ends(0, "The check convergence judged nothing"));
+  EXPECT_THAT(HuntFlawed(""), Ends(0, "The check convergence had nothing to check"));
   EXPECT_THAT(HuntFlawed("--disable convergence"), Ends(0, "Nothing found."));
   EXPECT_THAT(HuntFlawed("--disable convergence --set gives_up=true"), Ends(0, "Nothing found."));
 }
@@ -163,12 +163,12 @@ TEST(Verdicts, AClientThatReachesTheLeaderIsOwedAnAnswer) {
 
 TEST(Verdicts, AHuntSaysFirstThatNoInvariantChecksTheAnswers) {
   const Result hunt = HuntFlawed("unchecked");
-  EXPECT_THAT(hunt, Ends(0, "Nothing found, but no invariant checks the answers"));
-  EXPECT_EQ(hunt.out.find("\nNo invariant checks the answers"), hunt.out.find('\n'));
+  EXPECT_THAT(hunt, Ends(0, "Nothing found, but no invariant checks the responses"));
+  EXPECT_EQ(hunt.out.find("\nNo invariant checks the responses"), hunt.out.find('\n'));
   EXPECT_THAT(HuntFlawed("unchecked --format json"), Ends(0, R"("name":"answers unchecked")"));
   EXPECT_THAT(HuntFlawed("unchecked --format junit"), Ends(0, "<skipped"));
   EXPECT_THAT(HuntFlawed("--disable linearizability --disable commit-order"),
-              Ends(0, "No invariant checks the answers"));
+              Ends(0, "No invariant checks the responses"));
 
   const std::string source = TextOf(InTree("/tests/verdicts_test.cc"));
   for (const char* start : {"static Access", "static Value"}) {
@@ -183,8 +183,8 @@ TEST(Verdicts, AHuntSaysWhenItCannotCheckTheBoundsOnLeaders) {
   const auto hunt = [](const std::string& options) {
     return Stampede("hunt raft --seed 1 --runs 20 --jobs 1 " + options, ShippedProtocols());
   };
-  EXPECT_THAT(hunt("--profile wan"), Ends(0, "but the bounds on leaders were not checked"));
-  EXPECT_THAT(hunt("--faults drop"), Ends(0, "No failover is checked"));
+  EXPECT_THAT(hunt("--profile wan"), Ends(0, "but leader-election bounds were not checked"));
+  EXPECT_THAT(hunt("--faults drop"), Ends(0, "Failover is not checked"));
   EXPECT_THAT(hunt("--strategy failovers"), Ends(0, "Nothing found."));
 }
 
@@ -197,15 +197,15 @@ TEST(Verdicts, SharesOfStrategiesAreThoseThatTheOptionsLeave) {
 
 TEST(Verdicts, AnInvariantThatSawNoAnswerHasCheckedNothing) {
   EXPECT_THAT(HuntFlawed("--defect silent --disable progress"),
-              Ends(4, "No operation was answered"));
+              Ends(4, "No operation got a response"));
   EXPECT_THAT(HuntFlawed("--set as_queue=true --disable commit-order"),
-              Ends(4, "answers were not checked"));
+              Ends(4, "responses were not checked"));
   EXPECT_THAT(HuntFlawed("--defect silent --set promises=false"), Ends(4, "Every run halted"));
 }
 
 TEST(Verdicts, AHuntThatFinishedNoRunIsUndecided) {
   const std::string hunt = "hunt --events 1000000000 --for 100ms --jobs 1";
-  EXPECT_THAT(Stampede(hunt), Ends(4, "No run was finished"));
+  EXPECT_THAT(Stampede(hunt), Ends(4, "No run finished"));
   EXPECT_THAT(Stampede(hunt + " --format junit"), Ends(4, "<failure"));
   EXPECT_THAT(Stampede(hunt + " --format json"), Ends(4, R"("exit_code":4)"));
   EXPECT_THAT(Stampede("hunt --runs 3 --seed 1 --expect-finding --format junit"),
@@ -270,7 +270,7 @@ TEST(Verdicts, AnOptionTakesEffectOrTheCommandSaysWhyNot) {
            {"--clock-drift 1% --faults drop",
             "--clock-drift has no effect: that fault is switched off"},
            {"--faults drop,restart", "restart cannot occur: the protocol's Budget"},
-           {"--fault-rate slow-disk=0.5", "writes to no disk"},
+           {"--fault-rate slow-disk=0.5", "does not write to disk"},
            {"--knobs all", "has no knobs"},
            {"--set jump=1ms --set jump=2ms", "--set jump=1ms has no effect"},
            {"rumor --disable convergence --rate 5/s", "--rate has no effect: rumor has no clients"},
@@ -367,9 +367,9 @@ TEST(Verdicts, ManyClientsAndFrequentTimersAreNotBlamed) {
 
 TEST(Verdicts, AHuntSaysWhenItsAnswersShowLittle) {
   EXPECT_THAT(Stampede("hunt abd --runs 20 --seed 1 --mix write=1"),
-              Ends(0, "but no read was answered"));
+              Ends(0, "but no read got a response"));
   EXPECT_THAT(HuntFlawed("--defect mostly-silent --set gives_up=true"),
-              Ends(0, "few operations were answered"));
+              Ends(0, "few operations got a response"));
   EXPECT_THAT(Stampede("hunt --runs 5 --seed 1 --set service=accumulator --mix cas=1"),
               Ends(0, "--mix has no effect"));
   EXPECT_THAT(Stampede("hunt --runs 5 --seed 1 --faults drop --fault-rate drop=0"),
@@ -380,7 +380,7 @@ TEST(Verdicts, AScenarioSaysWhatSettleAndCheckDidNotSee) {
   const std::string asks = R"({"invoke": 1, "client": "c0"})";
   EXPECT_THAT(RunText(R"({"protocol": "ledger", "steps": [{"cut": "c0->r0", "for": "ever"}, )" +
                       asks + R"(, {"settle": true}], "expect": "pass"})"),
-              Ends(0, "c0 got no answer"));
+              Ends(0, "c0 got no response"));
   EXPECT_THAT(
       RunText(R"({"protocol": "ledger", "defect": "silent", "disable": ["progress"], "steps": [)" +
               asks + R"(], "expect": {"progress": true}})"),

@@ -12,7 +12,7 @@ go build -o "$scratch/trivial" .
 # The processor time of a hunt includes that of its nodes.
 events_a_second() {
   "$program" hunt --node "$1" --strategy swarm --repeat-every 0 --runs 100 --seed 1 --jobs 1 --coverage 2>/dev/null | tr -d , |
-    awk '/ runs [0-9]+ events / { events = $3 } /^It took .* s of processor/ { seconds = $3 }
+    awk '/ runs [0-9]+ events / { events = $3 } /^It took .* s of CPU/ { seconds = $3 }
       END { if (events && seconds) printf "%.0f\n", events / seconds }'
 }
 echo '| language | events a processor second |'

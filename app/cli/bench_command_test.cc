@@ -53,7 +53,7 @@ TEST(BenchCommand, ATableSaysHowSoonEachDefectIsFoundAndByWhat) {
   EXPECT_THAT(result.out, AllOf(HasSubstr("abd: 3 hunts for each of 2 planted defects, seed 1"),
                                 HasSubstr("or 20,000,000 events"), HasSubstr(" cores; "),
                                 HasSubstr("Found by every hunt: 2 of 2 defects."),
-                                Not(HasSubstr("Left out")), Not(HasSubstr("Found by none"))));
+                                Not(HasSubstr("Skipped")), Not(HasSubstr("Found by none"))));
   EXPECT_THAT(result.out,
               ContainsRegex("\n  restarts-empty +3 of 3 +[0-9]+ \\([0-9]+[.][.][0-9]+\\) "
                             "+[0-9,]+ \\(.*linearizability 3\n"));
@@ -114,13 +114,12 @@ TEST(BenchCommand, WhatIsNotFoundWithinTheCapIsSaidSo) {
 
 TEST(BenchCommand, HarmlessDefectsAreHuntedOnlyByName) {
   const Result all = Stampede("bench hunting vsr --repeats 1 --cap 1");
-  EXPECT_THAT(all.out,
-              HasSubstr("Left out, since they are said to be harmless: start-view-commit"));
+  EXPECT_THAT(all.out, HasSubstr("Skipped, because they are declared harmless: start-view-commit"));
   EXPECT_THAT(all.out, Not(HasSubstr("\n  backups-send-logs ")));
   const Result named =
       Stampede("bench hunting vsr --repeats 1 --cap 1 --defects backups-send-logs");
   EXPECT_THAT(named.out, HasSubstr("\n  backups-send-logs "));
-  EXPECT_THAT(named.out, Not(HasSubstr("Left out")));
+  EXPECT_THAT(named.out, Not(HasSubstr("Skipped")));
 }
 
 TEST(BenchCommand, AFileHasTheFormatOfItsEnding) {
@@ -161,7 +160,7 @@ TEST(BenchCommand, AgainstItselfNothingHasChanged) {
                                 HasSubstr("5 hunts of each defect.\n"), Not(HasSubstr("Beware"))));
   EXPECT_THAT(result.out, ContainsRegex("\n  restarts-empty +1[.]00 +1[.]00 +[0-9.]+\n"));
   EXPECT_THAT(result.out, ContainsRegex("\n  geometric mean +1[.]000 +1[.]000 +[0-9.]+\n"));
-  EXPECT_THAT(result.out, ContainsRegex("\n  95% interval of it +1[.]00[.][.]1[.]00 "));
+  EXPECT_THAT(result.out, ContainsRegex("\n  95% interval +1[.]00[.][.]1[.]00 "));
   const auto json = ParseJson(Stampede(line + "--format json --against " + kept).out);
   ASSERT_TRUE(json.ok() && json->contains("comparison"));
   EXPECT_EQ((*json)["comparison"]["geometric_means"]["events"]["ratio"], 1.0);
@@ -194,8 +193,8 @@ TEST(BenchCommand, AKeptResultMadeByHandIsComparedHonestly) {
   EXPECT_EQ(result.code, 0) << result.err;
   EXPECT_THAT(result.out, AllOf(ContainsRegex("\n  restarts-empty +<=[0-9.]+ +<=[0-9.]+ +<="),
                                 ContainsRegex("\n  geometric mean +<="),
-                                ContainsRegex("\n  95% interval of it +- +- +-\n"),
-                                HasSubstr("counts as what it took, at least the cap"),
+                                ContainsRegex("\n  95% interval +- +- +-\n"),
+                                HasSubstr("counts with its actual cost, at least the cap"),
                                 HasSubstr("Measured only before: was-removed."),
                                 HasSubstr("Measured only now: no-write-back."),
                                 HasSubstr("Beware, version: none before, '")));
@@ -224,7 +223,7 @@ TEST(BenchCommand, AHostileFileIsRefusedBeforeAnythingIsMeasured) {
         Case{Kept(Hunts("restarts-empty", {"18446744073709551616"})), "/defects/0/hunts/0/events"},
         Case{Kept("", R"("surprise": 1, )"), "surprise"},
         Case{R"({"format": "stampede-scoreboard", "version": 1, "protocol": "vsr"})",
-             "it is of the protocol 'vsr', and not of 'abd'"}}) {
+             "it is for the protocol 'vsr', not for 'abd'"}}) {
     std::ofstream(file, std::ios::binary) << test.text;
     const Result result = Stampede(Two("--against " + file + " -o " + folder + "/out.json"));
     EXPECT_EQ(result.code, 2) << test.complaint << result.out;
@@ -241,7 +240,7 @@ TEST(BenchCommand, AHostileFileIsRefusedBeforeAnythingIsMeasured) {
 TEST(BenchCommand, AFileThatCannotBeWrittenIsRefusedBeforeAnythingIsMeasured) {
   const Result result = Stampede(Two("-o " + NewFolder()));
   EXPECT_EQ(result.code, 2);
-  EXPECT_THAT(result.err, HasSubstr("it is a folder"));
+  EXPECT_THAT(result.err, HasSubstr("it is a directory"));
   EXPECT_EQ(result.out, "");
 }
 
@@ -261,8 +260,7 @@ TEST(BenchCommand, AProtocolWithoutDefectsIsToldSo) {
   protocols.Add(std::make_unique<TypedProtocolDriver<Echo>>());
   const Result result = Stampede("bench hunting", protocols);
   EXPECT_EQ(result.code, 2);
-  EXPECT_THAT(result.err,
-              HasSubstr("echo has no planted defects, and so there is nothing to hunt"));
+  EXPECT_THAT(result.err, HasSubstr("echo has no planted defects, so there is nothing to hunt"));
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ std::optional<int> Parse(int argc, const char* const* argv, Arguments& arguments
   }
   if (!parsed.ok()) {
     RefuseInput(parsed.status());
-    LogInfo(who_says + " what is possible");
+    LogInfo(who_says + " the available options");
     return kBadInput;
   }
   if (!*parsed) return kNothingFound;  // help or version
@@ -53,7 +53,7 @@ int Do(const CommandWork& work, const Arguments& arguments) {
     for (const std::string& note : (*work.chosen)->idle.notes) LogInfo(note);
     if (!(*work.chosen)->protocol->is_optimized()) {
       LogInfo(
-          "the protocol was compiled without optimization, so runs take many times as long: build "
+          "the protocol was compiled without optimization, so runs are many times slower: build "
           "with -DCMAKE_BUILD_TYPE=Release");
     }
   }
@@ -91,7 +91,7 @@ absl::StatusOr<NodeProtocol> Load(const std::vector<WayIn>& given,
                                   const std::vector<std::string>& words) {
   if (words.size() > 1 && words[1] == "explore")
     return absl::InvalidArgumentError(
-        "explore copies states, which it cannot do in another process");
+        "explore needs to copy node states, so it does not work with nodes in another process");
   if (given.size() > 1)
     return absl::InvalidArgumentError("it cannot be combined with " + given.back().option);
   const WayIn& way = given.front();
@@ -161,10 +161,11 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
   std::ranges::transform(to_parse, words.begin(), &std::string::c_str);
   const auto refused = Parse(
       static_cast<int>(words.size()), words.data(), commands.arguments, commands.level, program,
-      "`" + program.Typed("--help") + "` and `" + program.Typed("COMMAND --help") + "` say");
+      "`" + program.Typed("--help") + "` and `" + program.Typed("COMMAND --help") + "` list");
   if (refused.has_value()) return *refused;
   if (of_maelstrom.command.empty() && !of_maelstrom.values.empty()) {
-    return RefuseInput(absl::InvalidArgumentError("it needs --maelstrom, the command of the node"),
+    return RefuseInput(absl::InvalidArgumentError(
+                           "this option needs --maelstrom, the command that starts the node"),
                        of_maelstrom.values.begin()->first);
   }
   for (const std::string& note : of_maelstrom.notes) LogInfo(note);
@@ -178,7 +179,7 @@ std::string Footer(const OwnType& type) {
   }
   return footer +
          "\nExit codes: 0 linearizable, 1 a violation, 2 bad usage or input, 4 undecided within "
-         "the limits;\nwhere several hold, the first of 1, 4, 2, 0.";
+         "the limits.\nIf several apply, the order of precedence is 1, 4, 2, 0.";
 }
 
 int CheckOwn(int argc, const char* const* argv, const OwnType& type) {
@@ -196,7 +197,7 @@ int CheckOwn(int argc, const char* const* argv, const OwnType& type) {
   if (const char* set = std::getenv("STAMPEDE_LOG")) level = set;
   AddLogOption(arguments, level);
   const auto refused =
-      Parse(argc, argv, arguments, level, program, "`" + program.Typed("--help") + "` says");
+      Parse(argc, argv, arguments, level, program, "`" + program.Typed("--help") + "` lists");
   return refused.has_value() ? *refused : DoWithOutput(check, arguments);
 }
 
@@ -207,16 +208,16 @@ int Catching(Work work) {
   try {
     return work();
   } catch (const std::bad_alloc&) {
-    LogError("there is not enough memory for this");
+    LogError("there is not enough memory");
     return kBadInput;
   } catch (const std::length_error&) {
-    LogError("there is not enough memory for this");
+    LogError("there is not enough memory");
     return kBadInput;
   } catch (const std::filesystem::filesystem_error& error) {
     LogError(error.what());
     return kBadInput;
   } catch (const nlohmann::json::exception& error) {
-    LogError("a defect of Stampede, which we want to hear of: " + std::string(error.what()));
+    LogError("this is a bug in Stampede, please report it: " + std::string(error.what()));
     return kNondeterminism;
   }
 }

@@ -81,12 +81,13 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"hunt --set heartbeat=60000", "/heartbeat: '60000' has no unit: a duration such"},
         BadCase{"hunt --outstanding 2", "has one operation outstanding, not 2; the protocol decl"},
         BadCase{"hunt --outstanding 100", "a client of this protocol has one operation"},
-        BadCase{"hunt --outstanding 65537", "--outstanding: no client has 65537 operations"},
+        BadCase{"hunt --outstanding 65537",
+                "--outstanding: a client cannot have 65537 concurrent operations"},
         BadCase{"hunt --clock-drift 1", "--clock-drift: '1' is not a drift from 0% to 100%"},
-        BadCase{"hunt --clock-jump 1", "--clock-jump: '1' is not a span of time such as 50ms"},
-        BadCase{"hunt --clock-offset x", "--clock-offset: 'x' is not a span of time"},
+        BadCase{"hunt --clock-jump 1", "--clock-jump: '1' is not a duration such as 50ms"},
+        BadCase{"hunt --clock-offset x", "--clock-offset: 'x' is not a duration"},
         BadCase{"hunt --disable promis", "did you mean 'promise'?"},
-        BadCase{"hunt abd --beyond-fault-model", "abd promises nothing where disks lose"},
+        BadCase{"hunt abd --beyond-fault-model", "abd guarantees nothing if disks lose"},
         BadCase{"hunt --faults drop,krash", "--faults: there is no fault 'krash', did you mean "},
         BadCase{"hunt --faults unheard-of", "; one of drop, duplicate, delay, reorder, hold, "},
         BadCase{"hunt --no-faults partitoin", "--no-faults: there is no fault 'partitoin'"},
@@ -99,8 +100,8 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"hunt --latency 5ms..1ms", "--latency: '5ms..1ms' is not a range"},
         BadCase{"hunt --profile wna", "--profile: there is no profile 'wna', did you mean"},
         BadCase{"hunt --profile /nowhere/at.all", "--profile: cannot read it"},
-        BadCase{"hunt --mix get", "--mix: 'get' is neither 'drawn' nor a kind of operation with a"},
-        BadCase{"hunt --mix gett=1", "there is no kind of operation 'gett', did you mean 'get'?"},
+        BadCase{"hunt --mix get", "--mix: 'get' is neither 'drawn' nor an operation type with a"},
+        BadCase{"hunt --mix gett=1", "there is no operation type 'gett', did you mean 'get'?"},
         BadCase{"hunt --rate fast", "--rate: 'fast' is not a rate from 1/s to 1000000/s"},
         BadCase{"hunt --knobs small", "there is no knob 'small'; the protocol declares none"},
         BadCase{"hunt --no-knobs a,b", "there is no knob 'a'; the protocol declares none"},
@@ -116,11 +117,12 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"check x --format porcupin", "did you mean 'porcupine'?"},
         BadCase{"check x --output yaml", "--output"},
         BadCase{"check " + InTree("/tests/tidy_test.cc"), "expected a history"},
-        BadCase{"list defcts", "did you mean 'defects'?; one of protocols, invariants, settings"},
+        BadCase{"list defcts",
+                "did you mean 'defects'? It must be one of protocols, invariants, settings"},
         BadCase{"list defects paxos", "there is no protocol 'paxos'; one of vsr, abd"},
         BadCase{"hunt --log lod", "; one of trace, debug"},
         BadCase{"hunt --set recovery=none", "; one of "},
-        BadCase{"hunt --set service=kvs", "did you mean 'kv'?; one of kv, accumulator"},
+        BadCase{"hunt --set service=kvs", "did you mean 'kv'? It must be one of kv, accumulator"},
         BadCase{"hunt --set heartbeat=often", "/heartbeat: expected"},
         BadCase{"hunt abd --disable promise", "; one of linearizability, assertions, progress"},
         BadCase{"bench hutning", "there is no bench 'hutning', did you mean 'hunting'?"},
@@ -130,7 +132,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"bench hunting abd --defect restarts-empty", "--defect"},
         BadCase{"bench hunting abd --repeats 0", "--repeats"},
         BadCase{"bench hunting abd --repeats 1001", "--repeats"},
-        BadCase{"bench hunting abd --cap 0", "--cap: with 0 events no run is made"},
+        BadCase{"bench hunting abd --cap 0", "--cap: a cap of 0 events allows no runs"},
         BadCase{"bench hunting abd --cap many", "'many' is not a whole number"},
         BadCase{"bench hunting abd --jobs 0", "--jobs"},
         BadCase{"bench hunting abd --format yaml", "--format"},
@@ -163,7 +165,7 @@ TEST(CommandLine, AnAnswerCanBeExpected) {
   EXPECT_THAT(TextOf(file), HasSubstr("\"answers\": \"1\""));
   const Result never = run(get + R"("1"})");
   EXPECT_EQ(never.code, 1);
-  EXPECT_THAT(never.out, HasSubstr("step 1 failed: c0 was not answered before the end"));
+  EXPECT_THAT(never.out, HasSubstr("step 1 failed: c0 got no response before the run ended"));
   // What a client asked before it crashed is never answered; what it asks later has its own answer.
   const Result crashed = run(R"({"run": "5ms"}, {"invoke": "append x 2", "client": "c0"},
       {"crash": "c0"}, {"restart": "c0"}, {"invoke": "put x 3", "client": "c0", "answers": "ok"},)" +
@@ -255,7 +257,7 @@ TEST(CommandLine, ListsWhatThereIs) {
 TEST(CommandLine, ASearchContinuesFromItsCheckpoint) {
   const std::string search = "explore vsr --operations 1 --checkpoint " + NewFolder() + "/kept";
   EXPECT_THAT(Stampede(search + " --resume --max-states 500").out, HasSubstr("--resume continues"));
-  EXPECT_THAT(Stampede(search).err, HasSubstr("holds a search"));
+  EXPECT_THAT(Stampede(search).err, HasSubstr("already contains a search"));
   EXPECT_THAT(Stampede(search + " --resume --replicas 5").err, HasSubstr("another search"));
   EXPECT_THAT(Stampede(search + " --resume").out, testing::StartsWith("COMPLETE"));
   EXPECT_THAT(Stampede(search + " --resume --max-states 1").out, testing::StartsWith("COMPLETE"));

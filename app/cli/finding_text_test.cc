@@ -123,7 +123,7 @@ TEST(FindingText, SaysWhereTheRestIs) {
   const std::string hunt = "abd --defect phases-confused";
   const std::string whole = HuntOfDefect(hunt + " --whole").out;
   ASSERT_GT(RowsOnTerminal(whole), 60u);
-  EXPECT_THAT(HuntOfDefect(hunt).out, testing::HasSubstr("Cut to fit:  --whole prints the rest\n"));
+  EXPECT_THAT(HuntOfDefect(hunt).out, testing::HasSubstr("Truncated:   --whole prints the rest\n"));
   const std::string kept = HuntOfDefect(hunt + " --out " + NewFolder() + "/hunt").out;
   EXPECT_LE(RowsOnTerminal(kept), 60u);
   std::smatch file;

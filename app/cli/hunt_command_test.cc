@@ -30,9 +30,9 @@ TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
   EXPECT_THAT(counted.out, HasSubstr("% of runs"));
   const Result brief = Stampede("hunt abd --runs 1 --seed 1 --events 1");
   EXPECT_THAT(Stampede("hunt abd --runs 1 --seed 1 --events 1 --coverage").out,
-              testing::ContainsRegex("Came up: [0-9]+ of 8 marks, [0-9]+ of 4 types of "
-                                     "messages, [0-9]+ of 27 kinds of faults"));
-  EXPECT_THAT(brief.out, testing::ContainsRegex("Never came up: .*client restarted"));
+              testing::ContainsRegex("Covered: [0-9]+ of 8 marks, [0-9]+ of 4 message "
+                                     "types, [0-9]+ of 27 fault types"));
+  EXPECT_THAT(brief.out, testing::ContainsRegex("Never covered: .*client restarted"));
   EXPECT_THAT(brief.out, testing::Not(HasSubstr("% of runs")));
 }
 
@@ -40,11 +40,11 @@ TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
 TEST(HuntCommand, WhatIsRequiredAndNeverCameUpFailsTheHunt) {
   const std::string hunt = "hunt abd --runs 1 --seed 1 --events 1 ";
   EXPECT_THAT(Stampede(hunt).out,
-              testing::ContainsRegex("^Hunting [^\n]*\n(The check [^\n]*\n)*Never came up: "));
+              testing::ContainsRegex("^Hunting [^\n]*\n(The check [^\n]*\n)*Never covered: "));
   const Result all = Stampede(hunt + "--require all");
   EXPECT_EQ(all.code, 5) << all.out;
-  EXPECT_THAT(all.err, HasSubstr("required, and it never came up: client restarted"));
-  EXPECT_THAT(all.err, HasSubstr("required, and it never came up: partition"));
+  EXPECT_THAT(all.err, HasSubstr("required, but never reached: client restarted"));
+  EXPECT_THAT(all.err, HasSubstr("required, but never reached: partition"));
   const auto require = [](const std::string& names) {
     return RunWords({"stampede", "hunt", "abd", "--runs", "1", "--seed", "1", "--events", "1",
                      "--format", "json", "--require", names});
@@ -58,7 +58,7 @@ TEST(HuntCommand, WhatIsRequiredAndNeverCameUpFailsTheHunt) {
   EXPECT_THAT(unknown.err, HasSubstr("did you mean 'client restarted'?"));
   // A fault that was not chosen is not missed.
   EXPECT_THAT(Stampede(hunt + "--no-faults partition --require all").err,
-              testing::Not(HasSubstr("never came up: partition")));
+              testing::Not(HasSubstr("never reached: partition")));
 }
 
 // Each shard sees a part, and the merge the whole.
@@ -73,7 +73,7 @@ TEST(HuntCommand, WhatShardsRequireIsForTheMergeToJudge) {
   const std::string merge = "merge " + folder + "/shards -o " + folder + "/merged";
   const Result merged = Stampede(merge);
   EXPECT_EQ(merged.code, 5) << merged.out;
-  EXPECT_THAT(merged.err, HasSubstr("required, and it never came up: client restarted"));
+  EXPECT_THAT(merged.err, HasSubstr("required, but never reached: client restarted"));
   EXPECT_EQ(Stampede(merge + " --require all").code, 5);
 }
 
@@ -140,7 +140,7 @@ TEST(HuntCommand, AFindingCanBeReplayedByItsSeedAndByItsTrace) {
   const std::string scenario = PathIn(folder, "story.json");
   const Result by_trace = Stampede("replay " + trace);
   EXPECT_EQ(by_trace.code, 1) << by_trace.err;
-  EXPECT_THAT(by_trace.out, HasSubstr("Every step is as recorded."));
+  EXPECT_THAT(by_trace.out, HasSubstr("Every step matches the trace."));
   const std::size_t fingerprint = by_seed.out.find("Fingerprint");
   EXPECT_THAT(by_trace.out, HasSubstr(by_seed.out.substr(fingerprint)));
 
@@ -213,7 +213,7 @@ TEST(HuntCommand, WhatWasChosenIsInTheReplayLineAndInTheTrace) {
 
   const std::string trace = PathIn(folder, ".trace.jsonl");
   const Result by_trace = Stampede("replay " + trace);
-  EXPECT_THAT(by_trace.out, HasSubstr("Every step is as recorded."));
+  EXPECT_THAT(by_trace.out, HasSubstr("Every step matches the trace."));
   EXPECT_THAT(by_trace.out, HasSubstr(by_seed.out.substr(by_seed.out.find("Fingerprint"))));
   std::ifstream in(trace);
   std::string header;
@@ -237,7 +237,7 @@ TEST(HuntCommand, OverConnectionsAFindingIsReplayedAndShrunkLikeAnyOther) {
   EXPECT_EQ(CountOf("duplicate", hunt), "never");
   EXPECT_EQ(CountOf("reorder", hunt), "never");
   EXPECT_THAT(Stampede("replay " + PathIn(folder, ".trace.jsonl")).out,
-              HasSubstr("Every step is as recorded."));
+              HasSubstr("Every step matches the trace."));
   EXPECT_THAT(TextOfFileIn(folder, "story.json"), HasSubstr("\"ordered\": true"));
   EXPECT_EQ(Stampede("run " + PathIn(folder, "story.json")).code, 0);
 }
@@ -251,7 +251,7 @@ TEST(HuntCommand, TheWorkloadCanBeChosen) {
   ASSERT_EQ(hunt.code, 1) << hunt.err;
   EXPECT_THAT(hunt.out, HasSubstr(choice + "\n"));
   const std::string path = PathIn(folder, ".trace.jsonl");
-  EXPECT_THAT(Stampede("replay " + path).out, HasSubstr("Every step is as recorded."));
+  EXPECT_THAT(Stampede("replay " + path).out, HasSubstr("Every step matches the trace."));
   std::ostringstream trace;
   trace << std::ifstream(path).rdbuf();
   EXPECT_THAT(trace.str(), HasSubstr(R"("interval":5000)"));

@@ -47,7 +47,7 @@ TEST(SeveralFiles, AreReplayedAndTheGravestDecides) {
   const Result bad = Stampede("replay /nowhere/at.all " + quiet);
   EXPECT_EQ(bad.code, 2) << bad.err;
   EXPECT_THAT(bad.err, HasSubstr("/nowhere/at.all: cannot read it"));
-  EXPECT_THAT(bad.out, HasSubstr("Every step is as recorded."));
+  EXPECT_THAT(bad.out, HasSubstr("Every step matches the trace."));
   const Result all = Stampede("replay " + fails + " /nowhere/at.all " + quiet);
   EXPECT_EQ(all.code, 1) << all.err;
   EXPECT_THAT(all.out, AllOf(HasSubstr("VIOLATION"), HasSubstr("No violation")));
@@ -58,10 +58,10 @@ TEST(Records, AreNamedByAFolderThatHoldsSome) {
   for (const std::string command : {"replay ", "shrink ", "debug "}) {
     const Result one = Stampede(command + record);
     EXPECT_EQ(one.code, 2);
-    EXPECT_THAT(one.err, HasSubstr(record + ": it is the record of one process"));
+    EXPECT_THAT(one.err, HasSubstr(record + ": it is the record of only one process"));
     const Result none = Stampede(command + NewFolder());
     EXPECT_EQ(none.code, 2);
-    EXPECT_THAT(none.err, HasSubstr("holds no file *.record"));
+    EXPECT_THAT(none.err, HasSubstr("a directory without any *.record file"));
   }
 }
 
@@ -72,7 +72,7 @@ TEST(SeveralFiles, DoNotShareWhatIsWritten) {
   for (const std::string option : {"--scenario", "--history"}) {
     const Result refused = Stampede(traces + " " + option + " " + folder + "/x");
     EXPECT_EQ(refused.code, 2);
-    EXPECT_THAT(refused.err, HasSubstr(option + ": the file is of one run, not of 2"));
+    EXPECT_THAT(refused.err, HasSubstr(option + ": this file needs exactly one run, not 2"));
   }
   EXPECT_EQ(Stampede(traces + " --out " + folder + "/again").code, 1);
   EXPECT_TRUE(fs::exists(folder + "/again/replayed-quiet.trace.jsonl"));
@@ -101,7 +101,7 @@ TEST(SeveralFiles, AreShrunkBesideThemselvesOrIntoAFolder) {
   EXPECT_EQ(Stampede("shrink " + fails + " -o " + folder).code, 1);  // one run, a folder
   const Result file = Stampede(runs + " -o " + fails);
   EXPECT_EQ(file.code, 2);
-  EXPECT_THAT(file.err, HasSubstr("--out: of several runs it is a folder, and " + fails));
+  EXPECT_THAT(file.err, HasSubstr("--out must be a directory for several runs, but " + fails));
   const Result clash = Stampede("shrink " + fails + " " + folder + "/fails.jsonl");
   EXPECT_EQ(clash.code, 2);
   EXPECT_THAT(clash.err, HasSubstr("would both be written to " + folder + "/fails.shrunk.json"));
@@ -158,7 +158,7 @@ TEST(StandardInput, IsReadByEachCommandAndOnce) {
   for (const std::string line : {"replay - -", "shrink - -", "diff - -", "run - -", "check - -"}) {
     const Result twice = StampedeReading(fails, line);
     EXPECT_EQ(twice.code, 2) << line;
-    EXPECT_THAT(twice.err, HasSubstr("standard input, '-', can be read once only")) << line;
+    EXPECT_THAT(twice.err, HasSubstr("standard input, '-', can only be read once")) << line;
   }
 }
 
@@ -168,7 +168,7 @@ TEST(StandardInput, IsNotRewritten) {
       "steps": [{"run": "50ms"}, {"check": "r0", "is": {"view": 7}}], "expect": "pass"})";
   const Result run = StampedeReading(folder + "/old.json", "run --update -");
   EXPECT_EQ(run.code, 2);
-  EXPECT_THAT(run.out, HasSubstr("--update: what comes from a pipe cannot be rewritten"));
+  EXPECT_THAT(run.out, HasSubstr("--update: input from a pipe cannot be rewritten"));
   EXPECT_FALSE(fs::exists("-"));
 }
 
@@ -184,7 +184,7 @@ TEST_P(CompressedFilesTest, AreReadWhereverOthersAre) {
   EXPECT_EQ(Stampede("diff " + plain + " " + trace).code, 0);
   const Result replay = Stampede("replay --out " + folder + " " + trace);
   EXPECT_EQ(replay.code, 1) << replay.err;
-  EXPECT_THAT(replay.out, HasSubstr("Every step is as recorded."));
+  EXPECT_THAT(replay.out, HasSubstr("Every step matches the trace."));
   const std::string again = folder + "/replayed-fails.trace.jsonl" + ending;
   EXPECT_LT(fs::file_size(again), fs::file_size(plain) / 2);
   EXPECT_EQ(Stampede("replay " + again).code, 1);
@@ -214,7 +214,7 @@ TEST_P(CompressedFilesTest, ThatAreCutShortAreRefused) {
     const Result refused = Stampede(command + trace);
     EXPECT_EQ(refused.code, 2) << command;
     EXPECT_THAT(refused.err, HasSubstr("t.jsonl")) << command;
-    EXPECT_THAT(refused.err, HasSubstr(": it is cut short: the end of its ")) << command;
+    EXPECT_THAT(refused.err, HasSubstr(": it is truncated: the end of its ")) << command;
   }
 }
 
@@ -249,7 +249,7 @@ TEST(FilesSavedOnWindows, AreReadLikeOthers) {
     std::ofstream(saved, std::ios::binary) << text;
     const Result replay = Stampede("replay " + saved);
     EXPECT_EQ(replay.code, 1) << replay.err;
-    EXPECT_THAT(replay.out, HasSubstr("Every step is as recorded."));
+    EXPECT_THAT(replay.out, HasSubstr("Every step matches the trace."));
     EXPECT_EQ(Stampede("diff " + fails + " " + saved).code, 0);
     EXPECT_EQ(Stampede("shrink " + saved + " -o " + folder + "/shrunk.json").code, 1);
     const Result report = Stampede("report " + saved + " -o " + folder + "/report.html");

@@ -47,7 +47,8 @@ TEST(NamesOfProject, AreRefusedWhereNoCodeOrBuildCouldHaveThem) {
     EXPECT_THAT(MessageFor(name), HasSubstr("a target or file of that name")) << name;
   }
   // Its type would be a word of the code of this kind, and is none of another's.
-  EXPECT_THAT(MessageFor("counts", "gossip"), HasSubstr("Counts is a word of its own code"));
+  EXPECT_THAT(MessageFor("counts", "gossip"),
+              HasSubstr("Counts is already used in the generated code"));
   EXPECT_EQ(MessageFor("counts", "replicated-log"), "");
 }
 
@@ -96,7 +97,7 @@ TEST(WriteNewProject, LeavesAFolderAloneInWhichThereIsSomething) {
 
   const auto again = WriteNewProject(parent, "store", "gossip");
 
-  EXPECT_THAT(std::string(again.status().message()), HasSubstr("is there already"));
+  EXPECT_THAT(std::string(again.status().message()), HasSubstr("already exists"));
   EXPECT_EQ(ReadFile(parent + "/store/store.h").value(), "mine");
 }
 

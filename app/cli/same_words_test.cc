@@ -56,7 +56,7 @@ TEST(SameWords, ADashIsStandardOutputOrIsRefused) {
   }
   for (const char* line : {"replay 1 --out -", "hunt --out -", "hunt --corpus -", "merge x -o -",
                            "explore --checkpoint -"}) {
-    EXPECT_THAT(Stampede(line).err, testing::HasSubstr("a folder cannot go to standard output"))
+    EXPECT_THAT(Stampede(line).err, testing::HasSubstr("a directory cannot go to standard output"))
         << line;
   }
   EXPECT_FALSE(std::filesystem::exists("-"));

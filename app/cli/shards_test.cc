@@ -50,7 +50,7 @@ TEST(Shards, MergedTheyAreTheHuntOfOneProcess) {
 
   // For people; and the merged folder is a hunt's folder like others.
   const Result again = Stampede("merge " + folder + "/shards -o " + folder + "/merged");
-  EXPECT_THAT(again.out, HasSubstr("3 folders, 3 at an end"));
+  EXPECT_THAT(again.out, HasSubstr("3 directories, 3 finished"));
   EXPECT_THAT(again.out, HasSubstr("Replay it:"));
   EXPECT_EQ(LastJson(Stampede("status --format json " + folder + "/merged"))["runs"], 300);
   EXPECT_EQ(Stampede("merge " + folder + "/shards -o " + folder + "/whole").code, 2)
@@ -83,22 +83,22 @@ TEST(Shards, WhatIsMissingIsNamedAndCanBeMadeAlone) {
 
   Stampede(hunt + "--runs 50..70 --keep-going --out " + folder + "/shards/twice");
   EXPECT_THAT(Stampede("status " + folder + "/shards").out,
-              HasSubstr("Made by more than one folder, so that they count twice: runs 50..70"));
+              HasSubstr("Counted twice, because they are in more than one directory: runs 50..70"));
   Stampede("hunt abd --seed 4 --runs 5 --out " + folder + "/shards/other");
   const Result other = Stampede("status " + folder + "/shards");
   EXPECT_EQ(other.code, 2);
-  EXPECT_THAT(other.err, HasSubstr("is of another hunt than"));
+  EXPECT_THAT(other.err, HasSubstr("belongs to a different hunt than"));
 }
 
 TEST(Shards, AreRefusedWhereTheyWouldNotFitTogether) {
   for (const auto& [arguments, says] : std::map<std::string, std::string>{
-           {"--shard 0/2 --seed 1", "give both"},
-           {"--shard 0/2 --runs 10", "give both"},
+           {"--shard 0/2 --seed 1", "a shard needs both"},
+           {"--shard 0/2 --runs 10", "a shard needs both"},
            {"--shard 2/2 --seed 1 --runs 10", "the last one is number 1"},
            {"--shard 1 --seed 1 --runs 10", "not of the form I/N"},
            {"--shard 0/0 --seed 1 --runs 10", "counted from 0"},
            {"--shard -1/3 --seed 1 --runs 10", "not of the form I/N"},
-           {"--shard 0/2 --shard-from-env --seed 1 --runs 10", "only one of them"},
+           {"--shard 0/2 --shard-from-env --seed 1 --runs 10", "cannot be combined"},
            {"--runs 10..5", "a range such as 500..1000"},
            {"--runs 1e6", "neither a number of runs"},
            {"--allow-known", "needs --corpus"}}) {
@@ -151,13 +151,13 @@ TEST(Shards, HostileFoldersAreRefusedWithTheirFile) {
   const Case cases[] = {
       {"hunt.json", "", "hunt.json: "},
       {"hunt.json", "[]", "hunt.json: "},
-      {"hunt.json", R"({"version":2})", "it is of format version 2"},
+      {"hunt.json", R"({"version":2})", "it has format version 2"},
       {"hunt.json", R"({"version":"x"})", "/version"},
       {"hunt.json", R"({"protocol":"abd","more":1})", "unknown key 'more'"},
       {"hunt.json", R"({"protocol":"abd","runs":{"from":9,"to":3}})", "they end before they begin"},
       {"hunt.json", R"({"protocol":"abd","shard":{"index":3,"count":3}})", "/shard"},
       {"hunt.json", R"({"protocol":"no\u001b[31m"})", "no"},
-      {"progress.jsonl", "{}\n", "it says nothing of the runs that were made"},
+      {"progress.jsonl", "{}\n", "it does not list the completed runs"},
       {"progress.jsonl", "{\"made\":[[5,1]]}\n", "pairs [from, to]"},
       {"progress.jsonl", "{\"made\":[],\"runs\":-1}\n", "/runs"},
       {"progress.jsonl", "{\"made\":[],\"faults\":[]}\n", "/faults"},
@@ -221,7 +221,7 @@ TEST(Corpus, KnownFindingsAreRunFirstAndNewOnesEnter) {
   const std::string first_only = "hunt " + kDefect + "--runs 60 --corpus " + folder + "/kept";
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["known_failing"], 1);
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["runs"], 0);
-  EXPECT_THAT(Stampede(first_only).out, HasSubstr("A known finding fails, so no run is made"));
+  EXPECT_THAT(Stampede(first_only).out, HasSubstr("A known finding fails, so the hunt stops"));
   EXPECT_EQ(Stampede(first_only).code, 1);
   EXPECT_EQ(Stampede(first_only + " --exit-zero").code, 0);
   EXPECT_EQ(Stampede(first_only + " --expect-finding").code, 0);

@@ -77,7 +77,7 @@ TEST(ExpectSurvives, AProtocolInWhichNothingIsWrong) {
 TEST(ExpectReaches, MarksAndFaultsByTheirNames) {
   EXPECT_REACHES(Ring, "token taken,drop", {.runs = 20});
   EXPECT_NONFATAL_FAILURE(EXPECT_REACHES(Ring, "token taken,a million hops", {.runs = 20}),
-                          "NEVER CAME UP: a million hops (at most ");
+                          "NEVER COVERED: a million hops (at most ");
   EXPECT_NONFATAL_FAILURE(EXPECT_REACHES(Ring, "all", {.runs = 20}), "of 1000000)");
   EXPECT_NONFATAL_FAILURE(EXPECT_REACHES(Ring, "token takn", {.runs = 1}), "'token taken'?");
 }
@@ -98,7 +98,7 @@ TEST(Finds, FailsWhereTheFindingDoesNotNeedTheDefect) {
   HuntOptions options{.runs = 20};
   options.choices.settings = {{"is_forgetful", "true"}};
   EXPECT_NONFATAL_FAILURE(EXPECT_FINDS(Ring, "keeps-no-count", options),
-                          "fails alike without the defect keeps-no-count");
+                          "fails the same way without the defect keeps-no-count");
 }
 
 TEST(Finds, EveryPlantedDefect) {
@@ -155,7 +155,7 @@ TEST(ExpectSurvives, MakesJustTheRunThatTheEnvironmentNames) {
   unsetenv("STAMPEDE_SEED");
   EXPECT_THAT(verdict.message, HasSubstr("STAMPEDE_SEED=" + std::to_string(seed)));
   EXPECT_THAT(verdict.message, HasSubstr("\n1 runs, "));
-  EXPECT_EQ(refused.message, "STAMPEDE_SEED is a whole number, not 'soon'");
+  EXPECT_EQ(refused.message, "STAMPEDE_SEED must be a whole number, not 'soon'");
 }
 
 TEST(Hunt, ReturnsFindingsAsValues) {

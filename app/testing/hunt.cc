@@ -136,7 +136,7 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   if (!hunt.ok()) return std::string(hunt.status().message()) + "\n";
   std::string text = hunt->warnings;
   if (!hunt->blind.empty()) text += "NOT LOOKED AT: " + hunt->blind + "\n";
-  for (const std::string& name : hunt->never_reached) text += "NEVER CAME UP: " + name + "\n";
+  for (const std::string& name : hunt->never_reached) text += "NEVER COVERED: " + name + "\n";
   for (FindingReport finding : hunt->findings) {
     if (!finding.scenario_file.empty())
       finding.save_command = "YOUR_COMMAND save " + finding.scenario_file;
@@ -153,11 +153,11 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
       text += "State left by one run changes another. Run seed " +
               std::to_string(hunt->nondeterministic.front().run_seed) + ": " + what + "\n";
     }
-    text += "NOT DETERMINISTIC: the run of run seed " +
+    text += "NOT DETERMINISTIC: run seed " +
             std::to_string(hunt->nondeterministic.front().run_seed) +
-            " came out differently when repeated: " +
+            " gave a different result when repeated: " +
             (hunt->difference.has_value() ? Show(*hunt->difference)
-                                          : "further repetitions came out the same") +
+                                          : "further repetitions gave the same result") +
             "\n";
   }
   return text + std::to_string(hunt->totals.runs) + " runs, " +

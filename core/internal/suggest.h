@@ -29,10 +29,11 @@ inline std::size_t EditDistance(std::string_view a, std::string_view b) {
 
 // Lists all `names` as "; one of vsr, abd". Returns "" if there are none.
 template <class Names>
-std::string OneOf(const Names& names) {
+std::string OneOf(const Names& names, std::string_view lead = "; one of ") {
   std::string list;
   for (const std::string_view name : names) {
-    list += (list.empty() ? "; one of " : ", ") + std::string(name);
+    list += list.empty() ? lead : ", ";
+    list += name;
   }
   return list;
 }
@@ -55,7 +56,7 @@ std::string Suggestion(std::string_view name, const Names& names) {
   }
   if (best.empty()) return OneOf(names);
   return ", did you mean '" + std::string(best) + "'?" +
-         (std::size(names) <= kShort ? OneOf(names) : "");
+         (std::size(names) <= kShort ? OneOf(names, " It must be one of ") : "");
 }
 
 }  // namespace stampede

@@ -148,11 +148,12 @@ INSTANTIATE_TEST_SUITE_P(
         BrokenCase{"UnknownKeyOfTheHeader", "{\"stampede_history\": 1, \"mode\": 2}\n",
                    "line 1: unknown key 'mode' in the header; one of stampede_history, model, "
                    "initial"},
-        BrokenCase{"UnknownModel", "{\"stampede_history\": 1, \"model\": \"registr\"}\n",
-                   "line 1: /model: there is no 'registr', did you mean 'register'?; one of "
-                   "register, cas-register, kv, accumulator, counter, set, queue, "
-                   "unordered-queue, stack, list, mutex, lease, bank, versioned-kv, "
-                   "unique-ids, kafka, fenced-lock"},
+        BrokenCase{
+            "UnknownModel", "{\"stampede_history\": 1, \"model\": \"registr\"}\n",
+            "line 1: /model: there is no 'registr', did you mean 'register'? It must be one of "
+            "register, cas-register, kv, accumulator, counter, set, queue, "
+            "unordered-queue, stack, list, mutex, lease, bank, versioned-kv, "
+            "unique-ids, kafka, fenced-lock"},
         BrokenCase{"NotJson", kJsonHeader + "{\"process\": 0,\n",
                    "line 2: not JSON: expected a key in quotes, found the end"},
         BrokenCase{"NotAnObject", kJsonHeader + "[]\n",

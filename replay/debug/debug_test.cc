@@ -163,7 +163,7 @@ TEST(Debug, MendsTheLossInAStateTransferByAMessageMore) {
   EXPECT_EQ(debug.code, 0) << debug.out << debug.err;
   EXPECT_THAT(debug.out, HasSubstr("VIOLATION quorum-durability"));
   EXPECT_THAT(debug.out, HasSubstr("and no invariant was violated."));
-  EXPECT_THAT(debug.out, HasSubstr("expects pass; run again, it does so"));
+  EXPECT_THAT(debug.out, HasSubstr("expects pass; a replay confirms this"));
   const Result run = Stampede("run " + saved);
   EXPECT_EQ(run.code, 0) << run.out << run.err;
   EXPECT_THAT(TextOf(saved), HasSubstr("\"defect\": \"transfer-truncates-log\""));
@@ -210,7 +210,7 @@ TEST(Debug, GoesToANodeAMessageAMarkAFieldAndTheViolation) {
                              "goto 0\n"
                              "until r1.log.size changes\n"
                              "until r1.status != \"normal\"\n");
-  EXPECT_THAT(debug.out, HasSubstr("it holds already"));
+  EXPECT_THAT(debug.out, HasSubstr("the condition already holds"));
   EXPECT_EQ(debug.code, 2);  // r1 never leaves normal
   EXPECT_THAT(debug.err, HasSubstr("the condition is not met up to"));
   const Result invariant = Debug(kLoss, "until invariant\nwhere\nback until r2.view >= 2\n");
@@ -230,8 +230,8 @@ TEST(Debug, ShowsStatesChangesCausesMessagesAndTimers) {
   EXPECT_THAT(debug.out, ContainsRegex("r0 in step [0-9]+:\n +executed: 0 -> 1\n"));
   EXPECT_THAT(debug.out, HasSubstr("c0#1"));  // what began it
   EXPECT_THAT(debug.out, HasSubstr("Prepare#1 r0->r2, sent in step"));
-  EXPECT_THAT(debug.out, HasSubstr("view#1 r2, runs out when it is fired"));
-  EXPECT_THAT(debug.out, HasSubstr("nothing was done by hand"));
+  EXPECT_THAT(debug.out, HasSubstr("view#1 r2, fires only on command"));
+  EXPECT_THAT(debug.out, HasSubstr("there are no manual changes"));
   EXPECT_THAT(debug.out, HasSubstr("{\"step\":"));
 }
 
@@ -283,7 +283,7 @@ TEST(Debug, CutsLinksAndPausesNodesByHand) {
   EXPECT_THAT(debug.out, HasSubstr("Commit#2 r0->r1, sent in step 10"));
   EXPECT_THAT(debug.out, Not(HasSubstr("Commit#2 r0->r2, sent in")));
   EXPECT_THAT(debug.out, HasSubstr("after step 8: cut r0<->r2"));
-  EXPECT_THAT(debug.out, HasSubstr("; run again, it does so"));
+  EXPECT_THAT(debug.out, HasSubstr("; a replay confirms this"));
   EXPECT_EQ(Stampede("run " + saved).code, 0);
 }
 
@@ -315,7 +315,7 @@ TEST(Debug, GoesToWhereAnInvariantLearnsSomething) {
               HasSubstr("  quorum-durability: decided operations: 1, all in the logs of {r0 r1}"));
   const Result unknown = Debug(kLoss, "until invariant nothing changes\n");
   EXPECT_EQ(unknown.code, 2);
-  EXPECT_THAT(unknown.err, HasSubstr("what they keep is: decided operations "));
+  EXPECT_THAT(unknown.err, HasSubstr("they have: decided operations "));
 }
 
 // Also of those that expect progress, or hold and copy one message.
@@ -360,31 +360,31 @@ TEST(Debug, SaysWhatIsWrongWithALine) {
     return debug.err;
   };
   EXPECT_THAT(wrong("setp"), HasSubstr("there is no command 'setp', did you mean 'step'?"));
-  EXPECT_THAT(wrong("s"), HasSubstr("'s' is the beginning of several commands: step show state"));
+  EXPECT_THAT(wrong("s"), HasSubstr("'s' is a prefix of several commands: step show state"));
   EXPECT_THAT(wrong("step -1"), HasSubstr("'-1' is not a number of steps"));
-  EXPECT_THAT(wrong("goto there"), HasSubstr("'there' is not the number of a step"));
+  EXPECT_THAT(wrong("goto there"), HasSubstr("'there' is not a step number"));
   EXPECT_THAT(wrong("goto"), HasSubstr("usage: `goto STEP`"));
   EXPECT_THAT(wrong("why not"), HasSubstr("why takes no arguments"));
   EXPECT_THAT(wrong("next r9"), HasSubstr("this run has no r9"));
-  EXPECT_THAT(wrong("until dawn"), HasSubstr("a condition reads"));
+  EXPECT_THAT(wrong("until dawn"), HasSubstr("expected a condition such as"));
   EXPECT_THAT(wrong("until mark executd"), HasSubstr("has no mark 'executd'"));
   EXPECT_THAT(wrong("until r1.veiw >= 2"),
               HasSubstr("the state has no 'veiw', did you mean 'view'?"));
   EXPECT_THAT(wrong("until message Prepar r0->r1"), HasSubstr("Prepare"));
   EXPECT_THAT(wrong("state r1.log.size.x"), HasSubstr("log.size has no 'x': it is 0"));
   EXPECT_THAT(wrong("deliver StartView r0->*"), HasSubstr("no StartView r0->* is in flight"));
-  EXPECT_THAT(wrong("hold Prepare r0->r1"), HasSubstr("needs the whole name"));
+  EXPECT_THAT(wrong("hold Prepare r0->r1"), HasSubstr("needs the full name"));
   EXPECT_THAT(wrong("fire dinner r1"), HasSubstr("'dinner' is not a timer of vsr"));
-  EXPECT_THAT(wrong("crash r1 heart"), HasSubstr("'heart' is not what a disk can lose"));
+  EXPECT_THAT(wrong("crash r1 heart"), HasSubstr("'heart' is not a type of disk loss"));
   EXPECT_THAT(wrong("restart r1"), HasSubstr("r1 is up"));
   EXPECT_THAT(wrong("cut r0"), HasSubstr("a link is written"));
   EXPECT_THAT(wrong("cut r0->r9"), HasSubstr("this run has no r9"));
   EXPECT_THAT(wrong("heal r0 r1"), HasSubstr("r0<->r1 is not cut"));
-  EXPECT_THAT(wrong("cut r0 r1\ncut r0->r1"), HasSubstr("r0->r1 is cut already"));
+  EXPECT_THAT(wrong("cut r0 r1\ncut r0->r1"), HasSubstr("r0->r1 is already cut"));
   EXPECT_THAT(wrong("resume r1"), HasSubstr("r1 is not paused"));
-  EXPECT_THAT(wrong("heal\npause r1"), HasSubstr("the run has healed"));
+  EXPECT_THAT(wrong("heal\npause r1"), HasSubstr("the faults have healed"));
   EXPECT_THAT(wrong("invoke c0 [1]"), HasSubstr("the operation"));
-  EXPECT_THAT(wrong("undo"), HasSubstr("nothing was done by hand"));
+  EXPECT_THAT(wrong("undo"), HasSubstr("there are no manual changes"));
   EXPECT_THAT(wrong("save /dev/null/x.json"), HasSubstr("/dev/null"));
   EXPECT_THAT(wrong("run\ndeliver Commit r0->*"), HasSubstr("is in flight"));
 }
@@ -476,7 +476,7 @@ TEST(States, InTracesAreReadByAllThatReadsTraces) {
   for (const std::string& trace : {with, without}) {
     const Result replay = Stampede("replay " + trace + " --out " + folder + "/again --states");
     EXPECT_EQ(replay.code, 0) << replay.err;
-    EXPECT_THAT(replay.out, HasSubstr("Every step is as recorded."));
+    EXPECT_THAT(replay.out, HasSubstr("Every step matches the trace."));
     EXPECT_EQ(Debug(trace, "run\n").code, 0);
   }
   EXPECT_THAT(Stampede("diff " + with + " " + without).out, HasSubstr(" 0 came out differently."));

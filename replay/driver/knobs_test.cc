@@ -113,8 +113,8 @@ TEST(Knobs, ThatAreNoneAreRefused) {
     choices.no_knobs = off;
     return std::string(driver.Open(choices).status().message());
   };
-  EXPECT_THAT(complaint({"smal"}, {}), HasSubstr("there is no knob 'smal', did you mean 'small'?; "
-                                                 "one of hasty, small, lazy"));
+  EXPECT_THAT(complaint({"smal"}, {}), HasSubstr("there is no knob 'smal', did you mean 'small'? "
+                                                 "It must be one of hasty, small, lazy"));
   EXPECT_THAT(complaint({}, {"x"}), HasSubstr("there is no knob 'x'; one of hasty, "));
   EXPECT_THAT(complaint({"lazy"}, {"lazy"}), HasSubstr("'lazy' cannot be both on and off"));
   EXPECT_THAT(complaint({"all"}, {"all"}), HasSubstr("cannot be both on and off"));

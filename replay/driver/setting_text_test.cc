@@ -88,7 +88,7 @@ TEST(Settings, ThatDoNotFitAreRefusedWithWhatThereIs) {
            Case{"eager", "maybe", "/eager: expected true or false, found \"maybe\""},
            Case{"eager", "1", "/eager: expected true or false"},
            Case{"mode", "sfae",
-                "/mode: there is no 'sfae', did you mean 'safe'?; one of fast, safe"},
+                "/mode: there is no 'sfae', did you mean 'safe'? It must be one of fast, safe"},
            Case{"mode", "nothing like it", "; one of fast, safe"},
            Case{"patience", "soon", "/patience: expected"},
            Case{"tries", "70000", "/tries: expected a whole number between 0 and 65535"},
@@ -96,7 +96,8 @@ TEST(Settings, ThatDoNotFitAreRefusedWithWhatThereIs) {
            Case{"sizes", "1,x", "/sizes/1: expected a whole number"},
            Case{"witnesses", "r0,c1", "/witnesses: expected replicas"},
            Case{"weights", "a", "/weights: expected an object"},
-           Case{"moed", "safe", "unknown key 'moed', did you mean 'mode'?; one of eager, mode,"},
+           Case{"moed", "safe",
+                "unknown key 'moed', did you mean 'mode'? It must be one of eager, mode,"},
        }) {
     Config config;
     const auto status = SetField(test.name, test.text, config);

@@ -92,7 +92,7 @@ TEST(RecordReplay, SaysThatNothingWasAnswered) {
   cluster.StartAll();
   cluster.KillAll();
   EXPECT_THAT(ReplayScribbles({cluster.options.record}).text,
-              HasSubstr("No operation was answered"));
+              HasSubstr("No operation got a response"));
 }
 
 TEST(RecordReplay, AFailedAssertionOfTheServerIsAViolation) {
@@ -329,7 +329,7 @@ TEST_F(StoredRecords, OfVersion2Replay) {
   const Judged judged = ReplayScribbles({records_, records_});
   EXPECT_EQ(judged.code, kNothingFound) << judged.text;
   EXPECT_EQ(judged.replayed.same_steps, 665);
-  EXPECT_THAT(judged.text, HasSubstr("Liveness is not judged"));
+  EXPECT_THAT(judged.text, HasSubstr("Liveness is not checked: records"));
 }
 
 TEST_F(StoredRecords, EveryChangedDigestIsADifference) {
@@ -396,7 +396,7 @@ TEST_F(StoredRecords, ACutOrDamagedRecordReplaysAsFarAsItReaches) {
     const Judged cut = ReplayScribbles({records_});
     EXPECT_EQ(cut.code, cut.replayed.same_steps == cut.steps ? kNothingFound : kUndecided)
         << place << cut.text;
-    EXPECT_THAT(cut.text, testing::ContainsRegex("cut off|holds no step"));
+    EXPECT_THAT(cut.text, testing::ContainsRegex("cut off|contains no steps"));
     std::string garbled = bytes;
     garbled[place] = static_cast<char>(~garbled[place]);
     OverwriteFile(path, garbled);

@@ -206,16 +206,17 @@ TEST(Report, AScenarioIsToldInPlainWords) {
   }
   EXPECT_THAT(
       plain,
-      ElementsAre("At 250.000 ms, the clock of r1 jumps ahead by 50ms.",
-                  "At 0.000 ms, the disks of r0, r1 and r3 are full, for 300ms.",
-                  "At 0.000 ms, the link r0->r2 is cut.",
-                  "r0 crashes while it handles heartbeat#4 r0, after 7 of that step's effects, and "
-                  "restarts after 50ms.",
-                  "StartView#1 r1->r2 is late by 130ms.",
-                  "Prepare#1 r0->r1 and Prepare#1 r0->r2 are lost.",
-                  "At 0.000 ms, the network is parted into {r0 and r1} and {r2, r3 and r4}, for "
-                  "1ms.",
-                  "At 1.000 ms, c0 asks for get k.", "The run goes on for 390ms."));
+      ElementsAre(
+          "At 250.000 ms, the clock of r1 jumps ahead by 50ms.",
+          "At 0.000 ms, the disks of r0, r1 and r3 are full, for 300ms.",
+          "At 0.000 ms, the link r0->r2 is cut.",
+          "r0 crashes while it handles heartbeat#4 r0, after 7 of that step's effects, and "
+          "restarts after 50ms.",
+          "StartView#1 r1->r2 is delayed by 130ms.",
+          "Prepare#1 r0->r1 and Prepare#1 r0->r2 are lost.",
+          "At 0.000 ms, the network is partitioned into {r0 and r1} and {r2, r3 and r4}, for "
+          "1ms.",
+          "At 1.000 ms, c0 asks for get k.", "The run continues for 390ms."));
 }
 
 TEST(Report, EveryMessageWasSentInAStepOfItsSender) {
@@ -242,7 +243,7 @@ TEST(Report, TheStepsOfAScenarioStandWhereTheyCameToBear) {
   for (const report::ScenarioStepInRun& step : steps) places.emplace(step.plain, step.step);
   const auto name = [&](const char* plain) { return run.steps[places.at(plain) - 1].name; };
   EXPECT_EQ(name("c1 asks for put x c."), "c1#1");
-  EXPECT_THAT(name("The view timer of r2 runs out."), testing::StartsWith("view#1 r2"));
+  EXPECT_THAT(name("The view timer of r2 fires."), testing::StartsWith("view#1 r2"));
 }
 
 TEST(Report, TheCausalPastHasTheCausesAndNotTheRest) {
@@ -404,8 +405,8 @@ TEST(Report, SaysWhatItCannotShow) {
     std::string says;
   };
   for (const Bad& bad : {
-           Bad{"report 1 2 3", "a page shows one run or two, not 3"},
-           Bad{"report 1 2 --format svg", "only a page shows two runs"},
+           Bad{"report 1 2 3", "an HTML report shows one or two runs, not 3"},
+           Bad{"report 1 2 --format svg", "only an HTML report shows two runs"},
            Bad{"report 1 --why", "--why: only for --format svg and mermaid"},
            Bad{"report " + folder, "no hunt"},
            Bad{"report " + folder + "/none.json", "cannot read it"},
@@ -438,7 +439,7 @@ TEST(Report, AHuntsFindingsHavePagesAndTheHuntHasOne) {
   std::string page;
   for (const auto& entry : std::filesystem::directory_iterator(folder + "/groups")) {
     page = entry.path().string() + "/story.html";
-    EXPECT_THAT(hunt.out, HasSubstr("Look at it:  " + page));
+    EXPECT_THAT(hunt.out, HasSubstr("Report:      " + page));
     EXPECT_TRUE(std::filesystem::exists(entry.path() / "story.svg"));
     const Json run = DataOf(TextOf(page))[0]["runs"][0];
     EXPECT_EQ(run["violation"]["invariant"], "linearizability");

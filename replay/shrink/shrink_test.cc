@@ -281,7 +281,7 @@ TEST(Diff, AlignsByNameAndShowsWhereRunsPart) {
   EXPECT_EQ(other->changed.front().name, "c0#1");
   EXPECT_THAT(other->steps_only_a, testing::Contains("Prepare#2 r0->r1"));
   const std::string text = ShowDifference(*other, 10);
-  EXPECT_THAT(text, HasSubstr("The runs part at c0#1, taken by c0"));
+  EXPECT_THAT(text, HasSubstr("The runs diverge at c0#1, taken by c0"));
   EXPECT_THAT(text, HasSubstr("A \"put x 1\", B \"put x 7\""));
   EXPECT_THAT(text, HasSubstr("message \"Prepare#2 r0->r1\" {\"drop\":true}"));
   EXPECT_FALSE(DiffTraces("moo", one).ok());

@@ -222,17 +222,16 @@ TEST(Complete, ABudgetCanNameATimer) {
 TEST(Complete, TheVerdictStatesItsBounds) {
   const std::string line =
       "explore raft --operations 1 --budget crash=1 --set batch=1 --disable copies";
-  EXPECT_THAT(
-      Command(line).text,
-      AllOf(HasSubstr("COMPLETE"), HasSubstr("3 replicas, 1 client, batch=1"),
-            HasSubstr("Clients ask:   c0 "),
-            HasSubstr("timer=0,crash=1,client-crash=0,repeat=0,slow-disk=0"),
-            HasSubstr("Checked:       votes"), HasSubstr("Not checked: copies"),
-            HasSubstr("Not searched:  liveness (progress"), HasSubstr("timers that run out")));
+  EXPECT_THAT(Command(line).text,
+              AllOf(HasSubstr("COMPLETE"), HasSubstr("3 replicas, 1 client, batch=1"),
+                    HasSubstr("Operations:    c0 "),
+                    HasSubstr("timer=0,crash=1,client-crash=0,repeat=0,slow-disk=0"),
+                    HasSubstr("Checked:       votes"), HasSubstr("Not checked: copies"),
+                    HasSubstr("Not searched:  liveness (progress"), HasSubstr("timers that fire")));
   const Json json = ParseJson(Command(line + " --format json").text).value()["explore"];
   EXPECT_EQ(json["verdict"], "complete");
   EXPECT_EQ(json["budget"]["crash"], 1);
-  EXPECT_THAT(JsonLine(json["not_searched"]), HasSubstr("timers that run out"));
+  EXPECT_THAT(JsonLine(json["not_searched"]), HasSubstr("timers that fire"));
   EXPECT_THAT(JsonLine(json["checked"]),
               AllOf(HasSubstr("votes"), testing::Not(HasSubstr("copies"))));
 }

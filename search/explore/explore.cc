@@ -163,7 +163,7 @@ std::string WhyNotRepeated(const ExploreReport& report, const internal::Nodes& n
           ? "Steps read their clock, which always shows 0 in a search: declare NeedsDurations"
           : "A step or an invariant may depend on time, on the number of the step, on the order of "
             "the first starts, on a member in STAMPEDE_LEFT_OUT or on a global variable. If none "
-            "does, this is a defect of Stampede";
+            "does, this is a bug in Stampede";
   return in_a_run + ". " + cause + ".";
 }
 
@@ -252,7 +252,8 @@ absl::StatusOr<ExploreReport> Explore(const ProtocolDriver& protocol, const Expl
                                       const ExploreProgress& progress) {
   if (!options.by_sets() && options.order != ExploreOrder::kBreadth) {
     return absl::InvalidArgumentError(
-        "a search one by one, of every edge or for progress has only the order 'breadth'");
+        "a search supports only the order 'breadth' if it goes one by one, takes every edge or "
+        "checks progress");
   }
   if (!options.by_sets() && (options.checkpoints.save || options.checkpoints.resume != nullptr)) {
     return absl::InvalidArgumentError(

@@ -72,7 +72,7 @@ TYPED_TEST(DeskSearchTest, ABudgetNamesAKindOfTimerAndTheVerdictThoseThatNeverRa
   const auto name = NameIn<TypeParam>;
   EXPECT_TRUE(report.complete());
   EXPECT_THAT(report.bounds.not_searched,
-              Contains("timers that never ran out (" + name("Turn") + ", " + name("Alarm") + ", " +
+              Contains("timers that never fired (" + name("Turn") + ", " + name("Alarm") + ", " +
                        name("bell") + ")"));
 }
 

@@ -26,7 +26,7 @@ absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs,
   if (!called.ok()) return called.status();
   const auto whole = ParseScenario(called->value, vocabulary);
   if (!whole.ok())
-    return absl::UnavailableError("the corpus cannot keep this run: " + report.replay_command);
+    return absl::UnavailableError("the corpus cannot store this run: " + report.replay_command);
   report.scenario = called->value;
   report.scenario_steps.resize(whole->steps.size());
   return absl::OkStatus();

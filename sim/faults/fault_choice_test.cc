@@ -163,7 +163,8 @@ TEST(FaultChoice, RatesThatExcludeEachOtherAreAtMostOne) {
   EXPECT_THAT(std::string(Validate(choice).message()), HasSubstr("add up to 1.2, more than 1"));
   choice.SwitchOff({FaultKind::kHold});
   choice.SetRate({FaultKind::kCutLink, 600'000});
-  EXPECT_THAT(std::string(Validate(choice).message()), HasSubstr("one of them at a time"));
+  EXPECT_THAT(std::string(Validate(choice).message()),
+              HasSubstr("only one of them is active at a time"));
   choice.SetRate({FaultKind::kCutLink, 2 * kMillion});
   EXPECT_THAT(std::string(Validate(choice).message()), HasSubstr("cut-link is above 1"));
 }

@@ -30,9 +30,9 @@ function reportOf(...words) {
 }
 
 const findings = [
-  ['the state-transfer loss', 'vsr/transfer-truncates-log-to-the-end', 'log-agreement', /r1 receives Prepare#1 from r2: it goes from term 0 to 2 and cuts its log from 1 to 0 and loses 1, committed/],
+  ['the state-transfer loss', 'vsr/transfer-truncates-log-to-the-end', 'log-agreement', /r1 receives Prepare#1 from r2: it goes from term 0 to 2 and truncates its log from 1 to 0 and loses 1, committed/],
   ['the recovery loss', 'vsr/recovery-forgets-promise-to-the-end', 'log-agreement', /r1 executed another operation 1 than r0/],
-  ['a read inversion', 'abd/new-old-inversion', 'linearizability', /c2 asks for/],
+  ['a read inversion', 'abd/new-old-inversion', 'linearizability', /c2 requests/],
   ['a liveness finding', 'vsr/partial-partition-quorum-loss', 'progress', /still without an answer 10s of virtual time after all but lasting faults ended/],
 ];
 for (const [title, name, invariant, tells] of findings) {
@@ -114,7 +114,7 @@ test('with the defect and without', async () => {
   const text = await page.locator('body').innerText();
   assert.match(text, /with the defect/);
   assert.match(text, /without the defect/);
-  assert.match(text, /The same for 27 steps/);
+  assert.match(text, /Identical for 27 steps/);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
@@ -128,7 +128,7 @@ test('a history made by hand', async () => {
   const file = join(folder, 'history.html');
   assert.throws(() => execFileSync(command, ['check', history, '--report', file], {stdio: 'pipe'}), {status: 1});
   const page = await browser.open(readFileSync(file, 'utf8'));
-  assert.match(await page.locator('body').innerText(), /This fits nowhere: 1 read → 2/);
+  assert.match(await page.locator('body').innerText(), /This operation fits no order: 1 read → 2/);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });

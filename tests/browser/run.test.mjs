@@ -20,8 +20,8 @@ test('opens at the guilty step, with the story beside it', async () => {
   assert.equal(await place(page), `step ${steps.guilty} of ${data.runs[0].steps.at.length}`);
   const story = await page.locator('.story-panel').innerText();
   assert.match(story, /Three replicas \(r0, r1 and r2\) run Viewstamped Replication for two clients/);
-  assert.match(story, /The view timer of r2 runs out 50 ms after it was set: it heard nothing from other replicas meanwhile, and lacks Prepare#1 from r0 \(the link r0->r2 is cut\)\. It goes from term 0 to 1/);
-  assert.match(story, /What it took: two faults/);
+  assert.match(story, /The view timer of r2 fires 50 ms after it was set: it heard nothing from other replicas meanwhile, and is missing Prepare#1 from r0 \(the link r0->r2 is cut\)\. It goes from term 0 to 1/);
+  assert.match(story, /Faults involved: 2\b/);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
@@ -52,7 +52,7 @@ test('a click on a row chooses its step; a link leads to what it names', async (
   const page = await browser.open(text);
   await page.locator(`.label.step[data-step="${steps.committed}"]`).first().click();
   assert.match(await place(page), new RegExp(`^step ${steps.committed} `));
-  assert.match(await page.locator('.tab-step').innerText(), /names this step\. It is seen in step/);
+  assert.match(await page.locator('.tab-step').innerText(), /involves this step\. It is detected in step/);
   await page.locator('.verdict.named .link').click();
   assert.match(await place(page), new RegExp(`^step ${steps.guilty} `));
   await page.close();

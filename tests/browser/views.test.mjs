@@ -15,8 +15,8 @@ test('the operation that fits nowhere is marked, and leads to its step', async (
   await page.getByRole('button', {name: 'Client history'}).click();
   const words = await page.locator('.history').innerText();
   assert.match(words, /Not linearizable/);
-  assert.match(words, /This fits nowhere: c1 get x → “”/);
-  assert.match(words, /It could have been answered a\./);
+  assert.match(words, /This operation fits no order: c1 get x → “”/);
+  assert.match(words, /It could have returned a\./);
   assert.equal(await page.locator('.operation.misfit').count(), 1);
   assert.equal(await page.locator('.point').count(), 2);
   await page.locator('.history-about .link').last().click();
@@ -27,7 +27,7 @@ test('the operation that fits nowhere is marked, and leads to its step', async (
 
 test('of a large recorded history the stretch that matters is in view', async () => {
   const page = await browser.open(html(recorded(3000)));
-  assert.match(await page.locator('.history').innerText(), /Of 100,000 operations the 3,000 around what matters are drawn/);
+  assert.match(await page.locator('.history').innerText(), /Showing the 3,000 most relevant of 100,000 operations/);
   assert.ok(await page.locator('.operation.misfit').isVisible());
   const box = await page.locator('.operation.misfit .bar').boundingBox();
   assert.ok(box.x > 0 && box.x < 1440);
@@ -53,8 +53,8 @@ test('two runs stand side by side from where they part', async () => {
   left.page.runs.push(other);
   const page = await browser.open(html(left.page, [...left.blocks, ...right.blocks]));
   const words = await page.locator('.compare .tools').innerText();
-  assert.match(words, /The same for 200 steps/);
-  assert.match(words, /Only left: 1, only right: 1, same name but other outcome: 1/);
+  assert.match(words, /Identical for 200 steps/);
+  assert.match(words, /Only left: 1, only right: 1, same name but different outcome: 1/);
   assert.equal(await page.locator('.compare-side').count(), 2);
   assert.match(await page.locator('.compare-panel').first().innerText(), /step 201 of 300/);
   assert.match(await page.locator('.compare-panel').last().innerText(), /This run has no step of that name here/);
@@ -74,7 +74,7 @@ test('a hunt shows groups, coverage and how it went', async () => {
   const page = await browser.open(html(hunt()));
   const words = await page.locator('.hunt').innerText();
   assert.match(words, /Five findings in three groups in 118,000 runs/);
-  assert.match(words, /Never: state transfer cancelled/);
+  assert.match(words, /Never reached: state transfer cancelled/);
   assert.match(words, /Pairs of fault and status: 5 of 6 reached/);
   const never = page.locator('.struck td.never');
   assert.equal(await never.count(), 1);
@@ -96,7 +96,7 @@ test('a damaged file says so', async () => {
   const end = text.indexOf('</script>', start);
   for (const damage of ['', '!!!', 'H4sIAAAAAAAA', text.slice(start, start + 2000), text.slice(start, start + 1000) + 'AAAA' + text.slice(start + 1004, end)]) {
     const page = await browser.open(text.slice(0, start) + damage + text.slice(end));
-    assert.match(await page.locator('[role=alert]').innerText(), /damaged|cut short/, damage.slice(0, 20));
+    assert.match(await page.locator('[role=alert]').innerText(), /damaged|truncated/, damage.slice(0, 20));
     assert.deepEqual(page.complaints, []);
     await page.close();
   }

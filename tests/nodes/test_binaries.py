@@ -366,12 +366,12 @@ def test_a_cluster_that_never_starts_is_a_finding(folder, role, keys, violation)
     ("command", "keys", "message"),
     [
         (["missing"], {}, "/roles/0/command: there is no program 'missing'"),
-        (["sleep", "{{node-1}}"], {}, "{{node-1}} is no placeholder"),
+        (["sleep", "{{node-1}}"], {}, "{{node-1}} is not a known placeholder"),
         (["sleep"], {"workload": "kv"}, "a workload needs a client"),
         (["sleep"], {"timeout": "1ms"}, "/timeout:"),
         (["sleep"], {"paths": ["/"]}, "/paths:"),
-        (["sleep"], {"optional_calls": ["msggett"]}, "'msggett' is no system call"),
-        (["sleep"], {"processors": 1000}, "/processors: from 1 to 64"),
+        (["sleep"], {"optional_calls": ["msggett"]}, "'msggett' is not a system call"),
+        (["sleep"], {"processors": 1000}, "/processors: must be from 1 to 64"),
         (["sleep"], {"fault": {}}, "faults"),
     ],
 )

@@ -116,7 +116,8 @@ def test_any_workload_has_figures_behind_coverage(python_project):
     hunt = "hunt", "--node", f"{sys.executable} node.py", "--runs", 3, "--seed", 1
     assert "per operation" not in stampede(*hunt, cwd=python_project)[1]
     said = stampede(*hunt, "--coverage", cwd=python_project)[1]
-    assert re.search(r"between nodes +[1-9][\d.]* per operation.*\n.*answer +median", said), said
+    figures = r"between nodes +[1-9][\d.]* per operation.*\n.*response latency +median"
+    assert re.search(figures, said), said
 
 
 # --- Verdicts
@@ -206,13 +207,13 @@ def test_a_hunt_follows_a_load_that_takes_longer_than_its_time():
     [
         ("test -w echo", "--bin is required"),
         ("test --bin cat --time-limit 20s", "--time-limit: seconds, without a unit"),
-        ("test --bin cat --rate -1", "--rate: requests a second from"),
-        ("test --bin cat --rate 100000", "up to a million requests"),
+        ("test --bin cat --rate -1", "--rate: requests per second from"),
+        ("test --bin cat --rate 100000", "at most a million requests"),
         ("test --bin cat --availability 2", "--availability: total, or a share"),
         ("test --bin cat --latency-dist normal", "there is no 'normal'"),
         ("test --bin cat --concurrency xn", "--clients"),
         ("test --bin cat --no-ssh", "--no-ssh"),
-        ("hunt -w broadcast", "--workload: it needs --maelstrom"),
+        ("hunt -w broadcast", "--workload: this option needs --maelstrom"),
     ],
 )
 def test_a_wrong_option_is_refused(options, expected):

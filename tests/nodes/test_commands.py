@@ -136,7 +136,7 @@ def test_a_folder_cannot_name_the_node(python_project, tmp_path):
 
 def test_explore_says_why_not():
     code, said = stampede("explore", node="true")
-    assert code == 2 and "explore copies states" in said, said
+    assert code == 2 and "explore needs to copy node states" in said, said
 
 
 def test_the_node_of_the_manual_passes(tmp_path):
@@ -219,4 +219,4 @@ def test_a_clean_hunt_ends_with_three_lines():
     code, said = stampede("hunt", "abd", "--seed=1", "--runs=1000")
     tried, unchecked, verdict = said.splitlines()[1:]
     assert code == 0 and tried.startswith("1,000 runs, ") and verdict == "Nothing found."
-    assert "judged for safety only" in unchecked
+    assert "checked for safety only" in unchecked

@@ -93,7 +93,7 @@ def test_the_summary_names_what_never_came_true_and_what_is_unread(tmp_path):
     code, said = hunt(cluster(tmp_path, "; ".join([*map(reports, lines), unended, IDLE])))
     said = " ".join(said.split())
     assert code == 0
-    assert 'never did: "a retry", "only declared".' in said and '"{cut short", "{unended"' in said
+    assert 'never were: "a retry", "only declared".' in said and '"{cut short", "{unended"' in said
 
 
 def test_setup_complete_is_ready_and_a_hit_is_a_mark(tmp_path):
@@ -142,7 +142,7 @@ def test_drivers_run_in_their_order_and_serial_ones_alone(tmp_path):
 
 def test_a_driver_that_never_ends(tmp_path):
     code, said = hunt(cluster(tmp_path, drivers={"anytime_a": IDLE}))
-    assert code == 0 and 'never ran to their end: "anytime_a"' in " ".join(said.split()), said
+    assert code == 0 and 'never ran to completion: "anytime_a"' in " ".join(said.split()), said
     code, said = hunt(cluster(tmp_path, drivers={"eventually_a": IDLE}), "--no-shrink")
     assert code == 1 and "it has not ended after" in said, said
     drivers = {"parallel_driver_a": IDLE, "finally_a": "true"}
@@ -154,7 +154,7 @@ def test_a_script_of_a_template_is_not_passed_over(tmp_path):
     (tmp_path / "anytime_a.sh").write_text("#!/bin/sh\n")
     (tmp_path / "eventually_b.sh").write_text("exit 1\n")
     code, said = hunt(cluster(tmp_path, drivers="."))
-    assert code == 2 and "eventually_b.sh is no binary" in said, said
+    assert code == 2 and "eventually_b.sh is not a binary" in said, said
 
 
 def test_a_last_driver_waits_for_a_restart(tmp_path):
@@ -394,9 +394,9 @@ def test_a_model_in_either_language_refuses_nonsense(tmp_path, either):
     ("keys", "message"),
     [
         ({"drivers": {"test_a": "true"}}, "begin with one of first_"),
-        ({"drivers": "nowhere"}, "no binary and no script"),
+        ({"drivers": "nowhere"}, "cannot see any binary or #! script"),
         ({"actions": [{"name": "a", "command": "true", "on": "db"}]}, "no role or host 'db'"),
-        ({"actions": [{"name": "a", "command": "true", "after": "a"}]}, "stands above"),
+        ({"actions": [{"name": "a", "command": "true", "after": "a"}]}, "is listed before"),
         ({"actions": [FENCE], "progress": "connected-majority"}, "no other node may be lost"),
         ({"workload": "own", "client": {"command": "true"}}, "needs a model"),
     ],

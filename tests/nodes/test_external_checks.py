@@ -241,13 +241,13 @@ def step(given):
 """
     code, said = quick(program(source, workload="kv"), "--repeat-every", 1, "--coverage", runs=10)
     assert code == expected and "disagree" not in said, said
-    assert ("the key exists: " if expected else "again, and agrees") in said, said
+    assert ("the key exists: " if expected else " and agrees.") in said, said
 
 
 def test_a_guard_that_is_off_is_said_first(program):
     said = quick(program("def step(given): pass", unguarded="the clock is real"), runs=1)[1]
     assert said.splitlines()[1] == "Not guarded: the clock is real", said
-    assert "but a guard against the real world was off" in said
+    assert "but a determinism guard was off" in said
 
 
 def test_a_timer_that_never_runs_out_is_named(program, tmp_path):
@@ -261,7 +261,7 @@ def step(given):
         hunt(node, "--out", tmp_path / "hunt", runs=3),
         stampede("status", tmp_path / "hunt", node=node),
     ):
-        assert code == 0 and said.count("never ran out") == 1 and "timer compact" in said, said
+        assert code == 0 and said.count("never fired") == 1 and "timer compact" in said, said
         assert ", clients" not in said
 
 

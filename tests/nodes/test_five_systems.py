@@ -26,7 +26,7 @@ def system(name):
 @pytest.mark.parametrize("name", ["broadcast", "unique_ids", "kafka", "lease", "swim"])
 def test_the_correct_system_passes(name, runs):
     code, said = hunt(system(name), runs=runs)
-    assert code == 0 and "judged nothing" not in said, said
+    assert code == 0 and "had nothing to check" not in said, said
 
 
 @pytest.mark.parametrize(("name", "defect", "violation"), DEFECTS)

@@ -189,7 +189,7 @@ def hunt_quirk(tmp_path_factory):
 @needs_jumps
 def test_clocks_and_chance_repeat_however_they_are_reached(hunt_quirk):
     code, said = hunt_quirk("draws", "--repeat-every", 1, "--coverage")
-    assert code == 0 and "All repetitions came out the same" in said, said
+    assert code == 0 and "All repetitions gave the same result" in said, said
     assert "Not guarded" not in said, said
 
 

@@ -291,7 +291,8 @@ def test_a_call_that_linux_may_refuse_is_refused_and_listed(tmp_path):
     )
     code, said = hunt(python(tmp_path, program + "time.sleep(999)"), "--faults=none", runs=1)
     assert code == 0, said
-    assert "as Linux may: chroot, fchmodat2, the call with the number 999" in " ".join(said.split())
+    said = " ".join(said.split())
+    assert "as Linux also may: chroot, fchmodat2, the call with the number 999" in said
 
 
 def test_each_call_of_linux_has_a_row(tmp_path):
@@ -319,7 +320,7 @@ def test_a_failure_after_a_call_that_is_lacked_is_undecided(tmp_path, call, then
     option = python(tmp_path, f"{CALLS}libc.{call}(0, 0)\n{then}", **keys)
     code, said = hunt(option, "--faults=none", "--no-shrink", runs=1)
     assert code == expected, said
-    assert expected == 1 or f"what every Linux has: {call}" in " ".join(said.split())
+    assert expected == 1 or f"standard Linux features: {call}" in " ".join(said.split())
 
 
 def test_a_node_that_is_never_ready_after_such_a_call_is_undecided(tmp_path):

@@ -31,4 +31,4 @@ def test_two_places_are_two_kinds(tmp_path):
     options = ["--replicas", 1, "--faults", "none", "--keep-going"]
     code, said = hunt(node, *options, runs=24, cwd=tmp_path)
     assert code == 1 and said.count("VIOLATION exception") == 2, said
-    assert "more kinds" not in said
+    assert "more groups of findings" not in said

@@ -114,7 +114,7 @@ def test_the_exam_finds_an_operation_that_is_always_aborted() -> None:
 
 def test_a_store_may_have_a_node_that_serves_nobody() -> None:
     code, said = hunt(node("lin-kv", "one-server"), runs=3)
-    assert code == 0 and "answers-of-r1 judged nothing" in said, said
+    assert code == 0 and "answers-of-r1 had nothing to check" in said, said
 
 
 def test_total_availability_demands_every_answer() -> None:
@@ -200,7 +200,7 @@ def test_runs_repeat():
     code, said = stampede(
         "hunt", *node("kafka"), "--runs", 5, "--jobs", 2, "--check-determinism", "--coverage"
     )
-    assert code == 0 and "All repetitions came out the same" in said, said
+    assert code == 0 and "All repetitions gave the same result" in said, said
 
 
 # --- Programs that break the protocol
@@ -303,16 +303,16 @@ def test_an_interpreter_of_paths_finds_its_script(tmp_path: Path) -> None:
     [
         ("cat", "it needs --workload; one of echo, "),
         ("cat -w brodcast", "did you mean 'broadcast'?"),
-        ("cat -w echo --node-count 0", "--node-count: a number from 1 to 64"),
+        ("cat -w echo --node-count 0", "--node-count: expected a number from 1 to 64"),
         ("cat -w echo --nemesis flood", "--nemesis: there is no 'flood'"),
         ("cat -w echo --topology ring", "--topology: there is no 'ring'"),
-        ("cat -w echo --node-timeout 1h", "--node-timeout: a time from 10ms to 60s"),
+        ("cat -w echo --node-timeout 1h", "--node-timeout: expected a duration from 10ms to 60s"),
         ("cat -w echo --paths nowhere", "--paths: 'nowhere' is not the absolute path"),
-        ("cat -w echo --message-types a#1", "--message-types: a name has"),
-        ("cat -w echo --consistency-models serializable", "is for txn-rw-register and"),
+        ("cat -w echo --message-types a#1", "--message-types: a name can have"),
+        ("cat -w echo --consistency-models serializable", "only applies to txn-rw-register and"),
         ("cat -w txn-list-append --consistency-models linearizable", "one of read-uncommitted, "),
         ("cat -w echo --node cat", "it cannot be combined with --node"),
-        ("./missing -w echo", "its first word is no file"),
+        ("./missing -w echo", "its first word is neither a file"),
     ],
 )
 def test_a_wrong_option_is_refused(options, expected):

@@ -26,4 +26,4 @@ def test_the_scenarios_end_as_they_say():
 @pytest.mark.parametrize("runs", [count(80, 5_000)])
 def test_the_correct_protocol_passes(runs):
     code, said = hunt(NODE, runs=runs)
-    assert code == 0 and "judged nothing" not in said, said
+    assert code == 0 and "had nothing to check" not in said, said

@@ -12,7 +12,7 @@ SHORT = ["--events", 300, "--replicas", 1]
 
 def test_a_correct_bank_passes_and_no_batch_is_torn(either):
     code, said = hunt(either("own"), *SHORT, runs=30)
-    assert code == 0 and "not checked" not in said and "judged nothing" not in said, said
+    assert code == 0 and "not checked" not in said and "had nothing to check" not in said, said
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def test_a_wrong_model_does_not_blame_the_nodes(quirk, text):
 
 def test_a_model_whose_state_follows_the_answer_judges_until_one_is_lost():
     code, said = hunt(python("own.py", "model-follows-answer"), *SHORT, "--no-shrink", runs=20)
-    assert code == 0 and "answers were not checked" in said, said
+    assert code == 0 and "responses were not checked" in said, said
     node = python("own.py", "model-follows-answer", "overdraws")
     code, said = hunt(node, *SHORT, "--no-shrink")
     assert code == 1 and "VIOLATION model-linearizability" in said, said
@@ -79,7 +79,7 @@ def test_a_model_whose_state_follows_the_answer_judges_until_one_is_lost():
 
 def test_an_answer_equals_the_tuples_sets_and_number_keys_of_a_model():
     code, said = hunt(python("own.py", "rich-answers"), *SHORT, "--no-shrink", runs=2)
-    assert code == 0 and "judged nothing" not in said, said
+    assert code == 0 and "had nothing to check" not in said, said
 
 
 def test_a_model_in_go_may_not_change_its_state(go_nodes):
@@ -89,7 +89,7 @@ def test_a_model_in_go_may_not_change_its_state(go_nodes):
 
 def test_without_a_model_the_hunt_says_so():
     code, said = hunt(python("own.py", "no-model"), *SHORT, runs=2)
-    assert code == 0 and "No invariant checks the answers" in said, said
+    assert code == 0 and "No invariant checks the responses" in said, said
 
 
 @pytest.mark.parametrize(

@@ -94,7 +94,7 @@ def test_each_way_to_random_numbers_repeats_and_differs_between_steps(tmp_path):
     (tmp_path / "node.py").write_text("import early\n" + program_of_cases(IMPORTS, {"d": draws}))
     options = ["--defect", "d", "--repeat-every", 1, "--events", 40, "--coverage"]
     code, said = hunt(python(tmp_path / "node.py"), *options, runs=2, cwd=tmp_path)
-    assert code == 0 and "in a second process.\nAll repetitions came out the same" in said, said
+    assert code == 0 and "in a second process.\nAll repetitions gave the same result" in said, said
 
 
 def test_a_seed_holds_for_its_node_as_in_a_process_of_its_own(tmp_path):

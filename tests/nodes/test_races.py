@@ -76,7 +76,7 @@ def test_a_right_server_passes_and_repeats(tmp_path, how):
 @pytest.mark.parametrize("link", ["-pie", "-static"])
 def test_a_hunt_says_so_if_it_finds_no_functions(tmp_path, link, flags):
     code, said = hunt(ids(tmp_path, "locked", "-s", link, *flags), "--fault-rate=stall=1", runs=3)
-    assert code == 0 and ("races were hardly looked for" in flat(said)) == bool(flags), said
+    assert code == 0 and ("races were barely tested" in flat(said)) == bool(flags), said
 
 
 @pytest.mark.parametrize("how", ["moves", "asks", "cpuid"])
@@ -86,7 +86,7 @@ def test_a_program_that_relies_on_its_processors_passes(tmp_path, how):
     option = cluster(tmp_path, ["./node", how], faults={"restarts": False})
     code, said = hunt(option, "--fault-rate=stall=1", runs=20)
     is_real = "cpuid_fault" not in Path("/proc/cpuinfo").read_text()
-    assert ("cpuid names the real processor" in flat(said)) == is_real, said
+    assert ("cpuid reports the real CPU" in flat(said)) == is_real, said
     assert code == 0 or (how == "cpuid" and is_real), said
 
 
@@ -299,7 +299,7 @@ def test_a_spin_without_a_proof_gives_way_and_the_summary_says_so(tmp_path, loop
     option = compiled(tmp_path, body, LOOPS)
     options = ["--faults=none", "--step-timeout=3s"]
     code, said = hunt(option, *options, "--check-determinism", runs=2)
-    assert code == 0 and "taken to spin, in `main`" in flat(said), said
+    assert code == 0 and "assumed to be spinning, in `main`" in flat(said), said
     assert "goes on" in stampede("replay", option, 1, *options, "--log=debug")[1]
 
 

@@ -54,12 +54,12 @@ def test_followers_differ_from_each_other_and_from_run_to_run(tmp_path):
 @pytest.mark.parametrize(
     ("steps", "says"),
     [
-        ([{"crash": "r0"}, {"crash": "the leader"}], "no replica leads now"),
+        ([{"crash": "r0"}, {"crash": "the leader"}], "no replica is the leader now"),
         ([{"restart": "that follower"}], "no earlier step has named one"),
         ([{"when": "the leader is down", "crash": "r1"}], "a trigger cannot name a role"),
         ([{"drop": "AppendEntries r0->r1", "with": "trem == 1"}], "has no 'trem'"),
         ([{"drop": "* r0->r1", "with": "term == 1"}], "needs the type of the message"),
-        ([{"pause": "r1", "in_flight": "lost"}], '"cut" and "partition" only'),
+        ([{"pause": "r1", "in_flight": "lost"}], 'only be used with "cut" and "partition"'),
         ([{"hold": "sync#0 r1"}], "a sync is written"),
         ([{"release": "sync r1"}], "has no sync that can end"),
         ([{"upgrade": "r1"}], "only one version"),
@@ -133,7 +133,7 @@ def test_conditions_on_fields_come_true_at_the_same_steps_as_those_on_summaries(
 def test_more_runs_say_whether_they_differ(tmp_path):
     assert "5 runs, 5 of them different" in passes(tmp_path, WRITTEN, "--runs", 5)
     fixed = {"entropy": 1, "network": {"salt": 1}}
-    assert "all alike" in passes(tmp_path, WRITTEN, "--runs", 5, **fixed)
+    assert "all identical" in passes(tmp_path, WRITTEN, "--runs", 5, **fixed)
 
 
 def hunt_from(file, *options):
@@ -170,7 +170,7 @@ def test_a_hunt_from_a_schedule_finds_what_lies_behind_its_end(tmp_path):
     assert code == 0, said
 
 
-@pytest.mark.parametrize("name, says", [("vsr", "is of abd, not of vsr"), ("adb", "'adb'")])
+@pytest.mark.parametrize("name, says", [("vsr", "is for abd, not for vsr"), ("adb", "'adb'")])
 def test_a_hunt_refuses_the_scenario_of_another_protocol(name, says):
     file = ROOT / "scenarios/abd/new-old-inversion.json"
     code, said = stampede("hunt", name, "--from", file, "--runs", 1)
@@ -191,7 +191,7 @@ def test_the_jobs_of_a_hunt_from_a_scenario_change_nothing(tmp_path):
 
 def test_a_hunt_refuses_a_scenario_that_does_not_get_to_its_end(tmp_path):
     code, said = hunt_from(scenario(tmp_path, [{"check": "r1 is leader"}]), "--runs", 5)
-    assert code == 2 and "does not get to its end" in said, said
+    assert code == 2 and "does not run to completion" in said, said
     code, said = hunt_from(scenario(tmp_path, WRITTEN), "--runs", 5, "--replicas", 5)
     assert code == 2 and "the scenario decides" in said, said
 

@@ -62,7 +62,7 @@ def test_a_server_serves_through_a_restart_and_repeats(name, seed, tmp_path):
         "run", *options, tmp_path / "scenario.json", "--trace", trace, "--timeout=1h"
     )
     assert code == 0, said
-    assert "lacks" not in said, said
+    assert "lacks" not in said and "does not implement" not in said, said
     # A replay compares the hash of all calls and their results in each step.
     code, said = stampede("replay", *options, trace, "--log=debug")
     assert code == 0, said[-3000:]

@@ -101,4 +101,5 @@ def test_a_hunt_says_so_if_it_cannot_upgrade(tmp_path):
     no_restarts = 'name="t", faults=stampede.Faults(restarts=False)'
     (tmp_path / "node.py").write_text((NODE % False).replace('name="t"', no_restarts))
     code, said = hunt(command, "--coverage")
-    assert code == 0 and "No upgrade is tried" in said and re.search("upgrade +never", said), said
+    assert code == 0 and "Upgrades are not tested" in said, said
+    assert re.search("upgrade +never", said), said

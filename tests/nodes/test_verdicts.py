@@ -86,7 +86,7 @@ def test_a_check_without_reports_is_no_success():
     code, said = hunt(python("server.py", "kv", "reports-nothing"), *SHORT, runs=3)
     assert code == 5, said
     for mark in "a node leads", "two nodes execute at one place", "a node reports its data":
-        assert f"it never came up: {mark}" in said
+        assert f"but never reached: {mark}" in said
 
 
 @pytest.mark.parametrize(
@@ -101,7 +101,7 @@ def test_a_check_without_reports_is_no_success():
 def test_commands_that_are_never_compared_are_no_success(quirk, replicas, expected):
     code, said = hunt(python("server.py", "kv", quirk), "--events", 300, "--replicas", replicas)
     assert code == expected, said
-    assert ("it never came up: two nodes execute" in said) == (expected == 5), said
+    assert ("but never reached: two nodes execute" in said) == (expected == 5), said
 
 
 def test_a_node_that_declares_nothing_is_told_so():
@@ -112,7 +112,7 @@ def test_the_package_owns_clocks_and_chance():
     code, said = hunt(
         python("server.py", "kv", "draws"), "--repeat-every", 1, "--coverage", *SHORT, runs=4
     )
-    assert code == 0 and "in a second process.\nAll repetitions came out the same" in said, said
+    assert code == 0 and "in a second process.\nAll repetitions gave the same result" in said, said
 
 
 def test_a_global_that_is_declared_as_shared_is_nondeterminism():
@@ -141,12 +141,12 @@ def test_code_that_would_not_run_is_refused(quirk):
 def test_python_without_assertions_is_refused():
     options = ["hunt", "--runs", 1]
     code, said = stampede(*options, node=python("server.py", "kv"), env={"PYTHONOPTIMIZE": "1"})
-    assert code == 2 and "-O would switch off" in said, said
+    assert code == 2 and "-O would disable" in said, said
 
 
 def test_roles_bytes_keyed_timers_and_disks():
     code, said = hunt(python("shards.py"), "--require", "recovers,hears a,hears b", runs=15)
-    assert code == 0 and "No invariant checks the answers" in said, said
+    assert code == 0 and "No invariant checks the responses" in said, said
 
 
 OWN_BUG = """
@@ -170,9 +170,9 @@ def test_a_defect_counts_as_found_only_if_its_finding_needs_it(tmp_path, fail):
 
     hunting = "hunt", "--runs", 50, "--no-shrink", "--expect-finding", "--defect"
     code, said = tool(False, *hunting, "harms")
-    assert code == 0 and "fails alike" not in said, said
+    assert code == 0 and "fails the same way" not in said, said
     code, said = tool(True, *hunting, "idles")
-    assert code == 1 and "fails alike without the defect idles" in said, said
+    assert code == 1 and "fails the same way without the defect idles" in said, said
     assert 'failures="0"' not in tool(True, *hunting, "idles", "--format", "junit")[1]
 
     bench = "bench", "hunting", "--repeats", 1, "--format", "json", "--defects"

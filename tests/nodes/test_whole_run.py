@@ -49,7 +49,7 @@ def test_the_finding_of_a_condition_repeats(either, quirk, tmp_path):
 def test_a_condition_that_is_never_asked_is_no_success():
     node = python("whole_run.py", "ready", "never")
     code, said = hunt(node, *SHORT, "--latency", "20ms..30ms", runs=3)
-    assert code == 5 and "all-ready was never asked" in said, said
+    assert code == 5 and "all-ready was never evaluated" in said, said
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ stampede.serve(Node, name="idioms", timers=["tick"], **eval(sys.argv[1]))
         ("dict(invariants=[forgets_all])", 1, "it returned <generator object"),
         ("dict(invariants=[functools.partial(fewer_than,limit=2)])", 1, "VIOLATION fewer-than"),
         ("dict(invariants=[fewer_than])", 0, "Nothing found"),
-        ("dict(invariants=[lambda nodes:True])", 2, "write the lambda with def"),
+        ("dict(invariants=[lambda nodes:True])", 2, "define it with def instead of lambda"),
     ],
 )
 def test_a_check_means_what_python_suggests(tmp_path, declared, code, text):

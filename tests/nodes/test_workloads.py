@@ -24,7 +24,7 @@ NEWER = [
 @pytest.mark.parametrize(("workload", "promise", "violation"), NEWER)
 def test_a_server_passes_unless_it_forgets(either, workload, promise, violation):
     code, said = hunt(either("workloads", workload, promise), *SHORT, runs=6)
-    assert code == 0 and "judged nothing" not in said, said
+    assert code == 0 and "had nothing to check" not in said, said
     code, said = hunt(either("workloads", workload, promise, "forgets"), *SHORT, runs=300)
     assert code == 1 and f"VIOLATION {violation}\n" in said, said
 
@@ -42,7 +42,7 @@ def test_check_reads_the_history_of_each_workload(workload, tmp_path):
 
 def test_unchecked_answers_are_said_to_be(either):
     code, said = hunt(either("workloads", "set", "unchecked", "forgets"), *SHORT)
-    assert code == 0 and "No invariant checks the answers" in said, said
+    assert code == 0 and "No invariant checks the responses" in said, said
 
 
 def test_an_eventual_set_in_python_may_lose_nothing():

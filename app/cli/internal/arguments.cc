@@ -23,7 +23,7 @@ const CLI::Validator& WholeNumber() {
         std::uint64_t number = 0;
         return internal::ParseNumber(text, number)
                    ? ""
-                   : "'" + text + "' is too large: numbers are below 2^64";
+                   : "'" + text + "' is too large: it must be below 2^64";
       },
       "");
   return validator;
@@ -146,7 +146,7 @@ SubcommandOption& SubcommandOption::AcceptsCommitHash() {
 SubcommandOption& SubcommandOption::IsFolder() {
   option_->check([](const std::string& value) -> std::string {
     return value == "-"
-               ? "a folder cannot go to standard output; write ./- for a folder of that name"
+               ? "a directory cannot go to standard output; write ./- for a directory named -"
                : "";
   });
   return *this;

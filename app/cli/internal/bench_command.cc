@@ -87,9 +87,9 @@ std::vector<Row> RowsOf(const ScoreboardComparison& comparison) {
 // The rows about the geometric mean: its value, interval, range of ratios and number of defects.
 std::vector<Row> MeanRowsOf(const ScoreboardComparison& comparison) {
   Row means = {"geometric mean"};
-  Row intervals = {"95% interval of it"};
+  Row intervals = {"95% interval"};
   Row spreads = {"smallest..largest ratio"};
-  Row counts = {"defects in it"};
+  Row counts = {"defects included"};
   const auto range = [](double low, double high) {
     return Decimal("%.2f", low) + ".." + Decimal("%.2f", high);
   };
@@ -200,16 +200,14 @@ std::string OriginOf(const Scoreboard& board) {
 }
 
 constexpr std::string_view kMeaning =
-    "Median (lower..upper quartile) of what a hunt took until it found the defect.";
-constexpr std::string_view kBeyond =
-    ">= stands where too many hunts did not find it within the cap.";
+    "Median (lower..upper quartile) cost of a hunt until it found the defect.";
+constexpr std::string_view kBeyond = ">= means that too many hunts did not find it within the cap.";
 
 // The notes that explain the ratios.
 std::vector<std::string> RemarksOn(const ScoreboardComparison& comparison) {
   std::vector<std::string> remarks = {
-      "Ratios of medians, now by before: below 1, the defect is found sooner.",
-      "The interval is what chance in the hunts may do to the mean, for these defects: the middle "
-      "95% of " +
+      "Ratios of medians, now divided by before: below 1, the defect is found sooner.",
+      "The interval shows the random variation of the mean, for these defects: the middle 95% of " +
           std::to_string(MeanRatio::kResamples) + " bootstrap resamples of the hunts; it needs " +
           std::to_string(MeanRatio::kLeastHunts) + " hunts of each defect."};
   std::vector<std::string> unknown;
@@ -221,11 +219,12 @@ std::vector<std::string> RemarksOn(const ScoreboardComparison& comparison) {
   }
   if (bounds) {
     remarks.emplace_back(
-        "A hunt that did not find the defect counts as what it took, at least the cap: with >= or "
-        "<=, one median lies beyond the cap, and so the ratio may be larger or smaller than that.");
+        "A hunt that did not find the defect counts with its actual cost, at least the cap: with "
+        ">= or <=, one median lies beyond the cap, and so the ratio may be larger or smaller than "
+        "that.");
   }
   if (!unknown.empty()) {
-    remarks.push_back("Medians beyond the cap before and now, so without a part in the mean: " +
+    remarks.push_back("Medians beyond the cap before and now, so excluded from the mean: " +
                       absl::StrJoin(unknown, ", ") + ".");
   }
   if (!comparison.only_before.empty()) {
@@ -262,7 +261,7 @@ std::string ShowScoreboard(const Scoreboard& scoreboard, const Style& style) {
         Colored(style.yellow, "Found by none: " + absl::StrJoin(never, ", ") + ".", style) + "\n";
   }
   if (scoreboard.interrupted) {
-    text += Colored(style.yellow, "Interrupted: not all hunts were made.", style) + "\n";
+    text += Colored(style.yellow, "Interrupted: not all hunts were run.", style) + "\n";
   }
   return text;
 }
@@ -290,7 +289,7 @@ std::string ScoreboardToMarkdown(const Scoreboard& scoreboard,
   for (const DefectHunts& defect : scoreboard.defects)
     text += MarkdownRow(RowOf(SummaryOf(defect)));
   text += "\n" + std::string(kMeaning) + " " + std::string(kBeyond) + "\n";
-  if (scoreboard.interrupted) text += "Interrupted: not all hunts were made.\n";
+  if (scoreboard.interrupted) text += "Interrupted: not all hunts were run.\n";
   if (comparison == nullptr) return text;
   text += "\nAgainst " + MarkdownText(before) +
           ":\n\n| defect | runs | events | CPU |\n|---|---|---|---|\n";
@@ -353,7 +352,7 @@ struct BenchOptions {
 absl::Status CheckWritable(const std::string& path) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) {
-    return absl::InvalidArgumentError("cannot write " + path + ": it is a folder");
+    return absl::InvalidArgumentError("cannot write " + path + ": it is a directory");
   }
   const bool exists = std::filesystem::exists(path, error);
   if (exists && !std::filesystem::is_regular_file(path, error)) return absl::OkStatus();
@@ -402,9 +401,8 @@ absl::StatusOr<std::vector<std::string>> DefectsOf(const ProtocolDriver& protoco
   }
   if (known.empty()) {
     return absl::InvalidArgumentError(
-        std::string(protocol.name()) +
-        " has no planted defects, and so there is nothing to hunt: " +
-        internal::Hint("a protocol names its own by an enumeration Defect, see core/protocol.h",
+        std::string(protocol.name()) + " has no planted defects, so there is nothing to hunt: " +
+        internal::Hint("a protocol declares them in an enum named Defect, see core/protocol.h",
                        "name them in {defects}"));
   }
   if (options.defects.empty()) return chosen;
@@ -431,7 +429,7 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
                   "--repeats: " + std::to_string(defects->size()) +
                       " defects with that many repeats exceed " + WithCommas(kMostScoreboardHunts) +
                       " hunts");
-  errors.RefuseIf(options.plan.cap == 0, "--cap: with 0 events no run is made");
+  errors.RefuseIf(options.plan.cap == 0, "--cap: a cap of 0 events allows no runs");
   errors.Note(options.children.Parse());
   if (!errors.first().ok()) return errors.first();
   ScoreboardPlan& plan = measurement.plan;
@@ -500,7 +498,7 @@ absl::StatusOr<int> MakeHunts(Measurement& measurement) {
                     [](const HuntSample& hunt) { return hunt.invariant == kInternalErrorName; });
     if (!internal) continue;
     LogError(defect.defect + ": a hunt ended with " + std::string(kInternalErrorName) +
-             ", a defect of Stampede or of an invariant");
+             ", a bug in Stampede or in an invariant");
     exit_code = kNondeterminism;
   }
   if (!hunts->interrupted) DropFindingsOfOtherBugs(measurement.plan, hunts->defects);
@@ -526,8 +524,8 @@ absl::Status PrintBoard(const Measurement& measurement, const ScoreboardComparis
     const Style style = StyleOfOutput();
     std::cout << ShowScoreboard(board, style);
     if (!measurement.harmless.empty()) {
-      std::cout << "Left out, since they are said to be harmless: "
-                << absl::StrJoin(measurement.harmless, " ") << ". --defects takes them, too.\n";
+      std::cout << "Skipped, because they are declared harmless: "
+                << absl::StrJoin(measurement.harmless, " ") << ". Use --defects to include them.\n";
     }
     if (comparison != nullptr) {
       std::cout << "\n" << ShowComparison(*comparison, options.against, style);
@@ -568,8 +566,7 @@ int Bench(BenchOptions& options) {
   if (options.bench.empty()) {
     std::cout
         << "  " << kHunting
-        << "   how soon hunts find each planted defect of a protocol: runs, events, processor "
-           "time\n";
+        << "   how soon hunts find each planted defect of a protocol: runs, events, CPU time\n";
     return kNothingFound;
   }
   return RefuseInput(absl::InvalidArgumentError("there is no bench '" + options.bench + "'" +
@@ -587,7 +584,7 @@ CommandWork BenchCommand(Subcommand& command, const CommandContext& context) {
       .Offers({std::string(kHunting)});
   options->choices.AddWithoutDefect(
       command, program, "protocol,--protocol",
-      "The protocol; `" + program.Typed("list protocols") + "` names them");
+      "The protocol; `" + program.Typed("list protocols") + "` lists them");
   command.Group("Options");
   command
       .Add("--defects", options->defects,
@@ -596,10 +593,11 @@ CommandWork BenchCommand(Subcommand& command, const CommandContext& context) {
       .OffersByProtocol(DefectNames(context.protocols));
   command
       .Add("--repeats", options->plan.repeats,
-           "Hunts for each defect, each with a hunt seed of its own")
+           "Number of hunts per defect, each with its own hunt seed")
       .Between(1, 1'000);
-  command.Add("--cap", options->plan.cap,
-              "A hunt that has made N events starts no further run, and has not found the defect");
+  command.Add(
+      "--cap", options->plan.cap,
+      "After N events, a hunt starts no more runs and counts as not having found the defect");
   command
       .Add("--seed", options->plan.seed,
            "A number or commit hash from which the hunt seeds are derived. Every defect gets the "
@@ -607,19 +605,19 @@ CommandWork BenchCommand(Subcommand& command, const CommandContext& context) {
       .AcceptsCommitHash();
   command
       .Add("--jobs", options->jobs,
-           "Hunts at a time, each in one process. Default: one for each core")
+           "Number of parallel hunts, one process each. Default: one per core")
       .Between(1, 256);
   command.Add("--format", options->format, "How to print the result. Default: text")
       .OneOf({"text", "json", "csv", "markdown"});
   command
       .Add("-o,--out", options->out,
-           "Also write the result to this file. Its ending .json, .csv, .md or .txt sets the "
+           "Also write the result to this file. The extension .json, .csv, .md or .txt sets the "
            "format; default: that of --format, or JSON. --against reads JSON")
       .IsOutputFile(options->out);
   command.Add("--against", options->against, "Compare with the scoreboard in this JSON file");
   options->children.AddTo(command);
   command.Usual({"--defects", "--repeats", "--cap", "--jobs", "--format", "--out", "--against"});
-  command.AddExample("hunting -o before.json", "Measure, and keep the result");
+  command.AddExample("hunting -o before.json", "Measure, and save the result");
   command.AddExample("hunting --against before.json", "Has a change made hunts better?");
   return {.run = [options] { return Bench(*options); }};
 }

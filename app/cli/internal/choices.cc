@@ -101,7 +101,7 @@ absl::StatusOr<Shard> ParseShard(std::string_view text) {
   }
   if (shard.index < shard.count) return shard;
   return absl::InvalidArgumentError(
-      "--shard: of " + std::to_string(shard.count) + " shards the last one is number " +
+      "--shard: with " + std::to_string(shard.count) + " shards, the last one is number " +
       std::to_string(shard.count == 0 ? 0 : shard.count - 1) + ": they are counted from 0");
 }
 
@@ -189,10 +189,9 @@ absl::Status WriteHistory(const std::string& history, const ProtocolDriver& prot
   if (!history.empty()) return WriteFile(path, history);
   return absl::InvalidArgumentError(
       "--history: " + std::string(protocol.name()) +
-      internal::Hint(
-          " does not say how its operations are written in a history: it needs a HistoryOf, see "
-          "invariants/linearizability/history_of.h",
-          " has no history that `check` could read: see {workload}"));
+      internal::Hint(" does not define how to write its operations to a history: it needs a "
+                     "HistoryOf, see invariants/linearizability/history_of.h",
+                     " has no history that `check` could read: see {workload}"));
 }
 
 void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
@@ -201,19 +200,20 @@ void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
               "A set of faults and latencies: lan, wan, flaky-disk, chaos, or a file. The options "
               "below override it");
   command.Add("--faults", faults_,
-              "Runs draw only these kinds of faults, such as drop,crash, see `" +
+              "Inject only these fault types, such as drop,crash, see `" +
                   program.Typed("list faults") + "`; or none");
-  command.Add("--no-faults", no_faults_, "Runs draw all kinds of faults but these");
-  command.Add("--fault-rate", fault_rates_,
-              "Every run has this kind of fault at this rate, such as drop=0.02; may be repeated");
+  command.Add("--no-faults", no_faults_, "Inject all fault types except these");
+  command.Add(
+      "--fault-rate", fault_rates_,
+      "Inject this fault type at this rate in every run, such as drop=0.02; may be repeated");
   command.Add("--latency", latency_,
-              "How long messages take, such as 1ms..50ms. Default: each run draws it");
+              "Message latency, such as 1ms..50ms. Default: random for each run");
   command.Add("--clock-drift", clock_drift_,
-              "The most that clocks run too fast or too slow, such as 0.02%. Default: 100%");
+              "Maximum clock drift, fast or slow, such as 0.02%. Default: 100%");
   command.Add("--clock-jump", clock_jump_,
-              "The most that clocks leap ahead or are set back, such as 50ms. Default: 400ms");
+              "Maximum clock jump, forward or backward, such as 50ms. Default: 400ms");
   command.Add("--clock-offset", clock_offset_,
-              "How far from zero clocks start at most, such as 10ms. Default: 1s");
+              "Maximum initial clock offset, such as 10ms. Default: 1s");
   command.AddFlag("--ordered", ordered_,
                   "Messages between two nodes keep their order, and none is lost until the "
                   "connection breaks, as over TCP");
@@ -257,7 +257,7 @@ Profile ChoiceOptions::ParseProfile(OptionErrors& errors) const {
     if (text->empty()) continue;
     const auto parsed = ParseDuration(*text);
     errors.RefuseIf(!parsed.has_value(), std::string(option) + ": '" + *text +
-                                             "' is not a span of time such as 50ms, up to 3600s");
+                                             "' is not a duration such as 50ms, up to 3600s");
     *span = parsed.value_or(*span);
   }
   profile.ordered |= ordered_;
@@ -271,14 +271,14 @@ void ChoiceOptions::AddTo(Subcommand& command, const Program& program,
   AddWithoutDefect(command, program, protocol_option, protocol_help);
   command.Group("The protocol");
   command.Add("--from", from_,
-              "Each run plays this scenario or trace until it heals, and goes on from there. Or "
-              "the folders with the records of a real cluster");
+              "Start each run with this scenario or trace, up to where its faults heal. Also takes "
+              "the record directories of a real cluster");
   command.Add("--defect", defect_, "Plant this defect, see `" + program.Typed("list defects") + "`")
       .OffersByProtocol(DefectNames(protocols_));
   constexpr auto kSaboteurs = EnumNames(Sabotage());
   command
       .Add("--saboteur", saboteur_,
-           "Spoil the protocol from outside in this way, as `hunt --sabotage` does")
+           "Inject this generic bug from outside the protocol, as `hunt --sabotage` does")
       .OneOf({kSaboteurs.begin() + 1, kSaboteurs.end()});
 }
 
@@ -303,16 +303,14 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
   command.Add(protocol_option, protocol_, protocol_help).Offers(names);
   protocol_.clear();
   command.Add("--replicas", replicas_,
-              "Sizes of the group, such as 5, 3,5,7 or 3..7; each run draws one. Default: 3,5,7, "
-              "which the protocol may vary. With a layout: of all groups together");
-  command.Add(
-      "--groups", groups_,
-      "Sizes of the groups of a layout, such as shard=3 or shard0=3,shard1=5. Default: each "
-      "run draws them");
+              "Number of replicas, such as 5, 3,5,7 or 3..7; each run picks one. Default: 3,5,7, "
+              "which the protocol may vary. With a layout: the total of all groups");
+  command.Add("--groups", groups_,
+              "Group sizes in a layout, such as shard=3 or shard0=3,shard1=5. Default: random for "
+              "each run");
   command
       .Add("--set", settings_,
-           "Fix a setting of the protocol, see `" + program.Typed("list settings") +
-               "`; may be repeated")
+           "Set a protocol setting, see `" + program.Typed("list settings") + "`; may be repeated")
       .OffersByProtocol(settings);
   command
       .Add("--disable", choices_.disable,
@@ -321,19 +319,18 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
       .OffersByProtocol(invariants);
   command
       .Add("--knobs", knobs_,
-           "Knobs of the protocol that are on in every run, such as a,b, or all. Each run draws "
-           "the others")
+           "Knobs that are on in every run, such as a,b, or all. The others are chosen at random")
       .OffersByProtocol(knobs);
   command.Add("--no-knobs", no_knobs_, "Knobs that are off in every run, such as a,b, or all")
       .OffersByProtocol(knobs);
   AddLoad(command);
   AddProfile(command, program);
   command.AddFlag("--beyond-fault-model", choices_.beyond_fault_model,
-                  "Let disks also lose or falsify synced data; check only the invariants that the "
-                  "protocol promises even then");
+                  "Let disks also lose or corrupt synced data; check only the invariants that the "
+                  "protocol still guarantees then");
   command.Add("--events", events_,
-              "A run heals after N steps: all faults end but those that last. Default: 2000, and "
-              "fewer in the short runs of some strategies");
+              "Heal all faults after N steps, except permanent ones. Default: 2000, and fewer in "
+              "the short runs of some strategies");
   constexpr auto kNames = EnumNames(Strategy());
   const std::vector<std::string> strategies(kNames.begin(), kNames.end());
   command
@@ -342,22 +339,21 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
                std::string(kPortfolio) + ", a mix of all")
       .Offers(strategies);
   command.AddFlag("--guess-roles", choices_.guess_roles,
-                  "Strategies guess who leads, as they do if the nodes do not say it");
+                  "Make strategies guess the leader, as they do if nodes do not report it");
 }
 
 void ChoiceOptions::AddLoad(Subcommand& command) {
   command.Group("Clients");
-  command.Add("--clients", clients_, "Numbers of clients, such as 2 or 1..4; each run draws one");
+  command.Add("--clients", clients_, "Number of clients, such as 2 or 1..4; each run picks one");
   command.Add(
       "--mix", mix_,
-      "How often clients ask for each kind of operation: drawn for each run, or weights such "
-      "as get=3,put=1");
+      "The mix of operation types: drawn (random for each run), or weights such as get=3,put=1");
   command.Add("--rate", rate_,
-              "Operations arrive at each client at this rate, such as 100/s. Default: a client "
-              "thinks, asks and waits for the answer");
-  command.Add("--outstanding", outstanding_,
-              "Operations that a client has under way at a time, at most what the protocol allows. "
-              "Default: each run draws it");
+              "Request rate of each client, such as 100/s. Default: a client pauses, sends a "
+              "request and waits for the response");
+  command.Add(
+      "--outstanding", outstanding_,
+      "Concurrent operations per client, up to the protocol's limit. Default: random for each run");
 }
 
 absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
@@ -387,8 +383,8 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
   choices.workload.outstanding = static_cast<std::uint16_t>(outstanding);
   // Only overflow is rejected here. The protocol's own limit is checked later.
   errors.RefuseIf(choices.workload.outstanding != outstanding,
-                  "--outstanding: no client has " + std::to_string(outstanding) +
-                      " operations under way at a time");
+                  "--outstanding: a client cannot have " + std::to_string(outstanding) +
+                      " concurrent operations");
   choices.profile = ParseProfile(errors);
   choices.strategy = ParseEnum<Strategy>(strategy_);
   errors.RefuseIf(!choices.strategy.has_value() && strategy_ != kPortfolio,
@@ -424,8 +420,8 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
     if (!read.ok()) return read.status();
     start = *std::move(read);
     if (!protocol_.empty() && protocol.ok() && *protocol != &start->runs->protocol()) {
-      return absl::InvalidArgumentError(files.front() + " is of " +
-                                        std::string(start->runs->protocol().name()) + ", not of " +
+      return absl::InvalidArgumentError(files.front() + " is for " +
+                                        std::string(start->runs->protocol().name()) + ", not for " +
                                         protocol_);
     }
     protocol = &start->runs->protocol();
@@ -490,8 +486,8 @@ absl::StatusOr<Shard> ShardFromEnvironment(
       return ShardOf("JOB_COMPLETION_INDEX and STAMPEDE_SHARDS", index, shards, "0");
     }
     return absl::InvalidArgumentError(
-        "--shard-from-env: JOB_COMPLETION_INDEX is set, and not how many shards there are: let the "
-        "manifest set STAMPEDE_SHARDS to the number of completions");
+        "--shard-from-env: JOB_COMPLETION_INDEX is set, but the number of shards is not: set "
+        "STAMPEDE_SHARDS to the number of completions in the manifest");
   }
   if (const char* index = variable("CI_NODE_INDEX")) {
     if (const char* count = variable("CI_NODE_TOTAL")) {
@@ -505,7 +501,7 @@ absl::StatusOr<Shard> ShardFromEnvironment(
 
 void ShardOptions::AddTo(Subcommand& command) {
   command.Add("--shard", shard_,
-              "Make part I of N of --runs, written I/N and counted from 0. All shards need the "
+              "Split --runs into N parts and execute part I, counted from 0. All shards need the "
               "same --seed. A shard continues after a violation");
   command.AddFlag("--shard-from-env", from_environment_,
                   "Take the shard from the environment variables of Slurm, Kubernetes or CI");
@@ -514,7 +510,7 @@ void ShardOptions::AddTo(Subcommand& command) {
 absl::StatusOr<std::optional<Shard>> ShardOptions::Parse() const {
   if (shard_.empty() && !from_environment_) return std::optional<Shard>();
   if (!shard_.empty() && from_environment_) {
-    return absl::InvalidArgumentError("--shard and --shard-from-env: only one of them");
+    return absl::InvalidArgumentError("--shard and --shard-from-env cannot be combined");
   }
   const auto shard = from_environment_
                          ? ShardFromEnvironment([](const char* name) { return std::getenv(name); })

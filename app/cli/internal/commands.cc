@@ -17,15 +17,14 @@ void AddLogOption(Arguments& arguments, std::string& level) {
 }
 
 Commands::Commands(const CommandContext& context, std::string_view first)
-    : arguments(
-          context.program, "Deterministic simulation testing of distributed protocols",
-          "The manual begins with docs/README.md, in the source tree or below "
-          "share/doc/stampede.\n\n"
-          "Exit codes: 0 nothing found, 1 a violation, 2 bad usage or input, 3 nondeterminism or "
-          "an\ninternal defect, 4 undecided within the limits, 5 something that --require names "
-          "never came\nup, an invariant of yours was never asked, or an operation never succeeded, "
-          "130 interrupted,\nor a shard that is not done; where several hold, the first of 3, 1, "
-          "130, 4, 5, 2, 0.") {
+    : arguments(context.program, "Deterministic simulation testing of distributed protocols",
+                "The manual starts at docs/README.md, in the source tree or under "
+                "share/doc/stampede.\n\n"
+                "Exit codes: 0 nothing found, 1 a violation, 2 bad usage or "
+                "input, 3 nondeterminism or an\ninternal error, 4 undecided within the limits, 5 a "
+                "--require item was never covered, one of\nyour invariants was never evaluated, or "
+                "an operation never succeeded, 130 interrupted, or an\nunfinished shard. If "
+                "several apply, the order of precedence is 3, 1, 130, 4, 5, 2, 0.") {
   const auto add = [&](const std::string& group, const std::string& name, CommandFunction* function,
                        std::string_view help) {
     if (name == "test" && !context.takes_node) return;
@@ -44,12 +43,12 @@ Commands::Commands(const CommandContext& context, std::string_view first)
                            "The shell command that starts your node in Python, Go or another "
                            "language. Its protocol replaces the built-in ones");
     arguments.shared().Add("--cluster", node,
-                           "The file that describes a cluster of servers that run as they are. Its "
-                           "protocol replaces the built-in ones");
+                           "The file that describes a cluster of unmodified servers. Its protocol "
+                           "replaces the built-in ones");
     Subcommand shared = arguments.shared();
     shared.Add("--maelstrom", node,
-               "The command of a node that was written for Maelstrom. `test --help` has the "
-               "options that go with it");
+               "The command that starts a node written for Maelstrom. `test --help` lists the "
+               "related options");
     AddMaelstromOptions(shared);
   }
   arguments.RenameOption("--concurrency", "--clients");  // as Maelstrom says it

@@ -56,33 +56,32 @@ using CommandFunction = CommandWork(Subcommand& command, const CommandContext& c
 
 // The commands, in the order of the help. To add one, add a line here and a file that defines its
 // function.
-#define STAMPEDE_COMMANDS(COMMAND)                                                                 \
-  COMMAND("Find bugs", "hunt", HuntCommand, "Make random runs until one violates an invariant")    \
-  COMMAND("Find bugs", "test", TestCommand, "Hunt a node for Maelstrom, with Maelstrom's options") \
-  COMMAND("Find bugs", "explore", ExploreCommand, "Go through every schedule of a small world")    \
-  COMMAND("Find bugs", "run", RunCommand, "Run scenario files and compare with what they expect")  \
-  COMMAND("Find bugs", "check", CheckCommand,                                                      \
-          "Check whether recorded histories are linearizable, or consistent in a weaker way")      \
-  COMMAND("Understand a finding", "replay", ReplayCommand,                                         \
-          "Make runs again, by their run seeds or traces")                                         \
-  COMMAND("Understand a finding", "shrink", ShrinkCommand,                                         \
-          "Make failing runs as short as possible")                                                \
-  COMMAND("Understand a finding", "save", SaveCommand, "Save a finding as a regression test")      \
-  COMMAND("Understand a finding", "report", ReportCommand,                                         \
-          "Show a run, two runs side by side, or a hunt as a page or picture")                     \
-  COMMAND("Understand a finding", "debug", DebugCommand,                                           \
-          "Step through a run, forwards and backwards, and change it by hand")                     \
-  COMMAND("Understand a finding", "diff", DiffCommand,                                             \
-          "Show where two traces first differ, and how")                                           \
-  COMMAND("Long hunts", "status", StatusCommand, "Show how far a hunt and its shards are")         \
-  COMMAND("Long hunts", "merge", MergeCommand, "Unite the folders of a hunt's shards")             \
-  COMMAND("Long hunts", "corpus", CorpusCommand,                                                   \
-          "List, prune or minimize the findings that a corpus keeps")                              \
-  COMMAND("Long hunts", "bench", BenchCommand, "Measure how soon hunts find planted defects")      \
-  COMMAND("Set up", "new", NewCommand, "Write a project for a protocol of your own")               \
-  COMMAND("Set up", "list", ListCommand, "List the names that options take")                       \
-  COMMAND("Set up", "completion", CompletionCommand,                                               \
-          "Print a script that completes commands in a shell")                                     \
+#define STAMPEDE_COMMANDS(COMMAND)                                                               \
+  COMMAND("Find bugs", "hunt", HuntCommand, "Run random simulations until an invariant fails")   \
+  COMMAND("Find bugs", "test", TestCommand, "Hunt a Maelstrom node, using Maelstrom's options")  \
+  COMMAND("Find bugs", "explore", ExploreCommand, "Search every schedule of a small cluster")    \
+  COMMAND("Find bugs", "run", RunCommand, "Run scenario files and check their expected results") \
+  COMMAND("Find bugs", "check", CheckCommand,                                                    \
+          "Check whether recorded histories are linearizable, or meet a weaker model")           \
+  COMMAND("Understand a finding", "replay", ReplayCommand,                                       \
+          "Replay runs from their run seeds or traces")                                          \
+  COMMAND("Understand a finding", "shrink", ShrinkCommand,                                       \
+          "Make failing runs as short as possible")                                              \
+  COMMAND("Understand a finding", "save", SaveCommand, "Save a finding as a regression test")    \
+  COMMAND("Understand a finding", "report", ReportCommand,                                       \
+          "Show a run, two runs side by side, or a hunt as HTML or a diagram")                   \
+  COMMAND("Understand a finding", "debug", DebugCommand,                                         \
+          "Step through a run, forwards and backwards, and change it interactively")             \
+  COMMAND("Understand a finding", "diff", DiffCommand,                                           \
+          "Show where two traces first differ, and how")                                         \
+  COMMAND("Long hunts", "status", StatusCommand, "Show the progress of a hunt and its shards")   \
+  COMMAND("Long hunts", "merge", MergeCommand, "Merge the directories of a hunt's shards")       \
+  COMMAND("Long hunts", "corpus", CorpusCommand,                                                 \
+          "List, prune or minimize the findings in a corpus")                                    \
+  COMMAND("Long hunts", "bench", BenchCommand, "Measure how quickly hunts find planted defects") \
+  COMMAND("Set up", "new", NewCommand, "Create a project for your own protocol")                 \
+  COMMAND("Set up", "list", ListCommand, "List protocols, faults, strategies and other names")   \
+  COMMAND("Set up", "completion", CompletionCommand, "Print a shell completion script")          \
   COMMAND("Set up", "man", ManCommand, "Print the manual page")
 
 #define STAMPEDE_DECLARE_COMMAND(group, name, function, help) CommandFunction function;

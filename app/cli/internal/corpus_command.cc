@@ -78,7 +78,7 @@ int ServeCorpus(const CorpusOptions& options, const ProtocolRegistry& protocols)
   const auto entries = ReadCorpus(options.corpus, options.protocol);
   if (!entries.ok()) return RefuseInput(entries.status());
   if (entries->empty()) {
-    return RefuseInput(absl::NotFoundError("there is no entry in it"), options.corpus);
+    return RefuseInput(absl::NotFoundError("the corpus has no entries"), options.corpus);
   }
   return options.action == "minimize" ? Minimize(*entries, options, protocols)
                                       : Judge(*entries, options, protocols);
@@ -91,10 +91,10 @@ CommandWork CorpusCommand(Subcommand& command, const CommandContext& context) {
   command
       .Add("action", options->action,
            "list: run all entries and show which still fail. prune: remove those that no longer "
-           "fail. minimize: shrink them further, and unite entries that become alike")
+           "fail. minimize: shrink them further, and merge entries that become identical")
       .Required()
       .OneOf({"list", "prune", "minimize"});
-  command.Add("corpus", options->corpus, "The folder that `hunt --corpus` names").Required();
+  command.Add("corpus", options->corpus, "The directory given to `hunt --corpus`").Required();
   command.Add("--protocol", options->protocol, "Only entries of this protocol");
   command.Add("--shrink-runs", options->shrink.runs,
               "For minimize: shrink each entry in at most N runs");

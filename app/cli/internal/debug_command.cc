@@ -33,7 +33,7 @@ absl::Status CheckDebugOptions(DebugOptions& options) {
   errors.Note(options.children.Parse());
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
   errors.RefuseIf(options.runs.front() == "-" && (options.from_pipe() || options.script == "-"),
-                  "standard input cannot hold the run and the commands: see --script");
+                  "standard input cannot supply both the run and the commands: use --script");
   return errors.first();
 }
 
@@ -144,7 +144,7 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
   SetFatalSteps(std::move(while_recording));
   auto recorded = RecordInput(run, **protocol, options);
   if (!recorded.ok()) return RefuseInput(recorded.status(), run.name);
-  const std::string name = run.seed.has_value() ? "the run of run seed " + run.name : run.name;
+  const std::string name = run.seed.has_value() ? "run seed " + run.name : run.name;
   Debugger debugger(**protocol, std::make_shared<const Recording>(*std::move(recorded)), name,
                     WriteFile);
   const bool typed = !input.script.has_value();
@@ -206,8 +206,8 @@ int ServeInChildren(const DebugInput& input, const DebugOptions& options) {
     const auto& death = (*child)->death();
     const bool in_a_run = death.has_value() && death->run != 0;
     if (!in_a_run || earlier.deaths.size() == kMostDeaths) {
-      LogError("the debugger ended: " + (death.has_value() ? death->AsFatalStep(1).summary
-                                                           : std::string("nobody knows why")));
+      LogError("the debugger ended: " +
+               (death.has_value() ? death->AsFatalStep(1).summary : std::string("cause unknown")));
       return kNondeterminism;
     }
     earlier.deaths.push_back({earlier.lines.size(), death->AsFatalStep(death->run)});
@@ -234,12 +234,12 @@ CommandWork DebugCommand(Subcommand& command, const CommandContext& context) {
   command
       .Add("run", options->runs,
            "A run seed, or a file: a scenario, or a trace *.trace.jsonl, compressed or not; or the "
-           "folders with the records of a cluster")
+           "record directories of a cluster")
       .Required();
   command.Add("--script", options->script,
-              "Take the commands from this file. Default: from the terminal, or from a pipe");
+              "Read the commands from this file. Default: from the terminal, or from a pipe");
   options->choices.AddTo(command, context.program, "--protocol",
-                         "The protocol of the run seed; a file names its own");
+                         "The protocol, for a run seed; a file specifies its own");
   options->children.AddTo(command);
   command.Usual({"--script"});
   return {.run = [options] { return Debug(*options); },

@@ -58,7 +58,7 @@ absl::Status CheckExploreOptions(ExploreCommandOptions& options) {
   });
   if (found == explorers.end()) {
     return absl::InvalidArgumentError(
-        "this program was built without the search of " + options.protocol_name +
+        "this program was built without exhaustive search for " + options.protocol_name +
         ": build the target of stampede_add_protocol whose name ends in _explore, or add "
         "STAMPEDE_DEFINE_EXPLORER, see stampede/explore/explorer.h");
   }
@@ -95,15 +95,17 @@ class CheckpointFolder {
     checkpoints.build = BuildId();
     checkpoints.save = [this](auto pieces) { return Save(pieces); };
     if (!std::filesystem::exists(path_, ignored)) return absl::OkStatus();
-    if (!resume) return absl::AlreadyExistsError(folder + " holds a search: --resume continues it");
+    if (!resume)
+      return absl::AlreadyExistsError(folder +
+                                      " already contains a search: use --resume to continue it");
     saved_.open(path_, std::ios::binary);
     checkpoints.resume = &saved_;
     if (!saved_) return absl::PermissionDeniedError("cannot read " + path_);
     if (const auto held = DescribeCheckpoint(saved_); held.ok()) {
-      LogInfo(folder + " holds " + ShowCheckpoint(*held) +
+      LogInfo(folder + " contains " + ShowCheckpoint(*held) +
               (held->build == checkpoints.build
                    ? ""
-                   : "; another build wrote it, so its steps are taken again"));
+                   : "; another build wrote it, so its steps are replayed"));
     }
     return absl::OkStatus();
   }
@@ -190,23 +192,24 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
       .Offers(names);
   command
       .Add("--replicas", options->replicas,
-           "Size of the group. Default: 3, or the least of a layout")
+           "Number of replicas. Default: 3, or the minimum of a layout")
       .Between(1, 16);
   command.Add("--clients", options->clients, "Number of clients").Between(1, 16);
   command
-      .Add("--operations", options->operations, "Operations in all, dealt to the clients in turn")
+      .Add("--operations", options->operations,
+           "Total number of operations, assigned to the clients in turn")
       .Between(0, 63);
-  command.Add("--invoke", explore.invoke,
-              "In place of these an operation of your own, such as 'c0 write x'; may be repeated");
+  command.Add(
+      "--invoke", explore.invoke,
+      "Use this operation instead of the default ones, such as 'c0 write x'; may be repeated");
   command.Add("--budget", options->budget,
               "How many times each may happen in a schedule: timer, timer.NAME, crash, "
-              "client-crash, repeat, slow-disk. What a list does not name is 0");
+              "client-crash, repeat, slow-disk. Anything not listed is 0");
   command
       .Add("--defect", explore.defect,
            "Plant this defect, see `" + context.program.Typed("list defects") + "`")
       .OffersByProtocol(DefectNames(context.protocols));
-  command.Add("--set", options->settings,
-              "Fix a setting of the protocol: NAME=VALUE; may be repeated");
+  command.Add("--set", options->settings, "Set a protocol setting: NAME=VALUE; may be repeated");
   command.Add("--knobs", options->knobs,
               "Knobs of the protocol that are on, such as a,b, or all. The others are off");
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
@@ -217,34 +220,32 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
       .Between(1, 8);
   command.Add("--max-states", explore.most_states, "Stop after N states").Between(1, 4'000'000'000);
   command.Add("--memory", options->memory,
-              "Stop when this process has this much memory. 0: no limit");
+              "Stop when this process uses this much memory. 0: no limit");
   command
       .Add("--spill", explore.spill,
-           "Put large tables into files in this folder once a quarter of --memory is in use")
+           "Put large tables into files in this directory once a quarter of --memory is in use")
       .IsFolder();
   command
       .Add("--checkpoint", options->checkpoint,
-           "Save the search in this folder every five minutes, and when it stops")
+           "Save the search in this directory every five minutes, and when it stops")
       .IsFolder();
   command.AddFlag("--resume", options->resume,
                   "Continue the search in --checkpoint, if there is one");
   command.Add("--for,--timeout", options->time, "Stop after this time");
-  command.Add("--jobs", options->jobs, "Threads of --one-by-one. Default: one for each core")
+  command.Add("--jobs", options->jobs, "Number of threads for --one-by-one. Default: one per core")
       .Between(1, 256);
   command
       .Add("--order", options->order,
-           "Which states come first. breadth finds the shortest schedule, best finds deep ones "
-           "soonest")
+           "The search order. breadth finds the shortest schedule, best finds deep ones soonest")
       .OneOf({"breadth", "depth", "best"});
   command.AddFlag(
       "--progress", explore.progress,
-      "Also check that all operations can still be done from every state. Takes every edge");
+      "Also check that all operations can still complete from every state. Follows every edge");
   command.AddFlag("--one-by-one", explore.one_by_one,
-                  "Keep states that differ only in their messages apart, and not as one set");
-  command.AddFlag(
-      "--every-edge", explore.every_edge,
-      "Also lose messages, and deliver those that change nothing. The same is found, in "
-      "many more states");
+                  "Store states that differ only in their messages separately, not as one set");
+  command.AddFlag("--every-edge", explore.every_edge,
+                  "Also lose messages, and deliver those that change nothing. Finds the same bugs, "
+                  "but visits many more states");
   command.Add("-o,--out", options->out, "Write the schedule of a violation to this scenario file")
       .IsOutputFile(options->out);
   command.Usual({"--replicas", "--clients", "--operations", "--budget", "--defect", "--for",
@@ -252,7 +253,7 @@ CommandWork ExploreCommand(Subcommand& command, const CommandContext& context) {
   command.AddExample("--replicas 3 --operations 2",
                      "Every order of the messages of two operations");
   command.AddExample("--budget timer=2,crash=1 --order best --for 1m",
-                     "Search a larger world for a minute");
+                     "Search a larger state space for a minute");
   return {.run = [options] { return RunExplore(*options); },
           .check = [options] { return CheckExploreOptions(*options); }};
 }

@@ -73,7 +73,7 @@ std::string HelpOfCommand(const std::string& typed, const CommandDescription& co
     } else if (!all && has_usual) {
       hidden += option.is_usual ? 0 : 1;
       if (!option.is_usual) continue;
-      option.group = "Usual options";
+      option.group = "Common options";
     }
     shown.push_back(std::move(option));
   }

@@ -88,9 +88,8 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   if (!options.runs.empty()) options.whole = errors.Take(ParseRange(options.runs), "--runs");
   options.shard = errors.Take(options.shard_options.Parse());
   const bool is_shard = options.shard.has_value();
-  errors.RefuseIf(
-      is_shard && (options.runs.empty() || !options.seed.has_value()),
-      "a shard is a part of --runs N under one --seed S, the same for all shards: give both");
+  errors.RefuseIf(is_shard && (options.runs.empty() || !options.seed.has_value()),
+                  "a shard needs both --runs N and --seed S, with the same values in all shards");
   if (!errors.first().ok()) return errors.first();
 
   const RunRange part =
@@ -120,10 +119,10 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   errors.RefuseIf(options.dry_run && options.format == "junit",
                   "--dry-run has no test results to report: use --format human or json");
   errors.RefuseIf(options.sabotage && options.dry_run,
-                  "--sabotage and --dry-run: only one of them");
+                  "--sabotage and --dry-run cannot be combined");
   errors.RefuseIf(options.allow_known && options.corpus.empty(), "--allow-known needs --corpus");
   errors.RefuseIf(options.out.empty() && (options.resume || options.resume_with_this_build),
-                  "--resume: --out names the hunt's folder");
+                  "--resume needs --out, the directory of the hunt");
   return errors.first();
 }
 
@@ -182,8 +181,8 @@ class OneHunt {
       }
       if (folder_ != nullptr && folder_->resumed()) {
         const HuntState& before = folder_->before().state;
-        std::cout << "Going on in " << options_.out << ": " << WithCommas(before.counts.runs)
-                  << " runs were made before, with " << folder_->before().findings.size()
+        std::cout << "Resuming in " << options_.out << ": " << WithCommas(before.counts.runs)
+                  << " runs were already done, with " << folder_->before().findings.size()
                   << " findings.\n";
       }
       std::cout << std::flush;
@@ -234,8 +233,8 @@ class OneHunt {
           (!has_found || plan_.keep_going || verdict.code == kNeverReached))
         LogError(caveat.text);
       if (caveat.code != kWasInterrupted || folder_ == nullptr || !options_.human()) continue;
-      std::cout << "Go on: " << program_.Typed(line_typed_) << (options_.resume ? "" : " --resume")
-                << "\n";
+      std::cout << "To resume: " << program_.Typed(line_typed_)
+                << (options_.resume ? "" : " --resume") << "\n";
     }
     return verdict.code;
   }
@@ -279,8 +278,8 @@ class OneHunt {
         known_.Run(options_.children.limits(), ListenForInterrupts(),
                    [this](const CorpusVerdict& verdict) { ShowKnown(verdict); });
     if (status.ok() && known_.Stop(plan_) && options_.human()) {
-      std::cout << "A known finding fails, so no run is made: --keep-going or --allow-known goes "
-                   "on.\n";
+      std::cout << "A known finding fails, so the hunt stops. Use --keep-going or --allow-known to "
+                   "continue.\n";
     }
     return status;
   }
@@ -436,8 +435,8 @@ class OneHunt {
     if (!finished.ok()) return finished.status();
     Note(finished->unwritten);
     for (const Nondeterminism& found : finished->nondeterministic) {
-      LogError("the run of run seed " + std::to_string(found.run_seed) +
-               " did not repeat: the protocol is not deterministic");
+      LogError("run seed " + std::to_string(found.run_seed) +
+               " gave a different result on replay: the protocol is not deterministic");
       // No report will show this violation, and it often names the cause.
       for (const Finding& finding : result.findings) {
         const auto& violation = finding.outcome.violation;
@@ -459,8 +458,8 @@ class OneHunt {
         if (options_.allow_known && !known && !group.report.needs.has_value() &&
             !IsKnownByPlace(*group.report.outcome.violation))
           std::cout
-              << "Only a fully shrunk finding can be matched with the corpus, so runs that it does "
-                 "not hold count as new. Use --shrink-runs, not --shrink-for or --no-shrink.\n";
+              << "Only a fully shrunk finding can be matched with the corpus, so runs that are not "
+                 "in it count as new. Use --shrink-runs, not --shrink-for or --no-shrink.\n";
       } else if (options_.format == "json") {
         Json json = FindingToJson(group.report);
         json["group"] = group.id;
@@ -471,7 +470,7 @@ class OneHunt {
     }
     if (finished->untold_kinds > 0) {
       std::cout << "\n... and " << finished->untold_kinds
-                << " more kinds; --format json lists all, --out keeps all\n";
+                << " more groups of findings; --format json lists them all, --out saves them all\n";
     }
     return reports;
   }
@@ -591,7 +590,7 @@ int DryRun(const HuntOptions& options) {
       plan, *options.chosen->runs, ListenForInterrupts(), {}, kProgressInterval);
   if (!measured.ok()) return RefuseInput(measured.status());
   if (measured->totals.runs == 0) {
-    return RefuseInput(absl::InvalidArgumentError("no run was finished within 2 s"), "--dry-run");
+    return RefuseInput(absl::InvalidArgumentError("no run finished within 2 s"), "--dry-run");
   }
   if (options.human()) {
     std::cout << ShowPlan(*measured, options.plan, options.core_hours);
@@ -624,68 +623,68 @@ void NoteWhatHasNoEffect(Subcommand& command, const HuntOptions& options) {
 }
 
 void AddHowLong(Subcommand& command, HuntOptions& options) {
-  command.Group("How long");
-  command.Add("--runs", options.runs, "Make N runs, or those from FROM up to TO: FROM..TO");
+  command.Group("Duration");
+  command.Add("--runs", options.runs, "Execute N runs, or the range FROM..TO (excluding TO)");
   command.Add("--for,--timeout", options.time,
               "Stop after this time, such as 10m. Default: 60s without --runs, else no limit");
   command
       .Add("--seed", options.seed,
            "The hunt seed: a number or a commit hash. Default: random, and printed")
       .AcceptsCommitHash();
-  command.Add("--jobs", options.jobs, "Processes that make runs. Default: one for each core")
+  command.Add("--jobs", options.jobs, "Number of worker processes. Default: one per core")
       .Between(1, 256);
   command.AddFlag("--keep-going", options.plan.keep_going, "Do not stop at the first violation");
   command.Add("--most-findings", options.most_findings,
-              "With --keep-going, stop at N findings. 0: never, as a shard does");
+              "With --keep-going, stop after N findings. 0: no limit, as in a shard");
 }
 
 void AddFindings(Subcommand& command, HuntOptions& options) {
   command.Group("Findings and output");
   command
       .Add("-o,--out", options.out,
-           "Keep the hunt in this folder: its progress, and a scenario, trace and page of each "
-           "kind of finding")
+           "Save the hunt in this directory: its progress, and a scenario, trace and HTML report "
+           "for each group of findings")
       .IsFolder();
   command.Add("--format", options.format, "How to print the result")
       .OneOf({"human", "json", "junit"});
   command
       .Add("--history", options.history,
-           "Write the clients' operations and answers to this file, for `check`: those of the "
-           "first finding's run, or of the hunt's first run")
+           "Write the clients' operations and results to this file, for `check`. Uses the run of "
+           "the first finding, or else the first run")
       .IsOutputFile(options.history);
   command.AddFlag(
       "--coverage", options.coverage,
       "Count each fault, mark, message and change of status, and the strategies and repetitions. "
       "With a workload, show messages per operation and latencies");
   command.AddFlag("--whole", options.whole_findings,
-                  "Print findings whole, not cut to fit a screen");
+                  "Print findings in full, instead of truncating them to fit a screen");
   command.AddFlag("--no-shrink", options.no_shrink, "Do not shrink findings");
   command.Add("--shrink-runs", options.shrink_runs,
-              "Shrink each kind of finding in at most N runs");
+              "Shrink each group of findings in at most N runs");
   command.Add("--shrink-for", options.shrink_for,
-              "Shrink each kind of finding for at most this time. Without this and --shrink-runs "
+              "Shrink each group of findings for at most this time. Without this and --shrink-runs "
               "the limit is a number of events, so that a busy machine gives the same scenario");
 }
 
 void AddVerdict(Subcommand& command, HuntOptions& options) {
-  command.Group("The verdict");
+  command.Group("Verdict");
   command.AddFlag("--sabotage", options.sabotage,
-                  "Test the invariants: spoil the protocol from outside in several ways, and hunt "
-                  "each. Exit code 1 if one goes unnoticed");
+                  "Test the invariants: inject several generic bugs from outside the protocol, and "
+                  "hunt each. Exit code 1 if one goes unnoticed");
   command.Add("--require", options.require,
-              "Fail if one of these marks or faults never came up, such as a,b, or all; see `" +
+              "Fail if one of these marks or faults was never covered, such as a,b, or all; see `" +
                   options.context.program.Typed("list marks") + "`. Shards leave this to merge");
   command.Add("--allow-undecided", options.allow_undecided,
               "Accept N undecided runs, such as 20 or 1%");
   command.AddFlag("--expect-finding", options.expect_finding,
                   "Exit with 0 if a violation was found and with 1 if not, to test a planted "
-                  "defect in CI. Other exit codes stay");
-  command.AddFlag(
-      "--exit-zero", options.exit_zero,
-      "Exit with 0 in spite of violations, so that a scheduler does not take the job for failed");
+                  "defect in CI. Other exit codes are unchanged");
+  command.AddFlag("--exit-zero", options.exit_zero,
+                  "Exit with 0 even if there are violations, so that a scheduler does not treat "
+                  "the job as failed");
   command.Add("--repeat-every", options.plan.repeat_every,
-              "Repeat the first run and one of N others, here and in a second process, to see that "
-              "the protocol is deterministic. 0: repeat none");
+              "Repeat the first run and one in N of the others, in the same and in a second "
+              "process, to check that the protocol is deterministic. 0: repeat none");
   command.AddFlag("--check-determinism", options.check_determinism,
                   "Repeat every run, like --repeat-every 1");
   command.AddHiddenFlag(kServeRepetitions, options.serve_repetitions);
@@ -696,14 +695,14 @@ void AddLongHunts(Subcommand& command, HuntOptions& options) {
   command.AddFlag("--resume", options.resume,
                   "Continue the hunt in --out, if there is one, from where it was killed or ended");
   command.AddFlag("--resume-with-this-build", options.resume_with_this_build,
-                  "The same, even if another build of the program began the hunt");
+                  "Like --resume, even if a different build started the hunt");
   options.shard_options.AddTo(command);
   command
       .Add("--corpus", options.corpus,
-           "A folder of earlier findings. The hunt runs them first and adds new ones")
+           "A directory of earlier findings. The hunt runs them first and adds new ones")
       .IsFolder();
   command.AddFlag("--allow-known", options.allow_known,
-                  "Show findings that the corpus knows, but do not count them");
+                  "Show findings that are already in the corpus, but do not count them");
   command.AddFlag("--dry-run", options.dry_run,
                   "Hunt for two seconds and estimate what --core-hours would cover");
   command.Add("--core-hours", options.core_hours, "The number of core-hours for --dry-run");
@@ -730,18 +729,18 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   command.AddExample("--runs 1000 --seed 1 --format junit",
                      "The same 1,000 runs each time, for CI");
   command.AddExample("--for 8h --keep-going -o found",
-                     "Hunt overnight, and keep a scenario and a page of each kind of finding");
+                     "Hunt overnight, and save a scenario and a report for each group of findings");
 
   if (context.takes_node) {
     command.AddExample(
         R"(--node "python3 node.py")",
         "Hunt your own nodes in Python or Go. Every command but explore takes --node");
-    command.AddExample("--cluster cluster.json", "Hunt real servers as they are");
+    command.AddExample("--cluster cluster.json", "Hunt real, unmodified servers");
   }
   AddHowLong(command, *options);
   options->choices.AddTo(command, context.program, "protocol,--protocol",
                          "The protocol; `" + context.program.Typed("list protocols") +
-                             "` names them. Or a file, as for --from");
+                             "` lists them. Or a file, as for --from");
   AddFindings(command, *options);
   AddVerdict(command, *options);
   AddLongHunts(command, *options);

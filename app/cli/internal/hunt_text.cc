@@ -17,16 +17,17 @@ namespace {
 const char* UsualSourcesOfChance() {
   switch (internal::LanguageOfNodes()) {
     case internal::NodeLanguage::kCpp:
-      return "no static variables,\nno clock, no std::rand(), no addresses, no order of a hash map";
+      return "no static variables,\nno clock, no std::rand(), no addresses, no hash map iteration "
+             "order";
     case internal::NodeLanguage::kPython:
-      return "no state of a library,\nno id(), no order of a set of objects, no clock or chance "
-             "from an extension module";
+      return "no library state,\nno id(), no iteration over sets of objects, no clock or "
+             "randomness from an extension module";
     case internal::NodeLanguage::kGo:
-      return "no global variables,\nno order of a map, no goroutines, no select, no addresses";
+      return "no global variables,\nno map iteration order, no goroutines, no select, no addresses";
     case internal::NodeLanguage::kOther: break;
   }
-  return "no global variables,\nno threads, no real clock or chance, no addresses, no order of a "
-         "hash map";
+  return "no global variables,\nno threads, no real clock or randomness, no addresses, no hash map "
+         "iteration order";
 }
 
 std::string ShowTally(std::string_view name, const Tally& tally, std::uint64_t runs,
@@ -38,7 +39,7 @@ std::string ShowTally(std::string_view name, const Tally& tally, std::uint64_t r
     return Colored(style.yellow, text, style) + "\n";
   }
   const auto all = static_cast<double>(runs);
-  std::snprintf(text, sizeof(text), "    %-50.*s %14s   in %5.1f%% of runs %10.2f a run\n", width,
+  std::snprintf(text, sizeof(text), "    %-50.*s %14s   in %5.1f%% of runs %10.2f per run\n", width,
                 name.data(), WithCommas(tally.times).c_str(),
                 100.0 * static_cast<double>(tally.runs) / all,
                 static_cast<double>(tally.times) / all);
@@ -62,7 +63,9 @@ std::string ShowStruck(const StruckTable& table, const Style& style) {
             std::string(row.fault.size() < 14 ? 14 - row.fault.size() : 1, ' ') + counts +
             (counts.empty() || never.empty() ? "" : "; ") + never + "\n";
   }
-  return text.empty() ? "" : "  Replicas struck by a fault, by their status then:\n" + text;
+  return text.empty()
+             ? ""
+             : "  Faults injected into replicas, by the replica's status at the time:\n" + text;
 }
 
 // A run of binaries can take seconds.
@@ -152,7 +155,7 @@ std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& 
   std::string names =
       absl::StrJoin(never.begin(), never.begin() + static_cast<std::ptrdiff_t>(shown), ", ");
   if (never.size() > shown) names += " and " + std::to_string(never.size() - shown) + " more";
-  return Colored(style.yellow, "Never came up: " + names, style) + "\n";
+  return Colored(style.yellow, "Never covered: " + names, style) + "\n";
 }
 
 std::string ShowStrategies(const SeededRuns& runs) {
@@ -188,10 +191,10 @@ std::string ShowCoverage(const RunTotals& totals, const ProtocolDriver& protocol
               std::to_string(tallies.size()) + " " + what;
   };
   add("marks", named.marks);
-  add("types of messages", named.received);
-  add("kinds of faults", named.faults);
-  add("pairs of fault and status", named.struck);
-  return "Came up: " + counts + "\n";
+  add("message types", named.received);
+  add("fault types", named.faults);
+  add("fault/status pairs", named.struck);
+  return "Covered: " + counts + "\n";
 }
 
 std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
@@ -208,14 +211,14 @@ std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
   for (const CheckTally& count : totals.checks) {
     if (count.runs_on > 0) checks.push_back({count.check + ": " + count.unit, count.tally});
   }
-  add("What the checks judged:", checks);
+  add("What was checked:", checks);
   add("Faults:", named.faults);
-  add("Faults that struck a replica, by its role:", named.by_role);
-  add("Crashes of a replica in a step, by the input of the step:", named.crash_points);
+  add("Faults injected into replicas, by role:", named.by_role);
+  add("Replica crashes during a step, by the step's input:", named.crash_points);
   add("What the protocol did:", named.marks);
   add("Messages received:", named.received);
-  add("Timers of replicas:", named.timers);
-  add("Changes of replicas' status:", named.transitions);
+  add("Replica timers:", named.timers);
+  add("Replica status changes:", named.transitions);
   text += ShowStruck(TableOf(named.struck), style);
   return text;
 }
@@ -233,7 +236,7 @@ std::string ShowPerformance(const Performance& run) {
          (" (run seed " + std::to_string(run.seed) + "), in virtual time:\n") +
          Decimal("  messages between nodes        %.2f per operation: ", each) +
          WithCommas(run.messages) + " for " + Counted(run.divisor(), "operation", "operations") +
-         "\n" + line("  latency of an answer          ", run.answers) +
+         "\n" + line("  response latency              ", run.answers) +
          line("  until all nodes show a value  ", run.stable) +
          (run.has_load == Performance::kLoadEndedEarly
               ? "  A flood of messages ended the load early.\n"
@@ -253,11 +256,12 @@ std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verd
   if (totals.halted > 0) {
     const bool has_disabled = HasCaveat(verdict.caveats, internal::CaveatKind::kLivenessDisabled);
     text += Counted(totals.halted, "run", "runs") +
-            " halted, which is no violation: more failed than the protocol promises to survive" +
+            " halted (not a violation): the failures exceeded the protocol's fault model" +
             (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
   }
   if (totals.brief > 0 && result.findings.empty()) {
-    text += Counted(totals.brief, "run was", "runs were") + " brief, and judged for safety only.\n";
+    text +=
+        Counted(totals.brief, "run was", "runs were") + " short, and checked for safety only.\n";
   }
   if (result.interrupted) text += "Interrupted.\n";
   return text;
@@ -267,12 +271,12 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
                         const Style& style) {
   const RunTotals& totals = result.totals;
   if (totals.runs == 0 && result.findings.empty())
-    return "No run was finished, so the hunt is undecided.\n";
+    return "No run finished, so the hunt is undecided.\n";
   if (!result.findings.empty()) {
     const std::string violating = Counted(result.findings.size(), "run violates", "runs violate");
     std::string text = Colored(style.red, violating + " an invariant.", style);
     for (const Finding& extra : result.extra) {
-      text += " Another job made run " + std::to_string(extra.run) + " (run seed " +
+      text += " Another job executed run " + std::to_string(extra.run) + " (run seed " +
               std::to_string(extra.outcome.seed) + "), which violates " +
               extra.outcome.violation->invariant + ".";
     }
@@ -299,7 +303,7 @@ std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdi
 std::string ShowCost(const HuntResult& result, const HuntState& state) {
   if (state.counts.runs == 0) return "";
   return "It took " + ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) +
-         " of processor time. The shortest run had " + WithCommas(result.totals.fewest_events) +
+         " of CPU time. The shortest run had " + WithCommas(result.totals.fewest_events) +
          " events.\n";
 }
 
@@ -317,9 +321,9 @@ std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint
   const auto events = static_cast<double>(measured.totals.events);
   std::string text = "Measured: " + WithCommas(measured.totals.runs) + " runs in " +
                      ShowSpan(static_cast<std::int64_t>(seconds * 1e6)) +
-                     " of processor time: on one core " + RunsASecond(runs / seconds) + ", " +
+                     " of CPU time: on one core " + RunsASecond(runs / seconds) + ", " +
                      Rounded(events / seconds) + " events/s, " + Rounded(events / runs) +
-                     " events a run\n";
+                     " events per run\n";
   std::vector<std::uint64_t> hours = {1, 100, 10'000};
   if (core_hours > 0) hours = {core_hours};
   for (const std::uint64_t each : hours) {
@@ -330,7 +334,7 @@ std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint
   if (plan.runs != ~std::uint64_t{0} && plan.runs > 0) {
     const double needed = static_cast<double>(plan.runs) / runs * seconds;
     text += "  " + WithCommas(plan.runs) + " runs take " +
-            ShowSpan(static_cast<std::int64_t>(needed * 1e6)) + " of one core\n";
+            ShowSpan(static_cast<std::int64_t>(needed * 1e6)) + " on one core\n";
   }
   return text;
 }
@@ -338,11 +342,12 @@ std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint
 std::string ShowUnrepeated(const HuntResult& result) {
   if (result.totals.runs == 0) return "";
   if (result.repetitions.same_process == 0) {
-    return "No run was repeated: whether the protocol is deterministic was not looked at.\n";
+    return "No run was repeated, so determinism was not checked.\n";
   }
   std::string text;
   for (const std::string& unseen : result.repetitions.unseen) {
-    text += "What depends on " + unseen + " was not seen: a second process has the same (address " +
+    text += "Dependence on " + unseen +
+            " was not checked: a second process has the same values (address " +
             "randomization is off, or the program is not position-independent).\n";
   }
   return text;
@@ -370,10 +375,10 @@ std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<doub
   if (!repetitions.no_second_process.empty()) text += ": " + repetitions.no_second_process;
   text += ".\n";
   if (!result.nondeterministic.empty()) return text;
-  text += "All repetitions came out the same.\n";
+  text += "All repetitions gave the same result.\n";
   if (repetitions.second_opinions == 0) return text;
-  return text + "The checker of recorded histories decided " +
-         Counted(repetitions.second_opinions, "run", "runs") + " again, and agrees.\n";
+  return text + "The offline history checker rechecked " +
+         Counted(repetitions.second_opinions, "run", "runs") + " and agrees.\n";
 }
 
 std::string ShowNondeterminism(const HuntResult& result,
@@ -382,30 +387,30 @@ std::string ShowNondeterminism(const HuntResult& result,
   const Nondeterminism& first = result.nondeterministic.front();
   if (first.where == RepeatedIn::kSecondOpinion) {
     return Colored(style.red, "Two checkers disagree.", style) + "\nRun seed " +
-           std::to_string(first.run_seed) + ": " + first.what + ".\nThis is a defect of Stampede" +
+           std::to_string(first.run_seed) + ": " + first.what + ".\nThis is a bug in Stampede" +
            internal::Hint(", or HistoryOf depends on more than its arguments", "") +
            ".\n`replay` with --history writes the history, for `check`.\n";
   }
   if (first.where == RepeatedIn::kAlone) {
     return Colored(style.red, "State left by one run changes another.", style) + "\nRun seed " +
            std::to_string(first.run_seed) + ": " + first.what +
-           ".\nA step may depend on its state and its input, and on nothing else: " +
+           ".\nA step may depend only on its state and its input: " +
            internal::Hint(
-               "no static variables. Or it\nhas damaged memory: build with -fsanitize=address.\n",
-               "no global variables,\nalso in the libraries that it calls.\n");
+               "no static variables. Or a step\nhas corrupted memory: build with "
+               "-fsanitize=address.\n",
+               "no global variables,\nnot even in the libraries that it calls.\n");
   }
   std::string text = Colored(style.red,
                              "The protocol is not deterministic: " +
                                  Counted(result.nondeterministic.size(), "run", "runs") +
-                                 " came out differently when repeated.",
+                                 " gave a different result when repeated.",
                              style) +
                      "\nRun seed " + std::to_string(first.run_seed);
   if (first.where == RepeatedIn::kSecondProcess) text += ", repeated in a second process";
   const std::string where =
-      difference.has_value() ? Show(*difference) : "further repetitions came out the same";
+      difference.has_value() ? Show(*difference) : "further repetitions gave the same result";
   return text + ": " + where +
-         "\nA step may depend on its state and its input, and on nothing else: " +
-         UsualSourcesOfChance() + ".\n";
+         "\nA step may depend only on its state and its input: " + UsualSourcesOfChance() + ".\n";
 }
 
 }  // namespace stampede

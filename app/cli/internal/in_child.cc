@@ -33,19 +33,19 @@ absl::StatusOr<std::uint64_t> ParseBytes(std::string_view text) {
 }
 
 void ChildOptions::AddTo(Subcommand& command) {
-  command.Group("Limits of a step");
+  command.Group("Step limits");
   command.Add("--step-timeout", step_timeout_,
               "A step that computes or waits longer than this is a violation, `hang`");
   command.Add(
       "--memory", memory_,
-      std::string("A run that takes this much more memory than its process had, such as 512MiB, is "
-                  "a violation: `memory` in a step, `internal-error` between steps. Half of the "
-                  "machine's memory if that is less. 0: no limit") +
+      std::string("Extra memory that a run may use, such as 512MiB. Exceeding it is a violation: "
+                  "`memory` in a step, `internal-error` between steps. Capped at half of the "
+                  "machine's memory. 0: no limit") +
           (HoldsMemoryLimit() ? ""
                               : ". No effect in this build: a sanitizer owns the address space"));
   command.AddFlag("--in-process", in_process_,
-                  "Make the runs in this process, for a debugger. A step that ends the process "
-                  "ends the command");
+                  "Execute runs in this process, for a debugger. A step that crashes then ends the "
+                  "whole command");
   command.OnlyIf(
       {"--step-timeout", "--memory"}, [this] { return !in_process_; }, "with --in-process");
 }

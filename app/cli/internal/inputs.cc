@@ -14,7 +14,7 @@ namespace stampede {
 
 absl::Status CheckInputs(const std::vector<std::string>& inputs) {
   if (std::count(inputs.begin(), inputs.end(), "-") < 2) return absl::OkStatus();
-  return absl::InvalidArgumentError("standard input, '-', can be read once only");
+  return absl::InvalidArgumentError("standard input, '-', can only be read once");
 }
 
 absl::Status CheckOutputs(const std::vector<std::string>& inputs,
@@ -50,7 +50,7 @@ void RunsOptions::AddRuns(Subcommand& command, std::string_view help,
   choices.AddTo(command, context.program, "--protocol", protocol_help);
   command.OnlyIf(
       command.OptionNames(), [this] { return chosen.has_value(); },
-      "on a file, which holds its own choices");
+      "on a file, which specifies its own options");
   command.Usual({"--protocol", "--defect"});
   command.Group("Options");
 }
@@ -81,13 +81,14 @@ absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
   }
   if (std::error_code ignored; std::filesystem::is_directory(name, ignored)) {
     return absl::InvalidArgumentError(
-        "cannot read it: it is a folder, and holds no file *.record of a server");
+        "cannot read it: it is a directory without any *.record file from a server");
   }
   auto text = ReadFile(name);
   if (!text.ok()) return text.status();
   if (text->starts_with(internal::kRecordMagic.substr(0, internal::kRecordMagic.rfind(' ')))) {
     return absl::InvalidArgumentError(
-        "it is the record of one process. Name the folders that hold those of all");
+        "it is the record of only one process. Pass the directories with the records of all "
+        "processes");
   }
   return NamedRun{name, std::nullopt, *std::move(text)};
 }

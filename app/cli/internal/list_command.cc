@@ -116,24 +116,24 @@ void ListModels() {
   }
   PrintNamed("list-append",
              "transactions that append to lists and read them: docs/transactions.md");
-  PrintNamed("rw-register", "transactions that write registers and read them");
+  PrintNamed("rw-register", "transactions that write and read registers");
   std::cout << internal::Hint(
-      "A model of your own is a struct in C++, checked by stampede::CheckMain: "
+      "You can write your own model as a C++ struct and check it with stampede::CheckMain: "
       "docs/checking.md\n",
-      "Nodes can bring a model of their own: docs/python-and-go.md\n");
+      "Nodes can define their own model: docs/python-and-go.md\n");
 }
 
 constexpr std::pair<std::string_view, std::string_view> kLists[] = {
-    {"protocols", "what can be hunted"},
-    {"invariants", "what must hold after every step; `--disable NAME` does not check one"},
-    {"settings", "a protocol's configuration, with its usual values; `--set NAME=VALUE` fixes one"},
-    {"knobs", "unusual but legal ways of a protocol: `--knobs`, `--no-knobs`"},
-    {"words", "messages, timers and statuses, as scenarios name them"},
-    {"marks", "points of a protocol that runs should reach; hunts count them"},
+    {"protocols", "the protocols that you can hunt"},
+    {"invariants", "what must hold after every step; `--disable NAME` turns one off"},
+    {"settings", "a protocol's configuration, with default values; `--set NAME=VALUE` sets one"},
+    {"knobs", "unusual but legal behaviors of a protocol: `--knobs`, `--no-knobs`"},
+    {"words", "the names of messages, timers and statuses, for use in scenarios"},
+    {"marks", "coverage marks: points in a protocol that runs should reach"},
     {"defects", "bugs that can be planted: `--defect NAME`"},
-    {"faults", "what goes wrong: `--faults`, `--no-faults`, `--fault-rate`"},
+    {"faults", "the faults that can be injected: `--faults`, `--no-faults`, `--fault-rate`"},
     {"strategies", "how a run chooses its faults: `--strategy NAME`"},
-    {"models", "types of objects whose histories are checked: `check --model NAME`"},
+    {"models", "data types whose histories can be checked: `check --model NAME`"},
 };
 
 std::vector<std::string> NamesOfLists() {
@@ -197,7 +197,7 @@ CommandWork ListCommand(Subcommand& command, const CommandContext& context) {
       .Offers(NamesOfLists());
   std::vector<std::string> names;
   for (const auto& protocol : protocols.protocols()) names.emplace_back(protocol->name());
-  command.Add("protocol,--protocol", options->protocol, "Only those of this protocol")
+  command.Add("protocol,--protocol", options->protocol, "List only the entries of this protocol")
       .Offers(names);
   return {.run = [options, &protocols] { return PrintList(*options, protocols); },
           .check = [options, &protocols] { return CheckListOptions(*options, protocols); }};

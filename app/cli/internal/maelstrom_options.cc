@@ -18,39 +18,41 @@ struct OptionOfMaelstrom {
 constexpr OptionOfMaelstrom kWithMaelstrom[] = {
     {"--workload",
      "echo, unique-ids, broadcast, g-set, g-counter, pn-counter, lin-kv, kafka, txn-rw-register or "
-     "txn-list-append. Default of `test`: lin-kv"},
+     "txn-list-append. Default for `test`: lin-kv"},
     {"--node-count", "The number of nodes, up to 64. Default: 5"},
     {"--time-limit",
-     "The virtual seconds for which the first run has a steady load. Default of `test`: 60"},
+     "Duration of the first run's steady load, in virtual seconds. Default for `test`: 60"},
     {"--nemesis",
-     "Faults: partition, drop, duplicate, pause, kill or none. Default: partition, and of `test` "
-     "none"},
+     "Faults: partition, drop, duplicate, pause, kill or none. Default: partition, or none for "
+     "`test`"},
     {"--nemesis-interval",
-     "Seconds for which a partition of the first run lasts, on average. Default: 10"},
-    {"--latency-dist", "Of the first run: constant, uniform or exponential. Default: constant"},
+     "Average duration of a partition in the first run, in seconds. Default: 10"},
+    {"--latency-dist",
+     "Latency distribution of the first run: constant, uniform or exponential. Default: constant"},
     {"--availability",
-     "total: each request must be answered within 5 s. Or the share that must be in the first run, "
-     "such as 0.99"},
+     "total: each request must be answered within 5 s. Or the fraction that must be answered in "
+     "the first run, such as 0.99"},
     {"--topology", "grid, line, total, tree, tree2, tree3 or tree4. Default: grid"},
-    {"--consistency-models", "The level of isolation. Default: strict-serializable"},
+    {"--consistency-models", "The isolation level. Default: strict-serializable"},
     {"--node-timeout", "How long your node waits for a silent one. Default: 1s"},
-    {"--message-types", "Types of messages that are too rare to be learned, with commas"},
-    {"--paths", "More absolute paths that the node may read, with commas"}};
+    {"--message-types", "Message types that are too rare to be learned, comma-separated"},
+    {"--paths", "More absolute paths that the node may read, comma-separated"}};
 
 // `hunt` has these too, with units.
 constexpr OptionOfMaelstrom kWithoutUnits[] = {
-    {"--rate", "Requests a second in the first run, of all clients together. Default: 5"},
+    {"--rate", "Requests per second in the first run, across all clients. Default: 5"},
     {"--latency", "Milliseconds that a message between nodes takes in the first run. Default: 0"}};
 
 constexpr std::string_view kOfLogs = "a finding shows messages and logs, and `replay` a whole run";
 constexpr std::string_view kOfKeys = "workloads have up to 3 keys, and transactions up to 4 steps";
-constexpr OptionOfMaelstrom kWithoutMeaning[] = {{"--log-stderr", kOfLogs},
-                                                 {"--log-net-send", kOfLogs},
-                                                 {"--log-net-recv", kOfLogs},
-                                                 {"--key-count", kOfKeys},
-                                                 {"--max-txn-length", kOfKeys},
-                                                 {"--max-writes-per-key", kOfKeys},
-                                                 {"--test-count", "--runs counts the runs"}};
+constexpr OptionOfMaelstrom kWithoutMeaning[] = {
+    {"--log-stderr", kOfLogs},
+    {"--log-net-send", kOfLogs},
+    {"--log-net-recv", kOfLogs},
+    {"--key-count", kOfKeys},
+    {"--max-txn-length", kOfKeys},
+    {"--max-writes-per-key", kOfKeys},
+    {"--test-count", "use --runs to set the number of runs"}};
 
 // The parser wants a variable for each option.
 std::string& Unread() {
@@ -176,10 +178,11 @@ CommandWork TestCommand(Subcommand& command, const CommandContext&) {
                      "One run with that load, then others with varied faults, for 20 s in all");
   command.AddExample("-w echo --bin ./node --runs 50 --seed 1 -o found",
                      "It takes the options of `hunt` too");
-  command.Add("--bin", Unread(), "The node's program. Words that are no options are its arguments")
+  command
+      .Add("--bin", Unread(), "The node's program. Arguments that are not options are passed to it")
       .Required();
   command.Add("--concurrency", Unread(),
-              "Clients, such as 4, or 2n for two with each node. Default: 1n in the first run");
+              "Clients, such as 4, or 2n for two per node. Default: 1n in the first run");
   for (const auto& [name, help] : kWithoutUnits) command.Add(std::string(name), Unread(), help);
   AddMaelstromOptions(command);
   return {.run = [] {

@@ -21,7 +21,7 @@ void PrintOption(const OptionDescription& option) {
   }
   if (!option.positional() && option.takes_value) std::cout << " \\fIVALUE\\fR";
   std::cout << "\n" << Roff(option.help);
-  if (!option.usual.empty()) std::cout << " (usually " << Roff(option.usual) << ")";
+  if (!option.usual.empty()) std::cout << " (default: " << Roff(option.usual) << ")";
   std::cout << "\n";
 }
 

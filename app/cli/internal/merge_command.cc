@@ -44,10 +44,10 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
             "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
             ", the first is run " + std::to_string(group.run) + "\n";
     if (each.folder.empty()) {
-      text += "  Its story has not been written yet\n";
+      text += "  Its report has not been written yet\n";
     } else {
       const std::string folder = out.empty() ? each.folder : out + "/groups/" + group.id;
-      text += "  Its story:   " + OneLine(folder) + "/story.txt" +
+      text += "  Report:      " + OneLine(folder) + "/story.txt" +
               (group.actions > 0 ? ", " + std::to_string(group.actions) + " actions" : "") + "\n";
     }
     text += "  Replay it:   " + group.replay_command + "\n";
@@ -63,15 +63,15 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
   std::string text = "Hunt of " + std::string(protocol.title()) + ": hunt seed " +
                      std::to_string(hunt.hunt_seed) +
                      (hunt.options.empty() ? "" : ", " + OneLine(hunt.options)) + ", " +
-                     Counted(merged.folders, "folder", "folders") + ", " +
-                     WithCommas(merged.ended) + " at an end\n";
+                     Counted(merged.folders, "directory", "directories") + ", " +
+                     WithCommas(merged.ended) + " finished\n";
   const NamedTotals& totals = merged.state.counts.named;
   std::string verdict = ShowVerdict(result, decided, style);
   const auto warning = [&](const std::string& what) { return Colored(style.yellow, what, style); };
   if (!merged.damaged.empty()) {
     // The damaged files may have held findings.
     if (result.findings.empty()) verdict.clear();
-    verdict += warning("A part of the files is missing: there may be more.") + "\n";
+    verdict += warning("Some files are missing, so there may be more findings.") + "\n";
   }
   text += ShowCaveats(decided.caveats, style) +
           (result.totals.runs == 0
@@ -80,21 +80,22 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
           ShowCoverage(result.totals, protocol) +
           ShowRunsMade(result, decided, std::chrono::duration<double>(merged.state.seconds));
   text += "It took " + ShowSpan(static_cast<std::int64_t>(merged.state.core_seconds * 1e6)) +
-          " of processor time.\n";
+          " of CPU time.\n";
   for (const std::string& unread : merged.unread) text += "Not read: " + OneLine(unread) + "\n";
   if (merged.builds.size() > 1) {
-    text += warning(std::to_string(merged.builds.size()) +
-                    " different builds made these runs: one run seed may give different runs.") +
-            "\n";
+    text +=
+        warning(std::to_string(merged.builds.size()) +
+                " different builds executed these runs: one run seed may give different runs.") +
+        "\n";
   }
   if (!merged.made_twice.empty()) {
-    text += "Made by more than one folder, so that they count twice: runs " +
+    text += "Counted twice, because they are in more than one directory: runs " +
             ShowRanges(merged.made_twice) + "\n";
   }
   if (!merged.not_covered.empty()) {
     text +=
         warning(WithCommas(merged.not_covered.size()) + " runs are not covered:") + " " +
-        ShowRanges(merged.not_covered) + "\n  Make them, each range in a folder of its own: " +
+        ShowRanges(merged.not_covered) + "\n  Run them, each range in its own directory: " +
         program.Typed("hunt " + hunt.protocol + " --seed " + std::to_string(hunt.hunt_seed) +
                       QuotedOptions(hunt) + " --runs " +
                       ShowRange(merged.not_covered.ranges().front()) + " --keep-going --out DIR") +
@@ -110,13 +111,12 @@ std::string ShowNotEnded(const MergedHunt& merged) {
   if (folders.empty()) return "";
   std::stable_sort(folders.begin(), folders.end(),
                    [](const auto& a, const auto& b) { return a.second < b.second; });
-  std::string text = "\nNot at an end (now it is " + UtcNow() + "):\n";
+  std::string text = "\nNot finished (the time is now " + UtcNow() + "):\n";
   for (std::size_t i = 0; i < std::min(kMost, folders.size()); ++i) {
-    text +=
-        "  " + OneLine(folders[i].first) + ": " +
-        (folders[i].second.empty() ? "no progress yet"
-                                   : "its latest progress is of " + OneLine(folders[i].second)) +
-        "\n";
+    text += "  " + OneLine(folders[i].first) + ": " +
+            (folders[i].second.empty() ? "no progress yet"
+                                       : "last progress at " + OneLine(folders[i].second)) +
+            "\n";
   }
   if (folders.size() > kMost) {
     text += "  and " + WithCommas(folders.size() - kMost) + " more\n";
@@ -233,26 +233,26 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
 
 CommandWork MergeCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<MergeOptions>();
-  command.Add("folders", options->folders, "Folders of hunts, or folders that hold such")
+  command.Add("folders", options->folders, "Hunt directories, or directories that contain them")
       .Required();
   command
       .Add("-o,--out", options->out,
-           "The folder for the merged hunt. It replaces an earlier merge there")
+           "The directory for the merged hunt. It replaces an earlier merge there")
       .Required()
       .IsFolder();
-  command.AddFlag("--exit-zero", options->exit_zero, "Exit with 0 in spite of violations");
+  command.AddFlag("--exit-zero", options->exit_zero, "Exit with 0 even if there are violations");
   command.Add("--require", options->required,
-              "Fail if one of these marks or faults never came up in any shard, such as a,b, or "
-              "all. Default: what the shards were told to require");
+              "Fail if one of these marks or faults was not covered in any shard, such as a,b, or "
+              "all. Default: the shards' own --require");
   command.Add("--allow-undecided", options->allow_undecided,
-              "Accept N undecided runs, such as 20 or 1%. Default: what the shards were told");
+              "Accept N undecided runs, such as 20 or 1%. Default: the shards' own setting");
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
   return {.run = [options, &context] { return Merge(*options, context); }};
 }
 
 CommandWork StatusCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<MergeOptions>();
-  command.Add("folders", options->folders, "Folders of hunts, or folders that hold such")
+  command.Add("folders", options->folders, "Hunt directories, or directories that contain them")
       .Required();
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
   return {.run = [options, &context] { return ShowStatus(*options, context); }};

@@ -108,8 +108,7 @@ absl::Status CheckIsFree(const std::string& folder) {
   if (std::filesystem::is_directory(folder, error) && std::filesystem::is_empty(folder, error)) {
     return absl::OkStatus();
   }
-  return absl::FailedPreconditionError(folder +
-                                       " is there already: take another name, or move it away");
+  return absl::FailedPreconditionError(folder + " already exists: choose another name, or move it");
 }
 
 struct NewOptions {
@@ -130,11 +129,11 @@ void SayHowToHuntNode(const NewProject& project, const Program& program) {
   const bool is_go = project.kind.name == "go";
   const std::string hunt =
       program.Typed(is_go ? R"(hunt --node "go run .")" : R"(hunt --node "python3 node.py")");
-  std::cout
-      << "  " << hunt << " --defect " << project.kind.defect << "\n"
-      << "  " << hunt << " --runs 100\n"
-      << (is_go ? "  go test\n\n" : "  pytest\n\n")
-      << "The first hunt finds the defect, the second nothing. README.md says how to go on.\n";
+  std::cout << "  " << hunt << " --defect " << project.kind.defect << "\n"
+            << "  " << hunt << " --runs 100\n"
+            << (is_go ? "  go test\n\n" : "  pytest\n\n")
+            << "The first hunt finds the defect, the second finds nothing. See README.md for next "
+               "steps.\n";
 }
 
 // Go finds a module only by its path or on a server. With a copy, the project works on any machine.
@@ -154,7 +153,7 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
   const std::string package = internal::PackageFolder("go");
   if (is_go && !std::filesystem::exists(package + "/go.mod")) {
     return RefuseInput(
-        absl::NotFoundError("the module for Go is not in " + package + ": install Stampede again"));
+        absl::NotFoundError("the Go module is not in " + package + ": reinstall Stampede"));
   }
   const auto project =
       WriteNewProject(".", options.name, options.kind.empty() ? options.language : options.kind);
@@ -164,13 +163,13 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
     if (!copied.ok()) return RefuseInput(copied);
   }
   if (project->kind.name == "binary") {
-    std::cout << "Made " << options.name << "/, which hunts Debian's Redis. Next:\n\n  cd "
+    std::cout << "Created " << options.name << "/, which hunts Debian's Redis. Next:\n\n  cd "
               << options.name << "\n  " << stampede.Typed("hunt --cluster cluster.json")
-              << "\n\nThe hunt finds a lost write. README.md says how to go on.\n";
+              << "\n\nThe hunt finds a lost write. See README.md for next steps.\n";
     return kNothingFound;
   }
   const std::string program = "build/" + project->names.program;
-  std::cout << "Made " << options.name << "/, a project of " << project->files.size()
+  std::cout << "Created " << options.name << "/, a project of " << project->files.size()
             << " files with the defect " << project->kind.defect << " planted. Next:\n\n"
             << "  cd " << options.name << "\n";
   if (IsLanguage(project->kind.name)) {
@@ -181,8 +180,8 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
             << "  " << program << " hunt --runs 1000\n"
             << "  " << program << " hunt --runs 1000 --defect " << project->kind.defect << "\n"
             << "  ctest --test-dir build --output-on-failure\n\n"
-            << "The first hunt finds nothing, the second finds the defect. README.md says what is "
-               "where, and how\nto go on.\n";
+            << "The first hunt finds nothing, the second finds the defect. See README.md for a "
+               "tour of the files\nand next steps.\n";
   return kNothingFound;
 }
 
@@ -192,10 +191,10 @@ std::span<const ProjectKind> ProjectKinds() {
   static constexpr ProjectKind kKinds[] = {
       {"request-reply", "clients and servers; requests are executed at most once",
        "executes-twice"},
-      {"replicated-log", "replicas execute one log, in the order that a primary gives it",
+      {"replicated-log", "replicas execute one log, in the order chosen by a primary",
        "appends-over-gap"},
       {"gossip", "nodes without clients tell each other what they know", "tells-before-sync"},
-      {"raft", "a state machine of yours, replicated by Raft", "heartbeat-truncates"},
+      {"raft", "your own state machine, replicated by Raft", "heartbeat-truncates"},
       {"sharded-store", "nodes with roles: clients, a coordinator and groups that store keys",
        "forgets-versions"},
   };
@@ -206,7 +205,7 @@ std::span<const ProjectKind> ProjectLanguages() {
   static constexpr ProjectKind kLanguages[] = {
       {"python", "a primary and its backups", "answers-before-sync"},
       {"go", "a primary and its backups", "answers-before-sync"},
-      {"binary", "a server as it is, with its client", ""},
+      {"binary", "an unmodified server, with its client", ""},
   };
   return kLanguages;
 }
@@ -217,8 +216,9 @@ absl::StatusOr<ProjectNames> NamesOfProject(std::string_view name) {
       std::all_of(name.begin(), name.end(), [](char c) { return IsInWord(c) || c == '-'; });
   if (!fits) {
     return absl::InvalidArgumentError(
-        "a project's name begins with a letter and has letters, digits, - and _, at most " +
-        std::to_string(kLongestName) + ", not '" + std::string(name.substr(0, 64)) + "'");
+        "a project's name begins with a letter and has only letters, digits, - and _, at most " +
+        std::to_string(kLongestName) + " characters, not '" + std::string(name.substr(0, 64)) +
+        "'");
   }
   ProjectNames names;
   for (const std::string& word : WordsOf(name)) {
@@ -227,7 +227,7 @@ absl::StatusOr<ProjectNames> NamesOfProject(std::string_view name) {
   }
   if (IsNameOfATarget(names.program)) {
     return absl::InvalidArgumentError("a project cannot be called '" + std::string(name) +
-                                      "': its build has a target or file of that name already");
+                                      "': its build already has a target or file of that name");
   }
   return names;
 }
@@ -241,8 +241,8 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   const std::vector<ProjectTemplate> files = FilesOf(kind->name);
   for (const ProjectTemplate& file : files) {
     if (!IsCode(file.path) || !HasWord(file.text, names->type)) continue;
-    return absl::InvalidArgumentError("a project of this kind cannot be called '" + name +
-                                      "': " + names->type + " is a word of its own code");
+    return absl::InvalidArgumentError("a project of this kind cannot be called '" + name + "': " +
+                                      names->type + " is already used in the generated code");
   }
   NewProject project{parent + "/" + name, *names, *kind, {}};
   if (auto status = CheckIsFree(project.folder); !status.ok()) return status;
@@ -264,7 +264,7 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
 
 CommandWork NewCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<NewOptions>();
-  command.Add("name", options->name, "The name of the folder, the protocol and the program")
+  command.Add("name", options->name, "The name of the directory, the protocol and the program")
       .Required();
   std::string kinds;
   for (const ProjectKind& kind : ProjectKinds()) {
@@ -273,7 +273,7 @@ CommandWork NewCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--protocol", options->kind, "For C++. " + kinds);
   command
       .Add("--language", options->language,
-           "The language of the nodes. binary: a server in any language, as it is")
+           "The language of the nodes. binary: an unmodified server in any language")
       .OneOf({"c++", "python", "go", "binary"});
   return {.run = [options, &context] { return MakeProject(*options, context.program); },
           .check = [options] { return CheckChoice(*options); }};

@@ -73,7 +73,8 @@ void CheckRunsTogether(const ReplayOptions& options, OptionErrors& errors) {
   for (const auto& [option, file] :
        {std::pair("--trace", &options.trace), std::pair("--scenario", &options.scenario),
         std::pair("--history", &options.history)}) {
-    errors.RefuseIf(!file->empty(), std::string(option) + ": the file is of one run, not of " +
+    errors.RefuseIf(!file->empty(), std::string(option) +
+                                        ": this file needs exactly one run, not " +
                                         std::to_string(options.runs.size()));
   }
   errors.Note(CheckInputs(options.runs));
@@ -98,22 +99,22 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
   options.GatherRecords();
   OptionErrors errors;
   errors.RefuseIf(!options.records.empty() && (options.of_traces.tolerant || !options.then.empty()),
-                  "--tolerant and --then are for traces: make one of the records with --trace");
+                  "--tolerant and --then need a trace: convert the records to one with --trace");
   errors.Note(options.children.Parse());
   if (options.runs.size() > 1) CheckRunsTogether(options, errors);
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
   if (!options.then.empty()) {
     errors.RefuseIf(!options.until.has_value(),
-                    "--then needs --until: the step after which it decides");
+                    "--then needs --until: the step after which it takes over");
     options.of_traces.then_random = options.then_seed.value_or(0);
     options.of_traces.leave_after = options.until.value_or(0);
   }
   errors.RefuseIf(options.states && options.out.empty() && options.trace.empty(),
-                  "--states needs --out or --trace: a trace is to hold them");
+                  "--states needs --out or --trace: states are written to the trace");
   errors.RefuseIf(!options.out.empty() && !options.trace.empty(),
-                  "--out and --trace: only one of them");
+                  "--out and --trace cannot be combined");
   errors.RefuseIf(options.at.has_value() && options.state.empty() && options.disks.empty(),
-                  "--at needs --state: whose states are to be printed");
+                  "--at needs --state: the nodes whose states to print");
   errors.RefuseIf(
       !options.disks.empty() && (options.context.write_disks == nullptr ||
                                  !options.at.has_value() || options.runs.size() > 1),
@@ -121,7 +122,7 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
   std::error_code error;
   errors.RefuseIf(std::filesystem::exists(options.disks, error) &&
                       !std::filesystem::is_empty(options.disks, error),
-                  "--disks: " + options.disks + " is there already: take another name");
+                  "--disks: " + options.disks + " already exists: choose another name");
   errors.RefuseIf(options.at == 0, "--at: the first step of a run is step 1");
   errors.RefuseIf(options.stop_before == 0, "--break: the first step of a run is step 1");
   if (options.stop_before.has_value()) {
@@ -316,7 +317,7 @@ class ReplayOutput {
     std::cout << "\nNo violation in " << outcome.steps << " steps, "
               << ShowMilliseconds(outcome.end) << " of virtual time.\n";
     std::cout << internal::ShowCaveats(internal::EvidenceOf(outcome).caveats);
-    if (!report_.trace_file.empty()) std::cout << "Its trace: " << report_.trace_file << "\n";
+    if (!report_.trace_file.empty()) std::cout << "Trace: " << report_.trace_file << "\n";
   }
 
   const ReplayOptions& options_;
@@ -390,8 +391,8 @@ int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
     });
   }
   if (!differs) {
-    std::cout << (goes_on ? "Every step until then is as recorded.\n"
-                          : "Every step is as recorded.\n");
+    std::cout << (goes_on ? "Every step until then matches the trace.\n"
+                          : "Every step matches the trace.\n");
     return FirstOf(written, ExitCodeOfRun(replayed->outcome));
   }
   std::cout << "The run differs from its trace at step " << replayed->different_step << ":\n"
@@ -427,8 +428,9 @@ int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions&
       internal::ReplayRecords(**protocol, records, outputs).status().IgnoreError();
     });
   } else {
-    std::cout << "The run differs from its records. " << replayed->difference
-              << "\nThe server was built from other code, or the protocol is not deterministic.\n";
+    std::cout
+        << "The run differs from its records. " << replayed->difference
+        << "\nThe server was built from different code, or the protocol is not deterministic.\n";
   }
   std::cout << replayed->same_steps << " of " << records.steps
             << " recorded steps had the same input and effects as in the real run.\n";
@@ -467,49 +469,50 @@ int ReplayAll(const ReplayOptions& options) {
 
 CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ReplayOptions>(context);
-  options->AddRuns(
-      command,
-      "Run seeds, or files *.trace.jsonl, compressed (.gz, .zst) or not; or the folders with the "
-      "records of a cluster. - is standard input",
-      "The protocol of the run seed; a trace names its own");
+  options->AddRuns(command,
+                   "Run seeds, or files *.trace.jsonl, compressed (.gz, .zst) or not; or the "
+                   "record directories of a cluster. - is standard input",
+                   "The protocol, for a run seed; a trace specifies its own");
   command.Add("--until", options->until, "End the run after this step");
   command.Add("--trace", options->trace, "Write the trace of the run to this file")
       .IsOutputFile(options->trace);
-  command.Add("-o,--out", options->out, "Write the traces of the runs into this folder").IsFolder();
+  command.Add("-o,--out", options->out, "Write the traces of the runs into this directory")
+      .IsFolder();
   command.Add("--scenario", options->scenario, "Write the run to this file as a scenario")
       .IsOutputFile(options->scenario);
   command
       .Add("--history", options->history,
-           "Write the clients' operations and answers to this file, for `check`")
+           "Write the clients' operations and results to this file, for `check`")
       .IsOutputFile(options->history);
   command.AddFlag("--tolerant", options->of_traces.tolerant,
                   "For a trace: continue where the run differs from it, and report the difference");
-  command.Add("--then", options->then, "For a trace, with --until: what decides after that step")
+  command.Add("--then", options->then, "For a trace, with --until: how to continue after that step")
       .OneOf({"random"});
   command.Add("--seed", options->then_seed, "The run seed of --then random");
   command.AddFlag("--states", options->states,
                   "Write the node's state after each step into the traces");
-  command.AddFlag("--whole", options->whole,
-                  "Print a finding whole, and write traces with whole values, which jq can read");
+  command.AddFlag(
+      "--whole", options->whole,
+      "Print a finding in full, and write traces with complete values, which jq can read");
   command.Add("--state", options->state,
               "Print what each step of these nodes, such as r0,r1, changes in their states");
   command.Add("--at", options->at,
               "With --state or --disks: show them after this step, and end the run there");
   if (options->context.takes_node)
-    command.Add("--disks", options->disks,
-                "With --cluster and --at: write the files and logs of all nodes into this folder");
+    command.Add(
+        "--disks", options->disks,
+        "With --cluster and --at: write the files and logs of all nodes into this directory");
   command.Add(
       "--break", options->stop_before,
-      internal::Hint("Stop before this step where the command runs under a debugger such as gdb",
+      internal::Hint("Break before this step when running under a debugger such as gdb",
                      "Stop Stampede before this step, if it runs under a debugger. It does not "
                      "stop the node"));
   options->children.AddTo(command);
   command.Usual({"--until", "--trace", "--scenario", "--state", "--tolerant"});
-  command.AddExample(
-      "12345 --trace run.trace.jsonl",
-      "Make the run of a run seed again, with the options of its hunt, and keep its trace");
+  command.AddExample("12345 --trace run.trace.jsonl",
+                     "Replay a run seed (pass the same options as to the hunt) and save its trace");
   command.AddExample("run.trace.jsonl --state r1", "Show what each step changes in r1");
-  command.AddExample("records", "Make the run of a real cluster again, with all invariants");
+  command.AddExample("records", "Replay the records of a real cluster, checking all invariants");
   const ReplayOptions& given = *options;
   command.OnlyIf(
       {"--seed"}, [&given] { return !given.then.empty(); }, "without --then");

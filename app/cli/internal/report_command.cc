@@ -78,7 +78,7 @@ absl::Status CheckReportOptions(ReportOptions& options) {
   for (const char* ending : {".png", ".jpg", ".jpeg", ".gif", ".pdf"}) {
     if (options.format.empty() && options.out.ends_with(ending)) {
       return absl::InvalidArgumentError("--out: there is no format " + std::string(ending) +
-                                        "; a picture is .svg, a page .html");
+                                        "; use .svg for a diagram or .html for a report");
     }
   }
   if (options.format.empty()) options.format = FormatOfEnding(options.out);
@@ -89,17 +89,20 @@ absl::Status CheckReportOptions(ReportOptions& options) {
   errors.Note(options.children.Parse());
   errors.Note(CheckInputs(runs));
   errors.RefuseIf(runs.size() > 2,
-                  "a page shows one run or two, not " + std::to_string(runs.size()));
-  errors.RefuseIf(!html && (two || options.without_defect),
-                  "--format " + options.format + ": only a page shows two runs side by side");
+                  "an HTML report shows one or two runs, not " + std::to_string(runs.size()));
+  errors.RefuseIf(
+      !html && (two || options.without_defect),
+      "--format " + options.format + ": only an HTML report shows two runs side by side");
   errors.RefuseIf(options.without_defect && two,
-                  "--without-defect: the page already shows two runs");
-  errors.RefuseIf(options.why && !options.is_picture(),
-                  "--why: only for --format svg and mermaid; a page lets its reader choose");
+                  "--without-defect: the report already shows two runs");
+  errors.RefuseIf(
+      options.why && !options.is_picture(),
+      "--why: only for --format svg and mermaid; the HTML report has a control for this");
   errors.RefuseIf(options.is_hunt() && (!html || options.without_defect),
-                  runs.front() + " is a folder: of a hunt there is only a page");
+                  runs.front() + " is a directory: a hunt can only be shown as HTML");
   for (const std::string& run : runs) {
-    errors.RefuseIf(two && IsFolder(run), run + " is a folder: only runs are shown side by side");
+    errors.RefuseIf(two && IsFolder(run),
+                    run + " is a directory: only runs are shown side by side");
   }
   if (!options.is_hunt()) options.chosen = errors.Take(options.choices.OpenForSeeds(runs));
   return errors.first();
@@ -226,23 +229,22 @@ int ReportHunt(const ReportOptions& options) {
 
 CommandWork ReportCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ReportOptions>(context);
-  options->AddRuns(
-      command,
-      "A run seed, a trace or a scenario, compressed (.gz, .zst) or not; or two, to be shown side "
-      "by side; or the folder of a hunt or of its shards; or those with the records of a cluster. "
-      "- is standard input");
+  options->AddRuns(command,
+                   "A run seed, a trace or a scenario, compressed (.gz, .zst) or not; or two, to "
+                   "be shown side by side; or the directory of a hunt or of its shards; or the "
+                   "record directories of a cluster. - is standard input");
   command.Add("-o,--out", options->out,
-              "The file to write; - is standard output. Its ending .html, .svg, .mmd or .json "
+              "The file to write; - is standard output. The extension .html, .svg, .mmd or .json "
               "chooses the format. Default: report.html; other formats are printed");
   command
       .Add("--format", options->format,
-           "html: a page that needs nothing beside it; svg: the diagram alone; mermaid: a sequence "
-           "diagram; perfetto: for Perfetto and chrome://tracing; shiviz: for ShiViz")
+           "html: a self-contained page; svg: the diagram alone; mermaid: a sequence diagram; "
+           "perfetto: for Perfetto and chrome://tracing; shiviz: for ShiViz")
       .OneOf({"html", "svg", "mermaid", "perfetto", "shiviz"});
   command.AddFlag("--why", options->why,
                   "For svg and mermaid: only the steps that led to the violation");
   command.AddFlag("--without-defect", options->without_defect,
-                  "For a scenario: show the run without its planted defect beside it");
+                  "For a scenario: also show the run without its planted defect, side by side");
   options->children.AddTo(command);
   command.Usual({"--out", "--why", "--without-defect"});
   command.AddExample("finding.json -o finding.html", "A page to step through in a browser");

@@ -30,7 +30,7 @@ struct ScenarioOptions {
 absl::Status CheckScenarioOptions(ScenarioOptions& options) {
   OptionErrors errors;
   errors.RefuseIf(options.trace.states && options.trace.file.empty(),
-                  "--states needs --trace: the file that is to hold them");
+                  "--states needs --trace: states are written to the trace file");
   errors.Note(CheckInputs(options.paths));
   errors.Note(options.children.Parse());
   options.run.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
@@ -38,7 +38,7 @@ absl::Status CheckScenarioOptions(ScenarioOptions& options) {
   options.run.limits = options.children.limits();
   options.run.timeout = errors.Take(ParseSpan(options.timeout), "--timeout");
   errors.RefuseIf(options.update && options.trace.runs > 1,
-                  "--update and --runs: only one of them");
+                  "--update and --runs cannot be combined");
   return errors.first();
 }
 
@@ -56,7 +56,7 @@ void Update(ScenarioFileResult& result, const ScenarioOptions& options,
             const ProtocolRegistry& protocols, const std::string& build) {
   std::error_code error;
   if (result.file == "-" || !std::filesystem::is_regular_file(result.file, error)) {
-    result.error = "--update: what comes from a pipe cannot be rewritten";
+    result.error = "--update: input from a pipe cannot be rewritten";
     return;
   }
   if (const auto status = WriteFile(result.file, result.updated); !status.ok()) {
@@ -163,7 +163,7 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
       context.node_build.empty() ? BuildId() : context.node_build + ProjectDigest(context, files);
   if (!trace.file.empty()) {
     if (files.size() != 1) {
-      return RefuseInput(absl::InvalidArgumentError("a trace is of one scenario, not of " +
+      return RefuseInput(absl::InvalidArgumentError("a trace needs exactly one scenario, not " +
                                                     std::to_string(files.size())),
                          "--trace");
     }
@@ -199,16 +199,17 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
 
 CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ScenarioOptions>();
-  command.Add("paths", options->paths, "Scenario files, or folders of them; - is standard input")
+  command
+      .Add("paths", options->paths, "Scenario files, or directories of them; - is standard input")
       .Required();
-  command.Add("--jobs", options->jobs, "Files to run at a time. Default: one for each core")
+  command.Add("--jobs", options->jobs, "Number of files to run in parallel. Default: one per core")
       .Between(1, 256);
   command.Add("--timeout,--for", options->timeout,
-              "A file that takes longer for each of its runs fails. No effect with --in-process");
+              "Time limit per run; a file that exceeds it fails. No effect with --in-process");
   command
       .Add("--runs", options->trace.runs,
-           "Run each file N times, with other latencies, random bits and followers, as far as it "
-           "leaves them open")
+           "Run each file N times, varying the latencies, random bits and followers that it does "
+           "not specify")
       .Between(1, 1'000'000);
   command.Add("--format", options->format, "How to print the results")
       .OneOf({"human", "json", "junit"});
@@ -223,11 +224,11 @@ CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
                   "Rewrite the files with what each check found. For a saved finding, record that "
                   "its bug is fixed, or repair it if it is stale");
   command.AddFlag("--verbose", options->verbose,
-                  "Also name the steps that an expected violation kept from being done");
+                  "Also list the steps that were not reached because of an expected violation");
   options->children.AddTo(command);
   command.Usual({"--format", "--trace", "--update", "--jobs"});
-  command.AddExample("scenarios", "Run all scenarios below a folder");
-  command.AddExample("my.json --trace my.trace.jsonl", "Run one, and keep its trace");
+  command.AddExample("scenarios", "Run all scenarios in a directory tree");
+  command.AddExample("my.json --trace my.trace.jsonl", "Run one scenario and save its trace");
   command.OnlyIf(
       {"--timeout"}, [&children = options->children] { return !children.in_process(); },
       "with --in-process");

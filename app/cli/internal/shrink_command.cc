@@ -43,8 +43,8 @@ absl::StatusOr<std::vector<std::string>> OutputsOf(const ShrinkCommandOptions& o
   }
   if (runs.size() == 1 && !folder) return std::vector<std::string>{options.out};
   if (!options.out.empty() && !folder && std::filesystem::exists(options.out, error)) {
-    return absl::InvalidArgumentError("--out: of several runs it is a folder, and " + options.out +
-                                      " is a file");
+    return absl::InvalidArgumentError("--out must be a directory for several runs, but " +
+                                      options.out + " is a file");
   }
   std::vector<std::string> outputs;
   for (const std::string& run : runs) {
@@ -107,11 +107,11 @@ absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
   errors.RefuseIf(!options.name.empty() && options.runs.size() > 1,
                   "--name: it names one test, so give one run");
   errors.RefuseIf(options.name.find('/') != std::string::npos,
-                  "--name: a name has no '/'; --out chooses the directory");
+                  "--name: a name cannot contain '/'; --out chooses the directory");
   std::error_code error;
   const std::string file = TestFile(options, options.name);
   errors.RefuseIf(!options.name.empty() && std::filesystem::exists(file, error),
-                  "--name: " + file + " exists already; remove it, or choose another name");
+                  "--name: " + file + " already exists; remove it, or choose another name");
   return errors.first();
 }
 
@@ -271,13 +271,12 @@ CommandWork ShrinkWork(const std::shared_ptr<ShrinkCommandOptions>& options) {
 
 CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ShrinkCommandOptions>(context);
-  options->AddRuns(
-      command,
-      "Run seeds, traces or scenarios, compressed (.gz, .zst) or not; or the folders with the "
-      "records of a cluster. - is standard input");
+  options->AddRuns(command,
+                   "Run seeds, traces or scenarios, compressed (.gz, .zst) or not; or the record "
+                   "directories of a cluster. - is standard input");
   command.Add("-o,--out", options->out,
-              "The scenario file to write, or a folder for NAME.shrunk.json. Default: print the "
-              "scenario; of several runs, write each beside its file");
+              "The scenario file to write, or a directory for NAME.shrunk.json. Default: print the "
+              "scenario; with several runs, write each next to its input");
   command.Add("--for,--timeout,--shrink-for", options->time,
               "Stop after this time for each run and keep the shortest scenario found. Default: a "
               "number of events, so that a busy machine gives the same scenario");
@@ -288,7 +287,7 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   options->children.AddTo(command);
   command.Usual({"--out", "--for"});
   command.AddExample("12345 -o finding.json",
-                     "Shrink the run of a run seed, with the options of its hunt");
+                     "Shrink a run seed (pass the same options as to the hunt)");
   return ShrinkWork(options);
 }
 
@@ -306,7 +305,7 @@ CommandWork SaveCommand(Subcommand& command, const CommandContext& context) {
   command.Usual({"--name", "--out"});
   command.AddExample(
       "12345 --name lost-write",
-      "Shrink the run of a seed, with the options of its hunt, into scenarios/lost-write.json");
+      "Shrink a run seed (with the options of its hunt) and save it as scenarios/lost-write.json");
   return ShrinkWork(options);
 }
 

@@ -16,7 +16,7 @@ namespace stampede {
 int WithFileAsOutput(std::string& path, const std::function<int()>& work) {
   std::string folder = (std::filesystem::temp_directory_path() / "stampede-XXXXXX").string();
   if (mkdtemp(folder.data()) == nullptr) {
-    return RefuseInput(absl::UnavailableError("cannot make the folder " + folder));
+    return RefuseInput(absl::UnavailableError("cannot create the directory " + folder));
   }
   path = folder + "/output";
   std::ostringstream said;

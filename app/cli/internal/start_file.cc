@@ -73,7 +73,7 @@ std::vector<std::string> NotesOn(const scenario::Scenario& start) {
   };
   if (std::ranges::any_of(start.steps, forbids))
     notes.emplace_back(
-        R"("never" has no effect after the scenario's end: only invariants judge the rest of a run)");
+        R"("never" has no effect after the scenario's end: after it, only invariants are checked)");
   if (std::ranges::any_of(start.steps, waits))
     notes.emplace_back(R"("when" has no effect after the scenario's end)");
   return notes;

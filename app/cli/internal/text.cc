@@ -106,9 +106,9 @@ absl::StatusOr<RunRange> ParseRange(std::string_view text) {
       range.from <= range.to) {
     return range;
   }
-  return absl::InvalidArgumentError("'" + std::string(text) +
-                                    "' is neither a number of runs nor a range such as 500..1000, "
-                                    "whose end is not part of it");
+  return absl::InvalidArgumentError(
+      "'" + std::string(text) +
+      "' is neither a number of runs nor a range such as 500..1000, which excludes its end");
 }
 
 std::optional<absl::StatusOr<std::uint64_t>> ParseRunSeed(std::string_view text) {

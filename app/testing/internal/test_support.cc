@@ -38,7 +38,7 @@ absl::StatusOr<std::optional<std::uint64_t>> NumberFromEnvironment(const char* n
   if (!text.has_value()) return std::nullopt;
   std::uint64_t number = 0;
   if (!absl::SimpleAtoi(*text, &number)) {
-    return absl::InvalidArgumentError(std::string(name) + " is a whole number, not '" + *text +
+    return absl::InvalidArgumentError(std::string(name) + " must be a whole number, not '" + *text +
                                       "'");
   }
   return number;
@@ -177,7 +177,7 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
   for (const std::string& step : result.idle) message += "  never took effect: " + step + "\n";
   for (const std::string& line : result.last_events.lines()) message += "  " + line + "\n";
   if (result.error.empty() && std::filesystem::exists(trace_file, error))
-    message += "Its trace: " + trace_file + "\n";
+    message += "Trace: " + trace_file + "\n";
   return {false, message};
 }
 

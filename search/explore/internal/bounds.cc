@@ -67,18 +67,16 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
     case FaultKind::kCrash:
     case FaultKind::kRestart:
     case FaultKind::kTargetedCrash:
-      if (budget.crash == 0) return "crashes of replicas";
+      if (budget.crash == 0) return "replica crashes";
       if (!promised.restarts && promised.crashes == 0)
-        return "crashes of replicas, since the protocol's Budget allows none";
-      if (!promised.restarts)
-        return "restarts of replicas, since the protocol's Budget allows none";
-      return protocol.has_disks() ? "disks that falsify what was synced" : "";
+        return "replica crashes, since the protocol's Budget allows none";
+      if (!promised.restarts) return "replica restarts, since the protocol's Budget allows none";
+      return protocol.has_disks() ? "disks that corrupt synced data" : "";
     case FaultKind::kClientCrash:
       if (!protocol.has_clients()) return "";
-      if (budget.client_crash == 0) return "crashes of clients";
-      return promised.client_crashes
-                 ? ""
-                 : "crashes of clients, since the protocol's Budget allows none";
+      if (budget.client_crash == 0) return "client crashes";
+      return promised.client_crashes ? ""
+                                     : "client crashes, since the protocol's Budget allows none";
   }
   return "";
 }
@@ -131,12 +129,12 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
     missed.emplace_back("a torn crash that keeps a later write and loses an earlier one");
   const bool has_timers = !protocol.vocabulary().timers.empty();
   if (has_timers && options.budget.timer == 0) {
-    missed.emplace_back(options.budget.timers.empty() ? "timers that run out"
-                                                      : "other timers that run out");
+    missed.emplace_back(options.budget.timers.empty() ? "timers that fire"
+                                                      : "other timers that fire");
   }
   const auto idle = IdleTimers(options.budget, protocol.vocabulary(), nodes.findings());
   if (!idle.empty())
-    missed.push_back("timers that never ran out (" + absl::StrJoin(idle, ", ") + ")");
+    missed.push_back("timers that never fired (" + absl::StrJoin(idle, ", ") + ")");
   if (options.entropy > 1) {
     // Composed hashes the bits for each further handler, so the values lose their remainders.
     if (nodes.findings().has_parts)
@@ -151,7 +149,8 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
                           : "what invariants see in other orders of first starts");
   if (spec.clients > 1 || nodes.findings().has_parts)
     missed.emplace_back(
-        "what ghost.history shows of the order among invocations in a row, or answers in a row");
+        "what ghost.history shows of the order of consecutive invocations, or of consecutive "
+        "responses");
   if (!nodes.findings().at_end.empty())
     missed.push_back("the AtEnd of " + absl::StrJoin(nodes.findings().at_end, ", "));
   if (!protocol.knobs().empty()) missed.emplace_back("other choices of knobs");

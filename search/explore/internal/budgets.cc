@@ -12,7 +12,7 @@ absl::StatusOr<Budgets> Budgets::Of(const ExploreBudget& budget, const Vocabular
   budgets.amounts_ = {budget.timer,  budget.crash,     budget.client_crash,
                       budget.repeat, budget.slow_disk, budget.drop};
   if (budget.timers.size() > kMostNamedTimers) {
-    return absl::InvalidArgumentError("at most 4 kinds of timers have a budget of their own");
+    return absl::InvalidArgumentError("at most 4 timer types can have their own budget");
   }
   std::uint8_t index = kNamedTimer;
   for (const auto& [name, amount] : budget.timers) {

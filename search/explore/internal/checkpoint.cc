@@ -47,17 +47,16 @@ std::uint64_t CheckpointReader::Skip() {
 
 bool CheckpointReader::ExpectSameSteps(bool holds) {
   if (!holds) {
-    status_.Update(
-        absl::FailedPreconditionError("the steps of this build lead to other states than those in "
-                                      "the checkpoint: resume with the "
-                                      "build that wrote it, or begin again in another folder"));
+    status_.Update(absl::FailedPreconditionError(
+        "the steps of this build lead to other states than those in the checkpoint: resume with "
+        "the build that wrote it, or start again in another directory"));
   }
   return status_.ok();
 }
 
 bool CheckpointReader::Expect(bool holds) {
   if (!holds)
-    status_.Update(absl::DataLossError("the checkpoint is damaged: remove it to begin again"));
+    status_.Update(absl::DataLossError("the checkpoint is damaged: remove it to start again"));
   return status_.ok();
 }
 

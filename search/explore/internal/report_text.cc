@@ -57,12 +57,11 @@ std::string ShowBounds(const ExploreReport& report) {
   std::vector<std::string> world = {CountOf(bounds.replicas, "replica"),
                                     CountOf(bounds.clients, "client")};
   world.insert(world.end(), bounds.choices.begin(), bounds.choices.end());
-  return Paragraph("World", world, ",") +
-         Paragraph(
-             "Clients ask",
-             report.operations.empty() ? std::vector<std::string>{"nothing"} : report.operations,
-             ";") +
-         Paragraph("Budgets", {ShowExploreBudget(bounds.budget), "any number of messages is lost"},
+  return Paragraph("Cluster", world, ",") +
+         Paragraph("Operations",
+                   report.operations.empty() ? std::vector<std::string>{"none"} : report.operations,
+                   ";") +
+         Paragraph("Budgets", {ShowExploreBudget(bounds.budget), "any number of lost messages"},
                    ";") +
          Paragraph("Random bits", {CountOf(report.entropy, "value") + " for each event"}, ";") +
          Paragraph("Checked", bounds.checked, ",") +
@@ -81,9 +80,9 @@ std::string ShowHead(const ExploreReport& report) {
     return text;
   }
   std::string text = "COMPLETE: no schedule within these bounds violates a checked invariant.\n";
-  if (report.undecided) text = "UNDECIDED: some check gave up before it could tell.\n";
+  if (report.undecided) text = "UNDECIDED: a check gave up before reaching a result.\n";
   if (!report.merged.empty())
-    text = "UNDECIDED: the search may have taken different states for one.\n";
+    text = "UNDECIDED: the search may have treated different states as equal.\n";
   if (!report.cut_off.empty()) text = "CUT OFF " + report.cut_off + ": nothing was found so far.\n";
   for (const std::string& why : report.merged) text += "  " + why + ".\n";
   return text;
@@ -142,7 +141,8 @@ std::string ShowExploreReport(const ExploreReport& report, const ProtocolDriver&
   const double states = std::max(static_cast<double>(counts.states), 1.0);
   const int chance = static_cast<int>(129 * std::log10(2.0) - 2 * std::log10(states));
   return absl::StrCat(
-      text, "States are known by 128 bits: the chance that one was missed is below 1 in 10^",
+      text,
+      "States are identified by 128-bit hashes: the chance that one was missed is below 1 in 10^",
       chance, ".\n");
 }
 

@@ -68,7 +68,7 @@ class SetSearcher {
   absl::Status Restore(const ExploreCheckpoints& from, std::string_view name) {
     CheckpointReader in(*from.resume);
     if (in.status().ok() && in.search() != name) {
-      return absl::FailedPreconditionError("the checkpoint is of another search: " +
+      return absl::FailedPreconditionError("the checkpoint belongs to another search: " +
                                            in.search().substr(0, 1'000));
     }
     transitions_.Restore(in);

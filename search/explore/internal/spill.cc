@@ -64,11 +64,12 @@ std::uint64_t MemoryInUse() {
 absl::Status Spill::Open(const std::string& folder, std::uint64_t above) {
   std::error_code ignored;
   std::filesystem::create_directories(folder, ignored);
-  if (!NamelessFileIn(folder).is_open()) return SystemError("cannot make files in " + folder);
+  if (!NamelessFileIn(folder).is_open()) return SystemError("cannot create files in " + folder);
   SpillFolder& shared = TheSpillFolder();
   const std::lock_guard lock(shared.mutex);
   if (!shared.path.empty()) {
-    return absl::FailedPreconditionError("another search of this process spills already");
+    return absl::FailedPreconditionError(
+        "another search in this process is already spilling to disk");
   }
   shared.path = folder;
   shared.above = above;

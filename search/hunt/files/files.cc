@@ -104,7 +104,7 @@ absl::StatusOr<std::string> ReadBytes(const std::string& path) {
   const auto too_large = absl::InvalidArgumentError("it is larger than 1 GiB");
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) {
-    return absl::NotFoundError("cannot read it: it is a folder");
+    return absl::NotFoundError("cannot read it: it is a directory");
   }
   const internal::FileDescriptor file(path == "-" ? dup(STDIN_FILENO)
                                                   : open(path.c_str(), O_RDONLY | O_CLOEXEC));
@@ -208,7 +208,7 @@ absl::Status AppendToFile(const std::string& path, std::string_view text) {
   // Remove a partial write, or the next append would continue it.
   if (!status.ok() && known && truncate(path.c_str(), before.st_size) != 0) {
     status = absl::InvalidArgumentError(std::string(status.message()) +
-                                        ", and what was written of it could not be taken back");
+                                        ", and the partial write could not be undone");
   }
   return status;
 }

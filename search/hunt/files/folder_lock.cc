@@ -37,8 +37,8 @@ absl::Status FolderLock::Take(const std::string& folder) {
   for (int i = 0; flock(file_.get(), LOCK_EX | LOCK_NB) != 0; ++i) {
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK) {
-      warning_ = "the volume of " + folder + " knows no locks (" + std::strerror(errno) +
-                 "): see that no other process writes there";
+      warning_ = "the file system of " + folder + " does not support locks (" +
+                 std::strerror(errno) + "): make sure that no other process writes there";
       return absl::OkStatus();
     }
     if (i == kTries) {

@@ -34,7 +34,7 @@ absl::Status MakeFolder(const std::string& path) {
   }
   if (mkdir(path.c_str(), 0777) == 0) return SyncFolder(above);
   if (errno == EEXIST && fs::is_directory(path, error)) return absl::OkStatus();
-  return SystemError("cannot make the folder " + path);
+  return SystemError("cannot create the directory " + path);
 }
 
 absl::Status SyncFolder(const std::string& path) {
@@ -52,10 +52,9 @@ absl::Status RefuseLinks(const std::string& path) {
     return errno == ENOENT ? absl::OkStatus() : SystemError("cannot read " + path);
   if (S_ISREG(found.st_mode)) return absl::OkStatus();
   if (!S_ISDIR(found.st_mode)) {
-    return absl::InvalidArgumentError(path +
-                                      (S_ISLNK(found.st_mode) ? " is a link" : " is no file") +
-                                      ": this folder holds plain files only, so that nothing else "
-                                      "is read or written");
+    return absl::InvalidArgumentError(
+        path + (S_ISLNK(found.st_mode) ? " is a link" : " is not a regular file") +
+        ": this directory may contain only regular files, so that nothing else is read or written");
   }
   std::error_code error;
   for (const std::string& name : NamesIn(path, error)) {

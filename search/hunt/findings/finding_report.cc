@@ -127,8 +127,9 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   // The fingerprint is 0 if the run ended its process and the hunt could not repeat it.
   const bool known = finding.outcome.fingerprint != 0;
   if (known && again.fingerprint != finding.outcome.fingerprint) {
-    return absl::AbortedError("the run of run seed " + std::to_string(seed) +
-                              " did not repeat: the protocol is not deterministic");
+    return absl::AbortedError(
+        "run seed " + std::to_string(seed) +
+        " gave a different result on replay: the protocol is not deterministic");
   }
   keep(report.trace_file, traced.ok() ? trace.Close() : traced);
   report::Causes causes;

@@ -60,9 +60,9 @@ std::vector<EventLine> EventsOf(const FindingReport& report) {
 
 Lines FootOf(const FindingReport& report) {
   Lines foot = {""};
-  if (!report.page_file.empty()) foot.push_back("  Look at it:  " + report.page_file);
+  if (!report.page_file.empty()) foot.push_back("  Report:      " + report.page_file);
   if (!report.scenario_file.empty()) foot.push_back("  Scenario:    " + report.scenario_file);
-  if (!report.trace_file.empty()) foot.push_back("  Its trace:   " + report.trace_file);
+  if (!report.trace_file.empty()) foot.push_back("  Trace:       " + report.trace_file);
   if (report.has_logs) {
     foot.push_back("  All logs:    " +
                    report.trace_file.substr(0, report.trace_file.rfind("trace.jsonl")) + "*.log");
@@ -74,7 +74,7 @@ Lines FootOf(const FindingReport& report) {
   foot.push_back("  Replay it:   " + report.replay_command);
   if (report.scenario_violation.has_value()) {
     foot.push_back(
-        "               (the run as it was found, with " + std::to_string(report.outcome.steps) +
+        "               (the original run, with " + std::to_string(report.outcome.steps) +
         " steps" +
         (report.is_small_plan ? "; the scenario is a new run, and may show another bug)" : ")"));
   }
@@ -99,7 +99,7 @@ FindingParts PartsOf(const FindingReport& report) {
   // A report of an earlier version has a scenario, but not its violation.
   const bool of_two_runs = !report.scenario.empty() && !report.scenario_violation.has_value();
   parts.middle.push_back("  seen after step " + std::to_string(violation.step) + " of the run" +
-                         (of_two_runs ? " as it was found" : "") + ", taken by " + node + " at " +
+                         (of_two_runs ? " before shrinking" : "") + ", taken by " + node + " at " +
                          ShowMilliseconds(violation.at) + " of virtual time");
   if (report.count > 1)
     parts.middle.push_back("  " + std::to_string(report.count) + " runs failed like this one");
@@ -108,7 +108,7 @@ FindingParts PartsOf(const FindingReport& report) {
     parts.middle.emplace_back(report.shortest
                                   ? "  A scenario that fails like this (the shortest found):"
                                   : "  A scenario that fails like this (shrinking stopped at its "
-                                    "limit, which --shrink-for and --shrink-runs raise):");
+                                    "limit, see --shrink-for and --shrink-runs):");
     for (const std::string& line : ScenarioToPaste(report)) parts.scenario.push_back("    " + line);
   }
   if (!report.not_shrunk.empty())
@@ -301,7 +301,7 @@ std::string ShowFindingOnScreen(const FindingReport& report, const TextStyle& st
   constexpr std::size_t kLeastOfDetails = 10;
   constexpr std::size_t kLeastOfEvents = 12;
   FindingParts parts = PartsOf(report);
-  const std::string more = "  Cut to fit:  " + rest;
+  const std::string more = "  Truncated:   " + rest;
   bool is_cut = parts.title.size() > 3 * kScreenColumns;
   parts.title = internal::Clipped(parts.title, 3 * kScreenColumns);
   parts.details = AllWrapped(parts.details, 8);

@@ -101,7 +101,7 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
     }
   }
   return std::to_string(runs) + " runs, " +
-         (different.size() == 1 ? "all alike: the file leaves nothing open."
+         (different.size() == 1 ? "all identical: the file leaves nothing to vary."
                                 : std::to_string(different.size()) + " of them different.");
 }
 
@@ -186,7 +186,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   }
   if (rechecked.is_stale) {
     result.stale = result.undecided = true;
-    result.failure = "the test is stale: it may no longer notice its bug";
+    result.failure = "the test is stale: it may no longer detect its bug";
   }
   ScenarioResult& ran = attempt->result;
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
@@ -318,7 +318,7 @@ class FileInChild {
   }
 
   bool StartAgain(const Death& death) {
-    if (death.from_outside) return Fail("the process that makes the run was " + death.how);
+    if (death.from_outside) return Fail("the process executing the run was " + death.how);
     const FatalStep fatal = death.AsFatalStep(death.run);
     const bool known = std::any_of(fatal_steps_.begin(), fatal_steps_.end(),
                                    [&](const FatalStep& step) { return step.run == fatal.run; });

@@ -38,8 +38,10 @@ void ExpectFailuresSay(const std::vector<PromiseCase>& cases, const std::string&
         Stampede("run --in-process " +
                  WriteScenarioFile(file, head, R"({"run": "20ms"}, )" + steps + ", " + last_step));
     EXPECT_EQ(result.code, 1) << steps << result.out;
-    EXPECT_THAT(result.out, says.empty() ? testing::Matcher<std::string>(Not(HasSubstr("promises")))
-                                         : HasSubstr(says))
+    const auto about_promises = testing::ContainsRegex(
+        "promises|is declared to survive|does not guarantee|guarantees|protocol's fault model");
+    EXPECT_THAT(result.out,
+                says.empty() ? testing::Matcher<std::string>(Not(about_promises)) : HasSubstr(says))
         << steps;
   }
 }
@@ -60,7 +62,7 @@ TEST(Promises, AFailureNamesTheFaultThatGoesBeyondThem) {
        {kRaftHead, R"({"crash": "r1", "loss": "everything"})", ""},
        {fragile, restart("corrupted"), ""},
        {fragile, restart("stale"), "the loss \"stale\""},
-       {kRaftHead, R"({"crash": "r1"}, {"crash": "r2"})", "{r1 r2} are down for good"},
+       {kRaftHead, R"({"crash": "r1"}, {"crash": "r2"})", "{r1 r2} are down permanently"},
        {kRaftHead, R"({"crash": "r1"}, {"crash": "r2"}, {"restart": "r1"})", ""},
        {fragile, R"({"crash": "r1"}, {"crash": "r2"}, {"restart": "r1"})",
         "{r1 r2} are down or recovering"},
@@ -79,7 +81,7 @@ TEST(Promises, AFailureNamesTheFaultThatGoesBeyondThem) {
 TEST(Promises, AWaitThatFailsNamesTheFaultsUnderWhichNoProgressIsPromised) {
   ExpectFailuresSay(
       {{kRaftHead, R"({"pause": ["r1", "r2"], "for": "ever"}, {"heal": "all"})",
-        R"(promises no progress here: these faults last: [{"pause":)"},
+        R"(does not guarantee progress here: these faults are permanent: [{"pause":)"},
        {kRaftHead, R"({"cut": "c0<->*"}, {"invoke": "put a 1"})", "c0 is cut off from {r0}"},
        {kRaftHead + R"(, "network": {"latency": "90ms"})", R"({"run": "1ms"})", "two round trips"},
        {kRaftHead, R"({"pause": "r2", "for": "ever"})", ""}},
@@ -147,7 +149,7 @@ TEST(TracesOfRuns, GrowAsTheRunDoes) {
     const std::size_t few = TextOf(TraceOfAppends(folder, head, 30)).size();
     const std::string many = TraceOfAppends(folder, head, 120);
     EXPECT_LT(TextOf(many).size(), few * 9 / 2) << head;
-    EXPECT_THAT(Stampede("replay " + many).out, HasSubstr("Every step is as recorded"));
+    EXPECT_THAT(Stampede("replay " + many).out, HasSubstr("Every step matches the trace"));
   }
 }
 

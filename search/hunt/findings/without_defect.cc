@@ -20,8 +20,8 @@ std::string SayIfDefectIsNeedless(const SeededRuns& runs, std::uint64_t run_seed
         !without->result.run.violation.has_value() ||
         SignatureOf(*with.violation) != SignatureOf(*without->result.run.violation))
       return "";
-    return "Run seed " + std::to_string(run_seed) + " fails alike without the defect " + defect +
-           ". It shows another bug, and the defect does not count as found.";
+    return "Run seed " + std::to_string(run_seed) + " fails the same way without the defect " +
+           defect + ". It shows another bug, and the defect does not count as found.";
   };
   CallOptions call;
   call.known_violation = invariant;

@@ -16,19 +16,19 @@ namespace stampede {
 std::string DifferenceOf(const HuntDescription& there, const HuntDescription& here) {
   const auto shard = [](const std::optional<Shard>& value) {
     return value.has_value() ? std::to_string(value->index) + "/" + std::to_string(value->count)
-                             : "the whole";
+                             : "none";
   };
   const std::array<std::string, 3> facts[] = {
       {"the protocol", there.protocol, here.protocol},
-      {"the choice of runs", there.options, here.options},
+      {"the set of run options", there.options, here.options},
       {"the hunt seed", std::to_string(there.hunt_seed), std::to_string(here.hunt_seed)},
       {"--runs", ShowRange(there.runs), ShowRange(here.runs)},
       {"the shard", shard(there.shard), shard(here.shard)},
       {"--repeat-every", std::to_string(there.repeat_every), std::to_string(here.repeat_every)}};
   for (const auto& [what, a, b] : facts) {
     if (a == b) continue;
-    return what + " is " + (a.empty() ? "the usual one" : a) + " there and " +
-           (b.empty() ? "the usual one" : b) + " here";
+    return what + " is " + (a.empty() ? "the default" : a) + " there and " +
+           (b.empty() ? "the default" : b) + " here";
   }
   return "";
 }

@@ -47,7 +47,7 @@ absl::Status HuntFolder::Begin(const HuntDescription& hunt, const Options& optio
     for (const char* name : {kProgressFile, kFindingsFile}) {
       if (!fs::exists(path_ + "/" + name, error)) continue;
       return absl::FailedPreconditionError(path_ + " has a " + name + " and no " + kHuntFile +
-                                           ": a hunt needs a new folder");
+                                           ": a hunt needs a new directory");
     }
     before_.path = path_;
     before_.hunt = hunt;
@@ -59,12 +59,12 @@ absl::Status HuntFolder::Begin(const HuntDescription& hunt, const Options& optio
   }
   if (!options.resume) {
     return absl::FailedPreconditionError(
-        path_ + " holds a hunt already: --resume goes on with it; a new one needs a new folder");
+        path_ + " already contains a hunt: use --resume to continue it, or choose a new directory");
   }
   if (IsMerged(path_)) {
     return absl::FailedPreconditionError(path_ +
                                          " is the result of a merge, and the next merge would "
-                                         "replace it: make the missing runs in a new folder");
+                                         "replace it: execute the missing runs in a new directory");
   }
   if (auto status = Compare(hunt, options); !status.ok()) return status;
   ClearDrafts();
@@ -72,7 +72,7 @@ absl::Status HuntFolder::Begin(const HuntDescription& hunt, const Options& optio
   if (!contents.ok()) return contents.status();
   before_ = *std::move(contents);
   if (!before_.damage.empty()) {
-    return absl::FailedPreconditionError("cannot go on with the hunt in " + path_ + ": " +
+    return absl::FailedPreconditionError("cannot resume the hunt in " + path_ + ": " +
                                          before_.damage.front());
   }
   for (const RecordedFinding& finding : before_.findings) {
@@ -86,15 +86,15 @@ absl::Status HuntFolder::Compare(const HuntDescription& hunt, const Options& opt
   auto contents = ReadHuntFolder(path_);
   if (!contents.ok()) return contents.status();
   HuntDescription& there = contents->hunt;
-  const std::string not_gone_on = "cannot go on with the hunt in " + path_ + ": ";
+  const std::string not_gone_on = "cannot resume the hunt in " + path_ + ": ";
   if (const std::string difference = DifferenceOf(there, hunt); !difference.empty()) {
     return absl::FailedPreconditionError(not_gone_on + difference);
   }
   if (there.build == hunt.build) return absl::OkStatus();
   if (!options.any_build) {
     return absl::FailedPreconditionError(
-        not_gone_on + "it was made by another build (" + there.build + ", this is " + hunt.build +
-        "), whose runs may be other ones; --resume-with-this-build goes on all the same");
+        not_gone_on + "it was started by another build (" + there.build + ", this is " +
+        hunt.build + "), whose runs may differ; use --resume-with-this-build to resume anyway");
   }
   there.build = hunt.build;
   there.several_builds = true;

@@ -23,8 +23,8 @@ Json FactsOf(const MergedHunt& merged) {
   add("options", merged.hunt.options);
   add("began", merged.hunt.began);
   add("command", merged.hunt.command);
-  add("folders",
-      std::to_string(merged.folders) + ", " + std::to_string(merged.ended) + " at an end");
+  add("directories",
+      std::to_string(merged.folders) + ", " + std::to_string(merged.ended) + " finished");
   add("builds", std::to_string(merged.builds.size()));
   add("version", merged.hunt.stampede);
   return facts;
@@ -40,9 +40,9 @@ Json CoverageOf(const NamedTotals& named) {
     groups.push_back({{"title", title}, {"entries", std::move(entries)}});
   };
   add("Marks", named.marks);
-  add("Types of messages", named.received);
-  add("Kinds of faults", named.faults);
-  add("Changes of status", named.transitions);
+  add("Message types", named.received);
+  add("Fault types", named.faults);
+  add("Status changes", named.transitions);
   return groups;
 }
 

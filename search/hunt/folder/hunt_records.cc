@@ -33,7 +33,7 @@ absl::StatusOr<HuntDescription> ReadDescription(const std::string& file) {
     if (!status.ok()) return internal::InFile(file, status);
   }
   if (hunt.version > HuntDescription::kVersion) {
-    return absl::InvalidArgumentError(file + ": it is of format version " +
+    return absl::InvalidArgumentError(file + ": it has format version " +
                                       std::to_string(hunt.version) + "; this program reads " +
                                       std::to_string(HuntDescription::kVersion));
   }
@@ -42,7 +42,7 @@ absl::StatusOr<HuntDescription> ReadDescription(const std::string& file) {
     return absl::InvalidArgumentError(file + ": /runs: they end before they begin");
   }
   if (hunt.shard.has_value() && hunt.shard->index >= hunt.shard->count) {
-    return absl::InvalidArgumentError(file + ": /shard: there is no such part");
+    return absl::InvalidArgumentError(file + ": /shard: there is no such shard");
   }
   return hunt;
 }
@@ -70,7 +70,7 @@ absl::StatusOr<std::string> LatestLine(const std::string& file) {
     }
     if (part == size) return end == std::string::npos ? "" : tail.substr(0, end);
   }
-  return absl::InvalidArgumentError(file + ": a line of it is longer than 64 MiB");
+  return absl::InvalidArgumentError(file + ": a line is longer than 64 MiB");
 }
 
 absl::StatusOr<HuntState> ReadState(const std::string& file) {
@@ -144,7 +144,7 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
   if (!unread.ok()) damage.emplace_back(unread.message());
   if (foreign > 0) {
     damage.push_back(file + ": " + std::to_string(foreign) + " of its " + std::to_string(read) +
-                     " findings are of another hunt than " + kHuntFile);
+                     " findings belong to a different hunt than " + kHuntFile);
   }
   // A finding is written before the progress counts it. Older folders lack `recorded` and have only
   // `findings`, which counts a run repeated after a kill twice until the hunt ends.
@@ -153,8 +153,8 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
                                                   : std::min<std::uint64_t>(state.findings, 1);
   if (unread.ok() && read < known) {
     damage.push_back(file + ": " + std::to_string(known - read) + " of " + std::to_string(known) +
-                     " findings are missing that " + kProgressFile +
-                     " counts: copy the whole folder again");
+                     " findings are missing, according to " + kProgressFile +
+                     ": copy the whole directory again");
   }
   std::vector<RecordedFinding> findings;
   for (auto& [run, finding] : by_run) findings.push_back(std::move(finding));
@@ -170,7 +170,7 @@ absl::StatusOr<std::optional<RecordedGroup>> ReadGroup(const std::string& folder
     if (!fs::exists(folder + "/" + kReportFile, error) && !fs::exists(report, error)) {
       return std::nullopt;
     }
-    return absl::InvalidArgumentError(file + ": it is missing beside the story of its group");
+    return absl::InvalidArgumentError(file + ": it is missing from the directory of its group");
   }
   auto group = internal::ReadValueFile<RecordedGroup>(file);
   // Take the id from the folder's name, so that the file cannot point elsewhere.
@@ -265,7 +265,7 @@ RecordedFinding Record(const Nondeterminism& found, std::string replay_command) 
           found.run_seed,
           "determinism",
           "",
-          "the run came out differently when repeated",
+          "the run gave a different result when repeated",
           std::move(replay_command),
           {},
           found};
@@ -318,9 +318,9 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
   if (auto status = CheckHuntFolder(path); !status.ok()) return status;
   if (!HoldsHunt(path)) {
     return absl::NotFoundError(
-        path + (MayHoldHunt(path)
-                    ? ": its " + std::string(kHuntFile) + " is missing: copy the whole folder again"
-                    : ": there is no hunt in it: no " + std::string(kHuntFile)));
+        path + (MayHoldHunt(path) ? ": its " + std::string(kHuntFile) +
+                                        " is missing: copy the whole directory again"
+                                  : ": there is no hunt in it: no " + std::string(kHuntFile)));
   }
   HuntFolderContents contents;
   contents.path = path;
@@ -344,8 +344,8 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
   if (!id.empty() && id != HuntId(contents.hunt, merged)) {
     damaged(absl::InvalidArgumentError(
         progress + (!merged && id == HuntId(contents.hunt, true)
-                        ? ": it is of a merge, and there is no " + std::string(kMergedFile)
-                        : ": it is of another hunt than " + std::string(kHuntFile))));
+                        ? ": it comes from a merge, but there is no " + std::string(kMergedFile)
+                        : ": it belongs to a different hunt than " + std::string(kHuntFile))));
   }
   contents.groups = GroupsIn(path + "/" + kGroupsFolder, damaged);
   contents.findings =
@@ -356,8 +356,9 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
   for (const RecordedGroup& group : contents.groups) {
     const std::string folder = path + "/" + kGroupsFolder + "/" + group.id;
     if (!found.contains(group.run)) {
-      damaged(absl::InvalidArgumentError(folder + ": it is of run " + std::to_string(group.run) +
-                                         ", which " + kFindingsFile + " does not have"));
+      damaged(absl::InvalidArgumentError(folder + ": it belongs to run " +
+                                         std::to_string(group.run) + ", which " + kFindingsFile +
+                                         " does not have"));
     }
     if (!with_stories) continue;
     auto report = ReadReportFile(folder + "/" + kReportFile);

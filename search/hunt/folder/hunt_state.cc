@@ -51,7 +51,7 @@ absl::Status ReadTallies(const Json& json, const char* key, std::vector<Named>& 
   const auto object = json.find(key);
   if (object == json.end() && may == May::kBeMissing) return absl::OkStatus();
   if (object == json.end() || !object->is_object()) {
-    return absl::InvalidArgumentError(std::string("/") + key + " is no object");
+    return absl::InvalidArgumentError(std::string("/") + key + " is not an object");
   }
   for (const auto& [name, value] : object->items()) {
     auto& [its_name, number] = tallies.emplace_back();
@@ -215,7 +215,7 @@ Json StateToJson(const HuntState& state) {
 absl::StatusOr<HuntState> StateFromJson(const Json& json) {
   HuntState state;
   if (!json.is_object() || !json.contains("made")) {
-    return absl::InvalidArgumentError("it says nothing of the runs that were made");
+    return absl::InvalidArgumentError("it does not list the completed runs");
   }
   auto made = RangesFromJson(json["made"]);
   if (!made.ok()) return made.status();

@@ -144,7 +144,7 @@ absl::StatusOr<std::vector<std::string>> FindHunts(const std::vector<std::string
       FindBelow(path, 2, found);
     }
     if (found.size() == before) {
-      return absl::NotFoundError(path + ": there is no hunt in it, nor in a folder below it");
+      return absl::NotFoundError(path + ": there is no hunt in it, nor in any subdirectory");
     }
   }
   // Count a folder once even if two paths lead to it.
@@ -168,7 +168,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
     there.shard = merged_.hunt.shard;
     there.repeat_every = merged_.hunt.repeat_every;
     if (const std::string difference = DifferenceOf(there, merged_.hunt); !difference.empty()) {
-      return absl::InvalidArgumentError(contents.path + " is of another hunt than " +
+      return absl::InvalidArgumentError(contents.path + " belongs to a different hunt than " +
                                         first_folder_ + ": " + difference);
     }
   }
@@ -182,7 +182,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   const HuntState& state = contents.state;
   if (state.made.empty() && !contents.findings.empty()) {
     merged_.damaged.push_back(contents.path + "/" + kProgressFile +
-                              ": it lists no runs, although the folder has findings");
+                              ": it lists no runs, although the directory has findings");
   }
   HuntState& sum = merged_.state;
   merged_.ended += state.ended ? 1 : 0;
@@ -318,7 +318,7 @@ absl::Status WriteMerged(const MergedHunt& merged, const std::string& path,
   std::erase(names, kMerging);
   if (there && !IsMerged(path) && (error || !names.empty())) {
     return absl::FailedPreconditionError(
-        path + " holds something else than an earlier merge: name a new folder");
+        path + " contains something other than an earlier merge: choose a new directory");
   }
   auto status = internal::MakeFolder(path);
   if (status.ok()) status = CheckHuntFolder(path);

@@ -125,19 +125,20 @@ TEST_F(Resume, AHuntIsGoneOnWithOnlyWhereItIsTheSame) {
     std::string says;
   };
   const Case cases[] = {
-      {begin, 2, "holds a hunt already: --resume goes on with it"},
-      {begin + " --resume", 0, "Going on in"},
+      {begin, 2, "already contains a hunt: use --resume to continue it"},
+      {begin + " --resume", 0, "Resuming in"},
       {"hunt abd --runs 20 --resume --out " + In("hunt"), 0, "hunt seed 3,"},
       {"hunt abd --seed 4 --runs 20 --resume --out " + In("hunt"), 2,
        "the hunt seed is 3 there and 4 here"},
       {begin + " --clients 2 --resume", 2,
-       "the choice of runs is the usual one there and --clients 2 here"},
+       "the set of run options is the default there and --clients 2 here"},
       {"hunt vsr --seed 3 --runs 20 --resume --out " + In("hunt"), 2,
        "the protocol is abd there and vsr here"},
       {"hunt abd --seed 3 --runs 21 --resume --out " + In("hunt"), 2,
        "--runs is 0..20 there and 0..21 here"},
-      {begin + " --shard 0/2 --resume", 2, "the shard is the whole there and 0/2 here"},
-      {"hunt abd --seed 3 --runs 20 --resume", 2, "--out names the hunt's folder"},
+      {begin + " --shard 0/2 --resume", 2, "the shard is none there and 0/2 here"},
+      {"hunt abd --seed 3 --runs 20 --resume", 2,
+       "--resume needs --out, the directory of the hunt"},
   };
   for (const Case& test : cases) {
     const auto [code, said] = Finish(test.command);
@@ -151,7 +152,7 @@ TEST_F(Resume, AHuntIsGoneOnWithOnlyWhereItIsTheSame) {
   std::ofstream(In("hunt") + "/hunt.json") << text;
   const auto [refused, why] = Finish(begin + " --resume");
   EXPECT_EQ(refused, 2);
-  EXPECT_THAT(why, HasSubstr("it was made by another build (beef"));
+  EXPECT_THAT(why, HasSubstr("it was started by another build (beef"));
   EXPECT_EQ(Finish(begin + " --resume-with-this-build").first, 0);
   EXPECT_EQ(Finish(begin + " --resume").first, 0) << "it is of this build now";
 }

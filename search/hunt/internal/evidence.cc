@@ -45,7 +45,7 @@ class HuntCaveats {
         {Counted(totals_.undecided, "run is", "runs are"),
          Decimal(share > 0.99 ? "%.0f%%" : "%.2g%%", 100 * share),
          std::to_string(totals_.undecided_seed),
-         is_explained ? "" : ": a check gave up before it could tell"},
+         is_explained ? "" : ": a check gave up before reaching a result"},
         std::move(advice));
     AcceptIf(demands_.allowance.Covers(totals_.undecided, totals_.runs));
   }
@@ -60,10 +60,10 @@ class HuntCaveats {
       Add(CaveatKind::kAnswersLeftOut,
           {WithCommas(counts.answered - counts.judged), WithCommas(counts.answered)},
           {Hint("Linearizability leaves out an operation for which HistoryOf::Asked returns false.",
-                "The model of {workload} leaves out their operations, or its state depends on an "
-                "answer that was lost."),
-           Hint("In a hunt it knows the models register, cas-register, kv and accumulator.",
-                "An invariant of yours can check them.")});
+                "The model of {workload} leaves out their operations, or its state depends on a "
+                "response that was lost."),
+           Hint("In a hunt it supports the models register, cas-register, kv and accumulator.",
+                "You can check them with your own invariant.")});
       AcceptIf(counts.judged > 0);
     } else if (counts.without_reads == counts.answered) {
       Add(CaveatKind::kNoReads);
@@ -72,7 +72,7 @@ class HuntCaveats {
     constexpr std::uint64_t kFew = 100;
     if (counts.answered > 0 && counts.invoked >= kFew && counts.answered * 4 < counts.invoked) {
       Add(CaveatKind::kFewAnswers, {WithCommas(counts.answered), WithCommas(counts.invoked)},
-          {"Clients gave up the others, or crashed."});
+          {"Clients gave up on the others, or crashed."});
     }
   }
 
@@ -82,9 +82,9 @@ class HuntCaveats {
     if (Has(CaveatKind::kLivenessDisabled) || totals_.halted < totals_.runs - totals_.brief) return;
     if (totals_.halted >= kFew) {
       Add(CaveatKind::kHaltedRuns, {},
-          {Hint(
-              "The protocol's WithinFaultModel or CanProgress promises no progress in any of them.",
-              "{faults} or {progress} promises no progress in any of them.")});
+          {Hint("The protocol's WithinFaultModel or CanProgress does not require progress in any "
+                "of them.",
+                "{faults} or {progress} does not require progress in any of them.")});
     } else if (totals_.brief > 0) {
       Add(CaveatKind::kBriefRuns);
     }
@@ -99,7 +99,7 @@ class HuntCaveats {
       if (exams.met > 0) continue;
       Add(CaveatKind::kExam,
           {WithCommas(exams.due),
-           is_stuck ? "a node was still recovering" : "the protocol promised no progress"},
+           is_stuck ? "a node was still recovering" : "the protocol did not guarantee progress"},
           LookAt(exams.run_seed));
       AcceptIf(!is_stuck && exams.due < kFew);
     }
@@ -127,14 +127,14 @@ class HuntCaveats {
         continue;
       if (count.unit == kUnitOfSuccesses) {
         Add(CaveatKind::kIdleCheck, {count.check, count.unit},
-            {"Make more runs, or look at the answers of one with `replay`."});
+            {"Try more runs, or inspect the responses in one run with `replay`."});
         AcceptIf(count.runs_on == 1);  // faults prevent every successful cas in one run of twenty
       } else if (count.required) {
         Add(CaveatKind::kUnaskedCheck, {count.check},
-            {demands_.has_fewer_faults
-                 ? "It may apply only under a fault that is switched off. Hunt with all too."
-                 : "No run had a step that it applies to. Make more runs, or look at when it is "
-                   "asked."});
+            {demands_.has_fewer_faults ? "It may apply only under a fault that is switched off. "
+                                         "Also hunt with all faults."
+                                       : "No run had a step that it applies to. Try more runs, or "
+                                         "check when it is evaluated."});
         AcceptIf(demands_.has_fewer_faults);
       } else {
         Add(CaveatKind::kIdleCheck, {count.check, count.unit});
@@ -213,7 +213,7 @@ class HuntCaveats {
   bool Has(CaveatKind kind) const { return HasCaveat(caveats_, kind); }
   std::vector<std::string> LookAt(std::uint64_t run_seed) const {
     if (!demands_.replay_command) return {};
-    return {"Look at it: " + demands_.replay_command(run_seed)};
+    return {"Replay it: " + demands_.replay_command(run_seed)};
   }
 
   const HuntResult& result_;

@@ -30,7 +30,7 @@ std::vector<JunitCase> CasesOf(const EndedHunt& hunt) {
     cases.push_back({group,
                      (repeats ? "second opinion " : "determinism ") + run,
                      0,
-                     run + (repeats ? ": " + found.what : " did not repeat"),
+                     run + (repeats ? ": " + found.what : " gave a different result on replay"),
                      {}});
   }
   AddCases(hunt.verdict, group, cases);

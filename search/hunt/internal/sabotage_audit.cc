@@ -70,8 +70,9 @@ std::string ShowOutcome(const SabotageHunt& hunt) {
            " violates an invariant without the saboteur, too";
   }
   if (hunt.interrupted) return "interrupted after " + runs;
-  if (hunt.strikes == 0) return "undecided: it found nothing to spoil in " + runs;
-  return "NOT NOTICED, though it struck " + Counted(hunt.strikes, "time", "times") + " in " + runs;
+  if (hunt.strikes == 0) return "undecided: it found nothing to corrupt in " + runs;
+  return "NOT NOTICED, though it was injected " + Counted(hunt.strikes, "time", "times") + " in " +
+         runs;
 }
 
 }  // namespace stampede::internal

@@ -181,7 +181,7 @@ FatalStep Death::AsFatalStep(std::uint64_t run_number) const {
     fatal.invariant = kInternalErrorName;
     fatal.summary = "the process ended outside of the protocol's steps: " + ended;
     fatal.details.emplace_back(
-        "this is a defect of Stampede, of an invariant, or of a function of the protocol that "
+        "this is a bug in Stampede, in an invariant, or in a function of the protocol that "
         "invariants call");
     return fatal;
   }

@@ -97,7 +97,7 @@ TEST_P(MisbehavingTest, IsReplayedAndItsScenarioStaysARegressionTest) {
   EXPECT_THAT(by_seed.out, HasSubstr(std::string(test.violation)));
   const Result by_trace = Command("replay " + json["trace_file"].get<std::string>() + limits);
   EXPECT_EQ(by_trace.code, test.code) << by_trace.err << by_trace.out;
-  EXPECT_THAT(by_trace.out, HasSubstr("Every step is as recorded."));
+  EXPECT_THAT(by_trace.out, HasSubstr("Every step matches the trace."));
   const Result scenario = Command("run " + json["scenario_file"].get<std::string>() + limits);
   EXPECT_EQ(scenario.code, 0) << scenario.out << scenario.err;
 }
@@ -131,7 +131,7 @@ TEST(Misbehaving, IsReadFromAPipeThoughItTakesTwoChildren) {
   const auto scenario = json["scenario_file"].get<std::string>();
   const Result replay = StampedeReading(trace, "replay -", Protocols());
   EXPECT_EQ(replay.code, 1) << replay.err;
-  EXPECT_THAT(replay.out, AllOf(HasSubstr("SIGABRT"), HasSubstr("Every step is as recorded.")));
+  EXPECT_THAT(replay.out, AllOf(HasSubstr("SIGABRT"), HasSubstr("Every step matches the trace.")));
   const Result run = StampedeReading(scenario, "run -", Protocols());
   EXPECT_EQ(run.code, 0) << run.out << run.err;
   const Result shrunk = StampedeReading(trace, "shrink - --for 3s", Protocols());
@@ -181,7 +181,7 @@ TEST(Misbehaving, MemoryThatRunsOutBetweenStepsIsNamedWithItsRemedy) {
       "--memory 16MiB");
   EXPECT_EQ(hunt.code, 3) << hunt.out;
   EXPECT_THAT(hunt.out, AllOf(HasSubstr("more memory than 16 MiB"), HasSubstr("raise --memory"),
-                              testing::Not(HasSubstr("a defect of Stampede"))));
+                              testing::Not(HasSubstr("a bug in Stampede"))));
 }
 
 TEST(Misbehaving, WithoutADefectNothingIsFound) {
@@ -205,7 +205,7 @@ TEST(Misbehaving, WhatRunsLeaveBehindIsNotTakenForTheRunsOwnDoing) {
   EXPECT_EQ(hunt.code, 3) << hunt.out;
   EXPECT_THAT(hunt.out,
               AllOf(HasSubstr("State left by one run changes another."), HasSubstr("SIGABRT"),
-                    HasSubstr("made before it the failure recurs")));
+                    HasSubstr("that preceded it the failure recurs")));
 }
 
 TEST(Misbehaving, UndecidedRunsStandFirstAndAreAllowedByNumberOrShare) {
@@ -214,9 +214,10 @@ TEST(Misbehaving, UndecidedRunsStandFirstAndAreAllowedByNumberOrShare) {
       "hunt --defect leaves-it-open --strategy swarm --runs 20 --seed 3 --replicas 3 --jobs 1 ";
   const Result open = Command(hunt + "--out " + folder + "/hunt");
   EXPECT_EQ(open.code, 4) << open.out << open.err;
-  EXPECT_THAT(open.out, testing::ContainsRegex(
-                            "^Hunting [^\n]*\n19 runs are undecided, 95% of all, that of run "
-                            "seed [0-9]+ among them"));
+  EXPECT_THAT(open.out,
+              testing::ContainsRegex(
+                  "^Hunting [^\n]*\n19 runs are undecided, 95% of all runs, including run "
+                  "seed [0-9]+: "));
   EXPECT_THAT(open.out, HasSubstr("Nothing found, but 19 runs are undecided"));
   const std::string merge = "merge " + folder + "/hunt -o " + folder + "/merged ";
   for (const std::string& command : {hunt, merge}) {
@@ -246,7 +247,7 @@ TEST(Misbehaving, AProcessThatIsKilledFromOutsideSaysNothingOfTheProtocol) {
   const Result hunt =
       Command("hunt --defect is-killed --runs 100 --seed 3 --replicas 3 --out " + folder + "/hunt");
   EXPECT_EQ(hunt.code, 4) << hunt.out << hunt.err;
-  EXPECT_THAT(hunt.out, testing::ContainsRegex("Run [0-9]+ \\(run seed [0-9]+\\) was not finished: "
+  EXPECT_THAT(hunt.out, testing::ContainsRegex("Run [0-9]+ \\(run seed [0-9]+\\) did not finish: "
                                                "its process was twice killed by signal 9, probably "
                                                "out of memory: there are [0-9]+ MiB at most \\("));
   EXPECT_THAT(hunt.out, testing::Not(HasSubstr("VIOLATION")));
@@ -390,7 +391,7 @@ TEST(Misbehaving, ASignalEndsAScoreboardWithWhatWasMeasured) {
   EXPECT_EQ(WEXITSTATUS(bench->status), 130);
   EXPECT_THAT(TextOf(folder + "/out"), AllOf(testing::ContainsRegex("\n  throws +1 of 1 "),
                                              testing::ContainsRegex("\n  loops +0 of 0 +-"),
-                                             HasSubstr("Interrupted: not all hunts were made.")));
+                                             HasSubstr("Interrupted: not all hunts were run.")));
   EXPECT_THAT(TextOf(folder + "/kept.json"), HasSubstr("\"interrupted\": true"));
 }
 
@@ -404,8 +405,8 @@ TEST(Misbehaving, TimeIsUpInsideOfARunToo) {
   EXPECT_EQ(hunt.code, 4) << hunt.out;
   // It stands before all else.
   EXPECT_THAT(hunt.out,
-              testing::ContainsRegex("^Hunting [^\n]*\nRun [0-9]+ \\(run seed [0-9]+\\) was "
-                                     "not finished: the hunt ended after [0-9]+ events"));
+              testing::ContainsRegex("^Hunting [^\n]*\nRun [0-9]+ \\(run seed [0-9]+\\) did "
+                                     "not finish: the hunt ended after [0-9]+ events"));
 }
 
 TEST(Misbehaving, AScenarioThatDoesNotEndHasATimeLimit) {
@@ -529,7 +530,7 @@ TEST(Misbehaving, ARunThatEndsItsProcessWhenItIsRepeatedLeavesAFolderThatOpens) 
   EXPECT_EQ(hunt.code, 3) << hunt.out << hunt.err;
   EXPECT_EQ(ParseJson(TextOf(folder + "/findings.jsonl")).value()["run"], 0);
   const Result status = Command("status " + folder);
-  EXPECT_THAT(status.out + status.err, testing::Not(HasSubstr("another hunt")));
+  EXPECT_THAT(status.out + status.err, testing::Not(HasSubstr("a different hunt")));
 }
 
 }  // namespace

@@ -55,7 +55,7 @@ absl::StatusOr<ScenarioResult> RunScenarioInChild(const ProtocolDriver& protocol
   const auto called = asks ? CallSurviving(call, options) : CallInChild(call, options);
   if (!called.ok()) return called.status();
   if (called->death.has_value() && called->death->from_outside) {
-    return absl::ResourceExhaustedError("the process that makes the run was twice " +
+    return absl::ResourceExhaustedError("the process executing the run was twice " +
                                         called->death->how);
   }
   if (called->death.has_value()) {

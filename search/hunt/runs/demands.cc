@@ -30,9 +30,9 @@ absl::StatusOr<UndecidedAllowance> ParseAllowance(std::string_view text) {
     return allowance;
   }
   if (!share && absl::SimpleAtoi(number, &allowance.runs)) return allowance;
-  return absl::InvalidArgumentError("'" + std::string(text.substr(0, 64)) +
-                                    "' is neither a number of runs, such as 20, nor a share of "
-                                    "them, such as 1%");
+  return absl::InvalidArgumentError(
+      "'" + std::string(text.substr(0, 64)) +
+      "' is neither a number of runs, such as 20, nor a percentage, such as 1%");
 }
 
 std::vector<std::string> PossibleFaults(const SeededRuns& runs) {

@@ -195,7 +195,8 @@ class NondeterminismTest : public testing::TestWithParam<const char*> {};
 TEST_P(NondeterminismTest, IsFoundByAnOrdinaryHuntWithStepNodeAndField) {
   const Result result = Command("hunt gossip" + std::string(kOrdinary) + "--defect " + GetParam());
   EXPECT_EQ(result.code, 3) << result.out;
-  EXPECT_THAT(result.out, HasSubstr("The protocol is not deterministic: 1 run came out"));
+  EXPECT_THAT(result.out,
+              HasSubstr("The protocol is not deterministic: 1 run gave a different result"));
   EXPECT_THAT(result.out, Not(HasSubstr("Nothing found")));
   EXPECT_THAT(result.out, ContainsRegex("Run seed [0-9]+.*: the runs differ from step [0-9]+ on, "
                                         "taken by r[0-6] on gossip#[0-9]+ r[0-6]:"));
@@ -239,8 +240,8 @@ TEST(Determinism, SaysWhatASecondProcessDoesNotShow) {
   if (std::system("setarch -R true 2>/dev/null") != 0) GTEST_SKIP() << "setarch -R is not allowed";
   const Result result = Command("hunt gossip" + std::string(kOrdinary), "setarch -R ");
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_THAT(result.out, HasSubstr("What depends on the binary's addresses was not seen"));
-  EXPECT_THAT(result.out, HasSubstr("What depends on the salt of Abseil's hashes was not seen"));
+  EXPECT_THAT(result.out, HasSubstr("Dependence on the binary's addresses was not checked"));
+  EXPECT_THAT(result.out, HasSubstr("Dependence on the salt of Abseil's hashes was not checked"));
 }
 
 class DeterministicTest : public testing::TestWithParam<const char*> {};
@@ -251,8 +252,8 @@ TEST_P(DeterministicTest, IsNotAccused) {
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_THAT(result.out, HasSubstr("4 runs were repeated (2.0% of all, in "));
   EXPECT_THAT(result.out, HasSubstr("of the time), after another run and in a second process."));
-  EXPECT_THAT(result.out, HasSubstr("All repetitions came out the same."));
-  EXPECT_THAT(result.out, Not(HasSubstr("was not seen")));
+  EXPECT_THAT(result.out, HasSubstr("All repetitions gave the same result."));
+  EXPECT_THAT(result.out, Not(HasSubstr("was not checked: a second process")));
 }
 
 INSTANTIATE_TEST_SUITE_P(Protocols, DeterministicTest,

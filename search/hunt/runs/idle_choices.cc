@@ -23,29 +23,29 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
   if (!shape.faults.Allows(kind)) return "it is switched off";
   if (IsCut(kind)) return unless(shape.replicas + shape.clients > 1, "there is only one node");
   if (IsOfServers(kind) && !HasServerFaults(protocol.vocabulary()))
-    return "only the servers of a cluster file get it";
+    return "it only applies to the servers of a cluster file";
   if (shape.spared != nullptr &&
       std::all_of(shape.spared, shape.spared + shape.replicas,
                   [kind](const SparedFaults& one) { return one.Has(kind); }))
-    return "each role is spared";
+    return "every role is exempt from it";
   switch (kind) {
     case FaultKind::kDuplicate:
     case FaultKind::kReorder: return unless(!shape.ordered, "the network is ordered");
     case FaultKind::kClockDrift:
     case FaultKind::kLastingDrift:
-      return unless(clocks.drift_per_million > 0, "the bound on the drift of clocks is 0");
+      return unless(clocks.drift_per_million > 0, "the maximum clock drift is 0");
     case FaultKind::kClockJump:
-      return unless(clocks.jump > Duration(), "the bound on jumps of clocks is 0");
+      return unless(clocks.jump > Duration(), "the maximum clock jump is 0");
     case FaultKind::kClockSetBack:
       if (!shape.wall_clocks) return "the nodes have no wall clock";
-      return unless(clocks.jump > Duration(), "the bound on jumps of clocks is 0");
+      return unless(clocks.jump > Duration(), "the maximum clock jump is 0");
     case FaultKind::kRestart:
     case FaultKind::kTargetedCrash:
       return unless(shape.budget.restarts, BudgetAllows("no restart"));
     case FaultKind::kClientCrash:
       if (shape.clients == 0) return "there are no clients";
       return unless(shape.budget.client_crashes,
-                    internal::Hint("the protocol's Budget allows no crash of a client",
+                    internal::Hint("the protocol's Budget allows no client crashes",
                                    "the clients of this protocol do not crash"));
     case FaultKind::kUpgrade:
       if (!shape.upgrades) return "the protocol declares only one version";
@@ -57,7 +57,7 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
     case FaultKind::kSlowLink: return unless(shape.replicas > 1, "there is only one replica");
     case FaultKind::kSlowDisk:
     case FaultKind::kFullDisk:
-      return unless(protocol.has_disks(), "the protocol writes to no disk");
+      return unless(protocol.has_disks(), "the protocol does not write to disk");
     case FaultKind::kReadErrors:
     case FaultKind::kShortWrites: return unless(shape.files, "the nodes have no files");
     case FaultKind::kKill:
@@ -149,7 +149,7 @@ class IdleFinder {
         Note(option, "that fault is switched off");
       } else if (asked > most) {
         idle_.notes.push_back(option + " has no effect beyond " + show(most) + ": " + name_ +
-                              " promises to survive no more" +
+                              " does not claim to tolerate more" +
                               internal::Hint(" (`clocks` in its Budget)", ": see {clocks}"));
       }
     };
@@ -161,7 +161,7 @@ class IdleFinder {
 
   void LookAtClients() {
     if (choices_.workload.mix != WorkloadChoice::Mix::kAsDeclared && !runs_.mix_matters()) {
-      Note("--mix", "with these settings all kinds of operations are alike");
+      Note("--mix", "with these settings all operation types are equivalent");
     }
     if (protocol_.has_clients()) return;
     const std::string why = name_ + " has no clients";

@@ -338,14 +338,14 @@ class ProcessHunt {
   std::string HowItDiffers(const Death& death, const std::optional<Death>& alone,
                            const internal::JobProgress& progress) const {
     const std::string ended = death.kind == Death::Kind::kHang ? "did not return" : death.how;
-    if (!progress.in_run()) return "made again, it ended its process (" + ended + ")";
+    if (!progress.in_run()) return "on replay, it ended its process (" + ended + ")";
     if (alone.has_value()) {
       return "it ended its process twice, in different ways: " + ended + " at step " +
              std::to_string(death.step) + ", and " + alone->how + " at step " +
              std::to_string(alone->step);
     }
     return "it ended its process (" + ended + ", step " + std::to_string(death.step) +
-           "), and alone in a new one it does not; after the " + RunsBefore(progress);
+           "), but not when run alone in a new process; after the " + RunsBefore(progress);
   }
 
   // Says whether the death recurs when the job's latest runs are repeated in order.
@@ -357,7 +357,7 @@ class ProcessHunt {
       for (const std::uint64_t run : latest_runs) worker->Run(plan_.SeedOf(run));
       return std::string();
     });
-    const std::string runs = std::to_string(latest_runs.size() - 1) + " runs made before it ";
+    const std::string runs = std::to_string(latest_runs.size() - 1) + " runs that preceded it ";
     if (!again.ok() || again->stopped) return runs + "the run was not repeated";
     return runs + (again->death.has_value() ? "the failure recurs" : "the failure does not recur");
   }

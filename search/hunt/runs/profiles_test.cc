@@ -50,7 +50,8 @@ TEST(Profiles, WhatDoesNotFitIsRefusedWithItsPlace) {
   EXPECT_THAT(complaint("[]"), HasSubstr("expected an object"));
   EXPECT_THAT(complaint(R"({"fautls": []})"), HasSubstr("did you mean 'faults'?"));
   EXPECT_THAT(complaint(R"({"faults": ["krash"]})"), HasSubstr("/faults/0: there is no fault"));
-  EXPECT_THAT(complaint(R"({"faults": "drop,hold"})"), HasSubstr("one fault is named here"));
+  EXPECT_THAT(complaint(R"({"faults": "drop,hold"})"),
+              HasSubstr("expected the name of a single fault"));
   EXPECT_THAT(complaint(R"({"fault_rates": ["drop"]})"), HasSubstr("/fault_rates: expected"));
   EXPECT_THAT(complaint(R"({"fault_rates": {"drop": 2}})"), HasSubstr("'2' is not a rate"));
   EXPECT_THAT(complaint(R"({"fault_rates": {"drop": 1, "hold": 0.5}})"),
@@ -65,7 +66,7 @@ TEST(Profiles, AreFoundByNameOrPath) {
   const auto complaint = [](const std::string& name) {
     return std::string(FindProfile(name).status().message());
   };
-  EXPECT_THAT(complaint("wam"), HasSubstr("did you mean 'wan'?; one of chaos, "));
+  EXPECT_THAT(complaint("wam"), HasSubstr("did you mean 'wan'? It must be one of chaos, "));
   EXPECT_THAT(complaint("./nothing.json"), HasSubstr("cannot read it"));
   const std::string path = testing::TempDir() + "/a_profile.json";
   ASSERT_TRUE(WriteFile(path, R"({"latency": 5})").ok());

@@ -22,12 +22,10 @@ SecondOpinion AskSecondOpinion(const RunOutcome& outcome, const RunWorker& worke
           .finding.verdict;
   if (verdict == linearizability::Verdict::kUnknown) return {};
   if ((verdict == linearizability::Verdict::kViolation) == violated) return {true, ""};
-  return {
-      true,
-      violated
-          ? "the run violates linearizability, but the checker of recorded histories finds an order"
-          : "the run passed, but the checker of recorded histories finds no order of its "
-            "operations"};
+  return {true,
+          violated
+              ? "the run violates linearizability, but the offline history checker finds an order"
+              : "the run passed, but the offline history checker finds no order of its operations"};
 }
 
 }  // namespace stampede::internal

@@ -76,7 +76,7 @@ absl::StatusOr<SecondProcess> StartSecond(const char* failure,
 }
 
 absl::StatusOr<SecondProcess> StartBinary(std::vector<std::string> arguments) {
-  return StartSecond("this program cannot be started anew", [&](int channel, int) {
+  return StartSecond("this program cannot be restarted", [&](int channel, int) {
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, channel, STDIN_FILENO);
@@ -121,7 +121,7 @@ class ProcessPeer final : public DeterminismPeer {
     const ProcessPlace here = ThisPlace();
     ProcessPlace there;
     if (!json.ok() || !FromJson(*json, there).ok() || there.greeting != here.greeting) {
-      return Fail("this program, started anew, does not repeat runs");
+      return Fail("the restarted program does not repeat runs");
     }
     unseen_.clear();
     if (there.binary == here.binary) unseen_.emplace_back("the binary's addresses");
@@ -159,7 +159,7 @@ class ProcessPeer final : public DeterminismPeer {
     if (!line.ok()) return line.status();
     const auto json = ParseJson(*line);
     Answer answer;
-    if (!json.ok() || !FromJson(*json, answer).ok()) return Fail("it gave a wrong answer");
+    if (!json.ok() || !FromJson(*json, answer).ok()) return Fail("it sent an invalid response");
     return answer;
   }
 
@@ -183,7 +183,7 @@ class ProcessPeer final : public DeterminismPeer {
       const int ready = poll(&readable, 1, static_cast<int>(std::max<std::int64_t>(left, 0)));
       if (ready < 0 && errno == EINTR) continue;
       if (ready == 0) {
-        return Fail("it did not answer within " + std::to_string(limit.count()) + " ms");
+        return Fail("it did not respond within " + std::to_string(limit.count()) + " ms");
       }
       char part[1 << 16];
       const ssize_t count = recv(process_.channel.get(), part, sizeof(part), 0);

@@ -205,7 +205,7 @@ std::vector<std::string> DifferencesOf(const Scoreboard& before, const Scoreboar
   text("version", before.stampede, now.stampede);
   text("build", Show(before.build), Show(now.build));
   text("machine", Show(before.machine), Show(now.machine));
-  if (before.interrupted) differences.emplace_back("the one before was interrupted");
+  if (before.interrupted) differences.emplace_back("the earlier benchmark was interrupted");
   return differences;
 }
 
@@ -229,8 +229,8 @@ Ratio RatioOf(const Measured& before, const Measured& now) {
 
 absl::StatusOr<ScoreboardComparison> Compare(const Scoreboard& before, const Scoreboard& now) {
   if (before.protocol != now.protocol) {
-    return absl::InvalidArgumentError("it is of the protocol " + Quoted(before.protocol) +
-                                      ", and not of " + Quoted(now.protocol));
+    return absl::InvalidArgumentError("it is for the protocol " + Quoted(before.protocol) +
+                                      ", not for " + Quoted(now.protocol));
   }
   ScoreboardComparison comparison;
   comparison.differences = DifferencesOf(before, now);
@@ -321,7 +321,7 @@ absl::Status Check(const Scoreboard& scoreboard) {
     const DefectHunts& defect = scoreboard.defects[i];
     if (!names.insert(defect.defect).second) {
       return absl::InvalidArgumentError("/defects/" + std::to_string(i) + "/defect: '" +
-                                        defect.defect.substr(0, 60) + "' is there twice");
+                                        defect.defect.substr(0, 60) + "' is listed twice");
     }
     hunts += defect.hunts.size();
   }
@@ -352,12 +352,12 @@ absl::StatusOr<Scoreboard> ReadScoreboard(std::string_view text) {
   if (!json.ok()) return json.status();
   if (!json->is_object()) return JsonMisfit("", "a scoreboard, which is an object", *json);
   if (!json->contains("format") || (*json)["format"] != kFormat) {
-    return absl::InvalidArgumentError("/format: it is no scoreboard: expected \"" +
+    return absl::InvalidArgumentError("/format: it is not a scoreboard: expected \"" +
                                       std::string(kFormat) +
                                       "\", as `bench hunting --format json` writes it");
   }
   if (!json->contains("version") || (*json)["version"] != kVersion) {
-    return JsonMisfit("/version", std::to_string(kVersion) + ", which is all that this reads",
+    return JsonMisfit("/version", std::to_string(kVersion) + ", the only supported version",
                       json->contains("version") ? (*json)["version"] : Json());
   }
   for (const char* read_or_derived : {"format", "version", "summary", "comparison"}) {

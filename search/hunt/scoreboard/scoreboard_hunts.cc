@@ -77,7 +77,7 @@ MadeHunt MakeHunt(const ScoreboardPlan& plan, std::uint64_t dealt, const std::at
     if (IsFatal(found.violation->invariant)) return made;
     const auto again = executor.MakeRun(*runs, found.seed);
     if (!again.ok() || again->outcome != found) {
-      unsound(found.seed, "came out differently when repeated");
+      unsound(found.seed, "gave a different result when repeated");
     }
   }
   return made;
@@ -180,14 +180,13 @@ class ScoreboardMaker {
         const auto json = ParseJson(line);
         MadeHunt made;
         if (!json.ok() || !FromJson(*json, made).ok()) {
-          return absl::InternalError("a process that makes hunts wrote something else");
+          return absl::InternalError("a worker process wrote unexpected output");
         }
         if (auto status = Take(std::move(made)); !status.ok()) return status;
       }
       if (goes_on) continue;
       if (const auto& death = job.child->death(); death.has_value()) {
-        return absl::InternalError("a process that makes hunts ended: " +
-                                   death->AsFatalStep(0).summary);
+        return absl::InternalError("a worker process ended: " + death->AsFatalStep(0).summary);
       }
       job.child = nullptr;
     }

@@ -153,7 +153,7 @@ TEST(ScoreboardHunts, ARunThatDoesNotRepeatIsNamedAndDoesNotCount) {
   ASSERT_EQ(made.nondeterministic.size(), 2u);
   EXPECT_THAT(made.nondeterministic[0],
               HasSubstr("early, hunt seed " + std::to_string(ScoreboardHuntSeed(kSeed, 0)) +
-                        ": run seed " + std::to_string(SeedOf(0, 1)) + " came out differently"));
+                        ": run seed " + std::to_string(SeedOf(0, 1)) + " gave a different result"));
 }
 
 TEST(ScoreboardHunts, AreNotMadeOnceTheyAreStopped) {

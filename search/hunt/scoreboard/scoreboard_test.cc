@@ -214,13 +214,14 @@ TEST(ScoreboardComparison, SaysWhatElseDiffers) {
   before.interrupted = true;
   const auto comparison = Compare(before, now);
   ASSERT_TRUE(comparison.ok());
-  EXPECT_THAT(comparison->differences,
-              ElementsAre("the cap on events was 5 and is 1000",
-                          "options of runs: '--replicas 3' before, none now",
-                          HasSubstr("'abacus, 0 cores' before"), "the one before was interrupted"));
+  EXPECT_THAT(
+      comparison->differences,
+      ElementsAre("the cap on events was 5 and is 1000",
+                  "options of runs: '--replicas 3' before, none now",
+                  HasSubstr("'abacus, 0 cores' before"), "the earlier benchmark was interrupted"));
   before.protocol = "other";
   EXPECT_THAT(std::string(Compare(before, now).status().message()),
-              HasSubstr("it is of the protocol 'other', and not of 'toy'"));
+              HasSubstr("it is for the protocol 'other', not for 'toy'"));
 }
 
 TEST(ScoreboardFile, IsReadBackAsItWasWritten) {
@@ -255,10 +256,11 @@ TEST(ScoreboardFile, ThatIsNotOneIsRefusedWithItsPlace) {
   for (const Case& test :
        {Case{"", "line 1"}, Case{good.substr(0, good.size() / 2), "line "},
         Case{"[1]", "expected a scoreboard, which is an object, found [1]"},
-        Case{"{}", "/format: it is no scoreboard"},
-        Case{R"({"format": "stampede-trace", "version": 1})", "/format: it is no scoreboard"},
+        Case{"{}", "/format: it is not a scoreboard"},
+        Case{R"({"format": "stampede-trace", "version": 1})", "/format: it is not a scoreboard"},
         Case{R"({"format": "stampede-scoreboard"})", "/version: expected 1"},
-        Case{with("\"version\": 1", "\"version\": 2"), "/version: expected 1, which is all that"},
+        Case{with("\"version\": 1", "\"version\": 2"),
+             "/version: expected 1, the only supported version"},
         Case{with("\"version\": 1", "\"version\": \"1\""), "/version: expected 1"},
         Case{R"({"format": "stampede-scoreboard", "version": 1})", "/protocol: it is missing"},
         Case{with("\"runs\": 1", "\"runs\": 99999999999999999999"), "/defects/0/hunts/0/runs: "},
@@ -266,7 +268,7 @@ TEST(ScoreboardFile, ThatIsNotOneIsRefusedWithItsPlace) {
         Case{with("\"runs\": 1", "\"runs\": 1e300"), "/defects/0/hunts/0/runs: "},
         Case{with("\"events\": 10", "\"evnets\": 10"), "/defects/0/hunts/0"},
         Case{with("\"defect\": \"b\"", "\"defect\": \"a\""),
-             "/defects/1/defect: 'a' is there twice"},
+             "/defects/1/defect: 'a' is listed twice"},
         Case{std::string(1'000, '['), "deep"},
         Case{std::string((std::size_t{64} << 20) + 1, ' '), "it is larger than 64 MiB"}}) {
     const auto read = ReadScoreboard(test.text);
