@@ -67,7 +67,7 @@ func init() {
 	os.Setenv("GODEBUG", strings.TrimPrefix(os.Getenv("GODEBUG")+",randseednop=0", ","))
 	rand.Seed(1)
 	if rand.Int63() != rand.New(rand.NewSource(1)).Int63() {
-		fmt.Fprintln(os.Stderr, "stampede: rand.Seed does nothing in", runtime.Version()+", so runs would not repeat")
+		fmt.Fprintln(os.Stderr, "stampede: rand.Seed does nothing in", runtime.Version()+", so runs would not be reproducible")
 		os.Exit(2)
 	}
 	rand.Seed(1)

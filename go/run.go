@@ -171,10 +171,10 @@ func (p Protocol[N]) validate() error {
 		return fmt.Errorf("the Lease is %v: multiply it by a unit, such as time.Millisecond", p.Lease)
 	}
 	if p.Operations != nil && (p.Operations.Draw == nil || p.Workload != "") {
-		return fmt.Errorf("Operations need a Draw, and stand in place of a Workload")
+		return fmt.Errorf("Operations need a Draw function, and cannot be combined with a Workload")
 	}
 	if p.Operations != nil && (p.Operations.Initial == nil) != (p.Operations.Step == nil) {
-		return fmt.Errorf("a model has both Initial and Step")
+		return fmt.Errorf("a model needs both Initial and Step")
 	}
 	return nil
 }

@@ -15,8 +15,8 @@ constexpr std::size_t kPart = std::size_t{1} << 16;  // buffer size in bytes
 constexpr int kGzipWindow = 15 + 16;                 // the largest window, with a gzip header
 
 absl::Status CutShort(std::string_view format) {
-  return absl::InvalidArgumentError("it is cut short: the end of its " + std::string(format) +
-                                    " stream is missing; was it copied, or written, to its end?");
+  return absl::InvalidArgumentError("it is truncated: the end of its " + std::string(format) +
+                                    " stream is missing; was it copied or written completely?");
 }
 
 absl::Status Damaged(std::string_view format, const char* why) {

@@ -83,7 +83,7 @@ absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
   const ScenarioResult result = ScenarioResultOf(**run);
   Recording recorded = recorder.Finish(*spec, 0, outcome);
   if (!result.stuck.empty())
-    recorded.remark = "the scenario does not get to its end: " + result.stuck;
+    recorded.remark = "the scenario does not run to completion: " + result.stuck;
   return recorded;
 }
 

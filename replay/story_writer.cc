@@ -80,7 +80,7 @@ void StoryWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
 
 void StoryWriter::OnHeal(const FaultState& lasting) {
   const std::string rest = ShowFaults(FaultsIn(lasting), lasting.slots());
-  Between("", "", "all faults end" + (rest.empty() ? "" : " but these, for good: " + rest),
+  Between("", "", "all faults end" + (rest.empty() ? "" : " but these permanent ones: " + rest),
           rest.empty() ? internal::LineKind::kHealing : internal::LineKind::kHealingWithFaults);
   faults_.Clear();
   faults_.Set(Time(), lasting);
@@ -94,7 +94,7 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
     Between(ShowMilliseconds(now), crash->node.ToString(), text, internal::LineKind::kCrash);
   } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
     Between(ShowMilliseconds(now), upgrade->node.ToString(),
-            "starts next in version " + std::to_string(upgrade->version));
+            "will next start in version " + std::to_string(upgrade->version));
   } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
     OnLost(drop->message, Loss::kDropped);
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {

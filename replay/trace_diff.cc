@@ -203,7 +203,7 @@ std::string ShowDifference(const TraceDifference& difference, std::size_t most_l
   list("Decided in B only", difference.only_b);
   if (!difference.changed.empty()) {
     const StepDifference& first = difference.changed.front();
-    text += "The runs part at " + first.name + ", taken by " + first.node + " in step " +
+    text += "The runs diverge at " + first.name + ", taken by " + first.node + " in step " +
             std::to_string(first.step_a) + " of A and " + std::to_string(first.step_b) + " of B\n";
   }
   std::size_t shown = 0;

@@ -121,7 +121,7 @@ class CommandReader {
 
   std::string Text(const std::string& key) {
     if (json_.contains(key) && json_[key].is_string()) return json_[key].get<std::string>();
-    Error("/" + key + " is missing or not a text");
+    Error("/" + key + " is missing or not a string");
     return "";
   }
   NodeId Node(const std::string& key) {
@@ -143,7 +143,7 @@ class CommandReader {
   DiskLoss Loss() {
     const auto parsed = ParseEnum<DiskLoss>(Text("loss"));
     if (!parsed.has_value()) {
-      Error("/loss: unsynced, nothing, everything, torn, stale or corrupted");
+      Error("/loss: expected unsynced, nothing, everything, torn, stale or corrupted");
     }
     return parsed.value_or(DiskLoss::kUnsynced);
   }
@@ -155,7 +155,7 @@ class CommandReader {
   Duration Down() {
     Duration span;
     Keep(FromJson(json_.value("down", Json()), span, "/down"));
-    if (span < Duration() || span > Seconds(3600)) Error("/down: between 0 and 1h");
+    if (span < Duration() || span > Seconds(3600)) Error("/down: must be between 0 and 1h");
     return span;
   }
 
@@ -183,7 +183,7 @@ class TraceReader {
       return AtLine(number_, absl::InvalidArgumentError("there is more after the end line"));
     auto json = ParseJson(line);
     if (!json.ok() && is_last && number_ > 1) {
-      return absl::InvalidArgumentError("the trace is cut short in line " +
+      return absl::InvalidArgumentError("the trace is truncated in line " +
                                         std::to_string(number_) +
                                         "; was the run that wrote it interrupted?");
     }
@@ -200,7 +200,7 @@ class TraceReader {
   absl::StatusOr<Trace> Finish() {
     if (!ended_) {
       return absl::InvalidArgumentError(
-          "the trace is cut short: it has no end line; was the run that wrote it interrupted?");
+          "the trace is truncated: it has no end line; was the run that wrote it interrupted?");
     }
     return std::move(trace_);
   }
@@ -289,7 +289,7 @@ class TraceReader {
     Keep(FromJson(fields, fault));
     if (fault.delay < Duration() || fault.copy_delay < Duration() || fault.delay > Seconds(3600) ||
         fault.copy_delay > Seconds(3600)) {
-      Error("a delay is between 0 and 1h");
+      Error("a delay must be between 0 and 1h");
     }
     trace_.decisions.message_faults[name.Packed()] = fault;
   }
@@ -303,7 +303,7 @@ class TraceReader {
     } else if (json.contains("in_window")) {
       Keep(FromJson(json["in_window"], release.window, "/in_window"));
     } else {
-      Error("a release says after which input, or in_window");
+      Error("a release must name the input that it follows, or have in_window");
     }
     trace_.decisions.releases[name.Packed()] = release;
   }
@@ -323,7 +323,7 @@ class TraceReader {
     Keep(FromJson(json.value("after_step", Json()), recorded.after_step, "/after_step"));
     const bool in_order = trace_.commands.empty() || trace_.commands.back().at <= recorded.at;
     if (!in_order || recorded.at > Time(Scheduled::kMostTime)) {
-      Error("/at: commands stand in the order of their times");
+      Error("/at: commands must be sorted by time");
     }
     auto command = CommandReader(json, slots_, vocabulary_).Read();
     if (!command.ok()) return Keep(command.status());
@@ -335,7 +335,7 @@ class TraceReader {
   void ReadEnd(const Json& end) {
     if (!end.is_object() || !end.contains("digest") || !end.contains("steps") ||
         !end.contains("fingerprint")) {
-      return Error("the end line says steps, fingerprint and digest");
+      return Error("the end line must have steps, fingerprint and digest");
     }
     std::uint64_t digest = 0;
     std::uint64_t steps = 0;
@@ -344,8 +344,8 @@ class TraceReader {
     Keep(FromJson(end["fingerprint"], trace_.fingerprint, "/end/fingerprint"));
     if (steps != trace_.steps.size() || digest != digest_.value()) {
       Error(
-          "the trace was altered since it was written: its lines do not fit the digest in its end "
-          "line");
+          "the trace was altered since it was written: its lines do not match the digest in its "
+          "end line");
     }
     ended_ = true;
   }

@@ -99,7 +99,7 @@ class ConditionParser {
   bool ReadTerm(Condition& term) {
     while (Take("not")) term.inverted = !term.inverted;
     if (Peek().starts_with('('))
-      return Refuse("a condition has no parentheses; \"and\" binds closer than \"or\"");
+      return Refuse("a condition cannot contain parentheses; \"and\" binds tighter than \"or\"");
     if (Take("quiet")) return true;
     if (Take("clients")) {
       term.kind = Kind::kClientsDone;
@@ -213,9 +213,10 @@ class ConditionParser {
     if (term.relation != Relation::kContains && term.other.has_value() &&
         !term.other->is_client() && SummaryField(term.value).has_value())
       return true;
-    return Refuse("'" + left +
-                  "' is compared with a whole number or with another replica's, as in \"r1 " +
-                  left + " >= 2\" and \"r1 " + left + " == r0 " + left + "\"");
+    return Refuse(
+        "'" + left +
+        "' must be compared with an integer or with that of another replica, as in \"r1 " + left +
+        " >= 2\" and \"r1 " + left + " == r0 " + left + "\"");
   }
   bool ReadValue(std::string& value) {
     const auto ends = [this] {
@@ -253,7 +254,8 @@ class ConditionParser {
     while (Take("with")) {
       if (kind == Kind::kSent)
         return Refuse(
-            "\"with\" looks into a message that has arrived: write \"received\" for \"sent\"");
+            "\"with\" only applies to a message that has arrived: write \"received\" instead of "
+            "\"sent\"");
       if (!term.message.type.has_value())
         return Refuse("\"with\" needs the type of the message, not *");
       Condition::Test& test = term.tests.emplace_back();
@@ -267,7 +269,7 @@ class ConditionParser {
     if (Take("twice")) term.times = 2;
     if (Peek(1) == "times") {
       if (!internal::ParseNumber(Next(), term.times) || term.times == 0)
-        return Refuse("\"times\" follows a whole number above 0");
+        return Refuse("\"times\" must follow a positive integer");
       Next();
     }
     term.again = Take("again");
@@ -327,11 +329,10 @@ class ConditionParser {
   }
   bool RefuseForm() {
     return Refuse(
-        "a condition reads \"r1 is up\", \"any is primary\", \"r1.log.size >= 3\", \"all committed "
-        ">= 2\", "
-        "\"r1 term changes\", \"reached MARK\", \"sent TYPE r0->*\", \"received TYPE *->r1\", "
-        "\"clients done\" or "
-        "\"quiet\", joined by \"and\", \"or\" and \"not\"; not \"" +
+        "expected a condition such as \"r1 is up\", \"any is primary\", \"r1.log.size >= 3\", "
+        "\"all committed >= 2\", \"r1 term changes\", \"reached MARK\", \"sent TYPE r0->*\", "
+        "\"received TYPE *->r1\", \"clients done\" or \"quiet\", joined by \"and\", \"or\" and "
+        "\"not\"; not \"" +
         std::string(text_.substr(0, 64)) + "\"");
   }
 
@@ -346,7 +347,7 @@ class ConditionParser {
 
 absl::StatusOr<Condition> ParseCondition(std::string_view text, const Vocabulary& vocabulary) {
   if (text.size() > kLongestCondition)
-    return absl::InvalidArgumentError("a condition has at most 10000 bytes");
+    return absl::InvalidArgumentError("a condition can be at most 10000 bytes long");
   return ConditionParser(text, vocabulary).Parse();
 }
 

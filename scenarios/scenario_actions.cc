@@ -69,7 +69,7 @@ bool ScenarioDriver::RefuseTriggeredWait() {
 }
 
 bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
-  if (run.healed()) why_ = "the run has healed, and no fault can begin after that";
+  if (run.healed()) why_ = "the faults have already healed, so no new fault can be injected";
   return !run.healed();
 }
 
@@ -106,8 +106,8 @@ bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, RunContr
     why_ = action.node.ToString() + " is down";
   } else if (values.empty() && vocabulary_.IsCommand(action.timer)) {
     why_ =
-        "the cluster file does not let it begin there now, or a command that it must wait for "
-        "still runs";
+        "the cluster file does not allow it to start on that node now, or a command that it must "
+        "wait for is still running";
   } else if (values.empty()) {
     why_ = "that timer is not set; " + internal::DescribeReplicas(run, vocabulary_);
   } else if (action.value.empty() || std::ranges::count(values, action.value) > 0) {
@@ -281,7 +281,7 @@ bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t index, R
                                                         action.loss, down, action.tear})
                               : Command(CrashNode{action.node, action.loss, down, action.tear});
   if (run.Do(command)) return true;
-  why_ = action.node.ToString() + " is down already";
+  why_ = action.node.ToString() + " is already down";
   return false;
 }
 
@@ -302,14 +302,14 @@ bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, RunContr
       action.node.ToString() + " has no sync that can end" +
       (run.settings().served && !run.healed()
            ? ""
-           : R"(: syncs end by themselves, unless a step holds one or the scenario is "served")");
+           : R"(: syncs end automatically, unless a step holds one or the scenario is "served")");
   return false;
 }
 
 bool ScenarioDriver::Perform(const scenario::Hold& action, std::size_t, RunControl& run) {
   if (!AcceptsFaults(run)) return false;
   if (run.Do(HoldSync{action.node, action.sync})) return true;
-  why_ = "that sync has begun already";
+  why_ = "that sync has already started";
   return false;
 }
 
@@ -327,7 +327,7 @@ bool ScenarioDriver::Perform(const scenario::Upgrade& action, std::size_t, RunCo
 
 bool ScenarioDriver::Perform(const scenario::Clock& action, std::size_t, RunControl& run) {
   if (run.Do(SetClock{action.node, action.reads})) return true;
-  why_ = "a clock reads at most 2^61 microseconds";
+  why_ = "a clock can be set to at most 2^61 microseconds";
   return false;
 }
 
@@ -348,7 +348,7 @@ bool ScenarioDriver::Perform(const scenario::Check& action, std::size_t index, R
   if (tolerant_) return true;
   if (!run.IsUp(action.node)) {
     result_.remarks.push_back(action.node.ToString() +
-                              " is down, so its check saw the memory that it has lost.");
+                              " is down, so its check saw the state from before the crash.");
   }
   const Json is = *ParseJson(action.fields);
   const Json found = internal::StateAsFarAs(is, action.node, run);

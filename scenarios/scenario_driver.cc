@@ -178,8 +178,8 @@ bool ScenarioDriver::BeginsExam(RunControl& run) {
   if (run.Do(BeginExam{})) return true;
   if (scenario_->exam.has_value()) {
     result_.remarks.emplace_back(
-        "The exam judged nothing: no progress is promised under these faults, or it has nothing "
-        "to ask or watch.");
+        "The exam (the final test after recovery) checked nothing: progress is not guaranteed "
+        "under these faults, or there is nothing to request or observe.");
   }
   return false;
 }
@@ -229,7 +229,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
                          [](const auto& a, const auto& b) { return a.second < b.second; });
     result_.stuck_at = first->second;
     result_.stuck =
-        NodeId::Client(first->first.first).ToString() + " was not answered before the end";
+        NodeId::Client(first->first.first).ToString() + " got no response before the run ended";
   }
   ListSteps(went_well, run);
   if (!scenario_->manual_delivery)
@@ -246,7 +246,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
     result_.stuck += ". " + ShowInputName(cut->first, vocabulary_) +
                      " was in flight before the cut of " +
                      ShowPlaceOfStep(cut->second, scenario_->steps[cut->second].line.value) +
-                     R"(, which spares such messages unless it has "in_flight": "lost")";
+                     R"(, which does not affect such messages unless it has "in_flight": "lost")";
   }
   result_.run = outcome;
 
@@ -264,11 +264,11 @@ void ScenarioDriver::RequireChecks() {
     const bool checks = IsCheck(step.action) || IsWait(step.action);
     if (!checks && (invoke == nullptr || !invoke->answers.has_value())) continue;
     result_.stuck_at = index;
-    result_.stuck = std::string(invoke == nullptr ? "the check was never made"
-                                                  : "the answer was never checked") +
-                    ": the scenario ended before " +
-                    (std::holds_alternative<scenario::InOrder>(step.trigger) ? "this step"
-                                                                             : "its trigger came");
+    result_.stuck =
+        std::string(invoke == nullptr ? "the check never ran" : "the response was never checked") +
+        ": the scenario ended before " +
+        (std::holds_alternative<scenario::InOrder>(step.trigger) ? "this step"
+                                                                 : "its trigger fired");
     return;
   }
 }
@@ -411,8 +411,9 @@ bool ScenarioDriver::IsSettled(bool begins, RunControl& run) {
   if (!run.settled()) return false;
   for (std::uint16_t client = 0; client < scenario_->clients; ++client) {
     if (!run.IsWaiting(client)) continue;
-    const std::string remark = NodeId::Client(client).ToString() +
-                               " got no answer, and no invariant demands one under these faults.";
+    const std::string remark =
+        NodeId::Client(client).ToString() +
+        " got no response, and no invariant requires one under these faults.";
     if (std::ranges::find(result_.remarks, remark) == result_.remarks.end())
       result_.remarks.push_back(remark);
   }

@@ -46,10 +46,10 @@ class References {
       }
       const auto* invoke = std::get_if<scenario::Invoke>(&step.action);
       if (invoke != nullptr && !invoke->client.is_client()) {
-        ReportError("only a client can be asked to do an operation");
+        ReportError("only a client can invoke an operation");
       }
       if (invoke != nullptr && invoke->to.has_value() && invoke->to->is_client()) {
-        ReportError("a request goes \"to\" a replica");
+        ReportError("\"to\" must name a replica");
       }
       if (const auto* after = std::get_if<AfterStep>(&step.trigger)) Find(*after);
       VisitNodes(step.trigger, examine);
@@ -90,7 +90,8 @@ class References {
 absl::StatusOr<bool> ParseManual(const std::string& text) {
   if (text == "manual") return true;
   if (text == "automatic") return false;
-  return absl::InvalidArgumentError("automatic or manual, not \"" + text.substr(0, 32) + "\"");
+  return absl::InvalidArgumentError("expected automatic or manual, not \"" + text.substr(0, 32) +
+                                    "\"");
 }
 
 // Groups have their least sizes, unless the file says more.
@@ -114,8 +115,9 @@ absl::Status ReadCluster(const Json* given, const Vocabulary& vocabulary, Scenar
           absl::InvalidArgumentError("/cluster/version: " + std::string(status.message())));
   }
   if (json->is_object() && json->contains("config")) {
-    cluster.ReportError(absl::InvalidArgumentError(
-        "/cluster: 'config' stands at the top, as 'options': {\"options\": {\"NAME\": VALUE}}"));
+    cluster.ReportError(
+        absl::InvalidArgumentError("/cluster: 'config' belongs at the top level, as 'options': "
+                                   "{\"options\": {\"NAME\": VALUE}}"));
   }
   return cluster.Finish();
 }
@@ -198,8 +200,8 @@ absl::Status ReadExpectation(const Json* json, const ClusterLayout& layout, Scen
   const bool violation = !scenario.expect.violation.empty();
   if (!progress || int{violation} + int{scenario.expect.progress} + int{none} != 1) {
     expect.ReportError(absl::InvalidArgumentError(
-        "/expect: one of \"violation\": \"NAME\" of an invariant, \"progress\": true and "
-        "\"no_progress_within\": \"10s\""));
+        "/expect: expected exactly one of \"violation\": \"NAME\" of an invariant, \"progress\": "
+        "true and \"no_progress_within\": \"10s\""));
   }
   if (none) scenario.expect.violation = kProgress;
   return expect.Finish();
@@ -210,7 +212,7 @@ absl::Status ReadSteps(const Json* json, const Vocabulary& vocabulary, Scenario&
     return absl::InvalidArgumentError("\"steps\" is missing: a list of what happens");
   }
   if (json->size() > kMostSteps) {
-    return absl::InvalidArgumentError("/steps: more than 100000 of them");
+    return absl::InvalidArgumentError("/steps: a scenario can have at most 100000 steps");
   }
   const ClusterLayout layout(vocabulary.roles, scenario.groups, scenario.replicas);
   for (std::size_t i = 0; i < json->size(); ++i) {
@@ -266,7 +268,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   if (const Json* disks = fields.Find("disks"); disks != nullptr) {
     if (!disks->is_object())
       fields.ReportError(
-          JsonMisfit("/disks", "an object with a disk for each of some replicas", *disks));
+          JsonMisfit("/disks", "an object that maps replicas to their disks", *disks));
     Json numbered = Json::object();
     for (const auto& [owner, disk] : disks->items()) numbered[layout.WithNumbers(owner)] = disk;
     if (!disks->empty()) scenario.disks = JsonLine(numbered);
@@ -314,7 +316,7 @@ absl::StatusOr<std::string> ScenarioProtocol(std::string_view text) {
   const auto json = ReadJson(text);
   if (!json.ok()) return WithLine(json.status(), text);
   if (!json->is_object() || !json->contains("protocol") || !(*json)["protocol"].is_string()) {
-    return absl::InvalidArgumentError("not a scenario: it names no \"protocol\"");
+    return absl::InvalidArgumentError("not a scenario: \"protocol\" is missing");
   }
   return (*json)["protocol"].get<std::string>();
 }

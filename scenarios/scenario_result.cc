@@ -17,10 +17,10 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
            result.stuck;
   }
   if (!result.run.violation.has_value()) {
-    if (result.run.undecided) return expected + ", but a check gave up before it could tell";
+    if (result.run.undecided) return expected + ", but a check gave up before it could decide";
     return expects
                ? expected +
-                     R"(, but the scenario ended without one; if the bug is mended, expect "pass")"
+                     R"(, but the scenario ended without one; if the bug is fixed, expect "pass")"
                : "";
   }
   const Violation& violation = *result.run.violation;

@@ -31,7 +31,7 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
     return error("latencies must satisfy 0 <= latency_min <= latency_max <= 1h");
   }
   if (!in_order(workload.think_min, workload.think_max)) {
-    return error("thinking times must satisfy 0 <= think_min <= think_max <= 1h");
+    return error("think times must satisfy 0 <= think_min <= think_max <= 1h");
   }
   if (!in_order(workload.interval, Seconds(3600))) return error("an interval is between 0 and 1h");
   if (const LoadTimes load = workload.load.value_or(LoadTimes());
@@ -57,11 +57,11 @@ absl::Status ValidateMix(const std::vector<OperationWeight>& mix,
     sum += weight;
     if (std::find(kinds.begin(), kinds.end(), kind) != kinds.end()) continue;
     return absl::InvalidArgumentError(
-        "there is no kind of operation '" + kind.substr(0, 64) + "'" +
+        "there is no operation type '" + kind.substr(0, 64) + "'" +
         (kinds.empty() ? "; the protocol declares none" : Suggestion(kind, kinds)));
   }
   if (!mix.empty() && sum == 0) {
-    return absl::InvalidArgumentError("at least one kind of operation must have a weight above 0");
+    return absl::InvalidArgumentError("at least one operation type must have a weight above 0");
   }
   return absl::OkStatus();
 }

@@ -31,8 +31,8 @@ absl::StatusOr<WorkloadChoice> ParseMix(std::string_view text) {
         equals == std::string_view::npos ? 0 : NumberUpTo(kMostWeight, part.substr(equals + 1));
     if (weight == 0) {
       return absl::InvalidArgumentError("'" + std::string(part.substr(0, 64)) +
-                                        "' is neither 'drawn' nor a kind of operation with a "
-                                        "weight from 1 to 1000000, such as get=3,put=1");
+                                        "' is neither 'drawn' nor an operation type with a weight "
+                                        "from 1 to 1000000, such as get=3,put=1");
     }
     choice.weights.push_back({std::string(part.substr(0, equals)), weight});
     if (comma == std::string_view::npos) return choice;

@@ -176,9 +176,9 @@ class Planner {
       exists = Find(name, search, launch, plan);
     }
     if (!exists) {
-      status_.Update(Wrong(key, "there is no program '" + name +
-                                    "' on the PATH or beside the cluster file; list "
-                                    "another folder under \"paths\""));
+      status_.Update(Wrong(
+          key, "there is no program '" + name +
+                   "' on the PATH or next to the cluster file; add its directory to \"paths\""));
     }
     Words of_script = WordsOfScript(RealPathOf(launch.path, plan));
     if (!of_script.empty()) of_script.push_back(launch.path);
@@ -322,7 +322,7 @@ class Planner {
     std::error_code error;
     const fs::path root = fs::canonical(fs::path(project_) / given, error);
     if (!fs::is_directory(root, error) || root == "/") {
-      status_.Update(Wrong(key_ + "/root", "'" + given + "' is no folder below /"));
+      status_.Update(Wrong(key_ + "/root", "'" + given + "' is not a directory below /"));
     } else if (fs::exists(root / "conda-meta", error) || fs::exists(root / "pyvenv.cfg", error)) {
       plan.files.Add(root);
       plan.command.folders.push_back(root.parent_path());
@@ -364,14 +364,14 @@ class Planner {
       } else if ((at->status(error).permissions() & std::filesystem::perms::owner_exec) !=
                      std::filesystem::perms::none ||
                  name.ends_with(".sh") || name.ends_with(".py")) {
-        status_.Update(Wrong("drivers", name + " is no binary, and does not begin with #!"));
+        status_.Update(Wrong("drivers", name + " is not a binary and does not start with #!"));
       }
     }
     if (commands.empty())
       status_.Update(
-          Wrong("drivers", "programs see no binary and no script with #! in " + folder +
+          Wrong("drivers", "programs cannot see any binary or #! script in " + folder +
                                " whose name begins with one of " + kBeginningsOfDrivers +
-                               "; list a folder outside of the project under \"paths\""));
+                               "; list any directory outside the project under \"paths\""));
     return commands;
   }
 
@@ -403,7 +403,8 @@ class Planner {
       if (!values_.contains(name)) {
         std::vector<std::string_view> names;
         for (const auto& [known, value] : values_) names.emplace_back(known);
-        status_.Update(Wrong(key_, "{{" + name + "}} is no placeholder" + Suggestion(name, names)));
+        status_.Update(
+            Wrong(key_, "{{" + name + "}} is not a known placeholder" + Suggestion(name, names)));
       }
       filled += values_.contains(name) ? values_[name] : "";
       at = end + 2;
@@ -488,7 +489,7 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
   constexpr std::size_t kMaxSize = 4 << 20;
   if (text.size() > kMaxSize)
     return absl::InvalidArgumentError(
-        "it is larger than 4 MiB; put large files beside it, and read them from /project");
+        "it is larger than 4 MiB; put large files next to it, and read them from /project");
   auto json = ParseJson(text, /*comments=*/true);
   if (!json.ok()) return json.status();
   auto read = ReadKeys(*json);
@@ -524,14 +525,14 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
   PlanServers(keys, planner, plan);
   PlanClients(keys, planner, plan);
   if (plan.actions.size() + plan.drivers.size() > kMostCommands)
-    return Wrong("drivers", "at most 60 drivers and actions together");
+    return Wrong("drivers", "there can be at most 60 test drivers and actions in total");
   // The checks take a node that is fenced for one that runs.
   if (std::ranges::any_of(plan.actions,
                           [](const ActionPlan& one) { return !one.fences.empty(); }) &&
       (keys.faults.crashes > 0 || plan.majority_progresses || HasFinalReads(plan.workload)))
     return Wrong(
         "actions",
-        R"(with "fences" no other node may be lost ("crashes", "progress"), and the promise cannot be eventual)");
+        R"(with "fences" no other node may be lost ("crashes", "progress"), and "promise" cannot be eventual)");
   if (keys.faults.rollbacks && !plan.versions.are_several())
     return Wrong("faults/rollbacks", "no role has an \"upgraded_command\"");
   if (!planner.status().ok()) return planner.status();

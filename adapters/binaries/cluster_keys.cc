@@ -49,46 +49,50 @@ void ExpandShortForms(Json& all) {
 
 absl::Status CheckKeys(const ClusterKeys& keys) {
   const std::string name =
-      "a name begins with a small letter, and has at most 40 of them, digits, - and _";
-  if (keys.version != 1) return Wrong("version", "this Stampede reads version 1");
+      "a name must start with a lowercase letter and have at most 40 characters: lowercase "
+      "letters, digits, - and _";
+  if (keys.version != 1) return Wrong("version", "this release of Stampede only reads version 1");
   if (!IsName(keys.name)) return Wrong("name", name);
   if (keys.timeout < Milliseconds(10) || keys.timeout > Seconds(60))
-    return Wrong("timeout", R"(how long a node waits for a silent one, from "10ms" to "60s")");
+    return Wrong("timeout",
+                 R"(expected how long a node waits for a silent peer, from "10ms" to "60s")");
   std::set<std::string> taken = {"address", "host", "index", "number", "client"};
   int nodes = 0;
   for (const RoleKeys& role : keys.roles) {
     const std::string key = absl::StrCat("roles/", &role - keys.roles.data());
     if (!IsName(role.name)) return Wrong(key + "/name", name);
     if (!taken.insert(role.name).second)
-      return Wrong(key + "/name", "'" + role.name + "' is taken");
-    if (role.count == 0) return Wrong(key + "/count", "at least 1");
+      return Wrong(key + "/name", "'" + role.name + "' is already in use");
+    if (role.count == 0) return Wrong(key + "/count", "must be at least 1");
     nodes += role.count;
   }
-  if (nodes == 0 || nodes > kMostReplicas) return Wrong("roles", "1 to 64 nodes in all");
-  if (keys.faults.crashes >= nodes) return Wrong("faults/crashes", "fewer than there are nodes");
-  if (keys.faults.rots > nodes) return Wrong("faults/rots", "at most as many as there are nodes");
+  if (nodes == 0 || nodes > kMostReplicas)
+    return Wrong("roles", "there must be 1 to 64 nodes in total");
+  if (keys.faults.crashes >= nodes)
+    return Wrong("faults/crashes", "must be less than the number of nodes");
+  if (keys.faults.rots > nodes) return Wrong("faults/rots", "must not exceed the number of nodes");
   if (keys.hazards.descriptors < 8 || keys.hazards.descriptors > 1 << 20)
-    return Wrong("hazards/descriptors", "from 8 to 1048576");
+    return Wrong("hazards/descriptors", "must be from 8 to 1048576");
   if (keys.processors.value_or(1) < 1 || keys.processors > kMostProcessors)
-    return Wrong("processors", "from 1 to 64");
+    return Wrong("processors", "must be from 1 to 64");
   for (const std::string& call : keys.optional_calls) {
     if (!kernel::IsNameOfCall(call))
-      return Wrong("optional_calls", "'" + call + "' is no system call");
+      return Wrong("optional_calls", "'" + call + "' is not a system call");
   }
   if (keys.date.has_value() && !ReadDate(*keys.date).has_value())
-    return Wrong("date", R"(a day such as "2030-01-31", from 1971 to 2200)");
+    return Wrong("date", R"(expected a date such as "2030-01-31", from 1971 to 2200)");
   const bool has_drivers = !keys.drivers.empty() || !keys.folder_of_drivers.empty();
   const bool has_client =
       keys.client.has_value() && (!keys.client->command.empty() || !has_drivers);
   if (has_client == (keys.workload == "none"))
-    return Wrong("client", "a workload needs a client, and a client a workload");
+    return Wrong("client", "a workload needs a client, and a client needs a workload");
   if (keys.model.empty() == (keys.workload == "own"))
-    return Wrong("model", R"(the workload "own" needs a model, and a model that workload)");
-  if (keys.marks.size() > kMostMarks) return Wrong("marks", "at most 100");
+    return Wrong("model", R"(the workload "own" needs a model, and a model needs that workload)");
+  if (keys.marks.size() > kMostMarks) return Wrong("marks", "there can be at most 100");
   std::set<std::string> marks = {"output"};
   for (const std::string& mark : keys.marks) {
     if (mark.empty() || !marks.insert(mark).second)
-      return Wrong("marks", "'" + mark + "' is taken");
+      return Wrong("marks", "'" + mark + "' is already in use");
   }
   taken = {"wake", "ask-again", "resend"};
   for (const ActionKeys& action : keys.actions) {
@@ -97,10 +101,10 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
     if (!action.after.empty() &&
         std::ranges::find(keys.actions, action.after, &ActionKeys::name) - keys.actions.begin() >=
             &action - keys.actions.data())
-      return Wrong(key + "/after", "the name of an action that stands above this one");
+      return Wrong(key + "/after", "must name an action that is listed before this one");
     if (!taken.insert(action.name).second)
-      return Wrong(key + "/name", "'" + action.name + "' is taken");
-    if (action.most == 0) return Wrong(key + "/most", "at least 1");
+      return Wrong(key + "/name", "'" + action.name + "' is already in use");
+    if (action.most == 0) return Wrong(key + "/most", "must be at least 1");
   }
   for (const RoleKeys& role : keys.roles) {
     const std::string key = absl::StrCat("roles/", &role - keys.roles.data(), "/faults");
@@ -108,18 +112,19 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
       if (kind == FaultKind::kCrash && keys.faults.crashes == 0)
         return Wrong(
             key,
-            R"(a "crash" is for good, and needs "crashes" in the cluster's "faults". Did you mean "kill" or "restart"?)");
+            R"(a "crash" is permanent, and needs "crashes" in the cluster's "faults". Did you mean "kill" or "restart"?)");
       if (kind == FaultKind::kRot && keys.faults.rots == 0)
         return Wrong(key, R"("rot" needs "rots" in the cluster's "faults")");
     }
   }
   if (has_client && std::ranges::none_of(keys.roles, &RoleKeys::serves_clients))
-    return Wrong("roles", "there is a workload, so some role serves clients");
+    return Wrong("roles", "with a workload, at least one role must serve clients");
   for (const std::string& path : keys.paths) {
     std::error_code error;
     if (!path.starts_with('/') || kernel::Normalized(path) == "/" ||
         !std::filesystem::exists(path, error))
-      return Wrong("paths", "'" + path + "' is not the absolute path of a file or folder below /");
+      return Wrong("paths",
+                   "'" + path + "' is not the absolute path of a file or directory below /");
   }
   return absl::OkStatus();
 }

@@ -20,9 +20,9 @@ namespace {
 void AddCaveats(std::vector<internal::ProcessCaveat>& caveats) {
   harness::AddCaveatOf(ThePlan().workload, caveats);
   if (!ThePlan().spared_roles.empty())
-    caveats.push_back(
-        {"Hunts spare these roles: " + absl::StrJoin(ThePlan().spared_roles, "; ") + ".", "",
-         false});
+    caveats.push_back({"Hunts limit the faults of these roles: " +
+                           absl::StrJoin(ThePlan().spared_roles, "; ") + ".",
+                       "", false});
 }
 
 // Binaries report no roles, so strategies guess the leader.
@@ -73,7 +73,7 @@ absl::Status ReadModel(ClusterPlan& plan) {
   if (const absl::Status status = external::DeclareProgram(plan.model); !status.ok())
     return absl::InvalidArgumentError("/model: " + std::string(status.message()));
   if (external::Declared().workload.kind != harness::WorkloadKind::kOwn)
-    return absl::InvalidArgumentError("/model: the program declares no own operations");
+    return absl::InvalidArgumentError("/model: the program declares no operations of its own");
   plan.workload.promise = external::Declared().workload.promise;
   return absl::OkStatus();
 }

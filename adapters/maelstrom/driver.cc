@@ -116,15 +116,15 @@ std::string CauseOfEnd(const SeededRuns& runs, std::uint64_t seed) {
     if (run != nullptr && !run->logs.empty()) log = run->logs.begin()->second;
   };
   const RunOutcome outcome = runs.Record(seed, outputs);
-  std::string cause = "no node gets as far as to answer init: ";
+  std::string cause = "no node replied to init: ";
   if (outcome.violation.has_value()) cause += outcome.violation->summary;
   const std::vector<std::string> lines = absl::StrSplit(log, '\n', absl::SkipEmpty());
   for (const std::string& line : std::span(lines).last(std::min(lines.size(), kMostLines)))
     cause += "\n  " + internal::Clipped(line, 300);
   const kernel::Launch& launch = ThePlan().servers.front().launch;
   cause += "\nThe program is " + launch.path +
-           ". It has only these variables: " + absl::StrJoin(launch.environment, " ");
-  return cause + ". --paths lets it read further folders";
+           ". It has only these environment variables: " + absl::StrJoin(launch.environment, " ");
+  return cause + ". --paths lets it read more directories";
 }
 
 // The seeds are fixed, so each command learns the same types of the same program. What else these
@@ -161,8 +161,9 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(
                                     std::chrono::seconds(15))]() mutable {
     if (!late.has_value() || std::chrono::steady_clock::now() < *late) return false;
     late.reset();
-    std::cerr << "Two short runs, which learn the types of the node's messages, take long. Does a "
-                 "thread wait in a busy loop, such as a select with an empty default in Go?\n";
+    std::cerr
+        << "The two short runs that discover the node's message types are taking a long time. Is a "
+           "thread waiting in a busy loop, such as a select with an empty default in Go?\n";
     return false;
   };
   const auto made = CallInChild(std::ref(first), call);

@@ -47,7 +47,7 @@ absl::StatusOr<harness::WorkloadSpec> ReadWorkload(const std::string& name,
   if (model.empty()) return workload;
   if (!HasTransactions(workload.kind))
     return absl::InvalidArgumentError(
-        "--consistency-models is for txn-rw-register and txn-list-append");
+        "--consistency-models only applies to txn-rw-register and txn-list-append");
   if (ListIn(model).size() > 1)
     return absl::InvalidArgumentError(
         "--consistency-models: a hunt checks one model, which includes all weaker ones");
@@ -102,7 +102,7 @@ absl::Status ReadLoad(const std::map<std::string, std::string>& given,
   }
   const auto span = [](double seconds) { return Duration(std::llround(seconds * 1e6)); };
   const double length = numbers.Get("--time-limit", 60, 1, 3'000, "seconds, without a unit,");
-  const double rate = numbers.Get("--rate", 5, 0.01, 100'000, "requests a second");
+  const double rate = numbers.Get("--rate", 5, 0.01, 100'000, "requests per second");
   const double phase = numbers.Get("--nemesis-interval", 10, 0.1, 3'000, "seconds");
   Load load;
   load.times.begins = Seconds(1);  // the nodes have started
@@ -119,7 +119,7 @@ absl::Status ReadLoad(const std::map<std::string, std::string>& given,
   }
   if (length * rate > 1e6)
     return absl::InvalidArgumentError(
-        "--rate and --time-limit: a run has up to a million requests");
+        "--rate and --time-limit: a run can have at most a million requests");
   for (const char* const name :
        {"--time-limit", "--rate", "--latency", "--latency-dist", "--nemesis-interval"}) {
     if (given.contains(name) || options.availability.value_or(1) < 1) options.load = load;
@@ -181,7 +181,7 @@ absl::StatusOr<binaries::ClusterPlan> ReadOptions(const std::string& command,
   if (!faults.ok()) return faults.status();
   int nodes = 0;
   if (!absl::SimpleAtoi(given["--node-count"], &nodes) || nodes < 1 || nodes > kMostReplicas)
-    return absl::InvalidArgumentError("--node-count: a number from 1 to 64");
+    return absl::InvalidArgumentError("--node-count: expected a number from 1 to 64");
   const auto topology = ParseEnum<Topology>(given["--topology"]);
   if (!topology.has_value())
     return Unknown("--topology", given["--topology"], EnumNames(Topology()));
@@ -189,7 +189,7 @@ absl::StatusOr<binaries::ClusterPlan> ReadOptions(const std::string& command,
              ListIn(given["--message-types"])};
   if (!std::ranges::all_of(options.message_types, IsNameOfType))
     return absl::InvalidArgumentError(
-        "--message-types: a name has at most 40 letters, digits, - and _");
+        "--message-types: a name can have at most 40 letters, digits, - and _");
   if (const absl::Status status = ReadLoad(given, *workload, options); !status.ok()) return status;
 
   fs::path project;
@@ -211,8 +211,8 @@ absl::StatusOr<binaries::ClusterPlan> ReadOptions(const std::string& command,
     const std::string why(plan.status().message());
     if (why.starts_with("/paths")) return absl::InvalidArgumentError("--" + why.substr(1));
     if (why.starts_with("/timeout"))
-      return absl::InvalidArgumentError("--node-timeout: a time from 10ms to 60s");
-    return absl::InvalidArgumentError("its first word is no file, and no program on the PATH");
+      return absl::InvalidArgumentError("--node-timeout: expected a duration from 10ms to 60s");
+    return absl::InvalidArgumentError("its first word is neither a file nor a program on the PATH");
   }
   plan->workload = *workload;
   for (std::size_t i = 0; i < plan->servers.size(); ++i) {

@@ -97,7 +97,7 @@ def _name_of(check: Callable[..., object]) -> str:
         check = check.func
     name: str = getattr(check, "__name__", type(check).__name__.lower())
     if name == "<lambda>":
-        sys.exit("stampede: a check needs a name, so write the lambda with def")
+        sys.exit("stampede: a check needs a name, so define it with def instead of lambda")
     return name.strip("_").replace("_", "-")
 
 
@@ -141,7 +141,7 @@ def _start_again() -> None:
     path = os.environ.get("PYTHONPATH", "")
     if step.is_simulated or path.startswith(_STARTUP):
         sys.exit(
-            "stampede: runs would not repeat, because Python has ignored PYTHONHASHSEED or"
+            "stampede: runs would not be reproducible: Python has ignored PYTHONHASHSEED or"
             " has not run our sitecustomize. Start it without -E, -I, -R and -S"
         )
     ours = {"PYTHONHASHSEED": "0", "PYTHONPATH": os.pathsep.join(filter(None, [_STARTUP, path]))}
@@ -196,7 +196,7 @@ def serve(
     if "STAMPEDE_NODE" not in os.environ:
         sys.exit(f'This is a node. Hunt it: stampede hunt --node "python3 {sys.argv[0]}"')
     if not __debug__:
-        sys.exit("stampede: Python's -O would switch off the assertions of the node")
+        sys.exit("stampede: Python's -O would disable the node's assertions")
     if node_class is Node:  # a model of binaries; the guards would watch this package
         node_class = type("Node", (node_class,), {"__module__": "__main__"})
     handlers = ("on_start", "on_message", "on_timer", "on_request", "on_synced")

@@ -19,7 +19,7 @@ std::pair<std::string, std::string> SplitWord(const std::string& text) {
 }
 
 constexpr const char* kHealed =
-    "the run has healed: faults of links and nodes cannot be changed any more";
+    "the faults have healed: link and node faults can no longer be changed";
 
 }  // namespace
 
@@ -39,7 +39,7 @@ Debugger::Answer Debugger::ByHandDone(std::variant<Command, DecideMessage, Decid
   if (!status.ok()) return absl::FailedPreconditionError(refusal);
   if (position() == before && shown.empty()) shown = "done\n";
   if (later > 0) {
-    shown += "Later changes by hand are discarded: " + std::to_string(later) + "\n";
+    shown += "Later manual changes are discarded: " + std::to_string(later) + "\n";
   }
   return shown + ShowEnd();
 }
@@ -90,12 +90,12 @@ Debugger::Answer Debugger::DoHold(const std::string& arguments) {
   if (!pattern.ok()) return pattern.status();
   if (!pattern->IsName()) {
     return absl::InvalidArgumentError(
-        "hold needs the whole name of a message, such as " +
+        "hold needs the full name of a message, such as " +
         ShowName({0, NodeId::Replica(0), NodeId::Replica(1), 3, 0}, protocol_.vocabulary()));
   }
   if (!MessagesInFlight(*pattern).empty()) {
     return absl::FailedPreconditionError(arguments +
-                                         " is in flight already: hold it before it is sent");
+                                         " is already in flight: hold it before it is sent");
   }
   MessageFault fault;
   fault.hold = true;
@@ -133,12 +133,12 @@ Debugger::Answer Debugger::DoCrash(const std::string& arguments) {
   const auto loss =
       loss_text.empty() ? std::optional(DiskLoss::kUnsynced) : ParseEnum<DiskLoss>(loss_text);
   if (!loss.has_value()) {
-    return absl::InvalidArgumentError(
-        "'" + loss_text +
-        "' is not what a disk can lose: unsynced, nothing, everything, torn, stale or corrupted");
+    return absl::InvalidArgumentError("'" + loss_text +
+                                      "' is not a type of disk loss: use unsynced, nothing, "
+                                      "everything, torn, stale or corrupted");
   }
   return ByHandDone(CrashNode{*node, *loss, Duration()}, "crash " + arguments,
-                    where + " is down already");
+                    where + " is already down");
 }
 
 Debugger::Answer Debugger::DoRestart(const std::string& arguments) {
@@ -158,7 +158,7 @@ Debugger::Answer Debugger::DoInvoke(const std::string& arguments) {
       protocol_.CheckOperation(timeline_.recorded().spec, operation, "the operation");
   if (!status.ok()) return status;
   return ByHandDone(InvokeOperation{*client, operation}, "invoke " + arguments,
-                    "the clients of this run work by themselves");
+                    "the clients of this run are driven by a workload");
 }
 
 absl::StatusOr<LinkPattern> Debugger::ParseLink(const std::string& text) const {
@@ -166,7 +166,7 @@ absl::StatusOr<LinkPattern> Debugger::ParseLink(const std::string& text) const {
   const auto link = ParseLinkPattern(to.empty() ? text : from + "<->" + to);
   if (!link.ok()) {
     return absl::InvalidArgumentError(
-        "a link is written \"r0->r2\", \"r0->*\", or \"r0 r2\" for both ways, not \"" +
+        "a link is written \"r0->r2\", \"r0->*\", or \"r0 r2\" for both directions, not \"" +
         text.substr(0, 64) + "\"");
   }
   for (const std::optional<NodeId>& end : {link->from, link->to}) {
@@ -180,11 +180,11 @@ Debugger::Answer Debugger::DoCut(const std::string& arguments) {
   const auto link = ParseLink(arguments);
   if (!link.ok()) return link.status();
   return ByHandDone(DecideFaults{{*link}, {}, true}, "cut " + ShowLink(*link),
-                    here_.run->healed() ? kHealed : ShowLink(*link) + " is cut already");
+                    here_.run->healed() ? kHealed : ShowLink(*link) + " is already cut");
 }
 
 Debugger::Answer Debugger::DoHeal(const std::string& arguments) {
-  if (arguments.empty()) return ByHandDone(HealAll{}, "heal", "the run has healed already");
+  if (arguments.empty()) return ByHandDone(HealAll{}, "heal", "the faults have already healed");
   const auto link = ParseLink(arguments);
   if (!link.ok()) return link.status();
   return ByHandDone(DecideFaults{{*link}, {}, false}, "heal " + ShowLink(*link),
@@ -195,7 +195,7 @@ Debugger::Answer Debugger::DoPause(const std::string& arguments) {
   const auto node = ParseNode(arguments);
   if (!node.ok()) return node.status();
   return ByHandDone(DecideFaults{{}, {*node}, true}, "pause " + arguments,
-                    here_.run->healed() ? kHealed : arguments + " is paused already");
+                    here_.run->healed() ? kHealed : arguments + " is already paused");
 }
 
 Debugger::Answer Debugger::DoResume(const std::string& arguments) {
@@ -210,11 +210,11 @@ Debugger::Answer Debugger::DoChanges(const std::string&) {
   for (const ByHand& done : timeline_.by_hand()) {
     text += "  after step " + std::to_string(done.step) + ": " + done.text + "\n";
   }
-  return text.empty() ? "nothing was done by hand\n" : text;
+  return text.empty() ? "there are no manual changes\n" : text;
 }
 
 Debugger::Answer Debugger::DoUndo(const std::string&) {
-  if (!timeline_.changed()) return absl::FailedPreconditionError("nothing was done by hand");
+  if (!timeline_.changed()) return absl::FailedPreconditionError("there are no manual changes");
   const std::string undone = timeline_.by_hand().back().text;
   StandAt(timeline_.Undo());
   return "undone: " + undone + "\n" + ShowLastStep();
@@ -256,10 +256,10 @@ Debugger::Answer Debugger::DoSave(const std::string& arguments) {
     same = start.ok() && start->run.fingerprint == outcome.fingerprint;
   }
   if (!disagreement.empty() || !same) {
-    return absl::InternalError(text + ", but it does not make the same run again: " +
+    return absl::InternalError(text + ", but it does not reproduce this run: " +
                                (disagreement.empty() ? "its steps differ" : disagreement));
   }
-  return text + "; run again, it does so\n";
+  return text + "; a replay confirms this\n";
 }
 
 }  // namespace stampede

@@ -20,73 +20,71 @@ Debugger::Debugger(const ProtocolDriver& protocol, std::shared_ptr<const Recordi
 
 std::span<const Debugger::CommandInfo> Debugger::Commands() {
   static constexpr CommandInfo kCommands[] = {
-      {"step", "[N]", "one step on, or N", Offers::kNothing, &Debugger::DoStep},
+      {"step", "[N]", "go forward one step, or N steps", Offers::kNothing, &Debugger::DoStep},
       {"back", "[N] | until CONDITION",
-       "one step back, or N, or to the latest step before that met a condition",
+       "go back one step, N steps, or to the last earlier step that met a condition",
        Offers::kConditions, &Debugger::DoBack},
-      {"goto", "STEP", "to after that step; 0 is the start", Offers::kNothing, &Debugger::DoGoto},
-      {"next", "NODE", "on to the next step of a node", Offers::kNodes, &Debugger::DoNext},
+      {"goto", "STEP", "go to just after that step; 0 is the start", Offers::kNothing,
+       &Debugger::DoGoto},
+      {"next", "NODE", "continue to the next step of a node", Offers::kNodes, &Debugger::DoNext},
       {"until", "CONDITION",
-       "on to the step that meets it: r1 is leader, r1.view >= 2, r1.view changes, reached MARK, "
-       "sent PATTERN, "
-       "received PATTERN, input NAME, invariant, invariant decided changes; joined by and, or, not",
+       "continue until it holds: r1 is leader, r1.view >= 2, r1.view changes, reached MARK, sent "
+       "PATTERN, received PATTERN, input NAME, invariant, invariant decided changes; joined by "
+       "and, or, not",
        Offers::kConditions, &Debugger::DoUntil},
-      {"run", "", "on to the end", Offers::kNothing, &Debugger::DoRun},
-      {"where", "", "the step, the nodes, how much is in flight", Offers::kNothing,
-       &Debugger::DoWhere},
+      {"run", "", "continue to the end of the run", Offers::kNothing, &Debugger::DoRun},
+      {"where", "", "the current step, the nodes, and the number of messages in flight",
+       Offers::kNothing, &Debugger::DoWhere},
       {"list", "[N]", "the last ten events, or N", Offers::kNothing, &Debugger::DoList},
-      {"show", "", "the last step as a line of a trace: with what its messages hold",
+      {"show", "", "the last step as a trace line, with the contents of its messages",
        Offers::kNothing, &Debugger::DoShow},
-      {"why", "", "what led to the last step, back to where it began", Offers::kNothing,
+      {"why", "", "the chain of causes that led to the last step", Offers::kNothing,
        &Debugger::DoWhy},
       {"state", "NODE[.FIELD]", "the state of a node, or a part of it", Offers::kNodes,
        &Debugger::DoState},
-      {"disk", "NODE[.FIELD]", "what is synced on the disk of a node, and what is not",
-       Offers::kNodes, &Debugger::DoDisk},
-      {"diff", "[NODE]", "what the last step changed; of a node, what its last one did",
-       Offers::kNodes, &Debugger::DoDiff},
-      {"invariants", "", "what the invariants keep of the run, such as what is decided",
+      {"disk", "NODE[.FIELD]", "the synced and unsynced contents of a node's disk", Offers::kNodes,
+       &Debugger::DoDisk},
+      {"diff", "[NODE]", "what the last step changed, or the last step of NODE", Offers::kNodes,
+       &Debugger::DoDiff},
+      {"invariants", "", "the state that the invariants track, such as decided values",
        Offers::kNothing, &Debugger::DoInvariants},
       {"flight", "[PATTERN]", "messages in flight, oldest first", Offers::kInFlight,
        &Debugger::DoFlight},
       {"timers", "[NODE]", "timers that are set", Offers::kNodes, &Debugger::DoTimers},
-      {"deliver", "MESSAGE", "by hand: the oldest such message in flight arrives now",
-       Offers::kInFlight, &Debugger::DoDeliver},
+      {"deliver", "MESSAGE", "deliver the oldest matching message in flight now", Offers::kInFlight,
+       &Debugger::DoDeliver},
       {"drop", "MESSAGE",
-       "by hand: the oldest such message in flight is lost; one called by its whole name also "
-       "when it is sent later",
+       "drop the oldest matching message in flight; with a full name, also a message that is sent "
+       "later",
        Offers::kInFlight, &Debugger::DoDrop},
-      {"hold", "MESSAGE", "by hand: the message of that name is kept back when it is sent",
-       Offers::kInFlight, &Debugger::DoHold},
-      {"release", "MESSAGE", "by hand: the oldest such message that is held goes on its way",
-       Offers::kInFlight, &Debugger::DoRelease},
-      {"fire", "TIMER NODE", "by hand: a timer that is set runs out", Offers::kTimers,
-       &Debugger::DoFire},
+      {"hold", "MESSAGE", "hold back the message with that name when it is sent", Offers::kInFlight,
+       &Debugger::DoHold},
+      {"release", "MESSAGE", "release the oldest matching held message", Offers::kInFlight,
+       &Debugger::DoRelease},
+      {"fire", "TIMER NODE", "fire a timer that is set", Offers::kTimers, &Debugger::DoFire},
       {"crash", "NODE [LOSS]",
-       "by hand: a node stops; its disk loses unsynced (usual), nothing, everything, torn, stale "
+       "crash a node; LOSS is its disk loss: unsynced (default), nothing, everything, torn, stale "
        "or corrupted",
        Offers::kNodes, &Debugger::DoCrash},
-      {"restart", "NODE", "by hand: a node that is down starts again", Offers::kNodes,
-       &Debugger::DoRestart},
-      {"invoke", "CLIENT OPERATION", "by hand: a client's user asks for this", Offers::kNodes,
+      {"restart", "NODE", "restart a node that is down", Offers::kNodes, &Debugger::DoRestart},
+      {"invoke", "CLIENT OPERATION", "make a client invoke an operation", Offers::kNodes,
        &Debugger::DoInvoke},
       {"cut", "LINK",
-       "by hand: what is sent there is lost from now on: r0->r1, r0->*, or r0 r1 for both ways",
+       "drop all messages on a link from now on: r0->r1, r0->*, or r0 r1 for both directions",
        Offers::kLinks, &Debugger::DoCut},
-      {"pause", "NODE", "by hand: a node takes no steps from now on", Offers::kNodes,
+      {"pause", "NODE", "pause a node, so that it takes no steps", Offers::kNodes,
        &Debugger::DoPause},
-      {"resume", "NODE", "by hand: a node that is paused goes on", Offers::kNodes,
-       &Debugger::DoResume},
-      {"heal", "[LINK]",
-       "by hand: a link is not cut from now on; without one, all faults end for good",
+      {"resume", "NODE", "resume a paused node", Offers::kNodes, &Debugger::DoResume},
+      {"heal", "[LINK]", "restore a cut link; without LINK, end all faults permanently",
        Offers::kLinks, &Debugger::DoHeal},
-      {"changes", "", "what was done by hand", Offers::kNothing, &Debugger::DoChanges},
-      {"undo", "", "takes back what was done by hand last, and goes there", Offers::kNothing,
+      {"changes", "", "list your manual changes to the run", Offers::kNothing,
+       &Debugger::DoChanges},
+      {"undo", "", "undo the last manual change, and go to its step", Offers::kNothing,
        &Debugger::DoUndo},
-      {"save", "FILE", "writes the whole run, on to its end, as a scenario", Offers::kNothing,
+      {"save", "FILE", "save the whole run, up to its end, as a scenario", Offers::kNothing,
        &Debugger::DoSave},
-      {"help", "[COMMAND]", "these commands, or one", Offers::kCommands, &Debugger::DoHelp},
-      {"quit", "", "ends the debugger", Offers::kNothing, &Debugger::DoQuit},
+      {"help", "[COMMAND]", "describe all commands, or one", Offers::kCommands, &Debugger::DoHelp},
+      {"quit", "", "exit the debugger", Offers::kNothing, &Debugger::DoQuit},
   };
   return kCommands;
 }
@@ -102,7 +100,7 @@ absl::StatusOr<const Debugger::CommandInfo*> Debugger::FindCommand(const std::st
   if (begin_so.size() == 1) return begin_so.front();
   std::string text = "there is no command '" + name + "'" + Suggestion(name, names);
   if (begin_so.size() > 1) {
-    text = "'" + name + "' is the beginning of several commands:";
+    text = "'" + name + "' is a prefix of several commands:";
     for (const CommandInfo* command : begin_so) text += " " + std::string(command->name);
   }
   return absl::InvalidArgumentError(text);
@@ -166,7 +164,7 @@ Debugger::Answer Debugger::DoHelp(const std::string& arguments) {
   }
   std::string text;
   for (const CommandInfo& command : Commands()) text += line(command);
-  return text + "A command may be shortened to a beginning that no other one has.\n";
+  return text + "A command can be shortened to any unique prefix.\n";
 }
 
 Debugger::Answer Debugger::DoQuit(const std::string&) {

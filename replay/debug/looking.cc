@@ -74,18 +74,16 @@ std::string Debugger::ShowEnd() const {
   }
   std::string text = "The run ends after step " + std::to_string(outcome.steps) + ", ";
   switch (outcome.ending) {
-    case Ending::kHalted:
-      text += "halted: more was lost than the protocol promises to survive";
-      break;
+    case Ending::kHalted: text += "halted: the failures exceeded the protocol's fault model"; break;
     case Ending::kStuck:
-      text += "stuck: what it waits for never comes, or a check of its scenario failed";
+      text += "stuck: what it waits for never happens, or a check of its scenario failed";
       break;
-    case Ending::kExcused: text += "with a failure that is not blamed on the programs"; break;
-    case Ending::kBrief: text += "as a brief run does, before its liveness is judged"; break;
+    case Ending::kExcused: text += "with a failure that is not counted as a violation"; break;
+    case Ending::kBrief: text += "as a short run, which is not checked for liveness"; break;
     case Ending::kInterrupted: text += "interrupted"; break;
     default:
       text += timeline_.recorded().outcome.ending == Ending::kInterrupted && !timeline_.changed()
-                  ? "where its record does"
+                  ? "at the end of its record"
                   : "and no invariant was violated";
   }
   return text + (outcome.undecided ? "; undecided: a check gave up.\n" : ".\n");
@@ -101,7 +99,7 @@ std::string Debugger::Summary(NodeId node) const {
 std::string Debugger::OwnSummary(NodeId node) const {
   const AnyRun& run = *here_.run;
   if (!run.IsUp(node)) return "down";
-  if (node.is_client()) return run.IsWaiting(node.index()) ? "waits for an answer" : "idle";
+  if (node.is_client()) return run.IsWaiting(node.index()) ? "waits for a response" : "idle";
   const ReplicaSummary& summary = run.summaries()[node.index()];
   std::string text = summary.leading ? "primary" : summary.serving ? "serving" : "not serving";
   if (summary.recovering) text += ", recovering";
@@ -256,7 +254,7 @@ Debugger::Answer Debugger::DoTimers(const std::string& arguments) {
     const std::string value = here_.run->TimerValue(name);
     text += "  " + ShowInputName(name, protocol_.vocabulary()) +
             (value.empty() ? "" : " " + value) +
-            (manual ? ", runs out when it is fired\n" : ", due at " + ShowMilliseconds(due) + "\n");
+            (manual ? ", fires only on command\n" : ", due at " + ShowMilliseconds(due) + "\n");
   });
   return text.empty() ? "none\n" : text;
 }

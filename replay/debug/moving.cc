@@ -62,7 +62,7 @@ Debugger::Answer Debugger::DoBack(const std::string& arguments) {
 Debugger::Answer Debugger::DoGoto(const std::string& arguments) {
   const auto step = internal::ParseNumber<std::uint64_t>(arguments);
   if (!step.has_value()) {
-    return absl::InvalidArgumentError("'" + arguments + "' is not the number of a step");
+    return absl::InvalidArgumentError("'" + arguments + "' is not a step number");
   }
   GoTo(*step);
   return ShowLastStep() + ShowEnd();
@@ -82,7 +82,7 @@ Debugger::Answer Debugger::DoUntil(const std::string& arguments) {
 
 Debugger::Answer Debugger::GoUntil(StopCondition condition) {
   if (const auto status = condition.Begin(*here_.run); !status.ok()) return status;
-  if (condition.holds()) return "it holds already\n";
+  if (condition.holds()) return "the condition already holds\n";
   const std::uint64_t from = position();
   while (!stop_() && timeline_.Step(here_)) {
     if (condition.IsMetByLatestStep(*here_.run)) return ShowLastStep() + ShowEnd();

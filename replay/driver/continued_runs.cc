@@ -200,7 +200,7 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
   const auto played = protocol.RunScenario(start, false, {});
   if (!played.ok()) return played.status();
   if (!played->stuck.empty())
-    return absl::InvalidArgumentError("the scenario does not get to its end: " +
+    return absl::InvalidArgumentError("the scenario does not run to completion: " +
                                       Disagreement({}, *played));
   // One client shows little. More join it if they do nothing but boot during the scenario.
   constexpr std::uint16_t kEnoughClients = 3;
@@ -243,7 +243,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& 
     return std::make_unique<ContinuedRuns>(start, *std::move(spec), std::move(models),
                                            choices.exact_events);
   if (!refused.ok()) return refused;
-  return absl::InvalidArgumentError("--strategy: only these can go on from this scenario: " +
+  return absl::InvalidArgumentError("--strategy: only these can continue from this scenario: " +
                                     possible);
 }
 

@@ -143,7 +143,7 @@ absl::Status CheckEverySize(const AnyHuntSettings& settings) {
       if (has_clients && clients == 0) {
         return absl::InvalidArgumentError(
             "a hunt has 1 to " + std::to_string(kMostClients) +
-            " clients, not 0: without any, nothing is asked of the protocol");
+            " clients, not 0: without clients, the protocol gets no requests");
       }
       const std::unique_ptr<AnyOptions> options = settings.base->Clone();
       RunSettings& run = options->settings();
@@ -185,7 +185,7 @@ absl::Status DisableUnpromised(const ProtocolTable& table, AnyDriverChecks& chec
   if (!table.holds_beyond_fault_model.has_value()) {
     return absl::InvalidArgumentError(
         std::string(table.name) +
-        " promises nothing where disks lose or falsify what was synced: there is nothing to check");
+        " guarantees nothing if disks lose or corrupt synced data: there is nothing to check");
   }
   for (const InvariantInfo& info : checks.List()) {
     if (std::ranges::count(*table.holds_beyond_fault_model, info.name) == 0)
@@ -292,7 +292,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   settings.guess_roles = choices.guess_roles;
   if (choices.sabotage != Sabotage::kNone && !has_clients()) {
     return absl::InvalidArgumentError(std::string(name()) +
-                                      " has no clients: there are no answers to spoil");
+                                      " has no clients: there are no responses to corrupt");
   }
   settings.fixed.replicas = choices.exact_replicas || choices.replicas != RunChoices().replicas;
   settings.fixed.latency = choices.profile.latency.value_or(LatencyRange()).max;
@@ -313,8 +313,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
     if (auto status = DisableUnpromised(*table_, *checks); !status.ok()) return status;
   }
   if (choices.workload.mix == WorkloadChoice::Mix::kDrawn && !facts().draws_kinds) {
-    return absl::InvalidArgumentError(std::string(name()) +
-                                      " declares no kinds of operations to draw a mix of");
+    return absl::InvalidArgumentError(std::string(name()) + " declares no operation types to mix");
   }
   settings.checks_liveness = false;
   if (auto status = CheckEverySize(settings); !status.ok()) return status;

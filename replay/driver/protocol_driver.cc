@@ -28,14 +28,14 @@ absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices
   };
   if (of_swarm && choices.strategy != Strategy::kSwarm) {
     return refuse(
-        "has faults of its own: only the swarm has chosen rates of faults, and disks that lose or "
-        "falsify what was synced");
+        "chooses its own faults: only the swarm strategy supports fault rates, and disks that lose "
+        "or corrupt synced data");
   }
   if (const auto missing = MissingFor(*choices.strategy, faults))
     return refuse("needs the fault '" + std::string(EnumName(*missing)) + "', which is off");
   if (IsTimeless(*choices.strategy) &&
       (choices.profile.latency.has_value() || choices.workload.per_second != 0)) {
-    return refuse("has no times: it keeps no latency and no rate of operations");
+    return refuse("does not model time, so it supports neither a latency nor an operation rate");
   }
   return choices.strategy;
 }
@@ -118,7 +118,7 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
   const std::vector<std::string> bounds = BoundsOnLeadersOf(protocol);
   if (scenario.bounds_on_leaders && bounds.empty()) {
     return absl::InvalidArgumentError("/bounds_on_leaders: the protocol declares no " +
-                                      internal::Hint("BoundsOfLeaders", "bounds on leaders"));
+                                      internal::Hint("BoundsOfLeaders", "leader-election bounds"));
   }
   if (!scenario.bounds_on_leaders && std::ranges::count(bounds, scenario.expect.violation) == 0) {
     for (const std::string& name : bounds) {
@@ -165,8 +165,9 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
       return status;
     }
     if (scenario.workload.has_value()) {
-      return absl::InvalidArgumentError(
-          where + ": with a \"workload\" the clients work by themselves and are asked nothing");
+      return absl::InvalidArgumentError(where +
+                                        ": with a \"workload\" the clients generate their own "
+                                        "operations, so steps cannot invoke any");
     }
   }
   return spec;

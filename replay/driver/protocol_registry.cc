@@ -21,8 +21,8 @@ absl::StatusOr<const ProtocolDriver*> ProtocolRegistry::Find(std::string_view na
   }
   return absl::InvalidArgumentError("there is no protocol '" + std::string(name) + "'" +
                                     Suggestion(name, names) +
-                                    " (that of nodes in Python or Go needs stampede's --node, that "
-                                    "of binaries --cluster or --maelstrom)");
+                                    " (for Python or Go nodes, run stampede with --node; for "
+                                    "binaries, with --cluster or --maelstrom)");
 }
 
 }  // namespace stampede

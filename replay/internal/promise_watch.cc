@@ -230,7 +230,7 @@ void PromiseWatch::LookAtLostReplicas() {
       lost.Add(node);
   }
   if (lost.empty() || world_->nodes().WithinFaultModel({lost, Unavailable()})) return;
-  Demand("losses", NodeId(), nullptr, ReplicasAre(lost) + " down for good");
+  Demand("losses", NodeId(), nullptr, ReplicasAre(lost) + " down permanently");
 }
 
 void PromiseWatch::LookAtProgress(const RunOutcome& outcome) {
@@ -246,7 +246,8 @@ void PromiseWatch::LookAtProgress(const RunOutcome& outcome) {
                                    returning)) {
     std::vector<std::string> all;
     if (!down.empty()) all.push_back(ReplicasAre(down) + " down");
-    if (!faults.IsNone()) all.push_back("these faults last: " + JsonLine(FaultsToJson(faults)));
+    if (!faults.IsNone())
+      all.push_back("these faults are permanent: " + JsonLine(FaultsToJson(faults)));
     if (!all.empty()) no_progress_.push_back(absl::StrJoin(all, " and "));
   }
   for (std::uint16_t client = 0; client < spec_.clients && no_progress_.empty(); ++client) {
@@ -312,12 +313,12 @@ std::string PromiseWatch::Explain(const ScenarioResult& result) const {
   std::vector<std::string> sentences;
   const std::string name(protocol_->name());
   if (!faults.empty()) {
-    sentences.push_back("The scenario goes beyond what " + name +
-                        " promises to survive: " + absl::StrJoin(faults, "; ") + ".");
+    sentences.push_back("The scenario exceeds the faults that " + name +
+                        " is declared to survive: " + absl::StrJoin(faults, "; ") + ".");
   }
   if (!no_progress_.empty() && HasWaitedInVain(scenario_, result)) {
-    sentences.push_back(
-        "The protocol promises no progress here: " + absl::StrJoin(no_progress_, "; ") + ".");
+    sentences.push_back("The protocol does not guarantee progress here: " +
+                        absl::StrJoin(no_progress_, "; ") + ".");
   }
   return spec_.layout(protocol_->vocabulary()).WithNames(absl::StrJoin(sentences, " "));
 }

@@ -127,7 +127,7 @@ std::string Difference(const std::string& recorded, const StepView& step) {
   for (const std::string& field : JsonDifferences(*then, "recorded", now, "now", 6)) {
     text += "  " + field + "\n";
   }
-  return text.empty() ? "  the fingerprint alone: something before this step differed\n" : text;
+  return text.empty() ? "  only the fingerprint: something before this step differed\n" : text;
 }
 
 // The text is not compared: a release may reword it, and the output of a dying process varies.
@@ -199,10 +199,10 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
   const std::uint64_t steps = replayed.outcome.steps;
   if (leaves) return replayed;
   if (steps < recorded_steps && steps < outputs.until_step) {
-    differs(steps + 1, "the recorded run went on after step " + std::to_string(steps));
+    differs(steps + 1, "the recorded run continued after step " + std::to_string(steps));
   }
   if (steps == recorded_steps && !SameVerdict(replayed.outcome.violation, trace->violation)) {
-    differs(steps, "the recorded run ended with another verdict");
+    differs(steps, "the recorded run ended with a different verdict");
   }
   return replayed;
 }

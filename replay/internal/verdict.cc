@@ -52,8 +52,8 @@ void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Caveat>& caveats) {
     if (restarts && spec.settings.version != 0 && spec.settings.version < versions.newest) return;
     why =
         restarts
-            ? R"(the scenario begins in the newest version; give its "cluster" an older "version".)"
-            : "the protocol allows no restart.";
+            ? R"(the scenario starts in the newest version; give its "cluster" an older "version".)"
+            : "the protocol does not allow restarts.";
   }
   if (!why.empty()) caveats.push_back(MakeCaveat(CaveatKind::kNoUpgrade, {why}));
 }
@@ -66,12 +66,12 @@ Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
   }
   if (LanguageOfNodes() != NodeLanguage::kCpp) {
     caveat.advice = {
-        Hint("", "Hold the workload to a promise, such as linearizable: see {workload}.")};
+        Hint("", "Give the workload a consistency model, such as linearizable: see {workload}.")};
     return caveat;
   }
   caveat.advice = {
-      ("For reads and writes of keys, these lines do. P is your protocol; put them in the header "
-       "of its invariants, or before its driver or Main:"),
+      ("For key-value reads and writes, add these lines (P is your protocol) to the header with "
+       "its invariants, or before its driver or Main:"),
       R"(  #include "stampede/invariants/key_value_history.h")",
       "  template <> struct stampede::HistoryOf<P> : stampede::KeyValueHistory<P> {",
       ("    static Access AccessOf(const auto& op) { return op.put ? Write(op.key, op.value) : "
@@ -85,7 +85,7 @@ Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
         "Linearizability<P>>; };");
   }
   caveat.advice.emplace_back(
-      "If an invariant of yours checks them, give it `static constexpr bool kJudgesAnswers = "
+      "If one of your invariants checks them, give it `static constexpr bool kJudgesAnswers = "
       "true;`.");
   return caveat;
 }
@@ -128,11 +128,10 @@ std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
     caveats.push_back(MakeCaveat(CaveatKind::kHiddenField, {slip}));
   const std::vector<InvariantInfo> invariants = protocol.invariants();
   if (invariants.size() == 1 && !protocol.has_clients()) {
-    caveats.push_back(
-        MakeCaveat(CaveatKind::kNoInvariants, {},
-                   {Hint("If a header has its InvariantsOf, name that header as INVARIANTS of "
-                         "stampede_add_protocol.",
-                         "Declare {workload}, {checks} or {invariants}.")}));
+    caveats.push_back(MakeCaveat(CaveatKind::kNoInvariants, {},
+                                 {Hint("If its InvariantsOf is in a header, pass that header as "
+                                       "INVARIANTS to stampede_add_protocol.",
+                                       "Declare {workload}, {checks} or {invariants}.")}));
   }
   if (!disabled.empty()) {
     caveats.push_back(MakeCaveat(std::ranges::any_of(disabled, IsOfLiveness)
@@ -146,9 +145,9 @@ std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
 std::vector<Caveat> CaveatsOf(const SeededRuns& runs) {
   std::vector<Caveat> caveats = CaveatsOf(runs.protocol(), runs.disabled());
   if (const std::string why = runs.why_no_liveness(); !why.empty()) {
-    caveats.push_back(MakeCaveat(
-        CaveatKind::kNoLiveness, {why},
-        {"The protocol promises it only with timers that fit each other and the latency."}));
+    caveats.push_back(MakeCaveat(CaveatKind::kNoLiveness, {why},
+                                 {"The protocol guarantees liveness only if its timeouts suit each "
+                                  "other and the latency."}));
   } else {
     AddUnjudgedBounds(runs, caveats);
   }
@@ -171,12 +170,12 @@ Evidence EvidenceOf(const RunOutcome& outcome) {
   } else if (outcome.halted()) {
     evidence.caveats.push_back(
         {kNothingFound, "halted runs",
-         "The run halted before all was done. That is no violation: more failed than the protocol "
-         "promises to survive, or that part of liveness is not checked."});
+         "The run halted with work unfinished. This is not a violation: the failures exceeded the "
+         "protocol's fault model, or that part of liveness is not checked."});
   } else if (outcome.ending == Ending::kBrief) {
     evidence.caveats.push_back(
         {kNothingFound, "brief runs",
-         "The run is a brief one: it ended before its liveness was judged."});
+         "This is a short run: it was checked for safety only, not for liveness."});
   }
   return evidence;
 }

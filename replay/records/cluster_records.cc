@@ -106,7 +106,8 @@ absl::StatusOr<SurveyedFile> SurveyFile(const std::string& path) {
 }
 
 absl::Status NotOneCluster(const SurveyedFile& a, const SurveyedFile& b, const std::string& why) {
-  return absl::InvalidArgumentError(a.path + " and " + b.path + " are not of one cluster: " + why);
+  return absl::InvalidArgumentError(a.path + " and " + b.path +
+                                    " are not from the same cluster: " + why);
 }
 
 // By their first node and incarnation.
@@ -214,7 +215,8 @@ std::string Follow(const SurveyedFile& file, const SurveyedFile* before, const S
   const std::uint32_t expected = before == nullptr ? 0 : before->head.process.number + 1;
   if (head.process.number != expected && !MaySkip(file, before, expected, files))
     return absl::StrCat("there is no record of its incarnation ", expected);
-  if (!HasSettings(head, records.cluster, records.newest)) return file.path + " has other settings";
+  if (!HasSettings(head, records.cluster, records.newest))
+    return file.path + " has different settings";
   records.skipped_boots += (head.process.number - expected) * head.process.nodes.size();
   for (const auto& link : file.arrived) {
     for (const auto& range : link.second) {
@@ -282,9 +284,8 @@ void Arrange(const SurveyedFiles& files, ClusterRecords& records) {
   if (cut == 0) return;
   records.gaps.push_back(
       {kNothingFound, "cut records",
-       absl::StrCat("Records that are cut off, because their process was killed "
-                    "or still runs: ",
-                    cut, " of ", records.files, ". They are replayed as far as they reach.")});
+       absl::StrCat("Records that are cut off, because their process was killed or still runs: ",
+                    cut, " of ", records.files, ". They are replayed as far as they go.")});
 }
 
 }  // namespace
@@ -299,11 +300,12 @@ absl::StatusOr<ClusterRecords> SurveyRecords(const std::vector<std::string>& fol
   for (const std::string& folder : folders) {
     const std::vector<std::string> paths = RecordsIn(folder);
     if (paths.empty())
-      return absl::InvalidArgumentError(folder + " is no folder with files *.record of a server");
+      return absl::InvalidArgumentError(folder +
+                                        " is not a directory with a server's *.record files");
     for (const std::string& path : paths) {
       auto file = SurveyFile(path);
       if (absl::IsOutOfRange(file.status())) {
-        records.gaps.push_back({kNothingFound, "empty records", path + " holds no step."});
+        records.gaps.push_back({kNothingFound, "empty records", path + " contains no steps."});
       } else if (!file.ok()) {
         return absl::InvalidArgumentError(path + ": " + std::string(file.status().message()));
       } else if (auto status = AddFile(*std::move(file), files, records); !status.ok()) {
@@ -311,7 +313,7 @@ absl::StatusOr<ClusterRecords> SurveyRecords(const std::vector<std::string>& fol
       }
     }
   }
-  if (files.empty()) return absl::InvalidArgumentError("the records hold no step");
+  if (files.empty()) return absl::InvalidArgumentError("the records contain no steps");
   if (auto status = CheckOneCluster(files); !status.ok()) return status;
   LeaveOutRefused(files, records);
   Arrange(files, records);

@@ -53,15 +53,16 @@ absl::StatusOr<RecordReader> RecordReader::Open(std::unique_ptr<std::istream> fi
   reader.format_ = VersionOfFormat(magic.append(kRecordMagic.substr(magic.size())), kRecordMagic);
   if (reader.format_ == 0) {
     return absl::InvalidArgumentError(
-        "it is no record, or one of a later release: this one reads 'stampede record 1' to 3");
+        "it is not a record, or is from a later release: this release reads 'stampede record 1' to "
+        "3");
   }
   const bool has_head = reader.NextFrame();
-  if (!has_head && !reader.is_damaged_) return absl::OutOfRangeError("it ends within its head");
+  if (!has_head && !reader.is_damaged_) return absl::OutOfRangeError("it ends inside its header");
   if (!has_head ||
       !DecodeAll(std::string_view(reader.frame_).substr(kFrameHead), reader.head_,
                  {.version = reader.format_}) ||
       !IsValidHead(reader.head_)) {
-    return absl::InvalidArgumentError("its head is damaged");
+    return absl::InvalidArgumentError("its header is damaged");
   }
   reader.place_ = reader.frame_.size();
   reader.now_ = reader.head_.start;

@@ -86,7 +86,7 @@ class RecordJoiner {
       return true;
     }
     result_.difference =
-        "This step had another input or other effects in the real run:\n" + step.Show();
+        "This step had a different input or different effects in the real run:\n" + step.Show();
     if (step.input == InputKind::kBoot && node.incarnation > 0)
       result_.difference += "\nThe real disk may have lost or changed what it had synced.";
     return false;
@@ -464,7 +464,7 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
     }
   }
   if (!result.difference.empty() && records.cluster.behaviour != protocol.behaviour())
-    result.difference += "\nThe records are of another version of the protocol.";
+    result.difference += "\nThe records are from another version of the protocol.";
   if (result.outcome.violation.has_value() || !result.difference.empty()) return result;
   if (result.same_steps < records.steps) {
     const bool was_asked = result.outcome.steps >= outputs.until_step;
@@ -479,7 +479,7 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
   }
   for (Caveat& caveat : CaveatsOf(protocol)) result.gaps.push_back(std::move(caveat));
   result.gaps.push_back({kNothingFound, "liveness",
-                         "Liveness is not judged: records do not say when the faults ended."});
+                         "Liveness is not checked: records do not say when the faults ended."});
   return result;
 }
 

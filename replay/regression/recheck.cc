@@ -62,7 +62,8 @@ Rechecked TryOtherSalts(const ProtocolDriver& protocol, const scenario::Scenario
   const std::string& expected = scenario.expect.violation;
   Rechecked rechecked;
   rechecked.note =
-      "It was recorded with other programs or another processor, so its faults were tried under ";
+      "It was recorded with different programs or on a different CPU, so its faults were tried "
+      "under ";
   scenario::Scenario other = scenario;
   RunOutcome run = first.result.run;
   for (std::uint64_t steps = run.steps;; steps += run.steps, ++rechecked.runs) {
@@ -102,15 +103,15 @@ class Rechecker {
     // Without a fault model to stay within, a variation could break correct code.
     if (!finding_.is_beyond_fault_model && !scenario_.served) Search();
     std::string& note = rechecked_.note;
-    note = !scenario_.finding.has_value() ? "Its steps do not fit the run"
+    note = !scenario_.finding.has_value() ? "Its steps do not match the run"
            : HasOtherPrograms(protocol_, scenario_)
-               ? "It was recorded with other programs or another processor"
+               ? "It was recorded with different programs or on a different CPU"
                : "The code or its files have changed since this was recorded";
     if (rechecked_.failing.has_value()) {
       absl::StrAppend(&note, ", and variation ", rechecked_.runs,
                       " of its steps shows the violation. --trace records that run.");
     } else {
-      absl::StrAppend(&note, ", so ", rechecked_.runs, " variations were run too.");
+      absl::StrAppend(&note, ", so ", rechecked_.runs, " variations were also run.");
       expects_violation() ? rechecked_.updated.reset() : JudgeWithoutFailure();
     }
     return rechecked_;
@@ -222,7 +223,7 @@ class Rechecker {
                       awaits_fix ? " If the fix removed it, use `run --update`." : "");
       return;
     }
-    if (!is_reached) note += " None reached the situation to test: " + Missed() + ".";
+    if (!is_reached) note += " None reached the situation under test: " + Missed() + ".";
     if (rechecked_.is_stale) {
       note += options_.updates
                   ? " No repair was found. Put"
@@ -230,7 +231,7 @@ class Rechecker {
       note += " the bug back, hunt, and save the new finding.";
     } else {
       note += awaits_fix ? " If you have fixed the bug, record that with `run --update`."
-                         : " After `run --update` it takes one run again.";
+                         : " After `run --update`, a single run is enough again.";
     }
   }
 

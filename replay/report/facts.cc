@@ -48,10 +48,10 @@ std::vector<Fact> FactsOf(const ProtocolDriver& protocol, const RunSpec& spec) {
                    ShowDuration(settings.network.latency_min) + " to " +
                        ShowDuration(settings.network.latency_max),
                    true});
-  if (settings.network.ordered) facts.push_back({"network", "ordered, as TCP's connections", true});
+  if (settings.network.ordered) facts.push_back({"network", "ordered, like TCP connections", true});
   span("disk latency", settings.disk_latency, plain.disk_latency);
   if (settings.manual_timers)
-    facts.push_back({"timers", "run out only when they are fired", false});
+    facts.push_back({"timers", "fire only when a step fires them", false});
   if (!spec.knobs.empty())
     facts.push_back({"knobs that are on", absl::StrJoin(spec.knobs, ", "), false});
   if (!spec.disabled.empty()) {

@@ -69,7 +69,7 @@ std::string When(const scenario::Trigger& trigger, const Vocabulary& vocabulary)
 }
 
 std::string MessagesIn(const scenario::OnMessages& on, const Vocabulary& vocabulary) {
-  const char* which = on.which == scenario::OnMessages::Which::kAll     ? "all under way of "
+  const char* which = on.which == scenario::OnMessages::Which::kAll     ? "every in-flight "
                       : on.which == scenario::OnMessages::Which::kEvery ? "every "
                                                                         : "";
   return which + Enumerate(on.messages, [&](const MessagePattern& pattern) {
@@ -88,7 +88,7 @@ std::string Does(const scenario::OnMessages& on, const Vocabulary& vocabulary) {
     case Verb::kDuplicate:
       return what + (many ? " arrive" : " arrives") + " twice, the second time " +
              ShowDuration(on.by) + " later";
-    case Verb::kDelay: return what + is + "late by " + ShowDuration(on.by);
+    case Verb::kDelay: return what + is + "delayed by " + ShowDuration(on.by);
     case Verb::kHold: return what + is + "held back";
     case Verb::kRelease: return what + is + "released";
     case Verb::kDeliver: return what + is + "delivered";
@@ -130,7 +130,7 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
             if (vocabulary.IsCommand(fire.timer))
               return fire.node.ToString() + " runs " + std::string(vocabulary.timers[fire.timer]);
             return "the " + std::string(vocabulary.timers[fire.timer]) + " timer of " +
-                   fire.node.ToString() + " runs out";
+                   fire.node.ToString() + " fires";
           },
           [&](const scenario::OnMessages& on) { return Does(on, vocabulary) + For(on.span); },
           [](const scenario::Inject& inject) {
@@ -139,7 +139,7 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
           },
           [&](const scenario::Crash& crash) { return Does(crash, vocabulary); },
           [&](const scenario::Entropy& entropy) {
-            return "the random bits of " + ShowInputName(entropy.input, vocabulary) + " are chosen";
+            return "the random bits of " + ShowInputName(entropy.input, vocabulary) + " are fixed";
           },
           [](const scenario::Sync& sync) {
             return "the sync of " + sync.node.ToString() + " ends";
@@ -153,21 +153,25 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
             return "a sync of " + hold.node.ToString() + " is held";
           },
           [](const scenario::Automatic&) {
-            return std::string("timers and syncs go by themselves");
+            return std::string("timers fire and syncs complete automatically");
           },
           [](const scenario::Upgrade& upgrade) {
             return upgrade.node.ToString() + " changes to version " +
                    std::to_string(upgrade.version);
           },
           [](const scenario::Resume& resume) {
-            return Show(resume.nodes) + (resume.nodes.size() == 1 ? " goes on" : " go on");
+            return Show(resume.nodes) + (resume.nodes.size() == 1 ? " resumes" : " resume");
           },
           [](const scenario::Heal& heal) {
-            return heal.links.empty() ? "all faults end" : Links(heal.links) + " heals";
+            return heal.links.empty()
+                       ? "all faults end"
+                       : Links(heal.links) + (heal.links.size() == 1 ? " heals" : " heal");
           },
-          [](const scenario::Run& run) { return "the run goes on for " + ShowDuration(run.span); },
+          [](const scenario::Run& run) {
+            return "the run continues for " + ShowDuration(run.span);
+          },
           [&](const scenario::Until& until) {
-            return "the run goes on until " + ShowCondition(until.condition, vocabulary);
+            return "the run continues until " + ShowCondition(until.condition, vocabulary);
           },
           [](const scenario::Check& check) {
             return check.node.ToString() + " must be in the state " + check.fields;
@@ -189,22 +193,23 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
 
 std::string ShowRate(std::int64_t rate) {
   char text[64];
-  std::snprintf(text, sizeof(text), "%.6g times as fast as time", static_cast<double>(rate) / 1e6);
+  std::snprintf(text, sizeof(text), "%.6g times as fast as true time",
+                static_cast<double>(rate) / 1e6);
   return text;
 }
 
 std::string InPlainWords(DiskLoss loss) {
   switch (loss) {
     case DiskLoss::kUnsynced: return "";
-    case DiskLoss::kNothing: return ", and even what it had not synced is on its disk";
+    case DiskLoss::kNothing: return ", and even its unsynced writes reach the disk";
     case DiskLoss::kEverything: return " and loses its whole disk";
     case DiskLoss::kTorn: return ", and its last write is torn";
-    case DiskLoss::kStale: return ", and its last sync was a lie";
+    case DiskLoss::kStale: return ", and loses its last synced write";
     case DiskLoss::kCorrupted: return ", and its disk cannot be read";
     case DiskLoss::kKilled: return ", but only its process ends";
     case DiskLoss::kGarbled: return ", and its torn writes leave garbage";
-    case DiskLoss::kRotten: return ", and a bit of what it had synced flips";
-    case DiskLoss::kMisdirected: return ", and a sector that it had synced overwrites another";
+    case DiskLoss::kRotten: return ", and a bit flips in its synced data";
+    case DiskLoss::kMisdirected: return ", and a synced sector overwrites another sector";
   }
   return "";
 }
@@ -215,7 +220,7 @@ std::string InPlainWords(const TimedFault& fault) {
                    return Links(cut.links) + (cut.links.size() == 1 ? " is cut" : " are cut");
                  },
                  [](const fault::Partition& partition) {
-                   return "the network is parted into " +
+                   return "the network is partitioned into " +
                           Enumerate(partition.groups, [](const std::vector<NodeId>& group) {
                             return "{" + Show(group) + "}";
                           });
@@ -277,7 +282,7 @@ std::string InPlainWords(const TimedFault& fault) {
                           ShowDuration(back.by);
                  },
                  [](const fault::RandomStalls& stalls) {
-                   return "threads of " + Show(stalls.nodes) + " stall now and then";
+                   return "threads of " + Show(stalls.nodes) + " stall at random";
                  },
                  [](const fault::Stall& stall) {
                    return (stall.hit.has_value() ? "one thread at a time of " : "each thread of ") +

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
@@ -247,6 +248,16 @@ void ReportRecorder::Close(const std::vector<FaultSpans::Span>& spans, std::opti
 }
 
 void ReportRecorder::GoDown(NodeId node, Time at, DiskLoss loss, Duration down) {
+  // A scenario may crash a node after healing: a "settle" step heals at once, and a crash with a
+  // trigger comes later. Then healing did not end all faults, and at time 0 it is not worth a note.
+  if (const auto heal = std::ranges::find(run_.notes, "heal", &report::Note::kind);
+      heal != run_.notes.end()) {
+    if (heal->at == Time()) {
+      run_.notes.erase(heal);
+    } else {
+      heal->text = absl::StrReplaceAll(heal->text, {{"all faults", "the faults so far"}});
+    }
+  }
   Note(at, "crash", node,
        node.ToString() + " crashes" + InPlainWords(loss) +
            (down == Duration() ? "" : ", for " + ShowDuration(down)));
@@ -275,7 +286,7 @@ void ReportRecorder::OnHeal(const FaultState& lasting) {
   Close(faults_.Clear(), now());
   SetFaults(now(), lasting);
   Note(now(), "heal", std::nullopt,
-       FaultsIn(lasting).empty() ? "all faults end" : "all faults end but those that last");
+       FaultsIn(lasting).empty() ? "all faults end" : "all faults end except the permanent ones");
 }
 
 void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
@@ -285,7 +296,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
     Note(at, "fire", fire->node,
          run_.vocabulary.IsCommand(fire->timer)
              ? node + " runs " + name
-             : "the " + name + " timer of " + node + " is made to run out");
+             : "the " + name + " timer of " + node + " is fired");
   } else if (const auto* deliver = std::get_if<DeliverMessage>(&command)) {
     Note(at, "deliver", std::nullopt, Show(deliver->message) + " is delivered");
   } else if (const auto* release = std::get_if<ReleaseMessage>(&command)) {
@@ -299,7 +310,8 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
     }
   } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
     Note(at, "upgrade", upgrade->node,
-         upgrade->node.ToString() + " starts next in version " + std::to_string(upgrade->version));
+         upgrade->node.ToString() + " will next start in version " +
+             std::to_string(upgrade->version));
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
     SetFaults(at, change->faults);
   }  // other commands are recorded by OnStep(), OnCrash() and OnHeal()

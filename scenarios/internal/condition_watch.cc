@@ -281,7 +281,7 @@ ConditionWatch::Values ConditionWatch::ValuesOf(const Condition& term, Memory& m
       known += " " + about;
     }
     if (values.empty())
-      Fail("the invariants keep nothing called '" + term.path + "'; what they keep is:" + known);
+      Fail("the invariants have no state called '" + term.path + "'; they have:" + known);
     return values;
   }
   for (const NodeId node : SubjectsOf(term, run)) {

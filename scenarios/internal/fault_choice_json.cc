@@ -16,8 +16,8 @@ bool ReadKinds(ObjectReader& fields, std::string_view key, std::vector<FaultKind
     const auto parsed = ParseFaultKinds(name);
     if (!parsed.ok()) return parsed.status();
     if (parsed->size() == 1) return parsed->front();
-    return absl::InvalidArgumentError("one fault is named here, not \"" + name.substr(0, 64) +
-                                      "\"");
+    return absl::InvalidArgumentError("expected the name of a single fault, not \"" +
+                                      name.substr(0, 64) + "\"");
   });
 }
 
@@ -48,8 +48,8 @@ void ReadFaultChoice(ObjectReader& fields, FaultChoice& choice) {
     const std::string rate = value.is_string() ? value.get<std::string>() : JsonLine(value);
     const auto parsed = ParseFaultRates(name + "=" + rate);
     if (!parsed.ok() || parsed->size() != 1) {
-      const std::string why =
-          parsed.ok() ? "one fault is named here" : std::string(parsed.status().message());
+      const std::string why = parsed.ok() ? "expected the name of a single fault"
+                                          : std::string(parsed.status().message());
       fields.ReportError(absl::InvalidArgumentError(fields.At("fault_rates") + ": " + why));
       continue;
     }

@@ -85,7 +85,7 @@ void ReadFields(ObjectReader& fields, F& fault) {
     if (fields.Get(name, amount) || kIsOptional<std::decay_t<decltype(amount)>>) return;
     fields.ReportError(absl::InvalidArgumentError(
         fields.where() + ": \"" + std::string(name) + "\" is missing: " +
-        (name == "site" ? "the place" : "how much") + " of " + std::string(F::kName)));
+        (name == "site" ? "the location" : "the amount") + " of " + std::string(F::kName)));
   });
   if constexpr (requires { fault.IsValid(); }) {
     if (fault.IsValid()) return;
@@ -183,8 +183,8 @@ absl::StatusOr<FaultState> FaultsFromJson(const Json& json, const std::string& w
     ObjectReader fields(json[i], place);
     TimedFault fault;
     if (ReadFaults(fields, fault).size() != 1) {
-      fields.ReportError(
-          absl::InvalidArgumentError(place + ": not one fault; there are " + FaultNames()));
+      fields.ReportError(absl::InvalidArgumentError(
+          place + ": expected exactly one fault; the faults are " + FaultNames()));
     }
     absl::Status status = fields.Finish();
     VisitNodes(fault, [&](NodeId node) {

@@ -85,11 +85,12 @@ absl::Status NeverHas(const std::string& what, const std::string& value) {
 
 absl::Status HasNoOrder() {
   return absl::InvalidArgumentError(
-      "it is no number: compare it with == or !=, or name a part of it");
+      "it is not a number: compare it with == or !=, or name a part of it");
 }
 
 absl::Status ContainsNothing() {
-  return absl::InvalidArgumentError("it is no list, map or string, and contains nothing");
+  return absl::InvalidArgumentError(
+      "it is not a list, map or string, so it cannot contain anything");
 }
 
 // The part with this key, or null. Returns an error if the type has no such key.

@@ -78,7 +78,7 @@ absl::StatusOr<NodeId> FindLeader(const RunControl& run) {
   }
   if (leader.has_value()) return *leader;
   return absl::FailedPreconditionError(
-      R"(no replica leads now: wait with {"until": "any is primary"})");
+      R"(no replica is the leader now: wait with {"until": "any is primary"})");
 }
 
 absl::StatusOr<NodeId> FindFollower(std::optional<NodeId> other, std::uint64_t draw,
@@ -109,8 +109,8 @@ absl::StatusOr<scenario::Step> ReadStepWithRoles(const Json& json, const std::st
   auto step = ReadStep(StepWithNumbers(numbered, layout), where, vocabulary);
   if (!step.ok() || !has_roles) return step;
   if (!vocabulary.summarizes)
-    return absl::InvalidArgumentError(where +
-                                      ": the protocol does not say who leads, so name the replica");
+    return absl::InvalidArgumentError(
+        where + ": the protocol does not report its leader, so name the replica");
   for (const char* trigger : {"when", "after"}) {
     if (json.contains(trigger) && json[trigger] != numbered[trigger])
       return absl::InvalidArgumentError(where + "/" + trigger +

@@ -147,7 +147,8 @@ void ScenarioConditions::Check(std::size_t step, const Condition& condition,
     return term.relation == Condition::Relation::kChanges;
   };
   if (changes(condition) || std::ranges::any_of(condition.rest, changes)) {
-    Fail(step, R"(nothing "changes" in the moment of a check: use "until" or "never")");
+    Fail(step,
+         R"(a check sees a single moment, so it cannot use "changes": use "until" or "never")");
   } else if (!Holds(step, watch, run)) {
     Fail(step,
          "\"" + ShowCondition(condition, vocabulary_) + "\" does not hold: " + watch.Describe(run));

@@ -34,7 +34,7 @@ class StepReader {
     std::string found;
     for (const std::string_view action : actions_) found += " " + std::string(action);
     return absl::InvalidArgumentError(
-        fields_.where() + ": a step does one thing, this one does " +
+        fields_.where() + ": a step must do exactly one thing, but this one does " +
         (actions_.empty()
              ? "nothing; it needs one of invoke, fire, deliver, drop, duplicate, delay, hold, "
                "release, crash, entropy, restart, upgrade, resume, heal, run, until, check, never, "
@@ -67,8 +67,8 @@ class StepReader {
       }
       ++triggers;
     } else if (has_plus) {
-      fields_.ReportError(
-          absl::InvalidArgumentError(fields_.where() + ": \"plus\" goes with \"after\" only"));
+      fields_.ReportError(absl::InvalidArgumentError(fields_.where() +
+                                                     ": \"plus\" can only be used with \"after\""));
     }
     Condition condition;
     if (fields_.Get("when", condition, ConditionParser())) {
@@ -77,7 +77,7 @@ class StepReader {
     }
     if (triggers > 1) {
       fields_.ReportError(absl::InvalidArgumentError(
-          fields_.where() + ": a step has one trigger: \"at\", \"after\" or \"when\""));
+          fields_.where() + ": a step can have only one trigger: \"at\", \"after\" or \"when\""));
     }
   }
 
@@ -223,14 +223,14 @@ class StepReader {
                     if (which == "oldest") return OnMessages::Which::kOldest;
                     if (which == "all") return OnMessages::Which::kAll;
                     if (which == "every") return OnMessages::Which::kEvery;
-                    return absl::InvalidArgumentError("which ones: oldest, all or every, not \"" +
+                    return absl::InvalidArgumentError("expected oldest, all or every, not \"" +
                                                       which.substr(0, 32) + "\"");
                   });
       const bool now = verb == Verb::kRelease || verb == Verb::kDeliver;
       if (now && on.which == OnMessages::Which::kEvery) {
         fields_.ReportError(absl::InvalidArgumentError(
-            fields_.At("which") + ": what will be sent cannot be " +
-            (verb == Verb::kRelease ? "released" : "delivered") + " now; oldest or all"));
+            fields_.At("which") + ": messages that are not sent yet cannot be " +
+            (verb == Verb::kRelease ? "released" : "delivered") + "; use oldest or all"));
       }
       ReadTests(on);
       if (on.which == OnMessages::Which::kEvery) fields_.Get("for", on.span);
@@ -268,7 +268,7 @@ class StepReader {
     if (parsed.ok() && parsed->rest.empty() && parsed->times == 1 && !parsed->again)
       return parsed->tests;
     return absl::InvalidArgumentError(
-        "it compares one field, as in \"term >= 2\", or is a list of such; not \"" +
+        "expected a comparison of one field, such as \"term >= 2\", or a list of them, not \"" +
         text.substr(0, 64) + "\"");
   }
 
@@ -311,7 +311,7 @@ class StepReader {
         fields_.ReportError(JsonMisfit(fields_.At("in_flight"), R"("lost" or "arrives")", *json));
       if (!std::holds_alternative<fault::Cut>(inject.fault) &&
           !std::holds_alternative<fault::Partition>(inject.fault))
-        Refuse("in_flight", R"(it goes with "cut" and "partition" only)");
+        Refuse("in_flight", R"(it can only be used with "cut" and "partition")");
     }
     step_.action = std::move(inject);
   }
@@ -396,7 +396,7 @@ class StepReader {
     fields_.Get("check", check.node, ParseNode);
     if (is == nullptr || !is->is_object()) {
       fields_.ReportError(absl::InvalidArgumentError(
-          fields_.where() + ": \"is\" lists the node's fields and what they should be"));
+          fields_.where() + ": \"is\" must list the node's fields and their expected values"));
     } else {
       check.fields = JsonLine(*is);
     }

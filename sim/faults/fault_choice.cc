@@ -72,7 +72,7 @@ absl::Status Validate(const FaultChoice& choice) {
   if (clocks.drift_per_million > kMillion || clocks.offset < Duration() ||
       clocks.offset > Seconds(3600) || clocks.jump < Duration() || clocks.jump > Seconds(3600)) {
     return absl::InvalidArgumentError(
-        "clocks drift by at most 100%, and jump and start off by between 0 and 1h");
+        "clock drift must be at most 100%, and clock jumps and offsets between 0 and 1h");
   }
   std::uint64_t of_messages = 0;
   std::uint64_t of_cuts = 0;
@@ -88,7 +88,7 @@ absl::Status Validate(const FaultChoice& choice) {
         per_million > kMostStandstill) {
       return absl::InvalidArgumentError(absl::StrCat("the rate of ", std::string(EnumName(kind)),
                                                      " is above ", ShowRate(kMostStandstill),
-                                                     ": some node must be able to go on"));
+                                                     ": some node must be able to make progress"));
     }
     const auto& messages = kMessageFaults;
     if (std::find(messages.begin(), messages.end(), kind) != messages.end()) {
@@ -103,14 +103,14 @@ absl::Status Validate(const FaultChoice& choice) {
                                                    ", more than 1: ", why));
   };
   if (of_messages > kMillion) {
-    return error("drop, duplicate, delay, reorder and hold", "a message suffers one of them",
+    return error("drop, duplicate, delay, reorder and hold", "a message gets at most one of them",
                  of_messages);
   }
   if (of_cuts > kMillion) {
-    return error("partitions and cuts", "there is one of them at a time", of_cuts);
+    return error("partitions and cuts", "only one of them is active at a time", of_cuts);
   }
   if (of_lasting > kMillion) {
-    return error("lasting faults", "a run has one of them at most", of_lasting);
+    return error("permanent faults", "a run has one of them at most", of_lasting);
   }
   return absl::OkStatus();
 }
@@ -197,7 +197,7 @@ absl::StatusOr<std::uint32_t> ParseDrift(std::string_view text) {
   if (percent && digits && per_million <= kMillion) return per_million;
   return absl::InvalidArgumentError(
       "'" + std::string(text.substr(0, 64)) +
-      "' is not a drift from 0% to 100%, with up to four digits behind the dot, such as 0.02%");
+      "' is not a drift from 0% to 100%, with up to four decimal places, such as 0.02%");
 }
 
 std::string ShowDrift(std::uint32_t per_million) {

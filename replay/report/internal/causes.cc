@@ -351,7 +351,8 @@ class Teller {
     if (chosen == chosen_.end()) return;
     const auto [worth, times] = chosen->second;
     if (times > 0 && !std::exchange(has_told_loop_, true))
-      told_.Add("These steps repeat to the end; here is the last of each:", kWorthOfLoop + 1);
+      told_.Add("These steps repeat until the run ends; the last of each is shown:",
+                kWorthOfLoop + 1);
     std::string line = view.Show();
     if (times > 0)
       line.insert(std::min(line.find('\n'), line.size()), " (" + WithCommas(times) + " times)");

@@ -9,7 +9,7 @@ import type {Lines} from './load';
 import {RunModel, upper} from './run';
 import {StepPanel} from './step_panel';
 import {clientTexts} from './story';
-import {count, time} from './words';
+import {count, counted, time} from './words';
 
 interface Side {
   model: RunModel;
@@ -36,7 +36,7 @@ export class CompareView {
         'div',
         {class: 'tools', role: 'toolbar', 'aria-label': 'Comparison'},
         h('span', {class: 'group'}, h('button', {class: 'small', 'aria-label': 'Row before', click: () => this.move(-1)}, '\u2191'), h('button', {class: 'small', 'aria-label': 'Row after', click: () => this.move(1)}, '\u2193')),
-        part > 0 && h('button', {class: 'small', click: () => this.choose(this.rowOfPart())}, 'Where they part'),
+        part > 0 && h('button', {class: 'small', click: () => this.choose(this.rowOfPart())}, 'Where they diverge'),
         h('button', {class: 'small', click: () => this.nextDifference()}, 'Next difference'),
         this.place,
         h('span', {class: 'quiet'}, this.summary()),
@@ -99,7 +99,7 @@ export class CompareView {
     if (part === 0) return 'The runs are the same in every step.';
     const only = [0, 1].map((side) => rows.filter((row) => row[1 - side] === 0).length);
     const [left, right] = this.sides.map((side) => (part <= side.model.length ? `\u201c${side.model.name(part)}\u201d` : 'its end'));
-    return `The same for ${count(part - 1)} steps. Then: left ${left}, right ${right}. Only left: ${count(only[0])}, only right: ${count(only[1])}, same name but other outcome: ${count(differs.size)}.`;
+    return `Identical for ${counted(part - 1, 'step')}. Then: left ${left}, right ${right}. Only left: ${count(only[0])}, only right: ${count(only[1])}, same name but different outcome: ${count(differs.size)}.`;
   }
 
   private rowOfPart(): number {

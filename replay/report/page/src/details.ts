@@ -17,7 +17,7 @@ export class Details {
   async step(step: number): Promise<StepDetail> {
     const {size} = this.model.run.blocks;
     const detail = (await this.block(Math.floor((step - 1) / size)))[(step - 1) % size];
-    if (!detail) throw new Error('The data of this report is cut short.');
+    if (!detail) throw new Error('The data of this report is truncated.');
     return detail;
   }
 

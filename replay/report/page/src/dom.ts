@@ -1,6 +1,6 @@
 // Creates DOM elements safely: a string always becomes text (see shown()), never markup.
 
-import {count} from './words';
+import {counted} from './words';
 
 type Child = Node | string | number | null | undefined | false;
 type Attributes = Record<string, string | number | boolean | undefined | ((event: Event) => void)>;
@@ -93,7 +93,7 @@ export function shown(text: string, most = 400): Node {
     rest.before(piece(text.slice(end, end + length)));
     end += length;
     const left = text.length - end;
-    rest.textContent = `show more (${count(left)} characters)`;
+    rest.textContent = `show more (${counted(left, 'character')})`;
     if (left <= 0) rest.remove();
   };
   rest.type = 'button';

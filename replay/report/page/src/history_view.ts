@@ -5,7 +5,7 @@ import type {History, HistoryKey, Operation} from './data';
 import {announce, h, plain, replace, s} from './dom';
 import {cross} from './part';
 import {Font, LINE, oneLine} from './text';
-import {capital, count, list} from './words';
+import {capital, count, counted, list} from './words';
 
 const LISTED = 300; // table rows added at a time
 const AHEAD = 700;
@@ -46,11 +46,11 @@ export class HistoryView {
 
   private head(): HTMLElement {
     const {history} = this;
-    const pick = h('select', {'aria-label': 'Key'}, ...history.keys.map((key, index) => h('option', {value: index}, `${key.name || 'all'} (${count(key.total)} operations)`)));
+    const pick = h('select', {'aria-label': 'Key'}, ...history.keys.map((key, index) => h('option', {value: index}, `${key.name || 'all'} (${counted(key.total, 'operation')})`)));
     pick.addEventListener('change', () => this.show(history.keys[Number(pick.value)]));
     const verdicts: Record<string, string> = {
-      ok: '\u2713 Linearizable: there is an order that explains every answer.',
-      violation: '\u2717 Not linearizable: no order explains every answer.',
+      ok: '\u2713 Linearizable: there is an order that explains every response.',
+      violation: '\u2717 Not linearizable: no order explains every response.',
       unknown: '? Not decided within the limits.',
     };
     return h(
@@ -78,12 +78,12 @@ export class HistoryView {
     state.style.top = '8px';
     this.names.replaceChildren(state, ...names);
     const left = key.total - key.operations.length;
-    const matter = key.misfit >= 0 && h('button', {class: 'small', click: () => this.goToMatter()}, 'Go to what matters');
+    const matter = key.misfit >= 0 && h('button', {class: 'small', click: () => this.goToMatter()}, 'Go to the relevant operations');
     replace(
       this.body,
       this.reasons(),
-      left > 0 && h('p', {class: 'quiet'}, `Of ${count(key.total)} operations the ${count(key.operations.length)} around what matters are drawn.`),
-      h('p', {class: 'history-tools'}, matter, h('span', {class: 'quiet'}, `From left to right: time, one place for each call and each answer. A bar is an operation.${key.order.length > 0 ? ' The line is the longest order found; each point is where its operation takes effect.' : ''}`)),
+      left > 0 && h('p', {class: 'quiet'}, `Showing the ${count(key.operations.length)} most relevant of ${count(key.total)} operations.`),
+      h('p', {class: 'history-tools'}, matter, h('span', {class: 'quiet'}, `Time runs from left to right, with one position for each call and each response. Each bar is an operation.${key.order.length > 0 ? ' The line is the longest order found; each point is where its operation takes effect.' : ''}`)),
       h('div', {class: 'history-frame'}, this.names, this.scroller),
       this.about,
       this.table(),
@@ -99,9 +99,9 @@ export class HistoryView {
     return h(
       'div',
       {class: 'verdict'},
-      h('h3', {}, `\u2717 This fits nowhere: ${misfit.client} ${operationText(misfit)}`),
+      h('h3', {}, `\u2717 This operation fits no order: ${misfit.client} ${operationText(misfit)}`),
       ...key.why.map((line) => h('p', {}, capital(line))),
-      key.could.length > 0 && h('p', {}, 'It could have been answered ', h('b', {}, list(key.could.slice(0, 12), 'or')), '.'),
+      key.could.length > 0 && h('p', {}, 'It could have returned ', h('b', {}, list(key.could.slice(0, 12), 'or')), '.'),
       key.conflict.length > 0 &&
         h('p', {}, 'These contradict each other: ', ...key.conflict.slice(0, 12).flatMap((index, place) => [place > 0 ? '; ' : '', this.operationLink(index)]), '.'),
     );
@@ -123,7 +123,7 @@ export class HistoryView {
 
   private showChosen(): void {
     const operation = this.key.operations[this.chosen];
-    if (!operation) return replace(this.about, h('p', {class: 'quiet'}, 'Click a bar to see more of its operation.'));
+    if (!operation) return replace(this.about, h('p', {class: 'quiet'}, 'Click a bar to see the details of its operation.'));
     const place = this.key.order.indexOf(this.chosen);
     replace(
       this.about,
@@ -185,11 +185,11 @@ export class HistoryView {
         );
       });
       next += LISTED;
-      more.textContent = `show more (${count(key.operations.length - next)} operations)`;
+      more.textContent = `show more (${counted(key.operations.length - next, 'operation')})`;
       if (next >= key.operations.length) more.remove();
     };
     more.addEventListener('click', add);
-    const titles = ['client', 'operation', 'answer', 'asked in', 'answered in', 'place in the order'];
+    const titles = ['client', 'operation', 'answer', 'asked in', 'answered in', 'position in the order'];
     const table = h('table', {}, h('thead', {}, h('tr', {}, ...titles.map((title) => h('th', {scope: 'col'}, title)))), body);
     const fold = h('details', {class: 'listed'}, h('summary', {}, 'The operations as a table'), table, more);
     add();

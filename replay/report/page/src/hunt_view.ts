@@ -4,7 +4,7 @@ import type {CoverageGroup, Hunt, HuntGroup, Struck} from './data';
 import {h, plain, s} from './dom';
 import {picture} from './picture';
 import {copied, facts} from './rerun_panel';
-import {capital, count, many} from './words';
+import {capital, count, counted, many} from './words';
 
 // Matches a relative URL that stays within this page's folder.
 const BESIDE = /^(?!.*\.\.)[\w\-.]+(\/[\w\-.]+)*$/;
@@ -17,18 +17,18 @@ export function huntView(hunt: Hunt): HTMLElement {
   return h(
     'section',
     {class: 'hunt document'},
-    h('p', {class: passed ? 'outcome fine' : 'outcome'}, h('b', {}, found), ` in ${count(hunt.runs)} runs and ${count(hunt.events)} events.`),
+    h('p', {class: passed ? 'outcome fine' : 'outcome'}, h('b', {}, found), ` in ${counted(hunt.runs, 'run')} and ${counted(hunt.events, 'event')}.`),
     h('dl', {class: 'figures'}, ...figures(hunt).map(([title, value]) => h('div', {}, h('dt', {}, title), h('dd', {}, value)))),
-    hunt.notCovered !== '' && h('p', {class: 'problem'}, `Not made: ${hunt.notCovered}.`),
+    hunt.notCovered !== '' && h('p', {class: 'problem'}, `Not run: ${hunt.notCovered}.`),
     ...(hunt.notChecked ?? []).map((text) => h('p', {class: 'problem'}, text)),
     h('h2', {}, 'What was found'),
     groups.length === 0 ? h('p', {class: 'quiet'}, 'No invariant was violated.') : h('div', {class: 'groups'}, ...groups.map(groupCard)),
-    h('h2', {}, 'How it went'),
+    h('h2', {}, 'Progress of the hunt'),
     charts(hunt),
-    h('h2', {}, 'What was reached, and what never'),
+    h('h2', {}, 'Coverage'),
     ...hunt.coverage.map(coverage),
     struckTable(hunt.struck),
-    hunt.facts.length > 0 && h('h2', {}, 'What the hunt was set to'),
+    hunt.facts.length > 0 && h('h2', {}, 'Hunt settings'),
     hunt.facts.length > 0 && facts(hunt.facts),
   );
 }
@@ -53,14 +53,14 @@ function figures(hunt: Hunt): [string, string][] {
     ['events', rounded(hunt.events)],
     ['time', duration(hunt.seconds)],
     ['core time', duration(hunt.coreSeconds)],
-    ['runs a second', rounded(hunt.runs / seconds)],
-    ['events a second', rounded(hunt.events / seconds)],
+    ['runs per second', rounded(hunt.runs / seconds)],
+    ['events per second', rounded(hunt.events / seconds)],
   ];
 }
 
 function groupCard(group: HuntGroup): HTMLElement {
   const drawn = picture(group.picture, `What happens in ${group.id}`);
-  const signs = [group.provisional && 'not shrunk to the end'].filter(Boolean);
+  const signs = [group.provisional && 'not fully shrunk'].filter(Boolean);
   return h(
     'article',
     {class: 'finding'},
@@ -71,8 +71,8 @@ function groupCard(group: HuntGroup): HTMLElement {
       h('h3', {}, `\u2717 ${group.invariant}`),
       h('p', {}, group.summary),
       h('p', {class: 'quiet'}, `${capital(many(group.count, 'finding'))}, the first in run ${count(group.firstRun)}${signs.length > 0 ? `; ${signs.join(', ')}` : ''}.`),
-      BESIDE.test(group.report) ? h('p', {}, h('a', {href: group.report}, 'Its report')) : null,
-      group.steps.length > 0 && h('details', {open: group.steps.length <= 6}, h('summary', {}, `What it takes: ${many(group.steps.length, 'step')}`), h('ol', {}, ...group.steps.map((step) => h('li', {}, step)))),
+      BESIDE.test(group.report) ? h('p', {}, h('a', {href: group.report}, 'Open the report')) : null,
+      group.steps.length > 0 && h('details', {open: group.steps.length <= 6}, h('summary', {}, `Shrunk scenario: ${many(group.steps.length, 'step')}`), h('ol', {}, ...group.steps.map((step) => h('li', {}, step)))),
       group.replay !== '' && copied(group.replay),
     ),
   );
@@ -88,7 +88,7 @@ function charts(hunt: Hunt): HTMLElement {
   const all = [
     chart({title: 'Runs', across: 'time', points: progress.map((one) => [one.seconds, one.runs]), sayX: duration, sayY: rounded}),
     chart({title: 'Events', across: 'time', points: progress.map((one) => [one.seconds, one.events]), sayX: duration, sayY: rounded}),
-    chart({title: 'Events a second', across: 'time', points: rates, sayX: duration, sayY: rounded}),
+    chart({title: 'Events per second', across: 'time', points: rates, sayX: duration, sayY: rounded}),
     chart({title: 'Findings', across: 'time', points: progress.map((one) => [one.seconds, one.findings]), sayX: duration, sayY: rounded}),
     chart({title: 'Points covered', across: 'runs', points: hunt.growth, sayX: rounded, sayY: rounded}),
   ];
@@ -108,13 +108,13 @@ function coverage(group: CoverageGroup): HTMLElement {
     'section',
     {class: 'coverage'},
     h('h3', {}, `${capital(group.title)}: ${reached.length} of ${group.entries.length} reached`),
-    never.length > 0 && h('p', {}, h('b', {}, `Never: `), never.map((entry) => entry.name).join(', '), '.'),
+    never.length > 0 && h('p', {}, h('b', {}, `Never reached: `), never.map((entry) => entry.name).join(', '), '.'),
     rows.length > 0 &&
       h(
         'details',
         {open: group.entries.length <= 40},
         h('summary', {}, 'How often'),
-        h('table', {}, h('thead', {}, h('tr', {}, ...['', 'times', 'runs', 'times, on a scale of powers'].map((title, column) => h('th', {scope: 'col', class: column === 1 || column === 2 ? 'number' : undefined}, title)))), h('tbody', {}, ...rows)),
+        h('table', {}, h('thead', {}, h('tr', {}, ...['', 'times', 'runs', 'times, on a logarithmic scale'].map((title, column) => h('th', {scope: 'col', class: column === 1 || column === 2 ? 'number' : undefined}, title)))), h('tbody', {}, ...rows)),
       ),
   );
 }
@@ -166,12 +166,12 @@ function struckTable(struck: Struck): HTMLElement | null {
   if (rows.length === 0) return null;
   const all = rows.length * statuses.length;
   const reached = rows.reduce((sum, row) => sum + row.counts.filter((times) => times > 0).length, 0);
-  const head = h('tr', {}, h('th', {scope: 'col'}, 'struck by'), ...statuses.map((status) => h('th', {scope: 'col', class: 'number'}, status)));
+  const head = h('tr', {}, h('th', {scope: 'col'}, 'fault'), ...statuses.map((status) => h('th', {scope: 'col', class: 'number'}, status)));
   return h(
     'section',
     {class: 'struck'},
     h('h3', {}, `Pairs of fault and status: ${reached} of ${all} reached`),
-    h('p', {}, 'How often a fault struck a replica, by the status that it had then. "any, leading" are those that led, whatever their status.'),
+    h('p', {}, 'How often each fault was injected into a replica, by the status of the replica at that time. "any, leading" counts leaders, whatever their status.'),
     h('div', {class: 'wide-table'}, h('table', {}, h('thead', {}, head), h('tbody', {}, ...rows.map((row) => tableRow(row, statuses))))),
   );
 }
@@ -180,7 +180,7 @@ function tableRow(row: Struck['rows'][number], statuses: string[]): HTMLElement 
   const cells = statuses.map((status, column) => {
     const times = row.counts[column];
     if (times === 0) return h('td', {class: 'number never'}, '\u25cb never');
-    return h('td', {class: 'number', title: `${row.fault} in ${status}: ${count(times)} times, in ${many(row.runs[column], 'run')}`}, count(times));
+    return h('td', {class: 'number', title: `${row.fault} in ${status}: ${counted(times, 'time')}, in ${many(row.runs[column], 'run')}`}, count(times));
   });
   return h('tr', {}, h('th', {scope: 'row'}, row.fault), ...cells);
 }

@@ -43,7 +43,7 @@ export class Lines {
       await new Promise<void>((ready) => this.waiting.push({line: index, ready}));
     }
     if (index < this.lines.length) return decoded(this.lines[index]);
-    throw new Error(this.failure ? 'The data of this report is damaged.' : 'The data of this report is cut short.');
+    throw new Error(this.failure ? 'The data of this report is damaged.' : 'The data of this report is truncated.');
   }
 
   private async read(base64: string): Promise<void> {

@@ -8,7 +8,7 @@ import {HistoryView} from './history_view';
 import {huntView} from './hunt_view';
 import {Lines} from './load';
 import {RunView} from './run_view';
-import {count, time} from './words';
+import {counted, time} from './words';
 
 async function start(): Promise<void> {
   performance.mark('report-start');
@@ -96,7 +96,7 @@ function header(page: Page, buttons: HTMLElement[]): HTMLElement {
 
 function kindOf(run: Run): string {
   const seed = run.seed ? ` \u00b7 seed ${run.seed}` : '';
-  return `${run.title || run.protocol} \u00b7 ${count(run.steps.at.length)} steps${seed}`;
+  return `${run.title || run.protocol} \u00b7 ${counted(run.steps.at.length, 'step')}${seed}`;
 }
 
 function verdictOf(run: Run, title: string): HTMLElement {

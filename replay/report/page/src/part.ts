@@ -116,9 +116,9 @@ function described(drawing: Drawing, message: number): string {
   const {model} = drawing;
   const {messages} = model.run;
   const words = [messages.name[message], FATES[messages.fate[message]]];
-  if (messages.copy[message]) words.push('a duplicate made by a fault');
+  if (messages.copy[message]) words.push('an injected duplicate');
   if (messages.held[message] && messages.fate[message] === 0) words.push('held for a while');
-  if (messages.delay[message] > 0) words.push(`made late by ${time(messages.delay[message])}`);
+  if (messages.delay[message] > 0) words.push(`delayed by ${time(messages.delay[message])}`);
   return words.join(', ');
 }
 

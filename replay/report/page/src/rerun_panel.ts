@@ -10,8 +10,8 @@ export function rerunPanel(run: Run): HTMLElement {
     h('h2', {}, 'Reproduce it'),
     ...run.commands.map((command) => h('div', {class: 'command'}, h('p', {}, command.does), copied(command.line))),
     run.scenario && h('section', {}, h('h3', {}, 'The scenario\u2019s file'), copied(run.scenario.text, 12_000)),
-    run.facts.length > 0 && h('section', {}, h('h3', {}, 'What the run was set to'), facts(run.facts)),
-    run.names.faults.length > 0 && h('section', {}, h('h3', {}, 'Faults that were on'), h('p', {}, run.names.faults.join(', '))),
+    run.facts.length > 0 && h('section', {}, h('h3', {}, 'Run settings'), facts(run.facts)),
+    run.names.faults.length > 0 && h('section', {}, h('h3', {}, 'Enabled faults'), h('p', {}, run.names.faults.join(', '))),
   );
 }
 
@@ -24,7 +24,7 @@ export function facts(all: Fact[]): HTMLElement {
     'div',
     {},
     others.length > 0 && h('table', {class: 'facts'}, h('tbody', {}, ...rows(others))),
-    usual.length > 0 && h('details', {}, h('summary', {}, `${usual.length} that are as usual`), h('table', {class: 'facts'}, h('tbody', {}, ...rows(usual)))),
+    usual.length > 0 && h('details', {}, h('summary', {}, `${usual.length} default ${usual.length === 1 ? 'setting' : 'settings'}`), h('table', {class: 'facts'}, h('tbody', {}, ...rows(usual)))),
   );
 }
 

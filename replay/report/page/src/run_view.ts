@@ -67,7 +67,7 @@ export class RunView {
       'section',
       {class: 'run', 'aria-label': 'The run'},
       this.tools(),
-      h('div', {class: 'split'}, this.diagram.element, h('aside', {class: 'beside', 'aria-label': 'Story and details'}, this.tabs.bar, this.tabs.body)),
+      h('div', {class: 'split'}, this.diagram.element, h('aside', {class: 'beside', 'aria-label': 'Timeline and details'}, this.tabs.bar, this.tabs.body)),
     );
     this.updateTools();
     this.diagram.show(this.axis, this.filter);

@@ -18,7 +18,7 @@ export class StepPanel {
     private readonly links: Links,
   ) {}
 
-  show(step: number, message: number, none = 'No step is chosen. Click one, or press an arrow key.'): void {
+  show(step: number, message: number, none = 'No step is selected. Click one, or press an arrow key.'): void {
     const mine = ++this.asked;
     if (step <= 0) {
       replace(this.element, h('p', {class: 'quiet'}, none));
@@ -70,7 +70,7 @@ export class StepPanel {
       );
     }
     if (!violation.steps.includes(step)) return null;
-    return h('section', {class: 'verdict named'}, h('p', {}, `The violation of ${violation.invariant} names this step. It is seen in `, stepLink(violation.step, this.links), '.'));
+    return h('section', {class: 'verdict named'}, h('p', {}, `The violation of ${violation.invariant} involves this step. It is detected in `, stepLink(violation.step, this.links), '.'));
   }
 
   private others(step: number): HTMLElement | null {
@@ -82,9 +82,9 @@ export class StepPanel {
   private message(message: number): HTMLElement {
     const {messages} = this.model.run;
     const facts = [`Sent by ${this.model.names[messages.from[message]]}, left at ${time(messages.left[message])}`];
-    if (messages.copy[message]) facts.push('it is a duplicate that a fault made');
+    if (messages.copy[message]) facts.push('it is an injected duplicate');
     if (messages.held[message]) facts.push('it was held back');
-    if (messages.delay[message] > 0) facts.push(`a fault made it later by ${time(messages.delay[message])}`);
+    if (messages.delay[message] > 0) facts.push(`a fault delayed it by ${time(messages.delay[message])}`);
     if (messages.received[message] > 0) facts.push(`received at ${time(messages.ended[message])}`);
     else facts.push(FATES[messages.fate[message]]);
     return h(
@@ -120,11 +120,11 @@ export class StepPanel {
     if (message >= 0) {
       why.append(h('button', {class: 'link name', click: () => links.message(message)}, model.run.messages.name[message]));
       if (because > 0) why.append(', sent in ', stepLink(because, links));
-    } else if (because > 0) why.append(kind === 2 ? 'set in ' : 'asked for in ', stepLink(because, links));
+    } else if (because > 0) why.append(kind === 2 ? 'set in ' : 'requested in ', stepLink(because, links));
     return h(
       'section',
       {},
-      h('h3', {}, `What came in: ${INPUTS[kind]}`),
+      h('h3', {}, `Input: ${INPUTS[kind]}`),
       why.childNodes.length > 0 && why,
       folded('content', eventContent(detail.input)),
       h('p', {class: 'quiet'}, `${model.names[model.nodeOf(step)]}\u2019s own clock: ${time(detail.now)}`),
@@ -150,7 +150,7 @@ export class StepPanel {
     const name = model.names[model.nodeOf(step)];
     if (!model.run.states) return null;
     if (step < model.run.statesFrom) {
-      return h('section', {}, h('h3', {}, `State of ${name}`), h('p', {class: 'quiet'}, `States are held from step ${model.run.statesFrom} on.`));
+      return h('section', {}, h('h3', {}, `State of ${name}`), h('p', {class: 'quiet'}, `States are recorded from step ${model.run.statesFrom} on.`));
     }
     const [state, before] = await Promise.all([this.details.stateAfter(step), this.details.stateAfter(model.before[step])]);
     if (state === undefined || state === null) return null;
@@ -158,7 +158,7 @@ export class StepPanel {
       'section',
       {},
       h('h3', {}, `State of ${name} after this step`),
-      !model.run.steps.changed[step - 1] && h('p', {class: 'quiet'}, 'As it was before.'),
+      !model.run.steps.changed[step - 1] && h('p', {class: 'quiet'}, 'Unchanged.'),
       tree(state, {before: before === undefined ? undefined : {value: before}}),
     );
   }
@@ -258,8 +258,8 @@ function oneEffect(model: RunModel, effect: unknown, open: number[], links: Link
   if ('set-timer' in effect) return [h('span', {class: 'verb'}, 'sets timer'), h('b', {}, String(effect['set-timer'])), ` to ${time(Number(effect.delay))}`];
   if ('cancel-timer' in effect) return [h('span', {class: 'verb'}, 'cancels timer'), h('b', {}, String(effect['cancel-timer']))];
   if ('write' in effect) return [h('span', {class: 'verb'}, 'writes to its disk'), folded('content', effect.write)];
-  if ('sync' in effect) return [h('span', {class: 'verb'}, 'waits for its disk'), 'before what follows leaves'];
-  if ('return' in effect) return [h('span', {class: 'verb'}, 'answers its client'), h('b', {}, JSON.stringify(effect.return) ?? '')];
+  if ('sync' in effect) return [h('span', {class: 'verb'}, 'waits for its disk'), 'before the following effects leave the node'];
+  if ('return' in effect) return [h('span', {class: 'verb'}, 'responds to its client'), h('b', {}, JSON.stringify(effect.return) ?? '')];
   const keys = Object.keys(effect);
   return [h('span', {class: 'verb'}, keys[0] ?? ''), folded('content', effect)];
 }

@@ -24,7 +24,7 @@ function opening(model: RunModel): string {
   const {run} = model;
   const replicas = group(model, 0, run.replicas, 'replica');
   const clients = run.clients > 0 ? ` for ${group(model, run.replicas, run.clients, 'client')}` : '';
-  return `${capital(replicas)} run ${run.title || run.protocol}${clients}.`;
+  return `${capital(replicas)} ${run.replicas === 1 ? 'runs' : 'run'} ${run.title || run.protocol}${clients}.`;
 }
 
 function group(model: RunModel, first: number, size: number, word: string): string {
@@ -37,7 +37,7 @@ function group(model: RunModel, first: number, size: number, word: string): stri
 function unusual(model: RunModel): string {
   const facts = model.run.facts.filter((fact) => !fact.usual);
   if (facts.length === 0) return '';
-  return `Set for this run: ${facts.slice(0, 8).map((fact) => `${fact.name}: ${fact.value}`).join('; ')}.`;
+  return `Settings of this run: ${facts.slice(0, 8).map((fact) => `${fact.name}: ${fact.value}`).join('; ')}.`;
 }
 
 // The clients' operations and answers, by step.
@@ -47,7 +47,7 @@ export function clientTexts(history: History | null): Map<number, string> {
   for (const key of history.keys) {
     for (const operation of key.operations) {
       if (operation.callLine > 0) texts.set(operation.callLine, `\u201c${operation.text}\u201d`);
-      if (operation.end >= 0 && operation.endLine > 0) texts.set(operation.endLine, `answered \u201c${operation.answer}\u201d`);
+      if (operation.end >= 0 && operation.endLine > 0) texts.set(operation.endLine, `given the response \u201c${operation.answer}\u201d`);
     }
   }
   return texts;
@@ -94,7 +94,7 @@ export class Story {
     const input = steps.input[step - 1];
     const results = model.isReplica(node) ? this.turns(step) : [];
     const said = this.texts.get(step);
-    if (input === 4) return this.add(step, model.at(step), `${name} asks for ${said ?? shortName(model.name(step))}.`, 22);
+    if (input === 4) return this.add(step, model.at(step), `${name} requests ${said ?? shortName(model.name(step))}.`, 22);
     if (said && !model.isReplica(node)) return this.add(step, model.at(step), `${name} is ${said}.`, 22);
     const marked = (steps.marks[step - 1] ?? []).length > 0;
     if (input === 2 && (results.length > 0 || (marked && model.isReplica(node)))) return this.addTimer(step, node, results);
@@ -123,20 +123,20 @@ export class Story {
     if (before > 0 && steps.term[i] !== steps.term[before - 1] && !(gained & LEADING)) {
       say(`goes from term ${steps.term[before - 1]} to ${steps.term[i]}`);
     }
-    if (gained & RECOVERING) say('recovers: it does not know what it promised before');
+    if (gained & RECOVERING) say('starts recovery: it does not know what it promised before');
     if (gone & RECOVERING) say('has recovered');
     if (gained & LEADING && before > 0) say(`becomes leader of term ${steps.term[i]}`, true);
-    if (gone & LEADING) say('is leader no longer');
+    if (gone & LEADING) say('is no longer the leader');
     if (gone & SERVING && is & MEMBER && !(gone & LEADING) && !(gained & RECOVERING)) say('stops serving');
     if (gone & MEMBER) say('is no longer a member');
     if (before > 0 && steps.last[i] < steps.last[before - 1]) {
       const lost = this.model.lostBy(step);
-      say(`cuts its log from ${steps.last[before - 1]} to ${steps.last[i]}${lost ? ` and ${lost} before` : ''}`, lost !== '');
+      say(`truncates its log from ${steps.last[before - 1]} to ${steps.last[i]}${lost ? ` and ${lost} before` : ''}`, lost !== '');
     }
     if (steps.committed[i] > this.committed) {
       const from = this.committed + 1;
       this.committed = steps.committed[i];
-      say(from === this.committed ? `commits entry ${from}, as the first` : `commits entries ${from} to ${this.committed}, as the first`, false, false);
+      say(from === this.committed ? `is the first to commit entry ${from}` : `is the first to commit entries ${from} to ${this.committed}`, false, false);
     }
     return results;
   }
@@ -148,7 +148,7 @@ export class Story {
     const timer = shortName(model.name(step)).replace(/#\d+$/, '');
     const silent = this.silence.unheard(node, set, step);
     const fired = this.fired.has(`${step} ${node}`) || this.fired.has(`${step} -1`);
-    const words = [fired ? `The ${timer} timer of ${name} runs out, as the scenario says` : `The ${timer} timer of ${name} runs out${ranFor(model, step)}`];
+    const words = [fired ? `The ${timer} timer of ${name} is fired by the scenario` : `The ${timer} timer of ${name} fires${ranFor(model, step)}`];
     if (silent.text) words.push(silent.text);
     let text = words.join(': ');
     text += results.length > 0 ? `. It ${list(results.map((one) => one.text))}.` : `. Reached: ${this.marks(step)}.`;
@@ -161,7 +161,7 @@ export class Story {
     const name = model.names[model.nodeOf(step)];
     const cause = messages.held[message] ? 'held it back' : 'delayed it';
     let text = `${name} receives ${messages.name[message]} ${time(model.late(message))} after it was sent: a fault ${cause}`;
-    if (messages.copy[message]) text = `${name} receives ${messages.name[message]}, a duplicate that a fault made, ${time(model.late(message))} after it was sent`;
+    if (messages.copy[message]) text = `${name} receives ${messages.name[message]}, an injected duplicate, ${time(model.late(message))} after it was sent`;
     text += results.length > 0 ? `. It ${list(results.map((one) => one.text))}.` : '.';
     this.add(step, model.at(step), text, 45, [messages.sentIn[message]], true);
   }
@@ -200,7 +200,7 @@ export class Story {
     const {model} = this;
     const groups = one.kind === 'cut' ? model.partition(one.spans) : null;
     if (!groups) return faultSentence(one.kind, one.names, one.amount);
-    return `a partition: ${groups.map((group) => list(group.map((node) => model.names[node]))).join('; apart from ')}`;
+    return `the network is partitioned: ${groups.map((group) => list(group.map((node) => model.names[node]))).join('; separated from ')}`;
   }
 
   private addEnd(): void {
@@ -223,11 +223,11 @@ export class Story {
 // --- Explains a timeout: the messages to the node that did not arrive while its timer ran.
 
 interface Unheard {
-  text: string; // "it lacks Prepare#3 from r0 (dropped)"; "" if no message was missing
+  text: string; // "it is missing Prepare#3 from r0 (dropped)"; "" if no message was missing
   steps: number[]; // the steps that sent the missing messages
 }
 
-const BECAUSE = ['', 'dropped', 'the link is cut', 'it was down', 'the connection broke', 'still on its way', 'held back'];
+const BECAUSE = ['', 'dropped', 'the link is cut', 'it was down', 'the connection broke', 'still in flight', 'held back'];
 const FAR = 2000; // messages sent up to this many steps before a timer was set are considered
 
 class Silence {
@@ -273,8 +273,8 @@ class Silence {
       return `${this.namesOf(group)} from ${sender} (${reason === 'the link is cut' ? `the link ${sender}->${model.names[node]} is cut` : reason})`;
     });
     if (parts.length === 0) return {text: '', steps};
-    const more = parts.length > 3 ? `, and of ${many(parts.length - 3, 'other sender')}` : '';
-    const silent = this.heardNothing(from, to) ? 'it heard nothing from other replicas meanwhile, and lacks' : 'it lacks';
+    const more = parts.length > 3 ? `, and messages from ${many(parts.length - 3, 'other sender')}` : '';
+    const silent = this.heardNothing(from, to) ? 'it heard nothing from other replicas meanwhile, and is missing' : 'it is missing';
     return {text: `${silent} ${list(parts.slice(0, 3))}${more}`, steps};
   }
 
@@ -306,6 +306,7 @@ function ranFor(model: RunModel, step: number): string {
 function faultSentence(kind: string, names: string[], amount: string): string {
   const whom = names.length > 6 ? `${names.length} of them` : list(names);
   const is = names.length === 1 ? 'is' : 'are';
+  const owned = (thing: string): string => `the ${thing}${names.length === 1 ? '' : 's'} of ${whom}`;
   const by = amount ? ` by ${amount}` : '';
   const links = names.length === 1 ? `the link ${whom}` : names.length > 6 ? `${names.length} links` : `the links ${whom}`;
   switch (kind) {
@@ -318,11 +319,11 @@ function faultSentence(kind: string, names: string[], amount: string): string {
     case 'slow-link':
       return `${links} ${is} slow${by}`;
     case 'slow-disk':
-      return `the disk of ${whom} is slow${by}`;
+      return `${owned('disk')} ${is} slow${by}`;
     case 'full-disk':
-      return `the disk of ${whom} is full`;
+      return `${owned('disk')} ${is} full`;
     case 'clock-drift':
-      return `the clock of ${whom} runs ${amount || 'at another pace'}`;
+      return `${owned('clock')} ${names.length === 1 ? 'runs' : 'run'} ${amount || 'at a different rate'}`;
     default:
       return `${kind.replace(/-/g, ' ')} of ${whom}${amount ? ` (${amount})` : ''}`;
   }
@@ -365,12 +366,12 @@ export class StoryPanel {
       list,
       whole,
       !violation && h('p', {}, h('b', {}, 'No invariant was violated.'), ` The run ended: ${ended}.`),
-      violation && violation.claim !== '' && h('p', {class: 'claim'}, h('b', {}, `What ${violation.invariant} demands: `), violation.claim),
+      violation && violation.claim !== '' && h('p', {class: 'claim'}, h('b', {}, `What ${violation.invariant} requires: `), violation.claim),
       faults.length > 0 &&
         h(
           'section',
           {},
-          h('h3', {}, `What it took: ${many(faults.length, 'fault')}`),
+          h('h3', {}, `Faults involved: ${faults.length}`),
           h(
             'ul',
             {class: 'took'},

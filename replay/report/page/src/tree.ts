@@ -3,6 +3,7 @@
 
 import {isObject} from './details';
 import {h} from './dom';
+import {counted} from './words';
 
 const PAGE = 100; // entries of a long list that are shown at a time
 
@@ -64,7 +65,7 @@ function addFields(list: HTMLElement, value: unknown, before: {value: unknown} |
   const add = (): void => {
     for (const [key, one] of entries.slice(next, next + PAGE)) more.before(field(key, one, old, open));
     next += PAGE;
-    more.textContent = `show more (${entries.length - next} entries)`;
+    more.textContent = `show more (${counted(entries.length - next, 'entry', 'entries')})`;
     if (next >= entries.length) more.remove();
   };
   more.addEventListener('click', add);

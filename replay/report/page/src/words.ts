@@ -23,6 +23,11 @@ export function many(value: number, one: string, several = one + 's'): string {
   return `${SMALL[value] ?? count(value)} ${value === 1 ? one : several}`;
 }
 
+// Like many(), but always in digits: "1 step", "1,200 steps".
+export function counted(value: number, one: string, several = one + 's'): string {
+  return `${count(value)} ${value === 1 ? one : several}`;
+}
+
 export function list(items: string[], word = 'and'): string {
   if (items.length < 2) return items.join('');
   return `${items.slice(0, -1).join(', ')} ${word} ${items[items.length - 1]}`;
@@ -40,7 +45,7 @@ export function shortName(name: string): string {
 }
 
 // The description of each kind of input.
-export const INPUTS = ['its start', 'a message', 'a timer ran out', 'its disk has synced', 'operation of a client'];
+export const INPUTS = ['node start', 'a message', 'a timer fired', 'a disk sync completed', 'a client operation'];
 
 // The description of each value of Messages.fate.
 export const FATES = [
@@ -49,7 +54,7 @@ export const FATES = [
   'lost: the link is cut',
   'lost: the receiver is down',
   'lost: the connection broke',
-  'on its way when the run ended',
+  'in flight when the run ended',
   'held when the run ended',
 ];
 
