@@ -1,4 +1,4 @@
-"""Takes operations from Stampede, one on each line, and prints an answer to each."""
+"""Reads operations from Stampede, one JSON object per line, and prints a response to each."""
 
 import functools
 import json
@@ -30,7 +30,7 @@ def answer(request: dict[str, Any]) -> dict[str, Any]:
             store.get(key) if is_read else store.eval(CAS, 1, key, request["from"], request["to"])
         )
     except redis.RedisError:
-        return {"error": "timeout"}  # it may have had its effect
+        return {"error": "timeout"}  # the operation may still have taken effect
     if held is None:
         return {"error": "key-does-not-exist"}
     if is_read:

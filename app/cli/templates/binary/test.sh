@@ -1,5 +1,5 @@
 #!/bin/sh
-# The project's tests: the findings that `stampede save` has put into scenarios/, then a short hunt.
+# Runs the regression tests that `stampede save` has written to scenarios/, then a short hunt.
 set -e
 cd "$(dirname "$0")"
 [ ! -d scenarios ] || stampede run --cluster cluster.json scenarios

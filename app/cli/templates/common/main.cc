@@ -1,4 +1,4 @@
-// The command: hunt, replay, run, shrink, diff, check, list. `protocol_name --help` explains them.
+// Provides hunt, replay, run, shrink, diff, check and list. See `protocol_name --help`.
 #include "protocol_name_driver.h"
 #include "stampede/testing/declared_main.h"
 

@@ -1,4 +1,4 @@
-// Declares ProtocolName for the command and the tests. They include no other header of the
+// Declares ProtocolName for main.cc and the tests. They include no other header of the
 // protocol, so changing the protocol does not recompile them.
 #ifndef PROTOCOL_NAME_DRIVER_H_
 #define PROTOCOL_NAME_DRIVER_H_

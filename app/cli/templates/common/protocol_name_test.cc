@@ -7,12 +7,12 @@ TEST(ProtocolName, Survives) {
   EXPECT_SURVIVES(ProtocolName, {.runs = 300});
 }
 
-// A hunt that finds nothing says little until it has found something that is there.
+// A hunt that finds nothing is only convincing if it can also find a known bug.
 TEST(ProtocolName, ItsPlantedDefectIsFound) {
   EXPECT_FINDS(ProtocolName, "planted-defect", {.runs = 300});
 }
 
-// Keep here, as a scenario file, whatever a hunt finds: it becomes a test by itself.
+// Save findings as scenario files in this directory. Each file becomes a test automatically.
 STAMPEDE_SCENARIO_TESTS(ProtocolName, "scenarios");
 
 }  // namespace

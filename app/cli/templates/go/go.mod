@@ -4,5 +4,5 @@ go 1.19
 
 require stampede.invalid/stampede v0.0.0
 
-// A copy of the module that came with the command.
+// A copy of the Go module that ships with `stampede`.
 replace stampede.invalid/stampede => ./third_party/stampede

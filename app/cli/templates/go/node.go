@@ -16,7 +16,7 @@ type node struct {
 	data map[string]int64
 }
 
-// batch is the body of both messages.
+// batch is the body of both message types.
 type batch struct {
 	Have    int                `json:"have"`
 	Entries []stampede.Request `json:"entries,omitempty"`
@@ -38,11 +38,11 @@ func (n *node) OnStart(env *stampede.Env) {
 
 func (n *node) OnRequest(request stampede.Request) {
 	if n.env.ID != primary {
-		n.env.ReplyError(request, stampede.TemporarilyUnavailable) // the client asks the next node
+		n.env.ReplyError(request, stampede.TemporarilyUnavailable) // the client tries the next node
 		return
 	}
 	n.env.Disk.Append(request)
-	// What follows a sync leaves the node when the disk is done.
+	// Messages and replies sent after a sync are held back until the sync completes.
 	if n.env.IsPlanted("planted-defect") {
 		defer n.env.Disk.Sync()
 	} else {
@@ -93,7 +93,7 @@ func (n *node) execute(request stampede.Request) {
 	n.env.ReportData(n.data)
 }
 
-// A node that is down is nil. One that waits for a sync is there, and is ahead of its disk.
+// A node that is down is nil. A node that is waiting for a sync is included, and is ahead of its disk.
 func primaryIsAhead(nodes []*node) error {
 	for id, n := range nodes {
 		if n != nil && nodes[primary] != nil && len(n.log) > len(nodes[primary].log) {
@@ -119,7 +119,7 @@ func main() {
 		Invariants: []stampede.Invariant[*node]{
 			{Name: "primary-is-ahead", What: "no backup has a longer log than the primary", Check: primaryIsAhead},
 		},
-		// Nobody takes the primary's place, so all must return.
+		// There is no failover, so every node that crashes must restart.
 		Faults:   &stampede.Faults{Crashes: 0, Restarts: true},
 		Progress: stampede.WholeNetwork,
 	})

@@ -57,7 +57,7 @@ struct ProtocolName {
     STAMPEDE_FIELDS(Durable, own)
   };
 
-  // The handlers of a node: one for each kind of input.
+  // The handlers of a node: one for each input type.
   using Context = stampede::StepContext<ProtocolName>;
   using Effects = stampede::Effects<ProtocolName>;
   static void OnStart(const Context&, Replica& self, const stampede::Boot<ProtocolName>&,
@@ -66,7 +66,7 @@ struct ProtocolName {
                         Effects& out);
   static void OnTimer(const Context&, Replica& self, Timer, Effects& out);
 
-  // After the faults end, this digest must become equal on all running nodes.
+  // After the faults heal, this digest must become equal on all running nodes.
   static std::uint64_t StateDigest(const Replica& replica) {
     return stampede::Fingerprint(replica.known);
   }

@@ -48,7 +48,7 @@ class CountedFirst {
 };
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
-// all nodes converge after the faults end.
+// all nodes converge after the faults heal.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type = InvariantSet<::ProtocolName, CountedFirst>;

@@ -1,4 +1,4 @@
-"""Lets tests import the package that came with the command. After `pip install`, this can go."""
+"""Lets tests import the package that ships with `stampede`. Not needed after `pip install`."""
 
 import os
 import shutil

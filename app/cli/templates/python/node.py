@@ -20,10 +20,10 @@ class ProtocolName(stampede.Node):
         if self.env.id != PRIMARY:
             self.env.reply_error(
                 request, "temporarily-unavailable"
-            )  # the client asks the next node
+            )  # the client tries the next node
             return
         self.env.disk.append(request)
-        # What follows a sync leaves the node when the disk is done.
+        # Messages and replies sent after a sync are held back until the sync completes.
         if not self.env.is_planted("planted-defect"):
             self.env.disk.sync()
         old = self.data.get(request["key"])
@@ -80,6 +80,6 @@ if __name__ == "__main__":
         repeats_values=True,
         checks=["same-commands", "convergence"],
         invariants=[primary_is_ahead],
-        faults=stampede.Faults(crashes=0),  # nobody takes the primary's place, so all must return
+        faults=stampede.Faults(crashes=0),  # no failover, so every crashed node must restart
         progress="whole-network",
     )

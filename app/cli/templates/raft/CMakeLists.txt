@@ -1,14 +1,14 @@
 cmake_minimum_required(VERSION 3.25)
 project(protocol_name LANGUAGES CXX)
 
-# A hunt makes thousands of runs: it is worth an optimized build.
+# A hunt executes thousands of runs, so use an optimized build by default.
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
 find_package(stampede REQUIRED)
 
-# Makes the command protocol_name, its tests, and on request protocol_name_explore and protocol_name_server.
+# Builds protocol_name and its tests. protocol_name_explore and protocol_name_server are built on request.
 stampede_add_protocol(protocol_name
   TYPE stampede::RaftOf<ProtocolName> HEADER protocol_name.h INVARIANTS stampede/invariants/raft/invariants.h
   SOURCES protocol_name.cc

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/raft/raft_of.h"  // for the sources that stampede_add_protocol writes
+#include "stampede/core/raft/raft_of.h"  // for the sources that stampede_add_protocol generates
 
 // This example is a counter. Raft's planted defects, such as "planted-defect", work with it.
 struct ProtocolName {
@@ -17,11 +17,11 @@ struct ProtocolName {
   std::int64_t sum = 0;
   STAMPEDE_FIELDS(ProtocolName, sum)
 
-  // Executes an operation and returns the answer. It must accept any text. An operation that begins
-  // with "get " must change nothing, because Raft may answer it without a log entry.
+  // Executes an operation and returns its result. It must accept any text. An operation that starts
+  // with "get " must not change the state, because Raft may serve it without a log entry.
   std::string Apply(std::string_view operation);
 
-  // Returns an operation for hunts, chosen by 64 random bits.
+  // Generates a random operation for hunts from 64 random bits.
   static std::string Draw(std::uint64_t bits);
 };
 

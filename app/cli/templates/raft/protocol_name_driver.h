@@ -1,5 +1,5 @@
-// Declares Raft with this state machine for the command and the tests. They include no other header
-// of it, so changing the state machine does not recompile them.
+// Declares Raft with this state machine for main.cc and the tests. They do not include the state
+// machine's header, so changing the state machine does not recompile them.
 #ifndef PROTOCOL_NAME_DRIVER_H_
 #define PROTOCOL_NAME_DRIVER_H_
 

@@ -1,7 +1,7 @@
-// A replicated number to which clients add. Replica r0 is always the primary: it appends each
+// A replicated sum that clients add to. Replica r0 is always the primary: it appends each
 // request to its log and sends the log to the other replicas, the backups. An entry is committed
 // when a majority has it on disk. Every replica executes committed entries in log order, and the
-// primary answers the client.
+// primary replies to the client.
 //
 // A backup's log is a prefix of the primary's. There is no failover, so no request is answered
 // while the primary is down. The primary must not crash permanently: see Budget and
@@ -32,15 +32,15 @@ struct ProtocolName {
 
   struct Config {
     Defect defect = Defect::kNone;
-    stampede::Duration retry_every = stampede::Milliseconds(30);   // of clients
-    stampede::Duration resend_every = stampede::Milliseconds(15);  // of the primary
+    stampede::Duration retry_every = stampede::Milliseconds(30);   // used by clients
+    stampede::Duration resend_every = stampede::Milliseconds(15);  // used by the primary
     STAMPEDE_FIELDS(Config, defect, retry_every, resend_every)
   };
 
   // A client's request. A client numbers its requests from 1 again after each restart.
   struct Request {
-    std::uint16_t node = 0;    // of the client
-    std::uint64_t client = 0;  // identifies one incarnation of the client
+    std::uint16_t node = 0;    // the client's node index
+    std::uint64_t client = 0;  // the client's id, which changes with each restart
     std::uint64_t request = 0;
     std::int64_t amount = 0;
     STAMPEDE_FIELDS(Request, node, client, request, amount)
@@ -107,7 +107,7 @@ struct ProtocolName {
   using Effects = stampede::Effects<ProtocolName>;
   using Boot = stampede::Boot<ProtocolName>;
 
-  // The handlers of a replica: one for each kind of input.
+  // The handlers of a replica: one for each input type.
   static void OnStart(const Context&, Replica& self, const Boot&, Effects& out);
   static void OnMessage(const Context&, Replica& self, stampede::NodeId from, const Request&,
                         Effects& out);

@@ -54,7 +54,7 @@ struct stampede::SpecificationOf<ProtocolName> {
   std::int64_t sum = 0;
 };
 
-// Translates operations and answers for the linearizability checker's accumulator model.
+// Translates operations and results for the linearizability checker's accumulator model.
 template <>
 struct stampede::HistoryOf<ProtocolName> {
   static linearizability::ModelKind Model(const Cluster<::ProtocolName>&) {
@@ -73,7 +73,7 @@ struct stampede::HistoryOf<ProtocolName> {
 };
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
-// after the faults end every operation is answered and all logs become equal.
+// after the faults heal every operation completes and all logs become equal.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type =

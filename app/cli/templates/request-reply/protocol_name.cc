@@ -20,7 +20,7 @@ void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId clien
     out.Sync(++self.syncs);
   }
   // An older request gets no reply, because the client no longer waits for it.
-  if (request.number == latest.number) out.Send(client, latest);  // leaves after the sync
+  if (request.number == latest.number) out.Send(client, latest);  // sent after the sync
 }
 
 // --- A client ------------------------------------------------------------------------------------

@@ -48,7 +48,7 @@ struct ProtocolName {
   enum class Timer : std::uint8_t { kRetry };
   friend constexpr auto EnumNames(Timer) { return std::to_array<std::string_view>({"retry"}); }
 
-  // What a server's disk holds.
+  // A server's state on disk.
   struct Durable {
     std::map<std::uint16_t, std::int64_t> sums;  // by key
     std::map<stampede::NodeId, Reply> latest;    // by client
@@ -69,10 +69,10 @@ struct ProtocolName {
   };
   using Result = std::int64_t;
 
-  // A client has one request outstanding at most.
+  // A client has at most one outstanding request.
   struct Client {
     bool waiting = false;
-    Request request;  // the latest
+    Request request;  // the latest request
     STAMPEDE_FIELDS(Client, waiting, request)
   };
 
@@ -80,7 +80,7 @@ struct ProtocolName {
   using Effects = stampede::Effects<ProtocolName>;
   using Boot = stampede::Boot<ProtocolName>;
 
-  // The handlers of a server: one for each kind of input.
+  // The handlers of a server: one for each input type.
   static void OnStart(const Context&, Replica& self, const Boot&, Effects& out);
   static void OnMessage(const Context&, Replica& self, stampede::NodeId from, const Request&,
                         Effects& out);
@@ -100,7 +100,7 @@ struct ProtocolName {
     return {.crashes = 0, .restarts = true, .client_crashes = false};
   }
 
-  // The index-th operation of a client.
+  // Generates a client's index-th operation for hunts.
   static Operation DrawOperation(const stampede::Cluster<ProtocolName>& cluster, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index);
 

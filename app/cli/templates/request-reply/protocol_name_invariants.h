@@ -41,7 +41,7 @@ class OneAnswer {
   std::map<std::pair<stampede::NodeId, std::uint64_t>, std::int64_t> sums_;  // by request
 };
 
-// Translates operations and answers for the linearizability checker's accumulator model.
+// Translates operations and results for the linearizability checker's accumulator model.
 template <>
 struct stampede::HistoryOf<ProtocolName> {
   static linearizability::ModelKind Model(const Cluster<::ProtocolName>&) {
@@ -61,7 +61,7 @@ struct stampede::HistoryOf<ProtocolName> {
 };
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
-// every operation is answered after the faults end.
+// every operation completes after the faults heal.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type = InvariantSet<::ProtocolName, OneAnswer, Linearizability<::ProtocolName>>;

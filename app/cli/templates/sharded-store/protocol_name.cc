@@ -8,12 +8,12 @@ void ProtocolName::OnStart(const Context& context, Coordinator& self, const Boot
   if (context.config.defect != Defect::kForgetsVersions) self.version = boot.disk.version;
 }
 
-// A question that arrives twice gets two versions. The client uses one of them.
+// A request that arrives twice gets two versions. The client uses one of them.
 void ProtocolName::OnMessage(const Context&, Coordinator& self, NodeId client,
                              const AskVersion& ask, Effects& out) {
   out.Set(&Durable::version, ++self.version);
   out.Sync({});
-  out.Send(client, Version{ask.number, self.version});  // leaves after the sync
+  out.Send(client, Version{ask.number, self.version});  // sent after the sync
 }
 
 // --- A storage node ------------------------------------------------------------------------------
@@ -41,7 +41,7 @@ void ProtocolName::OnMessage(const Context&, Storage& self, NodeId client, const
 
 using Question = ProtocolName::Question;
 
-// Sends the open question to those who have not answered it, and sets the timer to do so again.
+// Sends the outstanding request to the replicas that have not replied, and sets the retry timer.
 void ProtocolName::OnTimer(const Context& context, Client& self, Timer, Effects& out) {
   for (const NodeId to : self.silent) {
     switch (self.question) {
@@ -62,7 +62,7 @@ static void Ask(const ProtocolName::Context& context, ProtocolName::Client& self
   ProtocolName::OnTimer(context, self, ProtocolName::Timer::kRetry, out);
 }
 
-// Counts an answer to the open question. A majority of the sender's group closes the question.
+// Counts a reply. The request is complete once a majority of the sender's group has replied.
 static bool Closes(const ProtocolName::Context& context, ProtocolName::Client& self,
                    stampede::NodeId from) {
   const stampede::ReplicaGroup group = context.layout().GroupOf(from);
@@ -72,7 +72,7 @@ static bool Closes(const ProtocolName::Context& context, ProtocolName::Client& s
   return true;
 }
 
-// A restarted client has forgotten its numbers, so it continues with larger ones.
+// A restarted client has forgotten its request numbers, so it continues with larger ones.
 void ProtocolName::OnStart(const Context&, Client& self, const Boot& boot, Effects&) {
   self.number = std::uint64_t{boot.incarnation} << 32;
 }
@@ -108,7 +108,7 @@ void ProtocolName::OnMessage(const Context& context, Client& self, NodeId from, 
 
 // -------------------------------------------------------------------------------------------------
 
-// Few keys make clients meet. No value is put twice, so a get shows which put it saw.
+// Few keys cause contention. No value is put twice, so the result of a get shows which put it saw.
 ProtocolName::Operation ProtocolName::DrawOperation(const stampede::Cluster<ProtocolName>&,
                                                     std::uint64_t key, std::uint16_t client,
                                                     std::uint64_t index) {

@@ -1,8 +1,8 @@
 // A store whose nodes have roles. Each key belongs to one group of storage nodes, and a coordinator
-// gives out the versions that order all writes.
+// assigns the versions that order all writes.
 //
-//   put: ask the coordinator for a version, then store the value on a majority of the key's group
-//   get: ask a majority for their records, then store the newest on a majority
+//   put: get a version from the coordinator, then store the value on a majority of the key's group
+//   get: read the records of a majority, then store the newest on a majority
 //
 // Two majorities overlap, so a get sees each operation that ended before it began (Attiya, Bar-Noy
 // and Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 1995).
@@ -22,7 +22,7 @@ struct ProtocolName {
   static constexpr std::string_view kName = "protocol_name";
   static constexpr std::string_view kTitle = "a coordinator, and groups that store keys";
 
-  // The replicas are coordinator, storage0.r0, ..., storage1.r0, ... Each run draws the sizes. Any
+  // Replicas are named coordinator, storage0.r0, ..., storage1.r0, ... Group sizes vary by run. Any
   // replica may restart with its disk, and a minority of each group may crash permanently.
   static constexpr stampede::LayoutRole kLayout[] = {
       {.name = "coordinator"}, {.name = "storage", .groups = 2, .size = {3, 5}}};
@@ -43,7 +43,7 @@ struct ProtocolName {
     STAMPEDE_FIELDS(Record, version, value)
   };
 
-  // A client's three questions, each with its answer. The answer repeats the question's number.
+  // A client's three request types, each with its reply. A reply repeats the request's number.
   struct AskVersion {
     std::uint64_t number = 0;
     STAMPEDE_FIELDS(AskVersion, number)
@@ -78,7 +78,7 @@ struct ProtocolName {
   enum class Timer : std::uint8_t { kRetry };
   friend constexpr auto EnumNames(Timer) { return stampede::Names("retry"); }
 
-  // What a disk holds. Each role uses its own field.
+  // A node's state on disk. Each role uses its own field.
   struct Durable {
     std::uint64_t version = 0;
     stampede::SharedMap<Key, Record> records;
@@ -87,7 +87,7 @@ struct ProtocolName {
 
   // Each role has its own state in memory, and its own handlers.
   struct Coordinator {
-    std::uint64_t version = 0;  // the latest that it gave out
+    std::uint64_t version = 0;  // the latest version that it assigned
     STAMPEDE_FIELDS(Coordinator, version)
   };
   struct Storage {
@@ -107,7 +107,7 @@ struct ProtocolName {
   // An operation that a client's user invokes. Its result is the key's value, which is 0 at first.
   struct Operation {
     Key key = 0;
-    std::optional<std::uint64_t> put;  // none: a get
+    std::optional<std::uint64_t> put;  // empty for a get
     STAMPEDE_FIELDS(Operation, key, put)
   };
   using Result = std::uint64_t;
@@ -116,10 +116,10 @@ struct ProtocolName {
   friend constexpr auto EnumNames(Question) { return stampede::Names("version", "find", "keep"); }
   struct Client {
     Key key = 0;
-    Record record;             // to be stored, or the newest that was found
-    std::uint64_t number = 0;  // of the open question, or of the next
+    Record record;             // the record to store, or the newest one found so far
+    std::uint64_t number = 0;  // number of the outstanding request, or of the next one
     Question question = Question::kVersion;
-    stampede::ReplicaSet silent;  // those who have yet to answer it
+    stampede::ReplicaSet silent;  // replicas that have not replied yet
     STAMPEDE_FIELDS(Client, key, record, number, question, silent)
   };
 
@@ -144,7 +144,7 @@ struct ProtocolName {
   static void OnMessage(const Context&, Client& self, NodeId from, const Kept&, Effects& out);
   static void OnTimer(const Context&, Client& self, Timer, Effects& out);
 
-  // The index-th operation of a client.
+  // Generates a client's index-th operation for hunts.
   static Operation DrawOperation(const stampede::Cluster<ProtocolName>& cluster, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index);
   static bool ReadsOnly(const Operation& operation) { return !operation.put.has_value(); }

@@ -8,7 +8,7 @@
 #include "stampede/core/show.h"
 #include "stampede/invariants/key_value_history.h"
 
-// It reads disks and not memories, which a crash may just have emptied.
+// This invariant reads the nodes' disks, because a crash may just have erased their memory.
 class OnMajority {
  public:
   static constexpr stampede::InvariantInfo kInfo = {
@@ -37,7 +37,7 @@ class OnMajority {
   }
 };
 
-// Translates operations and answers for the linearizability checker's key-value model.
+// Translates operations and results for the linearizability checker's key-value model.
 template <>
 struct stampede::HistoryOf<ProtocolName> : stampede::KeyValueHistory<::ProtocolName> {
   static Access AccessOf(const ::ProtocolName::Operation& operation) {
@@ -47,7 +47,7 @@ struct stampede::HistoryOf<ProtocolName> : stampede::KeyValueHistory<::ProtocolN
 };
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
-// every operation is answered after the faults end.
+// every operation completes after the faults heal.
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
   using Type = InvariantSet<::ProtocolName, OnMajority, Linearizability<::ProtocolName>>;

@@ -1,4 +1,4 @@
-# Builds the project and runs its tests; every night a longer hunt.
+# Builds the project and runs its tests. The nightly build runs longer hunts.
 name: test
 
 on:
@@ -16,11 +16,11 @@ jobs:
     container: debian:12
     env:
       DEBIAN_FRONTEND: noninteractive
-      # All hunts make so many runs.
+      # The number of runs in each hunt.
       STAMPEDE_RUNS: ${{ github.event_name == 'schedule' && '100000' || '1000' }}
     steps:
       - uses: actions/checkout@v6
-      # Set the variable STAMPEDE_REPOSITORY of your repository to where Stampede is: owner/name.
+      # Set the repository variable STAMPEDE_REPOSITORY to Stampede's repository, as owner/name.
       - uses: actions/checkout@v6
         with:
           repository: ${{ vars.STAMPEDE_REPOSITORY }}
