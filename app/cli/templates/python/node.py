@@ -23,7 +23,7 @@ class ProtocolName(stampede.Node):
             )  # the client tries the next node
             return
         self.env.disk.append(request)
-        # Messages and replies sent after a sync are held back until the sync completes.
+        # A message or reply sent after a sync is held back until the sync completes.
         if not self.env.is_planted("planted-defect"):
             self.env.disk.sync()
         old = self.data.get(request["key"])

@@ -22,7 +22,7 @@ struct ProtocolName {
   static constexpr std::string_view kName = "protocol_name";
   static constexpr std::string_view kTitle = "a coordinator, and groups that store keys";
 
-  // Replicas are named coordinator, storage0.r0, ..., storage1.r0, ... Group sizes vary by run. Any
+  // The replicas are coordinator, storage0.r0, ..., storage1.r0, ... Group sizes vary by run. Any
   // replica may restart with its disk, and a minority of each group may crash permanently.
   static constexpr stampede::LayoutRole kLayout[] = {
       {.name = "coordinator"}, {.name = "storage", .groups = 2, .size = {3, 5}}};
