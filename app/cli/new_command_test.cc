@@ -50,6 +50,7 @@ TEST(NamesOfProject, AreRefusedWhereNoCodeOrBuildCouldHaveThem) {
   EXPECT_THAT(MessageFor("counts", "gossip"),
               HasSubstr("Counts is already used in the generated code"));
   EXPECT_EQ(MessageFor("counts", "replicated-log"), "");
+  EXPECT_EQ(MessageFor("shapiro", "gossip"), "");  // only a comment has this word
 }
 
 TEST(WriteNewProject, NamesEveryPlaceAfterTheProject) {

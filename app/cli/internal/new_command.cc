@@ -59,10 +59,14 @@ bool IsNameOfATarget(std::string_view program) {
   return program == "main" || std::find(kTaken.begin(), kTaken.end(), program) != kTaken.end();
 }
 
-// Whether `text` contains `word` as a whole word.
-bool HasWord(std::string_view text, std::string_view word) {
+// Whether the source contains `word` as a whole word, outside its comments.
+bool HasWord(const ProjectTemplate& source, std::string_view word) {
+  const std::string_view text = source.text;
+  const std::string_view comment = source.path.ends_with(".py") ? "# " : "//";
   for (std::size_t at = text.find(word); at != std::string_view::npos;
        at = text.find(word, at + 1)) {
+    const std::size_t line = text.rfind('\n', at) + 1;
+    if (text.find(comment, line) < at) continue;
     const std::size_t end = at + word.size();
     const bool starts = at == 0 || !IsInWord(text[at - 1]);
     if (starts && (end == text.size() || !IsInWord(text[end]))) return true;
@@ -240,7 +244,7 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   if (!kind.ok()) return kind.status();
   const std::vector<ProjectTemplate> files = FilesOf(kind->name);
   for (const ProjectTemplate& file : files) {
-    if (!IsCode(file.path) || !HasWord(file.text, names->type)) continue;
+    if (!IsCode(file.path) || !HasWord(file, names->type)) continue;
     return absl::InvalidArgumentError("a project of this kind cannot be called '" + name + "': " +
                                       names->type + " is already used in the generated code");
   }
