@@ -190,7 +190,7 @@ int CheckOwn(int argc, const char* const* argv, const OwnType& type) {
                       Footer(type));
   arguments.HasNoCommands();
   const ProtocolRegistry no_protocols;
-  const CommandContext context{program, no_protocols, {}, &type};
+  const CommandContext context{program, no_protocols, {argv, argv + argc}, &type};
   Subcommand whole_program = arguments.shared();
   const CommandWork check = CheckCommand(whole_program, context);
   std::string level = "info";

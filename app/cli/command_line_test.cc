@@ -354,7 +354,7 @@ TEST(CommandLine, ChecksAFolderOfHistories) {
   const Result all = Stampede("check " + folder);
   EXPECT_EQ(all.code, 1) << all.err;
   EXPECT_THAT(all.out, testing::ContainsRegex("[0-9]+ of [0-9]+ files are linearizable.\n[0-9]+ "
-                                              "files could not be read.\nPassed over [0-9]+ "
+                                              "files could not be read.\nSkipped [0-9]+ "
                                               "other files: "));
   EXPECT_THAT(all.err, HasSubstr("the answer names the key 'b'"));
 }

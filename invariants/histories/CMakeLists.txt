@@ -1,22 +1,24 @@
 stampede_library(histories
   HEADERS
-    consistency.h datum.h explanation.h guesses.h history_check.h history_reader.h history_text.h model_description.h
+    consistency.h datum.h explanation.h hints.h history_check.h history_reader.h history_text.h model_description.h
     offline_checker.h origins.h own_model.h shipped_types.h
+    ask/column_names.h ask/questions.h ask/skipped_columns.h
     internal/operation_text.h
     levels/level_checks.h levels/order_graph.h levels/sessions.h
     models/direct_calls.h models/direct_rules.h models/object_models.h models/own_calls.h models/unique_containers.h
+    read/call_rows.h read/defaults.h read/outcome.h
     read/direct_types.h read/elements.h read/history_builder.h read/line_order.h read/notation.h read/readers.h read/record.h
     read/record_interpreter.h read/recorded_call.h read/transactions.h
   SOURCES
-    consistency.cc datum.cc explanation.cc guessed_columns.cc guesses.cc history_check.cc history_reader.cc
+    consistency.cc datum.cc explanation.cc hints.cc history_check.cc history_reader.cc
     history_text.cc model_description.cc offline_checker.cc origins.cc shipped_types.cc
-    internal/operation_text.cc
+    ask/column_names.cc ask/questions.cc ask/skipped_columns.cc internal/operation_text.cc
     levels/causal.cc levels/order_graph.cc levels/sequential.cc levels/session_guarantees.cc levels/sessions.cc
     levels/unanswered_cas.cc
     models/direct_rules.cc models/object_models.cc models/own_calls.cc models/queue_and_stack_models.cc models/set_model.cc
     models/store_model.cc models/unique_containers.cc
     read/csv.cc read/direct_types.cc read/elements.cc read/history_builder.cc read/jepsen.cc read/json_history.cc
-    read/line_order.cc
+    read/call_rows.cc read/defaults.cc read/line_order.cc read/outcome.cc
     read/notation.cc read/object_interpreter.cc read/operations_json.cc read/own_interpreter.cc read/readers.cc
     read/record.cc read/record_interpreter.cc read/recorded_call.cc read/tipocket.cc read/transactions.cc
   DEPENDS

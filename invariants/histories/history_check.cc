@@ -254,7 +254,9 @@ CheckReport CheckRecorded(std::string file, std::string_view text, const Recorde
   std::string copy;  // PlainText makes line numbers match the reader's
   if (const auto plain = PlainText(text, copy); plain.ok()) text = *plain;
   report.counts_elements = recorded.counts_elements;
-  if (recorded.counts_elements) text = copy = WithElementsAsLines(text).value_or("");
+  if (recorded.counts_elements)
+    text = copy = WithElementsAsLines(Unwrapped(text).value_or(std::string(text))).value_or("");
+  report.skipped_reads = recorded.skipped_reads;
   report.format = recorded.format;
   report.model = ModelName(recorded);
   for (const Event& event : history.events) {
@@ -365,6 +367,7 @@ std::string CheckReportToJson(const CheckReport& report) {
                {"consistency", std::string(EnumName(report.level))},
                {"operations", report.operations}};
   if (report.counts_elements) json["lines_are_elements"] = true;
+  if (report.skipped_reads > 0) json["skipped_reads"] = report.skipped_reads;
   if (!report.warnings.empty()) json["warnings"] = report.warnings;
   if (finding.verdict == Verdict::kUnknown) {
     json["reached"] = {{"limit", std::string(EnumName(report.reached.limit))},

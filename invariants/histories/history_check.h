@@ -78,6 +78,8 @@ struct CheckReport {
   // Set for linearizability if the verdict is kOk or kViolation, unless `verdict_only`:
   SourceLine last_explained;    // the last line of the longest linearizable prefix
   std::vector<KeyReport> keys;  // sorted by name
+
+  std::uint64_t skipped_reads = 0;  // as in RecordedHistory
 };
 
 // Returns OK if `recorded` can be checked for `level`, else an error with the reason.

@@ -14,6 +14,7 @@
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/line_order.h"
 #include "stampede/histories/read/notation.h"
+#include "stampede/histories/read/outcome.h"
 #include "stampede/histories/read/readers.h"
 #include "stampede/histories/read/record.h"
 #include "stampede/histories/read/record_interpreter.h"
@@ -206,13 +207,20 @@ class Reading {
   absl::Status Records(RecordSink sink) {
     passed_over_.clear();
     some_ = false;
+    guesses_ = {};
     const auto notice = [&](Record& record) {
       some_ = true;
-      if (!options_.columns.empty()) {
+      if (!options_.columns.empty() && record.call == 0 && format_ != HistoryFormat::kCsv) {
+        if (MeaningOf("key", options_) == ColumnMeaning::kSkip) record.has_key = false;
         if (auto status = ApplyMeanings(options_, record); !status.ok()) return status;
       }
-      has_status_ = has_status_ || (record.type.size() == 4 && !record.nemesis);  // fail, info
       if (record.has_error && record.call == 0) ReadError(record);
+      if (options_.assumed.has_value() && MayHaveHeader(format_) && !record.has_value &&
+          SameWord(record.type, "ok") && IsAnswered(record.function)) {
+        record.has_value = true;  // Go and serde omit a value that was not found
+        Count(kReadsWithoutValue, passed_over_);
+      }
+      if (!record.nemesis && !SameWord(record.type, "invoke")) NoteEnd(record);
       return sink(record);
     };
     switch (format_) {
@@ -283,7 +291,32 @@ class Reading {
     return absl::OkStatus();
   }
 
-  bool has_status() const { return has_status_; }
+  // Copies what is known after the last pass over the records.
+  void Describe(RecordedHistory& recorded) {
+    const auto take = [this](std::string_view what, bool erases) -> std::uint64_t {
+      const auto found = passed_over_.find(what);
+      const std::uint64_t count = found == passed_over_.end() ? 0 : found->second;
+      if (erases && count > 0) passed_over_.erase(found);
+      return count;
+    };
+    guesses_.model = recorded.guesses.model;
+    guesses_.columns = SkippedColumns(passed_over_, options_);
+    guesses_.omits_answers = take(kReadsWithoutValue, true) > 0;
+    guesses_.has_silent_cas = take(kSilentFailures, true) > 0;
+    if (const std::uint64_t empty = take(kEmptyStatuses, false); empty > 0)
+      guesses_.words[""] = {empty, 0, 0, empty, true, true, true};
+    recorded.guesses = guesses_;
+    recorded.skipped_reads =
+        take(kUnansweredReads, true) + take(kRangeReads, false) + take(kOldReads, false);
+    recorded.passed_over = passed_over_;
+    for (const auto& named : options_.columns) {
+      std::erase_if(recorded.passed_over, [&](const auto& entry) {
+        return SameWord(entry.first, "key " + named.first) ||
+               SameWord(entry.first, "column " + named.first);
+      });
+    }
+  }
+
   Header& header() { return header_; }
   PassedOver& passed_over() { return passed_over_; }
   std::vector<std::string>& notes() { return notes_; }
@@ -295,8 +328,32 @@ class Reading {
     const bool versions = header_.own != nullptr && header_.own->takes_version;
     const bool ends = SameWord(record.type, "ok") || SameWord(record.type, "fail");
     if (SameWord(record.error, "ok")) record.has_error = false;
-    if (!ends || !SetLabAnswer(record.error, reads, versions, record)) return;
-    record.has_error = record.error == "ErrVersion";  // ErrVersion means that it compared
+    if (ends && SetLabAnswer(record.error, reads, versions, record)) {
+      record.has_error = record.error == "ErrVersion";  // ErrVersion means that it compared
+    } else if (SameWord(record.type, "ok") && !SameWord(record.error, "false")) {
+      ApplyReason(record.error, options_, versions, record).IgnoreError();  // none beside ok
+    }
+  }
+
+  void NoteEnd(const Record& end) {
+    const bool is_ok = SameWord(end.type, "ok");
+    guesses_.has_status = guesses_.has_status || !is_ok;
+    if (end.call == 0 && end.doubt == Doubt::kNone) return;
+    const auto function = ParseFunction(end.function);
+    const bool reads = IsAnswered(end.function);
+    if (end.doubt == Doubt::kNone) {
+      if (is_ok && reads && !HasAnswer(end) && end.error.empty()) guesses_.has_empty_answer = true;
+      guesses_.ok_writes += is_ok && !reads ? 1 : 0;
+      return;
+    }
+    OpenWord& word = guesses_.words[end.doubted];
+    ++word.count;
+    word.reads += reads ? 1 : 0;
+    word.answers += reads && HasAnswer(end) && end.value.AsNumber() != 0 ? 1 : 0;
+    word.writes += reads || function == Function::kCas || function == Function::kDelete ? 0 : 1;
+    word.may_be_ok = word.may_be_ok || end.doubt == Doubt::kAnyOutcome;
+    word.may_be_fail = word.may_be_fail || end.doubt >= Doubt::kUnknownError;
+    word.may_be_info = word.may_be_info || end.doubt >= Doubt::kMayHaveHappened;
   }
 
   std::string_view text_;
@@ -306,7 +363,7 @@ class Reading {
   PassedOver passed_over_;
   std::vector<std::string> notes_;
   bool some_ = false;
-  bool has_status_ = false;
+  RecordedHistory::Guesses guesses_;
 };
 
 using MakeInterpreter = absl::FunctionRef<std::unique_ptr<RecordInterpreter>(const Dialect&)>;
@@ -448,6 +505,8 @@ std::string_view ModelName(const RecordedHistory& recorded) {
 }
 
 bool LooksLikeHistory(std::string_view text) {
+  const std::optional<std::string> unwrapped = Unwrapped(text);
+  if (unwrapped.has_value()) text = *unwrapped;
   const auto format = GuessFormat(text);
   if (!format.ok()) return false;
   // Any JSON or EDN passes GuessFormat, so try to read one record.
@@ -517,15 +576,6 @@ absl::Status WithGuesses(const absl::Status& error, const RecordedHistory& recor
                             " is a guess from the operations; --model names another)"};
 }
 
-PassedOver WithoutNamedColumns(PassedOver passed_over, const ReadOptions& options) {
-  for (const auto& [name, meaning] : options.columns) {
-    std::erase_if(passed_over, [&key = name](const auto& entry) {
-      return SameWord(entry.first, "key " + key) || SameWord(entry.first, "column " + key);
-    });
-  }
-  return passed_over;
-}
-
 absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat format,
                                           const ReadOptions& options) {
   RecordedHistory recorded;
@@ -551,7 +601,7 @@ absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat f
   };
   const Dialect dialect = DialectOf(recorded.format);
   const absl::Status interpreted = Interpret(reading, options, dialect, make, recorded);
-  recorded.guesses.columns = SkippedColumns(reading.passed_over(), options);
+  reading.Describe(recorded);
   if (!interpreted.ok()) return WithGuesses(interpreted, recorded);
   const auto& initial = options.initial.has_value() ? options.initial : header.initial;
   if (initial.has_value() && header.own != nullptr) {
@@ -559,9 +609,8 @@ absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat f
                                       "' defines its own initial state");
   }
   if (initial.has_value()) SetInitial(*initial, recorded);
-  recorded.passed_over = WithoutNamedColumns(reading.passed_over(), options);
   recorded.guesses.initial = !initial.has_value() && header.own == nullptr;
-  recorded.guesses.has_status = reading.has_status();
+  recorded.guesses.has_keys = recorded.history.keys != std::vector<std::string>{""};
   if (auto status = NoteGuesses(recorded); !status.ok()) return status;
   recorded.guesses.failed_cas =
       recorded.guesses.failed_cas && options.failed_cas == FailedCas::kByLine;
@@ -581,8 +630,10 @@ absl::StatusOr<RecordedHistory> ReadAsLines(std::string_view text, const ReadOpt
   std::string copy;
   const auto plain = PlainText(text, copy);
   if (!plain.ok()) return plain.status();
-  const std::optional<std::string> elements = WithElementsAsLines(*plain);
-  if (!elements.has_value()) return read_lines(*plain);
+  const std::optional<std::string> unwrapped = Unwrapped(*plain);
+  text = unwrapped.has_value() ? *unwrapped : *plain;
+  const std::optional<std::string> elements = WithElementsAsLines(text);
+  if (!elements.has_value()) return read_lines(text);
   auto recorded = read_lines(*elements);
   if (!recorded.ok())
     return absl::Status(recorded.status().code(),
@@ -610,9 +661,7 @@ absl::StatusOr<RecordedHistory> ReadRecords(std::string_view text, const ReadOpt
       status = TakeInOrder(
           reading, options, [&] { begin(initial); }, take, recorded);
     if (!status.ok()) return status;
-    recorded.passed_over = WithoutNamedColumns(reading.passed_over(), options);
-    recorded.guesses.columns = SkippedColumns(reading.passed_over(), options);
-    recorded.guesses.has_status = reading.has_status();
+    reading.Describe(recorded);
     return recorded;
   };
   return ReadAsLines(text, options, read);

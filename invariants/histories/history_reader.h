@@ -80,11 +80,19 @@ enum class ColumnMeaning : std::uint8_t {
   kStatus,
   kError,
   kCall,
-  kReturn
+  kReturn,
+  kDuration,  // instead of kCall or kReturn
+  kFrom,      // the operands of a compare-and-set; kTo defaults to kValue
+  kTo,
+  kSwapped,  // whether a compare-and-set found the expected value; empty means false
+  kEvent,    // whether a row is a call or a return
+  kTime,     // the time of such a row
+  kId,       // joins a return to its call, if a client has several open
 };
 constexpr auto EnumNames(ColumnMeaning) {
-  return std::array<std::string_view, 10>{"skip",   "op",     "client", "key",  "value",
-                                          "output", "status", "error",  "call", "return"};
+  return std::array<std::string_view, 17>{
+      "skip",   "op",       "client", "key", "value",   "output", "status", "error", "call",
+      "return", "duration", "from",   "to",  "swapped", "event",  "time",   "id"};
 }
 
 struct OwnType;  // own_model.h
@@ -104,6 +112,21 @@ struct ReadOptions {
   const OwnType* own = nullptr;
   bool strict = false;  // lines out of order are an error
   std::map<std::string, ColumnMeaning, std::less<>> columns = {};  // by name, in any case
+  // If set, an unknown word is not an error. It has the outcome that this map gives it. Otherwise
+  // it has its most likely one, and is listed in RecordedHistory::Guesses::words.
+  std::optional<std::map<std::string, Outcome, std::less<>>> assumed = std::nullopt;
+};
+
+// A status or error whose meaning is open, and the operations that end with it.
+struct OpenWord {
+  std::uint64_t count = 0;
+  std::uint64_t reads = 0;
+  std::uint64_t answers = 0;  // reads with a value
+  std::uint64_t writes = 0;   // not those that can miss their key, as a delete can
+  // The outcomes that the word may have, apart from a read that found nothing.
+  bool may_be_ok = false;
+  bool may_be_fail = false;
+  bool may_be_info = false;
 };
 
 // An operation that was to change an object, and did not.
@@ -128,7 +151,7 @@ struct RecordedHistory {
   // The file is a list with several events on a line. All numbers of lines then count its elements.
   bool counts_elements = false;
 
-  // What the reader had to guess; histories/guesses.h asks whether the verdict depends on it.
+  // What the reader had to guess; `stampede check` asks whether the verdict depends on it.
   struct Guesses {
     bool model = false;
     bool initial = false;
@@ -136,9 +159,16 @@ struct RecordedHistory {
     bool has_status = false;           // some operation is not ok
     bool has_answers = false;          // some read, dequeue or pop returns a value
     std::vector<std::string> columns;  // those that were skipped without the user's word
+    bool has_keys = false;
+    bool has_empty_answer = false;  // some read is ok, and found nothing
+    bool omits_answers = false;     // some read has no field for its answer
+    bool has_silent_cas = false;    // a cas has a status that says no more than `fail`
+    std::uint64_t ok_writes = 0;
+    std::map<std::string, OpenWord, std::less<>> words = {};
   };
   Guesses guesses = {};
   std::vector<FailedCall> failed = {};  // in the order in which they failed
+  std::uint64_t skipped_reads = 0;  // of a table or an etcd report: no answer of theirs is checked
 };
 
 std::string_view ModelName(const RecordedHistory& recorded);

@@ -241,7 +241,7 @@ bool IsMet(const Report& report, Demand level) {
 // An order settles all weaker levels, and a violation all stronger ones. So it tries the strongest
 // first, and after a violation the weakest.
 void DecideLevels(const History& history, const Dependencies& known, Demand asked, bool alone,
-                  Report& report) {
+                  const std::function<bool()>& must_stop, Report& report) {
   constexpr std::uint64_t kPatience = 100'000'000;
   std::vector<Demand> levels = {{Strength::kReads}, {Strength::kAtomic}, DemandOf(Level::kCausal)};
   for (const Order order : {Order::kAny, Order::kSession, Order::kRealTime}) {
@@ -262,8 +262,9 @@ void DecideLevels(const History& history, const Dependencies& known, Demand aske
                             (level.strength >= Strength::kSnapshot && !known.has_open_orders) ||
                             (level.strength == Strength::kSerial && history.has_lists);
     const Decision decision =
-        is_settled ? Decision{Verdict::kOk}
-                   : Decide(history, known, level, level == asked ? kPatience : kPatience / 32);
+        is_settled
+            ? Decision{Verdict::kOk}
+            : Decide(history, known, level, level == asked ? kPatience : kPatience / 32, must_stop);
     takes_weakest = decision.verdict == Verdict::kViolation;
     if (decision.verdict == Verdict::kOk) report.met.push_back(level);
     if (decision.verdict == Verdict::kUnknown && level == asked)
@@ -305,13 +306,18 @@ bool Report::HasOrderFor(Level level) const {
 }
 
 Report Check(const History& history, Level asked, bool alone) {
+  return Check(history, asked, alone, nullptr);
+}
+
+Report Check(const History& history, Level asked, bool alone,
+             const std::function<bool()>& must_stop) {
   Report report;
   const Dependencies known = InferDependencies(history, report);
   report.has_real_time = history.has_real_time;
   if (!history.has_real_time)
     report.limits.emplace_back("The history has no invocations, so real time is not checked.");
   FindCycles(history, known.graph.OfCycles(), report);
-  DecideLevels(history, known, DemandOf(asked), alone, report);
+  DecideLevels(history, known, DemandOf(asked), alone, must_stop, report);
   return report;
 }
 

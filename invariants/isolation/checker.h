@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -57,6 +58,9 @@ struct Report {
 // shortest that was found in that time. The search for an order is longest at the level that is
 // `asked`. With `alone`, other levels get none.
 Report Check(const History& history, Level asked = Level::kStrictSerializable, bool alone = false);
+// The same, but the search also gives up once `must_stop` returns true.
+Report Check(const History& history, Level asked, bool alone,
+             const std::function<bool()>& must_stop);
 
 // The sentences of an anomaly, and then its transactions, as ShowTransaction() has them.
 std::vector<std::string> ShowAnomaly(const History& history, const Anomaly& anomaly,

@@ -8,12 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/histories/guesses.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/readers.h"
 #include "stampede/histories/read/recorded_call.h"
 #include "stampede/histories/read/transactions.h"
-#include "stampede/isolation/checker.h"
 
 namespace stampede::isolation {
 namespace {
@@ -97,7 +95,6 @@ class Reader {
   }
 
   bool has_plain() const { return has_plain_; }
-  bool lacks_answer() const { return lacks_answer_; }
 
   absl::StatusOr<Recorded> Finish(RecordedHistory file) {
     history_.has_lists = has_lists_.value_or(!history_.initial.has_value());
@@ -113,6 +110,9 @@ class Reader {
           "transactions that overlap in one process have no order in its session (" +
           std::to_string(overlaps) + ")");
     }
+    file.guesses.has_keys = history_.keys != std::vector<std::string>{kOnlyKey};
+    file.guesses.has_answers = std::ranges::any_of(
+        history_.steps, [](const Step& one) { return !one.writes && one.size > 0; });
     return Recorded{std::move(history_), std::move(file), has_txn_};
   }
 
@@ -281,11 +281,10 @@ class Reader {
                                         ShowDatum(record.value).substr(0, 64) +
                                         ": end it with fail, or with info if it may have happened");
     }
-    lacks_answer_ = record.call != 0 && record.value.is_nil() && !open.function.has_value();
-    if (lacks_answer_) {
+    if (record.call != 0 && record.value.is_nil() && !open.function.has_value()) {
       return absl::InvalidArgumentError(
           "the transaction counts as ok, but has no result; give --outcome '=fail' or '=info' if "
-          "an empty status means that");
+          "an empty status means that, or --column NAME=status if a skipped column has the status");
     }
     if (absl::Status status = Parse(record, open); !status.ok()) return status;
     const auto is_same = [this](const Step& step, const Given& given) {
@@ -316,7 +315,6 @@ class Reader {
   bool has_txn_ = false;
   std::optional<bool> has_lists_;
   bool has_plain_ = false;
-  bool lacks_answer_ = false;
   std::optional<bool> row_values_answer_;  // false: all their reads are null, as in invocations
   std::vector<Span> spans_;                // by transaction, if times order the file
   ByName<Open> open_;                      // by process
@@ -344,29 +342,14 @@ bool GroupsOperations(std::string_view text, const ReadOptions& options,
     return repeats ? absl::CancelledError() : absl::OkStatus();
   };
   return !ReadRecords(
-              text, internal::WithColumnAsKeys(options, column),
-              [&](const InitialValue&) { uses.clear(); }, count)
+              text, WithColumnAsKeys(options, column), [&](const InitialValue&) { uses.clear(); },
+              count)
               .ok();
 }
 
-// Adds the skipped columns that may say why a transaction has no answer.
-absl::Status WithColumnsOfStatuses(const absl::Status& error, std::string_view text,
-                                   const ReadOptions& options) {
-  const auto file = ReadRecords(
-      text, options, [](const InitialValue&) {},
-      [](const Record&, PassedOver&) { return absl::OkStatus(); });
-  if (!file.ok()) return error;
-  constexpr std::size_t kMostShown = 8;
-  std::string message(error.message());
-  const std::vector<std::string>& columns = file->guesses.columns;
-  for (std::size_t i = 0; i < columns.size() && i < kMostShown; ++i) {
-    message += i == 0 ? ". If a skipped column says how it ended, give " : " or ";
-    message += Advice("--column", columns[i], "status");
-  }
-  return absl::InvalidArgumentError(message);
-}
+}  // namespace
 
-absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& options) {
+absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptions& options) {
   std::optional<Reader> reader;
   bool is_unknown = false;
   const auto begin = [&](const InitialValue& initial) {
@@ -376,8 +359,6 @@ absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& opti
   auto file = ReadRecords(text, options, begin, [&](const Record& record, PassedOver& passed_over) {
     return reader->Add(record, passed_over);
   });
-  if (!file.ok() && reader.has_value() && reader->lacks_answer())
-    return WithColumnsOfStatuses(file.status(), text, options);
   if (!file.ok()) return file.status();
   if (is_unknown)
     return absl::InvalidArgumentError("isolation is checked only if the initial value is known");
@@ -388,91 +369,6 @@ absl::StatusOr<Recorded> ReadOnce(std::string_view text, const ReadOptions& opti
         ". If each operation is a transaction, give " + Advice("--column", column, "skip"));
   }
   return reader->Finish(*std::move(file));
-}
-
-bool HasReadValues(const History& history) {
-  return std::ranges::any_of(history.steps,
-                             [](const Step& one) { return !one.writes && one.size > 0; });
-}
-
-// What the history lacks, and the skipped column may therefore hold.
-std::vector<ColumnMeaning> MissingMeanings(const Recorded& recorded, std::string_view column) {
-  const RecordedHistory& file = recorded.file;
-  std::vector<ColumnMeaning> missing;
-  if (internal::MayHoldStatuses(file, column)) missing.push_back(ColumnMeaning::kStatus);
-  if (!HasReadValues(recorded.history)) missing.push_back(ColumnMeaning::kOutput);
-  if (recorded.history.keys == std::vector<std::string>{kOnlyKey})
-    missing.push_back(ColumnMeaning::kKey);
-  return missing;
-}
-
-// Whether the text can be read with options that give a column that meaning, and then changes the
-// verdict of some level.
-bool ChangesVerdict(std::string_view text, const ReadOptions& options, const History& history,
-                    ColumnMeaning meaning) {
-  const auto other = ReadOnce(text, options);
-  if (!other.ok() || other->history.commits.empty()) return false;
-  if (meaning == ColumnMeaning::kStatus && other->history.commits == history.commits) return false;
-  const Report with = Check(other->history);
-  // Any column passes for keys or plain answers, but reads then return what nobody wrote there.
-  if (meaning != ColumnMeaning::kStatus &&
-      (!with.has_observed ||
-       std::ranges::count(with.anomalies, "garbage-read", &Anomaly::name) > 0))
-    return false;
-  const Report without = Check(history);
-  for (std::size_t i = 0; i < EnumCount<Level>(); ++i) {
-    const auto level = static_cast<Level>(i);
-    if (with.VerdictFor(level) != without.VerdictFor(level)) return true;
-  }
-  return false;
-}
-
-// It may add a note to `recorded`.
-bool DependsOnColumn(std::string_view text, const ReadOptions& options, Recorded& recorded,
-                     const std::string& column, ColumnMeaning meaning) {
-  const auto changes = [&](const ReadOptions& other) {
-    return ChangesVerdict(text, other, recorded.history, meaning);
-  };
-  if (changes(internal::WithMeaning(options, column, meaning))) return true;
-  if (meaning != ColumnMeaning::kStatus) return false;
-  for (const Outcome outcome : {Outcome::kFail, Outcome::kInfo}) {
-    const auto others = internal::WithUnknownStatuses(text, options, column, outcome);
-    if (std::ranges::any_of(others.readings, changes)) return true;
-    if (!others.warning.empty() && outcome == Outcome::kFail)
-      recorded.file.notes.push_back(others.warning);
-  }
-  return false;
-}
-
-}  // namespace
-
-absl::StatusOr<Recorded> ReadTransactions(std::string_view text, const ReadOptions& options) {
-  auto recorded = ReadOnce(text, options);
-  if (!recorded.ok()) return recorded;
-  for (const Outcome outcome : {Outcome::kFail, Outcome::kInfo}) {
-    if (recorded->file.passed_over.contains(kEmptyStatuses) &&
-        ChangesVerdict(text, internal::WithEmptyStatus(options, outcome), recorded->history,
-                       ColumnMeaning::kStatus))
-      return internal::RefusalOfEmptyStatuses();
-  }
-  constexpr std::size_t kMostColumns = 64;
-  const std::span<const std::string> columns = recorded->file.guesses.columns;
-  const auto depends_on_timeouts = [&](const std::string& column) {
-    const auto other = internal::WithTimeouts(text, recorded->file, options, column);
-    return other.has_value() &&
-           ChangesVerdict(text, *other, recorded->history, ColumnMeaning::kError);
-  };
-  if (depends_on_timeouts("")) return internal::RefusalOfTimeouts("");
-  for (const std::string& column : columns.first(std::min(columns.size(), kMostColumns))) {
-    if (depends_on_timeouts(column)) return internal::RefusalOfTimeouts(column);
-    for (const ColumnMeaning meaning : MissingMeanings(*recorded, column)) {
-      if (!DependsOnColumn(text, options, *recorded, column, meaning)) continue;
-      return absl::FailedPreconditionError(
-          "the anomalies depend on what the column '" + column + "' means: give " +
-          internal::FlagsForMeaning(column, meaning) + " or " + Advice("--column", column, "skip"));
-    }
-  }
-  return recorded;
 }
 
 }  // namespace stampede::isolation

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "stampede/cli/internal/check_question.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/isolation_report.h"
@@ -16,10 +17,12 @@
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
-#include "stampede/histories/guesses.h"
+#include "stampede/histories/ask/column_names.h"
+#include "stampede/histories/hints.h"
 #include "stampede/histories/history_check.h"
 #include "stampede/histories/history_reader.h"
 #include "stampede/histories/history_text.h"
+#include "stampede/histories/read/elements.h"
 #include "stampede/histories/shipped_types.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/history_page.h"
@@ -55,6 +58,8 @@ struct CheckOptions {
   std::string page;
   std::uint64_t jobs = 1;
   bool require_observations = false;
+  bool merge = false;
+  std::string command;  // as it was typed, for the command that a question suggests
   // Parsed from the options above. Some options write here directly.
   ReadOptions read;
   CheckSettings check;
@@ -171,7 +176,7 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
   errors.RefuseIf(
       options.isolation.has_value() ? !options.model.empty() && !has_transactions
                                     : has_transactions,
-      "--consistency " + options.consistency + " is no level of --model " + options.model);
+      "--consistency " + options.consistency + " is not a level of --model " + options.model);
   if (check.level != consistency::Level::kCausal) errors.Note(CanDrawPage(options));
   errors.RefuseIf(!options.page.empty() && check.verdict_only,
                   "--report shows why a history is linearizable or not, and --verdict-only does "
@@ -284,20 +289,49 @@ absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& path
                                  : found.unread.front());
 }
 
-// The concatenated text of all files.
-absl::StatusOr<std::string> ReadAll(const std::vector<std::string>& files) {
-  std::string all;
+// Whether files with this extension are often something other than histories.
+bool MayBeOther(std::string_view name) {
+  name = WithoutCompression(name);
+  return name.ends_with(".json") || name.ends_with(".edn") || name.ends_with(".csv");
+}
+
+// The concatenated text of the files. `parts` says where each begins, if there are several.
+struct InputText {
+  std::string text;
+  std::string parts;
+};
+
+absl::StatusOr<InputText> ReadAll(const std::vector<std::string>& files) {
+  InputText all;
+  std::size_t line = 1;
   for (const std::string& file : files) {
     auto text = ReadFile(file);
     if (!text.ok()) return text.status();
-    if (all.empty()) {
-      all = *std::move(text);
-    } else {
-      if (!all.ends_with('\n')) all += '\n';
-      all += *text;
-    }
+    if (files.size() == 1) return InputText{*std::move(text), ""};
+    std::string copy;
+    const auto plain = PlainText(*text, copy);
+    if (!plain.ok()) return plain.status();
+    std::string part = Unwrapped(*plain).value_or(std::string(*plain));
+    if (!part.ends_with('\n')) part += '\n';
+    all.parts += (line == 1 ? "" : ", ") + file + " at " + std::to_string(line);
+    line += static_cast<std::size_t>(std::ranges::count(part, '\n'));
+    all.text += part;
   }
   return all;
+}
+
+// Makes one history of all that were found.
+void MergeInputs(const std::vector<std::string>& paths, const ReadOptions& options,
+                 HistoryInputs& found) {
+  HistoryInput merged = {paths.front() + (paths.size() > 1 ? " and others" : ""), {}, false};
+  for (const HistoryInput& input : found.inputs) {
+    const bool may_skip =
+        input.from_folder && MayBeOther(input.name) && !options.format.has_value();
+    const auto text = may_skip ? ReadFile(input.name) : absl::CancelledError();
+    auto& files = text.ok() && !internal::MayBeHistory(*text, options) ? found.passed_over : merged.files;
+    files.insert(files.end(), input.files.begin(), input.files.end());
+  }
+  found.inputs = {merged};
 }
 
 // --- Output --------------------------------------------------------------------------------------
@@ -383,7 +417,7 @@ std::string ShowReached(const CheckReport& report, const CheckSettings& settings
       break;
     }
     case HitLimit::kTime:
-      shown += "--timeout is over, after " + WithCommas(reached.configurations) +
+      shown += "--timeout expired after " + WithCommas(reached.configurations) +
                " configurations; try ten times as long";
       break;
     case HitLimit::kUnsupported:
@@ -430,7 +464,7 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
                       Counted(report.operations, "operation", "operations") + ", " + report.model;
   const bool linearizable = report.level == consistency::Level::kLinearizable;
   if (!linearizable) shown += ", " + std::string(EnumName(report.level));
-  shown += "\n";
+  shown += ShowSkippedReads(report.skipped_reads) + "\n";
   if (finding.verdict == Verdict::kUnknown) {
     return shown + ShowReached(report, settings) + ShowWarnings(report);
   }
@@ -472,15 +506,9 @@ int ExitCodeOfVerdict(Verdict verdict) {
   return kUndecided;
 }
 
-// Whether files with this extension are often something other than histories.
-bool MayBeOther(std::string_view name) {
-  name = WithoutCompression(name);
-  return name.ends_with(".json") || name.ends_with(".edn") || name.ends_with(".csv");
-}
-
 std::string ShowPassedOver(const std::vector<std::string>& files) {
   constexpr std::size_t kMost = 8;
-  std::string shown = "Passed over " + std::to_string(files.size()) +
+  std::string shown = "Skipped " + std::to_string(files.size()) +
                       (files.size() == 1 ? " other file: " : " other files: ");
   for (std::size_t i = 0; i < files.size() && i < kMost; ++i) {
     shown += (i == 0 ? "" : ", ") + files[i];
@@ -499,33 +527,35 @@ int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
   return status.ok() ? kNothingFound : RefuseInput(status, name);
 }
 
-absl::StatusOr<int> CheckIsolation(const std::string& name, std::string_view text,
-                                   const CheckOptions& options, bool brief) {
-  if (!options.convert.empty())
-    return absl::InvalidArgumentError("--convert takes no history whose isolation is checked");
-  const auto recorded = isolation::ReadTransactions(text, options.read);
-  if (!recorded.ok()) return recorded.status();
-  const isolation::Level level =
-      isolation::ParseLevel(options.consistency).value_or(isolation::Level::kStrictSerializable);
-  const IsolationReport report = {name, *recorded, isolation::Check(recorded->history, level),
-                                  level, options.check.verdict_only};
-  std::cout << (options.json() ? report.Json() + "\n"
-                               : report.Text(ColorOf(report.verdict(), StyleOfOutput()),
-                                             StyleOfOutput().plain, brief));
-  const int exit_code = ExitCodeOfVerdict(report.verdict());
-  if (!options.page.empty()) {
-    const auto status = WriteFile(options.page, report.Page());
-    if (!status.ok()) return FirstOf(exit_code, RefuseInput(status));
-  }
-  if (recorded->history.transactions.empty()) return FirstOf(exit_code, SayThatItIsEmpty(name));
-  const bool unobserved = options.require_observations && !report.found.has_observed;
-  return unobserved && exit_code == kNothingFound ? kUndecided : exit_code;
+// One reading of a file, and its check. `judged.file` has no operations if it has transactions.
+struct Checked {
+  absl::StatusOr<internal::Interpretation> judged;
+  CheckReport report = {};
+  std::optional<isolation::Recorded> transactions = std::nullopt;
+  isolation::Report anomalies = {};
+};
+
+isolation::Level IsolationLevelOf(const CheckOptions& options) {
+  return isolation::ParseLevel(options.consistency).value_or(isolation::Level::kStrictSerializable);
+}
+
+Checked CheckIsolation(std::string_view text, const CheckOptions& options, const ReadOptions& read,
+                       const CheckSettings& settings, bool alone) {
+  auto recorded = isolation::ReadTransactions(text, read);
+  if (!recorded.ok()) return {recorded.status()};
+  const isolation::Level level = IsolationLevelOf(options);
+  isolation::Report found = isolation::Check(recorded->history, level, alone, settings.must_stop);
+  return {internal::Interpretation{recorded->file, VerdictOf(found, level)},
+          {},
+          *std::move(recorded),
+          std::move(found)};
 }
 
 // With `and_garbage`, a read must also have returned a value that nobody wrote.
-bool HasTransactions(std::string_view text, const CheckOptions& options, bool and_garbage = false) {
-  if (options.read.own != nullptr || !options.model.empty()) return false;
-  const auto recorded = isolation::ReadTransactions(text, options.read);
+bool HasTransactions(std::string_view text, const CheckOptions& options, const ReadOptions& read,
+                     bool and_garbage = false) {
+  if (read.own != nullptr || !options.model.empty()) return false;
+  const auto recorded = isolation::ReadTransactions(text, read);
   constexpr auto kWeakest = isolation::Level::kReadUncommitted;
   return recorded.ok() && recorded->has_txn &&
          (!and_garbage ||
@@ -533,7 +563,69 @@ bool HasTransactions(std::string_view text, const CheckOptions& options, bool an
               nullptr);
 }
 
-// Checks one input and returns an exit code. Adds the input to `passed_over` if it is no history.
+// `is_trial`: only the verdict is needed.
+Checked CheckReading(const std::string& name, std::string_view text, const CheckOptions& options,
+                     const ReadOptions& read, CheckSettings settings, bool is_trial) {
+  settings.verdict_only = settings.verdict_only || is_trial;
+  const auto check_isolation = [&] {
+    return CheckIsolation(text, options, read, settings, is_trial);
+  };
+  const bool is_causal = settings.level == consistency::Level::kCausal;
+  if (options.isolation.has_value() || (is_causal && HasTransactions(text, options, read)))
+    return check_isolation();
+  if (const absl::Status can = CanDrawPage(options); !can.ok()) return {can};
+  auto recorded = ReadHistory(text, read);
+  // Linearizable transactions are strictly serializable ones.
+  const bool is_strict = settings.level == consistency::Level::kLinearizable;
+  if (absl::IsUnimplemented(recorded.status()) && (is_strict || is_causal))
+    return check_isolation();
+  if (!recorded.ok()) return {recorded.status()};
+  if (const auto can = CanCheck(settings.level, *recorded); !can.ok()) return {can};
+  CheckReport report = CheckRecorded(name, text, *recorded, settings);
+  const Verdict verdict = report.finding.verdict;
+  // That check scales further, and it tells when --initial may be missing.
+  if (verdict != Verdict::kOk && is_strict &&
+      (verdict == Verdict::kUnknown || (!read.initial.has_value() && !is_trial)) &&
+      HasTransactions(text, options, read, verdict == Verdict::kViolation))
+    return check_isolation();
+  return {internal::Interpretation{*std::move(recorded), verdict}, std::move(report)};
+}
+
+// Prints the result, writes the page, and returns the exit code. REQUIRES: `checked.judged` is ok.
+int ReportCheck(const std::string& name, const Checked& checked, const CheckOptions& options,
+                bool brief) {
+  const Verdict verdict = checked.judged->verdict;
+  const Style style = StyleOfOutput();
+  std::string page;
+  bool is_empty = false;
+  if (checked.transactions.has_value()) {
+    const IsolationReport report = {name, *checked.transactions, checked.anomalies,
+                                    IsolationLevelOf(options), options.check.verdict_only};
+    std::cout << (options.json() ? report.Json() + "\n"
+                                 : report.Text(ColorOf(verdict, style), style.plain, brief));
+    if (!options.page.empty()) page = report.Page();
+    is_empty = checked.transactions->history.transactions.empty();
+  } else {
+    const CheckReport& report = checked.report;
+    std::cout << (options.json() ? CheckReportToJson(report) + "\n"
+                                 : ShowCheck(report, options.check, style, brief));
+    if (!options.page.empty()) page = HistoryPage(report);
+    // Failed operations and reads without an answer leave only their clients behind.
+    is_empty = report.operations == 0 && checked.judged->file.history.clients.empty();
+  }
+  const int exit_code = ExitCodeOfVerdict(verdict);
+  if (!options.page.empty()) {
+    const auto status = WriteFile(options.page, page);
+    if (!status.ok()) return FirstOf(exit_code, RefuseInput(status));
+  }
+  if (is_empty) return FirstOf(exit_code, SayThatItIsEmpty(name));
+  const bool unobserved =
+      options.require_observations && !checked.report.observed && !checked.anomalies.has_observed;
+  return unobserved && exit_code == kNothingFound ? kUndecided : exit_code;
+}
+
+// Checks one input and returns an exit code. Adds the input to `passed_over` if it is not a
+// history.
 int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brief,
                std::vector<std::string>& passed_over) {
   const auto unreadable = [&](const absl::Status& status) {
@@ -543,71 +635,69 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
     }
     return RefuseInput(status, input.name);
   };
-  const auto text = ReadAll(input.files);
-  if (!text.ok()) return unreadable(text.status());
-  // Folders also hold CSV, JSON and EDN files that are not histories.
-  if (input.from_folder && !options.read.format.has_value() && MayBeOther(input.name) &&
-      !LooksLikeHistory(*text)) {
+  const auto all = ReadAll(input.files);
+  if (!all.ok()) return unreadable(all.status());
+  const std::string& text = all->text;
+  ReadOptions read = options.read;
+  // Directories also hold CSV, JSON and EDN files that are not histories.
+  if (input.from_folder && !read.format.has_value() && MayBeOther(input.name) &&
+      !internal::MayBeHistory(text, read)) {
     passed_over.push_back(input.name);
     return kNothingFound;
   }
-  const auto check_isolation = [&] {
-    const auto exit_code = CheckIsolation(input.name, *text, options, brief);
-    return exit_code.ok() ? *exit_code : unreadable(exit_code.status());
-  };
-  const bool is_causal = options.check.level == consistency::Level::kCausal;
-  if (options.isolation.has_value() || (is_causal && HasTransactions(*text, options)))
-    return check_isolation();
-  if (const absl::Status can = CanDrawPage(options); !can.ok()) return unreadable(can);
-  auto recorded = ReadHistory(*text, options.read);
-  // Linearizable transactions are strictly serializable ones.
-  const bool is_strict = options.check.level == consistency::Level::kLinearizable;
-  if (absl::IsUnimplemented(recorded.status()) && (is_strict || is_causal))
-    return check_isolation();
-  if (!recorded.ok()) return unreadable(recorded.status());
-  if (!options.convert.empty()) return ConvertHistory(input.name, *recorded, options.convert);
-  if (const auto can = CanCheck(options.check.level, *recorded); !can.ok()) return unreadable(can);
+  // Only their times can order the events of different files.
+  if (options.merge && input.files.size() > 1)
+    read.order = read.order.value_or(HistoryOrder::kTime);
+  if (!options.convert.empty()) {
+    const auto recorded = ReadHistory(text, read);
+    if (options.isolation.has_value() || absl::IsUnimplemented(recorded.status()))
+      return unreadable(absl::InvalidArgumentError(
+          "--convert does not support histories whose isolation is checked"));
+    return recorded.ok() ? ConvertHistory(input.name, *recorded, options.convert)
+                         : unreadable(recorded.status());
+  }
   CheckSettings settings = options.check;
   if (options.most_time.has_value()) {
     const auto end = std::chrono::steady_clock::now() + *options.most_time;
     settings.must_stop = [end] { return std::chrono::steady_clock::now() >= end; };
   }
-  CheckReport report = CheckRecorded(input.name, *text, *recorded, settings);
-  // That check scales further, and it tells when --initial may be missing.
-  if (report.finding.verdict != Verdict::kOk && is_strict &&
-      (report.finding.verdict == Verdict::kUnknown || !options.read.initial.has_value()) &&
-      HasTransactions(*text, options, report.finding.verdict == Verdict::kViolation))
-    return check_isolation();
-  if (auto status = QuestionGuesses(*text, options.read, *recorded, settings, report); !status.ok())
-    return unreadable(status);
-  if (options.json()) {
-    std::cout << CheckReportToJson(report) << "\n";
-  } else {
-    std::cout << ShowCheck(report, settings, StyleOfOutput(), brief);
+  read.assumed.emplace();
+  Checked checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
+  internal::Inquiry inquiry =
+      internal::Inquire(text, read, checked.judged, [&](const ReadOptions& other) {
+        return CheckReading(input.name, text, options, other, settings, /*is_trial=*/true).judged;
+      });
+  if (!inquiry.questions.empty())
+    return unreadable(absl::FailedPreconditionError(ShowQuestions(inquiry, read, options.command)));
+  if (inquiry.options.has_value()) {
+    read = *inquiry.options;
+    checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
   }
-  const int exit_code = ExitCodeOfVerdict(report.finding.verdict);
-  if (!options.page.empty()) {
-    const auto status = WriteFile(options.page, HistoryPage(report));
-    if (!status.ok()) return FirstOf(exit_code, RefuseInput(status));
-  }
-  // Failed operations and reads without an answer leave only their clients behind.
-  if (report.operations == 0 && recorded->history.clients.empty())
-    return FirstOf(exit_code, SayThatItIsEmpty(input.name));
-  const bool unobserved = options.require_observations && !report.observed;
-  return unobserved && exit_code == kNothingFound ? kUndecided : exit_code;
+  if (!checked.judged.ok()) return unreadable(checked.judged.status());
+  if (options.merge && !all->parts.empty() && !checked.judged->file.counts_elements)
+    inquiry.notes.push_back("line numbers run through all files, which begin as follows: " +
+                            all->parts);
+  auto& notes =
+      checked.transactions.has_value() ? checked.transactions->file.notes : checked.report.warnings;
+  notes.insert(notes.end(), inquiry.notes.begin(), inquiry.notes.end());
+  if (!checked.transactions.has_value())
+    internal::AddHints(text, read, checked.judged->file, settings, checked.report);
+  return ReportCheck(input.name, checked, options, brief);
 }
 
 int CheckHistories(const CheckOptions& options) {
   auto found = FindHistories(options.paths);
   if (!found.ok()) return RefuseInput(found.status());
+  if (options.merge) MergeInputs(options.paths, options.read, *found);
   const std::vector<HistoryInput>& inputs = found->inputs;
-  const bool many = options.paths.size() > 1 || inputs.size() > 1 || inputs[0].from_folder;
+  const bool many =
+      (options.paths.size() > 1 && !options.merge) || inputs.size() > 1 || inputs[0].from_folder;
   if (!options.convert.empty() && inputs.size() > 1) {
     return RefuseInput(absl::InvalidArgumentError("--convert writes one history, but there are " +
                                                   std::to_string(inputs.size())));
   }
   if (!options.page.empty() && inputs.size() > 1) {
-    return RefuseInput(absl::InvalidArgumentError("--report is of one history, but there are " +
+    return RefuseInput(absl::InvalidArgumentError("--report shows one history, but there are " +
                                                   std::to_string(inputs.size())));
   }
   std::vector<std::string>& passed_over = found->passed_over;
@@ -636,6 +726,9 @@ int CheckHistories(const CheckOptions& options) {
                         : std::string(PhraseOf(options.check.level)))
                 << ".\n";
     }
+    if (read > 1 && exit_code == kNothingFound)
+      std::cout
+          << "Each was checked separately. If they are the clients of one run, add --merge.\n";
     if (unreadable > 0)
       std::cout << Counted(unreadable, "file", "files") << " could not be read.\n";
   }
@@ -648,21 +741,22 @@ int CheckHistories(const CheckOptions& options) {
 CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<CheckOptions>();
   const OwnType* const own_type = context.own_type;
+  for (const std::string& word : context.typed)
+    options->command += (options->command.empty() ? "" : " ") + ShellWord(word);
   command
       .Add("paths", options->paths,
-           "Files, compressed (.gz, .zst) or not, or folders with files *.jsonl, *.edn, *.log, "
+           "Files, compressed (.gz, .zst) or not, or directories with files *.jsonl, *.edn, *.log, "
            "*.txt, *.json and *.csv at any depth; - is standard input")
       .Required();
   if (own_type == nullptr) {
     command
         .Add("--model", options->model,
-             "The type of the objects (stampede list models). Default: as the file's header or its "
-             "operations say")
+             "The type of the objects (stampede list models). Default: from the file's header or "
+             "its operations")
         .Offers(AsStrings(NamesOfTypes()));
-    command.Add(
-        "--initial", options->initial,
-        "What objects hold at first: null, a whole number, a string in quotes, or any if it "
-        "is not known");
+    command.Add("--initial", options->initial,
+                "The initial value of each object: null, an integer, a quoted string, or any if it "
+                "is unknown");
   }
   command
       .Add("--format", options->format,
@@ -670,14 +764,15 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
            "JSON arrays, gives the format of the files, which auto recognizes")
       .Offers(FormatNames());
   command
-      .Add("--failed-cas", options->failed_cas,
-           "What `fail` says of a compare-and-set: nothing (unknown), that the value was compared "
-           "and differed (compared), or what the line's error says (by-line)")
+      .Add(
+          "--failed-cas", options->failed_cas,
+          "What `fail` means for a compare-and-set: nothing (unknown), that the value was compared "
+          "and differed (compared), or what the line's error says (by-line)")
       .OneOf(AsStrings(EnumNames(FailedCas{})));
   command
       .Add("--order", options->order,
-           "What orders the lines: their index, their time, or their place in the file. Default: "
-           "as the format says")
+           "Order events by their index, their time, or their position in the file. Default: "
+           "depends on the format")
       .OneOf(AsStrings(EnumNames(HistoryOrder{})));
   command.AddFlag("--strict", options->read.strict,
                   "Refuse files whose lines are not in that order");
@@ -685,8 +780,11 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
               "What an unknown error or status means: WORD=ok, WORD=fail (it did not happen) or "
               "WORD=info (it may have); *=info for all others");
   command.Add("--column", options->columns,
-              "What a column, or a key of JSON, means: NAME=op, client, key, value, output, "
-              "status, error, call, return or skip");
+              "What a column or a JSON path (a.b) means: NAME=op, client, key, value, output, "
+              "status, error, call, return, duration, from, to, swapped, event, time, id or skip");
+  command.AddFlag(
+      "--merge", options->merge,
+      "Check all files as one history, such as the logs of several clients with one clock");
   command.AddFlag("--require-observations", options->require_observations,
                   "Exit with code 4 if no operation of the history observed anything");
   command.AddFlag(
@@ -701,8 +799,8 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
   if (own_type == nullptr) {
     command
         .Add("--consistency", options->consistency,
-             "The level to check. From sequential to monotonic they are for register, cas-register "
-             "and kv. Those after them, and causal, are for transactions")
+             "The consistency model or isolation level. Those from sequential to monotonic are for "
+             "register, cas-register and kv. The later ones, and causal, are for transactions")
         .Offers(LevelNames());
   }
   command
@@ -710,13 +808,12 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
       .IsOutputFile(options->page);
   command.Add("--max-configurations", options->check.limits.configurations,
               "Give up after N configurations of a search: the verdict is unknown");
-  command.Add(
-      "--memory", options->memory,
-      "Give up when the check holds this much memory, such as 1GiB: the verdict is unknown");
+  command.Add("--memory", options->memory,
+              "Give up when the check uses this much memory, such as 1GiB: the verdict is unknown");
   command.Add("--max-memory", options->max_memory, "The same, but a bare number counts megabytes");
   command.Add("--timeout,--for", options->timeout,
               "Give up on a file after this time, such as 30s: the verdict is unknown");
-  command.Add("--jobs", options->jobs, "Objects of a history to check at the same time")
+  command.Add("--jobs", options->jobs, "How many objects of a history to check in parallel")
       .Between(1, 1024);
   command.Usual({"--format", "--report", "--timeout", "--memory"});
   if (own_type == nullptr) command.Usual({"--model", "--initial", "--consistency"});
@@ -724,7 +821,7 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
                      "Check one history, and draw why it is linearizable or not");
   command.AddExample("history.edn --consistency snapshot-isolation",
                      "Check the isolation of transactions");
-  command.AddExample("store/ --format json", "Check all histories below a folder");
+  command.AddExample("store/ --format json", "Check all histories in a directory");
   return {.run = [options] { return CheckHistories(*options); },
           .check = [options, own_type] { return ParseCheckOptions(*options, own_type); }};
 }

@@ -47,10 +47,10 @@ std::vector<std::string> WarningsFor(const IsolationReport& report) {
   std::vector<std::string> warnings = WarningsOf(report.recorded.file);
   if (!report.found.has_observed && report.found.anomalies.empty())
     warnings.emplace_back("nothing was observed: no committed transaction has read a value");
-  if (report.verdict() == isolation::Verdict::kOk && !report.found.HasOrderFor(report.level))
-    warnings.push_back(
-        absl::StrCat("no anomaly was found, but the search for an order gave up. At least ",
-                     report.found.open_pairs, " pairs of writes are left open"));
+  if (report.verdict() != report.found.VerdictFor(report.level))
+    warnings.push_back(absl::StrCat(
+        "undecided: no anomaly was found, but the search for an order gave up. At least ",
+        report.found.open_pairs, " pairs of writes are left open"));
   const isolation::History& history = report.recorded.history;
   if (history.has_lists) return warnings;
   if (report.level == Level::kReadUncommitted)
@@ -70,16 +70,17 @@ std::string ModelOf(const IsolationReport& report) {
 std::string Subject(const IsolationReport& report) {
   return absl::StrCat(
       Counted(report.recorded.history.transactions.size(), "transaction", "transactions"), ", ",
-      ModelOf(report), ", ", std::string(EnumName(report.level)));
+      ModelOf(report), ", ", std::string(EnumName(report.level)),
+      ShowSkippedReads(report.recorded.file.skipped_reads));
 }
 
 std::string Heading(const Anomaly& anomaly, Level level) {
   const std::size_t all = anomaly.transactions.size();
   return absl::StrCat(
       anomaly.name, ": ", anomaly.what, Breaks(anomaly, level) ? "" : " (this level allows it)",
-      anomaly.shown() < all
-          ? absl::StrCat(". It goes on, and --output json has all ", all, " transactions")
-          : "");
+      anomaly.shown() < all ? absl::StrCat(". The cycle is cut short here; --output json has all ",
+                                           all, " transactions")
+                            : "");
 }
 
 std::string LineOf(const IsolationReport& report, isolation::Index transaction) {
@@ -139,6 +140,16 @@ orient="auto"><path d="M0 0L8 4L0 8z" fill="currentColor"/></marker></svg>
 
 }  // namespace
 
+isolation::Verdict VerdictOf(const isolation::Report& found, Level level) {
+  const isolation::Verdict verdict = found.VerdictFor(level);
+  const bool gave_up = verdict == isolation::Verdict::kOk && !found.HasOrderFor(level);
+  return gave_up ? isolation::Verdict::kUnknown : verdict;
+}
+
+std::string ShowSkippedReads(std::uint64_t reads) {
+  return reads == 0 ? "" : ", " + Counted(reads, "read", "reads") + " skipped";
+}
+
 std::string IsolationReport::Text(std::string_view color, std::string_view plain,
                                   bool brief) const {
   std::string text = file + ": " + std::string(color) + std::string(EnumName(verdict())) +
@@ -172,7 +183,9 @@ std::string IsolationReport::Json() const {
                {"operations", history.transactions.size()}};
   if (const auto warnings = WarningsFor(*this); !warnings.empty()) json["warnings"] = warnings;
   if (recorded.file.counts_elements) json["lines_are_elements"] = true;
-  if (verdict() == isolation::Verdict::kOk) json["order_exists"] = found.HasOrderFor(level);
+  if (recorded.file.skipped_reads > 0) json["skipped_reads"] = recorded.file.skipped_reads;
+  if (found.VerdictFor(level) == isolation::Verdict::kOk)
+    json["order_exists"] = found.HasOrderFor(level);
   if (!json.value("order_exists", true)) json["open_pairs"] = found.open_pairs;
   if (verdict_only) return JsonLine(json);
   json["rules_out"] = LevelsWith(isolation::Verdict::kViolation, found);

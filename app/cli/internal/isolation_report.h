@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
 #define STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -10,8 +11,14 @@
 
 namespace stampede {
 
+// Unknown if the search gave up before it found an order or an anomaly.
+isolation::Verdict VerdictOf(const isolation::Report& found, isolation::Level level);
+
+// The end of the line with the verdict: ", 3 reads skipped", or "".
+std::string ShowSkippedReads(std::uint64_t reads);
+
 struct IsolationReport {
-  isolation::Verdict verdict() const { return found.VerdictFor(level); }
+  isolation::Verdict verdict() const { return VerdictOf(found, level); }
   // The verdict stands between `color` and `plain`. With `brief`, a clean history takes one line.
   std::string Text(std::string_view color, std::string_view plain, bool brief) const;
   std::string Json() const;

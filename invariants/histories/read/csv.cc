@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "stampede/core/enum_names.h"
+#include "stampede/histories/read/call_rows.h"
+#include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/notation.h"
 #include "stampede/histories/read/readers.h"
@@ -75,7 +77,9 @@ struct Columns {
     return std::find(fields.begin(), fields.end(), field) != fields.end();
   }
   bool has_operations() const {
-    return Has(CallField::kCall) && Has(CallField::kReturn) && Has(CallField::kFunction);
+    using enum CallField;
+    return Has(kFunction) &&
+           (Has(kEvent) || int{Has(kCall)} + int{Has(kReturn)} + int{Has(kDuration)} >= 2);
   }
   // Whether the columns are the fields of events: process, type, f, value, ...
   bool has_events() const {
@@ -168,7 +172,8 @@ absl::Status CheckColumns(const Columns& columns) {
     if (field == CallField::kCall) units[0] = UnitOf(columns.titles[i]);
     if (field == CallField::kReturn) units[1] = UnitOf(columns.titles[i]);
   }
-  if (units[0] == units[1]) return absl::OkStatus();
+  if (units[0] == units[1] || !columns.Has(CallField::kCall) || !columns.Has(CallField::kReturn))
+    return absl::OkStatus();
   return absl::InvalidArgumentError("the times of calls and returns have different units");
 }
 
@@ -193,9 +198,7 @@ absl::Status TakeComma(bool time, std::string& cell) {
 // are lists and maps. Anything else is a text.
 void SetValue(std::string text, Datum& value) {
   value.Clear();
-  for (const std::string_view nil : {"", "nil", "null", "NULL", "None", "NaN", "nan", "<NA>"}) {
-    if (text == nil) return;
-  }
+  if (text.size() <= 4 && IsOneOf(Words::kNull, text)) return;
   if (text.starts_with('[') || text.starts_with('{')) {
     TextScanner json(text);
     if (ReadJson(json, value).ok() && json.done()) return;
@@ -313,7 +316,11 @@ absl::StatusOr<bool> TakeFullRow(TextScanner& scanner, const Columns& columns, s
       return InLine(line, status);
     }
     scanner.EndRecord();
-    if (IsEmpty(row)) continue;
+    // Merged files repeat their header.
+    const auto is_title = [](const auto& cell, const auto& title) {
+      return Trimmed(cell) == title;
+    };
+    if (IsEmpty(row) || std::ranges::equal(row, columns.titles, is_title)) continue;
     if (row.size() == columns.titles.size()) return true;
     return InLine(line, Expected(std::to_string(columns.titles.size()) + " fields",
                                  std::to_string(row.size())));
@@ -356,8 +363,7 @@ absl::Status ReadEvents(TextScanner& scanner, const Columns& columns, const Read
 }
 
 // Calls `visit` with the fields of each row of a table of operations, and its line.
-absl::Status ForEachRow(TextScanner scanner, const Columns& columns,
-                        absl::FunctionRef<absl::Status(CallFields&, std::uint32_t)> visit) {
+absl::Status ForEachRow(TextScanner scanner, const Columns& columns, RowVisitor visit) {
   std::vector<std::string> row;
   std::vector<Datum> values(columns.fields.size());
   std::uint32_t line = 0;
@@ -380,7 +386,7 @@ absl::Status ForEachRow(TextScanner scanner, const Columns& columns,
       } else {
         SetValue(std::move(cell), values[i]);
       }
-      fields[*field] = &values[i];
+      fields.Set(*field, columns.titles[i], values[i]);
     }
     if (auto status = visit(fields, line); !status.ok()) return InLine(line, status);
   }
@@ -393,6 +399,18 @@ bool HasTable(std::string_view text, const ReadOptions& options) {
   std::uint64_t above = 0;
   const Columns columns = FindColumns(scanner, options, above);
   return columns.has_operations() || columns.has_events() || columns.is_close();
+}
+
+void SampleCsv(std::string_view text, CellVisitor visit) {
+  TextScanner scanner(text);
+  std::uint64_t above = 0;
+  const Columns columns = FindColumns(scanner, {}, above);
+  std::vector<std::string> row;
+  std::uint32_t line = 0;
+  for (int rows = 0; rows < kSampledRows && !scanner.done(); ++rows) {
+    if (!TakeFullRow(scanner, columns, line, row).value_or(false)) continue;
+    for (std::size_t i = 0; i < row.size(); ++i) visit(columns.titles[i], Trimmed(row[i]));
+  }
 }
 
 absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSink sink,
@@ -408,21 +426,14 @@ absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSi
        {std::pair(ColumnMeaning::kOp, "the operation"),
         std::pair(ColumnMeaning::kCall, "the time of the call"),
         std::pair(ColumnMeaning::kReturn, "the time of the return")}) {
-    if (!columns.Has(*CallFieldOf(EnumName(meaning))))
+    if (!columns.has_operations() && !columns.Has(*CallFieldOf(meaning)))
       return NoColumnFor(what, meaning, columns.unknown());
   }
   if (auto status = CheckColumns(columns); !status.ok()) return InLine(scanner.line() - 1, status);
-  OutputColumn outputs;
-  ForEachRow(scanner, columns, [&](const CallFields& fields, std::uint32_t) {
-    return outputs.Examine(fields) ? absl::OkStatus() : absl::CancelledError();
-  }).IgnoreError();  // the next pass reports it
   RecordedCalls calls;
   TableValues table(options);
-  auto read = ForEachRow(scanner, columns, [&](CallFields& fields, std::uint32_t line) {
-    RecordedCall call;
-    call.invocation.line = call.end.line = line;
-    outputs.Apply(fields);
-    if (auto status = ReadCall(fields, options, call, passed_over); !status.ok()) return status;
+  const auto rows = [&](RowVisitor visit) { return ForEachRow(scanner, columns, visit); };
+  auto read = ReadCallRows(rows, options, passed_over, [&](RecordedCall& call) {
     table.Examine(call.invocation);
     table.Examine(call.end);
     return calls.Add(call);

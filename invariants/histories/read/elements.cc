@@ -1,9 +1,11 @@
 #include "stampede/histories/read/elements.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "stampede/histories/read/record.h"
 
 namespace stampede {
 namespace {
@@ -26,6 +28,7 @@ class ElementScanner {
     has_comment_ = has_comment_ || letter == ';';
     return begins;
   }
+  int depth() const { return depth_; }
   bool is_outside() const { return depth_ <= 0; }
   bool is_quoted() const { return quoted_; }
   bool has_comment() const { return has_comment_; }
@@ -70,6 +73,31 @@ std::optional<std::string> WithElementsAsLines(std::string_view text) {
     lines += letter == '\n' ? ' ' : letter;
   }
   return lines;
+}
+
+std::optional<std::string> Unwrapped(std::string_view text) {
+  constexpr std::string_view kBlank = " \t\r\n";
+  std::size_t at = text.find_first_not_of(kBlank);
+  if (at == text.npos || text[at] != '{') return std::nullopt;
+  ElementScanner scanner;
+  std::string_view longest;
+  std::size_t opened = 0;
+  do {
+    const int depth = scanner.depth();
+    scanner.Take(text[at]);
+    if (depth == 1 && scanner.depth() == 2) opened = at;
+    if (depth != 2 || scanner.depth() != 1 || text[opened] != '[') continue;
+    const std::size_t key_end = text.rfind('"', opened);
+    if (key_end == text.npos || text[text.find_first_not_of(kBlank, opened + 1)] != '{') continue;
+    const std::size_t key = text.rfind('"', key_end - 1) + 1;
+    // A single event may have such an array as its value.
+    if (RecordFieldOf(text.substr(key, key_end - key)) != kOtherField) return std::nullopt;
+    if (at + 1 - opened > longest.size()) longest = text.substr(opened, at + 1 - opened);
+  } while (++at < text.size() && !scanner.is_outside());
+  if (longest.empty() || !scanner.is_outside() || text.find_first_not_of(kBlank, at) != text.npos)
+    return std::nullopt;
+  const auto lines = std::count(text.data(), longest.data(), '\n');
+  return std::string(static_cast<std::size_t>(lines), '\n').append(longest);
 }
 
 std::string AboutElements(std::string_view message) {

@@ -14,6 +14,10 @@ std::optional<std::string> WithElementsAsLines(std::string_view text);
 // `message` with "element 7" for each "line 7" that stands outside of quotes.
 std::string AboutElements(std::string_view message);
 
+// If the text is one JSON object around an array of objects, {"run": 7, "ops": [{...}, ...]},
+// returns the longest such array. Its lines keep their numbers.
+std::optional<std::string> Unwrapped(std::string_view text);
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_HISTORIES_READ_ELEMENTS_H_

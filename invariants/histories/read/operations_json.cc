@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "stampede/histories/datum.h"
+#include "stampede/histories/read/call_rows.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/notation.h"
 #include "stampede/histories/read/readers.h"
@@ -39,44 +40,98 @@ std::optional<CallField> InnerFieldOf(std::string_view name, bool output) {
   return field == kOutput || field == kError || field == kStatus ? field : std::nullopt;
 }
 
-absl::Status SetField(std::optional<CallField> field, const std::string& name, const Datum& value,
-                      CallFields& fields, PassedOver& passed_over) {
-  if (!field.has_value()) {
-    Count("key " + name.substr(0, 64), passed_over);
-    return absl::OkStatus();
-  }
-  if (fields[*field] != nullptr && field == CallField::kClient) return absl::OkStatus();
-  if (fields[*field] != nullptr) {
-    return absl::InvalidArgumentError("'" + name.substr(0, 64) +
-                                      "' has the same meaning as an earlier key");
-  }
-  fields[*field] = &value;
-  return absl::OkStatus();
+// Whether the datum is {"value": X} or {}, which wraps one value.
+bool IsValueWrapper(const Datum& datum) {
+  return datum.is_map() &&
+         (datum.items.empty() || (datum.items.size() == 2 && datum.Find("value")));
 }
 
-absl::Status FieldsOf(const Datum& operation, const ReadOptions& options, CallFields& fields,
-                      PassedOver& passed_over) {
-  const Datum* const input = operation.Find("input");
-  const bool nested = input != nullptr && input->is_map();
+// Whether the operation has its arguments in an object, rather than an object as its argument.
+bool HasNestedInput(const Datum& operation) {
   for (std::size_t i = 0; i + 1 < operation.items.size(); i += 2) {
     const std::string& name = operation.items[i].text;
     const Datum& value = operation.items[i + 1];
-    const bool output = SameWord(name, "output");
-    if (!nested || !value.is_map() || (&value != input && !output)) {
-      auto status = SetField(CallFieldOf(name, options), name, value, fields, passed_over);
+    if (!value.is_map() || SameWord(name, "value")) continue;
+    const auto field = CallFieldOf(name);
+    if (SameWord(name, "input") ||
+        (field == CallField::kInput && IsValueWrapper(value) && !value.items.empty()))
+      return true;
+  }
+  return false;
+}
+
+// Finds the fields of operations. The key of a nested object has a path: "output.result.value".
+class FieldFinder {
+ public:
+  // `nested`: inputs and outputs that are objects hold fields, and are not values.
+  FieldFinder(const ReadOptions& options, bool nested) : options_(options), nested_(nested) {}
+
+  absl::Status Find(const Datum& operation, CallFields& fields, PassedOver& passed_over) const {
+    static const Datum& nil = *new Datum();
+    auto status = Walk(operation, "", std::nullopt, fields, passed_over);
+    if (fields[CallField::kSwapped] == nullptr && NamesColumn(options_, ColumnMeaning::kSwapped))
+      fields[CallField::kSwapped] = &nil;
+    return status;
+  }
+
+ private:
+  // `parent` is kInput or kOutput inside those.
+  absl::Status Walk(const Datum& map, const std::string& prefix, std::optional<CallField> parent,
+                    CallFields& fields, PassedOver& passed_over) const {
+    for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
+      const std::string& name = map.items[i].text;
+      const Datum& value = map.items[i + 1];
+      const std::string path = prefix + name;
+      const bool is_named = MeaningOf(path, options_).has_value();
+      std::optional<CallField> field;
+      if (is_named || prefix.empty()) {
+        field = CallFieldOf(path, options_);
+      } else if (parent.has_value()) {
+        field = UnlessReplaced(InnerFieldOf(name, parent == CallField::kOutput), options_);
+      }
+      const bool is_io = field == CallField::kInput || field == CallField::kOutput;
+      absl::Status status;
+      if (value.is_map() && HoldsFields(path, name, value, is_named, field)) {
+        status = Walk(value, path + ".", is_io ? field : std::nullopt, fields, passed_over);
+      } else if (!field.has_value()) {
+        Count("key " + path.substr(0, 64), passed_over);
+      } else if (fields[*field] == nullptr) {
+        fields.Set(*field, name, value);
+      } else if (field != CallField::kClient) {
+        status = absl::InvalidArgumentError("'" + path.substr(0, 64) +
+                                            "' has the same meaning as an earlier key");
+      }
       if (!status.ok()) return status;
-      continue;
     }
-    for (std::size_t j = 0; j + 1 < value.items.size(); j += 2) {
-      const std::string& inner = value.items[j].text;
-      const std::string whole = name + "." + inner;
-      const bool is_named = !options.columns.empty() && MeaningOf(whole, options).has_value();
-      auto status = SetField(is_named ? CallFieldOf(whole, options) : InnerFieldOf(inner, output),
-                             whole, value.items[j + 1], fields, passed_over);
-      if (!status.ok()) return status;
+    return absl::OkStatus();
+  }
+
+  bool HoldsFields(const std::string& path, const std::string& name, const Datum& map,
+                   bool is_named, std::optional<CallField> field) const {
+    constexpr std::size_t kMaxItems = 32;  // a larger map is data
+    for (const auto& named : options_.columns) {
+      if (SameWord(std::string_view(named.first).substr(0, path.size() + 1), path + "."))
+        return true;
+    }
+    if (nested_ && (SameWord(path, "input") || SameWord(path, "output"))) return true;
+    if (!field.has_value()) return !is_named && map.items.size() <= kMaxItems && path.size() < 64;
+    return nested_ && (field == CallField::kInput || field == CallField::kOutput) &&
+           !SameWord(name, "value") && IsValueWrapper(map);
+  }
+
+  const ReadOptions& options_;
+  const bool nested_;
+};
+
+void SampleObject(const Datum& map, const std::string& prefix, CellVisitor visit) {
+  for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
+    const std::string path = prefix + map.items[i].text;
+    if (map.items[i + 1].is_map() && path.size() < 64) {
+      SampleObject(map.items[i + 1], path + ".", visit);
+    } else {
+      visit(path, CellText(&map.items[i + 1]));
     }
   }
-  return absl::OkStatus();
 }
 
 const Datum& At(const Datum* map, std::string_view key) {
@@ -147,7 +202,7 @@ absl::Status EtcdOperations::AddStep(const Datum& step, const Datum* result,
   invocation.has_value = true;
   if (type.starts_with("range")) {
     if (!At(&range, "end").text.empty()) {
-      ++passed_over["reads of several keys"];
+      Count(kRangeReads, passed_over);
       return absl::OkStatus();
     }
     invocation.function = "get";
@@ -193,7 +248,7 @@ absl::Status EtcdOperations::Add(const Datum& operation, std::uint32_t line, Rec
   if (type == "range") {
     const Datum& range = At(&input, "range");
     if (At(&range, "revision").number != 0 || At(&output, "revision").number < 0) {
-      ++passed_over["reads of an older revision"];
+      Count(kOldReads, passed_over);
       return absl::OkStatus();
     }
     Datum step;
@@ -234,8 +289,11 @@ absl::Status EtcdOperations::Add(const Datum& operation, std::uint32_t line, Rec
 
 void EtcdOperations::LeaveOutLeased(RecordedCalls& calls, PassedOver& passed_over) const {
   if (leased_.empty()) return;
-  const std::size_t removed =
-      calls.RemoveIf([&](const Record& invocation) { return leased_.contains(invocation.key); });
+  const std::size_t removed = calls.RemoveIf([&](const Record& invocation) {
+    const bool is_leased = leased_.contains(invocation.key);
+    if (is_leased && IsAnswered(invocation.function)) Count(kUnansweredReads, passed_over);
+    return is_leased;
+  });
   if (removed > 0) passed_over["operations on keys with a lease"] += removed;
 }
 
@@ -251,8 +309,9 @@ absl::Status ForEachObject(std::string_view text,
   while (true) {
     SkipJsonBlanks(scanner);
     if (scanner.done()) break;
-    if (in_array && (scanner.peek() == ',' || scanner.peek() == ']')) {
-      closed = closed || scanner.peek() == ']';
+    if (in_array && (scanner.peek() == ',' || scanner.peek() == ']' ||
+                     (closed && scanner.peek() == '['))) {  // merged files have an array each
+      closed = scanner.peek() == ']' || (closed && scanner.peek() == ',');
       scanner.Skip();
       continue;
     }
@@ -272,6 +331,13 @@ absl::Status ForEachObject(std::string_view text,
 
 bool IsWholeOperation(const Datum& first, const ReadOptions& options) {
   if (first.Find("input") != nullptr && first.Find("call") != nullptr) return true;
+  for (const auto meaning :
+       {ColumnMeaning::kEvent, ColumnMeaning::kCall, ColumnMeaning::kDuration}) {
+    if (NamesColumn(options, meaning) &&
+        (first.Find("process") == nullptr || first.Find("f") == nullptr ||
+         first.Find("type") == nullptr))
+      return true;
+  }
   bool called = false;
   bool returned = false;
   bool named = false;
@@ -286,30 +352,47 @@ bool IsWholeOperation(const Datum& first, const ReadOptions& options) {
   return int{called} + int{returned} + int{named} >= (is_event ? 3 : 2) && called;
 }
 
+void SampleJson(std::string_view text, CellVisitor visit) {
+  int rows = 0;
+  ForEachObject(text, [&](const Datum& datum, std::uint32_t) {
+    SampleObject(datum, "", visit);
+    return ++rows < kSampledRows ? absl::OkStatus() : absl::CancelledError();
+  }).IgnoreError();
+}
+
 absl::Status ReadOperations(std::string_view text, const ReadOptions& options, RecordSink sink,
                             PassedOver& passed_over) {
-  OutputColumn outputs;
+  // An operation that is named by a path stands in an object, so its answer does too.
+  bool nested = std::ranges::any_of(options.columns, [](const auto& named) {
+    return named.second == ColumnMeaning::kOp && named.first.find('.') != std::string::npos;
+  });
+  bool is_etcd = false;
+  int sampled = 0;
   ForEachObject(text, [&](const Datum& datum, std::uint32_t) {
-    CallFields fields;
-    PassedOver ignored;
-    const bool more = !EtcdOperations::IsOne(datum) &&
-                      FieldsOf(datum, options, fields, ignored).ok() && outputs.Examine(fields);
-    return more ? absl::OkStatus() : absl::CancelledError();
+    is_etcd = EtcdOperations::IsOne(datum);
+    nested = nested || HasNestedInput(datum);
+    return nested || ++sampled == kSampledRows ? absl::CancelledError() : absl::OkStatus();
   }).IgnoreError();  // the next pass reports it
+  const FieldFinder finder(options, nested);
   RecordedCalls calls;
   EtcdOperations etcd;
-  auto status = ForEachObject(text, [&](const Datum& datum, std::uint32_t line) {
-    if (EtcdOperations::IsOne(datum)) return etcd.Add(datum, line, calls, passed_over);
-    RecordedCall call;
-    CallFields fields;
-    call.invocation.line = call.end.line = line;
-    if (auto read = FieldsOf(datum, options, fields, passed_over); !read.ok()) return read;
-    if (fields[CallField::kFunction] == nullptr)
-      return NoColumnFor("the operation", ColumnMeaning::kOp, SkippedColumns(passed_over, options));
-    outputs.Apply(fields);
-    auto read = ReadCall(fields, options, call, passed_over);
-    return read.ok() ? calls.Add(call) : read;
-  });
+  const auto rows = [&](RowVisitor visit) {
+    passed_over.clear();
+    return ForEachObject(text, [&](const Datum& datum, std::uint32_t line) {
+      CallFields fields;
+      if (auto found = finder.Find(datum, fields, passed_over); !found.ok()) return found;
+      if (fields[CallField::kFunction] == nullptr && fields[CallField::kEvent] == nullptr)
+        return NoColumnFor("the operation", ColumnMeaning::kOp,
+                           SkippedColumns(passed_over, options));
+      return visit(fields, line);
+    });
+  };
+  const auto add_etcd = [&](const Datum& datum, std::uint32_t line) {
+    return etcd.Add(datum, line, calls, passed_over);
+  };
+  auto status = is_etcd ? ForEachObject(text, add_etcd)
+                        : ReadCallRows(rows, options, passed_over,
+                                       [&](RecordedCall& call) { return calls.Add(call); });
   if (!status.ok()) return status;
   etcd.LeaveOutLeased(calls, passed_over);
   return calls.Give(sink, passed_over);

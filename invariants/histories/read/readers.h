@@ -50,6 +50,13 @@ absl::StatusOr<RecordedHistory> ReadRecords(std::string_view text, const ReadOpt
                                             absl::FunctionRef<void(const InitialValue&)> begin,
                                             RecordTaker take);
 
+// Calls `visit` with the name and the text of each cell in the first rows of a table or of JSON
+// objects, whatever columns they lack.
+using CellVisitor = absl::FunctionRef<void(const std::string& column, const std::string& cell)>;
+inline constexpr int kSampledRows = 2'000;
+void SampleCsv(std::string_view text, CellVisitor visit);
+void SampleJson(std::string_view text, CellVisitor visit);
+
 // Whether `line` contains "PROCESS :TYPE :F". If `whole`, it must have no prefix (history.txt).
 bool TellsOfOperation(std::string_view line, bool whole);
 // Whether one of the first lines of `text` names columns of a history, perhaps not all that ReadCsv

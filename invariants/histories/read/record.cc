@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/notation.h"
 
 namespace stampede {
@@ -229,23 +230,19 @@ absl::Status SetWhole(const Datum& datum, std::string_view where, bool& has, std
 
 }  // namespace
 
-static bool HasAnyOf(std::string_view text, std::initializer_list<const char*> parts) {
-  const std::string words = LowerCase(text);
-  return std::ranges::any_of(
-      parts, [&words](const char* part) { return words.find(part) != std::string::npos; });
-}
-
-bool SaysTimeout(std::string_view text) {
-  return HasAnyOf(text, {"timeout", "timed out", "timed_out", "timed-out", "timedout", "deadline"});
-}
-
-bool SaysUncertain(std::string_view text) {
-  const auto codes = {"500", "502", "504", "104", "110"};  // HTTP's; ECONNRESET and ETIMEDOUT
-  return std::ranges::count(codes, text) > 0 || SaysTimeout(text) ||
-         HasAnyOf(text, {"unknown", "indetermin", "undetermin", "uncertain", "ambiguous", "maybe",
-                         "reset", "broken pipe", "eof", "gateway", "unavailable", "hang up",
-                         "disconnect", "context cancel", "no response", "lost connection",
-                         "connection lost", "connection closed", "closed the connection"});
+bool SaysCompared(std::string_view error) {
+  std::string text = LowerCase(error);
+  // Remove the operation's name, which would match "compar" below.
+  for (const std::string_view name : {"compare-and-set", "compare-and-swap", "compare and set",
+                                      "compare and swap", "compareandset", "compareandswap"}) {
+    for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name)) {
+      text.erase(at, name.size());
+    }
+  }
+  for (const std::string_view word : {"precondition", "compar", "mismatch", "errversion"}) {
+    if (text.find(word) != std::string::npos) return true;
+  }
+  return false;
 }
 
 std::string Advice(std::string_view option, std::string_view name, std::string_view meaning) {
@@ -255,8 +252,7 @@ std::string Advice(std::string_view option, std::string_view name, std::string_v
 }
 
 bool SaysOk(std::string_view word) {
-  return SameWord(word, "ok") || SameWord(word, "success") || SameWord(word, "succeeded") ||
-         SameWord(word, "done");
+  return IsOneOf(Words::kOk, word);
 }
 
 void Count(std::string_view what, PassedOver& passed_over) {
@@ -454,10 +450,11 @@ void PackedRecords::Add(const Record& record) {
   std::uint64_t flags = 0;
   for (std::size_t i = 0; i < kFlags.size(); ++i) flags |= std::uint64_t{record.*kFlags[i]} << i;
   Put(flags, packed_);
+  Put(static_cast<std::uint64_t>(record.doubt), packed_);
   Put(record.line, packed_);
   Put(record.call, packed_);
-  for (const std::string* text :
-       {&record.process, &record.type, &record.function, &record.key, &record.error}) {
+  for (const std::string* text : {&record.process, &record.type, &record.function, &record.key,
+                                  &record.error, &record.doubted}) {
     Put(*text, packed_);
   }
   Put(record.value, packed_);
@@ -478,10 +475,11 @@ void PackedRecords::Read(std::size_t number, Record& record) const {
   Unpacker packed(places_[number]);
   const std::uint64_t flags = packed.Number();
   for (std::size_t i = 0; i < kFlags.size(); ++i) record.*kFlags[i] = (flags >> i & 1) != 0;
+  record.doubt = static_cast<Doubt>(packed.Number());
   record.line = static_cast<std::uint32_t>(packed.Number());
   record.call = static_cast<std::uint32_t>(packed.Number());
-  for (std::string* text :
-       {&record.process, &record.type, &record.function, &record.key, &record.error}) {
+  for (std::string* text : {&record.process, &record.type, &record.function, &record.key,
+                            &record.error, &record.doubted}) {
     packed.Read(*text);
   }
   packed.Read(record.value);

@@ -53,6 +53,15 @@ class TimeKinds {
   RecordTime::Kind kind_ = RecordTime::Kind::kNumber;
 };
 
+// Which other meanings the word that ends an operation may have.
+enum class Doubt : std::uint8_t {
+  kNone,
+  kMayBeAbsent,      // a read may have found nothing
+  kMayHaveHappened,  // that, and a failed write may have happened
+  kUnknownError,     // both, and a write that counts as `info` may have failed
+  kAnyOutcome,       // the operation may also have succeeded
+};
+
 struct Record {
   std::uint32_t line = 0;  // from 1
   std::string process;
@@ -75,13 +84,21 @@ struct Record {
   bool is_step = false;                               // it was the only step of a transaction
   std::vector<std::pair<std::string, Datum>> others;  // unknown keys; PackedRecords leaves them out
 
+  Doubt doubt = Doubt::kNone;
+  std::string doubted;  // the word
+
+  void SetDoubt(Doubt kind, std::string_view word) {
+    doubt = kind;
+    doubted = word;
+  }
   // Resets the record and keeps its allocated memory.
   void Clear() {
     line = 0;
     call = 0;
     nemesis = has_key = has_value = has_error = has_time = has_index = has_version = false;
     is_step = false;
-    for (std::string* text : {&process, &type, &function, &key, &error}) text->clear();
+    doubt = Doubt::kNone;
+    for (std::string* text : {&process, &type, &function, &key, &error, &doubted}) text->clear();
     value.Clear();
     others.clear();
   }
@@ -89,11 +106,10 @@ struct Record {
 
 // Whether the word says no more than that an operation went well: "OK", "success".
 bool SaysOk(std::string_view word);
-// Whether the text speaks of a timeout or a deadline anywhere.
-bool SaysTimeout(std::string_view text);
-// The same, or of another way to lose an answer. A text that is a number may be the code of such an
-// error.
-bool SaysUncertain(std::string_view text);
+// Whether the error says that a compare-and-set compared the values, and they differed.
+bool SaysCompared(std::string_view error);
+// Messages show so many bytes of a word.
+inline constexpr std::size_t kShownOfWord = 60;
 // Advice that a shell reads as it stands, whatever the file has: --column 'NAME=MEANING'.
 std::string Advice(std::string_view option, std::string_view name, std::string_view meaning);
 

@@ -39,22 +39,6 @@ std::string SplitTuple(const Datum& tuple, Datum& value) {
   return NameOf(tuple.items[0]);
 }
 
-// Whether the error says that the values were compared, and differed.
-bool SaysCompared(std::string_view error) {
-  std::string text = LowerCase(error);
-  // Remove the operation's name, which would match "compar" below.
-  for (const std::string_view name : {"compare-and-set", "compare-and-swap", "compare and set",
-                                      "compare and swap", "compareandset", "compareandswap"}) {
-    for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name)) {
-      text.erase(at, name.size());
-    }
-  }
-  for (const std::string_view word : {"precondition", "compar", "mismatch", "errversion"}) {
-    if (text.find(word) != std::string::npos) return true;
-  }
-  return false;
-}
-
 }  // namespace
 
 bool RecordInterpreter::TellsValue(const Datum* value) {

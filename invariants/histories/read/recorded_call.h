@@ -35,20 +35,30 @@ enum class CallField : std::uint8_t {
   kFrom,  // the expected value of a compare-and-set, if it has its own field
   kTo,
   kVersion,      // the version that a put expects
+  kFailed,       // the opposite of kOk
   kSeenVersion,  // the version that a get returned
   kExists,       // false: a read found nothing
   kUnknown,      // true: there was no answer
   kCompared,     // whether a compare-and-set found the expected value
-  kFailed,       // the opposite of kOk
+  kSwapped,      // the same, but an empty cell means false
+  kDuration,
+  kEvent,  // whether the row is a call or a return; kCall is then the time of the row
+  kId,     // joins a return to its call
 };
-inline constexpr std::size_t kCallFields = 18;
+inline constexpr std::size_t kCallFields = static_cast<std::size_t>(CallField::kId) + 1;
 
 // The field for a column name or JSON key, or nullopt if the name is unknown. Ignores case and a
 // unit suffix: call_ns is call.
 std::optional<CallField> CallFieldOf(std::string_view name);
 // The same, unless the user has said what the name means.
 std::optional<CallField> CallFieldOf(std::string_view name, const ReadOptions& options);
+std::optional<CallField> CallFieldOf(ColumnMeaning meaning);
+// A column that the user names as the status or the error replaces the one with the default name.
+std::optional<CallField> UnlessReplaced(std::optional<CallField> field, const ReadOptions& options);
+bool NamesColumn(const ReadOptions& options, ColumnMeaning meaning);
 std::optional<ColumnMeaning> MeaningOf(std::string_view name, const ReadOptions& options);
+// With these options, the key of each record shows its cell in the column.
+ReadOptions WithColumnAsKeys(ReadOptions options, const std::string& column);
 // The columns and keys among `passed_over` of which the user has said nothing.
 std::vector<std::string> SkippedColumns(const PassedOver& passed_over, const ReadOptions& options);
 // Moves the values of keys that the user has named from `record.others` to their fields.
@@ -61,8 +71,14 @@ class OutputColumn;
 // The fields of one operation. A missing field is null.
 struct CallFields {
   std::array<const Datum*, kCallFields> at{};
-  const OutputColumn* outputs = nullptr;  // what the file's first operations have shown
+  std::array<std::string_view, kCallFields> names{};  // of the columns
+  const OutputColumn* outputs = nullptr;              // what the file's first operations have shown
 
+  void Set(CallField field, std::string_view column, const Datum& value) {
+    (*this)[field] = &value;
+    names[static_cast<std::size_t>(field)] = column;
+  }
+  std::string_view name(CallField field) const { return names[static_cast<std::size_t>(field)]; }
   const Datum*& operator[](CallField field) { return at[static_cast<std::size_t>(field)]; }
   const Datum* operator[](CallField field) const { return at[static_cast<std::size_t>(field)]; }
 };
@@ -100,25 +116,21 @@ struct RecordedCall {
   enum class Status : std::uint8_t { kOther, kSaysOk, kEmpty } status = Status::kOther;
 };
 
-// With this key in ReadOptions::outcomes_of_statuses, any error casts doubt on the status ok.
-inline constexpr std::string_view kErrorsBesideOk = "* beside ok";
-
 // What RecordedCalls::Give() counts as passed over.
 inline constexpr std::string_view kEmptyStatuses = "empty statuses among others, taken for ok";
+// Reads whose answers are not checked. RecordedHistory::skipped_reads is their sum.
+inline constexpr std::string_view kRangeReads = "reads of several keys";
+inline constexpr std::string_view kOldReads = "reads of an older revision";
+// These counts only reach RecordedHistory::guesses and skipped_reads, and no warning.
+inline constexpr std::string_view kUnansweredReads = "reads without an answer";
+inline constexpr std::string_view kReadsWithoutValue = "reads without a field for the answer";
+inline constexpr std::string_view kSilentFailures = "compare-and-sets that failed without an error";
 
-// The option that says that an operation with this error is ok.
-std::string AdviceForError(std::string_view error);
 // Whether the function returns a value, as a read does, and whether `end` has one.
 bool IsAnswered(std::string_view function);
 bool HasAnswer(const Record& end);
-// Many clients report an error if a read finds nothing. That is how a lost write shows.
-bool SaysAbsent(std::string_view error);
-// Whether neither its words nor the user rule out that a read with this error found nothing.
-bool MayMeanAbsent(std::string_view error, const ReadOptions& options);
-
-// Applies an error code of MIT's 6.5840 key-value stores to `end`. Returns false for other errors.
-// `reads`: the operation is a read. `versions`: puts are conditional on a version.
-bool SetLabAnswer(std::string_view error, bool reads, bool versions, Record& end);
+// The text of a cell; "" if it is missing or null.
+std::string CellText(const Datum* cell);
 
 // Fills in `call`, except for its line numbers.
 absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, RecordedCall& call,

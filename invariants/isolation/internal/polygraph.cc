@@ -105,8 +105,7 @@ Decision Prune(Polygraph& graph, std::uint64_t most_work) {
   for (Index arcs = 0;;) {
     const auto order = graph.events.Sort();
     if (!order.has_value()) return graph.ExplainCycle();
-    if (std::exchange(arcs, graph.events.arcs()) == graph.events.arcs() ||
-        graph.events.work > most_work)
+    if (std::exchange(arcs, graph.events.arcs()) == graph.events.arcs() || graph.IsSpent(most_work))
       return left;
     left.open_pairs = InferOnce(graph, Closure(graph.events, *order));
   }
@@ -221,8 +220,9 @@ Decision Polygraph::ExplainCycle() {
 // Most histories need only a few repairs of the order of their answers. Pruning costs more, but
 // it shortens a hard search, and its cycles are easier to follow.
 Decision Decide(const History& history, const Dependencies& known, Demand level,
-                std::uint64_t patience) {
+                std::uint64_t patience, const std::function<bool()>& must_stop) {
   Polygraph graph(history, known, level);
+  graph.must_stop = must_stop;
   EventOrder& events = graph.events;
   const std::uint64_t linear = 32 * (std::uint64_t{events.arcs()} + history.steps.size());
   if (level.strength < Strength::kSnapshot) return OrderVisibleWrites(graph, linear + patience);

@@ -9,6 +9,7 @@
 #define STAMPEDE_ISOLATION_INTERNAL_POLYGRAPH_H_
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -39,9 +40,9 @@ struct Decision {
 };
 
 // REQUIRES: the known edges show no anomaly of the level, which is read atomic or stronger.
-// It takes some steps for each edge, and at most about `patience` more.
+// It takes some steps for each edge, and at most about `patience` more. `must_stop` may be empty.
 Decision Decide(const History& history, const Dependencies& known, Demand level,
-                std::uint64_t patience);
+                std::uint64_t patience, const std::function<bool()>& must_stop);
 
 // All steps are places in History::steps.
 class Polygraph {
@@ -73,6 +74,10 @@ class Polygraph {
       if (edge.from != edge.to) visit(edge, StartOf(read), CommitOf(pair.second));
     }
   }
+  // Whether a search must give up.
+  bool IsSpent(std::uint64_t max_work) const {
+    return events.work > max_work || (must_stop && must_stop());
+  }
   // Dependencies::writes, with those of a key in the present order of their commits.
   std::vector<Index> WritesInOrder() const;
   // Null for the arc from a start to its commit.
@@ -89,6 +94,7 @@ class Polygraph {
   const Dependencies& known;
   const Demand level;
   EventOrder events;
+  std::function<bool()> must_stop;
 
  private:
   struct Reason {

@@ -144,7 +144,7 @@ class Search {
   Verdict Guess(Pair pair) {
     std::vector<Index> todo = {Choose({pair, {static_cast<Index>(choices_.size())}, {}})};
     while (!todo.empty()) {
-      if (events_.work > most_work_) return Verdict::kUnknown;
+      if (graph_.IsSpent(most_work_)) return Verdict::kUnknown;
       std::vector<Index> conflict;
       if (!choices_[todo.back()].is_taken_back) conflict = Apply(todo.back());
       if (conflict.empty()) {

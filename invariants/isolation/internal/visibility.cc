@@ -22,7 +22,7 @@ class Visibility {
       if (!graph_.events.Sort().has_value()) return graph_.ExplainCycle();
       FindNextWrites();
       for (const Index reader : history_.commits) {
-        if (graph_.events.work > most_work)
+        if (graph_.IsSpent(most_work))
           return {.open_pairs = history_.commits.size() - history_.transactions[reader].commit};
         if (auto cycle = Examine(reader); !cycle.empty())
           return {.verdict = Verdict::kViolation, .cycle = std::move(cycle)};

@@ -1,4 +1,4 @@
-// `stampede check` on files whose meaning it has to guess.
+// `stampede check` on files that can be read in several ways.
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -29,7 +29,7 @@ void ExpectChecks(const std::vector<GuessCase>& cases) {
   }
 }
 
-TEST(CheckGuesses, TakesNoWordOfFailureForSuccessOrForAValue) {
+TEST(CheckQuestions, TakesNoWordOfFailureForSuccessOrForAValue) {
   const std::string head = "client,op,value,result,call,return\n";
   const std::string empty = head + "0,enqueue,1,,1,2\n0,dequeue,,1,3,4\n0,dequeue,,empty,5,6\n";
   const std::string full = head + "0,enqueue,1,full,1,2\n0,enqueue,2,,3,4\n0,dequeue,,2,5,6\n";
@@ -59,7 +59,7 @@ TEST(CheckGuesses, TakesNoWordOfFailureForSuccessOrForAValue) {
   });
 }
 
-TEST(CheckGuesses, GivesNoVerdictThatDependsOnASkippedColumn) {
+TEST(CheckQuestions, GivesNoVerdictThatDependsOnASkippedColumn) {
   const std::string values = "who,op,key,payload,start,end,out\n1,put,a,x,1,2,\n2,get,a,,3,4,\n";
   const std::string answers = "client,op,value,got,start,end\n1,write,5,,1,2\n2,read,,5,3,4\n";
   const std::string stale = "client,op,value,got,start,end\n1,write,5,,3,9\n2,read,,5,1,2\n";
@@ -99,7 +99,7 @@ TEST(CheckGuesses, GivesNoVerdictThatDependsOnASkippedColumn) {
   });
 }
 
-TEST(CheckGuesses, NamesTheColumnThatIsMissing) {
+TEST(CheckQuestions, NamesTheColumnThatIsMissing) {
   const std::string table = "client,verb,key,value,start,end\n1,put,a,x,1,2\n";
   ExpectChecks({
       {table, "", 2, "no column names the operation; these are not known: 'verb'"},
@@ -112,7 +112,7 @@ TEST(CheckGuesses, NamesTheColumnThatIsMissing) {
   });
 }
 
-TEST(CheckGuesses, TakesAColumnOfWordsForStatuses) {
+TEST(CheckQuestions, TakesAColumnOfWordsForStatuses) {
   const std::string head = "client,op,key,value,start,end,result\n1,put,a,7,1,2,OK\n";
   ExpectChecks({
       {head + "2,get,a,7,3,4,OK\n", "", 0, "ok"},
@@ -128,7 +128,7 @@ TEST(CheckGuesses, TakesAColumnOfWordsForStatuses) {
   });
 }
 
-TEST(CheckGuesses, AsksAboutASkippedColumnWithWordsForSuccess) {
+TEST(CheckQuestions, AsksAboutASkippedColumnWithWordsForSuccess) {
   const auto table = [](const std::string& name, const std::string& yes, const std::string& no) {
     return "client,op,key,value,result,call,return," + name + "\n0,write,x,1,,1,2," + yes +
            "\n0,write,x,2,,3,4," + no + "\n1,read,x,,1,5,6," + yes + "\n";
@@ -158,7 +158,7 @@ std::string TransactionsWithStatuses(const std::string& name, const std::string&
          "\n0,txn,[[:w :x 2]],3,4," + no + "\n1,txn,[[:r :x 2]],5,6," + yes + "\n";
 }
 
-TEST(CheckGuesses, AsksAboutUnknownStatusesWhateverTheVerdict) {
+TEST(CheckQuestions, AsksAboutUnknownStatusesWhateverTheVerdict) {
   using Words = std::array<std::string, 3>;
   for (const auto& [name, yes, no] :
        {Words{"state", "COMMIT", "UNDONE"}, Words{"reply", "ack", "nack"}, Words{"rc", "0", "-1"},
@@ -181,7 +181,7 @@ TEST(CheckGuesses, AsksAboutUnknownStatusesWhateverTheVerdict) {
        {WithStatuses("failed_attempts", "0", "2", "1"), "", 1, "violation"}});
 }
 
-TEST(CheckGuesses, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
+TEST(CheckQuestions, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
   const std::string asks = "says how the operations ended";
   std::string late = "client,op,value,result,call,return,note\n";
   for (int i = 0; i < 60'000; ++i)
@@ -203,7 +203,7 @@ TEST(CheckGuesses, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
   });
 }
 
-TEST(CheckGuesses, ReadsAFlagInTheColumnOfErrors) {
+TEST(CheckQuestions, ReadsAFlagInTheColumnOfErrors) {
   ExpectChecks(
       {{WithStatuses("error", "false", "false", "1"), "", 1, "violation"},
        {WithStatuses("error", "False", "True", "1"), "", 0, "3 operations"},
@@ -212,7 +212,7 @@ TEST(CheckGuesses, ReadsAFlagInTheColumnOfErrors) {
        {WithStatuses("ok,error", "1,false", "0,true", "2"), "", 1, "violation"}});
 }
 
-TEST(CheckGuesses, DropsNoReadThatFoundNothing) {
+TEST(CheckQuestions, DropsNoReadThatFoundNothing) {
   const std::string written = WithStatuses("success,error", "true,", "true,", "2");
   ExpectChecks({{written + "1,read,,,7,8,false,no such host\n", "", 0, "ok"},
                 {written + "1,read,,,7,8,false,redis: nil\n", "", 2, "--outcome 'redis: nil=ok'"},
@@ -279,7 +279,7 @@ std::string GeneratedTable(std::mt19937& random, const EndingsOfRows& endings, b
   return text;
 }
 
-TEST(CheckGuesses, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
+TEST(CheckQuestions, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
   std::mt19937 random(1);
   const auto word = [&random] { return "w" + std::to_string(random() % 100'000); };
   const std::string file = NewFolder() + "/history.csv";
@@ -296,15 +296,18 @@ TEST(CheckGuesses, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
     const auto& [endings, flags] = dialects[static_cast<std::size_t>(i % 3)];
     const std::string text = GeneratedTable(random, endings, is_broken);
     std::ofstream(file) << text;
-    const Result plain = Stampede("check " + file);
-    const bool doubts = (plain.out + plain.err).find("the verdict depends on") != std::string::npos;
-    ASSERT_TRUE(plain.code == (is_broken ? 1 : 0) || doubts) << text << plain.out << plain.err;
+    Result result = Stampede("check " + file);
+    if (result.code == 2) {  // the words need no quotes, so the last line can be run as it is
+      result = Stampede(result.err.substr(result.err.rfind("check " + file)));
+    }
+    ASSERT_EQ(result.code, is_broken ? 1 : 0) << text << result.out << result.err;
+    ASSERT_THAT(result.out, testing::Not(testing::HasSubstr("depends on")));
     const Result told = Stampede("check " + file + " " + flags);
     ASSERT_EQ(told.code, is_broken ? 1 : 0) << text << flags << "\n" << told.out << told.err;
   }
 }
 
-TEST(CheckGuesses, AsksAboutAnErrorThatOnlyReadsHave) {
+TEST(CheckQuestions, AsksAboutAnErrorThatOnlyReadsHave) {
   const std::string written = WithStatuses("success,error", "true,", "true,", "2");
   const auto thrice = [](const std::string& error) {
     const std::string read = "1,read,,,7,8,false," + error + "\n";
@@ -332,7 +335,7 @@ TEST(CheckGuesses, AsksAboutAnErrorThatOnlyReadsHave) {
   });
 }
 
-TEST(CheckGuesses, AppliesNoOutcomeOfAStatusToAValue) {
+TEST(CheckQuestions, AppliesNoOutcomeOfAStatusToAValue) {
   const auto table = [](const std::string& name, const std::string& yes, const std::string& value,
                         const std::string& seen) {
     return "client,op,value,result,call,return," + name + "\n0,write," + value + ",,1,2," + yes +
@@ -353,7 +356,7 @@ TEST(CheckGuesses, AppliesNoOutcomeOfAStatusToAValue) {
        {table("status", "200", "5", "-1"), "--outcome 200=ok --outcome=-1=ok", 1, "nil"}});
 }
 
-TEST(CheckGuesses, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
+TEST(CheckQuestions, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
   const auto table = [](const std::string& names, const std::string& yes, const std::string& no) {
     const std::string read = "1,read,,,7,8," + no + "\n";
     return WithStatuses(names, yes, yes, "2") + read + read + read;
@@ -374,7 +377,7 @@ TEST(CheckGuesses, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
   });
 }
 
-TEST(CheckGuesses, TakesNoOperationWithAnErrorForAnswered) {
+TEST(CheckQuestions, TakesNoOperationWithAnErrorForAnswered) {
   const std::string row = "1,read,,,7,8,";
   const std::string done = WithStatuses("status,error", "done,<nil>", "done,None", "2") + row;
   const std::string okay = WithStatuses("status,error", "ok,", "ok,", "2") + row + "ok,timeout\n";
@@ -394,7 +397,7 @@ TEST(CheckGuesses, TakesNoOperationWithAnErrorForAnswered) {
   });
 }
 
-TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
+TEST(CheckQuestions, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
   const std::string asks = "failed with a timeout";
   using Words = std::array<std::string, 4>;
   for (const auto& [names, yes, no, flags] :
@@ -427,7 +430,7 @@ TEST(CheckGuesses, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
   });
 }
 
-TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
+TEST(CheckQuestions, AsksAboutAnEmptyStatusAmongOthers) {
   const std::string asks = "what an empty status means";
   for (const char* name : {"status", "ok"}) {
     const std::string right = WithStatuses(name, "True", "", "1");
@@ -444,7 +447,7 @@ TEST(CheckGuesses, AsksAboutAnEmptyStatusAmongOthers) {
   }
 }
 
-TEST(CheckGuesses, TakesNoResultOfAWriteForItsStatus) {
+TEST(CheckQuestions, TakesNoResultOfAWriteForItsStatus) {
   const std::string head = "client,op,value,result,call,return,status\n";
   for (const std::string& table :
        {head + "0,write,1,1,1,2,ok\n0,write,2,2,3,4,\n1,read,,2,5,6,ok\n",
@@ -458,7 +461,7 @@ TEST(CheckGuesses, TakesNoResultOfAWriteForItsStatus) {
   }
 }
 
-TEST(CheckGuesses, SaysWhichGuessAViolationRestsOn) {
+TEST(CheckQuestions, SaysWhichGuessAViolationRestsOn) {
   const std::string failed = R"([0, "invoke", "write", 1], [0, "ok", "write", 1],
 [0, "invoke", "cas", [1, 2]], [0, "fail", "cas", [1, 2]]])";
   ExpectChecks({
@@ -473,7 +476,7 @@ TEST(CheckGuesses, SaysWhichGuessAViolationRestsOn) {
   });
 }
 
-TEST(CheckGuesses, ReadsCountersAsPeopleRecordThem) {
+TEST(CheckQuestions, ReadsCountersAsPeopleRecordThem) {
   const auto twice = [](const std::string& f) {
     return "0 :invoke :" + f + " 1\n0 :ok :" + f + " 1\n0 :invoke :" + f + " 1\n0 :ok :" + f +
            " 1\n";
@@ -494,7 +497,7 @@ TEST(CheckGuesses, ReadsCountersAsPeopleRecordThem) {
   });
 }
 
-TEST(CheckGuesses, CountsTheElementsOfAListOnOneLine) {
+TEST(CheckQuestions, CountsTheElementsOfAListOnOneLine) {
   const std::string write = R"([[0, "invoke", "write", "line 9"], [0, "ok", "write", null], )";
   ExpectChecks({
       {write + R"([1, "invoke", "read", null], [1, "ok", "read", null]])", "", 1,
@@ -510,7 +513,7 @@ TEST(CheckGuesses, CountsTheElementsOfAListOnOneLine) {
   });
 }
 
-TEST(CheckGuesses, CountsNoUnreadFileAsAViolation) {
+TEST(CheckQuestions, CountsNoUnreadFileAsAViolation) {
   const std::string folder = NewFolder();
   std::ofstream(folder + "/a.csv") << "client,verb,key,value,start,end\n1,put,a,x,1,2\n";
   const Result result = Stampede("check " + folder);
@@ -542,7 +545,7 @@ std::string CheckOfCalls(const std::vector<RecordedCallText>& calls,
   return result.out;
 }
 
-TEST(CheckGuesses, NamesTheFailedWriteThatAnAnswerHasSeen) {
+TEST(CheckQuestions, NamesTheFailedWriteThatAnAnswerHasSeen) {
   const auto names = [](const std::string& write) {
     return testing::AllOf(testing::HasSubstr("has seen " + write + ", which failed in line 2"),
                           testing::Not(testing::HasSubstr("--initial")));
@@ -571,7 +574,7 @@ TEST(CheckGuesses, NamesTheFailedWriteThatAnAnswerHasSeen) {
               names("write x 8, write y 9"));
 }
 
-TEST(CheckGuesses, BlamesNoFailedWriteThatTheAnswerNeedNotHaveSeen) {
+TEST(CheckQuestions, BlamesNoFailedWriteThatTheAnswerNeedNotHaveSeen) {
   const RecordedCallText read_8 = {"ok", "read", "null", "8"};
   EXPECT_THAT(CheckOfCalls({read_8, {"fail", "write", "8"}}),
               testing::AllOf(testing::HasSubstr("--initial any"),
@@ -581,7 +584,7 @@ TEST(CheckGuesses, BlamesNoFailedWriteThatTheAnswerNeedNotHaveSeen) {
       testing::Not(testing::HasSubstr("which failed")));
 }
 
-TEST(CheckGuesses, HasAWordOnAReadOfNilAndOnANumberThatComesBackAsAString) {
+TEST(CheckQuestions, HasAWordOnAReadOfNilAndOnANumberThatComesBackAsAString) {
   EXPECT_THAT(CheckOfCalls({{"ok", "write", "8"}, {"ok", "read", "null"}}),
               testing::HasSubstr("Knossos lets a read of nil match any value"));
   EXPECT_THAT(CheckOfCalls({{"ok", "write", "8"}, {"ok", "read", "null", R"("8")"}}),

@@ -1,0 +1,340 @@
+#include "stampede/histories/ask/questions.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "stampede/core/enum_names.h"
+#include "stampede/histories/ask/column_names.h"
+#include "stampede/histories/ask/skipped_columns.h"
+#include "stampede/histories/read/defaults.h"
+#include "stampede/histories/read/outcome.h"
+#include "stampede/histories/read/readers.h"
+
+namespace stampede::internal {
+namespace {
+
+using linearizability::Verdict;
+
+// The value that reads return in place of nothing, such as Go's 0 or "(nil)". Nobody writes it, no
+// read finds nothing, and some read returns it before any write of its key has ended.
+std::optional<InitialValue> StandInForNothing(const RecordedHistory& file) {
+  using linearizability::Event;
+  using linearizability::Function;
+  if (!IsTable(file) || !file.guesses.initial || file.model > linearizability::ModelKind::kKv)
+    return std::nullopt;
+  std::set<linearizability::ValueId> written, early;
+  std::set<std::uint32_t> written_keys, early_reads;
+  for (const FailedCall& failed : file.failed) written.insert({failed.call.a, failed.call.b});
+  for (const Event& event : file.history.events) {
+    if (event.function == Function::kAppend || event.function == Function::kTxn)
+      return std::nullopt;
+    const bool reads = event.function == Function::kRead;
+    if (event.kind == Event::Kind::kInvoke) {
+      if (!reads) written.insert(event.function == Function::kCas ? event.b : event.a);
+      if (reads && !written_keys.contains(event.key)) early_reads.insert(event.operation);
+    } else if (event.kind == Event::Kind::kReturn && reads) {
+      if (event.a <= linearizability::ValueTable::kEmpty) return std::nullopt;
+      if (early_reads.contains(event.operation)) early.insert(event.a);
+    } else if (event.kind == Event::Kind::kReturn) {
+      written_keys.insert(event.key);
+    }
+  }
+  std::erase_if(early, [&](auto value) { return written.contains(value); });
+  if (early.size() != 1) return std::nullopt;
+  const auto value = ParseInitialValue(file.history.values.Show(*early.begin()));
+  return value.ok() ? std::optional(*value) : std::nullopt;
+}
+
+// Finds the next question about one reading of a file.
+class Questioner {
+ public:
+  Questioner(std::string_view text, const ReadOptions& options, const Interpretation& first,
+             Judge judge)
+      : text_(text),
+        options_(options),
+        first_(first),
+        guesses_(first.file.guesses),
+        judge_(judge) {}
+
+  Inquiry Ask() const {
+    const bool passes = first_.verdict == Verdict::kOk;
+    std::optional<Result> result;
+    bool has_milder_column = false;
+    for (const ColumnRole& role : RolesOfSkippedColumns(text_, options_, first_.file, passes)) {
+      ReadOptions other = options_;
+      other.columns[role.column] = role.meaning;
+      if (role.words.empty()) {
+        if (MattersAs(role, other)) return {{AboutColumn(role)}, other, {}};
+        continue;
+      }
+      if (!result.has_value()) result = TryReadings(options_, guesses_.words, first_.verdict);
+      ReadOptions answered = other;
+      for (const std::string& word : role.ok) Assume(word, Outcome::kOk, other);
+      for (const auto& [word, open] : role.words) Assume(word, Outcome::kInfo, other);
+      const auto likely = VerdictOf(other);
+      if (!likely.has_value()) continue;
+      OpenWords words = role.words;
+      words.insert(guesses_.words.begin(), guesses_.words.end());
+      Result with = TryReadings(other, words, *likely);
+      if (with.verdict == Verdict::kViolation && result->verdict == Verdict::kViolation) {
+        if (std::exchange(has_milder_column, true)) continue;
+        result->inquiry = std::move(with.inquiry);
+        result->inquiry.options = result->inquiry.options.value_or(other);
+        result->inquiry.notes.push_back("the violation remains if the column '" + role.column +
+                                        "' marks operations that need not have happened");
+      } else if (with.verdict != Verdict::kUnknown &&
+                 (!with.verdict || with.verdict != result->verdict)) {
+        for (const std::string& word : role.ok) {
+          if (!word.empty()) answered.outcomes.emplace(word, Outcome::kOk);
+        }
+        const std::string list = ListWords(role.words, answered);
+        return {{AboutColumn(role) + list}, answered, {}};
+      }
+    }
+    if (LacksAnswers()) {
+      ReadOptions other = options_;
+      other.columns["NAME"] = ColumnMeaning::kOutput;
+      return {{"No read has a value. Put the key that holds the answers in place of NAME, or leave "
+               "NAME if all reads found nothing."},
+              other,
+              {}};
+    }
+    return (result ? *result : TryReadings(options_, guesses_.words, first_.verdict)).inquiry;
+  }
+
+ private:
+  struct Result {
+    std::optional<Verdict> verdict;  // unset if it depends on the reading
+    Inquiry inquiry = {};
+  };
+
+  static void Assume(const std::string& word, Outcome outcome, ReadOptions& options) {
+    if (!options.assumed.has_value()) options.assumed.emplace();
+    (*options.assumed)[word] = outcome;
+  }
+  // Unset if the file cannot be read that way.
+  std::optional<Verdict> VerdictOf(const ReadOptions& options) const {
+    const auto judged = judge_(options);
+    return judged.ok() ? std::optional(judged->verdict) : std::nullopt;
+  }
+
+  bool LacksAnswers() const {
+    const auto has_answers = [](const auto& word) { return word.second.answers > 0; };
+    return guesses_.omits_answers && !guesses_.has_answers &&
+           (guesses_.has_empty_answer || !IsTable(first_.file)) &&
+           std::ranges::none_of(guesses_.words, has_answers) &&
+           !NamesColumn(options_, ColumnMeaning::kOutput);
+  }
+  bool MattersAs(const ColumnRole& role, const ReadOptions& options) const {
+    const auto verdict = VerdictOf(options);
+    return verdict.has_value() &&
+           ((role.is_evident && (first_.verdict != Verdict::kOk || LacksAnswers())) ||
+            (verdict != first_.verdict && verdict != Verdict::kUnknown));
+  }
+  static std::string AboutColumn(const ColumnRole& role) {
+    const char* const what = role.meaning == ColumnMeaning::kOutput  ? "holds the answers"
+                             : role.meaning == ColumnMeaning::kKey   ? "names the keys"
+                             : role.meaning == ColumnMeaning::kValue ? "holds the amounts"
+                             : role.meaning == ColumnMeaning::kSwapped
+                                 ? "says which compare-and-sets succeeded"
+                                 : "says how the operations ended";
+    return "The verdict depends on whether the column '" + role.column + "' " + what +
+           ". If it does not, use " + Advice("--column", role.column, "skip") + ".";
+  }
+
+  // Whether the word may be how the client says that a read found nothing. Another word is likelier
+  // if writes end with it too, or if the file has successful reads without a value.
+  bool IsLikelyAbsent(const std::string& word, const OpenWord& open) const {
+    if (open.reads == 0 || SaysAbsent(word)) return open.reads > 0;
+    return open.writes == 0 && !guesses_.has_empty_answer && !options_.outcomes.contains("*") &&
+           OutcomeOf(word) != Outcome::kInfo && !IsOneOf(Words::kTimeout, word) &&
+           !Resembles(Words::kUnreachable, word);
+  }
+  // The outcomes that allow less than the word's likely one. `info` allows all that the others do.
+  std::vector<Outcome> StrictOutcomes(const std::string& word, const OpenWord& open) const {
+    std::vector<Outcome> outcomes;
+    if (open.may_be_ok || (open.may_be_fail && open.answers > 0) || IsLikelyAbsent(word, open))
+      outcomes.push_back(Outcome::kOk);
+    if (open.may_be_fail && open.reads < open.count) outcomes.push_back(Outcome::kFail);
+    return outcomes;
+  }
+  bool IsLikelyOk(const OpenWord& open, const OpenWords& words) const {
+    const auto has_more = [&](const auto& other) { return other.second.writes > open.writes; };
+    return (open.may_be_fail && 2 * open.answers > open.reads) ||
+           (open.may_be_ok && open.writes > guesses_.ok_writes && IsTable(first_.file) &&
+            std::ranges::none_of(words, has_more));
+  }
+
+  // Lists the words with their counts, and adds a suggestion for each to `answered`.
+  std::string ListWords(const OpenWords& words, ReadOptions& answered) const {
+    constexpr std::size_t kMaxListed = 12;
+    OpenWords groups;  // many words differ only in a key or an address
+    for (const auto& [word, open] : words) {
+      if (!open.may_be_info && StrictOutcomes(word, open).empty()) continue;
+      std::size_t size = std::min(kShownOfWord, word.find_first_of("\n\t"));
+      if (const std::size_t digit = word.find_first_of("0123456789'\"");
+          words.size() > kMaxListed && digit > 2)
+        size = std::min(size, digit);
+      while (size < word.size() && size > 1 && (word[size] & 0xC0) == 0x80) --size;  // UTF-8
+      const auto [group, is_new] =
+          groups.emplace(size < word.size() ? word.substr(0, size) + "*" : word, open);
+      if (is_new) continue;
+      for (const auto count :
+           {&OpenWord::count, &OpenWord::reads, &OpenWord::answers, &OpenWord::writes})
+        group->second.*count += open.*count;
+    }
+    std::string list;
+    std::size_t listed = 0;
+    for (const auto& [word, open] : groups) {
+      const bool is_absent =
+          IsLikelyAbsent(word, open) && open.writes == 0 && !IsOneOf(Words::kFail, word);
+      const bool is_ok = IsLikelyOk(open, groups);
+      if (!is_ok && !is_absent && ++listed > 4 * kMaxListed) {
+        if (answered.outcomes.emplace("*", Outcome::kInfo).second) list += "\n  and others";
+        continue;
+      }
+      answered.outcomes.emplace(word, is_ok || is_absent ? Outcome::kOk : Outcome::kInfo);
+      list += "\n  " + std::to_string(open.count) + " x '" + word + "'";
+      if (word.empty()) list += " (an empty status)";
+      if (word == kNoError) list += " (not ok, and without an error)";
+      if (open.reads == open.count && !is_ok) list += ", only reads: ok if they found nothing";
+    }
+    return list;
+  }
+  Result AskAboutWords(const OpenWords& words) const {
+    ReadOptions answered = options_;
+    const std::string list = ListWords(words, answered);
+    return {std::nullopt,
+            {{"The verdict depends on what these outcomes mean: ok, fail (it did not happen) or "
+              "info (it may have happened)." +
+              list},
+             answered,
+             {}}};
+  }
+
+  // `likely` is the verdict of `options`, which give each of `words` its most likely outcome.
+  Result TryReadings(const ReadOptions& options, const OpenWords& words, Verdict likely) const {
+    if (likely == Verdict::kUnknown) return {likely};
+    return likely == Verdict::kOk ? TryStrict(options, words) : TryMild(options, words);
+  }
+
+  Result TryStrict(const ReadOptions& options, const OpenWords& words) const {
+    constexpr std::size_t kMaxReadings = 16;
+    std::vector<ReadOptions> readings = {options};
+    bool differs = false;
+    for (const auto& [word, open] : words) {
+      const std::vector<Outcome> outcomes = StrictOutcomes(word, open);
+      if (outcomes.empty()) continue;
+      differs = true;
+      const std::size_t size = readings.size();
+      if (size * outcomes.size() > kMaxReadings) return AskAboutWords(words);
+      for (std::size_t i = 0; i < size; ++i) {
+        if (outcomes.size() > 1)
+          Assume(word, outcomes[1], readings.emplace_back(ReadOptions(readings[i])));
+        Assume(word, outcomes[0], readings[i]);
+      }
+    }
+    if (!differs) return {Verdict::kOk};
+    Result result = {Verdict::kOk};
+    for (const ReadOptions& reading : readings) {
+      const auto verdict = VerdictOf(reading);
+      if (verdict == Verdict::kViolation) return AskAboutWords(words);
+      // The first reading checks the most answers.
+      if (verdict == Verdict::kUnknown || (verdict.has_value() && &reading == &readings.front()))
+        result = {verdict, {{}, reading, {}}};
+    }
+    if (result.verdict == Verdict::kOk && !std::ranges::any_of(words, [&](const auto& word) {
+          return IsLikelyOk(word.second, words);
+        }))
+      result.inquiry.options.reset();
+    return result;
+  }
+
+  Result TryMild(ReadOptions mild, const OpenWords& words) const {
+    Result result = {Verdict::kViolation};
+    // Whether the violation is gone, or may be, after a change of `mild`.
+    const auto is_gone = [&](const std::string& note) {
+      const auto verdict = VerdictOf(mild);
+      if (verdict != Verdict::kViolation) return verdict.has_value();
+      result.inquiry.options = mild;
+      result.inquiry.notes.push_back("the violation remains if " + note);
+      return false;
+    };
+    bool differs = false;
+    for (const auto& [word, open] : words) {
+      if (open.may_be_info) Assume(word, Outcome::kInfo, mild);
+      differs = differs || open.may_be_info;
+    }
+    if (differs && is_gone("operations with an unknown outcome may or may not have happened"))
+      return AskAboutWords(words);
+    ReadOptions answered = options_;
+    if (const auto initial = StandInForNothing(first_.file)) {
+      mild.initial = answered.initial = initial;
+      const std::string value = initial->kind == InitialValue::Kind::kText
+                                    ? initial->text
+                                    : std::to_string(initial->number);
+      if (is_gone("objects hold '" + value + "' at first")) {
+        return {std::nullopt,
+                {{"Reads return '" + value +
+                  "', which nobody writes. The verdict depends on whether objects "
+                  "hold it at first. If they are empty, use --initial null."},
+                 answered,
+                 {}}};
+      }
+    }
+    if (guesses_.failed_cas && guesses_.has_silent_cas) {
+      mild.failed_cas = answered.failed_cas = FailedCas::kUnknown;
+      if (is_gone("a failed compare-and-set need not have compared the value")) {
+        return {std::nullopt,
+                {{"The verdict depends on whether each failed compare-and-set has compared the "
+                  "value. If so, use --failed-cas compared."},
+                 answered,
+                 {}}};
+      }
+    }
+    return result;
+  }
+
+  std::string_view text_;
+  const ReadOptions& options_;
+  const Interpretation& first_;
+  const RecordedHistory::Guesses& guesses_;
+  Judge judge_;
+};
+
+Inquiry NextQuestion(std::string_view text, const ReadOptions& options,
+                     const absl::StatusOr<Interpretation>& judged, Judge judge) {
+  if (judged.ok()) return Questioner(text, options, *judged, judge).Ask();
+  const auto columns = SuggestColumns(text, options);
+  if (columns.empty()) return {};
+  ReadOptions answered = options;
+  std::string question = "These columns have no default meaning. They look like this:";
+  for (const auto& [column, meaning] : columns) {
+    answered.columns[column] = meaning;
+    question += "\n  '" + column + "': " + std::string(EnumName(meaning));
+  }
+  return {{question}, answered, {}};
+}
+
+}  // namespace
+
+Inquiry Inquire(std::string_view text, const ReadOptions& options,
+                const absl::StatusOr<Interpretation>& first, Judge judge) {
+  constexpr std::size_t kMaxQuestions = 8;
+  Inquiry all = NextQuestion(text, options, first, judge);
+  // An answer may raise another question. The user gets all of them at once.
+  while (!all.questions.empty() && all.options.has_value() &&
+         all.questions.size() < kMaxQuestions) {
+    const auto judged = judge(*all.options);
+    Inquiry next = NextQuestion(text, *all.options, judged, judge);
+    if (!judged.ok() && next.questions.empty())
+      all.questions.push_back("That still leaves: " + std::string(judged.status().message()));
+    if (next.questions.empty() || next.questions[0] == all.questions.back()) break;
+    all.questions.push_back(next.questions[0]);
+    all.options = std::move(next.options);
+  }
+  return all;
+}
+
+}  // namespace stampede::internal

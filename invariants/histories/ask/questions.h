@@ -1,0 +1,42 @@
+// Decides whether a verdict holds however the open parts of a file are read.
+//
+// An operation with an unknown outcome may have happened, or it did not; a read may have found
+// nothing, and an unknown status may also mean success. A violation under the mildest reading is
+// real. If every reading passes, the history passes. Otherwise the user must say which is meant.
+#ifndef STAMPEDE_HISTORIES_ASK_QUESTIONS_H_
+#define STAMPEDE_HISTORIES_ASK_QUESTIONS_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "stampede/histories/history_reader.h"
+
+namespace stampede::internal {
+
+// One reading of a file, of objects or of transactions, and its verdict.
+struct Interpretation {
+  RecordedHistory file;
+  linearizability::Verdict verdict = linearizability::Verdict::kUnknown;
+};
+using Judge = absl::FunctionRef<absl::StatusOr<Interpretation>(const ReadOptions&)>;
+
+struct Inquiry {
+  // If there are any, there is no verdict. Each may have several lines.
+  std::vector<std::string> questions;
+  // With the suggested answers to all questions; otherwise the reading to report. Unset if that is
+  // the first one.
+  std::optional<ReadOptions> options;
+  std::vector<std::string> notes;  // how that reading differs from the first
+};
+
+// `first` is the result of `judge(options)`. REQUIRES: `options.assumed` is set.
+Inquiry Inquire(std::string_view text, const ReadOptions& options,
+                const absl::StatusOr<Interpretation>& first, Judge judge);
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_HISTORIES_ASK_QUESTIONS_H_

@@ -1,0 +1,93 @@
+#include "stampede/histories/read/call_rows.h"
+
+#include <array>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "stampede/histories/read/defaults.h"
+
+namespace stampede {
+namespace {
+
+using OperationVisitor =
+    absl::FunctionRef<absl::Status(CallFields&, std::uint32_t call_line, std::uint32_t end_line)>;
+
+// A row that waits for its return.
+struct OpenCall {
+  // The fields of the call. Those of `end` fill in the rest.
+  CallFields Fields(CallFields end = {}) const {
+    for (std::size_t i = 0; i < kCallFields; ++i) {
+      const bool is_argument = i < static_cast<std::size_t>(CallField::kOutput);
+      const auto& cell = cells[i];
+      if (cell.has_value() && !cell->is_nil() && (is_argument || OrNil(end.at[i]).is_nil()))
+        end.at[i] = &*cell;
+    }
+    return end;
+  }
+
+  std::array<std::optional<Datum>, kCallFields> cells;
+  std::uint32_t line = 0;
+};
+
+absl::Status JoinEvents(absl::FunctionRef<absl::Status(RowVisitor)> rows, OperationVisitor visit) {
+  using enum CallField;
+  std::map<std::string, OpenCall> open;
+  const auto abandon = [&](const OpenCall& call) {
+    CallFields fields = call.Fields();
+    return visit(fields, call.line, call.line);
+  };
+  auto status = rows([&](CallFields& fields, std::uint32_t line) {
+    if (fields[kEvent] == nullptr) return visit(fields, line, line);
+    const Datum place = Datum::Number(line);  // without times, the lines give the order
+    if (fields[kCall] == nullptr) fields[kCall] = &place;
+    const std::string event = CellText(fields[kEvent]);
+    const std::string name = CellText(fields[kClient]) + "\n" + CellText(fields[kId]);
+    const auto earlier = open.extract(name);
+    if (Matches(kCallEvents, event)) {
+      if (!earlier.empty()) {
+        return absl::InvalidArgumentError(
+            "the call of line " + std::to_string(earlier.mapped().line) +
+            " has not returned: give --column NAME=client or NAME=id to tell the two apart");
+      }
+      OpenCall& call = open[name];
+      call.line = line;
+      for (std::size_t i = 0; i < kCallFields; ++i) {
+        if (fields.at[i] != nullptr) call.cells[i] = *fields.at[i];
+      }
+      return absl::OkStatus();
+    }
+    if (earlier.empty()) return Expected("a call before this return", event);
+    if (fields[kStatus] == nullptr && !Matches(kReturnEvents, event))
+      fields[kStatus] = fields[kEvent];
+    fields[kReturn] = fields[kCall];
+    CallFields joined = earlier.mapped().Fields(fields);
+    return visit(joined, earlier.mapped().line, line);
+  });
+  for (const auto& [name, call] : open) {
+    if (!status.ok()) break;
+    if (status = abandon(call); !status.ok()) status = InLine(call.line, status);
+  }
+  return status;
+}
+
+}  // namespace
+
+absl::Status ReadCallRows(absl::FunctionRef<absl::Status(RowVisitor)> rows,
+                          const ReadOptions& options, PassedOver& passed_over,
+                          absl::FunctionRef<absl::Status(RecordedCall&)> take) {
+  OutputColumn outputs;
+  JoinEvents(rows, [&](const CallFields& fields, std::uint32_t, std::uint32_t) {
+    return outputs.Examine(fields) ? absl::OkStatus() : absl::CancelledError();
+  }).IgnoreError();  // the next pass reports it
+  return JoinEvents(rows, [&](CallFields& fields, std::uint32_t call_line, std::uint32_t end_line) {
+    RecordedCall call;
+    call.invocation.line = call_line;
+    call.end.line = end_line;
+    outputs.Apply(fields);
+    auto status = ReadCall(fields, options, call, passed_over);
+    return status.ok() ? take(call) : status;
+  });
+}
+
+}  // namespace stampede

@@ -1,0 +1,153 @@
+"""`stampede check` on logs as load generators write them, following only its messages."""
+
+import json
+import os
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from conftest import ROOT, stampede
+
+LAYOUTS = ROOT.parent / "shared/cases/tables/layouts.py"
+
+
+def follow(file: Path) -> tuple[int, str, int]:
+    """Pastes each suggested command. Returns the last exit code and text, and how many ran."""
+    words = ["check", str(file)]
+    for commands in range(1, 4):
+        code, said = stampede(*words)
+        if code != 2:
+            return code, said, commands
+        program, *words = shlex.split(said.splitlines()[-1])
+        assert program == os.environ["STAMPEDE"], said
+    raise AssertionError(said)
+
+
+@pytest.mark.skipif(not LAYOUTS.exists(), reason="the public histories are missing")
+def test_each_layout_gets_its_verdict_in_three_commands(tmp_path: Path) -> None:
+    subprocess.run([sys.executable, LAYOUTS, tmp_path], check=True)
+    files = [file for file in sorted(tmp_path.iterdir()) if file.suffix != ".truth"]
+    assert len(files) == 50
+    for file in files:
+        code, said, _ = follow(file)
+        assert code == file.stem.endswith("bad"), said
+        assert "verdict depends on" not in said
+
+
+def rows(seen: str | None) -> list[dict[str, object]]:
+    """Two writes in a row, and a read that returns `seen`."""
+    steps = [("get", None), ("put", "a"), ("get", "a"), ("put", "b"), ("get", seen)]
+    return [
+        {"client": i % 2, "op": op, "key": "k", "start": 10 * i, "end": 10 * i + 5}
+        | ({} if value is None else {"value": value})
+        for i, (op, value) in enumerate(steps)
+    ]
+
+
+def lines(objects) -> str:
+    return "".join(json.dumps(one) + "\n" for one in objects)
+
+
+def nested(row):
+    answer = {"value": row["value"]} if "value" in row and row["op"] == "get" else {}
+    request = {"verb": row["op"], "key": "k"} | ({} if answer else {"data": row.get("value")})
+    return {"request": request, "reply": {"got": answer}, "t0": row["start"], "t1": row["end"]}
+
+
+def events(row):
+    common = {"client": row["client"], "op": row["op"], "key": "k"}
+    written = {"value": row["value"]} if row["op"] == "put" else {}
+    yield common | written | {"phase": "begin", "at": row["start"]}
+    yield common | {"phase": "end", "at": row["end"], "value": row.get("value")}
+
+
+def with_latency(table) -> str:
+    return "client,op,key,value,start_s,latency_ms\n" + "".join(
+        f"{row['client']},{row['op']},k,{row.get('value', '')},{row['start']},5000\n"
+        for row in table
+    )
+
+
+SHAPES = {
+    "omitted": lines,
+    "wrapped": lambda table: json.dumps({"nodes": [{"id": 1}], "log": table}, indent=1),
+    "wrapped on one line": lambda table: json.dumps({"log": table}),
+    "nested": lambda table: lines(map(nested, table)),
+    "events": lambda table: lines(event for row in table for event in events(row)),
+    "duration": with_latency,
+}
+
+
+@pytest.mark.parametrize("shape", SHAPES)
+def test_a_shape_gets_its_verdict_in_two_commands(tmp_path: Path, shape: str) -> None:
+    for seen, expected in ("b", 0), ("a", 1), (None, 1):
+        (tmp_path / "log").write_text(SHAPES[shape](rows(seen)))
+        code, said, commands = follow(tmp_path / "log")
+        assert code == expected and commands <= 2, said
+
+
+def test_a_duration_whose_unit_is_unclear_is_refused() -> None:
+    text = with_latency(rows("b")).replace("start_s", "start")
+    code, said = stampede("check", "-", "--column=latency_ms=duration", stdin=text)
+    assert code == 2 and "different units" in said, said
+
+
+def test_it_asks_if_no_read_has_a_value() -> None:
+    code, said = stampede("check", "-", stdin=lines(rows(None)[:2]))
+    assert code == 2 and "No read has a value" in said, said
+
+
+@pytest.mark.parametrize(("swapped", "expected"), [({"won": True}, 0), ({}, 1)])
+def test_columns_name_the_operands_of_a_cas(tmp_path: Path, swapped, expected: int) -> None:
+    table = rows("b")
+    table[3] |= {"op": "cas", "prev": "a"} | swapped
+    (tmp_path / "log").write_text(lines(table))
+    flags = "--column=prev=from", "--column=won=swapped"
+    assert stampede("check", tmp_path / "log", *flags)[0] == expected
+
+
+@pytest.mark.parametrize("write", [lines, json.dumps, with_latency])
+def test_merged_files_are_one_history(tmp_path: Path, write) -> None:
+    for seen, expected in ("b", 0), ("a", 1):
+        table = rows(seen)
+        (tmp_path / "one.csv").write_text(write(table[:3] + table[4:]))
+        (tmp_path / "two.csv").write_text(write(table[3:4]))
+        flag = "--column=latency_ms=duration"
+        assert stampede("check", tmp_path, flag, "--merge")[0] == expected
+    code, said = stampede("check", tmp_path, flag)
+    assert code == 0 and "add --merge" in said, said
+
+
+def test_events_without_times_are_not_merged(tmp_path: Path) -> None:
+    for client in "01":
+        (tmp_path / f"{client}.txt").write_text(f"{client} :invoke :write 1\n{client} :ok :write 1")
+    assert stampede("check", tmp_path, "--merge")[0] == 2
+
+
+def test_the_verdict_counts_skipped_reads() -> None:
+    read = {"Type": "range", "Range": {"Start": "a", "End": "z"}}
+    text = lines([{"ClientId": 1, "Input": read, "Call": 1, "Output": {}, "Return": 2}] * 2)
+    assert "2 reads skipped" in stampede("check", "-", stdin=text)[1].splitlines()[0]
+    assert '"skipped_reads":2' in stampede("check", "-", "--output=json", stdin=text)[1]
+
+
+def test_a_transaction_that_is_ok_with_an_error_gets_a_question() -> None:
+    text = """{:process 0 :type :ok :f :txn :value [[:append :x 1]] :error "aborted"}
+              {:process 1 :type :ok :f :txn :value [[:r :x [1]]]}"""
+    command = "check", "-", "--consistency=read-committed"
+    code, said = stampede(*command, stdin=text)
+    assert code == 2 and "1 x 'aborted'" in said, said
+    assert stampede(*command, "--outcome=aborted=fail", stdin=text)[0] == 1
+    assert stampede(*command, "--outcome=aborted=ok", stdin=text)[0] == 0
+
+
+def test_a_search_of_transactions_that_times_out_is_undecided() -> None:
+    steps = [[["w", "x", i], ["w", "y", i]] for i in range(1, 9)] + [[["r", "x", 3], ["r", "y", 3]]]
+    text = lines({"process": i, "type": "ok", "f": "txn", "value": s} for i, s in enumerate(steps))
+    command = "check", "-", "--consistency=serializable"
+    assert stampede(*command, stdin=text)[0] == 0
+    code, said = stampede(*command, "--timeout=0ms", stdin=text)
+    assert code == 4 and "undecided" in said, said
