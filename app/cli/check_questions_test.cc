@@ -75,7 +75,7 @@ TEST(CheckQuestions, GivesNoVerdictThatDependsOnASkippedColumn) {
 {"process": 0, "type": "ok", "f": "read", "value": null, "seen": 1}
 )";
   ExpectChecks({
-      {values, "", 2, "no column names what is written; these are not known: 'payload', 'who'"},
+      {values, "", 2, "--column payload=value --column who=client"},
       {values, "--column payload=value", 1, "violation"},
       {answers, "", 2, "whether the column 'got' holds the answers"},
       {answers, "--column got=output", 0, "ok"},
@@ -92,7 +92,7 @@ TEST(CheckQuestions, GivesNoVerdictThatDependsOnASkippedColumn) {
       {R"({"process": 0, "type": "invoke", "f": "write", "data": 1})", "", 2,
        "--column 'data=value'"},
       {R"({"op": "put", "key": "a", "data": 1, "call": 1, "return": 2})", "", 2,
-       "--column 'data=value'"},
+       "--column data=value"},
       {"client,op,value,node,start,end\n1,write,5,n1,1,2\n2,read,,n2,3,4\n", "", 1,
        "--column NAME=key"},
       {values, "--column payload=valeu", 2, "one of skip, op"},
@@ -102,13 +102,13 @@ TEST(CheckQuestions, GivesNoVerdictThatDependsOnASkippedColumn) {
 TEST(CheckQuestions, NamesTheColumnThatIsMissing) {
   const std::string table = "client,verb,key,value,start,end\n1,put,a,x,1,2\n";
   ExpectChecks({
-      {table, "", 2, "no column names the operation; these are not known: 'verb'"},
+      {table, "", 2, "--column verb=op"},
       {table, "--column verb=op", 0, "ok"},
-      {"client,op,key,value,t0,t1\n1,put,a,x,1,2\n", "", 2, "no column names the time of the call"},
+      {"client,op,key,value,t0,t1\n1,put,a,x,1,2\n", "", 2, "--column t0=call --column t1=return"},
       {"client,op,key,value,t0,t1\n1,put,a,x,1,2\n", "--column t0=call --column t1=return", 0,
        "ok"},
       {R"({"verb": "put", "key": "a", "value": 1, "call": 1, "return": 2})", "", 2,
-       "--column 'verb=op'"},
+       "--column verb=op"},
   });
 }
 
@@ -118,7 +118,7 @@ TEST(CheckQuestions, TakesAColumnOfWordsForStatuses) {
       {head + "2,get,a,7,3,4,OK\n", "", 0, "ok"},
       {head + "2,get,a,8,3,4,OK\n", "", 1, "violation"},
       {head + "1,put,a,8,3,4,FAIL\n2,get,a,7,5,6,ok\n", "", 0, "ok"},
-      {head + "1,put,a,8,3,4,EBUSY\n2,get,a,7,5,6,OK\n", "", 2, "--outcome 'EBUSY=ok'"},
+      {head + "1,put,a,8,3,4,EBUSY\n2,get,a,7,5,6,OK\n", "", 2, "--outcome EBUSY=info"},
       {head + "2,get,a,,3,4,7\n", "", 0, "ok"},
       {"client,op,key,value,start,end,result\n1,put,a,ok,1,2,\n2,get,a,,3,4,ok\n", "", 0,
        "key a: \"ok\""},
@@ -140,9 +140,11 @@ TEST(CheckQuestions, AsksAboutASkippedColumnWithWordsForSuccess) {
       {table("acked", "yes", "no"), "", 2, asks},
       {table("state", "done", "aborted"), "", 2, asks},
       {table("grpc", "OK", "DEADLINE_EXCEEDED"), "", 2, asks},
-      {table("server", "east", "west"), "", 1, "violation"},
-      {table("shard", "1", "0"), "", 1, "violation"},
-      {table("remark", "", "slow"), "", 1, "violation"},
+      {table("server", "east", "west"), "", 2, "--column 'server=skip'"},
+      {table("server", "east", "west"), "--column server=skip", 1, "violation"},
+      {table("server", "east", "east"), "", 1, "violation"},
+      {table("shard", "1", "0"), "", 2, asks},
+      {table("remark", "", "slow"), "", 2, asks},
   });
 }
 
@@ -172,13 +174,17 @@ TEST(CheckQuestions, AsksAboutUnknownStatusesWhateverTheVerdict) {
          {WithStatuses(name, yes, no, "2"), "", 2, asks},
          {TransactionsWithStatuses(name, yes, no), "--consistency serializable", 2, asks}});
   }
-  ExpectChecks(
-      {{WithStatuses("state", "A", "B", "2"), "", 0, "if the column 'state' says otherwise"},
-       {WithStatuses("has_error", "False", "True", "2"), "", 2, "--outcome true=fail"},
-       {WithStatuses("timed_out", "False", "True", "1"), "", 2, "--outcome true=info"},
-       {WithStatuses("timeout", "False", "True", "2"), "", 0, "ok"},
-       {WithStatuses("timeout", "500", "900", "1"), "", 1, "violation"},
-       {WithStatuses("failed_attempts", "0", "2", "1"), "", 1, "violation"}});
+  ExpectChecks({{WithStatuses("state", "A", "B", "2"), "", 2, "--outcome A=ok --outcome B=info"},
+                {WithStatuses("server", "A", "B", "2"), "", 0, "ok"},
+                {WithStatuses("has_error", "False", "True", "2"), "", 2,
+                 "--outcome False=ok --outcome True=info"},
+                {WithStatuses("timed_out", "False", "True", "1"), "", 2,
+                 "--outcome False=ok --outcome True=info"},
+                {WithStatuses("timeout", "False", "True", "2"), "", 0, "ok"},
+                {WithStatuses("timeout", "500", "900", "1"), "", 1, "violation"},
+                {WithStatuses("failed_attempts", "0", "2", "2"), "", 0, "ok"},
+                {WithStatuses("failed_attempts", "0", "2", "1"), "--column failed_attempts=skip", 1,
+                 "violation"}});
 }
 
 TEST(CheckQuestions, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
@@ -189,7 +195,7 @@ TEST(CheckQuestions, AsksAboutAColumnThatMarksExceptionsWhateverItsName) {
   late += "0,write,2,,200001,200002,read: ETIMEDOUT\n1,read,,1,200003,200004,\n";
   ExpectChecks({
       {WithStatuses("lost", "False", "True", "2"), "", 2, asks},
-      {WithStatuses("dropped", "no", "yes", "2"), "", 2, "--outcome WORD=ok"},
+      {WithStatuses("dropped", "no", "yes", "2"), "", 2, "--outcome no=ok --outcome yes=info"},
       {WithStatuses("client_timeout", "0", "1", "1"), "", 2, asks},
       {WithStatuses("note", "", "context deadline exceeded", "1"), "", 2, asks},
       {WithStatuses("note", "fast", "i/o timeout", "1"), "", 2, asks},
@@ -216,7 +222,7 @@ TEST(CheckQuestions, DropsNoReadThatFoundNothing) {
   const std::string written = WithStatuses("success,error", "true,", "true,", "2");
   ExpectChecks({{written + "1,read,,,7,8,false,no such host\n", "", 0, "ok"},
                 {written + "1,read,,,7,8,false,redis: nil\n", "", 2, "--outcome 'redis: nil=ok'"},
-                {written + "1,read,,,7,8,false,missing\n", "", 2, "--outcome 'missing=ok'"},
+                {written + "1,read,,,7,8,false,missing\n", "", 2, "--outcome missing=ok"},
                 {written + "1,read,,,7,8,false,E17\n", "--outcome E17=ok", 1, "violation"}});
   for (const auto& [names, yes, no, word] :
        {std::array<std::string, 4>{"success,error", "true,", "false,key-not-found",
@@ -231,7 +237,7 @@ TEST(CheckQuestions, DropsNoReadThatFoundNothing) {
       ExpectChecks({{lost, "", 1, "violation"}});
       continue;
     }
-    ExpectChecks({{lost, "", 2, "--outcome '" + word + "=ok'"},
+    ExpectChecks({{lost, "", 2, "--outcome " + word + "=ok"},
                   {lost, "--outcome " + word + "=ok", 1, "violation"},
                   {lost, "--outcome " + word + "=fail", 0, "ok"}});
   }
@@ -297,8 +303,11 @@ TEST(CheckQuestions, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
     const std::string text = GeneratedTable(random, endings, is_broken);
     std::ofstream(file) << text;
     Result result = Stampede("check " + file);
-    if (result.code == 2) {  // the words need no quotes, so the last line can be run as it is
-      result = Stampede(result.err.substr(result.err.rfind("check " + file)));
+    if (result.code == 2) {  // The user knows that these failures did not happen.
+      std::string answer = result.err.substr(result.err.rfind("check " + file));
+      for (std::size_t at = 0; (at = answer.find("=info")) != std::string::npos;)
+        answer.replace(at, 5, "=fail");
+      result = Stampede(answer);
     }
     ASSERT_EQ(result.code, is_broken ? 1 : 0) << text << result.out << result.err;
     ASSERT_THAT(result.out, testing::Not(testing::HasSubstr("depends on")));
@@ -313,25 +322,25 @@ TEST(CheckQuestions, AsksAboutAnErrorThatOnlyReadsHave) {
     const std::string read = "1,read,,,7,8,false," + error + "\n";
     return read + read + read;
   };
-  const std::string asks = "failed with 'E17' found nothing";
+  const std::string asks = "x 'E17', only reads";
   ExpectChecks({
-      {written + "1,read,,,7,8,false,E17\n", "", 0, asks},
+      {written + "1,read,,,7,8,false,E17\n", "", 2, asks},
       {written + thrice("E17"), "", 2, asks},
-      {written + thrice("E17"), "", 2, "'E17=ok' if it did, or =fail if"},
+      {written + thrice("E17"), "", 2, "--outcome E17=ok"},
       {written + thrice("E17"), "--outcome E17=fail", 0, "ok"},
       {written + thrice("key not found in session"), "", 2, "found nothing"},
       {written + "2,read,,,0,1,false,E1\n" + thrice("E17"), "--outcome E1=ok", 2, asks},
       {written + thrice("KeyError: 'k'"), "", 2, R"(--outcome 'KeyError: '\''k'\''=ok')"},
       {written + thrice("KeyError: 'k'"), "--outcome KeyError*=ok", 1, "violation"},
-      {written + "1,read,,NOT_FOUND,7,8,false,\n", "", 2, "--outcome 'NOT_FOUND=ok'"},
+      {written + "1,read,,NOT_FOUND,7,8,false,\n", "", 2, "--outcome NOT_FOUND=ok"},
       {written + "1,read,,NOT_FOUND,7,8,false,\n", "--outcome NOT_FOUND=ok", 1, "violation"},
       {written + thrice("no quorum"), "", 0, "ok"},
-      {WithStatuses("via", "disk", "shed", "1"), "", 1, "if the column 'via' says otherwise"},
+      {WithStatuses("via", "disk", "shed", "1"), "", 2, "--column via=status"},
       {written + thrice("connection refused"), "", 0, "ok"},
       {written + thrice("E17") + "0,write,3,,9,10,false,E17\n", "", 0, "ok"},
       {written + thrice("E17") + "2,read,,,0,1,true,\n", "", 0, "ok"},
-      {WithStatuses("flag", "1", "0", "2"), "", 0, "if the column 'flag' says otherwise"},
-      {TransactionsWithStatuses("flag", "1", "0"), "--consistency serializable", 0, "'flag' says"},
+      {WithStatuses("flag", "1", "0", "2"), "", 2, "--column flag=status"},
+      {TransactionsWithStatuses("flag", "1", "0"), "--consistency serializable", 2, "'flag' says"},
   });
 }
 
@@ -361,19 +370,21 @@ TEST(CheckQuestions, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
     const std::string read = "1,read,,,7,8," + no + "\n";
     return WithStatuses(names, yes, yes, "2") + read + read + read;
   };
-  const std::string asks = "says that failed reads found nothing";
+  const std::string asks = "only reads: ok if they found nothing";
   const std::string flagged = table("error,message", "false,", "true,gone");
   ExpectChecks({
       {table("status,reason", "ok,", "failed,not found"), "", 2, asks},
       {table("status,reason", "ok,", "failed,not found") + "2,read,,,0,1,ok,\n", "", 2, asks},
       {flagged, "", 2, asks},
-      {flagged, "--column message=error", 2, "--column NAME=skip"},
+      {flagged, "--column message=error", 2, "--outcome gone=ok"},
       {flagged, "--column message=error --column error=skip --outcome gone=ok", 1, "violation"},
-      {table("status,reason", "ok,", "failed,connection refused"), "", 0, "ok"},
+      {table("status,reason", "ok,", "failed,connection refused"), "--column reason=error", 0,
+       "ok"},
       {WithStatuses("status,why", "ok,", "ok,", "2") + "1,read,,,7,8,fail,E17\n", "", 2, asks},
-      {table("status,found", "ok,True", "fail,False"), "", 2, "record those reads as ok"},
-      {table("status,millis", "ok,3", "failed,1000"), "", 0, "ok"},
-      {table("status,node", "ok,n1", "failed,n1"), "", 0, "failed with 'failed' found nothing"},
+      {table("status,found", "ok,True", "fail,False"), "", 2, "the column 'found'"},
+      {table("status,found", "ok,True", "fail,False"), "--outcome fail=ok", 1, "violation"},
+      {table("status,millis", "ok,3", "failed,1000"), "--outcome failed=fail", 0, "ok"},
+      {table("status,node", "ok,n1", "failed,n1"), "", 2, "3 x 'failed', only reads"},
   });
 }
 
@@ -383,22 +394,22 @@ TEST(CheckQuestions, TakesNoOperationWithAnErrorForAnswered) {
   const std::string okay = WithStatuses("status,error", "ok,", "ok,", "2") + row + "ok,timeout\n";
   ExpectChecks({
       {done + "done,timeout\n", "", 0, "ok"},
-      {done + "done,E17\n", "", 2, "--outcome 'E17=ok'"},
-      {okay, "", 2, "failed with a timeout"},
+      {done + "done,E17\n", "", 2, "--outcome E17=ok"},
+      {okay, "", 2, "--outcome timeout=info"},
       {okay, "--outcome timeout=info", 0, "ok"},
-      {WithStatuses("status,error", "ok,", "ok,busy", "1"), "", 2, "or another error"},
+      {WithStatuses("status,error", "ok,", "ok,busy", "1"), "", 2, "--outcome busy=info"},
       {WithStatuses("status,error", "ok,", "ok,busy", "1"), "--outcome busy=fail", 0, "ok"},
       {WithStatuses("status,error", "ok,NO_ERROR", "ok,none", "1"), "", 1, "violation"},
       {WithStatuses("status,node", "ok,n1", "timeout,n2", "3"), "", 1, "violation"},
       {WithStatuses("status,zone", "ok,unknown", "timeout,n2", "3"), "", 1, "violation"},
       {okay, "--outcome timeout=ok", 1, "violation"},
       {"client,op,value,result,call,return,code\n0,txn,[[:r :x nil]],,1,2,LATE\n",
-       "--consistency serializable", 2, "give --column 'code=status'"},
+       "--consistency serializable", 2, "--column NAME=status"},
   });
 }
 
 TEST(CheckQuestions, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
-  const std::string asks = "failed with a timeout";
+  const std::string asks = "=info";
   using Words = std::array<std::string, 4>;
   for (const auto& [names, yes, no, flags] :
        {Words{"success,timeout", "true,false", "false,true", "--column timeout=error"},
@@ -424,14 +435,16 @@ TEST(CheckQuestions, AsksWhetherAFailureWithATimeoutMayHaveHappened) {
       {both, "", 2, "the column 'rc'"},
       {WithStatuses("status,error", "ok,", "failed,timeout", "2"), "--outcome timeout=fail", 1,
        "violation"},
-      {WithStatuses("success,timeout", "true,500", "false,500", "2"), "", 1, "violation"},
-      {WithStatuses("success,timeout", "true,false", "false,false", "2"), "", 1, "violation"},
+      {WithStatuses("success,timeout", "true,500", "false,500", "2"), "--outcome no-error=fail", 1,
+       "violation"},
+      {WithStatuses("success,timeout", "true,false", "false,false", "2"), "", 2,
+       "--outcome no-error=info"},
       {WithStatuses("success,error", "true,", "false,ErrMaybe", "2"), "", 0, "ok"},
   });
 }
 
 TEST(CheckQuestions, AsksAboutAnEmptyStatusAmongOthers) {
-  const std::string asks = "what an empty status means";
+  const std::string asks = "(an empty status)";
   for (const char* name : {"status", "ok"}) {
     const std::string right = WithStatuses(name, "True", "", "1");
     const std::string wrong = WithStatuses(name, "True", "", "2");
@@ -442,7 +455,7 @@ TEST(CheckQuestions, AsksAboutAnEmptyStatusAmongOthers) {
          {wrong, "--outcome =fail", 1, "violation"},
          {right, "--outcome =ok", 1, "violation"},
          {TransactionsWithStatuses("status", "ok", ""), "--consistency serializable", 2, asks},
-         {WithStatuses(name, "True", "", "3"), "", 1, "empty statuses"},
+         {WithStatuses(name, "True", "", "3"), "", 1, "the violation remains if"},
          {WithStatuses(name, "", "false", "1"), "", 0, "ok"}});
   }
 }
@@ -455,10 +468,37 @@ TEST(CheckQuestions, TakesNoResultOfAWriteForItsStatus) {
                "1,txn,[[:r :x nil]],[[:r :x 2]],5,6,ok\n"}) {
     const std::string level =
         table.find("txn") == std::string::npos ? "" : "--consistency serializable ";
-    ExpectChecks({{table, level, 2, "what an empty status means"},
+    ExpectChecks({{table, level, 2, "(an empty status)"},
                   {table, level + "--outcome =fail", 1, "violation"},
                   {table, level + "--outcome =ok", 0, "ok"}});
   }
+}
+
+TEST(CheckQuestions, ReportsTheViolationOfTheMildestReading) {
+  const std::string head = "client,op,value,call,return,ok,error\n0,write,1,1,2,true,\n";
+  const std::string seen = head + "0,write,2,3,4,false,deposed\n1,read,2,5,6,true,\n";
+  ExpectChecks({
+      {seen, "", 2, "1 x 'deposed'"},
+      {seen + "0,write,3,7,8,true,\n1,read,1,9,10,true,\n", "", 1, "no order explains line 6"},
+      {head + "0,write,2,3,4,false,deposed\n1,read,1,5,6,true,\n", "", 0, "ok"},
+  });
+}
+
+TEST(CheckQuestions, AsksOnceAboutAllWordsAndOnlyIfTheyMatter) {
+  const std::string head = "client,op,value,call,return,status\n0,write,1,1,2,KEPT\n";
+  const std::string more = "0,write,2,3,4,KEPT\n0,write,3,3,4,TORN\n";
+  ExpectChecks({
+      {head + more + "1,read,1,5,6,ok\n", "", 2, "2 x 'KEPT'\n    1 x 'TORN'"},
+      {head + more + "1,read,1,5,6,ok\n", "", 2, "--outcome KEPT=ok --outcome TORN=info"},
+      {head + more + "1,read,9,5,6,ok\n", "", 1, "violation"},
+      {head + "1,read,,0,1,ok\n", "", 0, "ok"},
+  });
+}
+
+TEST(CheckQuestions, AsksAboutAPlaceholderForNothing) {
+  const std::string start = "client,op,value,call,return\n0,read,0,1,2\n0,write,7,3,4\n";
+  ExpectChecks({{start + "1,read,7,5,6\n", "", 2, "--initial 0"},
+                {start + "1,read,0,5,6\n", "", 1, "no order explains line 4"}});
 }
 
 TEST(CheckQuestions, SaysWhichGuessAViolationRestsOn) {

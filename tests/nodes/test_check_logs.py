@@ -130,7 +130,8 @@ def test_events_without_times_are_not_merged(tmp_path: Path) -> None:
 def test_the_verdict_counts_skipped_reads() -> None:
     read = {"Type": "range", "Range": {"Start": "a", "End": "z"}}
     text = lines([{"ClientId": 1, "Input": read, "Call": 1, "Output": {}, "Return": 2}] * 2)
-    assert "2 reads skipped" in stampede("check", "-", stdin=text)[1].splitlines()[0]
+    said = stampede("check", "-", stdin=text)[1]
+    assert "-: ok, 0 operations, cas-register, 2 reads skipped" in said, said
     assert '"skipped_reads":2' in stampede("check", "-", "--output=json", stdin=text)[1]
 
 
@@ -146,8 +147,9 @@ def test_a_transaction_that_is_ok_with_an_error_gets_a_question() -> None:
 
 def test_a_search_of_transactions_that_times_out_is_undecided() -> None:
     steps = [[["w", "x", i], ["w", "y", i]] for i in range(1, 9)] + [[["r", "x", 3], ["r", "y", 3]]]
+    steps += [[["w", f"k{i}", 1]] for i in range(10_000)]  # reading these uses up the time
     text = lines({"process": i, "type": "ok", "f": "txn", "value": s} for i, s in enumerate(steps))
     command = "check", "-", "--consistency=serializable"
     assert stampede(*command, stdin=text)[0] == 0
-    code, said = stampede(*command, "--timeout=0ms", stdin=text)
+    code, said = stampede(*command, "--timeout=1ms", stdin=text)
     assert code == 4 and "undecided" in said, said

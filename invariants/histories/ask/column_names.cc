@@ -78,7 +78,9 @@ decltype(ReadOptions::columns) SuggestColumns(std::string_view text, const ReadO
     unknown.erase(column);
   };
   const auto is_time = [](const auto& one) { return 2 * one.second.times > one.second.all; };
-  const auto is_argument = [](const auto& one) { return !Matches("*out*|*res*", one.first); };
+  const auto is_argument = [](const auto& one) {
+    return !Matches("*output*|*result*|*resp*|*reply*", one.first);
+  };
   suggest(kOp, "**", [](const auto& one) { return 2 * one.second.functions > one.second.all; });
   if (!has(kOp)) return {};
   if (!has(kReturn) && !has(kDuration)) {

@@ -36,7 +36,7 @@ std::optional<InitialValue> StandInForNothing(const RecordedHistory& file) {
     } else if (event.kind == Event::Kind::kReturn && reads) {
       if (event.a <= linearizability::ValueTable::kEmpty) return std::nullopt;
       if (early_reads.contains(event.operation)) early.insert(event.a);
-    } else if (event.kind == Event::Kind::kReturn) {
+    } else {
       written_keys.insert(event.key);
     }
   }

@@ -80,15 +80,15 @@ struct Survey {
     return found;
   }
 
-  // Whether most cells of reads are values that some operation writes.
-  bool HoldsAnswers() const {
+  // Whether most cells of reads, or `all`, are values that some operation writes.
+  bool HoldsAnswers(bool all) const {
     std::uint64_t cells = 0;
     std::uint64_t values = 0;
     for (const auto& [word, use] : words) {
       cells += word.empty() ? 0 : use.reads;
       values += word.empty() || !written.contains(word) ? 0 : use.reads;
     }
-    return 2 * values > cells;
+    return 2 * values > cells && (!all || values == cells);
   }
   // Whether nearly all reads return a value that was written with the same cell.
   bool HoldsKeys() const {
@@ -150,8 +150,16 @@ std::vector<std::set<std::string>> WordsForSuccess(const Survey& survey, const s
     auto ok = survey.WordsWith([](auto& word, auto& use) { return use.ok > 0 || word.empty(); });
     const auto telling = survey.WordsWith(
         [](auto& word, auto&) { return SaysAbsent(word) || IsOneOf(Words::kTimeout, word); });
-    if (survey.has_errors || (ok.size() - ok.count("") > 1 && !is_named && telling.empty()))
-      return {};
+    // Operations that give up all have the same latency.
+    const bool are_measures = !Matches("*code|http*", column) &&
+                              survey
+                                  .WordsWith([](auto& word, auto&) {
+                                    return !word.empty() && !ParseDecimal(word).has_value();
+                                  })
+                                  .empty();
+    const bool is_unlikely =
+        (are_measures || ok.size() - ok.count("") > 1) && !is_named && telling.empty();
+    if (survey.has_errors || is_unlikely) return {};
     return {ok};
   }
   std::vector<std::set<std::string>> sets;
@@ -227,8 +235,8 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
                 .answer_words.size() > 2)
       continue;
     const Survey survey = SurveyOf(text, options, column, keeps_values);
-    if (!guesses.has_answers && (!passes || survey.HoldsAnswers()))
-      roles.push_back({column, kOutput, survey.HoldsAnswers()});
+    if (!guesses.has_answers && (!passes || survey.HoldsAnswers(passes)))
+      roles.push_back({column, kOutput, survey.HoldsAnswers(passes)});
     if (lacks_keys && survey.HoldsKeys()) roles.push_back({column, kKey, true});
     if (IsTable(file) && survey.HoldsSwaps()) roles.push_back({column, kSwapped, true});
     if (!may_hold_statuses || survey.HoldsSwaps()) continue;

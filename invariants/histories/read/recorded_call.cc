@@ -287,8 +287,7 @@ bool NamesColumn(const ReadOptions& options, ColumnMeaning meaning) {
 std::optional<CallField> UnlessReplaced(std::optional<CallField> field,
                                         const ReadOptions& options) {
   const bool is_replaced =
-      (field == CallField::kError && NamesColumn(options, ColumnMeaning::kError)) ||
-      (field == CallField::kStatus && NamesColumn(options, ColumnMeaning::kStatus));
+      field == CallField::kError && NamesColumn(options, ColumnMeaning::kError);
   return is_replaced ? std::nullopt : field;
 }
 

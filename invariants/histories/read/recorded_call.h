@@ -53,7 +53,7 @@ std::optional<CallField> CallFieldOf(std::string_view name);
 // The same, unless the user has said what the name means.
 std::optional<CallField> CallFieldOf(std::string_view name, const ReadOptions& options);
 std::optional<CallField> CallFieldOf(ColumnMeaning meaning);
-// A column that the user names as the status or the error replaces the one with the default name.
+// A column that the user names as the error replaces the one with the default name.
 std::optional<CallField> UnlessReplaced(std::optional<CallField> field, const ReadOptions& options);
 bool NamesColumn(const ReadOptions& options, ColumnMeaning meaning);
 std::optional<ColumnMeaning> MeaningOf(std::string_view name, const ReadOptions& options);
