@@ -124,7 +124,8 @@ def test_merged_files_are_one_history(tmp_path: Path, write) -> None:
 def test_events_without_times_are_not_merged(tmp_path: Path) -> None:
     for client in "01":
         (tmp_path / f"{client}.txt").write_text(f"{client} :invoke :write 1\n{client} :ok :write 1")
-    assert stampede("check", tmp_path, "--merge")[0] == 2
+    code, said = stampede("check", tmp_path, "--merge")
+    assert code == 2 and "cannot be ordered by time" in said, said
 
 
 def test_the_verdict_counts_skipped_reads() -> None:

@@ -7,7 +7,6 @@
 #include <map>
 #include <set>
 
-#include "stampede/cli/internal/check_question.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/isolation_report.h"
@@ -18,6 +17,7 @@
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
 #include "stampede/histories/ask/column_names.h"
+#include "stampede/histories/ask/questions.h"
 #include "stampede/histories/hints.h"
 #include "stampede/histories/history_check.h"
 #include "stampede/histories/history_reader.h"
@@ -328,7 +328,8 @@ void MergeInputs(const std::vector<std::string>& paths, const ReadOptions& optio
     const bool may_skip =
         input.from_folder && MayBeOther(input.name) && !options.format.has_value();
     const auto text = may_skip ? ReadFile(input.name) : absl::CancelledError();
-    auto& files = text.ok() && !internal::MayBeHistory(*text, options) ? found.passed_over : merged.files;
+    auto& files =
+        text.ok() && !internal::MayBeHistory(*text, options) ? found.passed_over : merged.files;
     files.insert(files.end(), input.files.begin(), input.files.end());
   }
   found.inputs = {merged};
@@ -493,6 +494,33 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
   }
   const std::string keys = ShowKeys(report);
   return keys.empty() ? shown : shown + "  The values could then have been:\n" + keys;
+}
+
+// The questions, and last `command` with the flags that the suggested answers add to `given`.
+std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& given,
+                          std::string command) {
+  const ReadOptions answered = inquiry.options.value_or(given);
+  const auto add = [&command](const std::string& flag, const std::string& value) {
+    command += " " + flag + (value.starts_with('-') ? "=" : " ") + ShellWord(value);
+  };
+  for (const auto& [column, meaning] : answered.columns) {
+    if (!given.columns.contains(column))
+      add("--column", column + "=" + std::string(EnumName(meaning)));
+  }
+  for (const auto& [word, outcome] : answered.outcomes) {
+    if (!given.outcomes.contains(word))
+      add("--outcome", word + "=" + std::string(EnumName(outcome)));
+  }
+  if (answered.initial.has_value() && !given.initial.has_value()) {
+    const InitialValue& initial = *answered.initial;
+    add("--initial", initial.kind == InitialValue::Kind::kText ? '"' + initial.text + '"'
+                                                               : std::to_string(initial.number));
+  }
+  if (answered.failed_cas != given.failed_cas)
+    add("--failed-cas", std::string(EnumName(answered.failed_cas)));
+  std::string text = "no verdict yet, because the file can be read in several ways.\n";
+  for (const std::string& question : inquiry.questions) text += question + "\n";
+  return text + "Review the suggested flags, and run:\n  " + command;
 }
 
 // --- The check -----------------------------------------------------------------------------------
