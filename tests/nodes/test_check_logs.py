@@ -144,6 +144,8 @@ def test_a_transaction_that_is_ok_with_an_error_gets_a_question() -> None:
     assert code == 2 and "1 x 'aborted'" in said, said
     assert stampede(*command, "--outcome=aborted=fail", stdin=text)[0] == 1
     assert stampede(*command, "--outcome=aborted=ok", stdin=text)[0] == 0
+    code, said = stampede(*command, stdin=text.splitlines()[0])
+    assert code == 0 and "under every reading of unknown outcomes, such as 'aborted'" in said, said
 
 
 def test_a_search_of_transactions_that_times_out_is_undecided() -> None:

@@ -806,7 +806,8 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
                   "Refuse files whose lines are not in that order");
   command.Add("--outcome", options->outcomes,
               "What an unknown error or status means: WORD=ok, WORD=fail (it did not happen) or "
-              "WORD=info (it may have); *=info for all others");
+              "WORD=info (it may have); *=info for all others. The word no-error stands for a "
+              "failure without an error");
   command.Add("--column", options->columns,
               "What a column or a JSON path (a.b) means: NAME=op, client, key, value, output, "
               "status, error, call, return, duration, from, to, swapped, event, time, id or skip");

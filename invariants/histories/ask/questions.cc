@@ -248,6 +248,13 @@ class Questioner {
           return IsLikelyOk(word.second, words);
         }))
       result.inquiry.options.reset();
+    const auto unknown =
+        std::ranges::find_if(words, [](const auto& word) { return word.second.may_be_fail; });
+    if (result.verdict == Verdict::kOk && unknown != words.end()) {
+      result.inquiry.notes.push_back(
+          "the history passes under every reading of unknown outcomes, such as '" +
+          Excerpt(unknown->first) + "'");
+    }
     return result;
   }
 
