@@ -331,6 +331,7 @@ class ScheduleReducer {
 
   void LeapBefore(std::size_t event, AnyRun& run) {
     const NodeId node = events_[event].taker();
+    if (!run.slots().Exists(node)) return;  // the schedule is being tried with fewer replicas
     Duration& ahead = ahead_[node.code()];
     if (keeps_clocks_) {
       const Duration leap = events_[event].elapsed - (run.now() - Time()) - ahead;
