@@ -21,6 +21,7 @@ CASES = {
     "refusal": ("restart,kill", "ledger", "gives_up"),
     "half a message": ("restart,kill", "reader", "writer"),
     "hung disk": ("hung-disk", "acknowledges"),
+    "power failure during a hang": ("hung-disk,restart", "stores", "counts"),
     "read error": ("restart,read-errors", "recovers"),
     "damage": ("restart,rot", "recovers"),
 }

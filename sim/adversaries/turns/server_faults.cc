@@ -67,7 +67,29 @@ void ServerFaults::PlanNext(Time after) {
   steps_to_skip_ = draw.Uniform("skip", 0, 11);
 }
 
+// A server that gives up waiting for a sync and replies loses nothing if the disk comes back. It
+// does if the operator power-cycles the machine first.
+bool ServerFaults::LosesPower(const AnyWorld& world, CrashPoint& crash) {
+  if (episodes_.empty()) return false;
+  Episode& episode = episodes_.back();
+  if (!episode.power_failure.has_value() || world.now() < *episode.power_failure ||
+      world.now() >= episode.until || world.latest_node() != episode.node)
+    return false;
+  episode.power_failure.reset();
+  crash = {.node = episode.node,
+           .step = world.StepsOf(episode.node),
+           .effect = static_cast<std::uint32_t>(world.nodes().turn().effects().size()),
+           .loss = DiskLoss::kUnsynced,
+           .down = episode.until - world.now(),
+           .within_fault_model = true};
+  return true;
+}
+
 bool ServerFaults::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count) {
+  if (LosesPower(world, crash)) {
+    count(FaultKind::kRestart);
+    return true;
+  }
   if (!due_.has_value() || world.now() < *due_ || victim_.has_value()) return false;
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
   const std::span<const Effect> effects = world.nodes().turn().effects();
@@ -109,7 +131,10 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
   const std::int64_t unit = draw.Flip("long", kMillion / 4) ? timeout * 5 : timeout;
   const Duration length(
       kind_ == FaultKind::kReadErrors ? timeout / 2 : draw.Logarithmic("length", unit, unit * 8));
-  episodes_.push_back({kind_, *victim_, world.now() + length});
+  episodes_.push_back({kind_, *victim_, world.now() + length, std::nullopt});
+  if (kind_ == FaultKind::kHungDisk && shape_.budget.restarts &&
+      MayInject(FaultKind::kRestart, *victim_) && draw.Flip("power failure", kMillion / 2))
+    episodes_.back().power_failure = world.now() + Duration(length.microseconds() / 2);
   count(kind_);
   FaultState faults = world.faults();
   faults.ClearJumps();

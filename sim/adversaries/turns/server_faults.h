@@ -34,10 +34,12 @@ class ServerFaults {
     FaultKind kind{};
     NodeId node;
     Time until;
+    std::optional<Time> power_failure;  // the node loses power at its first step after this
   };
 
   bool MayInject(FaultKind kind, NodeId node) const;
   void PlanNext(Time after);
+  bool LosesPower(const AnyWorld& world, CrashPoint& crash);
 
   std::uint64_t key_;
   SwarmShape shape_;

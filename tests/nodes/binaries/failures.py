@@ -84,6 +84,35 @@ def acknowledges():
         time.sleep(TIMEOUT)
 
 
+def stores():
+    """Keeps each number as an empty file. The broken one replies even if the sync is slow."""
+    directory = os.open(".", os.O_RDONLY)
+
+    def sync():
+        try:
+            os.fsync(directory)
+        except OSError:
+            os._exit(1)
+
+    def store(line):
+        if not line.endswith("\n"):
+            raise OSError
+        require(int(line) == 0 or os.path.exists(str(int(line) - 1)))
+        os.close(os.open(line.strip(), os.O_CREAT | os.O_WRONLY))
+        syncing = threading.Thread(target=sync)
+        syncing.start()
+        syncing.join(TIMEOUT * 0.9 if BROKEN else None)
+
+    serve(store)
+
+
+def counts():
+    number = 0
+    while True:
+        number += call(f"{number}\n")
+        time.sleep(TIMEOUT / 2)
+
+
 def recovers():
     try:
         with open("vote", "rb") as file:
