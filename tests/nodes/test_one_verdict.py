@@ -117,10 +117,11 @@ def test_all_commands_agree(request, tmp_path, adapter, has_bug):
     page = gzip.decompress(base64.b64decode(re.search(r"H4sI[\w+/=]+", page)[0])).decode()
     assert f'"exitCode":{code},' in page
     assert json.JSONDecoder().raw_decode(page.split('"notChecked":')[1])[0] == texts
-    same, said = command(*words, "--out=whole", "--resume", "--format=junit")
-    suite = ElementTree.fromstring(said[said.index("<?xml") : said.rindex(">") + 1])
-    assert same == code and set(texts) <= {each.get("message") for each in suite.iter()}
-    assert (suite.find(".//failure") is None) == (code == 0)
+    for given in [*words, "--out=whole", "--resume"], ["merge", "shards", "--out=merged"]:
+        same, said = command(*given, "--format=junit")
+        suite = ElementTree.fromstring(said[said.index("<?xml") : said.rindex(">") + 1])
+        assert same == code and set(texts) <= {each.get("message") for each in suite.iter()}
+        assert (suite.find(".//failure") is None) == (code == 0)
 
 
 def test_a_directory_that_an_earlier_version_could_not_read_opens(tmp_path):

@@ -7,6 +7,7 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
+#include "stampede/hunt/internal/hunt_cases.h"
 #include "stampede/hunt/internal/stored_verdict.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
@@ -148,6 +149,27 @@ Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
   return Json{{"hunt", std::move(json)}};
 }
 
+void WriteMergedAsJunit(const MergedHunt& merged, const internal::Verdict& verdict,
+                        const ProtocolDriver& protocol, const Program& program) {
+  std::vector<FindingReport> reports;
+  for (const MergedGroup& each : merged.groups) {
+    FindingReport& report = reports.emplace_back();
+    Violation& violation = report.outcome.violation.emplace();
+    violation.invariant = each.group.invariant;
+    violation.summary = each.group.summary;
+    report.signature = each.group.signature;
+    report.replay_command = each.group.replay_command;
+  }
+  WriteJunit(program.name() + " hunt",
+             internal::CasesOf({.protocol = protocol.name(),
+                                .result = internal::AsOneResult(merged, protocol),
+                                .verdict = verdict,
+                                .reports = reports,
+                                .failing = {},
+                                .seconds = merged.state.seconds}),
+             std::cout);
+}
+
 // The options of both commands.
 struct MergeOptions {
   std::vector<std::string> folders;
@@ -179,6 +201,8 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
   const internal::Verdict verdict = VerdictOn(*merged, **protocol, context.program, demands);
   if (options.format == "json") {
     std::cout << JsonLine(MergedToJson(*merged, verdict, **protocol, *required)) << "\n";
+  } else if (options.format == "junit") {
+    WriteMergedAsJunit(*merged, verdict, **protocol, context.program);
   } else {
     std::cout << ShowMerged(*merged, verdict, **protocol, options.out, context.program,
                             StyleOfOutput());
@@ -246,7 +270,8 @@ CommandWork MergeCommand(Subcommand& command, const CommandContext& context) {
               "all. Default: the shards' own --require");
   command.Add("--allow-undecided", options->allow_undecided,
               "Accept N undecided runs, such as 20 or 1%. Default: the shards' own setting");
-  command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
+  command.Add("--format", options->format, "How to print the result")
+      .OneOf({"human", "json", "junit"});
   return {.run = [options, &context] { return Merge(*options, context); }};
 }
 
