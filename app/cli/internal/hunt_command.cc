@@ -368,7 +368,9 @@ class OneHunt {
                 << performance << ShowRunsMade(result, verdict, elapsed)
                 << ShowVerdict(result, verdict, style_)
                 << (known_.Violations(result.findings.size()) == 0
-                        ? "All findings are known to the corpus.\n"
+                        ? "All findings are known to the corpus. They were matched by invariant "
+                          "and causes, "
+                          "so a new bug\nthat fails in the same way cannot be told apart.\n"
                         : "")
                 << std::flush;
       return;
@@ -459,7 +461,8 @@ class OneHunt {
             !IsKnownByPlace(*group.report.outcome.violation))
           std::cout
               << "Only a fully shrunk finding can be matched with the corpus, so runs that are not "
-                 "in it count as new. Use --shrink-runs, not --shrink-for or --no-shrink.\n";
+                 "in it count as new. Raise --shrink-runs, and do not use --shrink-for or "
+                 "--no-shrink.\n";
       } else if (options_.format == "json") {
         Json json = FindingToJson(group.report);
         json["group"] = group.id;
