@@ -15,6 +15,8 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
+#include "stampede/replay/shrink/schedule_reducer.h"
+#include "stampede/replay/shrink/walk_search.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -101,7 +103,8 @@ class Rechecker {
     }
     if (Reaches(first_)) Record(scenario_, first_);
     // Without a fault model to stay within, a variation could break correct code.
-    if (!finding_.is_beyond_fault_model && !scenario_.served) Search();
+    const bool searches = !finding_.is_beyond_fault_model && !scenario_.served;
+    if (searches) Search();
     std::string& note = rechecked_.note;
     note = !scenario_.finding.has_value() ? "Its steps do not match the run"
            : HasOtherPrograms(protocol_, scenario_)
@@ -110,6 +113,10 @@ class Rechecker {
     if (rechecked_.failing.has_value()) {
       absl::StrAppend(&note, ", and variation ", rechecked_.runs,
                       " of its steps shows the violation. --trace records that run.");
+    } else if (searches && finding_.is_fixed && !is_slow() && SearchByWalks()) {
+      note +=
+          ", and a new schedule with the same fault types violates the same invariant. The bug is "
+          "back, or there is another one. --trace records that run.";
     } else {
       absl::StrAppend(&note, ", so ", rechecked_.runs, " variations were also run.");
       expects_violation() ? rechecked_.updated.reset() : JudgeWithoutFailure();
@@ -185,6 +192,47 @@ class Rechecker {
         other_violation_ = violation->invariant;
       if (!rechecked_.updated.has_value() && Reaches(*run)) Record(std::move(other), *run);
     }
+  }
+
+  // Variations keep the order of the steps, which other timeouts can make impossible: a leader that
+  // is now suspected after four ticks, not three, recovers first. Walks ignore time. They may also
+  // find an open bug that breaks the same invariant, so they wait until the fix was recorded.
+  bool SearchByWalks() {
+    const RunChoices choices = ChoicesOfFile(scenario_);
+    const ShrinkGuard guard(protocol_, scenario_, choices, /*may_run=*/true);
+    if (expects_violation() || IsFatal(finding_.violation) || !guard.AdmitsScheduleOf(scenario_))
+      return false;
+    const SearchLimits limits = LimitsOfSearch(protocol_);
+    std::uint64_t runs = 0, steps = 0, fatal_runs = 0, hits = 0;
+    const auto shows_bug = [&](const RunOutcome& run) {
+      ++runs;
+      steps += run.steps;
+      if (!run.violation.has_value()) return false;
+      fatal_runs += IsFatal(run.violation->invariant) ? 1 : 0;
+      const bool is_hit = NameOfKind(*run.violation) == finding_.violation;
+      hits += is_hit ? 1 : 0;
+      return is_hit;
+    };
+    constexpr std::size_t kMaxHits = 3;
+    const auto stop = [&] {
+      return runs >= limits.runs || steps >= limits.steps || fatal_runs > 0 || hits >= kMaxHits;
+    };
+    for (const scenario::Scenario& walk :
+         FindByWalks(protocol_, scenario_, guard, shows_bug, kMaxHits, stop)) {
+      // A walk also has clock jumps and late messages. Only its schedule shows which it needs.
+      const std::uint64_t until = CurrentRunPosition().runs + limits.runs;
+      auto schedule = GuardedSchedule(protocol_, walk, guard.WithFaultsOf(walk),
+                                      [until] { return CurrentRunPosition().runs > until; });
+      if (!schedule.has_value() || !guard.Admits(*schedule) || !guard.KeepsPromise(*schedule))
+        continue;
+      schedule->expect = scenario_.expect;
+      const auto run = RunAttempt(protocol_, *schedule);
+      if (!run.ok() || !run->beyond.empty() || !ShowsBug(*run)) continue;
+      rechecked_.updated.reset();
+      rechecked_.failing = std::move(schedule);
+      return true;
+    }
+    return false;
   }
 
   // Tries the variation in a fork of the shared start, since starting a database takes as long as

@@ -7,7 +7,6 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/replay/internal/scenario_run.h"
-#include "stampede/replay/same_finding.h"
 #include "stampede/replay/scenario_recorder.h"
 #include "stampede/sim/adversaries/strategy.h"
 
@@ -114,7 +113,7 @@ RunOutcome MakeRun(const ProtocolDriver& protocol, const RunSpec& spec, SwarmSha
 
 std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& protocol,
                                        const scenario::Scenario& like, const ShrinkGuard& guard,
-                                       const std::string& signature, std::size_t most,
+                                       const RunFilter& filter, std::size_t most,
                                        const std::function<bool()>& stop) {
   std::vector<RunSpec> specs = SmallSpecs(protocol, like, guard);
   if (specs.empty() || !like.disks.empty()) return {};
@@ -136,8 +135,7 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
   std::vector<std::pair<std::uint64_t, std::uint64_t>> hits;  // steps and number
   for (std::uint64_t number = 0; hits.size() < 8 * most && !stop(); ++number) {
     const RunOutcome outcome = walk(number, nullptr);
-    if (outcome.violation.has_value() && SignatureOf(*outcome.violation) == signature)
-      hits.emplace_back(outcome.steps, number);
+    if (filter(outcome)) hits.emplace_back(outcome.steps, number);
   }
   std::sort(hits.begin(), hits.end());
   hits.resize(std::min(hits.size(), most));
@@ -159,17 +157,16 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
 
 std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
-                                            const ShrinkGuard& guard, const std::string& signature,
+                                            const ShrinkGuard& guard, const RunFilter& filter,
                                             std::size_t most, const std::function<bool()>& stop) {
-  return FindBy(Strategy::kWalks, protocol, like, guard, signature, most, stop);
+  return FindBy(Strategy::kWalks, protocol, like, guard, filter, most, stop);
 }
 
 std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
                                               const scenario::Scenario& like,
-                                              const ShrinkGuard& guard,
-                                              const std::string& signature, std::size_t most,
-                                              const std::function<bool()>& stop) {
-  return FindBy(Strategy::kSprints, protocol, like, guard, signature, most, stop);
+                                              const ShrinkGuard& guard, const RunFilter& filter,
+                                              std::size_t most, const std::function<bool()>& stop) {
+  return FindBy(Strategy::kSprints, protocol, like, guard, filter, most, stop);
 }
 
 }  // namespace stampede

@@ -1,11 +1,10 @@
-// Looks for the same failure in small worlds, mostly by walks (sim/adversaries/walk.h). Taking
-// steps away cannot turn a long way to a failure into another, short one. A search can.
+// Looks for the same failure in small worlds, mostly by walks (sim/adversaries/walks/walk.h).
+// Taking steps away cannot turn a long way to a failure into another, short one. A search can.
 #ifndef STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
 #define STAMPEDE_REPLAY_SHRINK_WALK_SEARCH_H_
 
 #include <cstddef>
 #include <functional>
-#include <string>
 #include <vector>
 
 #include "stampede/replay/driver/protocol_driver.h"
@@ -14,21 +13,23 @@
 
 namespace stampede {
 
-// Up to `most` runs with the settings of `like` and few nodes that end in a violation with this
-// signature (SignatureOf), the shortest first. They have the setup and the kinds of crashes that
+// Whether a run shows the failure that is searched for. It sees every run.
+using RunFilter = std::function<bool(const RunOutcome&)>;
+
+// Up to `most` runs with the settings of `like` and few nodes that pass the filter, the shortest
+// first. They have the setup and the kinds of crashes that
 // the guard admits. `stop` is polled before each run.
 std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
-                                            const ShrinkGuard& guard, const std::string& signature,
+                                            const ShrinkGuard& guard, const RunFilter& filter,
                                             std::size_t most, const std::function<bool()>& stop);
 
 // The same for nodes with files, which walks do not damage. Its runs are sprints with those
 // crashes and faults of files that the guard admits, and with next to nothing else.
 std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
                                               const scenario::Scenario& like,
-                                              const ShrinkGuard& guard,
-                                              const std::string& signature, std::size_t most,
-                                              const std::function<bool()>& stop);
+                                              const ShrinkGuard& guard, const RunFilter& filter,
+                                              std::size_t most, const std::function<bool()>& stop);
 
 }  // namespace stampede
 

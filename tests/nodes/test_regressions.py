@@ -117,6 +117,31 @@ def test_a_fix_may_rule_the_situation_out(lock, saved):
     assert lock("run", saved, edits=[BUG])[0] == 1
 
 
+def test_a_new_schedule_finds_the_bug_that_no_variation_reaches(lock, tmp_path):
+    saved = tmp_path / "s.json"
+    saved.write_text(json.dumps(SCHEDULE))
+    assert lock("save", saved, "--name=late", edits=[BUG])[0] == 0
+    saved = tmp_path / "scenarios/late.json"
+    assert lock("run", saved, "--update")[0] == 0
+    # Now only the Return of the sixth turn can come late, and the scenario ends before that.
+    later = [("if self.holds:", "if self.holds and self.turn % 5 == 0:"), ("turn < 3", "turn < 9")]
+    assert lock("run", saved, edits=later)[0] != 1
+    code, said = lock("run", saved, edits=[*later, BUG])
+    assert code == 1 and "a new schedule" in said, said
+
+
+def test_saving_shrinks_a_finding_that_is_still_long(lock, saved):
+    test = json.loads(saved.read_text())
+    steps = len(test["steps"])
+    test["steps"] = [{"run": "1us"}] * 50 + test["steps"]
+    saved.write_text(json.dumps(test))
+    code, said = lock("save", saved, "--name=short", edits=[BUG])
+    assert code == 0 and "Warning" not in said, said
+    assert len(json.loads((saved.parent / "short.json").read_text())["steps"]) <= 2 * steps
+    code, said = lock("save", saved, "--name=after-the-fix")
+    assert code == 0 and "Warning: a test of" in said, said
+
+
 def test_a_fault_at_time_zero_moves_behind_a_new_round_trip(lock, tmp_path):
     steps = [{"at": "0us", "slow-link": "r1->r0", "by": "50ms", "for": "1ms"}, {"run": "100ms"}]
     timed = {"network": {"latency": "1ms"}, "timers": "automatic", "steps": steps}

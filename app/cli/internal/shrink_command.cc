@@ -62,6 +62,9 @@ std::string TestFile(const ShrinkCommandOptions& options, const std::string& nam
       .string();
 }
 
+// Most steps of a longer scenario take effect by chance, so it does not survive edits.
+constexpr std::size_t kMaxStepsOfATest = 40;
+
 // Writes a finding's scenario as a test that expects no violation.
 int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
              const ShrinkCommandOptions& options) {
@@ -92,6 +95,11 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
             << (test.defect.empty() ? "" : R"(, or its key "defect" is removed)") << ":\n  " << run
             << "\nRight after the fix, record how correct code runs it:\n  " << run
             << " --update\n";
+  if (test.steps.size() > kMaxStepsOfATest) {
+    std::cout << "Warning: a test of " << test.steps.size()
+              << " steps may miss its bug after an edit. To shrink it further, save it again with "
+                 "a larger --shrink-runs.\n";
+  }
   return kNothingFound;
 }
 
@@ -190,8 +198,9 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
            const Executor& variants) {
   const auto failing = AsScenario(run, options);
   if (!failing.ok()) return RefuseInput(failing.status());
-  // The scenario of a finding is saved as it is.
-  if (options.saves && failing->scenario.finding.has_value())
+  // The scenario of a finding is saved as it is, unless its shrinking was cut short.
+  const bool is_finding = options.saves && failing->scenario.finding.has_value();
+  if (is_finding && failing->scenario.steps.size() <= kMaxStepsOfATest)
     return SaveTest(failing->scenario, *failing->protocol, options);
   ProgressLine line;
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
@@ -203,6 +212,8 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   const auto report = ShrinkWithin(limits, *failing->protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
+  // Its bug may have been fixed already.
+  if (!report.ok() && is_finding) return SaveTest(failing->scenario, *failing->protocol, options);
   if (!report.ok()) return RefuseInput(report.status(), where);
   const std::string file = ShrunkFile(*report, *failing->protocol, run.name);
   if (options.saves) {

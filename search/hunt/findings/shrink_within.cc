@@ -338,6 +338,9 @@ class LimitedShrinker {
       return ++walks > std::min(kMostWalks, limits_.runs / 4) || IsStopped() ||
              budget_.Spent() > budget_.usual_events();
     };
+    const auto is_alike = [this](const RunOutcome& run) {
+      return run.violation.has_value() && SignatureOf(*run.violation) == signature_;
+    };
     // Another run must do with the faults that this one has turned out to need, or it may show
     // another bug. Until it is shrunk it has more, so it is held against its own.
     const ShrinkGuard needed = guard_->WithFaultsOf(report_.shrunk.scenario);
@@ -345,7 +348,7 @@ class LimitedShrinker {
     const ShrinkGuard of_run = *guard_;
     if (needed.AdmitsScheduleOf(like)) {
       for (const Scenario& walk :
-           FindByWalks(protocol_, like, needed, signature_, kMostFound, stop)) {
+           FindByWalks(protocol_, like, needed, is_alike, kMostFound, stop)) {
         if (is_short()) break;
         guard_ = needed.WithFaultsOf(walk);
         const auto schedule = ScheduleOf(walk);
@@ -356,7 +359,7 @@ class LimitedShrinker {
     if (is_short()) return;
     walks = 0;
     for (const Scenario& sprint :
-         FindBySprints(protocol_, whole, needed, signature_, 2 * kMostFound, stop)) {
+         FindBySprints(protocol_, whole, needed, is_alike, 2 * kMostFound, stop)) {
       guard_ = needed.WithFaultsOf(sprint);
       Shrunk other = !is_short() && FailsAlike(sprint) ? ShrinkFurther(sprint) : report_.shrunk;
       guard_ = of_run;
