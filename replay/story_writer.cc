@@ -46,9 +46,10 @@ std::string ShowFaults(const std::vector<TimedFault>& faults, const NodeSlots& s
   return text;
 }
 
-std::string ShowCrash(DiskLoss loss) {
-  return loss == DiskLoss::kUnsynced ? "crashes"
-                                     : "crashes, disk loss " + std::string(EnumName(loss));
+std::string ShowCrash(DiskLoss loss, Duration down) {
+  std::string text = "crashes" + internal::ShowDiskLoss(loss);
+  if (down == Duration()) return text;
+  return text + (loss == DiskLoss::kUnsynced ? "," : ";") + " restarts after " + ShowDuration(down);
 }
 
 }  // namespace
@@ -64,7 +65,8 @@ void StoryWriter::OnStep(const StepView& step) {
   if (with_steps_) line_(step.Show());
   unsynced_.OnStep(step);
   if (!step.crashed) return;
-  const std::string text = ShowCrash(loss_in_step_) + unsynced_.TellCrash(step.node, loss_in_step_);
+  const std::string text = ShowCrash(crash_in_step_.loss, crash_in_step_.down) +
+                           unsynced_.TellCrash(step.node, crash_in_step_.loss);
   Between(ShowMilliseconds(step.at), step.node.ToString(), text, internal::LineKind::kCrash);
 }
 
@@ -88,9 +90,8 @@ void StoryWriter::OnHeal(const FaultState& lasting) {
 
 void StoryWriter::OnCommand(const Command& command, Time now) {
   if (const auto* crash = std::get_if<CrashNode>(&command)) {
-    std::string text = ShowCrash(crash->loss);
-    if (crash->down != Duration()) text += ", restarts after " + ShowDuration(crash->down);
-    text += unsynced_.TellCrash(crash->node, crash->loss);
+    const std::string text =
+        ShowCrash(crash->loss, crash->down) + unsynced_.TellCrash(crash->node, crash->loss);
     Between(ShowMilliseconds(now), crash->node.ToString(), text, internal::LineKind::kCrash);
   } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
     Between(ShowMilliseconds(now), upgrade->node.ToString(),

@@ -29,7 +29,7 @@ class StoryWriter final : public RunObserver {
         tags_lines_(tags_lines) {}
 
   void OnStep(const StepView& step) override;
-  void OnCrash(const CrashPoint& crash) override { loss_in_step_ = crash.loss; }
+  void OnCrash(const CrashPoint& crash) override { crash_in_step_ = crash; }
   void OnLost(const MessageName& name, Loss why) override;
   void OnWindow(std::uint64_t window, const FaultState& faults) override;
   void OnHeal(const FaultState& lasting) override;
@@ -48,7 +48,7 @@ class StoryWriter final : public RunObserver {
   const bool tags_lines_;
   FaultSpans faults_;
   internal::UnsyncedWrites unsynced_;
-  DiskLoss loss_in_step_{};
+  CrashPoint crash_in_step_;
 };
 
 }  // namespace stampede

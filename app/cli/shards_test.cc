@@ -222,6 +222,7 @@ TEST(Corpus, KnownFindingsAreRunFirstAndNewOnesEnter) {
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["known_failing"], 1);
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["runs"], 0);
   EXPECT_THAT(Stampede(first_only).out, HasSubstr("A known finding fails, so the hunt stops"));
+  EXPECT_THAT(Stampede(first_only).out, HasSubstr("No new runs were tried."));
   EXPECT_EQ(Stampede(first_only).code, 1);
   EXPECT_EQ(Stampede(first_only + " --exit-zero").code, 0);
   EXPECT_EQ(Stampede(first_only + " --expect-finding").code, 0);

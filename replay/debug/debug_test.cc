@@ -251,7 +251,7 @@ TEST(Debug, DoesByHandWhatAScenarioCanDo) {
                              "run\n");
   EXPECT_EQ(debug.code, 0) << debug.out << debug.err;
   EXPECT_THAT(debug.out, HasSubstr("Prepare#1 r0->r2 is lost: dropped"));
-  EXPECT_THAT(debug.out, HasSubstr("r2  crashes, disk loss everything"));
+  EXPECT_THAT(debug.out, HasSubstr("r2  crashes and loses its whole disk"));
   EXPECT_THAT(debug.out, HasSubstr("boot#2 r2"));
   EXPECT_THAT(debug.out, HasSubstr("view#2 r1"));
   EXPECT_THAT(debug.out, HasSubstr("undone: heal"));
@@ -522,7 +522,7 @@ TEST(Story, TellsWhatHappensBetweenSteps) {
   EXPECT_EQ(run.code, 1);
   for (const char* line :
        {"Prepare#1 r0->r1 is lost: dropped", "begins: cut r0->r2", "begins: pause r1",
-        "ends: cut r0->r2", "r2  crashes, disk loss torn", "boot#2 r2", "boot#1 r0"}) {
+        "ends: cut r0->r2", "r2  crashes, and its last write is torn", "boot#2 r2", "boot#1 r0"}) {
     EXPECT_THAT(run.err, HasSubstr(line));
   }
   const std::string last = run.out.substr(run.out.find("The last events before that:"));

@@ -6,6 +6,22 @@
 
 namespace stampede::internal {
 
+std::string ShowDiskLoss(DiskLoss loss) {
+  switch (loss) {
+    case DiskLoss::kUnsynced: return "";
+    case DiskLoss::kNothing: return ", and even its unsynced writes reach the disk";
+    case DiskLoss::kEverything: return " and loses its whole disk";
+    case DiskLoss::kTorn: return ", and its last write is torn";
+    case DiskLoss::kStale: return ", and loses its last synced write";
+    case DiskLoss::kCorrupted: return ", and its disk cannot be read";
+    case DiskLoss::kKilled: return ", but only its process ends";
+    case DiskLoss::kGarbled: return ", and its torn writes leave garbage";
+    case DiskLoss::kRotten: return ", and a bit flips in its synced data";
+    case DiskLoss::kMisdirected: return ", and a synced sector overwrites another sector";
+  }
+  return "";
+}
+
 std::string UnsyncedWrites::ShowWrites(const Queue::const_iterator& begin,
                                        const Queue::const_iterator& end) {
   std::vector<std::string> parts;

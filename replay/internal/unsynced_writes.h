@@ -13,6 +13,9 @@
 
 namespace stampede::internal {
 
+// Describes a crash's disk loss, such as " and loses its whole disk"; "" for the default loss.
+std::string ShowDiskLoss(DiskLoss loss);
+
 class UnsyncedWrites final : public RunObserver {
  public:
   void OnStep(const StepView& step) override;

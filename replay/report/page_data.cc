@@ -191,7 +191,10 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
     }
   }
   std::vector<std::string> node_names;
-  for (std::size_t i = 0; i < run.nodes(); ++i) node_names.push_back(run.NameOf(run.NodeAt(i)));
+  for (std::size_t i = 0; i < run.nodes(); ++i) {
+    const auto host = run.hosts.find(run.NodeAt(i));
+    node_names.push_back(host == run.hosts.end() ? run.NameOf(run.NodeAt(i)) : host->second);
+  }
   object.Add("names", {{"nodes", node_names},
                        {"messages", run.message_types},
                        {"timers", run.timers},

@@ -7,6 +7,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/internal/unsynced_writes.h"
 
 namespace stampede::report {
 namespace {
@@ -102,7 +103,7 @@ std::string Does(const scenario::Crash& crash, const Vocabulary& vocabulary) {
     text += " while it handles " + ShowInputName(*crash.input, vocabulary) + ", after " +
             std::to_string(crash.effects) + " of that step's effects";
   }
-  text += InPlainWords(crash.loss);
+  text += internal::ShowDiskLoss(crash.loss);
   return text + (crash.span.has_value() ? ", and restarts after " + ShowDuration(*crash.span)
                                         : ", and stays down");
 }
@@ -196,22 +197,6 @@ std::string ShowRate(std::int64_t rate) {
   std::snprintf(text, sizeof(text), "%.6g times as fast as true time",
                 static_cast<double>(rate) / 1e6);
   return text;
-}
-
-std::string InPlainWords(DiskLoss loss) {
-  switch (loss) {
-    case DiskLoss::kUnsynced: return "";
-    case DiskLoss::kNothing: return ", and even its unsynced writes reach the disk";
-    case DiskLoss::kEverything: return " and loses its whole disk";
-    case DiskLoss::kTorn: return ", and its last write is torn";
-    case DiskLoss::kStale: return ", and loses its last synced write";
-    case DiskLoss::kCorrupted: return ", and its disk cannot be read";
-    case DiskLoss::kKilled: return ", but only its process ends";
-    case DiskLoss::kGarbled: return ", and its torn writes leave garbage";
-    case DiskLoss::kRotten: return ", and a bit flips in its synced data";
-    case DiskLoss::kMisdirected: return ", and a synced sector overwrites another sector";
-  }
-  return "";
 }
 
 std::string InPlainWords(const TimedFault& fault) {

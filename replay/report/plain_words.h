@@ -18,9 +18,6 @@ std::string InPlainWords(const scenario::Step& step, const Vocabulary& vocabular
 // "the link r0->r2 is cut"
 std::string InPlainWords(const TimedFault& fault);
 
-// Describes a crash's disk loss, such as " and loses its whole disk"; "" for the default loss.
-std::string InPlainWords(DiskLoss loss);
-
 // Formats a clock rate, given in microseconds per second: "0.5 times as fast as time".
 std::string ShowRate(std::int64_t rate);
 

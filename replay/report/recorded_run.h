@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -142,8 +143,9 @@ struct RecordedRun {
                ? NodeId::Replica(static_cast<std::uint16_t>(index))
                : NodeId::Client(static_cast<std::uint16_t>(index - spec.replicas));
   }
-  std::vector<ToldLine> told = {};  // of binaries: the lines that a finding shows
-  Vocabulary vocabulary = {};       // REQUIRES: the protocol's driver outlives this
+  std::vector<ToldLine> told = {};           // of binaries: the lines that a finding shows
+  std::map<NodeId, std::string> hosts = {};  // of binaries: the servers' host names
+  Vocabulary vocabulary = {};                // REQUIRES: the protocol's driver outlives this
 };
 
 }  // namespace stampede::report

@@ -7,6 +7,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/report/facts.h"
 #include "stampede/replay/report/json_spans.h"
 #include "stampede/replay/report/plain_words.h"
@@ -259,7 +260,7 @@ void ReportRecorder::GoDown(NodeId node, Time at, DiskLoss loss, Duration down) 
     }
   }
   Note(at, "crash", node,
-       node.ToString() + " crashes" + InPlainWords(loss) +
+       node.ToString() + " crashes" + internal::ShowDiskLoss(loss) +
            (down == Duration() ? "" : ", for " + ShowDuration(down)));
   Span span;
   span.kind = "down";
@@ -320,6 +321,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
 void ReportRecorder::OnEnd(const RunOutcome& outcome) {
   run_.outcome = outcome;
   run_.told = chooser_.Choose(outcome.violation, {run_.spec.replicas, run_.spec.clients});
+  run_.hosts = chooser_.Hosts();
   Close(faults_.Clear(), std::nullopt);
   for (auto& [node, span] : down_) run_.spans.push_back(std::move(span));
   down_.clear();

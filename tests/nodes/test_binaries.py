@@ -319,7 +319,9 @@ def test_a_hunt_does_not_resume_with_another_command_or_script(folder, tmp_path,
         option = cluster(folder, ["sh", "/project/waits.sh", argument])
         return hunt(option, "--out", tmp_path, *more, runs=2)
 
-    assert resume("1", "sleep $1")[0] == 0
+    code, said = resume("1", "sleep $1")
+    assert code == 0
+    assert not re.search("Never covered: .*(Connect|Datagram)", said), said
     assert resume("1", "sleep $1", "--resume")[0] == 0
     assert resume(argument, script, "--resume")[0] == 2
 

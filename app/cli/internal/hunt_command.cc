@@ -352,7 +352,6 @@ class OneHunt {
   void ShowWhatWasDone(const HuntResult& result, const HuntState& state) const {
     const std::chrono::duration<double> elapsed(state.seconds);
     const ProtocolDriver& protocol = *chosen_.protocol;
-    const auto never = NeverCameUp(NameTotals(result.totals, protocol), options_.possible_faults);
     const internal::Verdict verdict = VerdictOn(result, state);
     // The caveats stand at the top, and the log has what failed.
     const auto caveats =
@@ -376,7 +375,10 @@ class OneHunt {
       return;
     }
     std::cout << ShowCaveats(caveats, style_)
-              << (result.totals.runs == 0 ? "" : ShowNeverCameUp(never, style_))
+              << (result.totals.runs == 0
+                      ? ""
+                      : ShowNeverCameUp(NameTotals(result.totals, protocol),
+                                        options_.possible_faults, protocol, style_))
               << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "");
     if (options_.coverage) {
       std::cout << ShowCoverage(result.totals, protocol)

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/node_language.h"
+#include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/sim/adversaries/strategy.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -148,7 +149,11 @@ std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& 
   return text + Colored(style.yellow, more + " not finished.", style) + "\n";
 }
 
-std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& style) {
+std::string ShowNeverCameUp(NamedTotals totals, const std::vector<std::string>& possible_faults,
+                            const ProtocolDriver& protocol, const Style& style) {
+  // The message types of a simulated kernel are not the user's code.
+  if (HasServerFaults(protocol.vocabulary())) totals.received.clear();
+  const std::vector<std::string> never = NeverCameUp(totals, possible_faults);
   constexpr std::size_t kMostNames = 6;
   if (never.empty()) return "";
   const std::size_t shown = std::min(kMostNames, never.size());
@@ -270,8 +275,13 @@ std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verd
 std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
                         const Style& style) {
   const RunTotals& totals = result.totals;
-  if (totals.runs == 0 && result.findings.empty())
-    return "No run finished, so the hunt is undecided.\n";
+  if (totals.runs == 0 && result.findings.empty()) {
+    // The corpus alone can decide a hunt.
+    if (!verdict.passed() && verdict.code != internal::kViolationFound)
+      return "No run finished, so the hunt is undecided.\n";
+    return result.unfinished.empty() && !result.interrupted ? "No new runs were tried.\n"
+                                                            : "No new run finished.\n";
+  }
   if (!result.findings.empty()) {
     const std::string violating = Counted(result.findings.size(), "run violates", "runs violate");
     std::string text = Colored(style.red, violating + " an invariant.", style);

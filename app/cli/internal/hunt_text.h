@@ -29,7 +29,8 @@ std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<dou
 
 // The warnings before the results: the caveats of the verdict, and what never occurred.
 std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& style);
-std::string ShowNeverCameUp(const std::vector<std::string>& never, const Style& style);
+std::string ShowNeverCameUp(NamedTotals totals, const std::vector<std::string>& possible_faults,
+                            const ProtocolDriver& protocol, const Style& style);
 
 // Each strategy's share of the runs. Empty if all runs use the same strategy.
 std::string ShowStrategies(const SeededRuns& runs);

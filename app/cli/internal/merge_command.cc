@@ -77,7 +77,7 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
   text += ShowCaveats(decided.caveats, style) +
           (result.totals.runs == 0
                ? ""
-               : ShowNeverCameUp(NeverCameUp(totals, PossibleFaultsOf(merged.state)), style)) +
+               : ShowNeverCameUp(totals, PossibleFaultsOf(merged.state), protocol, style)) +
           ShowCoverage(result.totals, protocol) +
           ShowRunsMade(result, decided, std::chrono::duration<double>(merged.state.seconds));
   text += "It took " + ShowSpan(static_cast<std::int64_t>(merged.state.core_seconds * 1e6)) +

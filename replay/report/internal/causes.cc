@@ -458,7 +458,7 @@ Causes TellLines(const RunOutcome& outcome, const std::function<void(const RunOu
     chooser.OnStep(step);
   };
   outputs.between_steps = [&](const std::string& line) {
-    if (!IsLoss(KindOfLine(line))) chooser.OnFault(KindOfLine(line), Untagged(line));
+    chooser.OnFault(KindOfLine(line), Untagged(line));
   };
   outputs.tags_lines = true;
   make(outputs);

@@ -36,6 +36,7 @@ std::set<std::string> NumbersIn(const std::string& text) {
 }
 
 constexpr int kWorthOfError = 160;
+constexpr std::size_t kMaxDrops = 2;  // that get a line
 
 // Programs give their lines no kind, so only their words can rank them.
 int WorthOfOutput(const std::string& text) {
@@ -94,6 +95,9 @@ void LineChooser::OnStep(const StepView& step) {
 
 void LineChooser::OnFault(LineKind kind, const std::string& line) {
   if (step_ == 0 && kind == LineKind::kHealing) return;
+  // The fault that caused such a loss has its own line. A drop has no other line.
+  if (kind == LineKind::kLostMessage) return;
+  if (kind == LineKind::kDroppedMessage && ++drops_ > kMaxDrops) return;
   lines_.push_back({step_, {}, std::nullopt, line, kind == LineKind::kCrash ? 210 : 185, kind});
 }
 
@@ -119,11 +123,14 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
   std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> repeats;  // since `first`
   std::map<std::string, int> times_said;  // by a client, with the same data
   int faults = 0;
+  std::size_t drops = 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     ToldLine& line = lines[i];
     line.text = stampede::internal::Clipped(line.text, kLongestLine);
     if (!line.node.has_value()) {
       line.worth -= 4 * faults++;
+      if (line.kind == LineKind::kDroppedMessage && ++drops == kMaxDrops && drops_ > drops)
+        line.text += " (and " + std::to_string(drops_ - drops) + " more later)";
       continue;
     }
     const std::string shape = stampede::internal::WithoutData(line.text);
@@ -179,6 +186,16 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
   std::vector<ToldLine> chosen;
   for (const std::size_t i : order) chosen.push_back(std::move(lines[i]));
   return chosen;
+}
+
+std::map<NodeId, std::string> LineChooser::Hosts() const {
+  std::map<NodeId, std::string> hosts;
+  for (const ToldLine& line : lines_) {
+    // A server's first such line is "HOST starts". Test drivers start after it.
+    if (line.kind == LineKind::kStart && line.node.has_value() && !line.node->is_client())
+      hosts.try_emplace(*line.node, line.text.substr(0, line.text.find(' ')));
+  }
+  return hosts;
 }
 
 std::map<NodeId, std::string> LineChooser::Logs() const {

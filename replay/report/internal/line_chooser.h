@@ -39,11 +39,14 @@ class LineChooser {
   std::size_t size() const { return lines_.size(); }
   // All lines of each node, with their times.
   std::map<NodeId, std::string> Logs() const;
+  // The host name of each server that has started, such as "worker-0".
+  std::map<NodeId, std::string> Hosts() const;
 
  private:
   std::vector<ToldLine> lines_;
   std::map<NodeId, ToldLine> latest_write_;
   std::uint64_t step_ = 0;
+  std::size_t drops_ = 0;
 };
 
 }  // namespace stampede::report

@@ -25,7 +25,7 @@ export interface Run {
   facts: Fact[]; // configuration and settings, non-default values first
   commands: Command[];
   names: {
-    nodes: string[]; // replicas, then clients: r0, or master and shard1.r0
+    nodes: string[]; // replicas, then clients: r0, or master and shard1.r0, or the host worker-0
     messages: string[];
     timers: string[];
     marks: string[];

@@ -288,6 +288,7 @@ function linksName({model}: Drawing, {spans}: PlacedSpan): string {
 // Where hidden steps begin several terms in one row, the last of them is named.
 function termWishes(drawing: Drawing, part: number): Wish[] {
   const {axis, lanes, model} = drawing;
+  if (model.ofBinaries) return [];
   const wishes: Wish[] = [];
   for (const node of lanes.nodes.filter((one) => model.isReplica(one))) {
     const bands = model.bands[node];

@@ -15,8 +15,13 @@ function line(name: string, ...more: SVGElement[]): SVGSVGElement {
   return sign(group);
 }
 
-export function legend(): HTMLElement {
+export function legend(hasRoles: boolean): HTMLElement {
   const head = (): SVGElement => s('path', {class: 'head', d: 'M40 17l-8.5 1l2 -6.5z'});
+  const roles: [SVGSVGElement, string][] = [
+    [sign(s('rect', {class: 'band term1', x: 13, y: 2, width: 18, height: 18})), 'leader (wide); colour: term'],
+    [sign(s('rect', {class: 'band term1', x: 17, y: 2, width: 9, height: 18}), s('rect', {fill: 'url(#bars)', x: 17, y: 2, width: 9, height: 18})), 'not serving, or down'],
+    [sign(s('rect', {class: 'band term1', x: 17, y: 2, width: 9, height: 18}), s('rect', {fill: 'url(#dots)', x: 17, y: 2, width: 9, height: 18})), 'recovers'],
+  ];
   const entries: [SVGSVGElement, string][] = [
     [sign(marker(1, 22, 11, 'replica')), 'receives a message'],
     [sign(marker(2, 22, 11, 'replica')), 'a timer fires'],
@@ -32,9 +37,7 @@ export function legend(): HTMLElement {
     [line('lost', cross(36, 16, 4, 'cross')), 'was lost, and where'],
     [line('open', s('circle', {class: 'line', cx: 36, cy: 16, r: 3})), 'never arrived (the run ended)'],
     [sign(s('path', {class: 'bolt', d: 'M23 4l-5 8h4l-2 6l6 -8h-4z'})), 'clock, restart, other fault'],
-    [sign(s('rect', {class: 'band term1', x: 13, y: 2, width: 18, height: 18})), 'leader (wide); colour: term'],
-    [sign(s('rect', {class: 'band term1', x: 17, y: 2, width: 9, height: 18}), s('rect', {fill: 'url(#bars)', x: 17, y: 2, width: 9, height: 18})), 'not serving, or down'],
-    [sign(s('rect', {class: 'band term1', x: 17, y: 2, width: 9, height: 18}), s('rect', {fill: 'url(#dots)', x: 17, y: 2, width: 9, height: 18})), 'recovers'],
+    ...(hasRoles ? roles : []),
     [sign(s('rect', {fill: 'url(#hatch)', x: 6, y: 2, width: 32, height: 18})), 'an ongoing fault'],
   ];
   return h(

@@ -2,8 +2,23 @@
 
 import type {Fact, Run} from './data';
 import {announce, h, shown} from './dom';
+import {DROPPED} from './words';
+
+// The moments that are not faults.
+const ORDINARY = ['deliver', 'fire', 'heal', 'release', 'restart'];
+
+function faultsOf({names, moments, messages}: Run): string[] {
+  const faults = new Set(names.faults.filter((kind) => kind !== 'down')); // its crash is a moment
+  for (const {kind} of moments) if (!ORDINARY.includes(kind)) faults.add(kind);
+  if (messages.fate.includes(DROPPED)) faults.add('drop');
+  if (messages.delay.some((delay, message) => delay > 0 && !messages.copy[message])) faults.add('delay');
+  if (messages.copy.includes(true)) faults.add('duplicate');
+  if (messages.held.includes(true)) faults.add('hold');
+  return [...faults];
+}
 
 export function rerunPanel(run: Run): HTMLElement {
+  const faults = faultsOf(run);
   return h(
     'div',
     {class: 'rerun'},
@@ -11,7 +26,7 @@ export function rerunPanel(run: Run): HTMLElement {
     ...run.commands.map((command) => h('div', {class: 'command'}, h('p', {}, command.does), copied(command.line))),
     run.scenario && h('section', {}, h('h3', {}, 'The scenario\u2019s file'), copied(run.scenario.text, 12_000)),
     run.facts.length > 0 && h('section', {}, h('h3', {}, 'Run settings'), facts(run.facts)),
-    run.names.faults.length > 0 && h('section', {}, h('h3', {}, 'Enabled faults'), h('p', {}, run.names.faults.join(', '))),
+    faults.length > 0 && h('section', {}, h('h3', {}, 'Faults in this run'), h('p', {}, faults.join(', '))),
   );
 }
 

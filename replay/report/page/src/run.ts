@@ -25,6 +25,7 @@ export class RunModel {
   readonly manual: boolean;
   // Of binaries, whose steps are segments and wake-ups: by step, its most telling line.
   readonly told = new Map<number, string>();
+  readonly ofBinaries: boolean; // the nodes are servers, which report no terms or roles
   readonly past: Uint8Array | null = null; // by step: whether it led to the violation
 
   private readonly sentFirst: Int32Array;
@@ -35,6 +36,7 @@ export class RunModel {
     const {steps, messages} = run;
     this.length = steps.at.length;
     this.nodes = run.replicas + run.clients;
+    this.ofBinaries = run.told.length > 0;
     this.names.push(...run.names.nodes);
     for (let i = 0; i < this.nodes; ++i) this.ids.push(i < run.replicas ? `r${i}` : `c${i - run.replicas}`);
     for (let i = 0; i < this.nodes; ++i) this.stepsOf.push([]);
@@ -94,6 +96,12 @@ export class RunModel {
   }
   isReplica(node: number): boolean {
     return node < this.run.replicas;
+  }
+  // The word below a node's name. A server shows its id, which scenarios and violations use.
+  caption(node: number): string {
+    if (!this.isReplica(node)) return 'client';
+    if (!this.ofBinaries) return 'replica';
+    return this.names[node] === this.ids[node] ? 'server' : this.ids[node];
   }
   guilty(): number {
     return this.run.violation?.step ?? 0;

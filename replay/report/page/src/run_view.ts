@@ -182,7 +182,7 @@ export class RunView {
       h('span', {class: 'group', role: 'group', 'aria-label': 'Vertical axis'}, this.rowsButton, this.timeButton, ...this.zoomButtons),
       ...this.menus.map(({element}) => element),
       find,
-      legend(),
+      legend(!this.model.ofBinaries),
     );
   }
 

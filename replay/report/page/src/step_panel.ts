@@ -102,7 +102,7 @@ export class StepPanel {
       this.input(step, detail),
       h('section', {}, h('h3', {}, 'What it did'), this.did(step, detail)),
       detail.log.length > 0 ? h('section', {}, h('h3', {}, 'What it logged'), ...detail.log.map((line) => h('p', {class: 'log'}, line))) : null,
-      h('section', {class: 'wide'}, replicaTable(this.model, step, this.links.step)),
+      this.model.ofBinaries ? null : h('section', {class: 'wide'}, replicaTable(this.model, step, this.links.step)),
       await this.state(step),
       this.invariants(step),
       await this.known(step, detail),

@@ -5,7 +5,7 @@ import type {History, Span} from './data';
 import {h, replace} from './dom';
 import type {RunModel} from './run';
 import {upper} from './run';
-import {capital, isLost, LEADING, list, many, MEMBER, RECOVERING, SERVING, shortName, time} from './words';
+import {capital, DROPPED, isLost, LEADING, list, many, MEMBER, RECOVERING, SERVING, shortName, time} from './words';
 
 interface Sentence {
   step: number; // the step that the sentence describes; 0: none
@@ -24,6 +24,10 @@ function opening(model: RunModel): string {
   const {run} = model;
   const replicas = group(model, 0, run.replicas, 'replica');
   const clients = run.clients > 0 ? ` for ${group(model, run.replicas, run.clients, 'client')}` : '';
+  if (model.ofBinaries) {
+    const servers = model.names.slice(0, run.replicas).map((name, node) => (name === model.ids[node] ? name : `${name} (${model.ids[node]})`));
+    return `${run.title || run.protocol} runs${clients} on ${many(run.replicas, 'server')}: ${list(servers)}.`;
+  }
   return `${capital(replicas)} ${run.replicas === 1 ? 'runs' : 'run'} ${run.title || run.protocol}${clients}.`;
 }
 
@@ -66,7 +70,8 @@ export class Story {
     this.silence = new Silence(model);
     for (const moment of model.run.moments) if (moment.kind === 'fire') this.fired.add(`${moment.afterStep + 1} ${moment.node}`);
     this.addFaults();
-    for (const {step, text, worth} of model.run.told) this.add(step, model.at(step), `${model.names[model.nodeOf(step)]}: ${text}`, worth / 5 - 20);
+    this.addDrops();
+    for (const {step, text, worth} of model.run.told) this.add(step, model.at(step), `${model.ids[model.nodeOf(step)]}: ${text}`, worth / 5 - 20);
     for (let step = 1; step <= model.length && model.told.size === 0; ++step) this.addStep(step);
     this.sentences.sort((a, b) => a.place - b.place);
     this.addEnd();
@@ -194,6 +199,16 @@ export class Story {
       const until = one.end < 0 ? 'to the end of the run' : `until ${time(one.end)}`;
       this.add(model.stepAt(one.start), one.start, `From here ${until}, ${this.fault(one)}.`, 40, [], true, 0.25);
     }
+  }
+
+  // Drops have no span, and a run may have thousands, so one sentence covers them all.
+  private addDrops(): void {
+    const {messages} = this.model.run;
+    const dropped = [...messages.fate.keys()].filter((message) => messages.fate[message] === DROPPED).sort((a, b) => messages.ended[a] - messages.ended[b]);
+    if (dropped.length === 0) return;
+    const [first, last] = [dropped[0], dropped[dropped.length - 1]];
+    const more = dropped.length > 1 ? `, and ${many(dropped.length - 1, 'more message')} until ${time(messages.ended[last])}` : '';
+    this.add(this.model.stepAt(messages.ended[first]), messages.ended[first], `A fault drops ${messages.name[first]}${more}.`, 40, [], true, 0.25);
   }
 
   private fault(one: {names: string[]; spans: Span[]; kind: string; amount: string}): string {

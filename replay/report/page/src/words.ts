@@ -58,6 +58,7 @@ export const FATES = [
   'held when the run ended',
 ];
 
+export const DROPPED = 1;
 export const isLost = (fate: number): boolean => fate >= 1 && fate <= 4;
 
 export const MEMBER = 1;
