@@ -93,7 +93,7 @@ TEST(CheckQuestions, GivesNoVerdictThatDependsOnASkippedColumn) {
        "--column 'data=value'"},
       {R"({"op": "put", "key": "a", "data": 1, "call": 1, "return": 2})", "", 2,
        "--column data=value"},
-      {"client,op,value,node,start,end\n1,write,5,n1,1,2\n2,read,,n2,3,4\n", "", 1,
+      {"client,op,value,node,start,end\n1,write,5,n1,1,2\n2,read,6,n2,3,4\n", "", 1,
        "--column NAME=key"},
       {values, "--column payload=valeu", 2, "one of skip, op"},
   });

@@ -215,6 +215,10 @@ class Reading {
         if (auto status = ApplyMeanings(options_, record); !status.ok()) return status;
       }
       if (record.has_error && record.call == 0) ReadError(record);
+      if (!options_.compared.empty() && record.type == "fail" && !record.error.empty()) {
+        record.has_error = true;
+        if (IsComparison(record.error, options_)) record.error = "compared";
+      }
       if (options_.assumed.has_value() && MayHaveHeader(format_) && !record.has_value &&
           SameWord(record.type, "ok") && IsAnswered(record.function)) {
         record.has_value = true;  // Go and serde omit a value that was not found
@@ -302,7 +306,8 @@ class Reading {
     guesses_.model = recorded.guesses.model;
     guesses_.columns = SkippedColumns(passed_over_, options_);
     guesses_.omits_answers = take(kReadsWithoutValue, true) > 0;
-    guesses_.has_silent_cas = take(kSilentFailures, true) > 0;
+    guesses_.lacks_outputs = take(kReadsWithoutOutput, true) > 0;
+    guesses_.has_silent_cas = take(kSilentFailures, true) > 0 && options_.compared.empty();
     if (const std::uint64_t empty = take(kEmptyStatuses, false); empty > 0)
       guesses_.words[""] = {empty, 0, 0, empty, true, true, true};
     recorded.guesses = guesses_;

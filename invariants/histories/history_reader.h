@@ -115,6 +115,12 @@ struct ReadOptions {
   // If set, an unknown word is not an error. It has the outcome that this map gives it. Otherwise
   // it has its most likely one, and is listed in RecordedHistory::Guesses::words.
   std::optional<std::map<std::string, Outcome, std::less<>>> assumed = std::nullopt;
+  // The words of `outcomes` with which a compare-and-set has compared the value, and failed. If
+  // there are any, it has not compared with the others.
+  std::map<std::string, Outcome, std::less<>> compared = {};
+  // "_s", "_ms", "_us" or "_ns". Default: the suffix of the column's name.
+  std::string time_unit = {};
+  std::string duration_unit = {};
 };
 
 // A status or error whose meaning is open, and the operations that end with it.
@@ -165,6 +171,7 @@ struct RecordedHistory {
     bool has_silent_cas = false;    // a cas has a status that says no more than `fail`
     std::uint64_t ok_writes = 0;
     std::map<std::string, OpenWord, std::less<>> words = {};
+    bool lacks_outputs = false;  // some read has only the field that writes have for their value
   };
   Guesses guesses = {};
   std::vector<FailedCall> failed = {};  // in the order in which they failed

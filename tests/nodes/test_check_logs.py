@@ -14,9 +14,9 @@ from conftest import ROOT, stampede
 LAYOUTS = ROOT.parent / "shared/cases/tables/layouts.py"
 
 
-def follow(file: Path) -> tuple[int, str, int]:
+def follow(file: Path, *flags: str) -> tuple[int, str, int]:
     """Pastes each suggested command. Returns the last exit code and text, and how many ran."""
-    words = ["check", str(file)]
+    words = ["check", str(file), *flags]
     for commands in range(1, 4):
         code, said = stampede(*words)
         if code != 2:
@@ -51,6 +51,36 @@ def lines(objects) -> str:
     return "".join(json.dumps(one) + "\n" for one in objects)
 
 
+def csv(table) -> str:
+    names = list(dict.fromkeys(name for row in table for name in row))
+    cells = [names] + [[row.get(name, "") for name in names] for row in table]
+    return "".join(",".join(map(str, row)) + "\n" for row in cells)
+
+
+def timed(table, start, **durations):
+    """Replaces the end of each operation with a duration."""
+    return [
+        {name: cell for name, cell in row.items() if name != "end"}
+        | {"start": start(row["start"])}
+        | durations
+        for row in table
+    ]
+
+
+def answered(table, name, reply):
+    """Moves what reads return to the column `name`. `reply` also gets None for a write."""
+    return [
+        {key: cell for key, cell in row.items() if key != "value" or row["op"] != "get"}
+        | {name: reply(row.get("value") if row["op"] == "get" else None)}
+        for row in table
+    ]
+
+
+def tagged(row):
+    arguments = {key: row[key] for key in ("key", "value") if key in row}
+    return {key: row[key] for key in row if key not in arguments} | {"op": {row["op"]: arguments}}
+
+
 def nested(row):
     answer = {"value": row["value"]} if "value" in row and row["op"] == "get" else {}
     request = {"verb": row["op"], "key": "k"} | ({} if answer else {"data": row.get("value")})
@@ -78,6 +108,20 @@ SHAPES = {
     "nested": lambda table: lines(map(nested, table)),
     "events": lambda table: lines(event for row in table for event in events(row)),
     "duration": with_latency,
+    "milliseconds without a unit": lambda table: csv(
+        timed(table, lambda ms: 1_800_000_000 + ms / 1000, service_time=4.5)
+    ),
+    "no unit at all": lambda table: csv(timed(table, lambda ms: ms / 1000, took=4.5)),
+    "nanoseconds after a date": lambda table: lines(
+        timed(table, lambda ms: f"2027-01-01T00:00:00.{ms:03}Z", Elapsed=4_500_000)
+    ),
+    "wrapped value": lambda table: lines(
+        answered(table, "response", lambda value: {"value": value} if value else {})
+    ),
+    "wrapped result": lambda table: lines(answered(table, "result", lambda value: {"Ok": value})),
+    "tagged operation": lambda table: lines(
+        map(tagged, answered(table, "result", lambda value: {"Some": value}))
+    ),
 }
 
 
@@ -89,10 +133,82 @@ def test_a_shape_gets_its_verdict_in_two_commands(tmp_path: Path, shape: str) ->
         assert code == expected and commands <= 2, said
 
 
-def test_a_duration_whose_unit_is_unclear_is_refused() -> None:
+def test_it_asks_for_the_unit_of_a_time_with_a_duration() -> None:
     text = with_latency(rows("b")).replace("start_s", "start")
     code, said = stampede("check", "-", "--column=latency_ms=duration", stdin=text)
-    assert code == 2 and "different units" in said, said
+    assert code == 2 and "--column start=call_s" in said, said
+
+
+def test_replies_that_mix_values_and_errors_are_outputs(tmp_path: Path) -> None:
+    failed = [
+        {"op": "put", "key": "k", "value": "c", "start": 50, "end": 55, "said": "MOVED"},
+        {"op": "get", "key": "k", "start": 60, "end": 65, "said": "MOVED"},
+    ]
+    for seen, expected in ("b", 0), ("a", 1):
+        table = answered(rows(seen), "said", lambda value: value or "OK")[1:]
+        (tmp_path / "log").write_text(csv(table + failed))
+        code, said, _ = follow(tmp_path / "log")
+        assert code == expected and "nothing was observed" not in said, said
+        assert code == 0 or "no order explains line 5" in said, said
+
+
+def test_it_asks_if_the_answers_may_be_in_a_skipped_column() -> None:
+    table = answered(rows("b"), "said", lambda value: f"<{value}>")
+    code, said = stampede("check", "-", stdin=csv(table))
+    assert code == 2, said
+
+
+def test_reads_and_writes_may_have_different_words_for_success(tmp_path: Path) -> None:
+    table = [row | {"said": "HIT" if row["op"] == "get" else "KEPT"} for row in rows("a")[1:]]
+    table[2] |= {"op": "cas", "old": "z", "said": "STALE"}
+    (tmp_path / "log").write_text(csv(table))
+    code, said, commands = follow(tmp_path / "log")
+    assert code == 0 and commands == 2, said
+
+
+def test_a_refused_cas_has_not_compared() -> None:
+    table = rows("a")
+    table[3] |= {"op": "cas", "old": "a", "error": "shed"}
+    command = "check", "-", "--column=won=swapped", "--outcome=shed=fail"
+    assert stampede(*command, stdin=lines(table))[0] == 0
+    del table[3]["error"]
+    assert stampede(*command, stdin=lines(table))[0] == 1
+
+
+@pytest.mark.parametrize("column", ["status", "error"])
+def test_only_some_failures_of_a_cas_have_compared(column: str) -> None:
+    command = "check", "-", "--outcome=409=compared", "--outcome=503=fail", "--outcome==ok"
+    for word, expected in (503, 0), (409, 1):
+        table = rows("a")
+        table[3] |= {"op": "cas", "old": "a", column: word}
+        code, said = stampede(*command, stdin=csv(table))
+        assert code == expected, said
+
+
+@pytest.mark.parametrize("step", [list, lambda step: dict(zip(("f", "key", "value"), step))])
+def test_a_list_of_steps_is_a_transaction(tmp_path: Path, step) -> None:
+    for seen, expected in (2, 0), (1, 1):
+        steps = [["w", "x", 1], ["w", "y", 1]], [["w", "x", 2], ["w", "y", 2]]
+        steps += ([["r", "x", 2], ["r", "y", seen]],)
+        (tmp_path / "log").write_text(
+            lines(
+                {"client": i, "body": list(map(step, one)), "start": 2 * i, "end": 2 * i + 1}
+                for i, one in enumerate(steps)
+            )
+        )
+        for flags in [], ["--consistency=serializable"]:
+            code, said, _ = follow(tmp_path / "log", *flags)
+            assert code == expected, said
+
+
+def test_violations_in_separate_files_come_with_a_hint_to_merge(tmp_path: Path) -> None:
+    table = rows("a")
+    (tmp_path / "one.jsonl").write_text(lines(table[1::2]))
+    (tmp_path / "two.jsonl").write_text(lines(table[::2]))
+    code, said = stampede("check", tmp_path)
+    assert code == 1 and "add --merge" in said, said
+    code, said = stampede("check", tmp_path, "--merge")
+    assert code == 1 and "two.jsonl:3: {" in said, said
 
 
 def test_it_asks_if_no_read_has_a_value() -> None:

@@ -106,6 +106,14 @@ absl::Status CanDrawPage(const CheckOptions& options) {
       options.consistency + " (--output json has the operations that contradict each other)");
 }
 
+// Where `read` keeps the unit of such a column, or null if it has none.
+template <class Options>
+auto* UnitFor(std::optional<ColumnMeaning> meaning, Options& read) {
+  if (meaning == ColumnMeaning::kDuration) return &read.duration_unit;
+  return meaning == ColumnMeaning::kCall || meaning == ColumnMeaning::kReturn ? &read.time_unit
+                                                                              : nullptr;
+}
+
 absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
   OptionErrors errors;
   errors.Note(CheckInputs(options.paths));
@@ -133,17 +141,26 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
   if (!options.order.empty()) read.order = ParseEnum<HistoryOrder>(options.order);
   for (const std::string& outcome : options.outcomes) {
     const std::size_t equals = outcome.rfind('=');
-    const auto means =
-        equals == std::string::npos ? std::nullopt : ParseEnum<Outcome>(outcome.substr(equals + 1));
+    const std::string word = equals == std::string::npos ? "" : outcome.substr(equals + 1);
+    const auto means = word == "compared" ? Outcome::kFail : ParseEnum<Outcome>(word);
     errors.RefuseIf(!means.has_value(),
-                    "--outcome: expected WORD=ok, WORD=fail or WORD=info, found '" + outcome + "'");
+                    "--outcome: expected WORD=ok, WORD=fail or WORD=info (or WORD=compared for a "
+                    "cas), found '" +
+                        outcome + "'");
     if (means.has_value()) read.outcomes[outcome.substr(0, equals)] = *means;
+    read.compared.erase(outcome.substr(0, equals));
+    if (word == "compared") read.compared[outcome.substr(0, equals)] = Outcome::kFail;
   }
   for (const std::string& column : options.columns) {
     const std::size_t equals = column.rfind('=');
-    const auto means = equals == std::string::npos
-                           ? std::nullopt
-                           : ParseEnum<ColumnMeaning>(column.substr(equals + 1));
+    const std::string word = equals == std::string::npos ? "" : column.substr(equals + 1);
+    const std::string unit = word.substr(std::min(word.find('_'), word.size()));
+    auto means = ParseEnum<ColumnMeaning>(word.substr(0, word.size() - unit.size()));
+    std::string* const kept = UnitFor(means, read);
+    if (kept != nullptr && (unit == "_s" || unit == "_ms" || unit == "_us" || unit == "_ns"))
+      *kept = unit;
+    else if (!unit.empty())
+      means.reset();
     errors.RefuseIf(!means.has_value(), "--column: expected NAME=MEANING, found '" + column + "'" +
                                             OneOf(EnumNames(ColumnMeaning{})));
     if (means.has_value()) read.columns[column.substr(0, equals)] = *means;
@@ -295,10 +312,10 @@ bool MayBeOther(std::string_view name) {
   return name.ends_with(".json") || name.ends_with(".edn") || name.ends_with(".csv");
 }
 
-// The concatenated text of the files. `parts` says where each begins, if there are several.
+// The concatenated text of the files. `parts` has the first line of each, if there are several.
 struct InputText {
   std::string text;
-  std::string parts;
+  std::map<std::size_t, std::string> parts;
 };
 
 absl::StatusOr<InputText> ReadAll(const std::vector<std::string>& files) {
@@ -307,17 +324,29 @@ absl::StatusOr<InputText> ReadAll(const std::vector<std::string>& files) {
   for (const std::string& file : files) {
     auto text = ReadFile(file);
     if (!text.ok()) return text.status();
-    if (files.size() == 1) return InputText{*std::move(text), ""};
+    if (files.size() == 1) return InputText{*std::move(text), {}};
     std::string copy;
     const auto plain = PlainText(*text, copy);
     if (!plain.ok()) return plain.status();
     std::string part = Unwrapped(*plain).value_or(std::string(*plain));
     if (!part.ends_with('\n')) part += '\n';
-    all.parts += (line == 1 ? "" : ", ") + file + " at " + std::to_string(line);
+    all.parts[line] = file;
     line += static_cast<std::size_t>(std::ranges::count(part, '\n'));
     all.text += part;
   }
   return all;
+}
+
+// Puts FILE:LINE before the text of each line that a violation quotes.
+void NameFiles(const InputText& all, CheckReport& report) {
+  const auto name = [&all](SourceLine& line) {
+    if (line.number == 0) return;
+    const auto& [first, file] = *std::prev(all.parts.upper_bound(line.number));
+    line.text = file + ":" + std::to_string(line.number - first + 1) + ": " + line.text;
+  };
+  name(report.answered);
+  name(report.invoked);
+  for (SourceLine& line : report.conflict) name(line);
 }
 
 // Makes one history of all that were found.
@@ -487,8 +516,9 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
     shown += DrawOperations(*report.explanation);
   }
   if (finding.verdict == Verdict::kViolation) {
-    shown += report.last_explained.number == 0
-                 ? "  Nothing came before it.\n"
+    shown += report.last_explained.number == 0 ? "  Nothing came before it.\n"
+             : report.last_explained.number == report.answered.number
+                 ? "  The longest linearizable prefix ends just before that answer.\n"
                  : "  The longest linearizable prefix ends with " +
                        ShowPlace(report.last_explained, report) + ".\n";
   }
@@ -504,8 +534,10 @@ std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& g
     command += " " + flag + (value.starts_with('-') ? "=" : " ") + ShellWord(value);
   };
   for (const auto& [column, meaning] : answered.columns) {
-    if (!given.columns.contains(column))
-      add("--column", column + "=" + std::string(EnumName(meaning)));
+    const std::string* const unit = UnitFor(meaning, answered);
+    const bool adds_unit = unit != nullptr && *unit != *UnitFor(meaning, given);
+    if (!given.columns.contains(column) || adds_unit)
+      add("--column", column + "=" + std::string(EnumName(meaning)) + (adds_unit ? *unit : ""));
   }
   for (const auto& [word, outcome] : answered.outcomes) {
     if (!given.outcomes.contains(word))
@@ -607,6 +639,8 @@ Checked CheckReading(const std::string& name, std::string_view text, const Check
   const bool is_strict = settings.level == consistency::Level::kLinearizable;
   if (absl::IsUnimplemented(recorded.status()) && (is_strict || is_causal))
     return check_isolation();
+  // A table's row may have the steps of a transaction with their results, and no output.
+  if (!recorded.ok() && is_strict && HasTransactions(text, options, read)) return check_isolation();
   if (!recorded.ok()) return {recorded.status()};
   if (const auto can = CanCheck(settings.level, *recorded); !can.ok()) return {can};
   CheckReport report = CheckRecorded(name, text, *recorded, settings);
@@ -702,14 +736,20 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
     checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
   }
   if (!checked.judged.ok()) return unreadable(checked.judged.status());
-  if (options.merge && !all->parts.empty() && !checked.judged->file.counts_elements)
-    inquiry.notes.push_back("line numbers run through all files, which begin as follows: " +
-                            all->parts);
+  const bool has_parts =
+      options.merge && !all->parts.empty() && !checked.judged->file.counts_elements;
+  if (has_parts) {
+    std::string& note =
+        inquiry.notes.emplace_back("line numbers run through all files, which begin as follows: ");
+    for (const auto& [line, file] : all->parts)
+      note += (line == 1 ? "" : ", ") + file + " at " + std::to_string(line);
+  }
   auto& notes =
       checked.transactions.has_value() ? checked.transactions->file.notes : checked.report.warnings;
   notes.insert(notes.end(), inquiry.notes.begin(), inquiry.notes.end());
   if (!checked.transactions.has_value())
     internal::AddHints(text, read, checked.judged->file, settings, checked.report);
+  if (has_parts && !options.json()) NameFiles(*all, checked.report);
   return ReportCheck(input.name, checked, options, brief);
 }
 
@@ -745,8 +785,9 @@ int CheckHistories(const CheckOptions& options) {
   passed_over.insert(passed_over.end(), no_histories.begin(), no_histories.end());
   if (!options.convert.empty()) return exit_code;
   std::ostream& out = options.json() ? std::cerr : std::cout;
+  const std::size_t checked = inputs.size() - no_histories.size();
   if (many && !options.json()) {
-    const std::size_t read = inputs.size() - no_histories.size() - unreadable;
+    const std::size_t read = checked - unreadable;
     if (read > 0) {
       std::cout << well - no_histories.size() << " of " << read << " files "
                 << (options.isolation.has_value()
@@ -754,13 +795,12 @@ int CheckHistories(const CheckOptions& options) {
                         : std::string(PhraseOf(options.check.level)))
                 << ".\n";
     }
-    if (read > 1 && exit_code == kNothingFound)
-      std::cout
-          << "Each was checked separately. If they are the clients of one run, add --merge.\n";
     if (unreadable > 0)
       std::cout << Counted(unreadable, "file", "files") << " could not be read.\n";
   }
   if (!passed_over.empty()) out << ShowPassedOver(passed_over);
+  if (checked > 1 && checked > unreadable && !options.json())
+    out << "Each file was checked separately. If they are the clients of one run, add --merge.\n";
   return exit_code;
 }
 
@@ -806,11 +846,13 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
                   "Refuse files whose lines are not in that order");
   command.Add("--outcome", options->outcomes,
               "What an unknown error or status means: WORD=ok, WORD=fail (it did not happen) or "
-              "WORD=info (it may have); *=info for all others. The word no-error stands for a "
+              "WORD=info (it may have); *=info for all others. WORD=compared: a compare-and-set "
+              "found another value. The word no-error stands for a "
               "failure without an error");
   command.Add("--column", options->columns,
               "What a column or a JSON path (a.b) means: NAME=op, client, key, value, output, "
-              "status, error, call, return, duration, from, to, swapped, event, time, id or skip");
+              "status, error, call, return, duration, from, to, swapped, event, time, id or skip. "
+              "The three times may have a unit, as in duration_ms");
   command.AddFlag(
       "--merge", options->merge,
       "Check all files as one history, such as the logs of several clients with one clock");

@@ -81,8 +81,9 @@ class Questioner {
         if (std::exchange(has_milder_column, true)) continue;
         result->inquiry = std::move(with.inquiry);
         result->inquiry.options = result->inquiry.options.value_or(other);
-        result->inquiry.notes.push_back("the violation remains if the column '" + role.column +
-                                        "' marks operations that need not have happened");
+        result->inquiry.notes.push_back("the violation remains if operations with words such as '" +
+                                        Excerpt(role.words.begin()->first) + "' in the column '" +
+                                        role.column + "' need not have happened");
       } else if (with.verdict != Verdict::kUnknown &&
                  (!with.verdict || with.verdict != result->verdict)) {
         for (const std::string& word : role.ok) {
@@ -95,8 +96,8 @@ class Questioner {
     if (LacksAnswers()) {
       ReadOptions other = options_;
       other.columns["NAME"] = ColumnMeaning::kOutput;
-      return {{"No read has a value. Put the key that holds the answers in place of NAME, or leave "
-               "NAME if all reads found nothing."},
+      return {{"No read has a value. Put the column or key that holds the answers in place of "
+               "NAME, or leave NAME if all reads found nothing."},
               other,
               {}};
     }
@@ -121,7 +122,9 @@ class Questioner {
 
   bool LacksAnswers() const {
     const auto has_answers = [](const auto& word) { return word.second.answers > 0; };
-    return guesses_.omits_answers && !guesses_.has_answers &&
+    const bool may_be_elsewhere = guesses_.lacks_outputs && !guesses_.columns.empty() &&
+                                  first_.verdict == Verdict::kViolation;
+    return (guesses_.omits_answers || may_be_elsewhere) && !guesses_.has_answers &&
            (guesses_.has_empty_answer || !IsTable(first_.file)) &&
            std::ranges::none_of(guesses_.words, has_answers) &&
            !NamesColumn(options_, ColumnMeaning::kOutput);
@@ -198,7 +201,12 @@ class Questioner {
       list += "\n  " + std::to_string(open.count) + " x '" + word + "'";
       if (word.empty()) list += " (an empty status)";
       if (word == kNoError) list += " (not ok, and without an error)";
-      if (open.reads == open.count && !is_ok) list += ", only reads: ok if they found nothing";
+      if (open.reads == open.count && !is_ok) {
+        list += ", only reads: ok if they found nothing";
+        if (!is_absent) list += " (the command below assumes an error instead)";
+      }
+      if (open.reads + open.writes == 0 && !is_ok)
+        list += " (use compared if it means that a cas found another value)";
     }
     return list;
   }
@@ -293,11 +301,13 @@ class Questioner {
     if (guesses_.failed_cas && guesses_.has_silent_cas) {
       mild.failed_cas = answered.failed_cas = FailedCas::kUnknown;
       if (is_gone("a failed compare-and-set need not have compared the value")) {
-        return {std::nullopt,
-                {{"The verdict depends on whether each failed compare-and-set has compared the "
-                  "value. If so, use --failed-cas compared."},
-                 answered,
-                 {}}};
+        return {
+            std::nullopt,
+            {{"The verdict depends on whether each failed compare-and-set has compared the value. "
+              "The command below assumes that none has.\nIf all have, change it to --failed-cas "
+              "compared. If only some have, replace that flag with --outcome WORD=compared."},
+             answered,
+             {}}};
       }
     }
     return result;
@@ -314,8 +324,11 @@ Inquiry NextQuestion(std::string_view text, const ReadOptions& options,
                      const absl::StatusOr<Interpretation>& judged, Judge judge) {
   if (judged.ok()) return Questioner(text, options, *judged, judge).Ask();
   const auto columns = SuggestColumns(text, options);
-  if (columns.empty()) return {};
   ReadOptions answered = options;
+  if (columns.empty()) {
+    const std::string question = SuggestUnits(text, answered);
+    return question.empty() ? Inquiry() : Inquiry{{question}, answered, {}};
+  }
   std::string question = "These columns have no default meaning. They look like this:";
   for (const auto& [column, meaning] : columns) {
     answered.columns[column] = meaning;

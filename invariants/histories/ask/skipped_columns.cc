@@ -80,15 +80,15 @@ struct Survey {
     return found;
   }
 
-  // Whether most cells of reads, or `all`, are values that some operation writes.
-  bool HoldsAnswers(bool all) const {
+  // The share of the reads' cells that are values which some operation writes.
+  double ShareOfValues() const {
     std::uint64_t cells = 0;
     std::uint64_t values = 0;
     for (const auto& [word, use] : words) {
       cells += word.empty() ? 0 : use.reads;
       values += word.empty() || !written.contains(word) ? 0 : use.reads;
     }
-    return 2 * values > cells && (!all || values == cells);
+    return values == 0 ? 0 : static_cast<double>(values) / static_cast<double>(cells);
   }
   // Whether nearly all reads return a value that was written with the same cell.
   bool HoldsKeys() const {
@@ -179,9 +179,15 @@ std::vector<std::set<std::string>> WordsForSuccess(const Survey& survey, const s
                            (survey.answers >= kEnoughAnswers && survey.is_interleaved) ||
                            (!passes && survey.words.size() <= kFewWords);
     const auto& use = survey.words.at(*survey.answer_words.begin());
-    if (is_named || (is_likely && use.count > use.reads)) {
+    // Writes may have their own word for success, as in VALUE and STORED.
+    const auto& [usual, of_usual] = *std::ranges::max_element(
+        survey.words, {}, [](const auto& word) { return word.second.writes; });
+    const bool has_own = use.count == use.reads && of_usual.writes > 0 && positive.empty() &&
+                         survey.words.size() <= kFewWords;
+    if (is_named || (is_likely && (use.count > use.reads || has_own))) {
       std::set<std::string>& ok = sets.emplace_back(survey.answer_words);
       if (positive.contains(*ok.begin())) ok = positive;
+      if (has_own) ok.insert(usual);
     }
   }
   if (sets.empty() && !positive.empty() && !NamesFailures(column)) {
@@ -221,6 +227,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
   const bool has_failures = IsTable(file) && guesses.has_status;
   std::vector<ColumnRole> roles;
   std::vector<ColumnRole> statuses;
+  double best_share = 0;
   for (std::size_t i = 0; i < std::min(guesses.columns.size(), kMaxColumns); ++i) {
     const std::string& column = guesses.columns[i];
     if (is_sum && IsOneOf(Words::kAmountName, column)) roles.push_back({column, kValue});
@@ -235,8 +242,11 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
                 .answer_words.size() > 2)
       continue;
     const Survey survey = SurveyOf(text, options, column, keeps_values);
-    if (!guesses.has_answers && (!passes || survey.HoldsAnswers(passes)))
-      roles.push_back({column, kOutput, survey.HoldsAnswers(passes)});
+    if (const double share = survey.ShareOfValues();
+        !guesses.has_answers && (!passes || share == 1)) {
+      roles.insert(share > best_share ? roles.begin() : roles.end(), {column, kOutput, share > 0});
+      best_share = std::max(best_share, share);
+    }
     if (lacks_keys && survey.HoldsKeys()) roles.push_back({column, kKey, true});
     if (IsTable(file) && survey.HoldsSwaps()) roles.push_back({column, kSwapped, true});
     if (!may_hold_statuses || survey.HoldsSwaps()) continue;

@@ -71,6 +71,26 @@ absl::Status JoinEvents(absl::FunctionRef<absl::Status(RowVisitor)> rows, Operat
   return status;
 }
 
+// Converts the steps of a transaction that are objects with the fields of a table to lists.
+Datum AsSteps(Datum steps) {
+  for (Datum& step : steps.items) {
+    if (!step.is_map()) continue;
+    CallFields fields;
+    for (std::size_t i = 0; i + 1 < step.items.size(); i += 2) {
+      if (const auto field = CallFieldOf(step.items[i].text)) fields[*field] = &step.items[i + 1];
+    }
+    using enum CallField;
+    if (fields[kFunction] == nullptr || fields[kKey] == nullptr) continue;
+    const Datum* value = OrNil(fields[kOutput]).is_nil() || !IsAnswered(fields[kFunction]->text)
+                             ? fields[kInput]
+                             : fields[kOutput];
+    // A key with another name may hold the value. The step is then rejected.
+    if (value != nullptr || step.items.size() == 4)
+      step = Datum::List({*fields[kFunction], *fields[kKey], OrNil(value)});
+  }
+  return steps;
+}
+
 }  // namespace
 
 absl::Status ReadCallRows(absl::FunctionRef<absl::Status(RowVisitor)> rows,
@@ -78,13 +98,18 @@ absl::Status ReadCallRows(absl::FunctionRef<absl::Status(RowVisitor)> rows,
                           absl::FunctionRef<absl::Status(RecordedCall&)> take) {
   OutputColumn outputs;
   JoinEvents(rows, [&](const CallFields& fields, std::uint32_t, std::uint32_t) {
-    return outputs.Examine(fields) ? absl::OkStatus() : absl::CancelledError();
+    return outputs.Examine(fields, options) ? absl::OkStatus() : absl::CancelledError();
   }).IgnoreError();  // the next pass reports it
   return JoinEvents(rows, [&](CallFields& fields, std::uint32_t call_line, std::uint32_t end_line) {
     RecordedCall call;
     call.invocation.line = call_line;
     call.end.line = end_line;
     outputs.Apply(fields);
+    Datum txn, steps;
+    if (OrNil(fields[CallField::kFunction]).is_list() && fields[CallField::kInput] == nullptr) {
+      fields[CallField::kInput] = &(steps = AsSteps(*fields[CallField::kFunction]));
+      fields[CallField::kFunction] = &(txn = Datum::Text("txn"));
+    }
     auto status = ReadCall(fields, options, call, passed_over);
     return status.ok() ? take(call) : status;
   });

@@ -60,11 +60,45 @@ bool HasNestedInput(const Datum& operation) {
   return false;
 }
 
+// Decides whether the objects that answer operations wrap the answers, as {"Ok": 1} does. They
+// cannot be values if all operations are on registers, and none writes an object.
+class OutputObjects {
+ public:
+  void Examine(const CallFields& fields, bool names_key) {
+    using enum CallField;
+    using enum linearizability::Function;
+    const auto function = ParseFunction(OrNil(fields[kFunction]).text);
+    const Datum& output = OrNil(fields[kOutput]);
+    const auto has_map = [&](CallField field) {
+      const Datum& value = OrNil(fields[field]);
+      return value.is_map() || std::ranges::any_of(value.items, &Datum::is_map);
+    };
+    (fields[kKey] == nullptr && !names_key ? lacks_key_ : has_key_) = true;
+    writes_ = writes_ || function == kWrite;
+    any_ = any_ || (output.is_map() && output.Find("error") == nullptr);
+    may_be_values_ = may_be_values_ || (has_key_ && lacks_key_) || has_map(kInput) ||
+                     has_map(kTo) ||
+                     (function == kRead ? !output.is_map() && !output.is_nil()
+                                        : function != kWrite && function != kCas &&
+                                              function != kDelete && function != kAppend);
+  }
+  bool are_wrappers() const { return any_ && writes_ && !may_be_values_; }
+
+ private:
+  bool any_ = false;
+  bool writes_ = false;
+  bool has_key_ = false;
+  bool lacks_key_ = false;
+  bool may_be_values_ = false;
+};
+
 // Finds the fields of operations. The key of a nested object has a path: "output.result.value".
 class FieldFinder {
  public:
   // `nested`: inputs and outputs that are objects hold fields, and are not values.
-  FieldFinder(const ReadOptions& options, bool nested) : options_(options), nested_(nested) {}
+  // `wrapped`: outputs do so, whatever their name.
+  FieldFinder(const ReadOptions& options, bool nested, bool wrapped)
+      : options_(options), nested_(nested), wrapped_(wrapped) {}
 
   absl::Status Find(const Datum& operation, CallFields& fields, PassedOver& passed_over) const {
     static const Datum& nil = *new Datum();
@@ -88,10 +122,17 @@ class FieldFinder {
         field = CallFieldOf(path, options_);
       } else if (parent.has_value()) {
         field = UnlessReplaced(InnerFieldOf(name, parent == CallField::kOutput), options_);
+        if (field == CallField::kCompared && wrapped_ && !value.is_bool() && !value.is_nil())
+          field.reset();  // it may be the answer
+        if (field == CallField::kKey && NamesColumn(options_, ColumnMeaning::kKey)) field.reset();
       }
       const bool is_io = field == CallField::kInput || field == CallField::kOutput;
       absl::Status status;
-      if (value.is_map() && HoldsFields(path, name, value, is_named, field)) {
+      if (field == CallField::kFunction && value.is_map() && value.items.size() == 2 &&
+          value.items[1].is_map() && ParseFunction(value.items[0].text).has_value()) {
+        fields.Set(*field, name, value.items[0]);  // {"Put": {"key": ...}}, as serde writes enums
+        status = Walk(value.items[1], path + ".", CallField::kInput, fields, passed_over);
+      } else if (value.is_map() && HoldsFields(path, name, value, is_named, field)) {
         status = Walk(value, path + ".", is_io ? field : std::nullopt, fields, passed_over);
       } else if (!field.has_value()) {
         Count("key " + path.substr(0, 64), passed_over);
@@ -114,6 +155,7 @@ class FieldFinder {
         return true;
     }
     if (nested_ && (SameWord(path, "input") || SameWord(path, "output"))) return true;
+    if (wrapped_ && field == CallField::kOutput) return true;
     if (!field.has_value()) return !is_named && map.items.size() <= kMaxItems && path.size() < 64;
     return nested_ && (field == CallField::kInput || field == CallField::kOutput) &&
            !SameWord(name, "value") && IsValueWrapper(map);
@@ -121,6 +163,7 @@ class FieldFinder {
 
   const ReadOptions& options_;
   const bool nested_;
+  const bool wrapped_;
 };
 
 void SampleObject(const Datum& map, const std::string& prefix, CellVisitor visit) {
@@ -373,7 +416,23 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
     nested = nested || HasNestedInput(datum);
     return nested || ++sampled == kSampledRows ? absl::CancelledError() : absl::OkStatus();
   }).IgnoreError();  // the next pass reports it
-  const FieldFinder finder(options, nested);
+  OutputObjects outputs;
+  bool has_returns = false;
+  sampled = 0;
+  ForEachObject(text, [&](const Datum& datum, std::uint32_t) {
+    using enum CallField;
+    CallFields fields;
+    auto status = FieldFinder(options, nested, false).Find(datum, fields, passed_over);
+    outputs.Examine(fields, NamesColumn(options, ColumnMeaning::kKey));
+    has_returns = has_returns || !status.ok() || fields[kReturn] != nullptr ||
+                  fields[kDuration] != nullptr || fields[kEvent] != nullptr;
+    return ++sampled < kSampledRows || !has_returns || outputs.are_wrappers()
+               ? status
+               : absl::CancelledError();
+  }).IgnoreError();
+  const std::vector<std::string> skipped = SkippedColumns(passed_over, options);
+  passed_over.clear();
+  const FieldFinder finder(options, nested, outputs.are_wrappers() && options.own == nullptr);
   RecordedCalls calls;
   EtcdOperations etcd;
   const auto rows = [&](RowVisitor visit) {
@@ -384,6 +443,8 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
       if (fields[CallField::kFunction] == nullptr && fields[CallField::kEvent] == nullptr)
         return NoColumnFor("the operation", ColumnMeaning::kOp,
                            SkippedColumns(passed_over, options));
+      if (!has_returns && !skipped.empty())
+        return NoColumnFor("the time of the return", ColumnMeaning::kReturn, skipped);
       return visit(fields, line);
     });
   };

@@ -84,6 +84,10 @@ std::optional<Outcome> GivenOutcome(std::string_view word, const ReadOptions& op
   return Listed(word, options.outcomes);
 }
 
+bool IsComparison(std::string_view word, const ReadOptions& options) {
+  return Listed(word, options.compared).has_value();
+}
+
 std::optional<Outcome> OutcomeOf(std::string_view word, const ReadOptions& options) {
   if (const auto settled = SettledOutcome(word, options)) return settled;
   if (word.empty() || SameWord(word, "true") || SaysOk(word)) return Outcome::kOk;
@@ -171,8 +175,9 @@ absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bo
     end.type = "info";
     return absl::OkStatus();
   }
-  const std::string error = ErrorIn(fields[kError], options);
   std::string status = CellText(fields[kStatus]);
+  const std::string error =
+      IsComparison(status, options) ? status : ErrorIn(fields[kError], options);
   // "done" beside an error says only that the client has stopped waiting.
   if (!IsNoError(error) && IsOneOf(Words::kEnded, status)) status.clear();
   const bool is_transaction = SameWord(end.function, "txn");

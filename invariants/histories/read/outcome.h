@@ -18,6 +18,8 @@ inline constexpr std::string_view kNoError = "no-error";
 
 // What `--outcome` says of the word. It ignores "*".
 std::optional<Outcome> GivenOutcome(std::string_view word, const ReadOptions& options);
+// Whether `--outcome` says that a compare-and-set with this word has compared the value.
+bool IsComparison(std::string_view word, const ReadOptions& options);
 // What the word means by `options`, or else by default.
 std::optional<Outcome> OutcomeOf(std::string_view word, const ReadOptions& options = {});
 

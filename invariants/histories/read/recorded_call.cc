@@ -32,6 +32,12 @@ std::optional<std::string> FunctionOf(const Datum& op, bool store) {
   }
 }
 
+std::optional<Function> FunctionIn(const CallFields& fields) {
+  const auto name =
+      FunctionOf(OrNil(fields[CallField::kFunction]), fields[CallField::kKey] != nullptr);
+  return name.has_value() ? ParseFunction(*name) : std::nullopt;
+}
+
 // Whether the operation returns a value rather than only an acknowledgment.
 bool Answers(std::optional<Function> function) {
   return function == Function::kRead || function == Function::kDequeue ||
@@ -47,37 +53,26 @@ bool IsNever(const Datum* datum) {
   return word.empty() || word == "-1" || word == "inf" || word == "infinity" || word == "+inf";
 }
 
-// How many nanoseconds the unit of the column has, or 0 if nothing says so.
-std::int64_t NanosOf(std::string_view name) {
-  const std::string_view unit = UnitOf(name);
-  if (unit.empty()) return 0;
-  return unit == "_s" ? 1'000'000'000 : unit == "_ms" ? 1'000'000 : unit[1] == 'n' ? 1 : 1'000;
-}
-
 // Converts a duration to the unit of `time`.
 absl::StatusOr<long double> InUnitOf(const RecordTime& time, std::string_view time_name,
-                                     const CallFields& fields) {
+                                     const CallFields& fields, const ReadOptions& options) {
   const auto duration = ReadTime(*fields[CallField::kDuration]);
   if (!duration.ok()) return duration.status();
+  const std::int64_t unit = NanosOf(fields.name(CallField::kDuration), options.duration_unit);
+  const std::int64_t of_time = NanosOf(time_name, options.time_unit, time);
+  if (unit == 0 || of_time == 0) {
+    return absl::InvalidArgumentError(
+        "the time and the duration may have different units: name them, as in --column "
+        "NAME=call_s --column NAME=duration_ms");
+  }
   const long double length = static_cast<long double>(duration->whole) +
                              static_cast<long double>(duration->fraction) / 1e18L;
-  const std::int64_t unit = NanosOf(fields.name(CallField::kDuration));
-  std::int64_t of_time =
-      time.kind == RecordTime::Kind::kNumber ? NanosOf(time_name) : 1'000'000'000;
-  if (unit == of_time) return length;
-  for (std::int64_t nanos = 1; of_time == 0 && nanos <= 1'000'000'000; nanos *= 1'000) {
-    const std::int64_t seconds = time.whole / (1'000'000'000 / nanos);
-    if (seconds > 1'500'000'000 && seconds < 4'000'000'000) of_time = nanos;  // since 1970
-  }
-  if (unit > 0 && of_time > 0)
-    return length * static_cast<long double>(unit) / static_cast<long double>(of_time);
-  return absl::InvalidArgumentError(
-      "the time and the duration may have different units: end both column names with _s, _ms, "
-      "_us or _ns");
+  return length * static_cast<long double>(unit) / static_cast<long double>(of_time);
 }
 
 // Reads two of call, return and duration. Returns whether the operation has returned.
-absl::StatusOr<bool> SetTimes(const CallFields& fields, RecordTime& call, RecordTime& end) {
+absl::StatusOr<bool> SetTimes(const CallFields& fields, const ReadOptions& options,
+                              RecordTime& call, RecordTime& end) {
   using enum CallField;
   const bool has_duration = !IsNever(fields[kDuration]);
   const CallField first = fields[kCall] == nullptr && has_duration ? kReturn : kCall;
@@ -90,7 +85,7 @@ absl::StatusOr<bool> SetTimes(const CallFields& fields, RecordTime& call, Record
     if (!returned.ok()) return returned.status();
     end = *returned;
   } else if (has_duration) {
-    const auto length = InUnitOf(*time, fields.name(first), fields);
+    const auto length = InUnitOf(*time, fields.name(first), fields, options);
     if (!length.ok()) return length.status();
     if (*length < 0 || *length > 1e15L || time->whole < -(1LL << 62) || time->whole > 1LL << 62)
       return Expected("a duration", CellText(fields[kDuration]));
@@ -157,7 +152,8 @@ absl::Status SetAnswer(const CallFields& fields, const Record& invocation, Recor
     output = input;
   }
   end.has_value = output != nullptr || reads;  // Go and serde omit a value that was not found
-  if (reads && output == nullptr && input == nullptr) Count(kReadsWithoutValue, passed_over);
+  if (reads && output == nullptr)
+    Count(input == nullptr ? kReadsWithoutValue : kReadsWithoutOutput, passed_over);
   if (output != nullptr) end.value = *output;
   if (fields[kExists] != nullptr && !fields[kExists]->truth) end.value.Clear();
   const Datum* const version =
@@ -195,7 +191,8 @@ CallFields WithStatusOfOutput(CallFields fields, const ReadOptions& options, boo
   const bool repeats = fields[kInput] != nullptr && CellText(fields[kInput]) == word;
   const bool fails = !reads && !repeats && !SameWord(word, "false") &&
                      OutcomeOf(word).value_or(Outcome::kOk) != Outcome::kOk;
-  if (error == nullptr && !named && !fails) return fields;
+  const bool is_unknown = fields.outputs != nullptr && fields.outputs->IsUnknownStatus(word);
+  if (error == nullptr && !named && !fails && !is_unknown) return fields;
   if (error != nullptr) fields[kError] = error;
   if (error == nullptr &&
       (fields[kStatus] == nullptr || OutcomeOf(CellText(fields[kStatus]), options) == Outcome::kOk))
@@ -247,6 +244,18 @@ std::string_view UnitOf(std::string_view name) {
   return "";
 }
 
+std::int64_t NanosOf(std::string_view name, std::string_view given, const RecordTime& time) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  if (time.kind != RecordTime::Kind::kNumber) return kSecond;
+  if (const std::string_view unit = given.empty() ? UnitOf(name) : given; !unit.empty())
+    return unit == "_s" ? kSecond : unit == "_ms" ? 1'000'000 : unit.starts_with("_n") ? 1 : 1'000;
+  for (std::int64_t nanos = 1; nanos <= kSecond; nanos *= 1'000) {
+    const std::int64_t seconds = time.whole / (kSecond / nanos);
+    if (seconds > 1'500'000'000 && seconds < 4'000'000'000) return nanos;  // since 1970
+  }
+  return 0;
+}
+
 std::optional<CallField> CallFieldOf(std::string_view name) {
   name.remove_suffix(UnitOf(name).size());
   for (std::uint8_t row = 0; row <= static_cast<std::uint8_t>(Words::kFailedFlag); ++row) {
@@ -292,8 +301,7 @@ std::optional<CallField> UnlessReplaced(std::optional<CallField> field,
 }
 
 ReadOptions WithColumnAsKeys(ReadOptions options, const std::string& column) {
-  for (const char* key : {"key", "object", "input.key"})
-    options.columns.emplace(key, ColumnMeaning::kSkip);
+  for (const char* key : {"key", "object"}) options.columns.emplace(key, ColumnMeaning::kSkip);
   for (auto& [other, meaning] : options.columns) {
     if (meaning == ColumnMeaning::kKey) meaning = ColumnMeaning::kSkip;
   }
@@ -321,6 +329,7 @@ absl::Status ApplyMeanings(const ReadOptions& options, Record& record) {
         word = value.text;  // no colon
       if (auto status = ApplyWord(word, /*is_status=*/true, options, record); !status.ok())
         return status;
+      if (record.error.empty() && record.type == "fail") record.error = word;
     }
     const bool is_answer =
         meaning == ColumnMeaning::kOutput && !SameWord(record.type, "invoke") && !value.is_nil();
@@ -336,27 +345,44 @@ absl::Status ApplyMeanings(const ReadOptions& options, Record& record) {
   return absl::OkStatus();
 }
 
-bool OutputColumn::Examine(const CallFields& fields) {
+bool OutputColumn::Examine(const CallFields& fields, const ReadOptions& options) {
   using enum CallField;
   constexpr std::size_t kEnough = 2'000;
   const std::string input = CellText(fields[kInput]);
-  const std::string output = LowerCase(CellText(fields[kOutput]));
-  const auto function = fields[kFunction] == nullptr
-                            ? std::nullopt
-                            : FunctionOf(*fields[kFunction], fields[kKey] != nullptr);
-  const bool reads = function.has_value() && Answers(ParseFunction(*function));
+  const std::string output = CellText(fields[kOutput]);
+  const auto function = FunctionIn(fields);
+  const bool reads = Answers(function);
+  appends_ = appends_ || function == Function::kAppend || function == Function::kTxn;
+  if (!reads) {
+    const Datum& value = OrNil(fields[kInput]);
+    for (const std::string& word :
+         {input, CellText(fields[kTo]),
+          value.is_list() && !value.items.empty() ? NameOf(value.items.back()) : input}) {
+      written_.insert(word);
+      replies_.erase(word);
+    }
+  }
+  // Only the whole file shows which words nobody writes.
+  if (++examined_ > kEnough) return !replies_.empty();
+  if (function == Function::kWrite && OrNil(fields[kOutput]).is_text() && IsUnknownWord(output) &&
+      options.assumed.has_value() && !GivenOutcome(output, options).has_value())
+    replies_.insert(output);
   has_inputs_ = has_inputs_ || fields[kInput] != nullptr;
-  if (!reads) written_.insert(input);
   kinds_of_statuses_ |= KindsOfStatuses(fields);
   ok_is_written_ = ok_is_written_ || (!reads && SaysOk(input));
   says_ok_ = says_ok_ || SaysOk(output);
   reads_ok_ = reads_ok_ || (reads && SaysOk(output));
-  const bool is_truth = output == "true" || output == "false";
+  const bool is_truth = Matches("true|false", output);
   says_other_ = says_other_ || is_truth || !OutcomeOf(output).has_value();
   // A read without an output shows that the column holds no status of every operation.
   says_other_ = says_other_ || (reads && output.empty() &&
                                 (!IsNever(fields[kReturn]) || !IsNever(fields[kDuration])));
-  return ++examined_ < kEnough;
+  return true;
+}
+
+bool OutputColumn::IsUnknownWord(const std::string& word) const {
+  return !written_.contains(word) && !ParseDecimal(word).has_value() &&
+         !OutcomeOf(word).has_value();
 }
 
 bool OutputColumn::HasValue(const CallFields& fields) const {
@@ -371,10 +397,7 @@ void OutputColumn::Apply(CallFields& fields) const {
   fields.outputs = this;
   if (!is_status() || fields[kOutput] == nullptr) return;
   const Datum* const output = fields[kOutput];
-  const auto function = fields[kFunction] == nullptr
-                            ? std::nullopt
-                            : FunctionOf(*fields[kFunction], fields[kKey] != nullptr);
-  const bool reads = function.has_value() && Answers(ParseFunction(*function));
+  const bool reads = Answers(FunctionIn(fields));
   // The first operations may have had no read. A later one that returns a value keeps it.
   if (!reads_ok_ && !OutcomeOf(CellText(output)).has_value()) return;
   if (fields[kStatus] == nullptr || !(SaysOk(CellText(output)) || output->is_nil()))
@@ -389,8 +412,7 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   Record& invocation = call.invocation;
   Record& end = call.end;
   const Datum* const key = fields[kKey];
-  const auto function =
-      fields[kFunction] == nullptr ? std::nullopt : FunctionOf(*fields[kFunction], key != nullptr);
+  const auto function = FunctionOf(OrNil(fields[kFunction]), key != nullptr);
   if (!function.has_value()) {
     return Expected("an operation, such as read",
                     fields[kFunction] == nullptr ? "nothing" : ShowDatum(*fields[kFunction]));
@@ -401,7 +423,7 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   invocation.has_key = key != nullptr && !key->is_nil();
   if (invocation.has_key) invocation.key = NameOf(*key);
   if (auto status = SetArguments(fields, invocation); !status.ok()) return status;
-  const auto has_returned = SetTimes(fields, invocation.time, end.time);
+  const auto has_returned = SetTimes(fields, options, invocation.time, end.time);
   if (!has_returned.ok()) return has_returned.status();
 
   const bool reads = Answers(ParseFunction(*function));
@@ -415,9 +437,12 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   auto status = SetOutcome(ending, options, invocation.has_version, end);
   if (has_compared && end.type == "ok") {
     end.type = "fail";
-  } else if (!has_compared && end.type == "fail" && !end.has_error &&
-             ParseFunction(*function) == Function::kCas) {
-    Count(kSilentFailures, passed_over);
+  } else if (end.type == "fail" && !end.has_error && ParseFunction(*function) == Function::kCas) {
+    // `swapped` is also false, or omitted, if the request never arrived.
+    if (has_compared && !end.error.empty() && end.error == CellText(fields[kError]))
+      end.has_error = true;
+    else if (!has_compared || fields[kSwapped] != nullptr)
+      Count(kSilentFailures, passed_over);
   }
   // A read that has failed may have its error in the place of its answer.
   const Datum* const output = fields[kOutput];

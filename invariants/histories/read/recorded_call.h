@@ -65,6 +65,9 @@ std::vector<std::string> SkippedColumns(const PassedOver& passed_over, const Rea
 absl::Status ApplyMeanings(const ReadOptions& options, Record& record);
 // The unit suffix of a field name, such as "_ns", or "".
 std::string_view UnitOf(std::string_view name);
+// How many nanoseconds the unit of a column has, or 0 if nothing says so. `given` overrides its
+// name. A `time` of the column may be a date or count from 1970.
+std::int64_t NanosOf(std::string_view name, std::string_view given, const RecordTime& time = {});
 
 class OutputColumn;
 
@@ -87,7 +90,7 @@ struct CallFields {
 class OutputColumn {
  public:
   // Returns false when it has seen enough.
-  bool Examine(const CallFields& fields);
+  bool Examine(const CallFields& fields, const ReadOptions& options);
   bool is_status() const {
     return has_inputs_ && says_ok_ && !ok_is_written_ && (reads_ok_ || !says_other_);
   }
@@ -96,9 +99,18 @@ class OutputColumn {
   // Whether the output is a value, although `--outcome` names it: `200=ok` is meant for the
   // statuses, and a read may still return 200.
   bool HasValue(const CallFields& fields) const;
+  // Whether the word is an unknown status. If a write is answered with one, as in a column of
+  // Redis's replies, then so is every word that nobody writes.
+  bool IsUnknownStatus(const std::string& word) const {
+    return !replies_.empty() && !appends_ && IsUnknownWord(word);
+  }
 
  private:
+  bool IsUnknownWord(const std::string& word) const;
+
   std::set<std::string> written_;
+  std::set<std::string> replies_;  // unknown words that answer writes
+  bool appends_ = false;           // reads may return words that nobody writes
   unsigned kinds_of_statuses_ = 0;
   std::size_t examined_ = 0;
   bool has_inputs_ = false;
@@ -124,6 +136,7 @@ inline constexpr std::string_view kOldReads = "reads of an older revision";
 // These counts only reach RecordedHistory::guesses and skipped_reads, and no warning.
 inline constexpr std::string_view kUnansweredReads = "reads without an answer";
 inline constexpr std::string_view kReadsWithoutValue = "reads without a field for the answer";
+inline constexpr std::string_view kReadsWithoutOutput = "reads with only a field for the value";
 inline constexpr std::string_view kSilentFailures = "compare-and-sets that failed without an error";
 
 // Whether the function returns a value, as a read does, and whether `end` has one.
