@@ -182,8 +182,8 @@ std::vector<std::set<std::string>> WordsForSuccess(const Survey& survey, const s
     // Writes may have their own word for success, as in VALUE and STORED.
     const auto& [usual, of_usual] = *std::ranges::max_element(
         survey.words, {}, [](const auto& word) { return word.second.writes; });
-    const bool has_own = use.count == use.reads && of_usual.writes > 0 && positive.empty() &&
-                         survey.words.size() <= kFewWords;
+    const bool has_own = !is_named && use.count == use.reads && of_usual.writes > 0 &&
+                         positive.empty() && survey.words.size() <= kFewWords;
     if (is_named || (is_likely && (use.count > use.reads || has_own))) {
       std::set<std::string>& ok = sets.emplace_back(survey.answer_words);
       if (positive.contains(*ok.begin())) ok = positive;
