@@ -198,4 +198,24 @@ scenario::Scenario SmallPlans::Draw(std::uint64_t number) const {
   return plan;
 }
 
+scenario::Scenario WithTimedActions(const ProtocolDriver& protocol, scenario::Scenario scenario) {
+  std::multimap<std::uint64_t, scenario::Step*> waiting;  // by the input of their trigger
+  for (scenario::Step& step : scenario.steps) {
+    const auto* after = std::get_if<scenario::AfterInput>(&step.trigger);
+    if (after != nullptr && std::holds_alternative<scenario::Fire>(step.action))
+      waiting.emplace(after->input, &step);
+  }
+  if (waiting.empty()) return scenario;
+  RunOutputs outputs;
+  outputs.on_step = [&waiting](const StepView& taken, const RunControl&) {
+    while (const auto entry = waiting.extract(taken.cause.packed_name)) {
+      auto& trigger = entry.mapped()->trigger;
+      const Duration plus = std::get<scenario::AfterInput>(trigger).plus;
+      trigger = scenario::AtTime{taken.at + plus + Microseconds(1)};
+    }
+  };
+  protocol.RunScenario(scenario::Scenario(scenario), false, outputs).status().IgnoreError();
+  return scenario;
+}
+
 }  // namespace stampede::internal

@@ -32,6 +32,11 @@ class SmallPlans {
   std::vector<scenario::Action> lost_replies_;
 };
 
+// Gives each action and test driver the time at which it began. A trigger such as "after wake#87"
+// means another moment as soon as any earlier step is removed, so it keeps them all.
+// REQUIRES: the run ends no process.
+scenario::Scenario WithTimedActions(const ProtocolDriver& protocol, scenario::Scenario scenario);
+
 }  // namespace stampede::internal
 
 #endif  // STAMPEDE_REPLAY_SHRINK_SMALL_PLANS_H_

@@ -139,6 +139,10 @@ class LimitedShrinker {
     if (internal::HasRandomStalls(whole) && executor_.in_process())
       whole = WithNamesOfStalls(whole);
     whole = WithCuts(whole);
+    if (executor_.in_process()) {
+      Scenario timed = internal::WithTimedActions(protocol_, whole);
+      if (timed != whole && FailsAlike(timed)) whole = std::move(timed);
+    }
     ShortenPatience(whole);
     report_.shrunk = ShrinkFurther(whole);
   }
