@@ -272,3 +272,19 @@ def test_a_search_of_transactions_that_times_out_is_undecided() -> None:
     assert stampede(*command, stdin=text)[0] == 0
     code, said = stampede(*command, "--timeout=1ms", stdin=text)
     assert code == 4 and "undecided" in said, said
+
+
+def test_a_key_column_is_recognized_by_the_values_that_a_cas_writes(tmp_path: Path) -> None:
+    rows = ["put,a,1,", "put,b,2,", "cas,a,3,1", "cas,b,4,2", "get,a,3,", "get,b,4,"]
+    text = "".join(f"{2 * i},{2 * i + 1},{row}\n" for i, row in enumerate(rows))
+    (tmp_path / "log.csv").write_text("start,end,op,pk,value,old\n" + text)
+    code, said, _ = follow(tmp_path / "log.csv", "--column=old=from")
+    assert code == 0, said
+
+
+def test_a_code_column_counts_beside_error_texts(tmp_path: Path) -> None:
+    rows = ["put,v,200,OK", "get,,000,", "get,,200,v", "put,w,429,slow down"]
+    text = "".join(f"{2 * i},{2 * i + 1},{row}\n" for i, row in enumerate(rows))
+    (tmp_path / "log.csv").write_text("start,end,op,value,http_code,output\n" + text)
+    code, said, _ = follow(tmp_path / "log.csv")
+    assert code == 0, said

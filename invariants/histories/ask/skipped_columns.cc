@@ -61,7 +61,9 @@ struct Survey {
     use.swaps += function == Function::kCas ? 1 : 0;
     use.ok_swaps += function == Function::kCas && is_ok ? 1 : 0;
     has_errors = has_errors || (end.error != kNoError && !OutcomeOf(end.error).has_value());
-    if (!reads && keeps_values) written[CellText(&call.value)].insert(word);
+    const bool is_pair = function == Function::kCas && call.value.items.size() == 2;
+    if (!reads && keeps_values)
+      written[CellText(is_pair ? &call.value.items[1] : &call.value)].insert(word);
     if (reads ? HasAnswer(end) : ReadsValue(end.value) || ReadsValue(call.value)) {
       ++use.answers;
       ++answers;
@@ -147,16 +149,21 @@ std::vector<std::set<std::string>> WordsForSuccess(const Survey& survey, const s
   if (IsNamed(Words::kTimeoutName, column))  // its other numbers are the client's limits
     return {survey.WordsWith([](auto& word, auto&) { return !IsOneOf(Words::kTrue, word); })};
   if (has_failures) {
+    // Error texts tell only some failures. The code also tells those that got no response.
+    const bool is_code = Matches("*code|http*", column);
+    if (is_code && !passes && survey.answer_words.size() == 1)
+      return {
+          survey.WordsWith([](auto& word, auto& use) { return use.answers > 0 || word.empty(); })};
     auto ok = survey.WordsWith([](auto& word, auto& use) { return use.ok > 0 || word.empty(); });
     const auto telling = survey.WordsWith(
         [](auto& word, auto&) { return SaysAbsent(word) || IsOneOf(Words::kTimeout, word); });
     // Operations that give up all have the same latency.
-    const bool are_measures = !Matches("*code|http*", column) &&
-                              survey
-                                  .WordsWith([](auto& word, auto&) {
-                                    return !word.empty() && !ParseDecimal(word).has_value();
-                                  })
-                                  .empty();
+    const bool are_measures =
+        !is_code && survey
+                        .WordsWith([](auto& word, auto&) {
+                          return !word.empty() && !ParseDecimal(word).has_value();
+                        })
+                        .empty();
     const bool is_unlikely =
         (are_measures || ok.size() - ok.count("") > 1) && !is_named && telling.empty();
     if (survey.has_errors || is_unlikely) return {};
