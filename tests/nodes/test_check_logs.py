@@ -185,7 +185,9 @@ def test_only_some_failures_of_a_cas_have_compared(column: str) -> None:
         assert code == expected, said
 
 
-@pytest.mark.parametrize("step", [list, lambda step: dict(zip(("f", "key", "value"), step))])
+@pytest.mark.parametrize(
+    "step", [list, lambda step: dict(zip(("f", "key", "value"), step, strict=True))]
+)
 def test_a_list_of_steps_is_a_transaction(tmp_path: Path, step) -> None:
     for seen, expected in (2, 0), (1, 1):
         steps = [["w", "x", 1], ["w", "y", 1]], [["w", "x", 2], ["w", "y", 2]]
