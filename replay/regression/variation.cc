@@ -138,9 +138,35 @@ class Variator {
   Duration shift_;
 };
 
+// A fault that begins before a request hits its first round trip. If an edit has put a new one in
+// front, the fault must begin some hops into the request. Returns whether a fault was moved.
+bool MoveFaultsIntoRequest(scenario::Scenario& scenario, std::int64_t hops) {
+  bool has_moved = false;
+  for (scenario::Step& step : scenario.steps) {
+    auto* const begins = std::get_if<scenario::AtTime>(&step.trigger);
+    const auto* const inject = std::get_if<scenario::Inject>(&step.action);
+    if (begins == nullptr || inject == nullptr || !inject->span.has_value()) continue;
+    for (const scenario::Step& other : scenario.steps) {
+      const auto* const invoked = std::get_if<scenario::AtTime>(&other.trigger);
+      if (invoked == nullptr || !std::holds_alternative<scenario::Invoke>(other.action) ||
+          invoked->at < begins->at || invoked->at >= begins->at + *inject->span)
+        continue;
+      begins->at = invoked->at + scenario.latency_max * hops;
+      has_moved = true;
+      break;
+    }
+  }
+  return has_moved;
+}
+
 }  // namespace
 
 scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number) {
+  // The first variations try each hop in turn, because binaries get only a few dozen.
+  constexpr std::uint64_t kMaxHops = 12;
+  if (number % 3 == 0 && number / 3 <= kMaxHops &&
+      MoveFaultsIntoRequest(scenario, static_cast<std::int64_t>(number / 3)))
+    return scenario;
   Variator variator(number, scenario);
   std::vector<scenario::Step> steps;
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {

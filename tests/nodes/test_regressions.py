@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from conftest import count, new_project, stampede
+from conftest import ROOT, count, new_project, stampede
 
 NODE = shlex.join([sys.executable, "-B", "node.py"])
 # r1 takes a lock from r0, returns it and takes it again. A late Return must not free it.
@@ -152,6 +152,23 @@ def test_a_fault_at_time_zero_moves_behind_a_new_round_trip(lock, tmp_path):
     too_late = ('self.env.send(1, "Given", body)', "1 / (self.env.now - self.since < 0.02)")
     code, said = lock("run", "s.json", edits=[ROUND_TRIP, at_once, knocked, too_late])
     assert code == 1 and "variation" in said, said
+
+
+def test_a_fault_before_a_request_moves_behind_a_new_round_trip(tmp_path):
+    shutil.copytree(ROOT / "tools/bench/regressions/service", tmp_path, dirs_exist_ok=True)
+    (tmp_path / "version.py").write_text('BUG, EDIT = "new-id", "round-trip"')
+    steps = [
+        {"at": "3.5s", "stop": "r1", "for": "4s"},
+        {"at": "5s", "invoke": {"type": "add", "delta": 3}, "client": "c0"},
+        {"run": "8.5s"},
+        {"settle": True},
+    ]
+    test = {"version": 2, "protocol": "counter", "cluster": {"replicas": 2, "clients": 1}}
+    test |= {"options": {"kernel": 2}, "exam": True, "steps": steps, "expect": "pass"}
+    test |= {"flexible": True, "finding": {"violates": "linearizability", "fixed": True}}
+    (tmp_path / "s.json").write_text(json.dumps(test))
+    code, said = stampede("run", "--cluster=cluster.json", "s.json", cwd=tmp_path)
+    assert code == 1 and "linearizability was violated" in said, said
 
 
 def test_deleting_a_planted_defect_is_a_fix(lock, saved):
