@@ -8,7 +8,7 @@ std::string ShowSummary(const ReplicaSummary& summary, bool has_log) {
   std::string text = summary.epoch == 0 ? "" : "epoch " + std::to_string(summary.epoch) + ", ";
   text += "term " + std::to_string(summary.term);
   text += summary.recovering ? ", recovering"
-          : !summary.member  ? ", no member"
+          : !summary.member  ? ", not a group member"
           : summary.leading  ? ", leading"
           : summary.serving  ? ", serving"
                              : ", not serving";

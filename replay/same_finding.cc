@@ -14,6 +14,7 @@
 #include "stampede/core/hash.h"
 #include "stampede/core/run_position.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/scenarios/internal/earlier_wording.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
@@ -174,7 +175,9 @@ std::string HeadlineOf(const Violation& violation) {
 std::string SignatureOf(const Violation& violation) {
   using internal::WithoutData;
   const std::string head = internal::NameOfKind(violation) + ": ";
-  const std::string_view summary = violation.summary;
+  // Signatures are stored, and group ids derive from them, so rewording must not change them.
+  const std::string wording = internal::EarlierWording(violation.summary);
+  const std::string_view summary = wording;
   if (IsFatal(violation.invariant)) {
     // A failed check names its place first, and then its values.
     const auto end = EndOfPlace(summary);

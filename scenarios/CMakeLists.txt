@@ -5,7 +5,8 @@ stampede_library(scenarios
     internal/field_value.h internal/finding_json.h
     internal/holds.h internal/layout_json.h internal/migrate.h internal/object_reader.h internal/scenario_adversary.h
     internal/scenario_conditions.h internal/source_lines.h internal/state_check.h
-    internal/continuation.h internal/field_changes.h internal/roles.h internal/step_reader.h
+    internal/continuation.h internal/earlier_wording.h internal/field_changes.h
+    internal/roles.h internal/step_reader.h
   SOURCES
     condition.cc condition_parser.cc scenario_actions.cc scenario_driver.cc scenario_reader.cc scenario_result.cc
     flexible_replay.cc scenario_writer.cc internal/finding_json.cc
@@ -13,6 +14,7 @@ stampede_library(scenarios
     internal/field_value.cc
     internal/holds.cc internal/layout_json.cc internal/migrate.cc internal/scenario_conditions.cc
     internal/source_lines.cc internal/state_check.cc
-    internal/continuation.cc internal/field_changes.cc internal/roles.cc internal/step_reader.cc
+    internal/continuation.cc internal/earlier_wording.cc internal/field_changes.cc
+    internal/roles.cc internal/step_reader.cc
   DEPENDS
     stampede::json stampede::sim absl::flat_hash_map)

@@ -1,6 +1,21 @@
 #include "stampede/scenarios/scenario_result.h"
 
+#include "absl/strings/strip.h"
+#include "stampede/scenarios/internal/earlier_wording.h"
+
 namespace stampede {
+namespace {
+
+// The summary of a failed assertion repeats its name, so only the node is taken from it.
+std::string DescribeViolation(const Violation& violation) {
+  absl::string_view node = violation.summary;
+  const bool is_assertion = absl::ConsumePrefix(&node, internal::kClaimPrefix) &&
+                            absl::ConsumeSuffix(&node, ": " + violation.invariant);
+  return violation.invariant + " was violated" +
+         (is_assertion ? " at " + std::string(node) : ": " + violation.summary);
+}
+
+}  // namespace
 
 std::string Disagreement(const scenario::Expectation& expect, const ScenarioResult& result) {
   if (expect.progress && result.run.halted()) {
@@ -24,13 +39,16 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
                : "";
   }
   const Violation& violation = *result.run.violation;
-  const std::string came = violation.invariant + " was violated: " + violation.summary;
-  if (!expects || violation.invariant != expect.violation) return expected + ", but " + came;
+  if (!expects || violation.invariant != expect.violation)
+    return expected + ", but " + DescribeViolation(violation);
   if (expect.node.has_value() && *expect.node != violation.node) {
     return expected + " by a step of " + expect.node->ToString() + ", but it was one of " +
            violation.node.ToString() + ": " + violation.summary;
   }
-  const auto says_it = [&](const std::string& line) { return line.find(expect.says) != line.npos; };
+  const auto says_it = [&](const std::string& line) {
+    return line.find(expect.says) != line.npos ||
+           internal::EarlierWording(line).find(expect.says) != line.npos;
+  };
   if (!says_it(violation.summary) && std::ranges::none_of(violation.details, says_it)) {
     return expected + " that says \"" + expect.says + "\", but it says: " + violation.summary;
   }

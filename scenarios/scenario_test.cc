@@ -86,6 +86,32 @@ TEST(Scenario, DoesNotPassWhereACheckGaveUp) {
   EXPECT_THAT(Disagreement({}, result), testing::HasSubstr("gave up"));
 }
 
+TEST(Scenario, SaysMatchesTheCurrentAndTheEarlierWording) {
+  const ProtocolDriver& vsr = RunnerOf("vsr");
+  const auto scenario = ParseScenario(R"({
+    "version": 2, "protocol": "vsr", "defect": "paper-vote", "cluster": {"replicas": 5, "clients": 1},
+    "steps": [
+      {"invoke": "put x 1", "client": "c0"},
+      {"run": "20ms"},
+      {"cut": ["r0<->r1", "r0<->r2", "r0<->r4", "r1<->r2", "r1<->r4", "r2<->r4"], "for": "ever"},
+      {"invoke": "get x", "client": "c0"}
+    ],
+    "expect": {"no_progress_within": "10s"}})",
+                                      vsr.vocabulary());
+  ASSERT_TRUE(scenario.ok()) << scenario.status();
+  const auto result = vsr.RunScenario(*scenario, false, {});
+  ASSERT_TRUE(result.ok()) << result.status();
+  const auto disagreement = [&](const std::string& says) {
+    auto expect = scenario->expect;
+    expect.says = says;
+    return Disagreement(expect, *result);
+  };
+  EXPECT_EQ(disagreement("c0 is waiting for a response to"), "");
+  EXPECT_EQ(disagreement("c0 waits for the answer to"), "");
+  EXPECT_EQ(disagreement("for the answer"), "");
+  EXPECT_THAT(disagreement("steps bring about steps"), testing::HasSubstr("but it says"));
+}
+
 // How a scenario of VSR with these steps differs from passing.
 std::string ComplaintAbout(const std::string& steps) {
   const ProtocolDriver& vsr = RunnerOf("vsr");

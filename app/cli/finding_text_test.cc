@@ -104,8 +104,8 @@ TEST(FindingText, ReachesBackToTheCauseAndShowsWhatChanged) {
 
 TEST(FindingText, OfProgressNamesOperationFaultsAndPromise) {
   const std::string out = HuntOfDefect("raft --defect compares-term-and-index-apart").out;
-  EXPECT_THAT(out, testing::ContainsRegex("c[0-9] waits for the answer to \"[a-z]"));
-  EXPECT_THAT(out, testing::HasSubstr("these faults last: "));
+  EXPECT_THAT(out, testing::ContainsRegex("c[0-9] is waiting for a response to \"[a-z]"));
+  EXPECT_THAT(out, testing::HasSubstr("faults still active: "));
   const std::string loop = PartOf(out, "These steps repeat", "Replay it");
   EXPECT_THAT(loop, testing::ContainsRegex("RequestVote#[0-9]{4}[^\n]*\n?[^\n]* times\\)"));
   EXPECT_LE(RowsOnTerminal(out), 60u);

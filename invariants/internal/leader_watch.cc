@@ -82,20 +82,20 @@ std::optional<LeaderWatch::Miss> LeaderWatch::Look(const Scene& scene, Time calm
   if (same_group && was.healthy && was.leader.has_value() && !same_leader && calm <= since_ &&
       ++fallen_ >= kMostFallen && bounds_.stays) {
     miss = {kLeaderStaysName,
-            "no leader stays, though no fault strikes",
+            "the leader keeps changing, although no fault is injected",
             {std::to_string(fallen_) + " leaders in a row have lost their terms, the last " +
                  was.leader->ToString() + " term " + std::to_string(was.term),
-             "no fault has struck since " + ShowMilliseconds(calm)}};
+             "no fault has been injected since " + ShowMilliseconds(calm)}};
   }
   // A member that pauses its service in the same term, as to fetch a state, deposes nobody.
   const bool deposes = !same_leader || (!scene.node.is_client() &&
                                         scene.summaries[scene.node.index()].term != was.term);
   if (settled && same_group && deposes && bounds_.stays) {
     miss = {kLeaderStaysName,
-            scene.node.ToString() + " ends the term of a leader, though no fault strikes",
+            scene.node.ToString() + " deposes a leader, although no fault is injected",
             {was.leader->ToString() + " has led " +
              (was.lost.empty() ? "all members" : "the remaining members") + " in term " +
-             std::to_string(was.term) + ", and no fault has struck, since " +
+             std::to_string(was.term) + ", and no fault has been injected, since " +
              ShowMilliseconds(std::max(since_, calm))}};
   }
   fails_over_ = settled && is.lost.Contains(*was.leader);
@@ -139,9 +139,9 @@ LeaderWatch::Miss LeaderWatch::Late(const Wait& wait, Time now) const {
   return {wait.invariant,
           fails_over ? "the group takes too long to replace its lost leader"
                      : "the group is too long without a leader",
-          {"it has had none, and no fault has struck, for " + ShowDuration(now - wait.since) +
-               ", since " + ShowMilliseconds(wait.since),
-           "the protocol's bounds on leaders allow " + std::to_string(wait.timeouts) +
+          {"it has had none, and no fault has been injected, for " +
+               ShowDuration(now - wait.since) + ", since " + ShowMilliseconds(wait.since),
+           "the protocol's leader-election bounds allow " + std::to_string(wait.timeouts) +
                " timeouts of " + ShowDuration(timeout_)}};
 }
 

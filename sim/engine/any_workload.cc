@@ -172,10 +172,11 @@ std::string AnyWorkload::DescribeWait(std::uint16_t client,
   const Progress& progress = clients_[client];
   if (progress.gone || progress.excused || progress.returned >= Given(progress)) return "";
   std::string text = NodeId::Client(client).ToString();
-  if (progress.asked_again > 0)
-    text += " has given up " + std::to_string(progress.asked_again) + " times, and";
-  if (progress.outstanding.empty()) return text + " has yet to ask again";
-  return text + " waits for the answer to " + show(progress.outstanding.front().index);
+  if (progress.asked_again == 1) text += " has abandoned an operation once, and";
+  if (progress.asked_again > 1)
+    text += " has abandoned an operation " + std::to_string(progress.asked_again) + " times, and";
+  if (progress.outstanding.empty()) return text + " has not retried yet";
+  return text + " is waiting for a response to " + show(progress.outstanding.front().index);
 }
 
 }  // namespace stampede

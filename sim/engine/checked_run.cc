@@ -72,7 +72,7 @@ void CheckedRun::CheckThatItEnds() {
     case internal::StormWatch::Sees::kIt:
       if (!checks_->demands_liveness()) return EndWith(Ending::kHalted);
       return ViolateNow(kStormName,
-                        "the run does not come to an end: steps bring about steps for ever",
+                        "the run never ends: messages and timers keep triggering each other",
                         storm_.Describe(world_->nodes().facts().vocabulary));
   }
 }
@@ -87,9 +87,10 @@ void CheckedRun::CheckThatTimePasses() {
   if (steps < most_steps_at_once_ || ended()) return;
   // Events deferred during a pause all arrive at once. They were caused earlier: no livelock.
   if (world_->cause().step < latest_step_) return;
-  ViolateNow(kLivelockName,
-             "virtual time stands still: steps bring about steps at the same moment for ever",
-             {std::to_string(steps) + " steps at " + ShowMilliseconds(latest_)});
+  ViolateNow(
+      kLivelockName,
+      "virtual time stands still: messages and timers keep triggering each other with no delay",
+      {std::to_string(steps) + " steps at " + ShowMilliseconds(latest_)});
 }
 
 // --- Going on ------------------------------------------------------------------------------------
@@ -280,8 +281,8 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
       lines.push_back(id.ToString() + ": " + line);
   }
   const std::string faults = internal::DescribeFaults(world_->faults());
-  lines.push_back(faults.empty() ? "no fault of nodes or links lasts"
-                                 : "these faults last: " + faults);
+  lines.push_back(faults.empty() ? "no node or link fault is active"
+                                 : "faults still active: " + faults);
   if (exam_.is_under_way()) {
     lines.push_back("the exam found this: the cluster had recovered, and was left idle for up to " +
                     std::to_string(world_->settings().exam.timeouts) + " timeouts");

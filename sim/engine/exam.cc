@@ -183,7 +183,8 @@ class Exam::Sitting {
       terms_.Stir(now, span_, deadline);
       if (terms_.NeverStays(deadline, is_calm_)) {
         return Violated(world, kStability,
-                        "terms or leaders still change, although no fault strikes", kExamRestName);
+                        "terms or leaders still change, although no fault is being injected",
+                        kExamRestName);
       }
     }
     if (!watches_digests_) return std::nullopt;

@@ -35,7 +35,7 @@ BUGS = [
     ("shards", "one-is-stuck", "progress", "cas k1", 60, THREE),
     ("shards", "skips-known-values", "linearizability", "no order", 60, THREE),
     ("shards", "executes-and-refuses", "failed-operations", "refused by every", 30, THREE),
-    ("idle", "elects", "stability", "although no fault strikes", 30, CALM),
+    ("idle", "elects", "stability", "no fault is being injected", 30, CALM),
     ("idle", "differs", "convergence", "agree only for a while", 30, CALM),
     ("idle", "flaps", "all-are-well", "does not stay true", 30, CALM),
     ("terms", "tells-first", "durable-term", "starts again in term", 100, THREE),

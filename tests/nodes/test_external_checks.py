@@ -284,6 +284,6 @@ def step(given):
     node = program(source, workload="kv", **ONE_SERVER)
     calm = "--replicas", 1, "--faults", "none", "--strategy", "swarm", "--no-shrink"
     code, said = hunt(node, *calm, runs=3)
-    assert code == 1 and "waits for the answer to cas" in said, said
+    assert code == 1 and "is waiting for a response to cas" in said, said
     code, said = hunt(node, *calm, "--disable", "exam", runs=3)
     assert code == 5 and "successful-cas" in said, said

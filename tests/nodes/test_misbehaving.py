@@ -31,7 +31,7 @@ def says(line):
 @pytest.mark.parametrize(
     ("quirk", "expected"),
     [
-        ("loops", ["VIOLATION hang", "within 100 ms of processor time"]),
+        ("loops", ["VIOLATION hang", "within 100 ms of CPU time"]),
         ("blocks", ["VIOLATION hang", "waits for something outside"]),
         ("exits", ["VIOLATION exit", "exited with code 7", "| last words"]),
         ("throws", ["VIOLATION exception", "KeyError: 'missing'", "in misbehave", "in on_request"]),

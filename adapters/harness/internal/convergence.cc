@@ -352,10 +352,10 @@ Found Convergence::LacksOverdue(const Round& round, NodeId client) {
   overdue_.reset();
   if (!shortfall.has_lost) return std::nullopt;
   judged_ += round.reads;
-  shortfall.details.push_back(
-      absl::StrCat(client.ToString(), " read that ", ShowDuration(round.began - last_invoked_),
-                   " of virtual time after the load's last operation; the nodes had ",
-                   ShowDuration(rest), " to converge"));
+  shortfall.details.push_back(absl::StrCat(
+      client.ToString(), " made this final read ", ShowDuration(round.began - last_invoked_),
+      " of virtual time after the load's last operation; the nodes had ", ShowDuration(rest),
+      " to converge"));
   return Finding("final reads lack something that was acknowledged", std::move(shortfall.details));
 }
 
@@ -376,8 +376,8 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   const ReplicaSet missed = round->missed - healed_->lost;
   if (all_serve_reads_ && !missed.empty()) {
     if (!is_late) return std::nullopt;
-    return Finding("a node that runs answers no final read",
-                   {absl::StrCat(client.ToString(), " asked ", Show(missed), " in vain, ",
+    return Finding("a running node does not respond to final reads",
+                   {absl::StrCat(client.ToString(), " asked ", Show(missed), " without success, ",
                                  ShowDuration(round->began - calm_since_),
                                  " of virtual time after healing and the last operation")});
   }
@@ -428,14 +428,14 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   if (round->began < deadline_) return std::nullopt;
 
   judged_ += round->reads;
-  shortfall.details.push_back(
-      absl::StrCat(client.ToString(), " read that ", ShowDuration(round->began - calm_since_),
-                   " of virtual time after healing and the last operation"));
+  shortfall.details.push_back(absl::StrCat(
+      client.ToString(), " made this final read ", ShowDuration(round->began - calm_since_),
+      " of virtual time after healing and the last operation"));
   if (has_agreed_) shortfall.details.emplace_back("an earlier round of final reads had agreed");
   if (shortfall.has_lost && !healed_->lost.empty()) {
     shortfall.details.push_back(
         Show(healed_->lost) +
-        " will never run again. The system's faults say that it survives that");
+        " will never run again. The fault model says that the system survives this");
   }
   return Finding(shortfall.has_lost ? "final reads lack something that was acknowledged"
                                     : "final reads of different nodes still disagree",

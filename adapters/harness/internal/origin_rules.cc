@@ -35,7 +35,7 @@ std::vector<KeyedValue> ValuesIn(const Operation& operation, const Result& resul
 
 std::string RefusalOf(const Asked& asked, const Moment& at) {
   return absl::StrCat(asked.call.client.ToString(), ": ", asked.operation.ToString(),
-                      " was refused by every node, and given up in step ", at.step);
+                      " was refused by every node, and abandoned in step ", at.step);
 }
 
 Violation TookEffect(const std::string& refusal, std::int64_t value, std::uint64_t step) {
@@ -138,7 +138,7 @@ class FailedSumsRule final : public Cloneable<FailedSumsRule> {
   std::string refusal_;
 };
 
-constexpr const char* kIsInvented = "holds something invented";
+constexpr const char* kIsInvented = "contains an invented value";
 
 class InventionsRule final : public Cloneable<InventionsRule> {
  public:

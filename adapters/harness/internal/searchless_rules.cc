@@ -57,7 +57,8 @@ class EchoRule final : public Cloneable<EchoRule> {
  public:
   Found Answer(const Asked& asked, const Moment& at, const Result& result) override {
     if (result.value == asked.operation.value) return std::nullopt;
-    return WrongAnswerTo(asked, at, result, "is no echo", "an echo has the value of its request");
+    return WrongAnswerTo(asked, at, result, "does not echo the request",
+                         "an echo has the value of its request");
   }
 };
 

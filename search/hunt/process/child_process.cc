@@ -70,8 +70,8 @@ std::string KilledText(int signal) {
   rlimit time{};
   const bool limited = getrlimit(RLIMIT_CPU, &time) == 0 && time.rlim_cur != RLIM_INFINITY;
   if (signal == SIGXCPU || (signal == SIGKILL && limited)) {
-    return text + ", probably out of processor time: ulimit -t allows " +
-           std::to_string(time.rlim_cur) + " s";
+    return text + ", probably out of CPU time: ulimit -t allows " + std::to_string(time.rlim_cur) +
+           " s";
   }
   if (signal == SIGXFSZ) return text + ", because ulimit -f limits the size of files";
   if (signal != SIGKILL) return text;
@@ -172,7 +172,7 @@ FatalStep Death::AsFatalStep(std::uint64_t run_number) const {
       how + (first == fatal.details.end() ? "" : ": " + first->substr(0, 300));
   if (!in_step && kind == Kind::kMemory) {
     fatal.invariant = kInternalErrorName;
-    fatal.summary = "outside of the protocol's steps the run came to take more memory than " + how;
+    fatal.summary = "outside of the protocol's steps the run used more memory than " + how;
     fatal.details.emplace_back(
         "messages in flight, disks, invariants and what records the run count too: raise --memory");
     return fatal;
@@ -194,12 +194,11 @@ FatalStep Death::AsFatalStep(std::uint64_t run_number) const {
       fatal.invariant = kHangName;
       fatal.summary =
           "a step of " + node.ToString() + " did not return within " + how +
-          (blocked ? ": it waits for something outside the simulation" : " of processor time");
+          (blocked ? ": it waits for something outside the simulation" : " of CPU time");
       break;
     case Kind::kMemory:
       fatal.invariant = kMemoryName;
-      fatal.summary =
-          "in a step of " + node.ToString() + " the run came to take more memory than " + how;
+      fatal.summary = "in a step of " + node.ToString() + " the run used more memory than " + how;
       break;
   }
   return fatal;
