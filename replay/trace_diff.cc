@@ -210,7 +210,7 @@ std::string ShowDifference(const TraceDifference& difference, std::size_t most_l
   for (const StepDifference& changed : difference.changed) {
     if (++shown > most_lines) {
       text += "... and " + std::to_string(difference.changed.size() - most_lines) +
-              " more steps that came out differently\n";
+              " more steps with different results\n";
       break;
     }
     text += "  " + changed.name + "  (" + changed.node + ")\n";
@@ -219,7 +219,7 @@ std::string ShowDifference(const TraceDifference& difference, std::size_t most_l
   list("Happened in A only", difference.steps_only_a);
   list("Happened in B only", difference.steps_only_b);
   text += std::to_string(difference.same) + " steps are the same in both, " +
-          std::to_string(difference.changed.size()) + " came out differently.\n";
+          std::to_string(difference.changed.size()) + " had different results.\n";
   text += "A ends with " + difference.verdict_a + ".\nB ends with " + difference.verdict_b + ".\n";
   return text;
 }

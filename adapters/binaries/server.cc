@@ -286,7 +286,8 @@ class Server final : public Node {
       for (const NodeId other : plan.fences - startup().fenced) {
         if (other == host_.node()) continue;
         startup().fenced.Add(other);
-        Say(ThePlan().servers[other.index()].host + " is switched off for good", LineKind::kAction);
+        Say(ThePlan().servers[other.index()].host + " is switched off permanently",
+            LineKind::kAction);
       }
       Say("the action " + plan.name + " begins", LineKind::kAction);
       startup().notes.Note(CaveatKind::kAction, plan.name, false);

@@ -78,7 +78,7 @@ class AnyServer::Process final : internal::Links::Owner {
         (self().has_replica() && disks_.is_used())) {
       Boot();
     } else if (self().has_replica()) {
-      Say("its folder is new, so it boots when a majority of the replicas has accepted it");
+      Say("its data directory is new, so it boots when a majority of the replicas has accepted it");
       status_ = disks_.Sync();  // peers will remember this folder
     }
     if (status_.ok()) links_.Start();
@@ -179,8 +179,8 @@ class AnyServer::Process final : internal::Links::Owner {
     if (self().has_replica()) {
       const std::string text =
           refused +
-          ". Start it with its latest folder. If that is lost, and the protocol survives" +
-          " lost writes, give --first-incarnation " +
+          ". Start it with its latest data directory. If that is lost, and the protocol survives" +
+          " lost writes, pass --first-incarnation " +
           std::to_string(std::max(admission.next, self().process.number + 1)) +
           "; see \"A lost disk\" in docs/serving.md";
       if (const absl::Status kept = disks_.KeepRefusal(text); !kept.ok())

@@ -146,7 +146,7 @@ TEST_F(Slips, AReplicaWithoutItsFolderIsRefusedThoughAllHaveRestarted) {
   EXPECT_THAT(WhyItStops(cluster_[2]), HasSubstr("r2 has had incarnation 0 before, with another"));
   EXPECT_FALSE(cluster_[2].has_booted());
   cluster_.Kill(2);
-  EXPECT_THAT(cluster_.Start(2).ToString(), HasSubstr("give --first-incarnation 1"));
+  EXPECT_THAT(cluster_.Start(2).ToString(), HasSubstr("pass --first-incarnation 1"));
 
   cluster_.options.first_incarnation = 1;
   ASSERT_TRUE(cluster_.Start(2).ok());
@@ -182,7 +182,7 @@ TEST_F(Slips, AFolderFromABackupIsRefusedThoughStartsInVainHaveRaisedItsNumber) 
     cluster_.Kill(1);
   }
   ASSERT_TRUE(cluster_.Start(1).ok());
-  EXPECT_THAT(WhyItStops(cluster_[1]), HasSubstr("this copy of its folder knows nothing"));
+  EXPECT_THAT(WhyItStops(cluster_[1]), HasSubstr("this copy of its data directory has no record"));
 }
 
 TEST_F(Slips, AFolderOfAnotherClusterStopsOnlyItsOwnProcess) {

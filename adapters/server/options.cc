@@ -85,7 +85,7 @@ absl::Status ValidateNodes(const ServerOptions& options) {
 // Also with 0 it is the operator's word on the incarnation, which needs no majority.
 Flag FirstIncarnationFlag(ServerOptions& options) {
   Flag flag = NumberFlag("--first-incarnation", "N",
-                         "Boot at once. For a lost --data: one more than its last incarnation",
+                         "Boot at once after losing --data: its last boot number plus one",
                          options.first_incarnation);
   flag.set = [&options, set = flag.set](std::string_view text) {
     options.boots_at_once = true;
@@ -148,7 +148,8 @@ std::vector<Flag> FlagsOf(ServerOptions& options) {
          options.peers = absl::StrSplit(std::string(text), ',');
          return absl::OkStatus();
        }},
-      TextFlag("--data", "DIR", "The folder of the log (data/ and the first node)", options.data),
+      TextFlag("--data", "DIR", "The directory of the log (data/ and the first node)",
+               options.data),
       TextFlag("--record", "DIR", "Keep the inputs of all steps there, for `replay`",
                options.record),
       NumberFlag("--record-limit", "BYTES", "Stop recording at this size, of all starts (1g)",

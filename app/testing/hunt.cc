@@ -135,11 +135,11 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
 std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   if (!hunt.ok()) return std::string(hunt.status().message()) + "\n";
   std::string text = hunt->warnings;
-  if (!hunt->blind.empty()) text += "NOT LOOKED AT: " + hunt->blind + "\n";
+  if (!hunt->blind.empty()) text += "NOT CHECKED: " + hunt->blind + "\n";
   for (const std::string& name : hunt->never_reached) text += "NEVER COVERED: " + name + "\n";
   for (FindingReport finding : hunt->findings) {
     if (!finding.scenario_file.empty())
-      finding.save_command = "YOUR_COMMAND save " + finding.scenario_file;
+      finding.save_command = "<your protocol's executable> save " + finding.scenario_file;
     text += ShowFinding(finding) + "\n";
   }
   if (!hunt->nondeterministic.empty() &&

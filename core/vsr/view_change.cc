@@ -10,8 +10,8 @@ namespace stampede::vsr {
 void ReplicaStep::ChangeView(View view, Mark why) {
   out_.Assert(view >= self_.view, "a view change leads to a higher view");
   out_.Note(why);
-  out_.Log("leaves view {} for {}; last normal in {}, holds {} operations, {} of them executed",
-           self_.view, view, self_.last_normal, self_.log.last(), self_.executed);
+  out_.Log("leaves view {} for {}; last normal in {}, log length {}, {} executed", self_.view, view,
+           self_.last_normal, self_.log.last(), self_.executed);
   LeaveFor(view);
   ForgetCollected();
   CancelTransferUpTo(view);

@@ -479,7 +479,7 @@ TEST(States, InTracesAreReadByAllThatReadsTraces) {
     EXPECT_THAT(replay.out, HasSubstr("Every step matches the trace."));
     EXPECT_EQ(Debug(trace, "run\n").code, 0);
   }
-  EXPECT_THAT(Stampede("diff " + with + " " + without).out, HasSubstr(" 0 came out differently."));
+  EXPECT_THAT(Stampede("diff " + with + " " + without).out, HasSubstr(" 0 had different results."));
   const Result run = Stampede("run " + kLoss + " --trace " + folder + "/run.jsonl --states");
   EXPECT_EQ(run.code, 0) << run.err;
   EXPECT_THAT(TextOf(folder + "/run.jsonl"), HasSubstr("\"state\":{\"status\":"));

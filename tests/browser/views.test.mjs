@@ -75,7 +75,7 @@ test('a hunt shows groups, coverage and how it went', async () => {
   const words = await page.locator('.hunt').innerText();
   assert.match(words, /Five findings in three groups in 118,000 runs/);
   assert.match(words, /Never reached: state transfer cancelled/);
-  assert.match(words, /Pairs of fault and status: 5 of 6 reached/);
+  assert.match(words, /Faults by replica status: 5 of 6 combinations reached/);
   const never = page.locator('.struck td.never');
   assert.equal(await never.count(), 1);
   assert.match(await never.innerText(), /never/, 'said in words, not by colour alone');

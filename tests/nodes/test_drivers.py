@@ -341,7 +341,7 @@ def test_an_action_fences_and_is_retried_after_a_restart(tmp_path):
     steps = [{"run": "1s"}, {"action": "promote", "on": "r1"}, {"run": "500ms"}]
     steps += [{"crash": "r0", "for": "100ms"}, {"crash": "r1", "for": "100ms"}, {"run": "3s"}]
     code, said = play(tmp_path, option, *steps, nodes=(2, 0))
-    before, after = said.split("node-0 is switched off for good")
+    before, after = said.split("node-0 is switched off permanently")
     assert code == 0 and "node-0: tick" in before
     assert "node-0: tick" not in after and "node-0 starts" not in after and "node-1: tick" in after
     assert after.count("promote begins") == 2 and after.count("promote succeeds") == 1

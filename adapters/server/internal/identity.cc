@@ -59,12 +59,13 @@ Admission MetPeers::Judge(const Identity& peer) const {
       return {node.ToString() + " belongs to the process of " + host.ToString(), 0};
     if (Follows(peer, *known, node)) continue;
     const bool has_moved = !node.is_client() && peer.process.disk != known->process.disk;
-    refuse(known->process.number + 1, node.ToString() + " has had incarnation " +
-                                          std::to_string(known->process.number) + " before" +
-                                          (has_moved ? ", with another folder"
-                                           : !node.is_client() && HasMissed(peer, *known)
-                                               ? ", of which this copy of its folder knows nothing"
-                                               : ""));
+    refuse(known->process.number + 1,
+           node.ToString() + " has had incarnation " + std::to_string(known->process.number) +
+               " before" +
+               (has_moved ? ", with another data directory"
+                : !node.is_client() && HasMissed(peer, *known)
+                    ? ", which this copy of its data directory has no record of"
+                    : ""));
   }
   return worst;
 }

@@ -378,7 +378,7 @@ void Links::Establish(Connection& connection) {
   if (const Route& route = routes_[PlaceOf(peer.process.nodes.front())];
       route.process == process && route.start == peer.start &&
       route.number > connection.hello.connection)
-    return Close(connection, "it has given this connection up, and made a later one");
+    return Close(connection, "it has replaced this connection with a newer one");
   for (const NodeId node : peer.process.nodes) {
     Route& route = routes_[PlaceOf(node)];
     if (route.connection != nullptr && route.connection != &connection)

@@ -114,9 +114,10 @@ void Steps::Emit(std::size_t slot, const HostedEffect& effect, std::uint64_t ste
   if (effect.kind == EffectKind::kReturn) {
     answers_.emplace_back(std::move(ended->done), std::string(bytes));
   } else {
-    answers_.emplace_back(std::move(ended->done),
-                          absl::UnknownError("the client has given up: the operation may take "
-                                             "effect or not"));
+    answers_.emplace_back(
+        std::move(ended->done),
+        absl::UnknownError("the client stopped waiting: the operation may or may not "
+                           "take effect"));
   }
   node.outstanding.erase(ended);
   room_.push_back(slot);

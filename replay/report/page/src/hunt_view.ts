@@ -170,7 +170,7 @@ function struckTable(struck: Struck): HTMLElement | null {
   return h(
     'section',
     {class: 'struck'},
-    h('h3', {}, `Pairs of fault and status: ${reached} of ${all} reached`),
+    h('h3', {}, `Faults by replica status: ${reached} of ${all} combinations reached`),
     h('p', {}, 'How often each fault was injected into a replica, by the status of the replica at that time. "any, leading" counts leaders, whatever their status.'),
     h('div', {class: 'wide-table'}, h('table', {}, h('thead', {}, head), h('tbody', {}, ...rows.map((row) => tableRow(row, statuses))))),
   );
