@@ -1,0 +1,219 @@
+// The text that `stampede check` prints: verdicts, their reasons, and questions for the user.
+#include <algorithm>
+
+#include "stampede/cli/internal/check/check_options.h"
+#include "stampede/cli/internal/inputs.h"
+#include "stampede/cli/internal/isolation_report.h"
+#include "stampede/core/enum_names.h"
+#include "stampede/core/internal/message_text.h"
+#include "stampede/core/internal/number_text.h"
+#include "stampede/core/internal/plain_text.h"
+#include "stampede/histories/history_check.h"
+#include "stampede/histories/history_text.h"
+#include "stampede/histories/read/elements.h"
+
+namespace stampede {
+namespace {
+
+using linearizability::HitLimit;
+using linearizability::Verdict;
+
+constexpr std::size_t kMostStates = 8;    // states shown for a key in text output
+constexpr std::size_t kMostAnswers = 12;  // conflicting answers shown in text output
+constexpr std::size_t kMostKeys = 20;     // keys shown in text output
+constexpr std::size_t kMostValue = 200;   // characters of a value shown in text output
+
+std::string Shortened(std::string_view text, std::size_t most) {
+  return internal::WithoutControls(internal::Clipped(text, most));
+}
+
+std::string ShowPlace(const SourceLine& line, const CheckReport& report) {
+  return std::string(PlaceWord(report.counts_elements)) + " " + std::to_string(line.number);
+}
+
+std::string ShowLine(const SourceLine& line, const CheckReport& report) {
+  return ShowPlace(line, report) + ": " + line.text + "\n";
+}
+
+std::string ShowStates(const linearizability::FinalStates& finals) {
+  std::string shown;
+  for (std::size_t i = 0; i < finals.states.size() && i < kMostStates; ++i) {
+    shown += (i == 0 ? "" : " or ") + Shortened(finals.states[i], kMostValue);
+  }
+  if (finals.states.size() > kMostStates) {
+    shown += " or " + std::to_string(finals.states.size() - kMostStates) + " others";
+  }
+  if (!finals.complete) shown += finals.states.empty() ? "not known" : ", perhaps others";
+  return shown;
+}
+
+std::string ShowKeys(const CheckReport& report) {
+  std::string shown;
+  for (std::size_t i = 0; i < report.keys.size() && i < kMostKeys; ++i) {
+    const KeyReport& key = report.keys[i];
+    shown += "    " + (key.key.empty() ? "the object" : "key " + Shortened(key.key, 40)) + ": " +
+             ShowStates(key.finals) + "\n";
+  }
+  if (report.keys.size() > kMostKeys) {
+    shown += "    and " + std::to_string(report.keys.size() - kMostKeys) + " more keys\n";
+  }
+  return shown;
+}
+
+std::string ShowConflict(const CheckReport& report) {
+  if (report.conflict.empty()) return "";
+  if (report.conflict.size() == 1) {
+    return "  No order gives that answer, whatever the other answers were.\n";
+  }
+  std::string shown = "  No order gives all of these answers, whatever the other answers were:\n";
+  for (std::size_t i = 0; i < report.conflict.size() && i < kMostAnswers; ++i) {
+    shown += "    " + ShowLine(report.conflict[i], report);
+  }
+  if (report.conflict.size() > kMostAnswers) {
+    shown += "    and " + std::to_string(report.conflict.size() - kMostAnswers) + " more\n";
+  }
+  return shown;
+}
+
+std::string ShowWarnings(const CheckReport& report) {
+  std::string shown;
+  for (const std::string& warning : report.warnings) shown += "  " + warning + "\n";
+  return shown;
+}
+
+// Which limit ended the check, where, and what to try.
+std::string ShowReached(const CheckReport& report, const CheckSettings& settings) {
+  const ReachedReport& reached = report.reached;
+  std::string shown = "  undecided: ";
+  const bool linearizable = report.level == consistency::Level::kLinearizable;
+  switch (reached.limit) {
+    case HitLimit::kConfigurations:
+      shown += "the search tried " + WithCommas(reached.configurations) +
+               " configurations; try --max-configurations " +
+               std::to_string(settings.limits.configurations * 10);
+      break;
+    case HitLimit::kMemory: {
+      const std::uint64_t megabytes = std::max<std::uint64_t>(settings.limits.bytes >> 20, 64);
+      shown += "the search needs more memory than --memory allows; try --memory " +
+               std::to_string(megabytes * 4) + "MiB";
+      break;
+    }
+    case HitLimit::kTime:
+      shown += "--timeout expired after " + WithCommas(reached.configurations) +
+               " configurations; try ten times as long";
+      break;
+    case HitLimit::kUnsupported:
+    case HitLimit::kNone:
+      shown += linearizable
+                   ? "the object has too many possible states"
+                   : "where strings are appended, this is decided only if a stronger level holds";
+      break;
+  }
+  shown += "\n";
+  if (!reached.key.empty()) shown += "  key: " + Shortened(reached.key, 40) + "\n";
+  if (reached.line.number > 0) {
+    shown += linearizable ? "  all answers before " + ShowPlace(reached.line, report) +
+                                " can be explained: " + reached.line.text + "\n"
+                          : "  the longest order lacks " + ShowLine(reached.line, report);
+  }
+  return shown;
+}
+
+// Explains the verdict for a consistency level weaker than linearizability.
+std::string ShowLevel(const CheckReport& report, bool brief) {
+  if (!report.explanation.has_value()) return "";
+  const std::vector<std::string>& why = report.explanation->why;
+  std::string shown = "  " + why.front() + "\n";
+  if (brief) return shown;
+  for (std::size_t i = 1; i < why.size(); ++i) shown += "    " + why[i] + "\n";
+  shown += "  The lines:\n";
+  for (const SourceLine& line : report.conflict) shown += "    " + ShowLine(line, report);
+  return shown + DrawOperations(*report.explanation);
+}
+
+}  // namespace
+
+std::string_view ColorOf(Verdict verdict, const Style& style) {
+  if (verdict == Verdict::kOk) return style.green;
+  return verdict == Verdict::kViolation ? style.red : style.yellow;
+}
+
+std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, const Style& style,
+                      bool brief) {
+  const linearizability::Finding& finding = report.finding;
+  std::string shown = report.file + ": " + std::string(ColorOf(finding.verdict, style)) +
+                      std::string(EnumName(finding.verdict)) + std::string(style.plain) + ", " +
+                      Counted(report.operations, "operation", "operations") + ", " + report.model;
+  const bool linearizable = report.level == consistency::Level::kLinearizable;
+  if (!linearizable) shown += ", " + std::string(EnumName(report.level));
+  shown += ShowSkippedReads(report.skipped_reads) + "\n";
+  if (finding.verdict == Verdict::kUnknown) {
+    return shown + ShowReached(report, settings) + ShowWarnings(report);
+  }
+  if (report.verdict_only) return shown + ShowWarnings(report);
+  if (!linearizable) return shown + ShowLevel(report, brief) + ShowWarnings(report);
+  if (finding.verdict == Verdict::kViolation) {
+    shown += "  no order explains " + ShowLine(report.answered, report);
+    shown += "  its operation was invoked in " + ShowLine(report.invoked, report);
+    if (!report.key.empty()) shown += "  key: " + Shortened(report.key, 40) + "\n";
+    shown += ShowConflict(report);
+    if (!finding.exact) {
+      shown += "  an earlier violation is possible: it was not ruled out\n";
+    }
+  }
+  shown += ShowWarnings(report);
+  if (brief) return shown;
+  if (report.explanation.has_value()) {
+    for (const std::string& sentence : report.explanation->why) shown += "  " + sentence + "\n";
+    shown += DrawOperations(*report.explanation);
+  }
+  if (finding.verdict == Verdict::kViolation) {
+    shown += report.last_explained.number == 0 ? "  Nothing came before it.\n"
+             : report.last_explained.number == report.answered.number
+                 ? "  The longest linearizable prefix ends just before that answer.\n"
+                 : "  The longest linearizable prefix ends with " +
+                       ShowPlace(report.last_explained, report) + ".\n";
+  }
+  const std::string keys = ShowKeys(report);
+  return keys.empty() ? shown : shown + "  The values could then have been:\n" + keys;
+}
+
+std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& given,
+                          std::string command) {
+  const ReadOptions answered = inquiry.options.value_or(given);
+  const auto add = [&command](const std::string& flag, const std::string& value) {
+    command += " " + flag + (value.starts_with('-') ? "=" : " ") + ShellWord(value);
+  };
+  for (const auto& [column, meaning] : answered.columns) {
+    const std::string* const unit = UnitFor(meaning, answered);
+    const bool adds_unit = unit != nullptr && *unit != *UnitFor(meaning, given);
+    if (!given.columns.contains(column) || adds_unit)
+      add("--column", column + "=" + std::string(EnumName(meaning)) + (adds_unit ? *unit : ""));
+  }
+  for (const auto& [word, outcome] : answered.outcomes) {
+    if (!given.outcomes.contains(word))
+      add("--outcome", word + "=" + std::string(EnumName(outcome)));
+  }
+  if (answered.initial.has_value() && !given.initial.has_value()) {
+    const InitialValue& initial = *answered.initial;
+    add("--initial", initial.kind == InitialValue::Kind::kText ? '"' + initial.text + '"'
+                                                               : std::to_string(initial.number));
+  }
+  if (answered.failed_cas != given.failed_cas)
+    add("--failed-cas", std::string(EnumName(answered.failed_cas)));
+  std::string text = "no verdict yet, because the file can be read in several ways.\n";
+  for (const std::string& question : inquiry.questions) text += question + "\n";
+  return text + "Review the suggested flags, and run:\n  " + command;
+}
+
+std::string ShowPassedOver(const std::vector<std::string>& files) {
+  constexpr std::size_t kMost = 8;
+  std::string shown = "Skipped " + std::to_string(files.size()) +
+                      (files.size() == 1 ? " other file: " : " other files: ");
+  for (std::size_t i = 0; i < files.size() && i < kMost; ++i) {
+    shown += (i == 0 ? "" : ", ") + files[i];
+  }
+  return shown + (files.size() > kMost ? ", ...\n" : "\n");
+}
+
+}  // namespace stampede
