@@ -173,3 +173,31 @@ test('a message that does not say in which step it was sent is drawn from the on
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
+
+test('servers that are tested as binaries have the names of their hosts', async () => {
+  const {page: other, blocks: details} = finding();
+  const [run] = other.runs;
+  run.names.nodes = ['master', 'worker-0', 'worker-1', 'c0', 'c1'];
+  run.told = [{step: steps.guilty, text: 'ERROR the lease is gone', worth: 100}]; // only binaries have such lines
+  const page = await browser.open(html(other, details));
+  assert.match(await page.locator('.story-panel').innerText(), /on three servers: master \(r0\), worker-0 \(r1\) and worker-1 \(r2\)\./);
+  assert.equal(await page.locator('.head', {hasText: 'worker-0'}).locator('small').textContent(), 'r1');
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+});
+
+test('the faults of the run are listed, and one sentence covers all dropped messages', async () => {
+  const {page: other, blocks: details, lost} = finding();
+  const {messages} = other.runs[0];
+  const dropped = 1; // a fate
+  messages.fate[lost] = dropped;
+  const later = messages.name.indexOf('StartView#1 r2->r1');
+  messages.fate[later] = dropped;
+  messages.received[later] = 0;
+  const page = await browser.open(html(other, details));
+  assert.match(await page.locator('.story-panel').innerText(), /A fault drops Prepare#1 r0->r2, and one more message until 51\.9 ms\./);
+  await page.getByRole('tab', {name: 'Reproduce'}).click();
+  assert.equal(await page.locator('.rerun section', {hasText: 'Faults in this run'}).locator('p').innerText(), 'cut, clock-jump, drop');
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+});
