@@ -22,6 +22,8 @@ std::string EarlierWording(const std::string& line) {
                 {" has not retried yet", " has yet to ask again"},
                 {" is waiting for a response to ", " waits for the answer to "},
                 {"although no fault is being injected", "although no fault strikes"},
+                {": its server has started", ": term 0, serving"},
+                {": its server has not started", ": term 0, not serving"},
                 {", not a group member", ", no member"},
                 {"the leader keeps changing, although no fault is injected",
                  "no leader stays, though no fault strikes"},

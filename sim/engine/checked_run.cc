@@ -263,8 +263,14 @@ void CheckedRun::Violate(Violation violation) {
 // Adds to a violation of liveness what only the World knows.
 void CheckedRun::SayWhatWaits(Violation& violation) const {
   const std::string promise = internal::Hint("its CanProgress", "{progress}");
-  for (std::string& detail : violation.details)
+  for (std::string& detail : violation.details) {
     absl::StrReplaceAll({{"its CanProgress", promise}}, &detail);
+    // A binary has no terms, and its summary only says whether it has started.
+    if (!world_->nodes().facts().vocabulary.is_of_binaries()) continue;
+    absl::StrReplaceAll({{": term 0, serving", ": its server has started"},
+                         {": term 0, not serving", ": its server has not started"}},
+                        &detail);
+  }
   constexpr std::size_t kMostWaits = 3;
   std::vector<std::string> lines;
   for (std::uint16_t c = 0; c < world_->slots().clients && lines.size() < kMostWaits; ++c) {
