@@ -245,20 +245,21 @@ Vsr::Operation Vsr::DrawOperation(const Cluster<Vsr>& cluster, std::uint64_t key
     const std::int64_t amount = Between(Draw(draw, 1), 1, 9);
     return Payload(absl::StrCat(Chance(draw, kMillion / 3) ? "sub " : "add ", amount));
   }
-  const std::string object = absl::StrCat("k", Below(Draw(draw, 1), 3));
-  const std::string value = absl::StrCat("c", client, ".", index);  // unique for each write
+  const std::uint64_t object = Below(Draw(draw, 1), 3);
+  // The value is unique for each write.
+  const auto write = [&](const char* verb, const std::string& old = "") {
+    return Payload(absl::StrCat(verb, object, old, " c", client, ".", index));
+  };
   switch (kind) {
-    case OperationKind::kGet: return Payload("get " + object);
-    case OperationKind::kAppend: return Payload("append " + object + " " + value);
+    case OperationKind::kGet: return Payload(absl::StrCat("get k", object));
+    case OperationKind::kAppend: return write("append k");
     case OperationKind::kPut: break;
-    case OperationKind::kCas: {
-      const std::string old = Chance(Draw(draw, 2), kMillion / 2) || index == 0
-                                  ? "unset"
-                                  : absl::StrCat("c", client, ".", index - 1);
-      return Payload("cas " + object + " " + old + " " + value);
-    }
+    case OperationKind::kCas:
+      return write("cas k", Chance(Draw(draw, 2), kMillion / 2) || index == 0
+                                ? " unset"
+                                : absl::StrCat(" c", client, ".", index - 1));
   }
-  return Payload("put " + object + " " + value);
+  return write("put k");
 }
 
 absl::Status Vsr::ValidateOperation(const Cluster<Vsr>& cluster, const Operation& operation) {

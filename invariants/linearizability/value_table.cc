@@ -201,25 +201,28 @@ std::string ValueTable::Show(ValueId value) const {
 }
 
 void ValueTable::Truncate(std::size_t size) {
-  values_.resize(std::min(size, values_.size()));
+  const std::size_t had = values_.size();
+  values_.resize(std::min(size, had));
   crowded_at_ = kFewestCrowded;
   std::size_t end = 0;
   for (const Value& value : values_) {
     if (value.kind == Kind::kText && value.flat) end = std::max(end, value.offset + value.length);
   }
   text_.resize(end);
-  // Shrink large tables: clearing them would slow down every later short history.
-  const auto slots_for = [](std::size_t in_use, std::size_t kept) {
-    return std::max({kFewestSlots, std::min(kept, kMostSlotsKept), std::bit_ceil(2 * in_use + 2)});
+  // The tables get the size that the last history needed. Most histories of a hunt are short, and
+  // would otherwise each clear the tables of the longest one.
+  const auto slots_for = [](std::size_t in_use, std::size_t before) {
+    return std::max({kFewestSlots, std::min(std::bit_ceil(2 * before), kMostSlotsKept),
+                     std::bit_ceil(2 * in_use + 2)});
   };
-  slots_.assign(slots_for(values_.size(), slots_.size()), Slot{});
+  slots_.assign(slots_for(values_.size(), had), Slot{});
   for (ValueId id = 1; id < values_.size(); ++id) Link(id);
   std::vector<Pair> old;
   old.swap(concats_);
   std::erase_if(old, [this](const Pair& pair) {
     return pair.whole == kNil || std::max({pair.first, pair.second, pair.whole}) >= values_.size();
   });
-  concats_.resize(slots_for(old.size(), old.capacity()));
+  concats_.resize(slots_for(old.size(), concat_count_));
   concat_count_ = 0;
   for (const Pair& pair : old) {
     std::size_t at = PairKey(pair.first, pair.second) & (concats_.size() - 1);

@@ -97,23 +97,27 @@ void AnyNetwork::Lose(std::uint32_t index, Time now, ObserverRef& observer, Even
 
 void AnyNetwork::ReleaseHeld(const ReleasePoint& point, bool healed, Time now,
                              AnyAdversary& adversary, ObserverRef& observer, EventQueue& queue) {
-  std::size_t kept = 0;
-  for (const std::uint32_t index : held_) {
-    Envelope& message = envelopes_[index];
-    const MessageName& name = message.name;
-    if (!healed && !message.follows && !adversary.Releases(name, point)) {
-      held_[kept++] = index;
-      continue;
-    }
-    if (!healed && !message.follows) observer.OnReleased(name, point);
+  // A walk holds hundreds of messages and releases none, so the loop that skips them is kept short.
+  const auto stays = [&decider = adversary.get(), &point,
+                      all = envelopes_.data()](std::uint32_t index) {
+    return !all[index].follows && !decider.Releases(all[index].name, point);
+  };
+  auto kept = held_.begin();
+  for (auto next = kept; next != held_.end(); ++next) {
+    const auto skipped = next;
+    if (!healed) next = std::find_if_not(next, held_.end(), stays);
+    kept = kept == skipped ? next : std::copy(skipped, next, kept);
+    if (next == held_.end()) break;
+    Envelope& message = envelopes_[*next];
+    if (!healed && !message.follows) observer.OnReleased(message.name, point);
     message.follows = true;
-    if (options_.ordered && IsKeptBack(index)) {
-      held_[kept++] = index;
-      continue;
+    if (options_.ordered && IsKeptBack(*next)) {
+      *kept++ = *next;
+    } else {
+      SendOff(*next, now, queue);
     }
-    SendOff(index, now, queue);
   }
-  held_.resize(kept);
+  held_.erase(kept, held_.end());
 }
 
 void AnyNetwork::Release(std::uint32_t index, Time now, EventQueue& queue) {

@@ -140,7 +140,8 @@ AnyWorld::Did AnyWorld::DoNow(const CrashDuringStep& command) {
 AnyWorld::Did AnyWorld::DoNow(const ChangeFaults& command) {
   if (healed_) return Did::kNothing;
   observer().OnCommand(command, now_);
-  earlier_faults_ = std::exchange(faults_, command.faults);
+  std::swap(faults_, earlier_faults_);
+  faults_ = command.faults;  // reuses the memory
   Cover([&](auto& coverage, const auto& replicas) {
     coverage.OnFaults(faults_, earlier_faults_, replicas);
   });

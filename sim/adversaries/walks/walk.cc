@@ -165,10 +165,16 @@ void Walk::AddStalls(FaultState& faults) const {
 
 void Walk::ChangeStalls(ReplicaSet stalled, CheckedRun& run) {
   stalled_ = stalled;
-  FaultState faults;
-  faults.Reset(run.any_world().slots());
+  ResetChange(run.any_world());
+  run.Do(change_);
+}
+
+// Makes `change_` the command that leaves only the stalls, and returns its faults.
+FaultState& Walk::ResetChange(const AnyWorld& world) {
+  FaultState& faults = std::get<ChangeFaults>(change_).faults;
+  faults.Reset(world.slots());
   AddStalls(faults);
-  run.Do(ChangeFaults{std::move(faults)});
+  return faults;
 }
 
 // --- Messages ------------------------------------------------------------------------------------

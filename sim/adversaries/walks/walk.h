@@ -29,6 +29,7 @@
 #include "stampede/sim/adversaries/crash_points.h"
 #include "stampede/sim/adversaries/swarm_plan.h"
 #include "stampede/sim/adversaries/walks/walk_style.h"
+#include "stampede/sim/command.h"
 #include "stampede/sim/faults/fault_kinds.h"
 
 namespace stampede {
@@ -93,6 +94,7 @@ class Walk {
   void NoticeProgress(const AnyWorld& world);
   bool AwaitsDisks(const AnyWorld& world);
   void ChangeStalls(ReplicaSet stalled, CheckedRun& run);
+  FaultState& ResetChange(const AnyWorld& world);
   bool IsInside(const MessageName& message) const;
   void MakeReady(const MessageName& message, std::uint64_t age);
   bool Deliver(CheckedRun& run);
@@ -144,6 +146,7 @@ class Walk {
   Time until_;    // the World advances up to here before the next choice
   int idle_ = 0;  // phases in a row without a step
   ReplicaSet stalled_;
+  Command change_ = ChangeFaults();  // a member, so that firing a timer allocates nothing
   std::vector<ReplicaSummary> roles_;
   std::optional<NodeId> leader_;   // the latest
   std::optional<NodeId> changed_;  // the replica with the latest change of role

@@ -346,9 +346,13 @@ bool Walk::FireNext(std::optional<NodeId> of, CheckedRun& run) {
     return std::tuple(std::ranges::count(fired_, place) / (is_other ? 1 : 2), is_other,
                       timers.at(place).deadline);
   };
+  std::tuple<std::ptrdiff_t, bool, Time> best;
   const auto consider = [&](NodeId node) {
     timers.ForEachSet(world.slots().SlotOf(node), [&](std::uint32_t place) {
-      if (!next.has_value() || rank(place) < rank(next->place)) next = {node, place};
+      const auto own = rank(place);
+      if (next.has_value() && own >= best) return;
+      next = {node, place};
+      best = own;
     });
   };
   if (of.has_value()) {
@@ -376,9 +380,7 @@ bool Walk::Fire(std::optional<SetTimer> timer, ReplicaSet along, CheckedRun& run
     leap_ = {*timer, state.count, along};
     until_ = world.now() + world.settings().window;
   }
-  FaultState faults;
-  faults.Reset(world.slots());
-  AddStalls(faults);
+  FaultState& faults = ResetChange(world);
   for (const NodeId id : along& world.up()) {
     Duration jump = std::min(left, longest_jump_);
     world.timers().ForEachSet(id.index(), [&](std::uint32_t place) {
@@ -390,7 +392,7 @@ bool Walk::Fire(std::optional<SetTimer> timer, ReplicaSet along, CheckedRun& run
   }
   faults.node(state.slot).clock_jump = std::min(left, longest_jump_);
   Count(FaultKind::kClockJump);
-  return run.Do(ChangeFaults{std::move(faults)});
+  return run.Do(change_);
 }
 
 }  // namespace stampede
