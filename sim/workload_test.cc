@@ -75,6 +75,29 @@ TEST(Mix, IsThatOfTheProtocolUnlessAnotherIsAskedFor) {
   EXPECT_EQ(CountOf(RunOptions<Mixed>()).size(), 3u);  // none of its own: all alike
 }
 
+struct Sharded : Echo {
+  static constexpr LayoutRole kLayout[] = {{.name = "controller"},
+                                           {.name = "shard", .groups = 2, .size = {3, 7}}};
+};
+
+TEST(GroupSizes, ManyWalksGiveOneGroupTwoMoreReplicas) {
+  HuntSettings<Sharded> settings;
+  settings.strategy = Strategy::kWalks;
+  const auto count_runs = [&](int first, int second) {
+    int runs = 0;
+    for (std::uint64_t i = 0; i < 1'000; ++i) {
+      const GroupSizes sizes = DrawRunOptions(i, settings).cluster.groups;
+      runs += sizes[0] == 1 && sizes[1] == first && sizes[2] == second ? 1 : 0;
+    }
+    return runs;
+  };
+  EXPECT_NEAR(count_runs(3, 3), 667, 50);
+  EXPECT_NEAR(count_runs(5, 3), 146, 40);
+  EXPECT_NEAR(count_runs(3, 5), 146, 40);
+  settings.groups[1] = 4;
+  EXPECT_NEAR(count_runs(4, 5), 300, 50);
+}
+
 TEST(Mix, IsDrawnForEachRun) {
   std::map<std::string, int> runs;
   std::map<std::size_t, int> sizes;

@@ -94,6 +94,23 @@ std::uint64_t SaltOfConflicts(std::uint64_t key, const AnyOptions& options) {
   return best.second;
 }
 
+// The smallest layout, except that one group gets two more replicas if it can. It then tolerates
+// one more failure, which a bug needs if a stale answer must complete a quorum of three.
+AnyOptions::Shape DrawOneLargerGroup(std::uint64_t key, const AnyHuntSettings& settings) {
+  const auto roles = settings.base->facts().vocabulary.roles;
+  const ClusterLayout smallest(roles, settings.groups, 0);
+  GroupSizes groups = smallest.sizes();
+  std::uint64_t candidates = 0;
+  for (const ReplicaGroup group : smallest) {
+    const GroupSizeRange range = group.role->size;
+    if (settings.groups[group.number] != 0 || range.least == range.most) continue;
+    if (Below(Draw(key, group.number), ++candidates) != 0) continue;
+    groups = smallest.sizes();
+    groups[group.number] = static_cast<std::uint8_t>(std::min<int>(range.least + 2, range.most));
+  }
+  return {.replicas = ClusterLayout(roles, groups, 0).replicas(), .groups = groups};
+}
+
 // Draws the cluster. Some strategies have more to do in some configurations, and draw several times
 // to find one: exiles need spare machines, and walks can wipe disks where that is promised.
 void DrawClusterFor(Strategy strategy, std::uint64_t key, const AnyHuntSettings& settings,
@@ -269,13 +286,15 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   AnyOptions::Shape sizes;
   sizes.replicas =
       shape.fewest_replicas ? std::ranges::min(settings.replicas) : pick(settings.replicas, 1);
-  if (shape.middle_replicas && !shape.fewest_replicas)
+  const bool is_middle = shape.middle_replicas && !shape.fewest_replicas;
+  if (is_middle)
     sizes.replicas = NearestTo(std::ranges::min(settings.replicas) + 2, settings.replicas);
   if (!facts.vocabulary.roles.empty()) {
     std::optional<std::uint16_t> total;
     if (settings.fixed.replicas || shape.fewest_replicas)
       total = settings.fixed.replicas ? sizes.replicas : 0;
-    sizes = DrawSizesOfGroups(Draw(key, 12), settings, total);
+    sizes = is_middle && !total.has_value() ? DrawOneLargerGroup(Draw(key, 12), settings)
+                                            : DrawSizesOfGroups(Draw(key, 12), settings, total);
   }
   if (facts.has_clients) {
     sizes.clients =
