@@ -345,6 +345,8 @@ def test_a_client_without_good_answers_is_a_finding(folder, each_line, violation
     code, said = hunt(with_client(folder, each_line), "--no-shrink")
     assert code == 1
     assert re.search(f"VIOLATION .*{violation}", said), said
+    if violation == "progress":
+        assert "its server has started" in said and "term 0" not in said, said
 
 
 @pytest.mark.parametrize(
