@@ -97,7 +97,9 @@ std::string UnsyncedWrites::TellCrash(NodeId node, DiskLoss loss) const {
   const auto waiting = tears || keeps ? std::ranges::find(queue, 0, &Entry::step) : queue.begin();
   const std::string cached = ShowWrites(queue.begin(), waiting);
   const std::string lost = ShowWrites(waiting, queue.end());
-  if (cached.empty() && lost.empty()) return "; all its writes were synced";
+  if (cached.empty() && lost.empty())
+    return tears ? "; but no write was in progress, so its disk is intact"
+                 : "; all its writes were synced";
   return (cached.empty() ? "" : (tears ? "; it tears " : "; it keeps ") + cached) +
          (lost.empty() ? "" : "; it loses " + lost);
 }

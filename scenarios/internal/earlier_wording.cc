@@ -24,6 +24,7 @@ std::string EarlierWording(const std::string& line) {
                 {"although no fault is being injected", "although no fault strikes"},
                 {": its server has started", ": term 0, serving"},
                 {": its server has not started", ": term 0, not serving"},
+                {"its CanProgress or GroupCanProgress", "its CanProgress"},
                 {", not a group member", ", no member"},
                 {"the leader keeps changing, although no fault is injected",
                  "no leader stays, though no fault strikes"},

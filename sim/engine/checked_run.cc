@@ -262,7 +262,10 @@ void CheckedRun::Violate(Violation violation) {
 
 // Adds to a violation of liveness what only the World knows.
 void CheckedRun::SayWhatWaits(Violation& violation) const {
-  const std::string promise = internal::Hint("its CanProgress", "{progress}");
+  const std::string promise =
+      internal::Hint(world_->nodes().layout().is_declared() ? "its CanProgress or GroupCanProgress"
+                                                            : "its CanProgress",
+                     "{progress}");
   for (std::string& detail : violation.details) {
     absl::StrReplaceAll({{"its CanProgress", promise}}, &detail);
     // A binary has no terms, and its summary only says whether it has started.
