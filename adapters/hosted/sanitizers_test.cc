@@ -1,8 +1,10 @@
 // This program has a sanitizer, as a user's may, whatever the libraries were built with.
+#include <dlfcn.h>
 #include <gtest/gtest.h>
 #include <string_view>
 #include <unistd.h>
 
+#include "stampede/hosted/internal/calls.h"
 #include "stampede/hosted/internal/real_calls.h"
 #include "stampede/hosted/internal/system_calls.h"
 
@@ -24,6 +26,15 @@ TEST(ASanitizer, ChecksATypeInAStep) {
   const int corners = shape->Corners();
   EXPECT_EQ(watch.failed_claim(), "");
   EXPECT_EQ(corners, 4);
+}
+
+// A lookup would allocate, and it would replace the error that dlerror() reports.
+TEST(ASanitizer, YieldsWithoutLookingUpASymbol) {
+  ASSERT_EQ(dlsym(RTLD_DEFAULT, "no_such_symbol"), nullptr);
+  CallLibrary(Call::k_sched_yield, {});
+  const char* const error = dlerror();
+  ASSERT_NE(error, nullptr);
+  EXPECT_NE(std::string_view(error).find("no_such_symbol"), std::string_view::npos) << error;
 }
 
 TEST(ASanitizer, ExcusesNoCallOfTheNode) {

@@ -203,6 +203,12 @@ std::int64_t CallLibrary(Call call, const Arguments& arguments) {
   return reinterpret_cast<std::int64_t (*)(std::int64_t, ...)>(function)(a, b, c, d, e, f, g);
 }
 
+// At exit, LeakSanitizer locks the allocator and then yields until its own thread has started. If
+// that were the first sched_yield, its lookup would allocate and deadlock.
+[[gnu::constructor]] static void LookUpYield() {
+  CallLibrary(Call::k_sched_yield, {});
+}
+
 template <Call kCall>
 using Returned = std::conditional_t<kCall == Call::k_drand48, double, std::int64_t>;
 
