@@ -9,50 +9,33 @@ namespace stampede {
 
 void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
+  // A worker reuses this object, and a replay does not. Any field that the last walk left behind
+  // would make the two differ.
+  const auto counts = counts_;
+  *this = Walk();
+  counts_ = counts;
   key_ = phase_key_ = key;
-  draws_ = 0;
   style_ = DrawWalkStyle(key, shape, world.nodes().facts().vocabulary.summarizes);
   heard_ = NodeId::Client(0);
   crash_points_.Start(SubKey(key, "crash points"), style_.crash_points);
-  answers_.fill(0);
-  answered_.Clear();
-  unanswered_.reset();
-  favourite_.reset();
-  rival_.reset();
-  racing_.Clear();
-  sequels_.clear();
   longest_jump_ = Narrower(shape.faults.clocks, shape.budget.clocks).jump;
   most_jumps_ = longest_jump_ >= ClockBounds().jump ? 8 : 1;
-  leap_.reset();
   if (!shape.faults.Allows(FaultKind::kClockJump)) longest_jump_ = Duration();
   last_step_ = shape.exact_events ? Adversary::kNever : world.steps() + style_.steps;
   free_steps_ = shape.exact_events ? 0 : style_.steps;
-  idle_steps_ = last_timer_ = 0;
-  futile_.fill(0);
-  elector_.reset();
-  led_.Clear();
-  left_out_.Clear();
-  short_broadcasts_ = 0;
   seen_steps_ = world.steps();
   until_ = world.steps() == 0 ? world.now() + kMoment : world.now();
-  idle_ = 0;
   // A cluster that has just booted comes to rest first, in most walks.
   move_ = Move::kRevive;
   end_ = End::kDelivery;
   left_ = world.steps() == 0 && Flip(kMillion / 4 * 3) ? 8 * shape.replicas : 0;
-  timers_ = 0;
-  is_made_ = true;
   roles_.assign(world.roles().begin(), world.roles().end());
-  leader_.reset();
-  changed_.reset();
   for (const NodeId id : world.up()) {
     const ReplicaSummary& role = roles_[id.index()];
     if (role.leading && (!leader_.has_value() || role.term > roles_[leader_->index()].term))
       leader_ = id;
   }
-  stalled_.Clear();
   circle_ = ReplicaSet::First(shape.replicas);
-  ready_.clear();
   world.network().ForEachInFlight(
       [this](const MessageName& message, bool held, std::uint64_t step) {
         if (!held) MakeReady(message, step << 8);
