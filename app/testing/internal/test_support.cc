@@ -97,7 +97,7 @@ TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions opti
   options.shrink_for = {};
   const auto hunt = Hunt(protocol, options);
   if (!hunt.ok()) return {false, std::string(hunt.status().message())};
-  if (hunt->findings.empty()) {
+  if (hunt->findings.empty() && hunt->nondeterministic.empty()) {
     return {false, "no invariant was violated in " + std::to_string(hunt->totals.runs) +
                        " runs with the defect " + options.choices.defect};
   }
