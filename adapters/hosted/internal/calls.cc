@@ -139,6 +139,7 @@ std::int64_t LeaveBehind(Call call, const Arguments& arguments) {
   };
   const auto* const destruction =
       new Destruction(PointerIn<void(void*)>(arguments[0]), PointerIn<void>(arguments[1]));
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): `destroy` deletes it
   return CallLibrary(call, {reinterpret_cast<std::int64_t>(destroy),
                             reinterpret_cast<std::int64_t>(destruction), arguments[2]});
 }
