@@ -35,8 +35,8 @@ namespace {
 absl::StatusOr<scenario::Scenario> WorldOf(const ProtocolDriver& protocol,
                                            const ExploreOptions& options) {
   RunChoices choices;
-  choices.replicas = {options.replicas};
-  choices.clients = {options.clients};
+  choices.replicas.assign(1, options.replicas);
+  choices.clients.assign(1, options.clients);
   choices.defect = options.defect;
   choices.settings = options.settings;
   choices.disable = options.disable;
