@@ -32,7 +32,8 @@
 
 namespace stampede {
 
-inline constexpr int kScenarioVersion = 2;
+// The newest version of the format.
+inline constexpr int kScenarioVersion = 3;
 
 }  // namespace stampede
 
@@ -94,7 +95,8 @@ struct OnMessages {
   // Empty, or for each message the fields that identify it: "Prepare r0->r1 with op == 2".
   std::vector<std::vector<Condition::Test>> contents = {};
   std::optional<Duration> span = {};  // of kEvery: how long it lasts
-  STAMPEDE_FIELDS(OnMessages, verb, messages, which, by, with, contents, span)
+  bool holds_copy = false;            // of kDuplicate: the copy waits until it is released
+  STAMPEDE_FIELDS(OnMessages, verb, messages, which, by, with, contents, span, holds_copy)
 
   std::vector<Condition::Test> ContentOf(std::size_t message) const {
     return message < contents.size() ? contents[message] : std::vector<Condition::Test>();
@@ -135,7 +137,7 @@ struct Restart {
   NodeId node;
   STAMPEDE_FIELDS(Restart, node)
 };
-// Ends the cuts of these links. Without links, heals the whole run.
+// Ends the cuts of these links. Without links, ends all faults; before version 3, permanently.
 struct Heal {
   std::vector<LinkPattern> links;
   STAMPEDE_FIELDS(Heal, links)
@@ -194,9 +196,14 @@ struct Upgrade {
   std::uint32_t version = 0;
   STAMPEDE_FIELDS(Upgrade, node, version)
 };
-using Action =
-    std::variant<Invoke, Fire, OnMessages, Inject, Crash, Entropy, Restart, Resume, Heal, Run,
-                 Until, Check, Settle, CheckThat, Never, Sync, Clock, Hold, Automatic, Upgrade>;
+// Ends the faults and the rules about messages that the steps with this name have begun.
+struct EndRule {
+  std::string name;
+  STAMPEDE_FIELDS(EndRule, name)
+};
+using Action = std::variant<Invoke, Fire, OnMessages, Inject, Crash, Entropy, Restart, Resume, Heal,
+                            Run, Until, Check, Settle, CheckThat, Never, Sync, Clock, Hold,
+                            Automatic, Upgrade, EndRule>;
 
 // Where something was read from. It is for messages, and makes no difference to ==.
 template <class T>
@@ -206,7 +213,7 @@ struct Origin {
 };
 
 struct Step {
-  std::string name;  // for AfterStep
+  std::string name;  // for AfterStep and EndRule
   std::string note;  // for the reader
   Trigger trigger;
   Action action;
@@ -214,6 +221,13 @@ struct Step {
   // The step as JSON, if it names nodes by their roles, such as "the leader". `action` then names
   // other nodes in their places.
   std::string with_roles = {};
+  bool is_optional = false;  // it may have no effect
+  // The reader unrolls `repeat`, so a step's index may differ from its place in the file.
+  Origin<std::string> pointer = {};       // such as "/steps/2/steps/0"; empty: its index applies
+  Origin<std::uint32_t> repetition = {};  // from 1; 0: it is not repeated
+  // The name of a group stands for several nodes or links. For each one in the action's list, this
+  // has the index of the item in the file. Empty if the two lists correspond.
+  Origin<std::vector<std::uint32_t>> written_items = {};
   friend bool operator==(const Step&, const Step&) = default;
 };
 
@@ -311,6 +325,7 @@ struct Scenario {
   std::optional<ExamOptions> exam = {};  // see ExamOf()
   std::optional<Flexible> flexible = {};
   std::optional<SavedFinding> finding = {};
+  int version = 2;  // of the format, whose rules and defaults apply. Version 1 is read as 2
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 
@@ -335,6 +350,10 @@ absl::Status WithLine(const absl::Status& error, std::string_view text);
 absl::Status WithLine(const absl::Status& error, const scenario::Scenario& scenario);
 // "line 7, step 3" for the step of index 2. The line is left out if it is 0.
 std::string ShowPlaceOfStep(std::size_t index, std::uint32_t line);
+// The same for a step of `scenario`, which may be repeated: "line 7, step 3.1, repetition 2".
+std::string ShowPlaceOfStep(const scenario::Scenario& scenario, std::size_t index);
+// The JSON pointer of a step in the scenario's file.
+std::string PointerOfStep(const scenario::Scenario& scenario, std::size_t index);
 
 // The text of a scenario file, one step per line. `schema` is a path or URL for editors.
 std::string WriteScenario(const scenario::Scenario& scenario, const Vocabulary& vocabulary,

@@ -39,6 +39,7 @@ std::vector<Condition::Test> TestsOf(const scenario::OnMessages& on, std::size_t
 }  // namespace
 
 void ScenarioDriver::ArmNamed(const scenario::OnMessages& on, std::size_t index, RunControl& run) {
+  effects_.OnBegin(index, run);
   for (std::size_t i = 0; i < on.messages.size(); ++i) {
     if (!skips() && !on.ContentOf(i).empty())
       conditions_.HasFields(index, on.messages[i], on.contents[i], run);
@@ -59,7 +60,12 @@ bool ScenarioDriver::AddRule(const scenario::OnMessages& on, std::size_t message
     };
   }
   AdversaryOf(run).SetRun(run);
-  rules_[AdversaryOf(run).Rule(pattern, MessageFaultOf(on), every, std::move(filter))] = index;
+  Rule& rule = rules_[AdversaryOf(run).Rule(pattern, MessageFaultOf(on), every, std::move(filter),
+                                            on.holds_copy)];
+  rule = {{index, message}, std::nullopt, !arranged_};
+  if (on.span.has_value()) rule.until = run.now() + *on.span;
+  AwaitEndOf(index, on.span, run);
+  holds_copies_ |= on.holds_copy;
   return true;
 }
 
@@ -69,8 +75,12 @@ bool ScenarioDriver::RefuseTriggeredWait() {
 }
 
 bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
-  if (run.healed()) why_ = "the faults have already healed, so no new fault can be injected";
-  return !run.healed();
+  if (!run.healed()) return true;
+  why_ = "the faults have already healed, so no new fault can be injected";
+  why_ += scenario_->version < 3
+              ? R"(. With "version": 3, faults can follow {"heal": "all"})"
+              : R"(. Between two phases, use {"heal": "all"} and "until" instead of "settle")";
+  return false;
 }
 
 bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, RunControl& run) {
@@ -123,10 +133,13 @@ bool ScenarioDriver::Perform(const scenario::OnMessages& action, std::size_t ind
   armed_.insert(index);
   bool did = false;
   for (std::size_t i = 0; i < action.messages.size(); ++i) {
-    if (i > 0 && Varies("flow early")) FlowAll({}, run);
-    if (run.ended()) return did;
+    if (i > 0 && !run.ended() && Varies("flow early")) FlowAll({}, run);
+    if (run.ended()) {  // a violation has come first, which is not the fault of the remaining items
+      effects_.Touch({index, i});
+      continue;
+    }
     const bool acted = ActOn(action, i, index, run);
-    if (!acted && !skips()) return false;
+    if (!acted && !skips() && !scenario_->steps[index].is_optional) return false;
     if (!acted && !tolerant_) partly_skipped_.insert(index);
     CountAction(acted);
     did |= acted;
@@ -172,7 +185,7 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, std::size_t messa
   const bool none = names.empty();
   if (!none) armed_.erase(index);
   for (const MessageName& name : names) {
-    if (run.ended()) return true;
+    if (run.ended()) break;
     const Command command = action.verb == Verb::kDeliver   ? Command(DeliverMessage{name})
                             : action.verb == Verb::kRelease ? Command(ReleaseMessage{name})
                                                             : Command(DropMessage{name});
@@ -185,6 +198,7 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, std::size_t messa
         ShowName(name, vocabulary_) + " cannot arrive";
     return false;
   }
+  if (!none) effects_.Touch({index, message});
   if (action.verb == Verb::kDrop && (none || action.which == Which::kEvery))
     return AddRule(action, message, action.which == Which::kEvery, index, run);
   if (!none || action.which == Which::kAll) return true;
@@ -232,6 +246,7 @@ void ScenarioDriver::CutWhatIsInFlight(const scenario::Inject& action, std::size
   for (const MessageName& name : InFlight({}, false, run)) {
     if (!cut.IsCut(run.slots().SlotOf(name.from), run.slots().SlotOf(name.to))) continue;
     if (action.takes_in_flight) {
+      internal::ReportHit({internal::FaultHit::kCut, name.from, name.to});
       run.Do(DropMessage{name});
     } else {
       spared_[name.Packed()] = index;
@@ -259,7 +274,12 @@ bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t index, 
     ApplyFaults(&action.fault, run);
     return true;
   }
-  const std::size_t number = AdversaryOf(run).Begin(action.fault, action.lasts, run.slots());
+  const std::uint64_t number = sequence_++;
+  const auto parts =
+      effects_.is_on() ? internal::SplitFault(action.fault) : std::vector{action.fault};
+  for (std::size_t i = 0; i < parts.size(); ++i)
+    AdversaryOf(run).Begin(parts[i], number, {index, i}, action.lasts, run.slots());
+  AwaitEndOf(index, action.span, run);
   if (action.span.has_value()) {
     due_.emplace(std::pair(run.now() + *action.span, sequence_++),
                  Due{ScenarioResult::kNoStep, number});
@@ -280,7 +300,10 @@ bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t index, R
                               ? Command(CrashDuringStep{*action.input, action.node, action.effects,
                                                         action.loss, down, action.tear})
                               : Command(CrashNode{action.node, action.loss, down, action.tear});
-  if (run.Do(command)) return true;
+  if (run.Do(command)) {
+    if (!action.input.has_value()) AwaitEndOf(index, action.span, run);
+    return true;
+  }
   why_ = action.node.ToString() + " is already down";
   return false;
 }
@@ -297,7 +320,10 @@ bool ScenarioDriver::Perform(const scenario::Restart& action, std::size_t, RunCo
 }
 
 bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, RunControl& run) {
-  if (run.Do(FinishSync{action.node})) return true;
+  if (run.Do(FinishSync{action.node})) {
+    held_syncs_.erase(action.node);
+    return true;
+  }
   why_ =
       action.node.ToString() + " has no sync that can end" +
       (run.settings().served && !run.healed()
@@ -308,16 +334,23 @@ bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, RunContr
 
 bool ScenarioDriver::Perform(const scenario::Hold& action, std::size_t, RunControl& run) {
   if (!AcceptsFaults(run)) return false;
-  if (run.Do(HoldSync{action.node, action.sync})) return true;
+  if (run.Do(HoldSync{action.node, action.sync})) {
+    held_syncs_.insert(action.node);
+    return true;
+  }
   why_ = "that sync has already started";
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Automatic&, std::size_t, RunControl& run) {
-  return run.healed() || run.Do(MakeAutomatic{});
-}
-
-bool ScenarioDriver::Perform(const scenario::Upgrade& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Upgrade& action, std::size_t index, RunControl& run) {
+  const std::uint32_t first =
+      scenario_->first_version == 0 ? vocabulary_.versions.newest : scenario_->first_version;
+  std::uint32_t& version = versions_.try_emplace(action.node, first).first->second;
+  if (std::exchange(version, action.version) == action.version && !scenario_->random.has_value()) {
+    effects_.OnSkipped(index, action.node.ToString() + " already had version " +
+                                  std::to_string(version) +
+                                  R"(. Start in another one, as in "cluster": {"version": 1})");
+  }
   const bool restarts = run.steps() > 0 && run.IsUp(action.node);  // else it has yet to boot
   if (restarts) run.Do(CrashNode{action.node, DiskLoss::kNothing, {}});
   run.Do(UpgradeNode{action.node, action.version});
@@ -329,19 +362,6 @@ bool ScenarioDriver::Perform(const scenario::Clock& action, std::size_t, RunCont
   if (run.Do(SetClock{action.node, action.reads})) return true;
   why_ = "a clock can be set to at most 2^61 microseconds";
   return false;
-}
-
-bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t, RunControl& run) {
-  AdversaryOf(run).Resume(action.nodes);
-  ApplyFaults(nullptr, run);
-  return true;
-}
-
-bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t, RunControl& run) {
-  if (action.links.empty()) return run.healed() || run.Do(HealAll{});
-  AdversaryOf(run).Mend(action.links);
-  ApplyFaults(nullptr, run);
-  return true;
 }
 
 bool ScenarioDriver::Perform(const scenario::Check& action, std::size_t index, RunControl& run) {
@@ -368,7 +388,7 @@ bool ScenarioDriver::Perform(const scenario::Never& action, std::size_t index, R
   conditions_.Forbid(index, action, run);
   if (const scenario::Step& step = scenario_->steps[index]; !step.with_roles.empty()) {
     result_.remarks.push_back(
-        "The roles of " + ShowPlaceOfStep(index, step.line.value) +
+        "The roles of " + ShowPlaceOfStep(*scenario_, index) +
         " stayed with the replicas that had them when it began: it forbade \"" +
         ShowCondition(action.condition, vocabulary_) + "\".");
   }

@@ -43,11 +43,7 @@ bool IsWait(const scenario::Action& action) {
 // Whether a step looks at the nodes after healing. An operation that a client asked again would
 // change what that step sees.
 bool LooksAfterHealing(const scenario::Scenario& scenario) {
-  const auto heals = [](const scenario::Step& step) {
-    const auto* heal = std::get_if<scenario::Heal>(&step.action);
-    return (heal != nullptr && heal->links.empty()) ||
-           std::holds_alternative<scenario::Settle>(step.action);
-  };
+  const auto heals = [&](const scenario::Step& step) { return HealsPermanently(scenario, step); };
   const auto in_order = [](const scenario::Step& step) {
     return std::holds_alternative<scenario::InOrder>(step.trigger);
   };
@@ -64,6 +60,12 @@ bool LooksAfterHealing(const scenario::Scenario& scenario) {
 }
 
 }  // namespace
+
+bool HealsPermanently(const scenario::Scenario& scenario, const scenario::Step& step) {
+  const auto* heal = std::get_if<scenario::Heal>(&step.action);
+  return (heal != nullptr && heal->links.empty() && scenario.version < 3) ||
+         std::holds_alternative<scenario::Settle>(step.action);
+}
 
 ExamOptions ExamOf(const scenario::Scenario& scenario) {
   const bool is_implied = !scenario.finding.has_value() && !scenario.expect.violation.empty() &&
@@ -143,18 +145,33 @@ const scenario::Action& ScenarioDriver::ActionOf(std::size_t index) const {
 }
 
 bool ScenarioDriver::Perform(std::size_t index, RunControl& run) {
-  return Cast(index, run) &&
-         internal::Visit([&](const auto& what) { return Perform(what, index, run); },
-                         ActionOf(index));
+  effects_.OnBegin(index, run);
+  const bool did =
+      Cast(index, run) &&
+      internal::Visit([&](const auto& what) { return Perform(what, index, run); }, ActionOf(index));
+  did ? effects_.OnPerformed(index, ActionOf(index), run) : effects_.OnSkipped(index, why_);
+  return did;
 }
 
+// The run advances only inside this function, so the listener gets all of its hits.
 DriverAct ScenarioDriver::Next(RunControl& run) {
-  if (!std::exchange(arranged_, true)) Arrange(run);
+  std::optional<internal::StepEffects::Listening> listening;
+  if (effects_.is_on()) listening.emplace(effects_, AdversaryOf(run));
+  effects_.OnTime(run.now());
+  if (!arranged_) Arrange(run);
   if (!rules_.empty()) AdversaryOf(run).SetRun(run);
   AfterStep(run);
   if (HasFailed() || !AnswersFit(run)) return DriverAct::kStuck;
   if (DoDue(run)) return result_.stuck.empty() ? DriverAct::kActed : DriverAct::kStuck;
-  if (next_in_order_ == in_order_.size()) {
+  const bool is_at_end = next_in_order_ == in_order_.size();
+  if (!waiting_ &&
+      (is_at_end ||
+       std::holds_alternative<scenario::Settle>(ActionOf(in_order_[next_in_order_]))) &&
+      WaitsForTimeline(run)) {
+    Wait(run);
+    return DriverAct::kActed;
+  }
+  if (is_at_end) {
     if (!waiting_) FlowAll({}, run);
     if (run.ended()) return DriverAct::kActed;
     const bool settles = tolerant_ || run.settings().demand_progress || has_exam_;
@@ -195,6 +212,9 @@ DriverAct ScenarioDriver::Linger(RunControl& run) {
 void ScenarioDriver::AfterStep(RunControl& run) {
   if (run.steps() != seen_steps_) NoticeStep(run);
   if (run.steps() == 0) return;
+  if (holds_copies_ && !run.ended()) {
+    for (const MessageName& name : AdversaryOf(run).TakeOriginals()) run.Do(ReleaseMessage{name});
+  }
   // A command, too, may make a condition true.
   for (const std::size_t step : conditions_.Look(run)) Schedule(step, Duration(), run);
 }
@@ -212,10 +232,11 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
   if (outcome.violation.has_value() && next_in_order_ < in_order_.size()) {
     done_[in_order_[next_in_order_]] = true;  // the run had reached this step
   }
-  for (const auto& [rule, step] : rules_) {
-    if (!AdversaryOf(run).Used(rule)) continue;
-    done_[step] = true;
-    armed_.erase(step);
+  for (const auto& [number, rule] : rules_) {
+    if (!AdversaryOf(run).Used(number)) continue;
+    done_[rule.item.step] = true;
+    armed_.erase(rule.item.step);
+    if (AdversaryOf(run).HadEffect(number)) effects_.Touch(rule.item);
   }
   // A violation in the step that breaks a `never` says more.
   if (!outcome.violation.has_value()) {
@@ -236,23 +257,26 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
     result_.applied = done_.size() - result_.idle.size() - result_.not_reached.size();
   if (went_well && !tolerant_ && result_.stuck.empty() && outcome.ending != Ending::kInterrupted)
     RequireChecks();
+  if (effects_.is_on() && result_.stuck.empty()) ListIneffectiveSteps(went_well, run);
   for (const auto& [step, field] : conditions_.absent()) {
     result_.remarks.push_back(run.layout().WithNames(
-        "The condition of " + ShowPlaceOfStep(step, scenario_->steps[step].line.value) +
-        " held while " + field + " did not exist, so that field was not compared."));
+        "The condition of " + ShowPlaceOfStep(*scenario_, step) + " held while " + field +
+        " did not exist, so that field was not compared."));
   }
   if (const auto cut = spared_.find(run.cause().packed_name);
       cut != spared_.end() && !result_.stuck.empty()) {
     result_.stuck += ". " + ShowInputName(cut->first, vocabulary_) +
                      " was in flight before the cut of " +
-                     ShowPlaceOfStep(cut->second, scenario_->steps[cut->second].line.value) +
+                     ShowPlaceOfStep(*scenario_, cut->second) +
                      R"(, which does not affect such messages unless it has "in_flight": "lost")";
   }
   result_.run = outcome;
 
   result_.stuck = run.layout().WithNames(result_.stuck);
-  if (result_.stuck_at != ScenarioResult::kNoStep)
+  if (result_.stuck_at != ScenarioResult::kNoStep) {
     result_.stuck_line = scenario_->steps[result_.stuck_at].line.value;
+    result_.stuck_place = ShowPlaceOfStep(*scenario_, result_.stuck_at);
+  }
   return std::move(result_);
 }
 
@@ -261,6 +285,7 @@ void ScenarioDriver::RequireChecks() {
   for (const std::size_t index : result_.idle) {
     const scenario::Step& step = scenario_->steps[index];
     const auto* invoke = std::get_if<scenario::Invoke>(&step.action);
+    if (step.is_optional) continue;
     const bool checks = IsCheck(step.action) || IsWait(step.action);
     if (!checks && (invoke == nullptr || !invoke->answers.has_value())) continue;
     result_.stuck_at = index;
@@ -286,6 +311,7 @@ void ScenarioDriver::ListSteps(bool went_well, RunControl& run) {
       const bool fixed = done_[i] || (std::holds_alternative<scenario::InOrder>(step.trigger) &&
                                       step.with_roles.empty());
       done_[i] = fixed && AdversaryOf(run).UsedEntropy(entropy->input);
+      if (done_[i]) effects_.Touch({i});
     }
     const auto* inject = std::get_if<scenario::Inject>(&ActionOf(i));
     if (const auto* stall =
@@ -300,6 +326,27 @@ void ScenarioDriver::ListSteps(bool went_well, RunControl& run) {
       continue;
     (ahead[i] && !went_well ? result_.not_reached : result_.idle).push_back(i);
   }
+}
+
+void ScenarioDriver::ListIneffectiveSteps(bool went_well, RunControl& run) {
+  effects_.OnTime(run.now());
+  bool has_begun = false;
+  for (std::size_t i = 0; i < done_.size(); ++i) {
+    const bool is_in_order = std::ranges::binary_search(in_order_, i);
+    // A rule that is armed from the start begins with the first step of a node.
+    has_begun |= is_in_order ||
+                 (effects_.HasBegun(i) && (run.steps() > 0 || (done_[i] && !armed_.contains(i))));
+    // This leaves out waits, and the steps that a violation has come before.
+    const bool is_exempt = !effects_.HasBegun(i) &&
+                           (is_in_order || std::ranges::binary_search(result_.not_reached, i));
+    if (is_exempt || scenario_->steps[i].is_optional) continue;
+    for (IneffectiveStep& one : effects_.Explain(*scenario_, i, ActionOf(i), vocabulary_, run))
+      result_.ineffective.push_back(std::move(one));
+  }
+  if (has_begun || !went_well || tolerant_) return;
+  result_.stuck = R"(it ended before any of its steps began. Add a "run" or "until" step)";
+  if (scenario_->version < 3)
+    result_.stuck += R"(, or write "version": 3, which waits for steps with "at")";
 }
 
 // Files each step under its trigger, and sets up the steps that apply from the start.
@@ -326,6 +373,7 @@ void ScenarioDriver::Arrange(RunControl& run) {
       ArmNamed(*on, i, run);
     } else if (const auto* entropy = std::get_if<scenario::Entropy>(&steps[i].action);
                entropy != nullptr && is_fixed) {
+      effects_.OnBegin(i, run);
       adversary.FixEntropy(entropy->input, entropy->bits);
     } else if (const auto* crash = std::get_if<scenario::Crash>(&steps[i].action);
                crash != nullptr && is_fixed && crash->input.has_value()) {
@@ -335,6 +383,7 @@ void ScenarioDriver::Arrange(RunControl& run) {
     }
   }
   NoteTriggeredInvocations();
+  arranged_ = true;
 }
 
 void ScenarioDriver::NoteTriggeredInvocations() {
@@ -362,11 +411,12 @@ bool ScenarioDriver::DoDue(RunControl& run) {
   const Due due = due_.begin()->second;
   due_.erase(due_.begin());
   if (due.step == ScenarioResult::kNoStep) {
-    AdversaryOf(run).End(due.fault);
+    AdversaryOf(run).EndFaults([&](const auto& fault) { return fault.number == due.fault; });
     ApplyFaults(nullptr, run);
     return true;
   }
   triggered_invocations_.erase(due.step);
+  if (scenario_->version >= 3 && triggered_.insert(due.step).second) latest_triggered_ = run.now();
   const scenario::Action& action = scenario_->steps[due.step].action;
   if (Perform(due.step, run)) {
     Finished(due.step, run);
@@ -463,7 +513,8 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
       }
     }
     if (!CrashesNext()) DrainDisks(run);
-    if (!did) return tolerant_ || (skips() && !IsCheck(action)) ? go_on() : stuck();
+    const bool may_skip = skips() || scenario_->steps[index].is_optional;
+    if (!did) return tolerant_ || (may_skip && !IsCheck(action)) ? go_on() : stuck();
   }
   const Progress progress = go_on();
   Finished(index, run);
@@ -481,6 +532,7 @@ bool ScenarioDriver::CrashesNext() const {
 // In an exact schedule, the syncs of one step complete before the next step, unless that is a
 // crash.
 void ScenarioDriver::DrainDisks(RunControl& run) const {
+  if (has_healed_all_ && scenario_->version >= 3) return;
   if (scenario_->manual_timers && scenario_->manual_delivery) run.DrainDisks();
 }
 
@@ -495,6 +547,7 @@ void ScenarioDriver::Wait(RunControl& run) {
 void ScenarioDriver::NoticeStep(RunControl& run) {
   seen_steps_ = run.steps();
   conditions_.NoticeStep(run);
+  effects_.OnNodeStep(run);
   const auto [first, last] = after_input_.equal_range(run.cause().packed_name);
   for (auto i = first; i != last; ++i) {
     const auto& trigger = std::get<scenario::AfterInput>(scenario_->steps[i->second].trigger);
@@ -502,7 +555,13 @@ void ScenarioDriver::NoticeStep(RunControl& run) {
   }
   if (crashes_in_.empty() || run.IsUp(run.latest_node())) return;
   const auto [first_crash, last_crash] = crashes_in_.equal_range(run.cause().packed_name);
-  for (auto i = first_crash; i != last_crash; ++i) armed_.erase(i->second);
+  for (auto i = first_crash; i != last_crash; ++i) {
+    armed_.erase(i->second);
+    const auto& crash = std::get<scenario::Crash>(ActionOf(i->second));
+    if (crash.node != run.latest_node()) continue;
+    effects_.Touch({i->second});
+    AwaitEndOf(i->second, crash.span, run);
+  }
 }
 
 // Whether all answers so far are as expected. A wrong answer makes the scenario stuck.

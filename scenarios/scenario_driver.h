@@ -5,20 +5,21 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "stampede/scenarios/internal/roles.h"
+#include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/scenario_conditions.h"
+#include "stampede/scenarios/internal/step_effects.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
-
-class ScenarioAdversary;
 
 // The run settings that the scenario specifies.
 RunSettings SettingsOf(const scenario::Scenario& scenario);
@@ -26,6 +27,9 @@ RunSettings SettingsOf(const scenario::Scenario& scenario);
 // The adversary for a ScenarioDriver. It applies the scenario's decisions and leaves the rest to
 // `beneath`, the swarm of the scenario's random faults.
 std::unique_ptr<Adversary> AdversaryOf(const scenario::Scenario& scenario, AnyAdversary beneath);
+
+// Whether no fault can begin after this step.
+bool HealsPermanently(const scenario::Scenario& scenario, const scenario::Step& step);
 
 // By message type: whether the scenario names it, in a step or in Flexible::holds.
 std::vector<bool> ScheduledTypes(const scenario::Scenario& scenario, const Vocabulary& vocabulary);
@@ -47,13 +51,21 @@ class ScenarioDriver final : public RunDriver {
   void AfterStep(RunControl& run) override;
   bool in_charge() const override { return true; }
 
+  // Makes Result() list the ineffective steps. REQUIRES: the run has taken no step.
+  void FindIneffectiveSteps() { effects_.Start(*scenario_); }
+
   // The result of the scenario, after the run has ended with `outcome`.
   ScenarioResult Result(const RunOutcome& outcome, RunControl& run);
 
  private:
   struct Due {  // a step, or the end of a fault
     std::size_t step = ScenarioResult::kNoStep;
-    std::size_t fault = 0;
+    std::uint64_t fault = 0;
+  };
+  struct Rule {  // about messages that are yet to be sent
+    StepItem item;
+    std::optional<Time> until;
+    bool applies_from_start = false;
   };
 
   static ScenarioAdversary& AdversaryOf(RunControl& run);
@@ -78,6 +90,7 @@ class ScenarioDriver final : public RunDriver {
   DriverAct Linger(RunControl& run);
   void RequireChecks();
   void ListSteps(bool went_well, RunControl& run);
+  void ListIneffectiveSteps(bool went_well, RunControl& run);
   bool AnswersFit(RunControl& run);
   void Finished(std::size_t index, RunControl& run);
   void Schedule(std::size_t index, Duration plus, RunControl& run) {
@@ -105,6 +118,7 @@ class ScenarioDriver final : public RunDriver {
   bool Perform(const scenario::Upgrade& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Resume& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Heal& action, std::size_t index, RunControl& run);
+  bool Perform(const scenario::EndRule& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Check& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::CheckThat& action, std::size_t index, RunControl& run);
   bool Perform(const scenario::Never& action, std::size_t index, RunControl& run);
@@ -128,6 +142,19 @@ class ScenarioDriver final : public RunDriver {
   // The messages in flight that this message of the step stands for.
   std::vector<MessageName> Candidates(const scenario::OnMessages& action, std::size_t message,
                                       RunControl& run);
+
+  // The end of faults: see ending_faults.cc.
+  bool IsActive(std::size_t rule, RunControl& run) const;
+  // These two return whether they ended anything.
+  bool EndRules(absl::FunctionRef<bool(const Rule&)> matches, RunControl& run);
+  bool HealEverything(RunControl& run);
+  bool HoldsTimersOrSyncs() const;
+  void MakeTimersAndSyncsAutomatic(RunControl& run);
+  void AwaitEndOf(std::size_t index, std::optional<Duration> span, const RunControl& run);
+  bool IsInForce(std::size_t index, RunControl& run) const;
+  // Whether `settle` or the end of the file must wait for a step whose time is known, or for the
+  // end of a `for`. If so, sets deadline_.
+  bool WaitsForTimeline(RunControl& run);
 
   // Flexible replay: see flexible_replay.cc.
   bool skips() const { return tolerant_ || scenario_->flexible.has_value(); }
@@ -168,7 +195,7 @@ class ScenarioDriver final : public RunDriver {
   std::multimap<std::uint64_t, std::size_t> after_input_;
   std::multimap<std::string, std::size_t> after_step_;
   internal::ScenarioConditions conditions_;
-  std::map<std::size_t, std::size_t> rules_;  // by rule: the step that made it
+  std::map<std::size_t, Rule> rules_;  // by their numbers in the adversary
   // Steps that were done, but have had no effect so far: they wait for a message or an input.
   std::set<std::size_t> armed_;
   std::multimap<std::uint64_t, std::size_t> crashes_in_;  // by input: the steps that plan a crash
@@ -186,6 +213,15 @@ class ScenarioDriver final : public RunDriver {
   internal::RoleCast cast_;
   std::map<std::size_t, scenario::Action> cast_actions_;  // by step
   std::map<std::uint64_t, std::size_t> spared_;  // by message in flight: the step that cut its link
+  std::map<std::size_t, Time> span_ends_;        // by step: when its `for` is over
+  std::set<std::size_t> triggered_;              // steps that a trigger has started
+  std::optional<Time> latest_triggered_;         // when the last of them was added
+  std::set<NodeId> held_syncs_;
+  std::map<NodeId, std::uint32_t> versions_;  // of the nodes that a step has upgraded
+  bool holds_copies_ = false;
+  bool is_automatic_ = false;
+  bool has_healed_all_ = false;
+  internal::StepEffects effects_;
 };
 
 }  // namespace stampede

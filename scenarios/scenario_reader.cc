@@ -1,4 +1,6 @@
 
+#include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -7,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
@@ -39,7 +42,7 @@ class References {
     const auto examine = [this](NodeId node) { Examine(node); };
     for (std::size_t i = 0; i < scenario_.steps.size() && status_.ok(); ++i) {
       const Step& step = scenario_.steps[i];
-      where_ = "/steps/" + std::to_string(i);
+      where_ = PointerOfStep(scenario_, i);
       VisitNodes(step.action, examine);
       if (const auto* entropy = std::get_if<Entropy>(&step.action)) {
         Examine(TakerOf(entropy->input));
@@ -51,7 +54,13 @@ class References {
       if (invoke != nullptr && invoke->to.has_value() && invoke->to->is_client()) {
         ReportError("\"to\" must name a replica");
       }
-      if (const auto* after = std::get_if<AfterStep>(&step.trigger)) Find(*after);
+      if (const auto* after = std::get_if<AfterStep>(&step.trigger)) {
+        Find(after->name,
+             R"("after" names neither an input, such as "Prepare#3 r0->r2" or "view#1 r2", )"
+             "nor a step");
+      }
+      if (const auto* end = std::get_if<EndRule>(&step.action))
+        Find(end->name, R"("end" needs the "name" of a step)");
       VisitNodes(step.trigger, examine);
     }
     return status_;
@@ -68,17 +77,14 @@ class References {
                 " replicas and " + std::to_string(scenario_.clients) + " clients");
   }
 
-  void Find(const AfterStep& after) {
+  void Find(const std::string& name, const std::string& complaint) {
     if (names_.empty()) {
       for (const Step& step : scenario_.steps) names_.insert(step.name);
       names_.erase("");
     }
-    if (names_.contains(after.name)) return;
-    ReportError(
-        "\"after\" names neither an input, such as \"Prepare#3 r0->r2\" or \"view#1 r2\", nor "
-        "a step: '" +
-        after.name.substr(0, 64) + "'" +
-        Suggestion(after.name, std::vector<std::string>(names_.begin(), names_.end())));
+    if (names_.contains(name)) return;
+    ReportError(complaint + ": '" + name.substr(0, 64) + "'" +
+                Suggestion(name, std::vector<std::string>(names_.begin(), names_.end())));
   }
 
   const Scenario& scenario_;
@@ -207,29 +213,101 @@ absl::Status ReadExpectation(const Json* json, const ClusterLayout& layout, Scen
   return expect.Finish();
 }
 
-absl::Status ReadSteps(const Json* json, const Vocabulary& vocabulary, Scenario& scenario) {
-  if (json == nullptr || !json->is_array()) {
-    return absl::InvalidArgumentError("\"steps\" is missing: a list of what happens");
+// Reads the list of steps, and unrolls each `repeat`.
+class StepListReader {
+ public:
+  StepListReader(const Vocabulary& vocabulary, Scenario& scenario)
+      : vocabulary_(vocabulary),
+        scenario_(scenario),
+        layout_(vocabulary.roles, scenario.groups, scenario.replicas) {}
+
+  // `owner` is the pointer of the object that has the list.
+  absl::Status Read(const Json* list, const std::string& owner) {
+    if (list == nullptr || !list->is_array())
+      return absl::InvalidArgumentError(JsonPlace(owner) +
+                                        "\"steps\" is missing: a list of what happens");
+    if (list->size() > kMostSteps) return TooManySteps();
+    for (std::size_t i = 0; i < list->size(); ++i) {
+      const Json& json = (*list)[i];
+      const std::string where = owner + "/steps/" + std::to_string(i);
+      auto status = json.contains("repeat") ? ReadRepeat(json, where) : ReadOne(json, where);
+      if (!status.ok()) return status;
+    }
+    return scenario_.steps.size() > kMostSteps ? TooManySteps() : absl::OkStatus();
   }
-  if (json->size() > kMostSteps) {
+
+ private:
+  static absl::Status TooManySteps() {
     return absl::InvalidArgumentError("/steps: a scenario can have at most 100000 steps");
   }
-  const ClusterLayout layout(vocabulary.roles, scenario.groups, scenario.replicas);
-  for (std::size_t i = 0; i < json->size(); ++i) {
-    Json written = (*json)[i];
-    if (scenario.flexible.has_value() &&
-        !internal::RemoveUnknownNames(written, vocabulary, scenario.flexible->unknown_names))
-      continue;
-    auto step =
-        internal::ReadStepWithRoles(written, "/steps/" + std::to_string(i), vocabulary, layout);
-    if (!step.ok() && layout.is_declared()) {
+
+  absl::Status ReadOne(Json json, const std::string& where) {
+    if (scenario_.flexible.has_value() &&
+        !internal::RemoveUnknownNames(json, vocabulary_, scenario_.flexible->unknown_names))
+      return absl::OkStatus();
+    auto step = internal::ReadStepWithRoles(json, where, vocabulary_, layout_);
+    if (!step.ok() && layout_.is_declared()) {
       return absl::InvalidArgumentError(std::string(step.status().message()) + " (the groups are " +
-                                        layout.ToString() + ")");
+                                        layout_.ToString() + ")");
     }
     if (!step.ok()) return step.status();
-    scenario.steps.push_back(*std::move(step));
+    step->pointer.value = where;
+    scenario_.steps.push_back(*std::move(step));
+    return absl::OkStatus();
   }
-  return absl::OkStatus();
+
+  absl::Status ReadRepeat(Json json, const std::string& where) {
+    std::uint32_t times = 0;
+    if (!FromJson(json["repeat"], times).ok() || times == 0)
+      return JsonMisfit(where + "/repeat", "a number of times, from 1", json["repeat"]);
+    json.erase("repeat");
+    const std::size_t first = scenario_.steps.size();
+    auto status = json.contains("steps") ? ReadBlock(json, where) : ReadOne(json, where);
+    return status.ok() ? Unroll(first, times) : status;
+  }
+
+  absl::Status ReadBlock(const Json& json, const std::string& where) {
+    ObjectReader block(json, where);
+    std::string note;
+    block.Get("note", note);
+    const Json* list = block.Find("steps");
+    block.ReportError(list->empty() ? JsonMisfit(block.At("steps"), "at least one step", *list)
+                                    : Read(list, where));
+    return block.Finish();
+  }
+
+  // Repeats the steps from `first` on.
+  absl::Status Unroll(std::size_t first, std::uint32_t times) {
+    std::vector<Step>& steps = scenario_.steps;
+    const std::size_t length = steps.size() - first;
+    const std::size_t end = first + length * times;
+    if (end > kMostSteps) return TooManySteps();
+    std::map<std::string, std::uint32_t> repetitions;
+    for (std::size_t i = first; i < end; ++i) {
+      if (i == steps.size()) steps.push_back(steps[i - length]);
+      Step& step = steps[i];
+      if (!std::holds_alternative<InOrder>(step.trigger)) {
+        return absl::InvalidArgumentError(
+            step.pointer.value +
+            R"(: a repeated step cannot have a trigger; wait with "run" or "until")");
+      }
+      step.repetition.value = ++repetitions[step.pointer.value];
+    }
+    return absl::OkStatus();
+  }
+
+  const Vocabulary& vocabulary_;
+  Scenario& scenario_;
+  const ClusterLayout layout_;
+};
+
+// The index in the file's list of the step, or of the outermost `repeat` around it.
+std::size_t IndexInFile(const Step& step) {
+  std::string_view rest = step.pointer.value;
+  rest.remove_prefix(std::string_view("/steps/").size());
+  std::size_t index = 0;
+  internal::TakeNumber(rest, index);
+  return index;
 }
 
 // Parses the file and migrates it to the current version.
@@ -250,7 +328,8 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   if (!json.ok()) return json.status();
   Scenario scenario;
   ObjectReader fields(*json, "");
-  fields.Find("version");  // ReadJson has checked it
+  fields.Get("version", scenario.version);  // ReadJson has checked it
+  scenario.version = std::max(scenario.version, 2);
   std::string schema;
   fields.Get("$schema", schema);
   fields.Get("title", scenario.title);
@@ -286,7 +365,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.Get("disable", scenario.disable);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
   internal::ReadFinding(fields, layout, scenario);
-  fields.ReportError(ReadSteps(fields.Find("steps"), vocabulary, scenario));
+  fields.ReportError(StepListReader(vocabulary, scenario).Read(fields.Find("steps"), ""));
   fields.ReportError(ReadExpectation(fields.Find("expect"), layout, scenario));
   if (const Json* verdict = fields.Find("without_defect"); verdict != nullptr) {
     scenario.passes_without_defect = true;
@@ -326,8 +405,10 @@ absl::StatusOr<Scenario> ParseScenario(std::string_view text, const Vocabulary& 
   if (!scenario.ok()) return WithLine(scenario.status(), text);
   scenario->text.value = std::make_shared<const std::string>(text);
   const std::vector<std::uint32_t> lines = internal::LinesOfSteps(text);
-  if (lines.size() != scenario->steps.size()) return scenario;  // migration has added some
-  for (std::size_t i = 0; i < lines.size(); ++i) scenario->steps[i].line.value = lines[i];
+  std::vector<Step>& steps = scenario->steps;
+  if (steps.empty() || IndexInFile(steps.back()) >= lines.size())
+    return scenario;  // migration has added some
+  for (Step& step : steps) step.line.value = lines[IndexInFile(step)];
   return scenario;
 }
 

@@ -26,9 +26,11 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
   const std::string expected =
       expects ? "expected a violation of " + expect.violation : "expected no violation";
   if (!result.stuck.empty()) {
-    return (result.stuck_at == ScenarioResult::kNoStep
-                ? "the scenario cannot continue: "
-                : ShowPlaceOfStep(result.stuck_at, result.stuck_line) + " failed: ") +
+    const std::string place = result.stuck_place.empty()
+                                  ? ShowPlaceOfStep(result.stuck_at, result.stuck_line)
+                                  : result.stuck_place;
+    return (result.stuck_at == ScenarioResult::kNoStep ? "the scenario cannot continue: "
+                                                       : place + " failed: ") +
            result.stuck;
   }
   if (!result.run.violation.has_value()) {

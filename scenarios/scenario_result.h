@@ -14,6 +14,14 @@
 
 namespace stampede {
 
+// A step that had no effect. A step with a list has one of these for each such item.
+struct IneffectiveStep {
+  std::size_t step = 0;
+  std::size_t item = 0;
+  std::string why;  // the reason, and the likely fix
+  STAMPEDE_FIELDS(IneffectiveStep, step, item, why)
+};
+
 // What happened in the run, independent of the expectation.
 struct ScenarioResult {
   static constexpr std::size_t kNoStep = ~std::size_t{0};
@@ -34,8 +42,12 @@ struct ScenarioResult {
   // How far the run followed the steps. With manual delivery, the actions before the first that was
   // skipped. Otherwise, the steps that had an effect.
   std::uint64_t applied = 0;
+  // Only with RunOutputs::finds_ineffective_steps. Unlike `idle`, it includes faults that began but
+  // hit nothing, and leaves out optional steps.
+  std::vector<IneffectiveStep> ineffective = {};
+  std::string stuck_place = {};  // ShowPlaceOfStep() of `stuck_at`; empty: not known
   STAMPEDE_FIELDS(ScenarioResult, run, stuck, stuck_at, idle, not_reached, checked, remarks,
-                  stuck_line, applied)
+                  stuck_line, applied, ineffective, stuck_place)
 };
 
 // A sentence that says how the result differs from the expectation; empty if they agree.

@@ -1,5 +1,7 @@
 #include <utility>
 
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
@@ -49,6 +51,7 @@ class ActionWriter {
     json_[kVerbs[static_cast<std::size_t>(action.verb)]] = list.size() == 1 ? list[0] : list;
     const bool must_say = action.verb == OnMessages::Verb::kDelay;
     if (must_say || action.by != Duration()) json_["by"] = ShowDuration(action.by);
+    if (action.holds_copy) json_["copy"] = "held";
     if (action.which == OnMessages::Which::kAll) json_["which"] = "all";
     if (action.which == OnMessages::Which::kEvery) json_["which"] = "every";
     Json tests = Json::array();
@@ -103,6 +106,7 @@ class ActionWriter {
   void operator()(const Heal& action) {
     json_["heal"] = action.links.empty() ? Json("all") : LinksToJson(action.links);
   }
+  void operator()(const EndRule& action) { json_["end"] = action.name; }
   void operator()(const scenario::Run& action) { json_["run"] = ShowDuration(action.span); }
   void operator()(const Until& action) {
     json_["until"] = ShowCondition(action.condition, vocabulary_);
@@ -152,6 +156,7 @@ Json StepToJson(const Step& step, const Vocabulary& vocabulary) {
     }
     json = std::move(written);
   }
+  if (step.is_optional) json["optional"] = true;
   if (!step.note.empty()) json["note"] = step.note;
   return json;
 }
@@ -178,7 +183,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   const Scenario usual;
   Json json = Json::object();
   if (!schema.empty()) json["$schema"] = std::string(schema);
-  json["version"] = kScenarioVersion;
+  json["version"] = scenario.version;
   json["title"] = scenario.title;
   if (!scenario.why.empty()) json["why"] = scenario.why;
   json["protocol"] = scenario.protocol;
@@ -261,6 +266,25 @@ Json ExpectationToJson(const Expectation& expect, const ClusterLayout& layout) {
 std::string ShowPlaceOfStep(std::size_t index, std::uint32_t line) {
   return (line == 0 ? "" : "line " + std::to_string(line) + ", ") + "step " +
          std::to_string(index + 1);
+}
+
+std::string ShowPlaceOfStep(const Scenario& scenario, std::size_t index) {
+  const Step& step = scenario.steps[index];
+  const std::vector<std::string> parts = absl::StrSplit(PointerOfStep(scenario, index), '/');
+  std::string place;
+  for (const std::string& part : parts) {
+    std::size_t number = 0;
+    if (!internal::ParseNumber(part, number)) continue;
+    place +=
+        place.empty() ? ShowPlaceOfStep(number, step.line.value) : "." + std::to_string(number + 1);
+  }
+  if (step.repetition.value > 0) place += ", repetition " + std::to_string(step.repetition.value);
+  return place;
+}
+
+std::string PointerOfStep(const Scenario& scenario, std::size_t index) {
+  const std::string& pointer = scenario.steps[index].pointer.value;
+  return pointer.empty() ? "/steps/" + std::to_string(index) : pointer;
 }
 
 std::string ShowMessageOf(const OnMessages& on, std::size_t i, const Vocabulary& vocabulary) {

@@ -195,13 +195,13 @@ TEST(Version1, EachOfItsWordsIsWhatItIsCalledToday) {
 }
 
 TEST(LaterVersions, AreRefusedWithAWordAboutWhoReadsThem) {
-  const std::string scenario = R"({"version": 3, "story": []})";
+  const std::string scenario = R"({"version": 4, "story": []})";
   EXPECT_THAT(std::string(ScenarioProtocol(scenario).status().message()),
-              HasSubstr("\"version\": a scenario of version 3 was written by a later release"));
+              HasSubstr("\"version\": a scenario of version 4 was written by a later release"));
   EXPECT_THAT(std::string(TraceProtocol(R"({"stampede_trace": 4})").status().message()),
               HasSubstr("line 1: a trace of version 4 was written by a later release"));
   EXPECT_THAT(std::string(ScenarioProtocol(R"({"version": "two"})").status().message()),
-              HasSubstr("\"version\": expected a version from 1 to 2, found \"two\""));
+              HasSubstr("\"version\": expected a version from 1 to 3, found \"two\""));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "stampede/binaries/checks.h"
 #include "stampede/binaries/ready_cluster.h"
 #include "stampede/core/internal/caveats.h"
+#include "stampede/core/json.h"
 #include "stampede/external/driver.h"
 #include "stampede/external/own_operations.h"
 #include "stampede/harness/internal/promise_caveat.h"
@@ -147,6 +148,12 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
   table.values = std::make_unique<internal::ProtocolValues<Binaries>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Binaries>()); };
   table.checks = NewChecks();
+  table.latest_kernel = kernel::kLatestVersion;
+  table.scenario_defaults =
+      JsonLine({{"kernel", kKernelOfScenarios},
+                {"processors", ThePlan().processors.value_or(kUsualProcessors)},
+                {"varies_threads", true},
+                {"keeps_alive_as_linux", true}});
   if (ThePlan().has_start) table.call_from_start = CallFromStart;
   return internal::NewDriver(std::move(table));
 }

@@ -17,6 +17,9 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
 // The part of that which other protocols of binaries need too.
 absl::Status PrepareToRunPrograms();
 
+// The kernel of a scenario of version 3 that names none. Stored files depend on it.
+inline constexpr int kKernelOfScenarios = 2;
+
 // Writes the files of each replica of the current run into FOLDER/HOST/, and what it has printed
 // into FOLDER/HOST.log.
 absl::Status WriteDisks(const std::string& folder);

@@ -3,7 +3,13 @@
 #include <filesystem>
 #include <utility>
 
+#include "stampede/core/internal/fault_hits.h"
+
 namespace stampede::hosted {
+
+using ::stampede::internal::FaultHit;
+using ::stampede::internal::ReportHitInStep;
+
 namespace {
 
 // The spelling that the volume knows: without ".", ".." and repeated slashes.
@@ -67,6 +73,7 @@ absl::StatusOr<std::string> FileSystem::Read(std::string_view path, std::uint64_
   const auto inode = InodeOf(path);
   if (!inode.ok()) return inode.status();
   if (volume_.faults().read_errors) {
+    ReportHitInStep(FaultHit::kReadError);
     volume_.TellFailure("read", *inode, "input/output error");
     return absl::UnavailableError(std::string(path) + ": input/output error");
   }
@@ -78,6 +85,7 @@ absl::StatusOr<std::size_t> FileSystem::Write(std::string_view path, std::uint64
   if (auto status = CheckPath(path); !status.ok()) return status;
   if (offset > kLargestFile || bytes.size() > kLargestFile - offset) return TooLarge(path);
   if (volume_.faults().full && offset + bytes.size() > Size(path).value_or(0)) {
+    ReportHitInStep(FaultHit::kFullDisk);
     if (Exists(path)) volume_.TellFailure("write", *InodeOf(path), "the disk is full");
     return absl::ResourceExhaustedError(std::string(path) + ": no space left on device");
   }

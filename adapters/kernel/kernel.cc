@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/datagram_socket.h"
@@ -50,7 +51,9 @@ void Kernel::TakeDatagram(NodeId from, const hosted::internal::Segment& datagram
 
 // To stop when the disk fails is what careful programs do. A supervisor then starts them again.
 void Kernel::Resume() {
-  if (process_ == nullptr || host_.volume().faults().stopped) return;
+  if (process_ == nullptr) return;
+  if (host_.volume().faults().stopped)
+    return stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kStop);
   if (system_->hazards.clock_set_back > Duration())
     system_->clocks.set_back = host_.volume().faults().clock_set_back;
   const Duration date = host_.env().Now() - LocalTime() + *system_->clocks.OriginOf(CLOCK_REALTIME);

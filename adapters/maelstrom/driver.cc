@@ -9,6 +9,7 @@
 #include "stampede/binaries/excuses.h"
 #include "stampede/binaries/node.h"
 #include "stampede/core/internal/message_text.h"
+#include "stampede/core/json.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/maelstrom/availability.h"
 #include "stampede/maelstrom/options.h"
@@ -102,6 +103,10 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   table.values = std::make_unique<internal::ProtocolValues<Maelstrom>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Maelstrom>()); };
   table.checks = std::make_unique<internal::DriverChecks<Maelstrom, AllChecks>>();
+  table.latest_kernel = kernel::kLatestVersion;
+  table.scenario_defaults = JsonLine({{"kernel", binaries::kKernelOfScenarios},
+                                      {"processors", binaries::kUsualProcessors},
+                                      {"varies_threads", true}});
   return internal::NewDriver(std::move(table));
 }
 

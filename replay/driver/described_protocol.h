@@ -37,6 +37,7 @@ class DescribedProtocol : public ProtocolDriver {
   std::vector<std::string_view> knobs() const override;
   Network network() const override { return facts().network; }
   bool has_files() const override { return facts().has_files; }
+  bool has_sockets() const override { return facts().has_sockets; }
   bool has_wall_clock() const override { return facts().has_wall_clock; }
   bool has_load() const override { return facts().load != nullptr; }
   bool has_clients() const override { return facts().has_clients; }
@@ -51,6 +52,8 @@ class DescribedProtocol : public ProtocolDriver {
   Duration LivenessBoundOf(const RunSpec& spec) const override;
   std::uint32_t behaviour() const override { return table_->behaviour; }
   std::string usual_config() const override;
+  std::string scenario_defaults() const override { return table_->scenario_defaults; }
+  int latest_kernel() const override { return table_->latest_kernel; }
 
   absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const override;
   absl::StatusOr<std::unique_ptr<AnyRun>> Begin(const RunSpec& spec, RunStart start,

@@ -10,6 +10,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/internal/leader_watch.h"
+#include "stampede/replay/driver/applicable_faults.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/run_recorder.h"
 #include "stampede/scenarios/internal/layout_json.h"
@@ -131,6 +132,7 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
   if (!options.ok()) return options.status();
   Json config = *ParseJson(protocol.usual_config());  // a trace holds every field
   const auto [field, defect] = SettingOfDefect(config, scenario.defect);
+  if (scenario.version >= 3) config.update(*ParseJson(protocol.scenario_defaults()));
   config.update(*options);
   // The reader refuses a part's settings that are no object.
   Json& owner = field == "defect" ? config : config[field.substr(0, field.find('.'))];
@@ -151,16 +153,17 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
           std::max(spec.settings.liveness_bound, protocol.LivenessBoundOf(spec));
     if (finding->demands_progress) spec.settings.liveness_bound = scenario.liveness_bound;
   }
+  if (auto status = internal::CheckFaultsApply(scenario, protocol); !status.ok()) return status;
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {
     const auto* on = std::get_if<scenario::OnMessages>(&scenario.steps[i].action);
     if (on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate &&
         spec.settings.network.ordered) {
-      return absl::InvalidArgumentError("/steps/" + std::to_string(i) +
+      return absl::InvalidArgumentError(PointerOfStep(scenario, i) +
                                         "/duplicate: an ordered network cannot duplicate messages");
     }
     const auto* invoke = std::get_if<scenario::Invoke>(&scenario.steps[i].action);
     if (invoke == nullptr) continue;
-    const std::string where = "/steps/" + std::to_string(i) + "/invoke";
+    const std::string where = PointerOfStep(scenario, i) + "/invoke";
     if (auto status = protocol.CheckOperation(spec, invoke->operation, where); !status.ok()) {
       return status;
     }
@@ -227,6 +230,8 @@ absl::StatusOr<ScenarioResult> ProtocolDriver::RunScenario(const scenario::Scena
   }
   auto run = BeginScenario(*this, *spec, variant, without_defect, recorder.get());
   if (!run.ok()) return run.status();
+  if (outputs.finds_ineffective_steps)
+    static_cast<ScenarioDriver*>((*run)->driver())->FindIneffectiveSteps();
   if (recorder != nullptr) {
     recorder->Attach(run->get());
   } else if (outputs.until_step != RunOutputs().until_step) {

@@ -94,6 +94,7 @@ struct RunOutputs {
   std::function<void(const std::string& line)> between_steps = nullptr;
   bool whole_values = false;  // no value in the trace refers to an earlier one
   bool tags_lines = false;    // the lines of `between_steps` have the tags of sim/line_kind.h
+  bool finds_ineffective_steps = false;  // fills ScenarioResult::ineffective
 };
 
 // How a trace is replayed.
@@ -175,6 +176,7 @@ class ProtocolDriver {
   virtual Network network() const = 0;
   // Whether its replicas have file systems.
   virtual bool has_files() const { return false; }
+  virtual bool has_sockets() const { return false; }
   virtual bool has_wall_clock() const { return false; }
   // Whether the user asks for a load: see sim/adversaries/turns/load_adversary.h.
   virtual bool has_load() const { return false; }
@@ -196,6 +198,10 @@ class ProtocolDriver {
   virtual std::uint32_t behaviour() const { return 0; }
   // The default configuration, as JSON.
   virtual std::string usual_config() const = 0;
+  // The fields whose defaults differ from usual_config() in a scenario of version 3, as JSON.
+  virtual std::string scenario_defaults() const { return "{}"; }
+  // The newest value of its setting `kernel`; 0 if its nodes are not binaries.
+  virtual int latest_kernel() const { return 0; }
 
   // Errors say which choice does not fit and why.
   virtual absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const = 0;

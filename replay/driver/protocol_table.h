@@ -130,6 +130,10 @@ struct ProtocolTable {
   std::unique_ptr<const AnyValues> values;
   NodesTable nodes;
   std::unique_ptr<const AnyDriverChecks> checks;  // none disabled, and no run begun
+
+  // As in ProtocolDriver.
+  std::string scenario_defaults = "{}";
+  int latest_kernel = 0;
 };
 
 // The driver of such a protocol.

@@ -168,6 +168,7 @@ std::string Does(const scenario::Action& action, const Vocabulary& vocabulary) {
                        ? "all faults end"
                        : Links(heal.links) + (heal.links.size() == 1 ? " heals" : " heal");
           },
+          [](const scenario::EndRule& end) { return "the fault '" + end.name + "' ends"; },
           [](const scenario::Run& run) {
             return "the run continues for " + ShowDuration(run.span);
           },

@@ -10,11 +10,7 @@
 namespace stampede::internal {
 
 scenario::Scenario BeforeHealing(scenario::Scenario scenario) {
-  const auto heals = [](const scenario::Step& step) {
-    const auto* heal = std::get_if<scenario::Heal>(&step.action);
-    return (heal != nullptr && heal->links.empty()) ||
-           std::holds_alternative<scenario::Settle>(step.action);
-  };
+  const auto heals = [&](const scenario::Step& step) { return HealsPermanently(scenario, step); };
   // Steps with triggers stay wherever they stand. A trigger may name a step, so a step that goes
   // leaves one that does nothing.
   const bool is_cut = std::ranges::any_of(scenario.steps, heals) || scenario.expect.progress;

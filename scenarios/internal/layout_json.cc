@@ -48,8 +48,8 @@ void Name(Json& value, const ClusterLayout& layout) {
 }  // namespace
 
 bool IsWithoutNodes(const std::string& key, const Json& value) {
-  constexpr std::array<std::string_view, 8> kKeys = {"name", "note", "invoke", "answers",
-                                                     "is",   "loss", "which",  "in_flight"};
+  constexpr std::array<std::string_view, 10> kKeys = {
+      "name", "note", "invoke", "answers", "is", "loss", "which", "in_flight", "end", "copy"};
   if (key == "after")
     return value.is_string() && value.get<std::string>().find('#') == std::string::npos;
   return std::ranges::find(kKeys, key) != kKeys.end();

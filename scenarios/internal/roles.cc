@@ -94,6 +94,21 @@ absl::StatusOr<NodeId> FindFollower(std::optional<NodeId> other, std::uint64_t d
   return followers[Below(draw, followers.size())];
 }
 
+// See Step::written_items.
+std::vector<std::uint32_t> WrittenItems(const Json& step, const ClusterLayout& layout) {
+  for (const auto& entry : step.items()) {
+    if (entry.key() == "partition" || IsWithoutNodes(entry.key(), entry.value())) continue;
+    const Json list = entry.value().is_array() ? entry.value() : Json::array({entry.value()});
+    std::vector<std::uint32_t> items;
+    for (std::uint32_t i = 0; i < list.size(); ++i) {
+      const Json numbered = StepWithNumbers(Json::object({{entry.key(), list[i]}}), layout);
+      items.insert(items.end(), numbered.front().size(), i);
+    }
+    if (items.size() > list.size()) return items;
+  }
+  return {};
+}
+
 }  // namespace
 
 absl::StatusOr<scenario::Step> ReadStepWithRoles(const Json& json, const std::string& where,
@@ -107,6 +122,7 @@ absl::StatusOr<scenario::Step> ReadStepWithRoles(const Json& json, const std::st
     has_roles |= PutNodeInStep(numbered, kCastRoles[role], stand_in);
   }
   auto step = ReadStep(StepWithNumbers(numbered, layout), where, vocabulary);
+  if (step.ok() && layout.is_declared()) step->written_items.value = WrittenItems(numbered, layout);
   if (!step.ok() || !has_roles) return step;
   if (!vocabulary.summarizes)
     return absl::InvalidArgumentError(

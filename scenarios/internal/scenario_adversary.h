@@ -19,8 +19,22 @@
 
 namespace stampede {
 
+// An item of a step's list of nodes, links or messages. A step without a list has one item.
+struct StepItem {
+  std::size_t step = 0;
+  std::size_t index = 0;
+};
+
 class ScenarioAdversary final : public Adversary {
  public:
+  // The remaining effect of an active fault.
+  struct BegunFault {
+    std::uint64_t number = 0;
+    StepItem item;
+    bool lasts = false;
+    FaultState effect;
+  };
+
   // `beneath` decides whatever the scenario does not. With `hold_all` every message is held until a
   // step of the scenario delivers it.
   ScenarioAdversary(AnyAdversary beneath, bool hold_all)
@@ -37,12 +51,12 @@ class ScenarioAdversary final : public Adversary {
   // Adds a rule that applies `fault` to the next matching message, or with `every` to all later
   // ones. Rules that name the same message are combined. Returns the rule's number.
   std::size_t Rule(const MessagePattern& pattern, const MessageFault& fault, bool every,
-                   Filter filter = nullptr) {
+                   Filter filter, bool holds_copy) {
     const std::size_t number = rules_.size();
-    rules_.push_back({pattern, fault, every, false, std::nullopt, std::move(filter)});
+    rules_.push_back({pattern, fault, every, false, std::nullopt, std::move(filter), holds_copy});
     if (pattern.IsName() && !rules_.back().filter) {
       const auto [named, is_first] = by_name_.try_emplace(pattern.Name().Packed(), number);
-      if (!is_first) TakeIn(std::exchange(named->second, number), rules_[number]);
+      if (!is_first) rules_[number].with = std::exchange(named->second, number);
     } else {
       by_kind_.push_back(number);
     }
@@ -51,54 +65,66 @@ class ScenarioAdversary final : public Adversary {
 
   // Whether the rule was ever applied to a message.
   bool Used(std::size_t rule) const { return rules_[rule].used; }
+  // Whether that changed what happened to the message.
+  bool HadEffect(std::size_t rule) const { return rules_[rule].had_effect; }
+  bool IsOver(std::size_t rule) const { return rules_[rule].is_over; }
+  void EndRule(std::size_t rule) { rules_[rule].is_over = true; }
+
+  // The network holds a message together with its duplicate. This returns the messages that are
+  // held only for the sake of theirs, once. The caller must release them.
+  std::vector<MessageName> TakeOriginals() { return std::exchange(originals_, {}); }
+
+  // Ends the random faults and manual delivery.
+  void StopBackgroundFaults() {
+    beneath_ = AnyAdversary();
+    hold_all_ = false;
+  }
 
   // Sets the random bits of the step that `input` will cause.
   void FixEntropy(std::uint64_t input, std::uint64_t bits) { entropy_[input] = {bits, false}; }
   // Whether the step of `input` was taken. REQUIRES: FixEntropy() was called for `input`.
   bool UsedEntropy(std::uint64_t input) const { return entropy_.at(input).used; }
 
-  // Begins a fault and returns its number for End(). Healing also ends the fault, unless `lasts`.
-  // The fault takes effect at the next window or ChangeFaults.
-  std::size_t Begin(const TimedFault& fault, bool lasts, const NodeSlots& slots) {
-    const std::size_t number = begun_++;
-    if (IsInstant(fault)) return number;
-    BegunFault& begun = begun_faults_.emplace_back();
-    begun.number = number;
-    begun.lasts = lasts;
+  // Begins a fault, which takes effect at the next window or ChangeFaults. Healing ends it, unless
+  // `lasts`. REQUIRES: it is not instant.
+  void Begin(const TimedFault& fault, std::uint64_t number, StepItem item, bool lasts,
+             const NodeSlots& slots) {
+    BegunFault& begun = begun_faults_.emplace_back(BegunFault{number, item, lasts, {}});
     begun.effect.Reset(slots);
     Apply(fault, begun.effect);
     if (sum_.has_value()) sum_->Add(begun.effect);
-    return number;
   }
+  const std::vector<BegunFault>& faults() const { return begun_faults_; }
 
-  void End(std::size_t number) {
-    std::erase_if(begun_faults_,
-                  [number](const BegunFault& begun) { return begun.number == number; });
+  // These four return whether they ended anything.
+  template <class Predicate>
+  bool EndFaults(const Predicate& matches) {
     sum_.reset();
+    return std::erase_if(begun_faults_, matches) > 0;
   }
-  void EndAllButLasting() {
-    std::erase_if(begun_faults_, [](const BegunFault& begun) { return !begun.lasts; });
-    sum_.reset();
+  bool EndAllButLasting() {
+    return EndFaults([](const BegunFault& begun) { return !begun.lasts; });
   }
   // Ends cuts of these links.
-  void Mend(const std::vector<LinkPattern>& links) {
+  bool Mend(const LinkPattern& links) {
+    bool was_cut = false;
     for (BegunFault& begun : begun_faults_) {
-      ForEachLink(begun.effect.slots(), links,
-                  [&begun](std::size_t a, std::size_t b) { begun.effect.Mend(a, b); });
+      ForEachLink(begun.effect.slots(), {links}, [&](std::size_t a, std::size_t b) {
+        was_cut |= begun.effect.IsCut(a, b);
+        begun.effect.Mend(a, b);
+      });
     }
-    std::erase_if(begun_faults_, [](const BegunFault& begun) { return begun.effect.IsNone(); });
-    sum_.reset();
+    EndFaults([](const BegunFault& begun) { return begun.effect.IsNone(); });
+    return was_cut;
   }
-
-  // Ends pauses of these nodes.
-  void Resume(const std::vector<NodeId>& nodes) {
-    for (BegunFault& begun : begun_faults_) {
-      for (const NodeId node : nodes) {
-        begun.effect.node(begun.effect.slots().SlotOf(node)).paused = false;
-      }
-    }
-    std::erase_if(begun_faults_, [](const BegunFault& begun) { return begun.effect.IsNone(); });
-    sum_.reset();
+  // Ends pauses of this node.
+  bool Resume(NodeId node) {
+    bool was_paused = false;
+    for (BegunFault& begun : begun_faults_)
+      was_paused |=
+          std::exchange(begun.effect.node(begun.effect.slots().SlotOf(node)).paused, false);
+    EndFaults([](const BegunFault& begun) { return begun.effect.IsNone(); });
+    return was_paused;
   }
 
   // All active faults, without clock jumps, which have already been applied.
@@ -111,28 +137,17 @@ class ScenarioAdversary final : public Adversary {
   }
 
   MessageFault OnSend(const MessageName& message) override {
-    MessageRule* rule = nullptr;
-    if (const auto named = by_name_.find(message.Packed()); named != by_name_.end()) {
-      rule = &rules_[named->second];
-    }
-    const auto is_over = [this](std::size_t number) {
-      return rules_[number].used && !rules_[number].every;
-    };
-    // Most rules are used up in the order in which they were added.
-    while (first_by_kind_ < by_kind_.size() && is_over(by_kind_[first_by_kind_])) ++first_by_kind_;
-    for (std::size_t i = first_by_kind_; rule == nullptr && i < by_kind_.size(); ++i) {
-      const std::size_t number = by_kind_[i];
-      MessageRule& one = rules_[number];
-      if (!is_over(number) && one.pattern.Matches(message) && (!one.filter || one.filter(*run_)))
-        rule = &one;
-    }
-    MessageFault fault = rule != nullptr ? rule->fault : beneath_.OnSend(message);
-    for (MessageRule* used = rule; used != nullptr;) {
-      used->used = true;
-      used = used->with.has_value() ? &rules_[*used->with] : nullptr;
+    const std::optional<std::size_t> rule = FindRule(message);
+    MessageFault fault = rule.has_value() ? MessageFault() : beneath_.OnSend(message);
+    bool holds_copy = false;
+    for (auto next = rule; next.has_value(); next = rules_[*next].with) {
+      if (IsOver(*next)) continue;
+      ApplyRule(rules_[*next], fault);
+      holds_copy |= rules_[*next].holds_copy;
     }
     if (hold_all_ && !fault.drop) fault.hold = true;
-    if (fault.hold && (rule != nullptr || hold_all_)) {
+    if (holds_copy && !std::exchange(fault.hold, true)) originals_.push_back(message);
+    if (fault.hold && (rule.has_value() || hold_all_)) {
       held_here_[message.Packed()] = true;
       MessageName copy = message;
       copy.copy = 1;
@@ -147,9 +162,8 @@ class ScenarioAdversary final : public Adversary {
   }
   void OnHeal(const Healing& healing, FaultState& faults) override {
     beneath_.OnHeal(healing, faults);
-    for (const BegunFault& begun : begun_faults_) {
-      if (begun.lasts) faults.Add(begun.effect);
-    }
+    EndAllButLasting();
+    for (const BegunFault& begun : begun_faults_) faults.Add(begun.effect);
   }
   bool CrashAtRoleChange(const ReleasePoint& point, std::uint64_t node_step,
                          CrashPoint& crash) override {
@@ -175,30 +189,45 @@ class ScenarioAdversary final : public Adversary {
     MessageFault fault;
     bool every = false;
     bool used = false;
-    std::optional<std::size_t> with;  // an earlier rule for the same message, merged into this one
+    std::optional<std::size_t> with;  // an earlier rule for the same message, which applies too
     Filter filter;
+    bool holds_copy = false;
+    bool had_effect = false;
+    bool is_over = false;
   };
   struct FixedEntropy {
     std::uint64_t bits = 0;
     bool used = false;
   };
-  // The remaining effect of an active fault.
-  struct BegunFault {
-    std::size_t number = 0;
-    bool lasts = false;
-    FaultState effect;
-  };
-  // Merges rule `earlier` into `rule`. If both have a delay, that of `rule` wins.
-  void TakeIn(std::size_t earlier, MessageRule& rule) const {
-    const MessageFault& before = rules_[earlier].fault;
-    MessageFault& fault = rule.fault;
-    rule.with = earlier;
-    fault.drop |= before.drop;
-    fault.hold |= before.hold;
-    if (before.duplicate && !std::exchange(fault.duplicate, true)) {
-      fault.copy_delay = before.copy_delay;
+
+  // The latest rule that names the message, or else the earliest that matches it.
+  std::optional<std::size_t> FindRule(const MessageName& message) {
+    if (const auto named = by_name_.find(message.Packed()); named != by_name_.end()) {
+      for (std::optional next = named->second; next.has_value(); next = rules_[*next].with) {
+        if (!IsOver(*next)) return next;
+      }
     }
-    if (fault.delay == Duration()) fault.delay = before.delay;
+    // Most rules are used up in the order in which they were added.
+    while (first_by_kind_ < by_kind_.size() && IsOver(by_kind_[first_by_kind_])) ++first_by_kind_;
+    for (std::size_t i = first_by_kind_; i < by_kind_.size(); ++i) {
+      const MessageRule& one = rules_[by_kind_[i]];
+      if (!one.is_over && one.pattern.Matches(message) && (!one.filter || one.filter(*run_)))
+        return by_kind_[i];
+    }
+    return std::nullopt;
+  }
+
+  // Adds the rule's fault to `fault`. If both have a delay, that of `fault` wins.
+  void ApplyRule(MessageRule& rule, MessageFault& fault) const {
+    const MessageFault& added = rule.fault;
+    rule.used = true;
+    rule.is_over = !rule.every;
+    rule.had_effect |= added.drop || added.duplicate || (!hold_all_ && !added.quiet());
+    fault.drop |= added.drop;
+    fault.hold |= added.hold;
+    if (added.duplicate && !std::exchange(fault.duplicate, true))
+      fault.copy_delay = added.copy_delay;
+    if (fault.delay == Duration()) fault.delay = added.delay;
   }
 
   // The union of the active faults. Cached; linear in their number after one has ended.
@@ -220,9 +249,9 @@ class ScenarioAdversary final : public Adversary {
   std::size_t first_by_kind_ = 0;                       // earlier entries of by_kind_ are used up
   absl::flat_hash_map<std::uint64_t, bool> held_here_;  // messages held here, not by beneath_
   absl::flat_hash_map<std::uint64_t, FixedEntropy> entropy_;  // by input
-  std::size_t begun_ = 0;                                     // faults so far
-  std::vector<BegunFault> begun_faults_;                      // by number
-  std::optional<FaultState> sum_;  // the cache of Sum(); empty if it must be recomputed
+  std::vector<MessageName> originals_;
+  std::vector<BegunFault> begun_faults_;  // by number
+  std::optional<FaultState> sum_;         // the cache of Sum(); empty if it must be recomputed
 };
 
 }  // namespace stampede

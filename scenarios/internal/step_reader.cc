@@ -29,6 +29,8 @@ class StepReader {
     fields_.Get("note", step_.note);
     ReadTrigger();
     ReadAction();
+    if (fields_.Get("optional", step_.is_optional) && std::holds_alternative<Until>(step_.action))
+      Refuse("optional", R"("until" cannot be optional; use "run" to wait without a condition)");
     if (auto status = fields_.Finish(); !status.ok()) return status;
     if (actions_.size() == 1) return std::move(step_);
     std::string found;
@@ -37,8 +39,8 @@ class StepReader {
         fields_.where() + ": a step must do exactly one thing, but this one does " +
         (actions_.empty()
              ? "nothing; it needs one of invoke, fire, deliver, drop, duplicate, delay, hold, "
-               "release, crash, entropy, restart, upgrade, resume, heal, run, until, check, never, "
-               "settle, action, driver, or a fault: " +
+               "release, crash, entropy, restart, upgrade, resume, heal, end, run, until, check, "
+               "never, settle, action, driver, or a fault: " +
                    FaultNames()
              : std::to_string(actions_.size()) + ":" + found));
   }
@@ -137,6 +139,10 @@ class StepReader {
       step_.action = clock;
     }
     if (Is("heal")) ReadHeal();
+    if (EndRule end; Is("end")) {
+      fields_.Get("end", end.name);
+      step_.action = end;
+    }
     if (scenario::Run run; Is("run")) {
       fields_.Get("run", run.span);
       step_.action = run;
@@ -218,6 +224,7 @@ class StepReader {
       const bool has_by =
           (verb == Verb::kDelay || verb == Verb::kDuplicate) && fields_.Get("by", on.by);
       if (verb == Verb::kDelay) Need(has_by, "by", "how much later the message arrives");
+      if (verb == Verb::kDuplicate) ReadCopy(on);
       fields_.Get("which", on.which,
                   [](const std::string& which) -> absl::StatusOr<OnMessages::Which> {
                     if (which == "oldest") return OnMessages::Which::kOldest;
@@ -236,6 +243,14 @@ class StepReader {
       if (on.which == OnMessages::Which::kEvery) fields_.Get("for", on.span);
       step_.action = std::move(on);
     }
+  }
+
+  void ReadCopy(OnMessages& on) {
+    const Json* copy = fields_.Find("copy");
+    if (copy == nullptr) return;
+    if (*copy != "held") fields_.ReportError(JsonMisfit(fields_.At("copy"), R"("held")", *copy));
+    if (on.by != Duration()) Refuse("by", "a held copy arrives when a step releases it");
+    on.holds_copy = true;
   }
 
   // Whether the key names a sync: "sync r1", or for `hold` also "sync#3 r1". A message has an

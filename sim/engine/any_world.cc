@@ -6,12 +6,29 @@
 #include <utility>
 
 #include "stampede/core/check.h"
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/crash_rules.h"
 #include "stampede/sim/names.h"
 
 namespace stampede {
+namespace {
+
+using internal::FaultHit;
+using internal::ReportHit;
+
+void ReportSend(NodeId from, NodeId to, AnyNetwork::Sent sent, const FaultState& faults) {
+  if (faults.IsCut(faults.slots().SlotOf(from), faults.slots().SlotOf(to))) {
+    ReportHit({FaultHit::kCut, from, to});
+  } else if (sent.body == AnyNetwork::kNone && sent.copy == AnyNetwork::kNone) {
+    if (!sent.fault.drop) ReportHit({FaultHit::kLossyLink, from, to});
+  } else if (!sent.fault.hold) {
+    ReportHit({FaultHit::kTransit, from, to});
+  }
+}
+
+}  // namespace
 
 AnyWorld::AnyWorld(std::unique_ptr<AnyNodes> nodes) {
   Adopt(std::move(nodes));
@@ -217,6 +234,8 @@ template <bool kWaited>
       if (sent.copy != AnyNetwork::kNone) nodes().PostCopy(effect.index, sent.copy);
       if (sent.body != AnyNetwork::kNone) nodes().Post(effect.index, sent.body);
     }
+    if (faults_strike_ && internal::fault_hit_listener != nullptr) [[unlikely]]
+      ReportSend(node.id, effect.to, sent, faults_);
     if (!sent.fault.quiet()) CountMessageFault(node.id, effect.to, MessageFault(sent.fault));
   } else if (effect.kind == EffectKind::kSetTimer) {
     nodes().coverage().OnTimer(node.id, effect.which, /*runs_out=*/false);
@@ -286,12 +305,14 @@ void AnyWorld::StartSync(Node& node, SyncToken token) {
   disk.sync_in_step = step_;
   ++disk.syncs;
   disk.sync_done = kForever;
+  if (disk.syncs == node.held_sync) ReportHit({FaultHit::kHeldSync, node.id});
   if (!holds_syncs_ && disk.syncs != node.held_sync) ScheduleEndOfSync(node);
 }
 
 void AnyWorld::ScheduleEndOfSync(Node& node) {
   DiskQueue& disk = node.disk;
   disk.sync_done = now_ + settings().disk_latency + faults_.node(node.slot).disk_slow;
+  ReportHit({FaultHit::kSlowDisk, node.id});
   queue_.Schedule(disk.sync_done, PackedName(NameKind::kSync, node.id, 0, disk.syncs),
                   EventKind::kDisk, node.slot);
 }
@@ -321,6 +342,7 @@ void AnyWorld::WakeClientsForBurst() {
 inline bool AnyWorld::PutOffWhilePaused(const Scheduled& event, std::size_t slot) {
   if (!faults_.node(slot).paused) [[likely]]
     return false;
+  ReportHit({FaultHit::kPause, states_[slot].id});
   paused_events_.push_back(event);
   return true;
 }
@@ -417,6 +439,8 @@ bool AnyWorld::EndSync(const Scheduled& event) {
     return false;  // a crash has discarded it
   if (const NodeFaults& faults = faults_.node(node.slot);
       faults.disk_full || faults.disk_hung || faults.paused) {
+    for (const auto kind : {FaultHit::kFullDisk, FaultHit::kHungDisk, FaultHit::kPause})
+      ReportHit({kind, node.id});
     disk.put_off = true;
     paused_events_.push_back(event);
     return false;

@@ -3,9 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/core/keyed_random.h"
 
 namespace stampede::hosted::internal {
+
+using ::stampede::internal::FaultHit;
+using ::stampede::internal::ReportHitInStep;
+
 namespace {
 
 // Linux waits 200 ms at first and gives up after a quarter of an hour. Runs last seconds, and
@@ -100,7 +105,10 @@ Transport::Connection* Transport::Owned(Id id) {
 }
 
 std::size_t Transport::RoomOf(const Connection& connection) const {
-  if (faults_.full_buffers && !connection.unacked.empty()) return 0;
+  if (faults_.full_buffers && !connection.unacked.empty()) {
+    ReportHitInStep(FaultHit::kFullBuffer);
+    return 0;
+  }
   return kBuffer - (connection.written() - connection.read_by_peer);
 }
 
@@ -109,6 +117,7 @@ std::size_t Transport::Write(Id id, std::string_view bytes) {
   if (connection == nullptr || connection->failed() || connection->shut) return 0;
   const std::size_t size =
       std::min(RoomOf(*connection), faults_.full_buffers ? (bytes.size() + 1) / 2 : bytes.size());
+  if (faults_.full_buffers && size < bytes.size()) ReportHitInStep(FaultHit::kFullBuffer);
   if (splits_writes_ && connection->peer != self_ && size > 0) {
     constexpr std::size_t kLargeWrite = 64 << 10;
     const std::uint64_t at = connection->written() + (size > kLargeWrite ? size / 2 : 0);
@@ -195,6 +204,7 @@ void Transport::Send(SegmentKind kind, Connection& connection, std::string_view 
   // The request is still acknowledged. TCP sends the reply again, so it may yet arrive late.
   if (faults_.lost_replies && !segment.from_caller && connection.peer != self_ &&
       kind != SegmentKind::kReset) {
+    if (kind != SegmentKind::kAck) ReportHitInStep(FaultHit::kLostReply);
     kind = SegmentKind::kAck;
     segment.bytes = {};
   }
@@ -389,6 +399,7 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
     answer.callee_boot = incarnation_;
     const bool accepts =
         ListenerFor(from, segment) != nullptr && !(faults_.resets && from != self_);
+    if (!accepts && ListenerFor(from, segment) != nullptr) ReportHitInStep(FaultHit::kReset);
     return Answer(from, accepts ? SegmentKind::kAccept : SegmentKind::kReset, answer);
   }
   const bool resets = kind == SegmentKind::kReset;
@@ -418,6 +429,7 @@ void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
   }
   const bool is_unwanted =
       connection.refuses && segment.offset + segment.bytes.view().size() > connection.received();
+  if (faults_.resets && from != self_ && !resets && !is_unwanted) ReportHitInStep(FaultHit::kReset);
   if (!resets && (is_unwanted || (faults_.resets && from != self_)))
     Answer(from, SegmentKind::kReset, segment);
   if (resets || is_unwanted || (faults_.resets && from != self_))
@@ -478,8 +490,10 @@ void Transport::TakeBytes(Id id, Connection& connection, const Segment& segment,
   }
   const std::size_t added = connection.inbox.size() - before;
   if (added == 0 && !connection.ended()) return;
-  if (faults_.fragments && added > 1 && connection.peer != self_)
+  if (faults_.fragments && added > 1 && connection.peer != self_) {
+    ReportHitInStep(FaultHit::kFragment);
     connection.hidden = 1 + Below(entropy_, added - 1);
+  }
   ++connection.arrivals;
   Note(id);
 }

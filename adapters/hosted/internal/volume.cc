@@ -4,10 +4,14 @@
 #include <iterator>
 #include <sys/stat.h>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/host.h"
 
 namespace stampede::hosted::internal {
+
+using ::stampede::internal::FaultHit;
+using ::stampede::internal::ReportHitInStep;
 
 void Volume::Mount(const Journal& journal) {
   journal_ = journal;
@@ -61,13 +65,17 @@ void Volume::Write(std::uint64_t inode, std::uint64_t offset, std::string_view b
 std::size_t Volume::SizeOfWrite(std::uint64_t inode, std::uint64_t offset, std::size_t size,
                                 bool is_direct) const {
   if (!faults_.short_writes) return size;
+  const auto shorten = [size](std::size_t taken) {
+    if (taken < size) ReportHitInStep(FaultHit::kShortWrite);
+    return taken;
+  };
   const Host& host = *env_.host_;
   if (host.has_old_disk() || (host.file_system() == FileSystemKind::kPosix && !is_direct))
-    return size - size / 2;
+    return shorten(size - size / 2);
   constexpr std::uint64_t kBlock = Content::kBlockSize;
   const std::uint64_t first = std::max(offset + kBlock, offset + size / 2) / kBlock * kBlock;
   for (std::uint64_t at = first; at < offset + size && !is_direct; at += kBlock) {
-    if (!image_.contents.at(inode).HasRoom(at, at + 1)) return at - offset;
+    if (!image_.contents.at(inode).HasRoom(at, at + 1)) return shorten(at - offset);
   }
   return size;
 }
@@ -105,6 +113,7 @@ void Volume::GiveContent(std::uint64_t inode, std::string_view bytes) {
 
 bool Volume::SyncFile(std::uint64_t inode, Done done, std::uint64_t begin, std::uint64_t end) {
   if (faults_.sync_errors) {
+    ReportHitInStep(FaultHit::kSyncError);
     TellFailure("sync", inode, "the dirty pages will never be written");
     Do({Change::Kind::kSyncFailed, inode});
     env_.AfterChangeOfFile();

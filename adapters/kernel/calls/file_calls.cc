@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include <utime.h>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/calls/call_table.h"
 #include "stampede/kernel/disk/open_file.h"
@@ -186,6 +187,8 @@ Result OldStatPath(Process& process, int, const char* path, struct stat* status)
 template <class Status>
 Result DescribeVolume(Process& process, Status* status) {
   process.allowed_exits.NoteLookAtDisk(process.env().Now(), process.volume().faults().full);
+  if (process.volume().faults().full)
+    stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kFullDisk);
   *status = {};
   status->f_bsize = status->f_frsize = 4'096;
   status->f_blocks = status->f_files = status->f_ffree = 1 << 24;

@@ -3,11 +3,16 @@
 #include <algorithm>
 #include <unistd.h>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"
 
 namespace stampede::kernel {
+
+using ::stampede::internal::FaultHit;
+using ::stampede::internal::ReportHitInStep;
+
 namespace {
 
 constexpr std::int64_t kLargestFile = std::int64_t{1} << 44;  // as on ext4
@@ -30,6 +35,7 @@ bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
 Result CheckRoomForName(Process& process, std::string_view call, std::string_view name) {
   if (IsForbidden(process, hosted::internal::ParentOf(name), S_IWUSR)) return -EACCES;
   if (!process.volume().faults().full || !process.system().hazards.failing_calls) return 0;
+  ReportHitInStep(FaultHit::kFullDisk);
   return Struck(process, call, hosted::internal::ParentOf(name), ENOSPC);
 }
 
@@ -39,6 +45,7 @@ Result CheckRename(Process& process, std::uint64_t folder) {
   if (!process.system().traits.renames_fail || !(faults.short_writes || faults.read_errors) ||
       PartitionOf(process, folder) == Partition::kSharedMemory)
     return 0;
+  ReportHitInStep(faults.short_writes ? FaultHit::kShortWrite : FaultHit::kReadError);
   return Struck(process, "rename into a folder", folder, faults.short_writes ? ENOSPC : EIO);
 }
 
@@ -104,8 +111,10 @@ Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
   if (is_folder()) return -EISDIR;
   if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   if (offset >= size() || bytes.empty()) return 0;
-  if (process_.volume().faults().read_errors && partition_ != Partition::kSharedMemory)
+  if (process_.volume().faults().read_errors && partition_ != Partition::kSharedMemory) {
+    ReportHitInStep(FaultHit::kReadError);
     return Struck(process_, "read", inode_, EIO);
+  }
   process_.BeforeUseOf(inode_);
   const hosted::internal::Content& content = process_.volume().image().contents.at(inode_);
   return static_cast<Result>(content.Read(static_cast<std::uint64_t>(offset), bytes));
@@ -120,8 +129,10 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   hosted::internal::Volume& volume = process_.volume();
   const auto begin = static_cast<std::uint64_t>(offset);
   if (volume.faults().full &&
-      !volume.image().contents.at(inode_).HasRoom(begin, begin + bytes.size()))
+      !volume.image().contents.at(inode_).HasRoom(begin, begin + bytes.size())) {
+    ReportHitInStep(FaultHit::kFullDisk);
     return Struck(process_, "write", inode_, ENOSPC);
+  }
   const std::size_t taken =
       volume.SizeOfWrite(inode_, begin, bytes.size(), (flags & O_DIRECT) != 0);
   process_.allowed_exits.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
@@ -189,8 +200,10 @@ Result OpenFile::Reserve(std::int64_t begin, std::int64_t end, bool grows) {
     return process_.volume().image().contents.at(inode_).HasRoom(static_cast<std::uint64_t>(begin),
                                                                  static_cast<std::uint64_t>(end));
   };
-  if (process_.volume().faults().full && !has_room())
+  if (process_.volume().faults().full && !has_room()) {
+    ReportHitInStep(FaultHit::kFullDisk);
     return Struck(process_, "fallocate", inode_, ENOSPC);
+  }
   if (grows && end > size()) Resize(end, /*reserves=*/begin <= size());
   if (!has_room())
     process_.volume().Note({.kind = hosted::internal::Change::Kind::kReserve,

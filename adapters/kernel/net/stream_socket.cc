@@ -4,6 +4,7 @@
 #include <memory>
 #include <netinet/tcp.h>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/kernel/process.h"
 
 namespace stampede::kernel {
@@ -90,6 +91,7 @@ Result StreamSocket::Accept(int how, SocketName& from) {
     return -EAGAIN;
   if (!listens_) return -EINVAL;  // another thread has shut it down
   if (process_.system().hazards.failing_calls && process_.volume().faults().resets) {
+    stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kReset);
     transport.Close(transport.Accept(place()), /*resets=*/true);
     process_.env().Log("accept fails: the connection was reset");
     return -ECONNABORTED;

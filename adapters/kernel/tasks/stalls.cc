@@ -4,10 +4,15 @@
 #include <bit>
 #include <numeric>
 
+#include "stampede/core/internal/fault_hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/tasks/dispatch.h"
 
 namespace stampede::kernel {
+
+using ::stampede::internal::FaultHit;
+using ::stampede::internal::ReportHitInStep;
+
 namespace {
 
 // Each run has a style of its own, as in swarm testing. These are the names of its draws.
@@ -196,6 +201,7 @@ std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
     one.is_busy = one.fault.hit.has_value();
     length = std::max(length.value_or(Duration()), one.fault.by);
     settings_.on_stall(one.fault);
+    ReportHitInStep(FaultHit::kStall, one.fault.site);
   }
   if (!length.has_value() && random_.salt != 0 && state.is_armed)
     length = ReachAtRandom(site, state, !is_alone);
@@ -212,6 +218,7 @@ std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stal
   state.is_armed = false;
   spent_.push_back(site);
   const std::optional<Duration> length = stalls && state.stalled == 0 ? DrawLength() : std::nullopt;
+  if (length.has_value()) ReportHitInStep(FaultHit::kStall);
   if (length.has_value() && settings_.names_random)
     settings_.on_stall({random_.salt, NameOf(site), *length, state.hits});
   return length;

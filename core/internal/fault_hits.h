@@ -1,0 +1,61 @@
+// The code that applies a fault reports each message, input or call that the fault changes. That
+// tells a scenario which of its steps had an effect. Hunts have no listener, so a report costs them
+// one comparison.
+#ifndef STAMPEDE_CORE_INTERNAL_FAULT_HITS_H_
+#define STAMPEDE_CORE_INTERNAL_FAULT_HITS_H_
+
+#include <cstdint>
+#include <string_view>
+
+#include "stampede/core/node_id.h"
+
+namespace stampede::internal {
+
+struct FaultHit {
+  enum Kind : std::uint8_t {
+    kCut,
+    kLossyLink,
+    kTransit,  // a message is on its way, so a slow node or link delays it
+    kPause,
+    kSlowDisk,
+    kFullDisk,
+    kHungDisk,
+    kHeldSync,
+    kReadError,
+    kShortWrite,
+    kSyncError,
+    kReset,
+    kFragment,
+    kFullBuffer,
+    kStop,
+    kLostReply,
+    kStall,
+    kStep,  // the node has taken a step, whose input includes its clocks
+  };
+  Kind kind = kCut;
+  NodeId node = {};            // of a message: its sender
+  NodeId receiver = {};        // of a message
+  std::string_view site = {};  // of a stall, unless it is random
+};
+
+class FaultHitListener {
+ public:
+  virtual ~FaultHitListener() = default;
+  // May be called inside a system call of the code under test, so it must not allocate.
+  virtual void OnHit(const FaultHit& hit) = 0;
+};
+
+// The listener of the run that this thread is executing, or null.
+extern thread_local constinit FaultHitListener* fault_hit_listener;
+
+inline void ReportHit(const FaultHit& hit) {
+  if (fault_hit_listener != nullptr) [[unlikely]]
+    fault_hit_listener->OnHit(hit);
+}
+
+// Reports a hit on the node that is taking a step.
+void ReportHitInStep(FaultHit::Kind kind, std::string_view site = {});
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_CORE_INTERNAL_FAULT_HITS_H_

@@ -1,0 +1,20 @@
+// Which faults can apply to the nodes of a protocol, whatever its fault model promises.
+#ifndef STAMPEDE_REPLAY_DRIVER_APPLICABLE_FAULTS_H_
+#define STAMPEDE_REPLAY_DRIVER_APPLICABLE_FAULTS_H_
+
+#include <string>
+
+#include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/scenarios/scenario.h"
+
+namespace stampede::internal {
+
+// Why the action's fault can never have an effect; empty if it can, or if it has no fault.
+std::string WhyInapplicable(const scenario::Action& action, const ProtocolDriver& protocol);
+
+// Refuses such a step in a scenario of version 3, unless that is flexible.
+absl::Status CheckFaultsApply(const scenario::Scenario& scenario, const ProtocolDriver& protocol);
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_REPLAY_DRIVER_APPLICABLE_FAULTS_H_
