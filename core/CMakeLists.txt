@@ -6,7 +6,7 @@ stampede_library(core PIC
     run_position.h shared_map.h show.h time.h versions.h violation.h
     groups/layout.h
     internal/caveats.h internal/disk_edit.h internal/judged.h internal/message_text.h internal/step_rules.h
-    internal/fault_hits.h internal/node_language.h internal/system_call.h internal/timer.h
+    internal/faults/hits.h internal/node_language.h internal/system_call.h internal/timer.h
     internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
     internal/member_probe.h internal/number_text.h internal/plain_text.h internal/protocol_access.h
     internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h
@@ -21,7 +21,7 @@ stampede_library(core PIC
     check.cc connectivity.cc liveness_bound.cc node_id.cc progress.cc run_position.cc show.cc
     groups/layout.cc groups/layout_text.cc
     internal/group_promises.cc internal/log_line.cc internal/plain_text.cc internal/slips.cc internal/time_text.cc
-    internal/fault_hits.cc internal/node_language.cc internal/unnamed.cc
+    internal/faults/hits.cc internal/node_language.cc internal/unnamed.cc
     parts/defects_with_parts.cc
   DEPENDS
     absl::inlined_vector absl::status absl::statusor absl::strings)

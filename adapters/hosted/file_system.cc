@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "stampede/core/internal/fault_hits.h"
+#include "stampede/core/internal/faults/hits.h"
 
 namespace stampede::hosted {
 

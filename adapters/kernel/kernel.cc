@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/fault_hits.h"
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/datagram_socket.h"

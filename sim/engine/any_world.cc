@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "stampede/core/check.h"
-#include "stampede/core/internal/fault_hits.h"
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/crash_rules.h"

@@ -13,7 +13,7 @@
 #include <unistd.h>
 #include <utime.h>
 
-#include "stampede/core/internal/fault_hits.h"
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/calls/call_table.h"
 #include "stampede/kernel/disk/open_file.h"

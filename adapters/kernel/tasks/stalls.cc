@@ -4,7 +4,7 @@
 #include <bit>
 #include <numeric>
 
-#include "stampede/core/internal/fault_hits.h"
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/kernel/tasks/dispatch.h"
 

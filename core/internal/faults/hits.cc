@@ -1,4 +1,4 @@
-#include "stampede/core/internal/fault_hits.h"
+#include "stampede/core/internal/faults/hits.h"
 
 #include "stampede/core/run_position.h"
 

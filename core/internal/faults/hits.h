@@ -1,8 +1,8 @@
 // The code that applies a fault reports each message, input or call that the fault changes. That
 // tells a scenario which of its steps had an effect. Hunts have no listener, so a report costs them
 // one comparison.
-#ifndef STAMPEDE_CORE_INTERNAL_FAULT_HITS_H_
-#define STAMPEDE_CORE_INTERNAL_FAULT_HITS_H_
+#ifndef STAMPEDE_CORE_INTERNAL_FAULTS_HITS_H_
+#define STAMPEDE_CORE_INTERNAL_FAULTS_HITS_H_
 
 #include <cstdint>
 #include <string_view>
@@ -58,4 +58,4 @@ void ReportHitInStep(FaultHit::Kind kind, std::string_view site = {});
 
 }  // namespace stampede::internal
 
-#endif  // STAMPEDE_CORE_INTERNAL_FAULT_HITS_H_
+#endif  // STAMPEDE_CORE_INTERNAL_FAULTS_HITS_H_
