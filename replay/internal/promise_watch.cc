@@ -237,25 +237,24 @@ void PromiseWatch::LookAtProgress(const RunOutcome& outcome) {
   const FaultState& faults = world_->faults();
   const ReplicaSet down = ReplicaSet::First(spec_.replicas) - world_->up();
   ReplicaSet returning;
-  ReplicaSet leaders;
   for (const NodeId node : ReplicaSet::First(spec_.replicas)) {
     if (world_->WillRestart(node)) returning.Add(node);
-    if (world_->IsUp(node) && world_->summaries()[node.index()].leading) leaders.Add(node);
   }
-  if (!WhoMustProgress::IsPromised({world_->nodes(), world_->settings(), faults, world_->up()},
-                                   returning)) {
+  const WhoMustProgress::Scene scene{world_->nodes(), world_->settings(), faults, world_->up()};
+  if (!WhoMustProgress::IsPromised(scene, returning)) {
     std::vector<std::string> all;
     if (!down.empty()) all.push_back(ReplicasAre(down) + " down");
     if (!faults.IsNone())
       all.push_back("these faults are permanent: " + JsonLine(FaultsToJson(faults)));
     if (!all.empty()) no_progress_.push_back(absl::StrJoin(all, " and "));
   }
-  for (std::uint16_t client = 0; client < spec_.clients && no_progress_.empty(); ++client) {
+  // The invariants have already left out the clients that are cut off, as they do in hunts. Such a
+  // client must not excuse another one's hang.
+  const bool waits_for_all = !outcome.violation.has_value() || spec_.settings.demand_progress;
+  for (std::uint16_t client = 0; waits_for_all && client < spec_.clients && no_progress_.empty();
+       ++client) {
     const std::size_t slot = faults.slots().SlotOf(NodeId::Client(client));
-    ReplicaSet cut;
-    for (const NodeId node : world_->nodes().NeededByClients(world_->up(), leaders)) {
-      if (faults.IsCut(slot, node.index()) || faults.IsCut(node.index(), slot)) cut.Add(node);
-    }
+    const ReplicaSet cut = WhoMustProgress::OutOfReach(scene, NodeId::Client(client));
     if (!run_->HasWork(client) || (cut.empty() && !faults.node(slot).paused)) continue;
     no_progress_.push_back(NodeId::Client(client).ToString() +
                            (cut.empty() ? " is paused" : " is cut off from " + Show(cut)));

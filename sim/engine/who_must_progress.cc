@@ -55,7 +55,30 @@ ReplicaSet Progressing(const AnyNodes& nodes, ReplicaSet members, ReplicaSet rec
   });
 }
 
+// Example with three replicas: r2->r0 and c0->r0 are cut permanently. r0 correctly keeps leading
+// with r1 and never hears c0, although c0 reaches r1.
+ReplicaSet ReplicasThatClientsNeed(const WhoMustProgress::Scene& scene,
+                                   const Connectivity& connectivity) {
+  const AnyNodes& nodes = scene.nodes;
+  const ReplicaSet members = nodes.NewestMembers(scene.up);
+  const ReplicaSet core =
+      Progressing(nodes, members, Recovering(nodes.summaries(), scene.up), connectivity);
+  return nodes.NeededByClients(
+      core, nodes.layout().is_declared()
+                ? internal::LeadersOfAllGroups(nodes.layout(), core, members, connectivity,
+                                               nodes.summaries())
+                : LastingLeaders(core, members, connectivity, nodes.summaries()));
+}
+
 }  // namespace
+
+ReplicaSet WhoMustProgress::OutOfReach(const Scene& scene, NodeId client) {
+  WhoMustProgress healed;
+  healed.Heal(scene);
+  const Connectivity& links = healed.connectivity();
+  return links.whole() ? ReplicaSet()
+                       : ReplicasThatClientsNeed(scene, links) - links.InTouchWith(client);
+}
 
 bool WhoMustProgress::IsPromised(const Scene& scene, ReplicaSet returning) {
   const AnyNodes& nodes = scene.nodes;
@@ -80,20 +103,11 @@ void WhoMustProgress::NoteRunning(const Scene& scene) {
   connectivity_.SetRunning(NotPaused(scene.up, scene.faults));
 }
 
-// Example with three replicas: r2->r0 and c0->r0 are cut for good. r0 correctly keeps leading with
-// r1 and never hears c0, although c0 reaches r1.
 void WhoMustProgress::ExcuseClients(const Scene& scene, AnyWorkload& workload) {
   if (connectivity_.whole() || scene.settings.demand_progress) return;
   const AnyNodes& nodes = scene.nodes;
-  const ReplicaSet members = nodes.NewestMembers(scene.up);
-  const ReplicaSet core =
-      Progressing(nodes, members, Recovering(nodes.summaries(), scene.up), connectivity_);
-  excused_for_ = members;
-  const ReplicaSet needed = nodes.NeededByClients(
-      core, nodes.layout().is_declared()
-                ? internal::LeadersOfAllGroups(nodes.layout(), core, members, connectivity_,
-                                               nodes.summaries())
-                : LastingLeaders(core, members, connectivity_, nodes.summaries()));
+  excused_for_ = nodes.NewestMembers(scene.up);
+  const ReplicaSet needed = ReplicasThatClientsNeed(scene, connectivity_);
   for (std::uint16_t c = 0; c < nodes.slots().clients; ++c) {
     const bool paused = scene.faults.node(nodes.slots().SlotOf(NodeId::Client(c))).paused;
     workload.Excuse(c, paused || !(needed - connectivity_.InTouchWith(NodeId::Client(c))).empty());

@@ -22,6 +22,9 @@ class WhoMustProgress {
   // Whether the protocol promises progress if the scene's faults last. The `returning` replicas
   // will restart: they count as running, but may have lost their memory.
   static bool IsPromised(const Scene& scene, ReplicaSet returning);
+  // The replicas that the client needs and cannot reach if the scene's faults last. It is owed no
+  // response if there are any.
+  static ReplicaSet OutOfReach(const Scene& scene, NodeId client);
 
   // Which nodes reach each other. Valid after Heal().
   const Connectivity& connectivity() const { return connectivity_; }
