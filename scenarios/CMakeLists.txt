@@ -4,7 +4,7 @@ stampede_library(scenarios
     internal/condition_watch.h internal/fault_choice_json.h internal/fault_json.h internal/field_probe.h
     internal/field_value.h internal/finding_json.h
     internal/holds.h internal/layout_json.h internal/migrate.h internal/object_reader.h internal/scenario_adversary.h
-    internal/scenario_conditions.h internal/source_lines.h internal/state_check.h
+    internal/scenario_conditions.h internal/source_lines.h internal/state_check.h internal/updated_text.h
     internal/continuation.h internal/earlier_wording.h internal/field_changes.h
     internal/roles.h internal/step_effects.h internal/step_reader.h internal/why_ineffective.h
   SOURCES
@@ -13,7 +13,7 @@ stampede_library(scenarios
     internal/condition_watch.cc internal/fault_choice_json.cc internal/fault_json.cc internal/field_probe.cc
     internal/field_value.cc
     internal/holds.cc internal/layout_json.cc internal/migrate.cc internal/scenario_conditions.cc
-    internal/source_lines.cc internal/state_check.cc
+    internal/source_lines.cc internal/state_check.cc internal/updated_text.cc
     internal/continuation.cc internal/earlier_wording.cc internal/field_changes.cc
     internal/roles.cc internal/step_effects.cc internal/step_reader.cc internal/why_ineffective.cc
   DEPENDS

@@ -275,15 +275,15 @@ struct Flexible {
 // What a generated scenario records of its failure. See replay/regression/regression.h.
 struct SavedFinding {
   std::string violation;
-  // The situation that a run must reach: these inputs in order, and this ScenarioResult::applied.
+  // These four are unused, and remain so that programs keep compiling.
   std::vector<std::string> reaches;
   std::uint64_t applied = 0;
-  // A digest of the failing run before its last step. With `is_fixed`, of the whole passing run.
   std::string run;
-  bool is_fixed = false;                   // `run --update` has seen it pass
+  bool is_fixed = false;
   bool is_beyond_fault_model = false;      // the failing run was, so later ones may be
   bool demands_progress = false;           // see RunSettings
   Duration max_jump = ClockBounds().jump;  // the hunt's bound on clock jumps
+  bool is_assertion = false;               // or a crash: `violation` names no invariant
   friend bool operator==(const SavedFinding&, const SavedFinding&) = default;
 };
 

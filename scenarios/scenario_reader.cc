@@ -364,7 +364,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.ReportError(ReadExam(fields.Find("exam"), scenario));
   fields.Get("disable", scenario.disable);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
-  internal::ReadFinding(fields, layout, scenario);
+  internal::ReadFinding(fields, scenario);
   fields.ReportError(StepListReader(vocabulary, scenario).Read(fields.Find("steps"), ""));
   fields.ReportError(ReadExpectation(fields.Find("expect"), layout, scenario));
   if (const Json* verdict = fields.Find("without_defect"); verdict != nullptr) {

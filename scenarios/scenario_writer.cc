@@ -245,7 +245,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
     if (!is_usual && !exam->operations.empty()) json["exam"]["operations"] = exam->operations;
   }
   if (!scenario.disable.empty()) json["disable"] = scenario.disable;
-  internal::WriteFinding(scenario, layout, json);
+  internal::WriteFinding(scenario, json);
   return json;
 }
 

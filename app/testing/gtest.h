@@ -125,7 +125,8 @@ testing::AssertionResult HoldsEverywhere(const ExploreOptions& options = {}) {
 
 template <class P>
 testing::AssertionResult EndsAsExpected(const std::string& path, const std::string& source_file) {
-  return AsAssertion(RunScenarioInTest(NewProtocolDriver<P>(), PathFromTest(path, source_file)));
+  return AsAssertion(RunScenarioInTest(NewProtocolDriver<P>(), PathFromTest(path, source_file),
+                                       CurrentTestName()));
 }
 
 class ScenarioTest : public testing::Test {
@@ -142,8 +143,10 @@ bool RegisterScenarioTests(const std::string& folder, const char* source_file, i
   for (const ScenarioCase& test : ScenariosBelow(PathFromTest(folder, source_file))) {
     testing::RegisterTest("Scenarios", test.name.c_str(), nullptr, nullptr, source_file, line,
                           [path = test.path]() -> testing::Test* {
-                            return new ScenarioTest(
-                                [path] { return RunScenarioInTest(NewProtocolDriver<P>(), path); });
+                            return new ScenarioTest([path] {
+                              return RunScenarioInTest(NewProtocolDriver<P>(), path,
+                                                       CurrentTestName());
+                            });
                           });
   }
   return true;

@@ -8,6 +8,7 @@ package stampedetest
 import (
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -64,10 +65,16 @@ const expect = "--expected-violation="
 
 var violation = regexp.MustCompile(`(?m)^(?:\x1b\[[0-9;]*m)*VIOLATION(?: by \S+ it broke the rule that)? ([^\x1b\n]*)`)
 
-// Run fails the test unless each scenario of these files or folders ends as it expects.
+// Run fails the test unless each scenario of these files or folders ends as it expects. Options of
+// `stampede run`, such as "--search=near", may be among them. If there are warnings, it prints the results.
 func Run(t testing.TB, scenarios ...string) string {
 	t.Helper()
-	return stampede(t, 0, append([]string{"run"}, scenarios...))
+	output := stampede(t, 0, append([]string{"run"}, scenarios...))
+	// t.Log would show them only with -v.
+	if strings.Contains(output, "\n      warning: ") {
+		fmt.Fprint(os.Stderr, output)
+	}
+	return output
 }
 
 func hunt(runs int, options []string) []string {

@@ -7,12 +7,14 @@ import shlex
 import shutil
 import subprocess
 import sys
+import warnings
 from collections.abc import Collection
 
 Path = str | os.PathLike[str]
 
 _FOUND = 1  # the exit code of a violation
 _NEEDLESS = "the defect does not count as found"
+_WARNING = "      warning: "
 
 
 def _command() -> str | None:
@@ -46,9 +48,13 @@ def _hunt(options: tuple[str, ...], runs: int, seed: int, defect: str | None) ->
     return ["hunt", "--runs", str(runs), "--seed", str(seed), *planted, *options]
 
 
+def _without_colors(said: str) -> str:
+    return re.sub(r"\x1b\[[0-9;]*m", "", said)
+
+
 def _violations_in(said: str) -> list[str]:
     headline = r"^VIOLATION(?: by \S+ it broke the rule that)? (.+)"
-    return re.findall(headline, re.sub(r"\x1b\[[0-9;]*m", "", said), re.MULTILINE)
+    return re.findall(headline, _without_colors(said), re.MULTILINE)
 
 
 def hunt(node: Path, *options: str, runs: int = 100, seed: int = 1) -> str:
@@ -89,6 +95,17 @@ def find(
 
 
 def run(node: Path, *scenarios: Path) -> str:
-    """Runs scenario files or folders. Raises AssertionError unless each ends as it expects."""
+    """Runs scenario files or folders. Raises AssertionError unless each ends as it expects.
+
+    Options of `stampede run`, such as "--search=near", may be among them. The command's warnings
+    become Python warnings.
+    """
     __tracebackhide__ = True
-    return _stampede(node, ["run", *(os.fspath(one) for one in scenarios)], 0)
+    said = _stampede(node, ["run", *(os.fspath(one) for one in scenarios)], 0)
+    file = ""
+    for line in _without_colors(said).splitlines():
+        if line.startswith("ok "):
+            file = line.removeprefix("ok ").strip()
+        elif line.startswith(_WARNING):
+            warnings.warn(f"{file}: {line.removeprefix(_WARNING)}", stacklevel=2)
+    return said

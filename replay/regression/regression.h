@@ -4,11 +4,12 @@
 #ifndef STAMPEDE_REPLAY_REGRESSION_REGRESSION_H_
 #define STAMPEDE_REPLAY_REGRESSION_REGRESSION_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
@@ -30,48 +31,50 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
 
 // --- Running (recheck.cc) ------------------------------------------------------------------------
 
-// "Prepare r0->r2", "view r1", "boot r1" or "c0": the name of an input without its number.
-std::string EventOf(std::uint64_t input, const Vocabulary& vocabulary);
-// SavedFinding::run for a run that has come to `fingerprint`.
-std::string FindingDigest(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                          std::uint64_t fingerprint);
-
 // One run of a scenario.
 struct Attempt {
   ScenarioResult result;
   std::string beyond;  // how a failed run exceeded the fault model; empty if it did not
   // Replay has left the fault model, so the violation was taken out of `result`.
   bool is_excused = false;
-  bool is_fatal = false;            // a step crashed or hung, whether that is excused or not
-  std::vector<std::string> events;  // those of the run that SavedFinding::reaches names, in order
-  bool repeats_finding = false;     // it equals the saved run up to the step that failed
 };
-// REQUIRES: `outputs` has neither `observer` nor `on_step`.
+// REQUIRES: `outputs` has no `observer`.
 absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
                                    const scenario::Scenario& scenario, bool without_defect = false,
                                    RunOutputs outputs = {});
 
-struct RecheckOptions {
-  bool updates = false;  // search longer before calling a test stale
-  std::string build;     // identifies the code under test; empty: not known
+// How far to search if the steps of a saved test pass: the value of `run --search`.
+struct SearchChoice {
+  enum class Depth : std::uint8_t { kNone, kNear, kFull };  // kNear: all stages but the hunt
+  Depth depth = Depth::kFull;
+  // If `run` is not 0, only that run of that stage is wanted.
+  std::size_t stage = 0;
+  std::uint64_t run = 0;
 };
+// Parses "none", "near", "full" or the name of a run, such as "hunt:17".
+absl::StatusOr<SearchChoice> ParseSearchChoice(const std::string& text);
+// The run of the search that `choice` names.
+absl::StatusOr<scenario::Scenario> RunOfSearch(const ProtocolDriver& protocol,
+                                               const scenario::Scenario& saved,
+                                               const SearchChoice& choice);
+
+// What the file names that the protocol no longer has, and how to repair it; "" if nothing.
+std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scenario& scenario);
+
 struct Rechecked {
-  std::optional<scenario::Scenario> failing;  // a variation that shows the bug
-  std::optional<scenario::Scenario> updated;  // what `run --update` should store
-  bool is_stale = false;
+  std::optional<scenario::Scenario> failing;  // a run of the search that shows the bug
+  std::string failing_run;                    // its name, such as "variation:3"
+  bool is_of_hunt = false;                    // so it may show another bug
+  // Other violations that the search met, each with the name of its first run.
+  std::map<std::string, std::string> others;
+  std::string stale;       // why the file no longer fits, and what to do; empty if it fits
   std::string note;        // for the user; empty if the first run says all
   std::uint64_t runs = 0;  // besides the first
 };
-// Decides what `first`, the run of the scenario as written, is worth. If it passed on changed code,
-// searches variations for the bug and for the recorded situation.
+// Decides what `first`, the run of the scenario as written, is worth. If it does not show the bug
+// of a saved finding, searches for that bug.
 Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                  const Attempt& first, const RecheckOptions& options);
-
-// --- Variations (variation.cc) -------------------------------------------------------------------
-
-// The scenario with the same kinds of faults, but other times, message numbers and random bits.
-// REQUIRES: it is flexible, and `number` is at least 1.
-scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number);
+                  const Attempt& first, SearchChoice::Depth depth);
 
 }  // namespace stampede::internal
 

@@ -59,9 +59,7 @@ MessageContent DistinguishingFields(const MessageContent& own, std::vector<Messa
 
 // What saving needs to know of the failing run.
 struct FailingRunFacts {
-  void OnStep(const StepView& step, const Vocabulary& vocabulary) {
-    NoteEvent(step, EventOf(step.cause.packed_name, vocabulary));
-    if (step.step < failing_step) fingerprint = step.fingerprint;
+  void OnStep(const StepView& step) {
     if (step.input == InputKind::kInvoke) operations[step.node].push_back(step.text->Operation());
     Json line;
     for (std::size_t i = 0; i < step.effects.size(); ++i) {
@@ -77,29 +75,10 @@ struct FailingRunFacts {
       if (message.is_object() && message.size() == 1) AddSmallFields(message.front(), "", content);
     }
   }
-  // Keeps the latest first occurrence of each type of input. Any run has the inputs that are
-  // skipped.
-  void NoteEvent(const StepView& step, const std::string& event) {
-    if (step.step == failing_step) return new_events.push_back(event);
-    const bool is_of_client =
-        step.node.is_client() || (step.input == InputKind::kReceive &&
-                                  MessageName::Unpack(step.cause.packed_name).from.is_client());
-    const bool is_first_boot = step.input == InputKind::kBoot && step.at == Time();
-    if (is_of_client || is_first_boot || step.input == InputKind::kSynced ||
-        !seen.insert(event).second)
-      return;
-    const std::string type = event.substr(0, event.find(' ') + 1);
-    std::erase_if(new_events, [&type](const std::string& old) { return old.starts_with(type); });
-    new_events.push_back(event);
-  }
   std::vector<MessageContent>& SentLike(const MessagePattern& name) {
     return sent[MessageName{*name.type, *name.from, *name.to}.Packed()];
   }
 
-  std::uint64_t failing_step = 0;
-  std::uint64_t fingerprint = 0;  // before that step
-  std::set<std::string> seen;
-  std::vector<std::string> new_events;
   std::set<std::uint8_t> sent_types;
   std::map<NodeId, std::vector<std::string>> operations;
   // By type and link, for those that SentLike() was asked for before the run.
@@ -186,14 +165,13 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
   const bool rewrites =
       !is_fatal && !StepsAreOpaque(vocabulary) && failing.steps.size() <= kMaxStepsToRewrite;
   FailingRunFacts facts;
-  facts.failing_step = violation.step;
   if (rewrites)
     ForEachNumberedMessage(failing,
                            [&](auto& on, std::size_t i) { facts.SentLike(on.messages[i]); });
   PromiseWatch promises(failing, max_jump);
   RunOutputs outputs;
   outputs.observer = &promises;
-  outputs.on_step = [&](const StepView& step, const auto&) { facts.OnStep(step, vocabulary); };
+  outputs.on_step = [&](const StepView& step, const auto&) { facts.OnStep(step); };
   if (is_fatal) outputs.until_step = violation.step - 1;
   ScenarioResult result;
   const bool has_steps = !is_fatal || violation.step > 1;
@@ -204,18 +182,10 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
   DetachFromExpectation(protocol, failing);
   scenario::SavedFinding& finding = *failing.finding;
   finding.violation = NameOfKind(violation);
-  // Many steps of a scenario that was hardly shrunk take effect by chance.
-  finding.applied = failing.steps.size() > kMaxStepsToRewrite ? result.applied / 2 : result.applied;
+  finding.is_assertion =
+      std::ranges::count(protocol.invariants(), finding.violation, &InvariantInfo::name) == 0;
   finding.is_beyond_fault_model = is_beyond;
   finding.max_jump = max_jump;
-  finding.run = FindingDigest(protocol, failing, facts.fingerprint);
-  // What happened for the first time shortly before the failure is most likely what led to it.
-  // Of a kernel's inputs, only a restart says something.
-  if (StepsAreOpaque(vocabulary))
-    std::erase_if(facts.new_events, [](const auto& event) { return !event.starts_with("boot "); });
-  constexpr std::size_t kMaxEvents = 4;
-  const auto last = std::span(facts.new_events).last(std::min(kMaxEvents, facts.new_events.size()));
-  finding.reaches.assign(last.begin(), last.end());
 
   if (!failing.flexible.has_value()) {
     const std::vector<bool> scheduled = ScheduledTypes(failing, vocabulary);

@@ -2,8 +2,10 @@
 // timeouts stretch the run, a new round trip shifts it, and an extra message renumbers later ones.
 #include <algorithm>
 #include <utility>
+#include <vector>
 
-#include "stampede/replay/regression/regression.h"
+#include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/regression/search.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede::internal {
@@ -159,8 +161,6 @@ bool MoveFaultsIntoRequest(scenario::Scenario& scenario, std::int64_t hops) {
   return has_moved;
 }
 
-}  // namespace
-
 scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number) {
   // The first variations try each hop in turn, because binaries get only a few dozen.
   constexpr std::uint64_t kMaxHops = 12;
@@ -187,6 +187,70 @@ scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number
     scenario.network_salt = number;
   }
   return scenario;
+}
+
+// Whether hunts give both replicas the same faults. A cluster file may spare a role some of them.
+bool HaveSameFaults(const SwarmShape& shape, NodeId a, NodeId b) {
+  if (shape.spared == nullptr) return true;
+  const SparedFaults& of_a = shape.spared[a.index()];
+  const SparedFaults& of_b = shape.spared[b.index()];
+  return of_a.kinds == of_b.kinds && of_a.power_failures == of_b.power_failures;
+}
+
+// Exchanges `size` consecutive replicas from `a` on with those from `b` on.
+struct ReplicaSwap {
+  int a = 0;
+  int b = 0;
+  int size = 1;
+};
+
+// Two replicas of one group can change places, and so can two groups of one role.
+std::vector<ReplicaSwap> PossibleSwaps(const SwarmShape& shape) {
+  const ClusterLayout& layout = shape.layout;
+  std::vector<ReplicaSwap> swaps;
+  for (const NodeId a : ReplicaSet::First(shape.replicas)) {
+    for (const NodeId b : ReplicaSet::First(a.index())) {
+      if (!HaveSameFaults(shape, a, b)) continue;
+      if (!layout.is_declared() || layout.GroupOf(a).Contains(b)) {
+        swaps.push_back({a.index(), b.index()});
+        continue;
+      }
+      const ReplicaGroup of_a = layout.GroupOf(a);
+      const ReplicaGroup of_b = layout.GroupOf(b);
+      if (of_a.role->name == of_b.role->name && of_a.first == a.index() && of_b.first == b.index())
+        swaps.push_back({a.index(), b.index(), std::min(of_a.size, of_b.size)});
+    }
+  }
+  return swaps;
+}
+
+}  // namespace
+
+absl::StatusOr<NumberedScenarios> Variations(const ProtocolDriver&,
+                                             const scenario::Scenario& saved) {
+  return NumberedScenarios([&saved](std::uint64_t number) { return VariationOf(saved, number); });
+}
+
+absl::StatusOr<NumberedScenarios> Exchanges(const ProtocolDriver& protocol,
+                                            const scenario::Scenario& saved) {
+  const auto swaps = PossibleSwaps(protocol.ShapeOf(SpecOfScenario(protocol, saved).value()));
+  if (swaps.empty()) return absl::UnavailableError("no two replicas have the same role");
+  return NumberedScenarios([&saved, swaps](std::uint64_t number) {
+    // Each single swap comes first, with no other change.
+    const bool is_plain = number <= swaps.size();
+    const std::uint64_t key = Draw(SubKey(0, "exchange"), number);
+    std::vector<NodeId> order;
+    for (const NodeId id : ReplicaSet::First(saved.replicas)) order.push_back(id);
+    const auto apply = [&order](const ReplicaSwap& swap) {
+      std::swap_ranges(order.begin() + swap.a, order.begin() + swap.a + swap.size,
+                       order.begin() + swap.b);
+    };
+    apply(swaps[(number - 1) % swaps.size()]);
+    for (std::uint64_t more = is_plain ? 0 : Below(key, saved.replicas - 1U); more > 0; --more)
+      apply(swaps[Below(Draw(key, more), swaps.size())]);
+    scenario::Scenario other = scenario::edits::OnOtherReplicas(saved, order);
+    return is_plain ? other : VariationOf(std::move(other), number);
+  });
 }
 
 }  // namespace stampede::internal

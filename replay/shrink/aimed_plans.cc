@@ -12,28 +12,28 @@
 #include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede::internal {
-namespace {
-
-struct SeenStep {
-  std::uint64_t input = 0;
-  Time at;
-  int node = 0;      // its code
-  int cut = 0;       // the number of its effects up to the first that sends data; 0: none does
-  std::string text;  // its input and effects, without numbers other than those of replicas
-};
 
 std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
   const std::string lines = CallKeepingStart(protocol, scenario, [&] {
     const Vocabulary words = protocol.vocabulary();
+    const bool has_sockets = std::ranges::count(words.messages, "Data") > 0;
     std::string all;
     RunOutputs outputs;
     outputs.on_step = [&](const StepView& step, const RunControl&) {
       const auto data = std::ranges::find_if(step.effects, [&](const EffectView& effect) {
         return effect.kind == EffectKind::kSend && words.messages[effect.type] == "Data";
       });
+      // Programs without sockets send nothing but data.
+      const auto send = has_sockets
+                            ? data
+                            : std::ranges::find(step.effects, EffectKind::kSend, &EffectView::kind);
+      const bool sends = send != step.effects.end();
+      const bool writes =
+          std::ranges::count(step.effects, EffectKind::kWrite, &EffectView::kind) > 0;
       absl::StrAppend(&all, step.cause.packed_name, " ", step.at.microseconds(), " ",
                       step.node.code(), " ",
-                      data == step.effects.end() ? 0 : data - step.effects.begin() + 1, " ");
+                      data == step.effects.end() ? 0 : data - step.effects.begin() + 1, " ",
+                      sends ? int{send->to.code()} : -1, sends || writes ? " 1 " : " 0 ");
       const std::string shown = step.Show();
       for (const char c : shown.substr(0, shown.find('\n'))) {
         if (c != ' ' && (!absl::ascii_isdigit(static_cast<unsigned char>(c)) || all.back() == 'r'))
@@ -48,10 +48,12 @@ std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::S
   for (const auto line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
     steps.push_back({std::stoull(words[0]), Time(std::stoll(words[1])), std::stoi(words[2]),
-                     std::stoi(words[3]), words[4]});
+                     std::stoi(words[3]), std::stoi(words[4]), words[5] == "1", words[6]});
   }
   return steps;
 }
+
+namespace {
 
 // The length of the common prefix and suffix.
 std::ptrdiff_t Similarity(const SeenStep& one, const SeenStep& other) {

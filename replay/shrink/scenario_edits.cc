@@ -47,6 +47,14 @@ std::optional<Duration>* SpanOf(Action& action) {
 
 }  // namespace
 
+bool IsFault(const Action& action, const Vocabulary& vocabulary) {
+  if (const auto* on = std::get_if<OnMessages>(&action))
+    return on->verb != OnMessages::Verb::kDeliver && on->verb != OnMessages::Verb::kRelease;
+  if (const auto* fire = std::get_if<Fire>(&action)) return vocabulary.IsAction(fire->timer);
+  return std::holds_alternative<Inject>(action) || std::holds_alternative<Crash>(action) ||
+         std::holds_alternative<Upgrade>(action);
+}
+
 bool MovesClock(const Action& action) {
   const auto* inject = std::get_if<Inject>(&action);
   return inject != nullptr && (std::holds_alternative<fault::ClockJump>(inject->fault) ||

@@ -3,6 +3,7 @@
 #define STAMPEDE_REPLAY_SHRINK_SCENARIO_EDITS_H_
 
 #include <array>
+#include <vector>
 
 #include "stampede/scenarios/scenario.h"
 
@@ -11,6 +12,8 @@ namespace stampede::scenario::edits {
 // The longest duration that a file can hold.
 inline constexpr Duration kMaxSpan = Seconds(3600);
 
+// Whether the action injects a fault, which includes an upgrade and an operator's action.
+bool IsFault(const Action& action, const Vocabulary& vocabulary);
 // Whether the action makes a clock jump, forward or back.
 bool MovesClock(const Action& action);
 // The duration of the action's fault or crash; null if it has none.
@@ -36,6 +39,8 @@ Scenario WithoutNodes(const Scenario& from, NodeId first, int count);
 // Keeps `size` replicas, and gives the steps of the others to replicas that have none. Returns
 // nullopt if there is nothing to give, or too few can take it.
 std::optional<Scenario> OnFewerReplicas(const Scenario& from, std::uint16_t size);
+// Gives the steps of each replica `i` to `replicas[i]`.
+Scenario OnOtherReplicas(const Scenario& from, const std::vector<NodeId>& replicas);
 
 // The complexity of a scenario, compared in this order: steps, items, settings, times. Every
 // accepted change lowers the cost, so shrinking terminates.

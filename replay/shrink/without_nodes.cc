@@ -113,6 +113,17 @@ Scenario WithoutNodes(const Scenario& from, NodeId first, int count) {
   return to;
 }
 
+Scenario OnOtherReplicas(const Scenario& from, const std::vector<NodeId>& replicas) {
+  const NodeMap map = [&replicas](NodeId id) {
+    return id.is_client() || id.index() >= replicas.size() ? id : replicas[id.index()];
+  };
+  Scenario to = Renumbered(from, map);
+  for (Step& step : to.steps) {
+    if (auto* heal = std::get_if<Heal>(&step.action)) Remap(map, heal->links);
+  }
+  return to;
+}
+
 std::optional<Scenario> OnFewerReplicas(const Scenario& from, std::uint16_t size) {
   std::map<NodeId, NodeId> places;
   Renumbered(from, [&places](NodeId id) { return places[id] = id; });

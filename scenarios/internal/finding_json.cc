@@ -3,10 +3,11 @@
 #include <algorithm>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/violation.h"
 
 namespace stampede::internal {
 
-void ReadFinding(ObjectReader& file, const ClusterLayout& layout, scenario::Scenario& scenario) {
+void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {
   if (const Json* json = file.Find("flexible"); json != nullptr && *json != false) {
     scenario::Flexible& flexible = scenario.flexible.emplace();
     if (*json != true) {
@@ -21,21 +22,18 @@ void ReadFinding(ObjectReader& file, const ClusterLayout& layout, scenario::Scen
   scenario::SavedFinding& finding = scenario.finding.emplace();
   ObjectReader fields(*json, "/finding");
   fields.Get("violates", finding.violation);
-  fields.Get("reaches", finding.reaches);
-  for (std::string& event : finding.reaches) {
-    const std::size_t nodes = event.rfind(' ') + 1;  // a timer may be named like a role
-    event = event.substr(0, nodes) + layout.WithNumbers(event.substr(nodes));
-  }
-  fields.Get("applied", finding.applied);
-  fields.Get("digest", finding.run);
-  fields.Get("fixed", finding.is_fixed);
+  // Earlier releases recorded the run, and told an assertion only by the title or by its spaces.
+  for (const char* unused : {"reaches", "applied", "digest", "fixed"}) fields.Find(unused);
+  finding.is_assertion =
+      finding.violation.find(' ') != std::string::npos || scenario.title.starts_with(kClaimPrefix);
+  fields.Get("assertion", finding.is_assertion);
   fields.Get("beyond_fault_model", finding.is_beyond_fault_model);
   fields.Get("demands_progress", finding.demands_progress);
   fields.Get("max_clock_jump", finding.max_jump);
   file.ReportError(fields.Finish());
 }
 
-void WriteFinding(const scenario::Scenario& scenario, const ClusterLayout& layout, Json& file) {
+void WriteFinding(const scenario::Scenario& scenario, Json& file) {
   if (const auto& flexible = scenario.flexible) {
     Json& json = file["flexible"];
     if (!flexible->holds.empty()) json["holds"] = flexible->holds;
@@ -45,11 +43,8 @@ void WriteFinding(const scenario::Scenario& scenario, const ClusterLayout& layou
   if (const auto& finding = scenario.finding) {
     Json& json = file["finding"];
     json["violates"] = finding->violation;
-    for (const std::string& event : finding->reaches)
-      json["reaches"].push_back(layout.WithNames(event));
-    json["applied"] = ToJson(finding->applied);
-    json["digest"] = finding->run;
-    if (finding->is_fixed) json["fixed"] = true;
+    if (finding->is_assertion || finding->violation.find(' ') != std::string::npos)
+      json["assertion"] = finding->is_assertion;
     if (finding->is_beyond_fault_model) json["beyond_fault_model"] = true;
     if (finding->demands_progress) json["demands_progress"] = true;
     if (finding->max_jump != ClockBounds().jump)

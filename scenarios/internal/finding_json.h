@@ -10,8 +10,8 @@
 
 namespace stampede::internal {
 
-void ReadFinding(ObjectReader& file, const ClusterLayout& layout, scenario::Scenario& scenario);
-void WriteFinding(const scenario::Scenario& scenario, const ClusterLayout& layout, Json& file);
+void ReadFinding(ObjectReader& file, scenario::Scenario& scenario);
+void WriteFinding(const scenario::Scenario& scenario, Json& file);
 
 // Removes from a step the messages and timers that the protocol does not have, and adds their names
 // to `unknown`. Returns false if nothing is left of the step.

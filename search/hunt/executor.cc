@@ -13,7 +13,7 @@ std::vector<ScenarioFileResult> Executor::RunScenarioFiles(const std::vector<std
   }
   const ScenarioTrace& trace = options.trace;
   if (trace.file.empty() && !trace.story && trace.runs == 1) {
-    return stampede::RunScenarioFiles(files, protocols, options.jobs);
+    return stampede::RunScenarioFiles(files, protocols, options.jobs, trace);
   }
   std::vector<ScenarioFileResult> results;  // sequential: one trace file, events logged in order
   for (const std::string& file : files) results.push_back(RunScenarioFile(file, protocols, trace));

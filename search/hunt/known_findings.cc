@@ -42,7 +42,8 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
   for (const CorpusEntry& entry : *entries) {
     earlier_.insert(entry.id);
     if (entry.defect != setup_.defect || stop) continue;
-    const CorpusVerdict verdict = RunEntry(setup_.corpus, entry, *setup_.protocol, limits);
+    const CorpusVerdict verdict =
+        RunEntry(setup_.corpus, entry, *setup_.protocol, limits, /*searches=*/true);
     ++entries_run_;
     // Another bug often breaks the same invariant, also in the long run of the entry's trace.
     if (verdict.fails && verdict.decisions == 0) known_[entry.id] = entry;

@@ -202,6 +202,11 @@ std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
     length = std::max(length.value_or(Duration()), one.fault.by);
     settings_.on_stall(one.fault);
     ReportHitInStep(FaultHit::kStall, one.fault.site);
+    if (!one.fault.site.ends_with("+*")) continue;
+    // Each site of the function stalls once, and tells its own name.
+    one.is_busy = false;
+    std::erase(one.sites, site);
+    settings_.on_stall({0, NameOf(site), one.fault.by});
   }
   if (!length.has_value() && random_.salt != 0 && state.is_armed)
     length = ReachAtRandom(site, state, !is_alone);

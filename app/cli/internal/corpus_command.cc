@@ -35,8 +35,8 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
     } else {
       verdict.error = std::string(protocol.status().message());
     }
-    const bool dropped =
-        prune && verdict.error.empty() && !verdict.fails && verdict.violation.empty();
+    const bool dropped = prune && verdict.error.empty() && !verdict.fails &&
+                         verdict.violation.empty() && verdict.stale.empty();
     if (dropped) {
       const auto status = RemoveFromCorpus(options.corpus, entry);
       if (!status.ok()) return RefuseInput(status);
@@ -49,6 +49,7 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
       std::cout << ShowVerdict(verdict) << (dropped ? "; dropped" : "") << "\n";
     }
     if (!verdict.error.empty()) exit_code = FirstOf(exit_code, kBadInput);
+    if (!verdict.stale.empty() && !verdict.fails) exit_code = FirstOf(exit_code, kUndecided);
     if (verdict.fails && !prune) exit_code = FirstOf(exit_code, kViolationFound);
   }
   return exit_code;

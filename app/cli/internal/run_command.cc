@@ -2,15 +2,16 @@
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
+#include <map>
 #include <system_error>
 
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
-#include "stampede/hunt/folder/hunt_description.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/process/debuggers.h"
 #include "stampede/hunt/process/usable_machine.h"
+#include "stampede/replay/regression/regression.h"
 
 namespace stampede {
 namespace {
@@ -37,6 +38,7 @@ absl::Status CheckScenarioOptions(ScenarioOptions& options) {
   if (internal::NodeIsDebugger()) options.run.jobs = 1;
   options.run.limits = options.children.limits();
   options.run.timeout = errors.Take(ParseSpan(options.timeout), "--timeout");
+  errors.Take(internal::ParseSearchChoice(options.trace.search), "--search");
   errors.RefuseIf(options.update && options.trace.runs > 1,
                   "--update and --runs cannot be combined");
   return errors.first();
@@ -51,22 +53,41 @@ std::vector<ScenarioFileResult> RunFiles(const std::vector<std::string>& files,
   return options.children.executor().RunScenarioFiles(files, protocols, run);
 }
 
-// Rewrites the scenario file with the actual results of its checks, and runs it again.
+// Writes the values that the file's checks find. A run ends at its first wrong value, so it is
+// repeated.
 void Update(ScenarioFileResult& result, const ScenarioOptions& options,
-            const ProtocolRegistry& protocols, const std::string& build) {
+            const ProtocolRegistry& protocols, const ScenarioTrace& trace) {
   std::error_code error;
   if (result.file == "-" || !std::filesystem::is_regular_file(result.file, error)) {
     result.error = "--update: input from a pipe cannot be rewritten";
     return;
   }
-  if (const auto status = WriteFile(result.file, result.updated); !status.ok()) {
-    result.error = std::string(status.message());
-    return;
+  constexpr int kMaxRounds = 100;
+  std::vector<std::string> changes;
+  for (int round = 0; round < kMaxRounds && !result.updated.empty(); ++round) {
+    if (const auto status = WriteFile(result.file, result.updated); !status.ok()) {
+      result.error = std::string(status.message());
+      break;
+    }
+    for (const std::string& change : result.changes)
+      changes.push_back("--update changed " + change);
+    result = RunFiles({result.file}, options, protocols, trace).front();
   }
-  LogInfo(result.file + " was rewritten");
-  ScenarioTrace again;
-  again.build = build;
-  result = RunFiles({result.file}, options, protocols, again).front();
+  result.warnings.insert(result.warnings.begin(), changes.begin(), changes.end());
+}
+
+// Whether the file runs only as part of a directory that has saved findings. Earlier releases asked
+// for --update on such a directory after each fix, which would make its other tests accept a bad
+// fix.
+bool IsBesideSavedFindings(const std::string& file, const std::vector<std::string>& paths,
+                           const std::vector<ScenarioFileResult>& results) {
+  if (std::ranges::count(paths, file) > 0) return false;
+  return std::ranges::any_of(paths, [&](const std::string& path) {
+    const std::string directory = path.ends_with('/') ? path : path + "/";
+    return file.starts_with(directory) && std::ranges::any_of(results, [&](const auto& other) {
+             return other.is_saved_finding && other.file.starts_with(directory);
+           });
+  });
 }
 
 // The most steps without effect that are shown. The later ones often have the same cause.
@@ -80,14 +101,31 @@ void ShowSteps(const std::vector<std::string>& steps, std::string_view what) {
             << " (--format json lists them)\n";
 }
 
-void ShowFailure(const ScenarioFileResult& result, const Style& style) {
+void ShowWarnings(const ScenarioFileResult& result) {
+  for (const std::string& text : result.warnings) std::cout << "      warning: " << text << "\n";
+}
+
+// `hunted` has, for each violation that only a short hunt has found, the file that showed it first.
+void ShowFailure(const ScenarioFileResult& result, const Style& style,
+                 std::map<std::string, std::string>& hunted) {
   std::cout << style.red << style.bold << (result.stale ? "STALE " : "FAIL  ") << style.plain
             << result.file << "\n";
+  if (const std::string& violation = result.found_by_hunt;
+      !violation.empty() && !hunted.emplace(violation, result.file).second) {
+    std::cout << "      Only its short hunt violates " << violation << ", as for "
+              << hunted[violation] << " above.\n";
+    return ShowWarnings(result);
+  }
   if (!result.title.empty() && !result.stale)
     std::cout << "      " << OneLine(result.title) << "\n";
   std::cout << "      " << (result.variant.empty() ? "" : result.variant + ": ") << result.error
             << (result.error.empty() || result.failure.empty() ? "" : "; ") << result.failure
             << "\n";
+  if (!result.replay_command.empty())
+    std::cout << "      Replay: " << result.replay_command << "\n";
+  if (!result.found_by_hunt.empty())
+    std::cout << "      While another bug is open, --search near leaves out the hunt.\n";
+  ShowWarnings(result);
   ShowSteps(result.idle, "had no effect");
   if (!result.last_events.lines().empty()) std::cout << "      The last events before that:\n";
   for (const std::string& line : result.last_events.lines()) {
@@ -98,10 +136,11 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style) {
 void ShowResults(const std::vector<ScenarioFileResult>& results, bool verbose) {
   const Style style = StyleOfOutput();
   std::size_t failed = 0;
+  std::map<std::string, std::string> hunted;
   for (const ScenarioFileResult& result : results) {
     if (!result.passed()) {
       ++failed;
-      ShowFailure(result, style);
+      ShowFailure(result, style, hunted);
       continue;
     }
     std::cout << style.green << "ok    " << style.plain << result.file;
@@ -110,45 +149,13 @@ void ShowResults(const std::vector<ScenarioFileResult>& results, bool verbose) {
     }
     std::cout << "\n";
     for (const std::string& text : result.not_checked) std::cout << "      " << text << "\n";
+    ShowWarnings(result);
     ShowSteps(result.idle, "had no effect");
     if (verbose) ShowSteps(result.not_reached, "came after the violation");
   }
   std::cout << results.size() << (results.size() == 1 ? " scenario, " : " scenarios, ")
             << (failed == 0 ? "all as expected" : std::to_string(failed) + " not as expected")
             << "\n";
-}
-
-// The build of binaries covers only the files that the cluster file names, and a script may import
-// any other. So this covers the files beside it. One too many only costs a search.
-std::string ProjectDigest(const CommandContext& context,
-                          const std::vector<std::string>& scenarios) {
-  namespace fs = std::filesystem;
-  std::vector<std::string> words = context.typed;
-  const std::string cluster = TakeNodeOption(words, "--cluster");
-  if (cluster.empty()) return "";
-  std::error_code error;
-  const fs::path project = fs::absolute(cluster, error).parent_path();
-  constexpr std::uintmax_t kMaxBytes = 1 << 20;
-  constexpr int kMaxFiles = 5'000;
-  std::uint64_t digest = 0;  // a sum, since directories have no order
-  int files = 0;
-  for (fs::recursive_directory_iterator
-           entry(project, fs::directory_options::skip_permission_denied, error),
-       end;
-       entry != end && files < kMaxFiles; entry.increment(error), ++files) {
-    const fs::path& path = entry->path();
-    const std::string name = path.filename().string();
-    const auto is_it = [&](const std::string& file) { return fs::equivalent(file, path, error); };
-    if (name.starts_with('.') || name == "scenarios" || name == "__pycache__") {
-      entry.disable_recursion_pending();
-    } else if (entry->is_regular_file(error) &&
-               !(name.ends_with(".json") && std::ranges::any_of(scenarios, is_it))) {
-      const std::uintmax_t size = entry->file_size(error);
-      digest +=
-          SubKey(SubKey(size, name), size > kMaxBytes ? "" : ReadFile(path.string()).value_or(""));
-    }
-  }
-  return std::to_string(digest);
 }
 
 int RunScenarios(const ScenarioOptions& options, const CommandContext& context) {
@@ -158,9 +165,13 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
   const std::vector<std::string>& files = list->files;
   ScenarioTrace trace = options.trace;
   trace.story = LogsDebug();
-  trace.updates = options.update;
-  trace.build =
-      context.node_build.empty() ? BuildId() : context.node_build + ProjectDigest(context, files);
+  const auto command = [&](const std::string& file, const std::string& option) {
+    return context.program.Typed("run " + ShellWord(file) + " " + option +
+                                 options.children.Arguments());
+  };
+  trace.search_command = [&](const std::string& file, const std::string& search) {
+    return command(file, "--search " + search);
+  };
   if (!trace.file.empty()) {
     if (files.size() != 1) {
       return RefuseInput(absl::InvalidArgumentError("a trace needs exactly one scenario, not " +
@@ -178,8 +189,15 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
     for (const std::string& line : result.story) LogDebug(line);
   }
   for (ScenarioFileResult& result : results) {
-    if (options.update && !result.updated.empty())
-      Update(result, options, context.protocols, trace.build);
+    if (!options.update || result.updated.empty()) continue;
+    if (IsBesideSavedFindings(result.file, options.paths, results)) {
+      result.warnings.push_back(
+          "--update left this file alone, because its directory also has saved findings. If the "
+          "new values are right, name the file: " +
+          command(result.file, "--update"));
+    } else {
+      Update(result, options, context.protocols, trace);
+    }
   }
   if (options.format == "json") {
     WriteAsJson(results, std::cout);
@@ -221,12 +239,15 @@ CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
   command.AddFlag("--states", options->trace.states,
                   "With --trace: write the node's state after each step into the trace");
   command.AddFlag("--update", options->update,
-                  "Rewrite the files with what each check found. For a saved finding, record that "
-                  "its bug is fixed, or repair it if it is stale");
+                  "Write the values that checks find into hand-written files, and print each "
+                  "change. Saved findings stay as they are");
+  command.Add("--search", options->trace.search,
+              "How far to search if the steps of a saved finding pass: full, near (without the "
+              "short hunt) or none. The name of a run, such as hunt:17, replays that run");
   command.AddFlag("--verbose", options->verbose,
                   "Also list the steps that were not reached because of an expected violation");
   options->children.AddTo(command);
-  command.Usual({"--format", "--trace", "--update", "--jobs"});
+  command.Usual({"--format", "--trace", "--search", "--update", "--jobs"});
   command.AddExample("scenarios", "Run all scenarios in a directory tree");
   command.AddExample("my.json --trace my.trace.jsonl", "Run one scenario and save its trace");
   command.OnlyIf(

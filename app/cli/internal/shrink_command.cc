@@ -13,6 +13,7 @@
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/records/record_replay.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/condition.h"
 
@@ -93,8 +94,7 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
       options.context.program.Typed("run " + ShellWord(file) + options.children.Arguments());
   std::cout << "Saved " << file << ". It fails until the bug is fixed"
             << (test.defect.empty() ? "" : R"(, or its key "defect" is removed)") << ":\n  " << run
-            << "\nRight after the fix, record how correct code runs it:\n  " << run
-            << " --update\n";
+            << "\nCommit it with the fix.\n";
   if (test.steps.size() > kMaxStepsOfATest) {
     std::cout << "Warning: a test of " << test.steps.size()
               << " steps may miss its bug after an edit. To shrink it further, save it again with "
@@ -178,6 +178,9 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
   if (!TraceProtocol(run.text).ok()) {
     auto scenario = ParseScenario(run.text, failing.protocol->vocabulary());
     if (!scenario.ok()) return unfit(scenario.status());
+    // The result would lack the steps with unknown names.
+    if (const std::string stale = internal::UnknownNamesOf(**protocol, *scenario); !stale.empty())
+      return unfit(absl::InvalidArgumentError("the file is stale. " + stale));
     failing.scenario = *std::move(scenario);
     return failing;
   }

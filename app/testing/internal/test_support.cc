@@ -18,6 +18,7 @@
 #include "stampede/hunt/internal/sabotage_audit.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/regression/regression.h"
 
 namespace stampede::internal {
 namespace {
@@ -25,6 +26,7 @@ namespace {
 constexpr const char* kSeedVariable = "STAMPEDE_SEED";
 constexpr const char* kInProcessVariable = "STAMPEDE_IN_PROCESS";
 constexpr const char* kRunsVariable = "STAMPEDE_RUNS";
+constexpr const char* kSearchVariable = "STAMPEDE_SEARCH";
 
 std::optional<std::string> Environment(const char* name) {
   const char* value = std::getenv(name);
@@ -152,7 +154,8 @@ TestVerdict JudgeSearchInTest(const ProtocolDriver& protocol, const ExploreOptio
   return {Decide(EvidenceOf(*report)).passed(), ShowExploreReport(*report, protocol)};
 }
 
-TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path) {
+TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path,
+                              const std::string& test) {
   ProtocolRegistry protocols;
   const std::string name(protocol->name());
   protocols.Add(std::move(protocol));
@@ -162,10 +165,17 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
                                  std::filesystem::path(path).stem().string() + ".trace.jsonl";
   ScenarioRunOptions options;
   options.trace.file = trace_file;
+  options.trace.search = Environment(kSearchVariable).value_or(options.trace.search);
+  if (const auto search = ParseSearchChoice(options.trace.search); !search.ok())
+    return {false, std::string(kSearchVariable) + ": " + std::string(search.status().message())};
+  options.trace.search_command = [&test](const std::string&, const std::string& search) {
+    return std::string(kSearchVariable) + "=" + search + " " + CommandFor(test);
+  };
   const bool in_process = Environment(kInProcessVariable).has_value();
   const ScenarioFileResult result = Executor::For(options.limits, in_process)
                                         .RunScenarioFiles({path}, protocols, options)
                                         .front();
+  for (const std::string& text : result.warnings) std::cout << "warning: " << text << "\n";
   if (Decide(EvidenceOf(std::span(&result, 1))).passed()) {
     for (const std::string& text : result.not_checked) std::cout << text << "\n";
     for (const std::string& step : result.idle) std::cout << "had no effect: " << step << "\n";
@@ -176,6 +186,7 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
   if (!result.variant.empty()) message += "(" + result.variant + ")\n";
   for (const std::string& step : result.idle) message += "  never took effect: " + step + "\n";
   for (const std::string& line : result.last_events.lines()) message += "  " + line + "\n";
+  if (!result.replay_command.empty()) message += "Replay: " + result.replay_command + "\n";
   if (result.error.empty() && std::filesystem::exists(trace_file, error))
     message += "Trace: " + trace_file + "\n";
   return {false, message};

@@ -34,7 +34,8 @@ TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options);
 TestVerdict JudgeSearchInTest(const ProtocolDriver& protocol, const ExploreOptions& options,
                               const absl::StatusOr<ExploreReport>& report);
 
-TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path);
+TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path,
+                              const std::string& test);
 
 // Returns `path` if it is absolute or exists; else resolves it from the folder of `source_file`.
 std::string PathFromTest(const std::string& path, const std::string& source_file);

@@ -17,31 +17,13 @@
 #include "stampede/hunt/process/debuggers.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/regression/regression.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/replay/trace_check.h"
+#include "stampede/scenarios/internal/updated_text.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {
 namespace {
-
-// The file's text with the actual values in its checks and answers; "" if nothing changes.
-std::string Updated(scenario::Scenario scenario, const ScenarioResult& result,
-                    const Vocabulary& vocabulary, const std::string& schema) {
-  bool changed = false;
-  for (const auto& [index, found] : result.checked) {
-    scenario::Action& action = scenario.steps[index].action;
-    auto* const check = std::get_if<scenario::Check>(&action);
-    std::string& is =
-        check != nullptr ? check->fields : *std::get<scenario::Invoke>(action).answers;
-    changed |= is != found;
-    is = found;
-  }
-  return changed ? WriteScenario(scenario, vocabulary, schema) : "";
-}
-
-std::string SchemaOf(const std::string& text) {
-  const auto json = ParseJson(text, /*comments=*/true);
-  return json.ok() && json->contains("$schema") ? (*json)["$schema"].get<std::string>() : "";
-}
 
 // A scenario shows what it disables, so only the protocol's own caveats are news.
 std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const ScenarioResult& ran) {
@@ -146,11 +128,38 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   return attempt;
 }
 
+// Adds what the search has found to `result`, which holds the verdict on the run `ran`.
+void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
+               const ScenarioTrace& trace, ScenarioFileResult& result) {
+  const auto command = [&](const std::string& run) {
+    return trace.search_command ? trace.search_command(result.file, run) : "run --search " + run;
+  };
+  result.runs += rechecked.runs;
+  if (!rechecked.failing_run.empty()) result.replay_command = command(rechecked.failing_run);
+  if (rechecked.is_of_hunt && ran.run.violation.has_value())
+    result.found_by_hunt = internal::NameOfKind(*ran.run.violation);
+  for (const auto& [violation, run] : rechecked.others) {
+    result.warnings.push_back("A run of the search violates " + violation +
+                              ", which may be another bug. Replay it: " + command(run));
+  }
+  if (rechecked.stale.empty()) return;
+  if (ran.run.violation.has_value() || !ran.stuck.empty()) {
+    result.warnings.push_back("The file is stale. " + rechecked.stale);
+  } else {
+    result.stale = result.undecided = true;
+    result.failure = "the test is stale. " + rechecked.stale;
+    result.last_events = {};
+  }
+}
+
 // Runs the scenario in `text` and fills in `result`.
 absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
                      const ScenarioTrace& trace, ScenarioFileResult& result) {
   const auto named = ScenarioProtocol(text);
   if (!named.ok()) return named.status();
+  result.is_saved_finding = ParseJson(text, /*comments=*/true)->contains("finding");
+  const auto search = internal::ParseSearchChoice(trace.search);
+  if (!search.ok()) return search.status();
   const auto found = protocols.Find(*named);
   if (!found.ok()) return WithLine(found.status(), text);
   const ProtocolDriver& protocol = **found;
@@ -166,38 +175,40 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
       !scenario->defect.empty() &&
       std::ranges::none_of(defects, [&](const auto& one) { return one.name == scenario->defect; });
   const std::string of_defect =
-      has_lost_defect
-          ? "The defect '" + std::exchange(scenario->defect, "") +
-                "' no longer exists, so this ran without it. `run --update` removes the key."
-          : "";
+      has_lost_defect ? "The defect '" + std::exchange(scenario->defect, "") +
+                            "' no longer exists, so this ran without it. You can remove the key."
+                      : "";
+  const bool replays_search = search->run != 0;
+  if (replays_search) scenario = internal::RunOfSearch(protocol, *scenario, *search);
+  if (!scenario.ok()) return scenario.status();
   const std::string of_salts = trace.runs > 1 ? VarySalts(protocol, trace.runs, *scenario) : "";
 
   absl::Status traced;
   auto attempt = RunAndJudge(protocol, *scenario, false, trace, result, traced);
   if (!attempt.ok()) return attempt.status();
+  if (result.is_saved_finding) {
+    result.skipped = attempt->result.idle.size();
+  } else if (!replays_search) {
+    internal::UpdatedText updated = internal::WithFoundValues(*scenario, attempt->result);
+    result.updated = std::move(updated.text);
+    result.changes = std::move(updated.changes);
+  }
   internal::Rechecked rechecked;
-  if (trace.runs == 1 || (scenario->flexible.has_value() && result.passed()))
-    rechecked = internal::Recheck(protocol, *scenario, *attempt, {trace.updates, trace.build});
-  result.runs += rechecked.runs;
+  if (!replays_search && (trace.runs == 1 || (scenario->flexible.has_value() && result.passed())))
+    rechecked = internal::Recheck(protocol, *scenario, *attempt, search->depth);
   if (rechecked.failing.has_value()) {
     *scenario = *rechecked.failing;
     attempt = RunAndJudge(protocol, *scenario, false, trace, result, traced);
     if (!attempt.ok()) return attempt.status();
   }
-  if (rechecked.is_stale) {
-    result.stale = result.undecided = true;
-    result.failure = "the test is stale: it may no longer detect its bug";
-  }
   ScenarioResult& ran = attempt->result;
+  AddSearch(rechecked, ran, trace, result);
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
   if (result.passed() && HasLostItsExam(*scenario)) {
     result.not_checked.emplace_back(
         R"(This finding of an earlier version lost its exam when it was changed to expect "pass", )"
         R"(so it may pass with its bug. Add "exam": true.)");
   }
-  result.updated = rechecked.updated.has_value()
-                       ? WriteScenario(*rechecked.updated, vocabulary, SchemaOf(text))
-                       : Updated(*scenario, ran, vocabulary, SchemaOf(text));
   if (scenario->passes_without_defect && result.passed()) {
     const auto without = RunAndJudge(protocol, *scenario, true, trace, result, traced);
     if (!without.ok()) return without.status();
@@ -206,9 +217,11 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
       return !std::ranges::binary_search(without->result.idle, step);
     });
   }
-  // Only the bug made these steps possible.
-  if (result.passed() && scenario->finding.has_value() && scenario->finding->is_fixed)
+  // A fix makes some steps impossible, so the note only counts them.
+  if (result.is_saved_finding && !result.stale && (replays_search || !rechecked.note.empty())) {
     ran.idle.clear();
+    ran.not_reached.clear();
+  }
   const auto shown = [&](std::size_t step) {
     return ShowPlaceOfStep(step, scenario->steps[step].line.value) + " " +
            ShowStepOf(scenario->steps[step], vocabulary);
@@ -217,7 +230,8 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   for (const std::size_t step : ran.not_reached) result.not_reached.push_back(shown(step));
   for (const std::string& note : {of_salts, of_defect, rechecked.note}) {
     if (!note.empty() && result.passed()) result.not_checked.push_back(note);
-    if (!note.empty() && !result.failure.empty()) result.failure += ". " + note;
+    if (!note.empty() && !result.failure.empty())
+      result.failure += (result.failure.ends_with('.') ? " " : ". ") + note;
   }
   return traced;
 }
@@ -242,14 +256,15 @@ ScenarioFileResult RunScenarioFile(const std::string& file, const ProtocolRegist
 }
 
 std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
-                                                 const ProtocolRegistry& protocols, unsigned jobs) {
+                                                 const ProtocolRegistry& protocols, unsigned jobs,
+                                                 const ScenarioTrace& trace) {
   std::vector<ScenarioFileResult> results(files.size());
   std::atomic<std::size_t> next{0};
   std::vector<std::future<void>> threads;  // get() rethrows a thread's exception (bad_alloc)
   for (unsigned i = 0; i < jobs; ++i) {
     threads.push_back(std::async(std::launch::async, [&] {
       for (std::size_t j = next++; j < files.size(); j = next++) {
-        results[j] = RunScenarioFile(files[j], protocols);
+        results[j] = RunScenarioFile(files[j], protocols, trace);
       }
     }));
   }
@@ -378,6 +393,10 @@ void WriteAsJson(const std::vector<ScenarioFileResult>& results, std::ostream& o
     if (!result.idle.empty()) json["idle"] = result.idle;
     if (!result.not_reached.empty()) json["not_reached"] = result.not_reached;
     if (!result.not_checked.empty()) json["not_checked"] = result.not_checked;
+    if (!result.warnings.empty()) json["warnings"] = result.warnings;
+    if (result.is_saved_finding) json["skipped"] = result.skipped;
+    if (!result.found_by_hunt.empty()) json["found_by_hunt"] = result.found_by_hunt;
+    if (!result.replay_command.empty()) json["replay"] = result.replay_command;
     if (result.stale) json["stale"] = true;
     if (result.runs > 1) json["runs"] = result.runs;
     json["steps"] = result.steps;
@@ -391,6 +410,10 @@ void WriteAsJunit(const std::vector<ScenarioFileResult>& results, std::string_vi
   for (const ScenarioFileResult& result : results) {
     cases.push_back({result.file, result.title, result.seconds.count(),
                      result.error + result.failure, result.last_events.lines()});
+    if (!result.replay_command.empty())
+      cases.back().details.push_back("Replay: " + result.replay_command);
+    for (const std::string& text : result.warnings)
+      cases.push_back({result.file, "warning", 0, "", {}, text});
     for (const std::string& text : result.not_checked) {
       cases.push_back({result.file, "not checked", 0, "", {}, text});
     }

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -32,11 +33,19 @@ struct ScenarioFileResult {
   std::chrono::duration<double> seconds{};
   bool undecided = false;                // `failure` says that a check gave up
   std::vector<std::string> not_checked;  // what the run left out, though it passed
-  bool stale = false;                    // it can no longer test its bug. It is `undecided` too
-  std::uint64_t runs = 0;                // of the file and its variations
+  bool stale = false;                    // the file no longer fits the code. It is `undecided` too
+  std::uint64_t runs = 0;                // of the file and its search
+  std::vector<std::string> warnings = {};  // what needs attention, though it does not fail the file
+  std::vector<std::string> changes = {};   // the old and new values of `updated`
+  bool is_saved_finding = false;
+  std::uint64_t skipped = 0;  // steps of a saved finding that had nothing to act on
+  // The violation, if only the last stage of the search found it. It may be another bug.
+  std::string found_by_hunt = {};
+  std::string replay_command = {};  // of the run of the search that failed
   STAMPEDE_FIELDS(ScenarioFileResult, file, title, error, failure, variant, expected_violation,
                   idle, not_reached, last_events, story, updated, steps, undecided, not_checked,
-                  stale, runs)
+                  stale, runs, warnings, changes, is_saved_finding, skipped, found_by_hunt,
+                  replay_command)
   STAMPEDE_LEFT_OUT(seconds)
 
   bool passed() const { return error.empty() && failure.empty(); }
@@ -50,8 +59,12 @@ struct ScenarioTrace {
   bool story = false;   // every event, in ScenarioFileResult::story
   // Each further run has other salts, where the file has none. The first that fails is recorded.
   std::uint64_t runs = 1;
-  bool updates = false;    // the caller will store ScenarioFileResult::updated
-  std::string build = {};  // identifies the code under test; empty: not known
+  bool updates = false;  // these two are unused, and remain so that programs keep compiling
+  std::string build = {};
+  std::string search = "full";  // as `run --search`
+  // Returns the command that runs `file` with another `search`.
+  std::function<std::string(const std::string& file, const std::string& search)> search_command =
+      nullptr;
 };
 
 // Runs one file. If the file says that the run passes without its defect, also runs that variant.
@@ -60,8 +73,10 @@ ScenarioFileResult RunScenarioFile(const std::string& file, const ProtocolRegist
                                    const ScenarioTrace& trace = {});
 
 // Runs the files on `jobs` threads. The results are in the order of the files.
+// REQUIRES: `trace` names no file.
 std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
-                                                 const ProtocolRegistry& protocols, unsigned jobs);
+                                                 const ProtocolRegistry& protocols, unsigned jobs,
+                                                 const ScenarioTrace& trace = {});
 
 struct ScenarioRunOptions {
   unsigned jobs = 1;

@@ -72,24 +72,33 @@ absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
   return verdict;
 }
 
-absl::StatusOr<ScenarioResult> RecheckInChild(const ProtocolDriver& protocol,
-                                              const scenario::Scenario& scenario,
-                                              const ChildLimits& limits, bool searches) {
-  const auto recheck = [&]() -> absl::StatusOr<ScenarioResult> {
+// Sets `violation` for any invariant. There is no short hunt, which could find another bug.
+absl::StatusOr<CorpusVerdict> RecheckInChild(const ProtocolDriver& protocol,
+                                             const scenario::Scenario& scenario,
+                                             const ChildLimits& limits, bool searches) {
+  using Depth = internal::SearchChoice::Depth;
+  CorpusVerdict verdict;
+  const auto recheck = [&]() -> absl::StatusOr<CorpusVerdict> {
     const auto first = internal::RunAttempt(protocol, scenario);
     if (!first.ok()) return first.status();
-    const auto failing =
-        searches ? internal::Recheck(protocol, scenario, *first, {}).failing : std::nullopt;
-    return failing.has_value() ? protocol.RunScenario(*failing, false, {}) : first->result;
+    const internal::Rechecked rechecked =
+        internal::Recheck(protocol, scenario, *first, searches ? Depth::kNear : Depth::kNone);
+    const auto result = rechecked.failing.has_value()
+                            ? protocol.RunScenario(*rechecked.failing, false, {})
+                            : first->result;
+    if (!result.ok()) return result.status();
+    verdict.violation = result->run.violation.value_or(Violation()).invariant;
+    verdict.idle = result->idle.size() + result->not_reached.size();
+    verdict.stale = rechecked.stale;
+    return verdict;
   };
   const auto called = RunExecutor(limits).Call([&] { return internal::ResultText(recheck()); });
   if (!called.ok()) return called.status();
-  if (!called->death.has_value()) return internal::ReadResult<ScenarioResult>(called->value);
+  if (!called->death.has_value()) return internal::ReadResult<CorpusVerdict>(called->value);
   if (called->death->from_outside)
     return absl::ResourceExhaustedError("its process was " + called->death->how);
-  ScenarioResult result;
-  result.run = called->death->AsOutcome();
-  return result;
+  verdict.violation = called->death->AsViolation().invariant;
+  return verdict;
 }
 
 }  // namespace
@@ -195,9 +204,10 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
-    verdict.idle = result->idle.size() + result->not_reached.size();
-    if (result->run.violation.has_value()) {
-      judge(result->run.violation->invariant);
+    verdict.idle = result->idle;
+    verdict.stale = result->stale;
+    if (!result->violation.empty()) {
+      judge(result->violation);
       return verdict;
     }
   }
@@ -216,7 +226,7 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   }
   const auto replayed = internal::ReadResult<CorpusVerdict>(called->value);
   if (!replayed.ok()) return verdict;
-  verdict.error.clear();
+  if (!verdict.error.empty()) verdict.stale = std::exchange(verdict.error, "");
   verdict.skipped = replayed->skipped;
   verdict.decisions = replayed->decisions;
   judge(replayed->violation);
@@ -228,6 +238,8 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
   std::string text = entry.id + "  " + entry.invariant + ": ";
   if (!verdict.error.empty()) return text + "cannot be run: " + verdict.error;
   if (verdict.fails) return text + "still fails";
+  if (!verdict.stale.empty() && verdict.violation.empty())
+    return text + "its " + kScenarioFile + " is stale. " + verdict.stale;
   text += verdict.violation.empty() ? "no longer fails" : "now violates " + verdict.violation;
   if (verdict.idle > 0) {
     text += "; " + std::to_string(verdict.idle) + " of the " + std::to_string(entry.actions) +
@@ -246,6 +258,9 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
   const std::string folder = FolderOf(corpus, entry);
   const auto scenario = ReadScenario(folder, protocol);
   if (!scenario.ok()) return scenario.status();
+  // The shorter scenario would lack the steps with unknown names.
+  if (const std::string stale = internal::UnknownNamesOf(protocol, *scenario); !stale.empty())
+    return absl::InvalidArgumentError("its " + kScenarioFile + " is stale. " + stale);
   using Shorter = std::pair<CorpusEntry, std::string>;  // the entry and the text of its scenario
   const auto shorten = [&](const RunExecutor& variants) -> absl::StatusOr<Shorter> {
     ShrinkLimits own = shrink;
@@ -273,7 +288,8 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
   if (const auto other = ReadEntry(FolderOf(corpus, smaller));
       smaller.id != entry.id && other.ok()) {
     const CorpusVerdict verdict = RunEntry(corpus, *other, protocol, limits);
-    if (!verdict.fails || verdict.decisions > 0 || other->defect != entry.defect)
+    if (!verdict.fails || verdict.decisions > 0 || !verdict.stale.empty() ||
+        other->defect != entry.defect)
       smaller.id = entry.id;
   }
   if (smaller == entry) return entry;

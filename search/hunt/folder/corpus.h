@@ -60,10 +60,11 @@ struct CorpusVerdict {
   std::uint64_t idle = 0;       // actions of the scenario that never took effect
   std::uint64_t skipped = 0;    // decisions of the trace that no longer applied
   std::uint64_t decisions = 0;  // all decisions of the trace
-  STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions)
+  std::string stale = {};       // why its scenario no longer fits the code; empty if it fits
+  STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions, stale)
 };
 // Runs the scenario and, if that has no violation, replays the trace tolerantly. Uses children.
-// With `searches`, also runs variations of the scenario, as `run` does.
+// With `searches`, also searches near the scenario, as `run --search near` does.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
                        const ProtocolDriver& protocol, const ChildLimits& limits,
                        bool searches = false);

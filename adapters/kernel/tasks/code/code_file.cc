@@ -299,7 +299,10 @@ const std::vector<Patch>& CodeFile::SitesNamed(const std::string& name) {
   std::string_view rest = name;
   std::vector<Address> addresses;
   Address offset = 0;
-  if (int line = 0; Split(rest, ":", 10, line)) {
+  const bool is_whole_function = rest.ends_with("+*");
+  if (is_whole_function) {
+    rest.remove_suffix(2);
+  } else if (int line = 0; Split(rest, ":", 10, line)) {
     addresses = debug_info().AddressesOf(rest.substr(rest.rfind('/') + 1), line);
   } else if (Split(rest, "+0x", 16, offset) && rest == path_.substr(path_.rfind('/') + 1)) {
     addresses = {0};
@@ -311,9 +314,11 @@ const std::vector<Patch>& CodeFile::SitesNamed(const std::string& name) {
     for (const Instruction& one : InstructionsOf(*function)) {
       // A thread would have to step through each round of rep.
       const bool repeats = one.length <= 3 && (one.first == '\xF2' || one.first == '\xF3');
-      if (function->begin + one.offset == begin + offset && !repeats &&
-          one.kind < Instruction::Kind::kPause && one.first != kBreakpoint)
-        entry->second.push_back({begin + offset, one.first, kBreakpoint});
+      const Address at = function->begin + one.offset;
+      const bool is_named =
+          is_whole_function ? one.kind != Instruction::Kind::kOther : at == begin + offset;
+      if (is_named && !repeats && one.kind < Instruction::Kind::kPause && one.first != kBreakpoint)
+        entry->second.push_back({at, one.first, kBreakpoint});
     }
   }
   return entry->second;

@@ -69,8 +69,8 @@ class CodeFile {
 
   // "transfer+0x2a", or if no symbol is unique there "server+0x11b3".
   std::string NameOfSite(Address at);
-  // The instructions that such a name stands for, or "transfer", or "bank.c:41". `from` is the
-  // first byte of each.
+  // The instructions that such a name stands for, or "transfer", or "bank.c:41". "transfer+*"
+  // stands for all its calls and memory accesses. `from` is the first byte of each.
   const std::vector<Patch>& SitesNamed(const std::string& name);
   // The function and the address for addr2line: "main+0x2a (0x11b3)".
   std::string SymbolAt(Address at);

@@ -1,0 +1,154 @@
+// The last stage of a saved test's search. It ignores the steps, so no edit can mislead it.
+//
+// The file does not say which faults its hunt had switched off, and correct code may rely on their
+// absence. So this hunt has only the fault types that the steps have.
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/regression/search.h"
+#include "stampede/replay/scenario_recorder.h"
+#include "stampede/replay/shrink/shrink_guard.h"
+#include "stampede/sim/adversaries/paced_adversary.h"
+#include "stampede/sim/traits_of_runs.h"
+
+namespace stampede::internal {
+namespace {
+
+// The fault types that a step stands for, besides the one that has its name in FaultsOf().
+constexpr std::pair<std::string_view, std::string_view> kTypesOfStep[] = {
+    {"hold", "delay,reorder"},
+    {"delay", "reorder"},
+    {"drop", "partition,one-way-partition,flapping-partition,cut-link"},
+    {"cut", "partition,one-way-partition,flapping-partition,cut-link,drop"},
+    {"lossy-link", "drop"},
+    {"restart", "targeted-crash"},
+    {"fast clock", "clock-drift"},
+    {"slow clock", "clock-drift"},
+    {"lasting cut", "lasting-isolation,lasting-one-way-isolation,lasting-cuts"},
+    {"lasting lossy-link", "lasting-loss"},
+    {"lasting fast clock", "lasting-drift"},
+    {"lasting slow clock", "lasting-drift"}};
+
+FaultChoice FaultTypesOf(const scenario::Scenario& saved, const Vocabulary& vocabulary) {
+  FaultStrengths faults = FaultsOf(saved);
+  // An exact schedule holds messages back and fires timers early, though no step says so.
+  if (saved.manual_delivery) faults["hold"] = 1;
+  for (const scenario::Step& step : saved.steps) {
+    const auto* fire = std::get_if<scenario::Fire>(&step.action);
+    if (fire != nullptr && !vocabulary.IsDriver(fire->timer))
+      faults[vocabulary.IsAction(fire->timer) ? "action" : "clock-jump"] = 1;
+  }
+  std::vector<FaultKind> kinds;
+  if (saved.random.has_value()) kinds = OtherFaultKinds(saved.random->faults.off);
+  const auto add = [&kinds](std::string_view names) {
+    if (const auto more = ParseFaultKinds(names); more.ok())
+      kinds.insert(kinds.end(), more->begin(), more->end());
+  };
+  for (const auto& fault : faults) {
+    std::string name = fault.first;
+    std::ranges::replace(name, ' ', '-');
+    add(name);
+  }
+  for (const auto& [name, types] : kTypesOfStep) {
+    if (faults.contains(std::string(name))) add(types);
+  }
+  FaultChoice choice;
+  choice.DrawOnly(kinds);
+  choice.clocks.offset = saved.clock_offset_max;
+  choice.clocks.jump = saved.finding->max_jump;
+  choice.clocks.drift_per_million = static_cast<std::uint32_t>(
+      std::min<std::int64_t>(std::max(faults["fast clock"], faults["slow clock"]), kMillion));
+  return choice;
+}
+
+std::uint64_t SeedOfShortHunt(std::uint64_t number) {
+  return PortfolioSeed(Draw(SubKey(0, "short hunt"), number), number);
+}
+
+}  // namespace
+
+absl::StatusOr<ShortHunt> ShortHunt::Open(const ProtocolDriver& protocol,
+                                          const scenario::Scenario& saved) {
+  if (!saved.disks.empty())
+    return absl::UnavailableError("the replicas do not start with empty disks");
+  RunChoices choices = ChoicesOfFile(saved);
+  choices.settings.clear();  // SpecOf() takes the whole configuration from the scenario
+  choices.clients = {std::max<std::uint16_t>(saved.clients, 1)};
+  choices.profile.faults = FaultTypesOf(saved, protocol.vocabulary());
+  // The exam lists the operation types if the hunt had a --mix.
+  for (const std::string& kind : ExamOf(saved).operations)
+    choices.workload.weights.push_back({kind, 1});
+  if (!choices.workload.weights.empty()) choices.workload.mix = WorkloadChoice::Mix::kFixed;
+  auto ordinary = protocol.Open(choices);
+  if (!ordinary.ok()) {  // this number of replicas may need the scenario's settings
+    choices.replicas = RunChoices().replicas;
+    choices.exact_replicas = false;
+    ordinary = protocol.Open(choices);
+  }
+  if (!ordinary.ok()) return ordinary.status();
+  ShortHunt hunt;
+  hunt.saved_ = &saved;
+  hunt.cluster_ = SpecOfScenario(protocol, saved).value();
+  hunt.cluster_.settings.liveness_bound =
+      std::max(hunt.cluster_.settings.liveness_bound, protocol.LivenessBoundOf(hunt.cluster_));
+  hunt.ordinary_ = *std::move(ordinary);
+  const auto run =
+      protocol.Begin(hunt.SpecOf(1), {0, std::make_unique<QuietAdversary>(), nullptr, nullptr}, "");
+  if (!run.ok()) return run.status();
+  return hunt;
+}
+
+RunSpec ShortHunt::SpecOf(std::uint64_t number) const {
+  RunSpec drawn = ordinary_->SpecOf(SeedOfShortHunt(number));
+  RunSpec spec = cluster_;
+  spec.clients = drawn.clients;
+  RunSettings& settings = spec.settings = std::move(drawn.settings);
+  settings.liveness_bound = cluster_.settings.liveness_bound;
+  settings.network.ordered = cluster_.settings.network.ordered;
+  settings.sabotage = cluster_.settings.sabotage;
+  settings.version = cluster_.settings.version;
+  settings.last_version = 0;
+  // Binaries get few runs, so each has the faults that other hunts have only in some.
+  for (const FaultKind kind : {FaultKind::kStall, FaultKind::kStop, FaultKind::kLostReplies,
+                               FaultKind::kHungDisk, FaultKind::kAction}) {
+    if (settings.faults.Allows(kind)) settings.faults.SetRate({kind, kMillion});
+  }
+  if (settings.faults.Allows(FaultKind::kKill) && !FaultsOf(*saved_).contains("nothing"))
+    settings.faults.SetRate({FaultKind::kKill, kMillion});
+  return spec;
+}
+
+RunOutcome ShortHunt::Execute(std::uint64_t number, const RunSpec& spec,
+                              RunObserver* observer) const {
+  const ProtocolDriver& protocol = ordinary_->protocol();
+  const Vocabulary vocabulary = protocol.vocabulary();
+  const std::uint64_t seed = SeedOfShortHunt(number);
+  const Strategy strategy = ordinary_->StrategyOf(seed);
+  std::unique_ptr<SeededAdversary> adversary = RunsAreSlow(vocabulary)
+                                                   ? std::make_unique<PacedAdversary>(strategy)
+                                                   : NewAdversary(strategy, vocabulary.roles);
+  adversary->Start(seed, protocol.ShapeOf(spec));
+  return protocol.Begin(spec, {0, std::move(adversary), nullptr, observer}, "").value()->Finish();
+}
+
+RunOutcome ShortHunt::Run(std::uint64_t number) const {
+  return Execute(number, SpecOf(number), nullptr);
+}
+
+scenario::Scenario ShortHunt::Record(std::uint64_t number) const {
+  const ProtocolDriver& protocol = ordinary_->protocol();
+  const RunSpec spec = SpecOf(number);
+  ScenarioRecorder recorder(spec, protocol.name(), protocol.usual_config(), protocol.network());
+  scenario::Scenario run = recorder.Finish(Execute(number, spec, &recorder));
+  run.exam = ExamOf(run);
+  run.expect = {};
+  run.bounds_on_leaders = saved_->bounds_on_leaders;
+  run.flexible.emplace();
+  return run;
+}
+
+}  // namespace stampede::internal
