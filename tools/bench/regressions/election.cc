@@ -42,7 +42,11 @@ struct Election {
     bool is_reply = false;
     STAMPEDE_FIELDS(Probe, term, is_reply)
   };
-  using Message = std::variant<Ask, Vote, Heartbeat, Probe>;
+  struct Switch {  // the vote of a node that leaves a leader, after the reply was split
+    int term = 0;
+    STAMPEDE_FIELDS(Switch, term)
+  };
+  using Message = std::variant<Ask, Vote, Heartbeat, Probe, Switch>;
   enum class Timer : std::uint8_t { kTick };
   friend constexpr auto EnumNames(Timer) { return Names("tick"); }
   struct Durable {
@@ -89,13 +93,17 @@ struct Election {
   static void OnStart(const Now& now, Replica& self, const Boot<Election>& boot, Out& out) {
     self.saved = boot.disk;
     if (kBug == "forgets-vote") self.saved.vote.reset();
+    if (kBug == "second-restart") {
+      out.Write(Durable{self.saved.term, std::nullopt});
+      out.Sync(++self.syncs);
+    }
     Wait(now, self);
     out.SetTimer(Timer::kTick, Milliseconds(20));
   }
   static void OnTimer(const Now& now, Replica& self, Timer, Out& out) {
     out.SetTimer(Timer::kTick, Milliseconds(20));
     if (self.leader == now.self) return Broadcast(now, Heartbeat{self.saved.term}, out);
-    if (now.now < self.deadline) return;
+    if (now.now < self.deadline || (kEdit == "moved" && now.self.index() == 0)) return;
     Wait(now, self);
     Enter(self.saved.term + 1, self);
     self.saved.vote = now.self;
@@ -109,16 +117,23 @@ struct Election {
     out.Send(from, Probe{probe.term, true});
   }
   static void OnMessage(const Now& now, Replica& self, NodeId from, const Ask& ask, Out& out) {
+    const bool leaves_leader = self.leader.has_value();
     Enter(ask.term, self);
     if (ask.term < self.saved.term) return;
     if (self.saved.vote.value_or(from) != from) return;
     self.saved.vote = from;
     Wait(now, self);
     Save(self, out, /*syncs=*/kBug != "no-sync");
+    if (kEdit == "split-reply" && leaves_leader) return out.Send(from, Switch{ask.term});
     out.Send(from, Vote{ask.term});
   }
+  static void OnMessage(const Now& now, Replica& self, NodeId from, const Switch& vote, Out& out) {
+    OnMessage(now, self, from, Vote{vote.term}, out);
+  }
   static void OnMessage(const Now& now, Replica& self, NodeId from, const Vote& vote, Out& out) {
-    if (self.votes.empty() || (vote.term != self.saved.term && kBug != "old-vote")) return;
+    const int age = self.saved.term - vote.term;
+    const bool is_current = (kBug == "term-wraps" ? age % 8 : age) == 0;
+    if (self.votes.empty() || (!is_current && kBug != "old-vote")) return;
     if (std::ranges::count(self.votes, from) == 0) self.votes.push_back(from);
     if (2 * self.votes.size() <= static_cast<std::size_t>(now.all_replicas().size())) return;
     self.votes.clear();

@@ -17,7 +17,8 @@ class Synod(stampede.Node):
             self.saved["accepted"] = [0, 0]
         self.ballot, self.value, self.awaits = 0, 0, ""
         self.replies: dict[int, list[int]] = {}
-        self.env.set_timer("propose", TIMEOUT * random.uniform(0.1, 1))
+        if EDIT != "moved" or self.env.id != 0:
+            self.env.set_timer("propose", TIMEOUT * random.uniform(0.1, 1))
         if EDIT == "heartbeat":
             self.env.set_timer("beat", 0.03)
 
@@ -47,12 +48,14 @@ class Synod(stampede.Node):
     def on_message(self, message: stampede.Message) -> None:
         sender, kind, body = message
         ballot = body["ballot"]
+        kind = "Promise" if kind == "Report" else kind
         if kind in ("Hello", "Welcome"):
             self.env.send(sender, "Welcome" if kind == "Hello" else "Prepare", body)
         elif kind == "Prepare" and (ballot > self.saved["promised"] or BUG == "promises-all"):
             self.saved["promised"] = ballot
             self.save()
-            self.env.send(sender, "Promise", {"ballot": ballot, "had": self.saved["accepted"]})
+            reply = "Report" if EDIT == "split-reply" and self.saved["accepted"][0] else "Promise"
+            self.env.send(sender, reply, {"ballot": ballot, "had": self.saved["accepted"]})
         elif kind == "Accept" and (ballot >= self.saved["promised"] or BUG == "accepts-all"):
             self.saved["accepted"] = [ballot, body["value"]]
             if BUG != "accept-keeps-promise":
@@ -75,11 +78,11 @@ class Synod(stampede.Node):
             self.env.execute(1, self.value)
 
 
-NEW_MESSAGES = {"heartbeat": ["Beat"], "round-trip": ["Hello", "Welcome"]}.get(EDIT, [])
+NEW_MESSAGES = {"heartbeat": ["Beat"], "round-trip": ["Hello", "Welcome"], "split-reply": ["Report"]}
 stampede.serve(
     Synod,
     name="synod",
-    messages=[*NEW_MESSAGES, "Prepare", "Promise", "Accept", "Accepted"],
+    messages=[*NEW_MESSAGES.get(EDIT, []), "Prepare", "Promise", "Accept", "Accepted"],
     timers=["beat", "propose"] if EDIT == "heartbeat" else ["propose"],
     checks=["same-commands"],
 )
