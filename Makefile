@@ -227,6 +227,7 @@ test-old-programs:
 	tests/package/old_programs.sh build/installed bfb3673 $(call few,examples/hosted|templates/(python|go)$$)
 	tests/package/old_programs.sh build/installed ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$)
 	tests/package/old_programs.sh build/installed a03eb356 $(call few,examples/accumulator$$|templates/(python|go)$$)
+	tests/package/old_programs.sh build/installed 447b0c78 $(call few,templates/python$$)
 few = $(if $(filter few,$(OLD_PROGRAMS)),'$1')
 
 test-old-servers: configure-cluster

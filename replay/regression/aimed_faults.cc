@@ -26,6 +26,10 @@ fault::Stall* StallOfStep(scenario::Step& step) {
   return inject == nullptr ? nullptr : std::get_if<fault::Stall>(&inject->fault);
 }
 
+bool IsSettleStep(const scenario::Step& step) {
+  return std::holds_alternative<scenario::Settle>(step.action);
+}
+
 bool CanBeAimed(const scenario::Step& step, const Vocabulary& vocabulary) {
   if (const auto* on = std::get_if<scenario::OnMessages>(&step.action)) {
     if (on->messages.empty()) return false;
@@ -74,15 +78,19 @@ class FaultAimer {
     // Each fault costs a run before its first try. The latest are the nearest to the failure.
     constexpr std::size_t kMaxFaults = 4;
     const Duration timeout = protocol.ShapeOf(SpecOfScenario(protocol, saved).value()).timeout;
-    bool is_last_wait = true;
-    for (std::size_t i = plan_.steps.size(); i-- > 0;) {
-      scenario::Step& step = plan_.steps[i];
-      // The saved run ends at its violation, which may now come later.
-      auto* wait = std::get_if<scenario::Run>(&step.action);
-      if (wait != nullptr && std::exchange(is_last_wait, false))
-        wait->span = std::min(wait->span + timeout * 2, scenario::edits::kMaxSpan);
-      if (faults_.size() < kMaxFaults && CanBeAimed(step, protocol.vocabulary()))
-        faults_.push_back(i);
+    // The saved run ends at its violation, which may now come later.
+    std::vector<scenario::Step>& steps = plan_.steps;
+    Duration until_last;
+    Duration waited;
+    for (const scenario::Step& step : steps) {
+      if (const auto* at = std::get_if<scenario::AtTime>(&step.trigger))
+        until_last = std::max(until_last, at->at - Time());
+      if (const auto* wait = std::get_if<scenario::Run>(&step.action)) waited = waited + wait->span;
+    }
+    const scenario::Run more{std::max(until_last - waited, Duration()) + timeout * 2};
+    steps.insert(std::ranges::find_if(steps, IsSettleStep), {"", "", scenario::InOrder{}, more});
+    for (std::size_t i = steps.size(); i-- > 0 && faults_.size() < kMaxFaults;) {
+      if (CanBeAimed(steps[i], protocol.vocabulary())) faults_.push_back(i);
     }
   }
 
@@ -131,9 +139,7 @@ class FaultAimer {
     scenario::Scenario without = plan_;
     scenario::edits::EraseStep(index, without);
     // No fault can begin after healing.
-    std::erase_if(without.steps, [](const scenario::Step& step) {
-      return std::holds_alternative<scenario::Settle>(step.action);
-    });
+    std::erase_if(without.steps, IsSettleStep);
     without.exam = ExamOptions();
     const Time first = OperationOf(0);
     const Time own = OperationOf(index);

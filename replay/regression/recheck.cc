@@ -51,10 +51,10 @@ struct SearchStage {
 
 // clang-format off
 constexpr std::array<SearchStage, 4> kSearchStages = {{
-    {"aimed",     "aimed faults",         AimedFaults, {},               {},            {30, 40'000}},
-    {"variation", "variations",           Variations,  {2'000, 300'000}, {400, 40'000}, {20, 25'000}},
-    {"exchange",  "exchanges of nodes",   Exchanges,   {600, 100'000},   {150, 15'000}, {6, 8'000}},
-    {"hunt",      "runs of a short hunt", nullptr,     {2'000, 500'000}, {300, 60'000}, {20, 40'000}}}};
+    {"aimed",     "aimed faults",         AimedFaults, {},                 {},            {40, 40'000}},
+    {"variation", "variations",           Variations,  {2'000, 300'000},   {400, 40'000}, {20, 20'000}},
+    {"exchange",  "exchanges of nodes",   Exchanges,   {1'000, 100'000},   {150, 15'000}, {6, 6'000}},
+    {"hunt",      "runs of a short hunt", nullptr,     {5'000, 1'500'000}, {300, 60'000}, {30, 40'000}}}};
 // clang-format on
 
 // What the search needs to know of most runs. A fork of a shared start returns it as JSON.
@@ -289,7 +289,7 @@ class Rechecker {
     if (!searched_.empty())
       absl::StrAppend(&text, " Searched ", absl::StrJoin(searched_, ", "), ".");
     for (const auto& [why, stages] : left_out_)
-      absl::StrAppend(&text, " No ", absl::StrJoin(stages, " or "), ": ", why, ".");
+      absl::StrAppend(&text, " Left out: ", absl::StrJoin(stages, ", "), " (", why, ").");
     if (undecided_ > 0) absl::StrAppend(&text, " Undecided runs: ", undecided_, ".");
     if (excused_ > 0)
       absl::StrAppend(

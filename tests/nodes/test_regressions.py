@@ -1,9 +1,11 @@
 """A saved finding fails with its bug, passes without it, and says when it can no longer tell."""
 
 import json
+import os
 import re
 import shlex
 import shutil
+import subprocess
 import sys
 
 import pytest
@@ -52,6 +54,10 @@ BUG = ('"Return" and body["turn"] == self.turn', '"Return"')
 OTHER_BUG = ('kind == "Return"', 'kind in ("Return", "Take")')  # it needs a duplicate
 ROUND_TRIP = ('send(0, "Take"', 'send(0, "Knock"')
 EDITS = [ROUND_TRIP, ("0.01", "0.015"), ('{"turn": self', '{"by": 1, "turn": self')]
+NEVER_RETURNS = ("if self.holds:", "if False:")
+# Only the Return of the sixth turn can come late, and the saved steps end before that.
+LATER = [("if self.holds:", "if self.holds and self.turn % 5 == 0:"), ("turn < 3", "turn < 9")]
+STORED = ROOT / "tests/data/stored/findings-447b0c78"
 HUNT = ["hunt", "--replicas=2", "--seed=1", "--jobs=1", "--runs=60", "--no-faults=duplicate"]
 SCHEDULE = {
     "protocol": "lock",
@@ -62,6 +68,8 @@ SCHEDULE = {
     + [{"deliver": "Return r1->r0"}],
     "expect": "pass",
 }
+TIMED = SCHEDULE | {"network": {}, "timers": "automatic", "flexible": True}
+TIMED["finding"] = {"violates": "held-is-taken"}
 
 
 @pytest.fixture
@@ -77,9 +85,13 @@ def lock(tmp_path):
     return command
 
 
+def paste(label, said, folder):
+    """Runs the command that was printed after the label."""
+    return stampede(*shlex.split(re.search(label + "(.*)", said)[1])[1:], cwd=folder)
+
+
 def save(said, folder):
-    """Runs the command that a finding has printed."""
-    code, told = stampede(*shlex.split(re.search("Save a test: (.*)", said)[1])[1:], cwd=folder)
+    code, told = paste("Save a test: ", said, folder)
     assert code == 0, told
     return folder / re.search(r"Saved (\S+json)", told)[1]
 
@@ -89,45 +101,163 @@ def saved(lock, tmp_path):
     return save(lock(*HUNT, edits=[BUG])[1], tmp_path)
 
 
+@pytest.fixture
+def late(lock, tmp_path):
+    """The finding as an exact schedule."""
+    (tmp_path / "s.json").write_text(json.dumps(SCHEDULE))
+    assert lock("save", "s.json", "--name=late", edits=[BUG])[0] == 0
+    return tmp_path / "scenarios/late.json"
+
+
 def test_a_saved_finding_follows_its_bug_through_edits(lock, saved):
-    assert lock("run", saved, "--update", edits=[BUG])[0] == 1
-    assert lock("run", saved)[0] == 0
-    assert lock("run", saved, "--update")[0] == 0
-    assert "runs" not in json.loads(lock("run", saved, "--format=json")[1])
-    for edit in EDITS:
-        assert lock("run", saved, edits=[edit])[0] == 0, edit
-        code, said = lock("run", saved, edits=[edit, BUG])
+    text = saved.read_text()
+    for edits in [[], *([edit] for edit in EDITS)]:
+        code, said = lock("run", saved, "--update", edits=edits)
+        assert code == 0 and saved.read_text() == text, said
+        assert re.search(r"Skipped \d+ of .* variations, .* exchanges .* short hunt\.", said), said
+        code, said = lock("run", saved, "--update", edits=[*edits, BUG])
         assert code == 1 and "held-is-taken was violated" in said, said
 
 
-def test_a_test_that_misses_its_situation_is_stale(lock, saved):
-    edit = ("if self.holds:", "if False:")
-    lock("run", saved, "--update")
-    text = saved.read_text()
-    code, said = lock("run", saved, "--update", edits=[edit])
-    assert code == 4 and said.startswith("STALE") and saved.read_text() == text, said
-    assert 'failures="1"' in lock("run", saved, "--format=junit", edits=[edit])[1]
+def test_a_fix_may_rule_the_situation_out(lock, late):
+    code, said = lock("run", late, "--format=json", edits=[NEVER_RETURNS])
+    assert code == 0 and json.loads(said)["skipped"] == 1, said
 
 
-def test_a_fix_may_rule_the_situation_out(lock, saved):
-    never_returns = [BUG, ("if self.holds:", "if False:")]
-    code, said = lock("run", saved, edits=never_returns)
-    assert code == 0 and "None reached" in said, said
-    assert lock("run", saved, "--update", edits=never_returns)[0] == 0
-    assert lock("run", saved, edits=[BUG])[0] == 1
+def test_a_test_whose_faults_cannot_be_injected_is_stale(lock, tmp_path):
+    steps = [{"delay": "Return#1 r1->r0", "by": "5ms"}, {"run": "50ms"}]
+    (tmp_path / "s.json").write_text(json.dumps(TIMED | {"steps": steps}))
+    assert lock("run", "s.json", edits=[BUG])[0] == 1
+    code, said = lock("run", "s.json", "--format=junit", edits=[NEVER_RETURNS])
+    assert code == 4 and 'failures="1"' in said and "None of its faults" in said, said
 
 
-def test_a_new_schedule_finds_the_bug_that_no_variation_reaches(lock, tmp_path):
-    saved = tmp_path / "s.json"
-    saved.write_text(json.dumps(SCHEDULE))
-    assert lock("save", saved, "--name=late", edits=[BUG])[0] == 0
-    saved = tmp_path / "scenarios/late.json"
-    assert lock("run", saved, "--update")[0] == 0
-    # Now only the Return of the sixth turn can come late, and the scenario ends before that.
-    later = [("if self.holds:", "if self.holds and self.turn % 5 == 0:"), ("turn < 3", "turn < 9")]
-    assert lock("run", saved, edits=later)[0] != 1
-    code, said = lock("run", saved, edits=[*later, BUG])
-    assert code == 1 and "a new schedule" in said, said
+@pytest.mark.parametrize(
+    ("old", "new"), [("next", "turn-over"), ("Return", "Free"), ("held_is_taken", "r0_knows")]
+)
+def test_a_rename_makes_a_test_stale_until_the_advice_is_followed(lock, late, old, new):
+    text, rename = late.read_text(), (old, new)
+    old, new = old.replace("_", "-"), new.replace("_", "-")
+    code, said = lock("run", late, "--update", "--search=none", edits=[rename])
+    assert code == 4 and re.search(f"^STALE.*\n.*'{old}'.*{new}.*Rename", said), said
+    code, said = lock("run", late, "--update", edits=[BUG, rename])
+    assert code == 1 and "stale" in said and late.read_text() == text, said
+    assert lock("save", late, "--name=copy", edits=[BUG, rename])[0] == 2
+    late.write_text(text.replace(old, new))
+    assert lock("run", late, "--search=none", edits=[rename])[0] == 0
+    assert lock("run", late, "--search=none", edits=[BUG, rename])[0] == 1
+
+
+def test_a_short_hunt_finds_the_bug_that_no_variation_reaches(lock, late):
+    steps = [{"delay": "Take#1 r1->r0", "by": "1ms"}, {"run": "12ms"}]
+    late.write_text(json.dumps(TIMED | {"steps": steps}))
+    shutil.copy(late, late.with_name("twin.json"))
+    assert lock("run", late, edits=LATER)[0] == 0
+    code, said = lock("run", late, "--search=near", edits=[*LATER, BUG])
+    assert code == 0 and "Left out: runs of a short hunt" in said, said
+    code, said = lock("run", late.parent, edits=[*LATER, BUG])
+    assert code == 1 and said.count("FAIL") == 2 and said.count("this is another bug") == 1, said
+    assert paste("Replay: ", said, late.parents[1])[0] == 1
+
+
+def test_the_steps_follow_work_to_another_node(lock, late):
+    late.write_text(json.dumps(json.loads(late.read_text()) | {"cluster": {"clients": 0}}))
+    moved = [("id == 1", "id == 2"), ("send(1,", "send(2,"), ("[1]", "[2]"), ("< 2", "< 3")]
+    code, said = lock("run", late, "--search=near", edits=[*moved, BUG])
+    assert code == 1 and "--search exchange:" in said, said
+
+
+def test_another_violation_in_the_search_is_a_warning(lock, late, tmp_path):
+    raises = ("self.holds = True", "self.holds = bool(1 / (3 - self.turn))")
+    code, said = lock("run", late, edits=[raises])
+    assert code == 0 and "warning: A run of the search violates exception" in said, said
+    code, said = paste("Replay it: ", said, tmp_path)
+    assert code == 1 and "ZeroDivisionError" in said, said
+    assert json.loads(lock("run", late, "--format=json", edits=[raises])[1])["warnings"]
+    assert 'name="warning"' in lock("run", late, "--format=junit", edits=[raises])[1]
+    helper = [sys.executable, "-Bc", "import stampede; stampede.run('node.py', 'scenarios')"]
+    env = os.environ | {"PYTHONPATH": str(ROOT / "python")}
+    done = subprocess.run(helper, cwd=tmp_path, env=env, capture_output=True, text=True, check=True)
+    assert "UserWarning: scenarios/late.json: A run of the search" in done.stderr
+
+
+def test_the_short_hunt_has_only_the_fault_types_of_the_steps(lock, late):
+    assert lock("run", late, edits=[OTHER_BUG])[0] == 0
+    test = json.loads(late.read_text())
+    test["steps"].append({"duplicate": "Given#1 r0->r1"})
+    late.write_text(json.dumps(test))
+    assert lock("run", late, edits=[OTHER_BUG])[0] == 1
+
+
+def test_the_corpus_keeps_a_stale_entry_and_gets_no_short_hunt(lock, tmp_path):
+    lock(*HUNT, "--corpus=corpus", edits=[BUG])
+    (story,) = tmp_path.glob("corpus/*/*/story.json")
+    steps = [{"delay": "Return#2 r1->r0", "by": "5ms"}, {"run": "25ms"}]
+    text = json.dumps(TIMED | {"steps": steps, "expect": {"violation": "held-is-taken"}})
+    story.write_text(text)
+    for command in ["corpus", "list", "corpus"], [*HUNT, "--corpus=corpus"]:
+        assert "still fails" in lock(*command, edits=[BUG])[1]  # only with a longer wait
+    assert "still fails" not in lock("corpus", "list", "corpus", edits=[BUG, *LATER])[1]
+    for action, expected in ("prune", 4), ("minimize", 2):
+        code, said = lock("corpus", action, "corpus", edits=[BUG, *LATER, ("Return", "Free")])
+        assert code == expected and "stale" in said and story.read_text() == text, said
+
+
+WRITTEN = """{"version": 2, "protocol": "vsr", "expect": "pass", // a read sees the write
+  "steps": [{"invoke": "put x 1"}, {"invoke": "get x", "answers": "7"}, {"run": "50ms"},
+            {"check": "r0", "is": {/* no failure */ "view": 7, "status": "normal"}}]}"""
+
+
+def test_update_changes_only_the_values_of_a_file_that_it_is_given(tmp_path):
+    (written := tmp_path / "written.json").write_text(WRITTEN)
+    shutil.copy(STORED / "updated.json", tmp_path)
+    code, said = stampede("run", ".", "--update", "--search=none", cwd=tmp_path)
+    assert code == 1 and written.read_text() == WRITTEN, said
+    code, said = paste("name the file: ", said, tmp_path)
+    assert code == 0 and '"answers": "7" -> "1"' in said and '3, "is.view": 7 -> 0' in said, said
+    assert written.read_text() == WRITTEN.replace('"7"', '"1"').replace("7", "0")
+
+
+@pytest.mark.parametrize("name", ["saved", "updated"])
+def test_a_finding_of_an_earlier_release_gets_the_search(name):
+    test = json.loads((STORED / f"{name}.json").read_text())
+    for defect, expected, text in ("transfer-truncates-log", 1, "violated"), ("", 0, "short hunt"):
+        code, said = stampede("run", "-", stdin=json.dumps(test | {"defect": defect}))
+        assert code == expected and text in said, said
+
+
+def test_an_isolated_replica_excuses_no_hang_without_a_leader(tmp_path):
+    (tmp_path / "node.py").write_text("""
+import stampede
+
+class Node(stampede.Node):
+    def on_request(self, request):
+        pass
+
+stampede.serve(Node, name="t", workload="register")
+""")
+    for isolated, expected in (["r0"], 1), (["r0", "c1"], 1), (["c0", "c1"], 0):
+        rest = [node for node in ["r0", "r1", "r2", "c0", "c1"] if node not in isolated]
+        steps = [{"partition": [isolated, rest], "for": "ever"}]
+        steps += [{"invoke": {"type": "read"}, "client": client} for client in ("c0", "c1")]
+        test = {"protocol": "t", "cluster": {"clients": 2}, "flexible": True, "expect": "pass"}
+        test["steps"] = [*steps, {"settle": True}]
+        code, said = stampede("run", "-", stdin=json.dumps(test), node=NODE, cwd=tmp_path)
+        assert code == expected, said
+
+
+def test_a_stall_moves_with_its_instruction(tmp_path):
+    shutil.copytree(ROOT / "tools/bench/regressions/race", tmp_path, dirs_exist_ok=True)
+    steps = [{"stall": "r0", "site": "Allocate+0x1000", "by": "20ms"}]
+    steps += [{"at": "1s", "invoke": {"type": "generate"}, "client": one} for one in ("c0", "c1")]
+    test = {"version": 2, "protocol": "ids", "cluster": {"replicas": 1, "clients": 2}}
+    test |= {"steps": [*steps, {"run": "2s"}], "expect": "pass", "flexible": True}
+    (tmp_path / "s.json").write_text(json.dumps(test | {"finding": {"violates": "unique-ids"}}))
+    for bug, expected, text in ("no_lock", 1, "--search aimed:"), ("none", 0, "aimed faults"):
+        flags = ["-O2", "-pthread", "-DEDIT_log_line", f"-DBUG_{bug}"]
+        subprocess.run(["cc", *flags, "ids.c", "-o", "ids"], cwd=tmp_path, check=True)
+        code, said = stampede("run", "--cluster=cluster.json", "s.json", cwd=tmp_path)
+        assert code == expected and text in said, said
 
 
 def test_saving_shrinks_a_finding_that_is_still_long(lock, saved):
@@ -168,25 +298,13 @@ def test_a_fault_before_a_request_moves_behind_a_new_round_trip(tmp_path):
     test |= {"flexible": True, "finding": {"violates": "linearizability", "fixed": True}}
     (tmp_path / "s.json").write_text(json.dumps(test))
     code, said = stampede("run", "--cluster=cluster.json", "s.json", cwd=tmp_path)
-    assert code == 1 and "linearizability was violated" in said, said
+    assert code == 1 and "linearizability was violated" in said and "aimed:" in said, said
 
 
 def test_deleting_a_planted_defect_is_a_fix(lock, saved):
     saved.write_text(json.dumps(json.loads(saved.read_text()) | {"defect": "gone"}))
     code, said = lock("run", saved)
     assert code == 0 and "'gone' no longer exists" in said, said
-    assert lock("run", saved, "--update")[0] == 0
-    assert "gone" not in saved.read_text()
-
-
-def test_a_long_finding_may_lose_some_steps(lock, tmp_path):
-    steps = [{"at": f"{at}ms", "pause": "r0", "for": "100us"} for at in range(1, 20)]
-    test = {"version": 2, "protocol": "lock", "cluster": SCHEDULE["cluster"], "flexible": True}
-    test |= {"steps": [*steps, {"run": "20ms"}], "expect": "pass"}
-    for applied, code in (24, 0), (40, 4):
-        finding = {"violates": "held-is-taken", "applied": applied, "fixed": True}
-        (tmp_path / "s.json").write_text(json.dumps(test | {"finding": finding}))
-        assert lock("run", "s.json")[0] == code
 
 
 def test_the_run_of_an_unshrunk_entry_is_known(lock):
@@ -321,9 +439,6 @@ def test_the_finding_of_a_new_binary_project(tmp_path):
     test = save(stampede("hunt", "--cluster", cluster, *options)[1], project)
     assert stampede("run", test, "--cluster", cluster)[0] == 1
     cluster.write_text(cluster.read_text().replace("everysec", "always"))
-    code, said = stampede("run", test, "--cluster", cluster, "--update")
-    assert code == 0 and "variations" not in said, said
-    shutil.copy(project / "client.py", project / "helper.py")
     code, said = stampede("run", test, "--cluster", cluster)
     assert code == 0 and "variations" in said, said
 

@@ -237,9 +237,10 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
   const CorpusEntry& entry = verdict.entry;
   std::string text = entry.id + "  " + entry.invariant + ": ";
   if (!verdict.error.empty()) return text + "cannot be run: " + verdict.error;
-  if (verdict.fails) return text + "still fails";
-  if (!verdict.stale.empty() && verdict.violation.empty())
-    return text + "its " + kScenarioFile + " is stale. " + verdict.stale;
+  const std::string stale =
+      verdict.stale.empty() ? "" : "its " + kScenarioFile + " is stale. " + verdict.stale;
+  if (verdict.fails) return text + "still fails" + (stale.empty() ? "" : ", but " + stale);
+  if (!stale.empty() && verdict.violation.empty()) return text + stale;
   text += verdict.violation.empty() ? "no longer fails" : "now violates " + verdict.violation;
   if (verdict.idle > 0) {
     text += "; " + std::to_string(verdict.idle) + " of the " + std::to_string(entry.actions) +

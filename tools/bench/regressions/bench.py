@@ -32,7 +32,8 @@ EDITS = {
 BUGS = {
     "election": "forgets-vote no-sync old-vote old-heartbeat heartbeat-clears-vote"
     " second-restart term-wraps",
-    "synod": "forgets-accepted no-sync promises-all accepts-all old-reply lowest-ballot",
+    "synod": "forgets-accepted no-sync promises-all accepts-all old-reply lowest-ballot"
+    " second-restart round-wraps",
     "service": "new-id hides-failure no-sync",
     "race": "no-lock late-read",
 }

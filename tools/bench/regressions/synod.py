@@ -15,6 +15,9 @@ class Synod(stampede.Node):
         self.saved = self.env.disk.get("state") or {"round": 0, "promised": 0, "accepted": [0, 0]}
         if BUG == "forgets-accepted":
             self.saved["accepted"] = [0, 0]
+        if BUG == "second-restart":
+            self.env.disk.put("state", self.saved | {"promised": 0})
+            self.env.disk.sync()
         self.ballot, self.value, self.awaits = 0, 0, ""
         self.replies: dict[int, list[int]] = {}
         if EDIT != "moved" or self.env.id != 0:
@@ -48,6 +51,7 @@ class Synod(stampede.Node):
     def on_message(self, message: stampede.Message) -> None:
         sender, kind, body = message
         ballot = body["ballot"]
+        age = (self.ballot - ballot) % 20 if BUG == "round-wraps" else self.ballot - ballot
         kind = "Promise" if kind == "Report" else kind
         if kind in ("Hello", "Welcome"):
             self.env.send(sender, "Welcome" if kind == "Hello" else "Prepare", body)
@@ -62,7 +66,7 @@ class Synod(stampede.Node):
                 self.saved["promised"] = ballot
             self.save(syncs=BUG != "no-sync")
             self.env.send(sender, "Accepted", {"ballot": ballot})
-        elif kind == self.awaits and (ballot == self.ballot or BUG == "old-reply"):
+        elif kind == self.awaits and (age == 0 or BUG == "old-reply"):
             self.replies[sender] = body.get("had")
             if 2 * len(self.replies) > len(self.env.nodes):
                 self.on_majority()
