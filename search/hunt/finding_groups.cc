@@ -221,6 +221,7 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
   std::vector<std::string> ids;  // ordered by each group's first run
   for (const auto& [run, id] : group_of) {
     if (++groups_[id].report.count == 1) ids.push_back(id);
+    groups_[id].runs.push_back(run);
   }
   for (const std::string& id : ids) finished.groups.push_back(groups_[id]);
   finished.unwritten = unwritten_;

@@ -49,7 +49,8 @@ class FindingGroups {
 
   struct Group {
     std::string id;
-    FindingReport report;  // the group's shortest report
+    FindingReport report;                  // the group's shortest report
+    std::vector<std::uint64_t> runs = {};  // of its findings
   };
   struct Groups {
     std::vector<Group> groups;     // ordered by each group's first run

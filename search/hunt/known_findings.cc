@@ -44,11 +44,12 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
     if (entry.defect != setup_.defect || stop) continue;
     const CorpusVerdict verdict =
         RunEntry(setup_.corpus, entry, *setup_.protocol, limits, /*searches=*/true);
-    ++entries_run_;
+    ++results_.entries_run;
     // Another bug often breaks the same invariant, also in the long run of the entry's trace.
     if (verdict.fails && verdict.decisions == 0) known_[entry.id] = entry;
-    if (!verdict.violation.empty()) ++new_findings_;
-    if (StillFails(verdict)) failing_.push_back(verdict);
+    if (StillFails(verdict))
+      results_.failing.push_back(
+          {entry.id, ShowVerdict(verdict), setup_.allow_known && verdict.fails});
     on_verdict(verdict);
   }
   return absl::OkStatus();
@@ -78,14 +79,17 @@ void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) {
 
 absl::Status KnownFindings::Add(const FindingGroups::Group& group, const SeededRuns& runs,
                                 const RunExecutor& executor) {
-  if (Knows(group.id)) return absl::OkStatus();
+  if (Knows(group.id)) {
+    if (setup_.allow_known) results_.allowed_runs.insert(group.runs.begin(), group.runs.end());
+    return absl::OkStatus();
+  }
   const auto is_kept = [&group](const auto& known) {
     return known.second.run_seed == group.report.outcome.seed &&
            known.second.signature == group.report.signature;
   };
   // The entry's own run is known even if it was not shrunk. Others of its group may be other bugs.
   const bool is_same_run = std::ranges::any_of(known_, is_kept);
-  new_findings_ += group.report.count - (is_same_run ? 1 : 0);
+  if (is_same_run && setup_.allow_known) results_.allowed_runs.insert(group.report.run.value_or(0));
   if (setup_.corpus.empty() || is_same_run) return absl::OkStatus();
   FindingReport report = group.report;
   if (report.scenario.empty()) {
@@ -100,8 +104,9 @@ absl::Status KnownFindings::Add(const FindingGroups::Group& group, const SeededR
   return AddToCorpus(setup_.corpus, std::move(entry), report).status();
 }
 
-std::uint64_t KnownFindings::Violations(std::uint64_t found) const {
-  return setup_.allow_known ? new_findings_ : found + failing_.size();
+bool KnownFindings::Allows(const FindingGroups::Group& group) const {
+  return std::ranges::all_of(
+      group.runs, [this](std::uint64_t run) { return results_.allowed_runs.contains(run); });
 }
 
 }  // namespace stampede

@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/folder/corpus.h"
+#include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/runs/hunt.h"
 
 namespace stampede {
@@ -45,24 +46,21 @@ class KnownFindings {
   bool Knows(const std::string& group) const { return matched_.contains(group); }
   // Moves the groups that are not known to the front. The others get the ids of their entries.
   void PutNewFirst(std::vector<FindingGroups::Group>& groups);
-  // Counts a group of the hunt, and adds it to the corpus unless it is known. `runs` are the
+  // Adds a group of the hunt to the corpus, or notes that it is known. `runs` are the
   // hunt's.
   absl::Status Add(const FindingGroups::Group& group, const SeededRuns& runs,
                    const RunExecutor& executor);
 
-  // How many violations count, if the hunt's own runs had `found`. Call after Add().
-  std::uint64_t Violations(std::uint64_t found) const;
-  std::uint64_t entries_run() const { return entries_run_; }
-  const std::vector<CorpusVerdict>& failing() const { return failing_; }
+  // Whether --allow-known has accepted all findings of the group. Call after Add().
+  bool Allows(const FindingGroups::Group& group) const;
+  const CorpusResults& results() const { return results_; }
 
  private:
   const Setup setup_;
   std::map<std::string, CorpusEntry> known_;  // by id
   std::set<std::string> matched_;
   std::set<std::string> earlier_;  // the ids of all entries from before this hunt
-  std::uint64_t entries_run_ = 0;
-  std::vector<CorpusVerdict> failing_;
-  std::uint64_t new_findings_ = 0;  // findings in groups that are not known
+  CorpusResults results_;
 };
 
 }  // namespace stampede

@@ -33,6 +33,18 @@ class Store(stampede.Node):
         self.env.reply(request, *[self.value] * (request["type"] == "read"))
 stampede.serve(Store, name="t", workload="register", faults=stampede.Faults(restarts=False))
 """
+CANNOT_RESTART = """
+import stampede
+class Node(stampede.Node):
+    def on_start(self):
+        1 / (self.env.disk.get("version") is None)
+        self.on_timer(None)
+    def on_timer(self, timer):
+        self.env.disk.put("version", 1)
+        self.env.disk.sync()
+        self.env.set_timer("save", 0.05)
+stampede.serve(Node, name="t", timers=["save"])
+"""
 LOSES_REPLIES = """
 import json, sys
 for count, line in enumerate(sys.stdin):
@@ -88,12 +100,8 @@ def subject(request, folder, adapter, has_bug):
     return [cluster(folder, ["sleep", "9999"], drivers=drivers)], [], "assertion"
 
 
-@pytest.mark.parametrize("has_bug", [False, True])
-@pytest.mark.parametrize("adapter", ["c++", "python", "go", "maelstrom", "binaries"])
-def test_all_commands_agree(request, tmp_path, adapter, has_bug):
-    common, own, due = subject(request, tmp_path, adapter, has_bug)
-    words = ["hunt", *own, "--runs=6", "--seed=1", "--jobs=1", "--no-shrink", "--keep-going"]
-    words.append("--repeat-every=0")
+def common_verdict(tmp_path, words, common):
+    """Returns the exit code and the caveats of a hunt, on which all commands must agree."""
 
     def command(*given):
         return stampede(*given, *common, cwd=tmp_path)
@@ -105,7 +113,6 @@ def test_all_commands_agree(request, tmp_path, adapter, has_bug):
         return found["exit_code"], found["findings"], found["not_checked"]
 
     whole = code, _, caveats = verdict(*words, "--out=whole")
-    assert (code == 1) == has_bug and due in [None] + [caveat["kind"] for caveat in caveats]
     for shard in range(2):
         command(*words, f"--shard={shard}/2", f"--out=shards/{shard}")
     assert verdict("merge", "shards", "--out=merged") == whole
@@ -122,6 +129,30 @@ def test_all_commands_agree(request, tmp_path, adapter, has_bug):
         suite = ElementTree.fromstring(said[said.index("<?xml") : said.rindex(">") + 1])
         assert same == code and set(texts) <= {each.get("message") for each in suite.iter()}
         assert (suite.find(".//failure") is None) == (code == 0)
+    return code, caveats
+
+
+SHORT_HUNT = ["--runs=6", "--seed=1", "--jobs=1", "--keep-going", "--repeat-every=0"]
+
+
+@pytest.mark.parametrize("has_bug", [False, True])
+@pytest.mark.parametrize("adapter", ["c++", "python", "go", "maelstrom", "binaries"])
+def test_all_commands_agree(request, tmp_path, adapter, has_bug):
+    common, own, due = subject(request, tmp_path, adapter, has_bug)
+    code, caveats = common_verdict(tmp_path, ["hunt", *own, *SHORT_HUNT, "--no-shrink"], common)
+    assert (code == 1) == has_bug and due in [None] + [caveat["kind"] for caveat in caveats]
+
+
+@pytest.mark.parametrize("allows", [False, True])
+@pytest.mark.parametrize("faults", ["none", "restart"])
+def test_all_commands_agree_on_the_corpus(tmp_path, faults, allows):
+    (tmp_path / "node.py").write_text(CANNOT_RESTART)
+    common = [f"--node={sys.executable} -B node.py"]
+    words = ["hunt", *SHORT_HUNT, "--replicas=3", "--events=200", "--corpus=corpus"]
+    assert stampede(*words, "--faults=restart", *common, cwd=tmp_path)[0] == 1
+    words += [f"--faults={faults}"] + ["--allow-known"] * allows
+    code, caveats = common_verdict(tmp_path, words, common)
+    assert code == (0 if allows else 1) and "corpus" in [caveat["name"] for caveat in caveats]
 
 
 def test_a_directory_that_an_earlier_version_could_not_read_opens(tmp_path):

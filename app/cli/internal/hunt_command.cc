@@ -3,6 +3,7 @@
 #include <fstream>
 #include <iostream>
 #include <random>
+#include <set>
 #include <unistd.h>
 
 #include "stampede/cli/internal/commands.h"
@@ -223,7 +224,8 @@ class OneHunt {
                          std::string(reports.status().message())});
     }
     if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
-    if (!needless_.empty()) recorder.SetConditions(Conditions());
+    if (!needless_.empty() || !known_.results().allowed_runs.empty())
+      recorder.SetConditions(Conditions());
     const internal::Verdict verdict = VerdictOn(result, state);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
     if (reports.ok()) Summarize(result, verdict, *reports, state);
@@ -286,7 +288,18 @@ class OneHunt {
 
   void ShowKnown(const CorpusVerdict& verdict) {
     if (!verdict.error.empty()) {
-      Note(absl::InvalidArgumentError(verdict.entry.id + ": " + verdict.error));
+      LogError(verdict.entry.id + ": " + verdict.error);
+      unusable_entries_.push_back({kBadInput,
+                                   "files",
+                                   "Corpus entry " + ShowVerdict(verdict),
+                                   {},
+                                   "a corpus entry cannot be run"});
+    } else if (!verdict.stale.empty() && !StillFails(verdict)) {
+      unusable_entries_.push_back({kNothingFound,
+                                   "stale " + verdict.entry.id,
+                                   "Corpus entry " + ShowVerdict(verdict),
+                                   {},
+                                   "a corpus entry is stale"});
     }
     if (options_.human()) {
       const bool bad = StillFails(verdict);
@@ -366,7 +379,7 @@ class OneHunt {
                 << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
                 << performance << ShowRunsMade(result, verdict, elapsed)
                 << ShowVerdict(result, verdict, style_)
-                << (known_.Violations(result.findings.size()) == 0
+                << (known_.results().allowed_runs.size() == result.findings.size()
                         ? "All findings are known to the corpus. They were matched by invariant "
                           "and causes, "
                           "so a new bug\nthat fails in the same way cannot be told apart.\n"
@@ -455,6 +468,7 @@ class OneHunt {
     for (FindingGroups::Group& group : finished->groups) {
       const bool known = known_.Knows(group.id);
       Note(known_.Add(group, *chosen_.runs, executor_));
+      if (known_.Allows(group)) allowed_.insert(group.report.signature);
       if (options_.human()) {
         std::cout << "\n"
                   << (known ? "Known, as " + group.id + " of the corpus:\n" : "")
@@ -508,13 +522,14 @@ class OneHunt {
                                     .result = result,
                                     .verdict = verdict,
                                     .reports = reports,
-                                    .failing = known_.failing(),
+                                    .allowed = allowed_,
+                                    .corpus = known_.results(),
                                     .expects_finding = options_.expect_finding,
                                     .seconds = state.seconds}),
                  std::cout);
     } else {
       Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.protocol, difference);
-      json["known_failing"] = known_.failing().size();
+      json["known_failing"] = known_.results().failing.size();
       json["core_seconds"] = state.core_seconds;
       json["growth"] = ToJson(state.growth);
       json["made"] = RangesToJson(state.made);
@@ -536,8 +551,10 @@ class OneHunt {
         .allow_undecided = options_.allow_undecided,
         .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty(),
         .is_shard = options_.shard.has_value(),
-        .has_time_limit = plan_.time.has_value()};
-    conditions.caveats.insert(conditions.caveats.end(), needless_.begin(), needless_.end());
+        .has_time_limit = plan_.time.has_value(),
+        .corpus = known_.results()};
+    for (const auto* more : {&unusable_entries_, &needless_})
+      conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
     return conditions;
   }
 
@@ -552,15 +569,16 @@ class OneHunt {
         .standing_caveats = Conditions().caveats,
         .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); },
         .is_partial = options_.shard.has_value(),
-        .has_fewer_faults = Conditions().has_fewer_faults};
+        .has_fewer_faults = Conditions().has_fewer_faults,
+        .corpus = known_.results()};
     demands.standing_caveats.insert(demands.standing_caveats.begin(), failed_.begin(),
                                     failed_.end());
     if (plan_.time.has_value() && result.totals.runs < options_.plan.runs)
       demands.seconds_until_limit = state.seconds;
     internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
-    evidence.violations = known_.Violations(evidence.violations);
     if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
-    if (options_.whole.empty()) evidence.checked += known_.entries_run();  // only the corpus is run
+    if (options_.whole.empty())
+      evidence.checked += demands.corpus.entries_run;  // only they are run
     if (options_.shard.has_value()) {
       evidence.asked_for_nothing = options_.plan.runs == 0 && !options_.whole.empty();
       internal::AddShardCaveat(plan_, result, evidence);
@@ -584,6 +602,8 @@ class OneHunt {
   std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
   bool is_defect_needless_ = false;         // all do not
   KnownFindings known_;
+  std::vector<internal::Caveat> unusable_entries_;  // of the corpus
+  std::set<std::string> allowed_;  // the signatures of the groups that --allow-known accepts
 };
 
 // Hunts for two seconds and estimates how much a full hunt would cover.

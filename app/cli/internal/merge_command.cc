@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <fstream>
 #include <iostream>
+#include <set>
 
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/inputs.h"
@@ -44,6 +45,7 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
             OneLine(group.invariant) + std::string(style.plain) + "\n  " + OneLine(group.summary) +
             "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
             ", the first is run " + std::to_string(group.run) + "\n";
+    if (each.is_allowed) text += "  Known to the corpus, and allowed by --allow-known\n";
     if (each.folder.empty()) {
       text += "  Its report has not been written yet\n";
     } else {
@@ -130,6 +132,7 @@ Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
   Json json = HuntToJson(internal::AsOneResult(merged, protocol), merged.hunt.hunt_seed,
                          std::chrono::duration<double>(merged.state.seconds), protocol);
   json["core_seconds"] = merged.state.core_seconds;
+  json["known_failing"] = merged.state.conditions.value_or(HuntConditions()).corpus.failing.size();
   json["folders"] = merged.folders;
   json["ended"] = merged.ended;
   json["made"] = RangesToJson(merged.state.made);
@@ -143,6 +146,7 @@ Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
   for (const MergedGroup& each : merged.groups) {
     Json group = ToJson(each.group);
     group["count"] = each.count;
+    group["allowed"] = each.is_allowed;
     group["folder"] = each.folder;
     json["groups"].push_back(std::move(group));
   }
@@ -152,7 +156,9 @@ Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
 void WriteMergedAsJunit(const MergedHunt& merged, const internal::Verdict& verdict,
                         const ProtocolDriver& protocol, const Program& program) {
   std::vector<FindingReport> reports;
+  std::set<std::string> allowed;
   for (const MergedGroup& each : merged.groups) {
+    if (each.is_allowed) allowed.insert(each.group.signature);
     FindingReport& report = reports.emplace_back();
     Violation& violation = report.outcome.violation.emplace();
     violation.invariant = each.group.invariant;
@@ -160,12 +166,14 @@ void WriteMergedAsJunit(const MergedHunt& merged, const internal::Verdict& verdi
     report.signature = each.group.signature;
     report.replay_command = each.group.replay_command;
   }
+  const HuntConditions conditions = merged.state.conditions.value_or(HuntConditions());
   WriteJunit(program.name() + " hunt",
              internal::CasesOf({.protocol = protocol.name(),
                                 .result = internal::AsOneResult(merged, protocol),
                                 .verdict = verdict,
                                 .reports = reports,
-                                .failing = {},
+                                .allowed = allowed,
+                                .corpus = conditions.corpus,
                                 .seconds = merged.state.seconds}),
              std::cout);
 }

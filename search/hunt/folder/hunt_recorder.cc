@@ -24,6 +24,7 @@ void HuntRecorder::Note(const absl::Status& status) {
 }
 
 void HuntRecorder::SetConditions(HuntConditions conditions) {
+  conditions.was_interrupted |= state_.conditions.has_value() && state_.conditions->was_interrupted;
   state_.conditions = conditions_ = std::move(conditions);
   if (state_.ended && folder_ != nullptr) Note(folder_->Update(state_));
 }

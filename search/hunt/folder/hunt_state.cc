@@ -106,6 +106,12 @@ void HuntConditions::Add(const HuntConditions& other) {
   }
   is_shard = true;
   has_time_limit |= other.has_time_limit;
+  // Each shard runs the whole corpus.
+  corpus.entries_run = std::max(corpus.entries_run, other.corpus.entries_run);
+  for (const CorpusResults::FailingEntry& entry : other.corpus.failing) {
+    if (std::ranges::count(corpus.failing, entry) == 0) corpus.failing.push_back(entry);
+  }
+  corpus.allowed_runs.insert(other.corpus.allowed_runs.begin(), other.corpus.allowed_runs.end());
 }
 
 void NamedCounts::Add(const NamedCounts& other) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,6 +51,20 @@ std::uint64_t CoveredBy(const RunTotals& totals);
 // Pairs (runs, coverage), one for each time that coverage grew. Both values increase.
 using CoverageGrowth = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
 
+// What the corpus has contributed to a hunt's verdict.
+struct CorpusResults {
+  struct FailingEntry {
+    std::string id;
+    std::string text;         // see ShowVerdict()
+    bool is_allowed = false;  // by --allow-known
+    STAMPEDE_FIELDS(FailingEntry, id, text, is_allowed)
+  };
+  std::uint64_t entries_run = 0;
+  std::vector<FailingEntry> failing;
+  std::set<std::uint64_t> allowed_runs;  // those whose findings --allow-known has accepted
+  STAMPEDE_FIELDS(CorpusResults, entries_run, failing, allowed_runs)
+};
+
 // What a hunt's verdict depends on besides its runs.
 struct HuntConditions {
   std::vector<internal::Caveat> caveats = {};  // of its options and its process
@@ -58,8 +73,9 @@ struct HuntConditions {
   bool is_shard = false;
   bool was_interrupted = false;
   bool has_time_limit = false;
+  CorpusResults corpus = {};
   STAMPEDE_FIELDS(HuntConditions, caveats, allow_undecided, has_fewer_faults, is_shard,
-                  was_interrupted, has_time_limit)
+                  was_interrupted, has_time_limit, corpus)
 
   // For a merge.
   void Add(const HuntConditions& other);

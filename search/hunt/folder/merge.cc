@@ -191,9 +191,9 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   merged_.made_twice.Add(state.made.Without(state.made.Without(sum.made)));
   sum.made.Add(state.made);
   sum.counts.Add(state.counts);
-  if (merged_.folders == 1) {
-    sum.conditions = state.conditions;
-  } else if (sum.conditions.has_value()) {
+  // A shard that was killed at its start has stored none.
+  if (!sum.conditions.has_value()) sum.conditions = state.conditions;
+  if (merged_.folders > 1 && sum.conditions.has_value()) {
     sum.conditions->Add(state.conditions.value_or(HuntConditions()));
   }
   sum.unfinished.insert(sum.unfinished.end(), state.unfinished.begin(), state.unfinished.end());
@@ -256,6 +256,9 @@ MergedHunt HuntMerger::Finish() {
                                                                   : GroupId(finding.signature);
       MergedGroup& group = groups_[id];
       if (lists_runs_) group.group.runs.push_back(finding.run);
+      const auto& conditions = merged_.state.conditions;
+      group.is_allowed = (group.count == 0 || group.is_allowed) && conditions.has_value() &&
+                         conditions->corpus.allowed_runs.contains(finding.run);
       if (group.count++ == 0 && group.folder.empty()) {
         group.group.id = id;
         group.group.signature = finding.signature;

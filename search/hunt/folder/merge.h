@@ -20,6 +20,7 @@ struct MergedGroup {
   RecordedGroup group;      // the record with the shortest report
   std::string folder;       // the folder of that report; empty if there is none yet
   std::uint64_t count = 0;  // the number of findings
+  bool is_allowed = false;  // --allow-known has accepted all of them
 };
 
 struct MergedHunt {

@@ -229,12 +229,21 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
   Evidence evidence;
   evidence.wish = demands.wish;
   evidence.checked = result.totals.runs;
-  evidence.violations = result.findings.size();
+  for (const Finding& finding : result.findings)
+    evidence.violations += demands.corpus.allowed_runs.contains(finding.run) ? 0 : 1;
+  for (const auto& entry : demands.corpus.failing) evidence.violations += entry.is_allowed ? 0 : 1;
   evidence.contradictions = result.nondeterministic.size();
   for (const Finding& finding : result.findings)
     evidence.contradictions += EvidenceOf(finding.outcome).contradictions;
   evidence.caveats = demands.standing_caveats;
   HuntCaveats caveats(result, demands, evidence.caveats);
+  if (const auto& failing = demands.corpus.failing; !failing.empty()) {
+    const std::string brief = Counted(failing.size(), "corpus entry fails", "corpus entries fail");
+    Caveat& caveat =
+        evidence.caveats.emplace_back(Caveat{kNothingFound, "corpus", brief + ".", {}, brief});
+    for (const auto& entry : failing)
+      caveat.advice.push_back(entry.text + (entry.is_allowed ? " (allowed by --allow-known)" : ""));
+  }
   caveats.AddUnfinished();
   caveats.AddUndecided();
   for (Caveat& caveat : CaveatsOf(result.totals.notes, demands.replay_command))

@@ -11,6 +11,7 @@
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/findings/scenario_files.h"
+#include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/internal/verdict.h"
@@ -30,6 +31,7 @@ struct HuntDemands {
   // The user has switched faults off, and a check may be about just those.
   bool has_fewer_faults = false;
   double seconds_until_limit = 0;  // how long it took, if its time limit ended it
+  CorpusResults corpus = {};
 };
 
 Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,

@@ -12,8 +12,9 @@ namespace stampede::internal {
 std::vector<JunitCase> CasesOf(const EndedHunt& hunt) {
   const std::string group = "hunt " + std::string(hunt.protocol);
   std::vector<JunitCase> cases;
-  for (const CorpusVerdict& known : hunt.failing) {
-    cases.push_back({group, "known " + known.entry.id, 0, ShowVerdict(known), {}});
+  for (const CorpusResults::FailingEntry& entry : hunt.corpus.failing) {
+    JunitCase& test = cases.emplace_back(JunitCase{group, "known " + entry.id});
+    (entry.is_allowed ? test.skipped : test.failure) = entry.text;
   }
   for (const FindingReport& report : hunt.reports) {
     const Violation& violation = report.shown_violation();
@@ -22,6 +23,10 @@ std::vector<JunitCase> CasesOf(const EndedHunt& hunt) {
                    hunt.expects_finding ? "" : violation.summary, violation.details};
     for (const std::string& line : ScenarioToPaste(report)) test.details.push_back(line);
     test.details.push_back("Replay it: " + report.replay_command);
+    if (hunt.allowed.contains(report.signature)) {
+      test.failure.clear();
+      test.skipped = "Known to the corpus: " + violation.summary;
+    }
     cases.push_back(std::move(test));
   }
   for (const Nondeterminism& found : hunt.result.nondeterministic) {

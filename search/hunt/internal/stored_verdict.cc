@@ -33,7 +33,8 @@ HuntDemands StoredDemands(const MergedHunt& merged, const ProtocolDriver& protoc
           .seconds_until_limit = conditions.has_time_limit && state.ended &&
                                          state.counts.runs < merged.hunt.runs.size()
                                      ? state.seconds
-                                     : 0};
+                                     : 0,
+          .corpus = conditions.corpus};
 }
 
 Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& protocol,
@@ -44,6 +45,7 @@ Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& protocol,
   HuntResult result = AsOneResult(merged, protocol);
   result.interrupted = is_whole && conditions->was_interrupted;
   Evidence evidence = EvidenceOf(result, protocol, demands);
+  if (merged.hunt.runs.empty()) evidence.checked += demands.corpus.entries_run;
   if (!merged.damaged.empty()) {  // what seems to be missing may be in those files
     evidence.asked_for_nothing = true;
     std::erase_if(evidence.caveats,
