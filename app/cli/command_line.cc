@@ -136,16 +136,20 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
   internal::SetLanguageOfNodes(internal::NodeLanguage::kCpp);
   if (!ways.empty()) {
     absl::StatusOr<NodeProtocol> loaded = Load(ways, others);
-    if (!loaded.ok()) {
+    // These two need the option only for the commands that they print.
+    const std::size_t at = PlaceOfCommand(others);
+    const bool only_reads = at < others.size() && (others[at] == "status" || others[at] == "merge");
+    if (loaded.ok()) {
+      internal::SetLanguageOfNodes(internal::LanguageOfBuild(loaded->build));
+      nodes = *std::move(loaded);
+      of_node.Add(std::move(nodes.driver));
+    } else if (!only_reads || ways.size() > 1) {
       StartLog("info", program.name()).IgnoreError();
       return RefuseInput(loaded.status(), way.option + " " + ShellWord(way.value));
     }
-    internal::SetLanguageOfNodes(internal::LanguageOfBuild(loaded->build));
-    nodes = *std::move(loaded);
-    of_node.Add(std::move(nodes.driver));
   }
   const CommandContext context{program,
-                               ways.empty() ? protocols : of_node,
+                               of_node.protocols().empty() ? protocols : of_node,
                                {argv, argv + argc},
                                nullptr,
                                &explorers,

@@ -18,7 +18,7 @@ stampede_library(hunt
     findings/other_causes.h findings/scenario_files.h findings/shrink_budget.h findings/shrink_within.h
     findings/without_defect.h
     folder/corpus.h folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h
-    folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/resume.h
+    folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h
     internal/evidence.h internal/hunt_cases.h internal/sabotage_audit.h internal/stored_verdict.h
     process/child_process.h process/helpers.h process/machine.h process/processor_time.h process/run_executor.h
     process/debuggers.h process/scenario_in_child.h process/shared_memory.h process/system_process.h process/usable_machine.h
@@ -33,7 +33,7 @@ stampede_library(hunt
     findings/finding_text.cc findings/other_causes.cc findings/shrink_budget.cc findings/shrink_within.cc
     findings/without_defect.cc
     folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc folder/hunt_recorder.cc
-    folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/resume.cc
+    folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc folder/resume.cc
     internal/evidence.cc internal/hunt_cases.cc internal/sabotage_audit.cc internal/stored_verdict.cc
     process/child_process.cc process/helpers.cc process/machine.cc process/run_executor.cc process/scenario_in_child.cc
     process/debuggers.cc process/usable_machine.cc

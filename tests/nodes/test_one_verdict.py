@@ -119,6 +119,9 @@ def common_verdict(tmp_path, words, common):
     assert verdict(*words, "--out=whole", "--resume") == whole
     for folder in ("whole", "shards", "merged"):
         assert verdict("status", folder) == whole
+    for missing in [], ["--cluster=never-built.json"]:
+        said = stampede("merge", "shards", "--out=bare", "--format=json", *missing, cwd=tmp_path)[1]
+        assert (summary(said)["exit_code"], summary(said)["not_checked"]) == (code, caveats)
     texts = [caveat["text"] for caveat in caveats]
     page = command("report", "merged", "--out=-")[1]
     page = gzip.decompress(base64.b64decode(re.search(r"H4sI[\w+/=]+", page)[0])).decode()

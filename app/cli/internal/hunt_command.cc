@@ -255,6 +255,7 @@ class OneHunt {
     // With another scenario, run seeds mean other runs, just as with another build.
     if (!chosen_.start.empty()) request.node_build += "scenario-" + chosen_.start_digest;
     request.hunt.protocol = std::string(chosen_.protocol->name());
+    request.hunt.outline = internal::OutlineOf(*chosen_.protocol);
     request.hunt.options = chosen_.choice_options;
     request.hunt.runs = options_.whole;
     request.hunt.shard = options_.shard;

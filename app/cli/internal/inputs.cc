@@ -108,6 +108,14 @@ std::string QuotedOptions(const HuntDescription& hunt) {
   return hunt.options.empty() ? "" : " " + ShellWords(hunt.options);
 }
 
+absl::StatusOr<std::shared_ptr<const ProtocolDriver>> ProtocolOfHunt(
+    const HuntDescription& hunt, const ProtocolRegistry& protocols) {
+  if (hunt.outline.has_value()) return internal::DriverOfOutline(hunt.protocol, *hunt.outline);
+  const auto found = protocols.Find(hunt.protocol);
+  if (!found.ok()) return found.status();
+  return std::shared_ptr<const ProtocolDriver>(*found, [](const ProtocolDriver*) {});
+}
+
 absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
                                      const ProtocolRegistry& protocols, const Program& program) {
   const auto folders = FindHunts(paths);

@@ -63,7 +63,7 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
                        const Program& program, const Style& style) {
   const HuntResult result = internal::AsOneResult(merged, protocol);
   const HuntDescription& hunt = merged.hunt;
-  std::string text = "Hunt of " + std::string(protocol.title()) + ": hunt seed " +
+  std::string text = "Hunt of " + OneLine(protocol.title()) + ": hunt seed " +
                      std::to_string(hunt.hunt_seed) +
                      (hunt.options.empty() ? "" : ", " + OneLine(hunt.options)) + ", " +
                      Counted(merged.folders, "directory", "directories") + ", " +
@@ -99,8 +99,8 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
     text +=
         warning(WithCommas(merged.not_covered.size()) + " runs are not covered:") + " " +
         ShowRanges(merged.not_covered) + "\n  Run them, each range in its own directory: " +
-        program.Typed("hunt " + hunt.protocol + " --seed " + std::to_string(hunt.hunt_seed) +
-                      QuotedOptions(hunt) + " --runs " +
+        program.Typed("hunt " + ShellWord(hunt.protocol) + " --seed " +
+                      std::to_string(hunt.hunt_seed) + QuotedOptions(hunt) + " --runs " +
                       ShowRange(merged.not_covered.ranges().front()) + " --keep-going --out DIR") +
         "\n";
   }
@@ -191,7 +191,7 @@ struct MergeOptions {
 int Merge(const MergeOptions& options, const CommandContext& context) {
   const auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto protocol = context.protocols.Find(merged->hunt.protocol);
+  const auto protocol = ProtocolOfHunt(merged->hunt, context.protocols);
   if (!protocol.ok()) return RefuseInput(protocol.status());
   internal::HuntDemands demands = internal::StoredDemands(*merged, **protocol);
   const auto allowance =
@@ -247,7 +247,7 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
   }
   const auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto protocol = context.protocols.Find(merged->hunt.protocol);
+  const auto protocol = ProtocolOfHunt(merged->hunt, context.protocols);
   if (!protocol.ok()) return RefuseInput(protocol.status());
   const internal::Verdict verdict =
       VerdictOn(*merged, **protocol, context.program, internal::StoredDemands(*merged, **protocol));

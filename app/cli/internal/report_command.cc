@@ -211,7 +211,7 @@ int ReportHunt(const ReportOptions& options) {
   if (!folders.ok()) return RefuseInput(folders.status());
   const auto merged = ReadHunts(options.runs, protocols, options.context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto protocol = protocols.Find(merged->hunt.protocol);
+  const auto protocol = ProtocolOfHunt(merged->hunt, protocols);
   const std::string title = "Hunt of " + (protocol.ok() ? std::string((*protocol)->title())
                                                         : std::string(merged->hunt.protocol));
   const std::string folder = options.out == "-" ? "" : fs::path(options.out).parent_path().string();

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "stampede/core/fields.h"
+#include "stampede/hunt/folder/protocol_outline.h"
 #include "stampede/hunt/runs/run_ranges.h"
 
 namespace stampede {
@@ -29,13 +30,14 @@ struct HuntDescription {
   RunRange runs = {0, ~std::uint64_t{0}};  // of the whole hunt
   std::optional<Shard> shard;              // this folder's part of `runs`; nullopt: all
   std::uint64_t repeat_every = 0;
-  std::string build;            // see BuildId()
-  bool several_builds = false;  // another build has resumed the hunt
-  std::string stampede;         // Stampede's version
-  std::string command;          // the command that began the hunt
-  std::string began;            // UTC
+  std::string build;                            // see BuildId()
+  bool several_builds = false;                  // another build has resumed the hunt
+  std::string stampede;                         // Stampede's version
+  std::string command;                          // the command that began the hunt
+  std::string began;                            // UTC
+  std::optional<ProtocolOutline> outline = {};  // earlier versions stored none
   STAMPEDE_FIELDS(HuntDescription, version, protocol, options, hunt_seed, runs, shard, repeat_every,
-                  build, several_builds, stampede, command, began)
+                  build, several_builds, stampede, command, began, outline)
 
   RunRange part() const {
     return shard.has_value() ? PartOf(runs, shard->index, shard->count) : runs;

@@ -97,6 +97,7 @@ absl::Status HuntFolder::Compare(const HuntDescription& hunt, const Options& opt
         hunt.build + "), whose runs may differ; use --resume-with-this-build to resume anyway");
   }
   there.build = hunt.build;
+  there.outline = hunt.outline;
   there.several_builds = true;
   return WriteFile(path_ + "/" + kHuntFile, JsonText(ToJson(there)));
 }
