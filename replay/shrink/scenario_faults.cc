@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 
@@ -52,10 +53,28 @@ constexpr std::string_view kCauses[] = {
     "upgrade",      "everything",   "corrupted",   "stale",        "rot",
     "garbage",      "torn",         "unsynced",    "kill",         "restart",
     "duplicate",    "read-errors",  "sync-errors", "resets",       "fragments",
-    "full-buffers", "short-writes", "full-disk",   "client-crash", "clock-set-back"};
+    "full-buffers", "short-writes", "full-disk",   "client-crash", "clock-set-back",
+    "stall",        "action",       "stop",        "lost-replies", "hung-disk"};
+// These only lose or delay messages and timers.
+constexpr std::string_view kNotCauses[] = {"cut",       "partition",   "pause",
+                                           "slow-node", "slow-link",   "lossy-link",
+                                           "slow-disk", "clock-drift", "clock-jump"};
 
-void RemoveCause(std::string_view cause, bool has_files, scenario::Scenario& scenario) {
-  if (cause == "full-disk" && !has_files) return;  // a disk of records is only late
+template <class... Faults>
+constexpr bool AreClassified(const std::variant<Faults...>*) {
+  const auto is_listed = [](std::string_view name) {
+    return name == fault::RandomStalls::kName ||
+           std::ranges::count(kCauses, name) + std::ranges::count(kNotCauses, name) == 1;
+  };
+  return (is_listed(Faults::kName) && ...);
+}
+// A cause that is missing lets --allow-known take a new bug for a known one.
+static_assert(AreClassified(static_cast<const TimedFault*>(nullptr)),
+              "list each fault in kCauses or in kNotCauses");
+
+void RemoveCause(std::string_view cause, const ProtocolDriver& protocol,
+                 scenario::Scenario& scenario) {
+  if (cause == "full-disk" && !protocol.has_files()) return;  // a disk of records is only late
   const auto is_restart = [cause](NodeId node) {
     return cause == (node.is_client() ? "client-crash" : "restart");
   };
@@ -71,7 +90,9 @@ void RemoveCause(std::string_view cause, bool has_files, scenario::Scenario& sce
     if (const auto* restart = std::get_if<scenario::Restart>(&step.action))
       return is_restart(restart->node);
     if (const auto* inject = std::get_if<scenario::Inject>(&step.action))
-      return NameOfFault(inject->fault) == cause;
+      return StrengthOf(inject->fault).first == cause;
+    if (const auto* fire = std::get_if<scenario::Fire>(&step.action))
+      return cause == "action" && protocol.vocabulary().IsAction(fire->timer);
     const auto* on = std::get_if<scenario::OnMessages>(&step.action);
     return on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate &&
            cause == "duplicate";
@@ -129,20 +150,33 @@ FaultStrengths FaultsOf(const scenario::Scenario& scenario) {
   return faults;
 }
 
+bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
+              const ProtocolDriver& protocol) {
+  if (FaultsOf(scenario).contains(cause)) return true;
+  // Only the protocol tells an action from a timer.
+  scenario::Scenario without = scenario;
+  RemoveCause(cause, protocol, without);
+  return without != scenario;
+}
+
+std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes) {
+  return causes.empty() ? story : story + " with " + absl::StrJoin(causes, ", ");
+}
+
 scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
-                                  bool has_files) {
+                                  const ProtocolDriver& protocol) {
   for (const std::string_view cause : kCauses) {
-    if (std::ranges::find(kept, cause) == kept.end()) RemoveCause(cause, has_files, scenario);
+    if (std::ranges::find(kept, cause) == kept.end()) RemoveCause(cause, protocol, scenario);
   }
   return scenario;
 }
 
-std::vector<std::string> NeededCauses(scenario::Scenario scenario, bool has_files,
+std::vector<std::string> NeededCauses(scenario::Scenario scenario, const ProtocolDriver& protocol,
                                       const std::function<bool(const scenario::Scenario&)>& fails) {
   std::vector<std::string> needed;
   for (const std::string_view cause : kCauses) {
     scenario::Scenario without = scenario;
-    RemoveCause(cause, has_files, without);
+    RemoveCause(cause, protocol, without);
     if (without == scenario || fails(without)) {
       scenario = std::move(without);
     } else {

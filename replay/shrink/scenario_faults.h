@@ -10,6 +10,7 @@
 
 #include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede::internal {
@@ -24,14 +25,19 @@ FaultStrengths FaultsOf(const scenario::Scenario& scenario);
 ReplicaSet LostForGood(const scenario::Scenario& scenario);
 
 // A *cause* is a kind of fault that takes code of its own to survive: a restart, each loss of a
-// disk, a duplicate, and each fault of files and sockets. Lost and late messages are none, because
-// many different faults bring them about. `has_files` is that of the protocol.
+// disk, a duplicate, an operator's action, and each fault of files, sockets, threads and server
+// processes. Lost and late messages are none, because many different faults bring them about.
+
+bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
+              const ProtocolDriver& protocol);
+// The signature of a group. `story` is its StorySignature().
+std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes);
 
 // The scenario with no causes but those in `kept`. A crash stays, but loses less or has no restart.
 scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
-                                  bool has_files);
+                                  const ProtocolDriver& protocol);
 // The causes without which the scenario no longer `fails`, in a fixed order.
-std::vector<std::string> NeededCauses(scenario::Scenario scenario, bool has_files,
+std::vector<std::string> NeededCauses(scenario::Scenario scenario, const ProtocolDriver& protocol,
                                       const std::function<bool(const scenario::Scenario&)>& fails);
 
 }  // namespace stampede::internal

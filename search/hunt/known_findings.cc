@@ -46,7 +46,7 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
         RunEntry(setup_.corpus, entry, *setup_.protocol, limits, /*searches=*/true);
     ++results_.entries_run;
     // Another bug often breaks the same invariant, also in the long run of the entry's trace.
-    if (verdict.fails && verdict.decisions == 0) known_[entry.id] = entry;
+    if (verdict.fails && verdict.decisions == 0) known_[entry.id] = verdict.entry;
     if (StillFails(verdict))
       results_.failing.push_back(
           {entry.id, ShowVerdict(verdict), setup_.allow_known && verdict.fails});

@@ -260,6 +260,20 @@ def test_a_stall_moves_with_its_instruction(tmp_path):
         assert code == expected and text in said, said
 
 
+def test_the_corpus_knows_that_a_race_needs_a_stall(tmp_path):
+    shutil.copytree(ROOT / "tools/bench/regressions/race", tmp_path, dirs_exist_ok=True)
+    subprocess.run(["cc", "-DBUG_no_lock", "ids.c", "-o", "ids"], cwd=tmp_path, check=True)
+    hunt = ["hunt", "--cluster=cluster.json", "--seed=1", "--jobs=1", "--faults=stall"]
+    hunt += ["--corpus=corpus", "--allow-known", "--shrink-runs=60", "--format=json"]
+    said = stampede(*hunt, "--runs=100", cwd=tmp_path)[1]
+    run = json.loads(said.splitlines()[0])["finding"]["run"]
+    (entry,) = tmp_path.glob("corpus/*/*/entry.json")
+    assert " with stall" in entry.read_text()
+    entry.write_text(entry.read_text().replace(" with stall", ""))  # as an earlier release did
+    code, said = stampede(*hunt, f"--runs={run}..{run + 1}", cwd=tmp_path)
+    assert code == 0 and '"known":true' in said, said
+
+
 def test_saving_shrinks_a_finding_that_is_still_long(lock, saved):
     test = json.loads(saved.read_text())
     steps = len(test["steps"])

@@ -20,12 +20,12 @@ std::optional<std::uint64_t> KindThatExplains(const Finding& finding,
   const RunOutcome again = runs.Record(finding.outcome.seed, outputs);
   // Another build may have found it.
   if (again.fingerprint != finding.outcome.fingerprint || !again.violation.has_value()) return 0;
-  const FaultStrengths faults = FaultsOf(scenario);
   const auto explains = [&](const std::vector<std::string>& causes) {
-    if (!std::ranges::all_of(causes, [&](const auto& cause) { return faults.contains(cause); }))
+    if (!std::ranges::all_of(
+            causes, [&](const auto& cause) { return HasCause(scenario, cause, runs.protocol()); }))
       return false;
     if (proof != Proof::kFailsWithThem) return true;
-    const scenario::Scenario plain = WithOnlyCauses(scenario, causes, runs.protocol().has_files());
+    const scenario::Scenario plain = WithOnlyCauses(scenario, causes, runs.protocol());
     if (plain == scenario) return true;
     RunOutputs bounded;
     bounded.until_step = 4 * again.steps + 10'000;

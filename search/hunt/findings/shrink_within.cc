@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/findings/shrink_budget.h"
@@ -228,7 +227,7 @@ class LimitedShrinker {
     std::vector<std::string> causes;
     for (const auto& [name, strength] : internal::FaultsOf(report_.shrunk.scenario))
       causes.push_back(name);
-    other = internal::WithOnlyCauses(std::move(other), causes, protocol_.has_files());
+    other = internal::WithOnlyCauses(std::move(other), causes, protocol_);
     other.title = original_.title;
     other.why = original_.why;
     ShrinkLimits silent = limits_;
@@ -525,11 +524,9 @@ class LimitedShrinker {
         (best.steps.size() > kMostSteps && !report_.shrunk.finished)) {
       return;
     }
-    report_.needs =
-        internal::NeededCauses(best, protocol_.has_files(),
-                               [this](const Scenario& other) { return FailsUnguarded(other); });
-    if (!report_.needs->empty())
-      report_.signature += " with " + absl::StrJoin(*report_.needs, ", ");
+    report_.needs = internal::NeededCauses(
+        best, protocol_, [this](const Scenario& other) { return FailsUnguarded(other); });
+    report_.signature = internal::SignatureWithCauses(report_.signature, *report_.needs);
   }
 
   // The child keeps only the last events: the whole story of a storm may exceed the memory limit.

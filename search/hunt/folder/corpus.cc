@@ -13,7 +13,10 @@
 #include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/regression/regression.h"
+#include "stampede/replay/shrink/aimed_plans.h"
+#include "stampede/replay/shrink/scenario_faults.h"
 #include "stampede/replay/shrink/shrink.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -72,12 +75,33 @@ absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
   return verdict;
 }
 
+// Earlier releases left the faults of threads and server processes out of an entry's causes.
+// `violation` is that of the run of `failing`.
+std::string CurrentSignature(const CorpusEntry& entry, const ProtocolDriver& protocol,
+                             const scenario::Scenario& failing, const Violation& violation) {
+  if (!HasThreads(protocol.vocabulary()) || !entry.tells_causes || IsKnownByPlace(violation))
+    return entry.signature;
+  const std::string story = internal::CallKeepingStart(
+      protocol, failing, [&] { return StorySignature(protocol, failing); });
+  if (story.empty() || !entry.signature.starts_with(story)) return entry.signature;
+  const auto fails = [&](const scenario::Scenario& other) {
+    return SignatureOf(violation) == internal::CallKeepingStart(protocol, other, [&] {
+             const RunOutcome run =
+                 protocol.RunScenario(other, false, {}).value_or(ScenarioResult()).run;
+             return run.violation.has_value() ? SignatureOf(*run.violation) : "";
+           });
+  };
+  return internal::SignatureWithCauses(story, internal::NeededCauses(failing, protocol, fails));
+}
+
 // Sets `violation` for any invariant. There is no short hunt, which could find another bug.
-absl::StatusOr<CorpusVerdict> RecheckInChild(const ProtocolDriver& protocol,
+absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
+                                             const ProtocolDriver& protocol,
                                              const scenario::Scenario& scenario,
                                              const ChildLimits& limits, bool searches) {
   using Depth = internal::SearchChoice::Depth;
   CorpusVerdict verdict;
+  verdict.entry = entry;
   const auto recheck = [&]() -> absl::StatusOr<CorpusVerdict> {
     const auto first = internal::RunAttempt(protocol, scenario);
     if (!first.ok()) return first.status();
@@ -87,7 +111,11 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const ProtocolDriver& protocol,
                             ? protocol.RunScenario(*rechecked.failing, false, {})
                             : first->result;
     if (!result.ok()) return result.status();
-    verdict.violation = result->run.violation.value_or(Violation()).invariant;
+    if (const auto& violation = result->run.violation) {
+      verdict.violation = violation->invariant;
+      verdict.entry.signature =
+          CurrentSignature(entry, protocol, rechecked.failing.value_or(scenario), *violation);
+    }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
     return verdict;
@@ -199,13 +227,12 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
     verdict.violation = verdict.fails ? "" : invariant;
   };
   const auto scenario = ReadScenario(folder, protocol);
-  const auto result =
-      scenario.ok() ? RecheckInChild(protocol, *scenario, limits, searches) : scenario.status();
+  const auto result = scenario.ok() ? RecheckInChild(entry, protocol, *scenario, limits, searches)
+                                    : scenario.status();
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
-    verdict.idle = result->idle;
-    verdict.stale = result->stale;
+    verdict = *result;
     if (!result->violation.empty()) {
       judge(result->violation);
       return verdict;
