@@ -158,6 +158,15 @@ def test_all_commands_agree_on_the_corpus(tmp_path, faults, allows):
     assert code == (0 if allows else 1) and "corpus" in [caveat["name"] for caveat in caveats]
 
 
+@pytest.mark.parametrize("format", ["json", "junit"])
+def test_a_hunt_that_is_killed_has_printed_its_seed(format):
+    words = [os.environ["STAMPEDE"], "hunt", "--for=20s", "--jobs=1", f"--format={format}"]
+    with subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as process:
+        first = process.stderr.readline()
+        process.terminate()
+    assert re.search(rb"hunt seed \d+", first)
+
+
 def test_a_directory_that_an_earlier_version_could_not_read_opens(tmp_path):
     option = cluster(tmp_path, ["false"], {"ready": {"line": "up"}})
     code, said = stampede("status", option, HERE.parent / "data/hunt_of_binaries", "--format=json")

@@ -187,6 +187,9 @@ class OneHunt {
                   << " findings.\n";
       }
       std::cout << std::flush;
+    } else if (!options_.seed.has_value()) {
+      // These formats are written at the end, which a hunt that CI kills never reaches.
+      LogInfo("hunt seed " + std::to_string(plan_.seed));
     }
     if (!options_.corpus.empty()) {
       const auto status = RunCorpus();
