@@ -337,8 +337,8 @@ void ScenarioDriver::ListIneffectiveSteps(bool went_well, RunControl& run) {
     has_begun |= is_in_order ||
                  (effects_.HasBegun(i) && (run.steps() > 0 || (done_[i] && !armed_.contains(i))));
     // This leaves out waits, and the steps that a violation has come before.
-    const bool is_exempt = !effects_.HasBegun(i) &&
-                           (is_in_order || std::ranges::binary_search(result_.not_reached, i));
+    const bool is_exempt =
+        !effects_.HasBegun(i) && (done_[i] || std::ranges::binary_search(result_.not_reached, i));
     if (is_exempt || scenario_->steps[i].is_optional) continue;
     for (IneffectiveStep& one : effects_.Explain(*scenario_, i, ActionOf(i), vocabulary_, run))
       result_.ineffective.push_back(std::move(one));

@@ -94,7 +94,8 @@ TEST_P(StoredScenarios, EndAsTheyDidThen) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Versions, StoredScenarios, testing::Values("scenarios-1", "scenarios-2"));
+INSTANTIATE_TEST_SUITE_P(Versions, StoredScenarios,
+                         testing::Values("scenarios-1", "scenarios-2", "scenarios-3"));
 
 // A trace of an earlier behaviour is not refused, and most of it still applies.
 TEST(StoredTraces, ReplayTolerantlyAndSayHowManyDecisionsApplied) {

@@ -120,8 +120,8 @@ std::string WhyIneffective(const UntouchedItem& item, const Vocabulary& vocabula
                        : ShowLink(heal.links[item.index]) + " had no cut that could end" + when +
                              R"(. Use "end" for other faults)";
           },
-          [&](const scenario::EndRule& end) {
-            return "the step '" + end.name + "' had no rule or fault that could end" + when;
+          [&](const scenario::EndRule&) {
+            return "that step had no rule or fault that could end" + when;
           },
           [](const scenario::Hold& hold) {
             return hold.node.ToString() +
@@ -140,6 +140,8 @@ std::string WhyIneffective(const UntouchedItem& item, const Vocabulary& vocabula
 }
 
 std::string WhyNeverBegun(const scenario::Trigger& trigger, Time end) {
+  if (std::holds_alternative<scenario::InOrder>(trigger))
+    return "the run ended at " + ShowMilliseconds(end) + ", before this step";
   return "the scenario ended at " + ShowMilliseconds(end) + ", before " +
          (std::holds_alternative<scenario::AtTime>(trigger) ? "the step's time. "
                                                             : "the step's trigger fired. ") +

@@ -126,7 +126,7 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style,
   if (!result.found_by_hunt.empty())
     std::cout << "      While another bug is open, --search near leaves out the hunt.\n";
   ShowWarnings(result);
-  ShowSteps(result.idle, "had no effect");
+  if (!result.explains_idle) ShowSteps(result.idle, "had no effect");
   if (!result.last_events.lines().empty()) std::cout << "      The last events before that:\n";
   for (const std::string& line : result.last_events.lines()) {
     std::cout << style.dim << line << style.plain << "\n";
@@ -150,7 +150,7 @@ void ShowResults(const std::vector<ScenarioFileResult>& results, bool verbose) {
     std::cout << "\n";
     for (const std::string& text : result.not_checked) std::cout << "      " << text << "\n";
     ShowWarnings(result);
-    ShowSteps(result.idle, "had no effect");
+    if (!result.explains_idle) ShowSteps(result.idle, "had no effect");
     if (verbose) ShowSteps(result.not_reached, "came after the violation");
   }
   std::cout << results.size() << (results.size() == 1 ? " scenario, " : " scenarios, ")

@@ -176,15 +176,16 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
                                         .RunScenarioFiles({path}, protocols, options)
                                         .front();
   for (const std::string& text : result.warnings) std::cout << "warning: " << text << "\n";
+  const auto idle = result.explains_idle ? std::vector<std::string>() : result.idle;
   if (Decide(EvidenceOf(std::span(&result, 1))).passed()) {
     for (const std::string& text : result.not_checked) std::cout << text << "\n";
-    for (const std::string& step : result.idle) std::cout << "had no effect: " << step << "\n";
+    for (const std::string& step : idle) std::cout << "had no effect: " << step << "\n";
     std::filesystem::remove(trace_file, error);
     return {true, ""};
   }
   std::string message = path + "\n" + result.error + result.failure + "\n";
   if (!result.variant.empty()) message += "(" + result.variant + ")\n";
-  for (const std::string& step : result.idle) message += "  never took effect: " + step + "\n";
+  for (const std::string& step : idle) message += "  never took effect: " + step + "\n";
   for (const std::string& line : result.last_events.lines()) message += "  " + line + "\n";
   if (!result.replay_command.empty()) message += "Replay: " + result.replay_command + "\n";
   if (result.error.empty() && std::filesystem::exists(trace_file, error))

@@ -14,7 +14,9 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/files/output_file.h"
+#include "stampede/hunt/findings/ineffective_steps.h"
 #include "stampede/hunt/process/debuggers.h"
+#include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
@@ -50,10 +52,28 @@ bool HasLostItsExam(scenario::Scenario scenario) {
   return is_generated && ExamOf(scenario) != exam;
 }
 
+// Flexible scenarios and saved findings may skip steps.
+bool MustHaveEffects(const scenario::Scenario& scenario) {
+  return !scenario.flexible.has_value() && !scenario.finding.has_value();
+}
+
+std::string NoteOnKernel(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
+  const int latest = protocol.latest_kernel();
+  if (latest == 0 || !MustHaveEffects(scenario)) return "";
+  const auto spec = SpecOfScenario(protocol, scenario);
+  const Json kernel = spec.ok() ? (*ParseJson(spec->config))["kernel"] : Json(latest);
+  if (kernel == latest) return "";
+  return "This ran on kernel " + JsonLine(kernel) +
+         R"(. A newer kernel is closer to Linux: "options": {"kernel": )" + std::to_string(latest) +
+         "}.";
+}
+
 // Runs the scenario under other salts, where it has none. If such a run is not as expected,
 // `scenario` becomes it. Returns a sentence about the runs.
 std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
-                      scenario::Scenario& scenario) {
+                      scenario::Scenario& scenario, internal::IneffectiveSteps& ineffective) {
+  RunOutputs outputs;
+  outputs.finds_ineffective_steps = MustHaveEffects(scenario);
   std::set<std::uint64_t> different;
   for (std::uint64_t salt = 0; salt < runs; ++salt) {
     scenario::Scenario other = scenario;
@@ -69,7 +89,7 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
     if (other.random.has_value()) vary(other.random->seed, R"(the random "seed")");
     for (const bool without_defect : {false, true}) {
       if (without_defect && !other.passes_without_defect) break;
-      const auto ran = internal::RunAttempt(protocol, other, without_defect);
+      const auto ran = internal::RunAttempt(protocol, other, without_defect, outputs);
       if (!ran.ok() ||
           !Disagreement(without_defect ? scenario::Expectation() : other.expect, ran->result)
                .empty()) {
@@ -79,6 +99,7 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
                    : "This was run " + std::to_string(salt + 1) + ". To repeat it, set these to " +
                          std::to_string(salt) + ": " + set + ".";
       }
+      ineffective.AddRun(ran->result);
       if (!without_defect) different.insert(ran->result.run.fingerprint);
     }
   }
@@ -102,6 +123,7 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   if (trace.story && without_defect) result.story.emplace_back("without its defect:");
   outputs.command = trace.command;
   outputs.states = trace.states;
+  outputs.finds_ineffective_steps = MustHaveEffects(scenario);
   OutputFile trace_file(OutputFile::Unclosed::kIsDropped);
   if (!without_defect && !trace.file.empty()) traced = trace_file.Open(trace.file);
   std::optional<internal::TraceCheck> trace_check;
@@ -178,10 +200,14 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
       has_lost_defect ? "The defect '" + std::exchange(scenario->defect, "") +
                             "' no longer exists, so this ran without it. You can remove the key."
                       : "";
+  const bool must_have_effects = MustHaveEffects(*scenario);
+  const std::string of_kernel = NoteOnKernel(protocol, *scenario);
   const bool replays_search = search->run != 0;
   if (replays_search) scenario = internal::RunOfSearch(protocol, *scenario, *search);
   if (!scenario.ok()) return scenario.status();
-  const std::string of_salts = trace.runs > 1 ? VarySalts(protocol, trace.runs, *scenario) : "";
+  internal::IneffectiveSteps ineffective;
+  const std::string of_salts =
+      trace.runs > 1 ? VarySalts(protocol, trace.runs, *scenario, ineffective) : "";
 
   absl::Status traced;
   auto attempt = RunAndJudge(protocol, *scenario, false, trace, result, traced);
@@ -202,6 +228,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     if (!attempt.ok()) return attempt.status();
   }
   ScenarioResult& ran = attempt->result;
+  ineffective.AddRun(ran);
   AddSearch(rechecked, ran, trace, result);
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
   if (result.passed() && HasLostItsExam(*scenario)) {
@@ -213,6 +240,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     const auto without = RunAndJudge(protocol, *scenario, true, trace, result, traced);
     if (!without.ok()) return without.status();
     // A step may be there for that run alone.
+    ineffective.AddRun(without->result);
     std::erase_if(ran.idle, [&](std::size_t step) {
       return !std::ranges::binary_search(without->result.idle, step);
     });
@@ -223,12 +251,12 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     ran.not_reached.clear();
   }
   const auto shown = [&](std::size_t step) {
-    return ShowPlaceOfStep(step, scenario->steps[step].line.value) + " " +
-           ShowStepOf(scenario->steps[step], vocabulary);
+    return ShowPlaceOfStep(*scenario, step) + " " + ShowStepOf(scenario->steps[step], vocabulary);
   };
   for (const std::size_t step : ran.idle) result.idle.push_back(shown(step));
   for (const std::size_t step : ran.not_reached) result.not_reached.push_back(shown(step));
-  for (const std::string& note : {of_salts, of_defect, rechecked.note}) {
+  if (must_have_effects && result.passed()) ineffective.Report(*scenario, protocol, result);
+  for (const std::string& note : {of_salts, of_defect, rechecked.note, of_kernel}) {
     if (!note.empty() && result.passed()) result.not_checked.push_back(note);
     if (!note.empty() && !result.failure.empty())
       result.failure += (result.failure.ends_with('.') ? " " : ". ") + note;

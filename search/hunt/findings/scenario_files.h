@@ -42,10 +42,11 @@ struct ScenarioFileResult {
   // The violation, if only the last stage of the search found it. It may be another bug.
   std::string found_by_hunt = {};
   std::string replay_command = {};  // of the run of the search that failed
+  bool explains_idle = false;       // `failure` or `warnings` already name the steps of `idle`
   STAMPEDE_FIELDS(ScenarioFileResult, file, title, error, failure, variant, expected_violation,
                   idle, not_reached, last_events, story, updated, steps, undecided, not_checked,
                   stale, runs, warnings, changes, is_saved_finding, skipped, found_by_hunt,
-                  replay_command)
+                  replay_command, explains_idle)
   STAMPEDE_LEFT_OUT(seconds)
 
   bool passed() const { return error.empty() && failure.empty(); }

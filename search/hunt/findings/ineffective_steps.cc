@@ -1,0 +1,58 @@
+#include "stampede/hunt/findings/ineffective_steps.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_join.h"
+#include "stampede/replay/driver/applicable_faults.h"
+
+namespace stampede::internal {
+
+void IneffectiveSteps::AddRun(const ScenarioResult& run) {
+  if (!in_all_runs_.has_value()) in_all_runs_ = run.ineffective;
+  const auto is_before = [](const IneffectiveStep& a, const IneffectiveStep& b) {
+    return std::pair(a.step, a.item) < std::pair(b.step, b.item);
+  };
+  std::erase_if(*in_all_runs_, [&](const IneffectiveStep& one) {
+    return !std::ranges::binary_search(run.ineffective, one, is_before);
+  });
+}
+
+void IneffectiveSteps::Report(const scenario::Scenario& scenario, const ProtocolDriver& protocol,
+                              ScenarioFileResult& result) const {
+  result.idle.clear();
+  result.explains_idle = true;
+  if (!in_all_runs_.has_value() || in_all_runs_->empty()) return;
+  const auto add_once = [](std::vector<std::string>& list, const std::string& text) {
+    if (list.empty() || list.back() != text) list.push_back(text);
+  };
+  std::vector<std::string> lines;
+  for (const IneffectiveStep& one : *in_all_runs_) {
+    const scenario::Step& step = scenario.steps[one.step];
+    const std::string shown =
+        ShowPlaceOfStep(scenario, one.step) + " " + ShowStepOf(step, protocol.vocabulary());
+    const std::string inapplicable = WhyInapplicable(step.action, protocol);
+    add_once(result.idle, shown);
+    add_once(lines, "a step had no effect: " + shown + ": " +
+                        (inapplicable.empty() ? one.why : inapplicable) + ".");
+  }
+  // The later ones often have the same cause.
+  constexpr std::size_t kMaxLines = 20;
+  if (const std::size_t all = lines.size(); all > kMaxLines) {
+    lines.resize(kMaxLines);
+    lines.push_back(std::to_string(all - kMaxLines) +
+                    " more had no effect (--format json lists them).");
+  }
+  if (scenario.version >= 3) {
+    lines.emplace_back(R"(If a step may have no effect, add "optional": true to it)");
+    result.failure = absl::StrJoin(lines, "\n      ");
+    return;
+  }
+  for (const std::string& line : lines)
+    result.warnings.push_back(
+        line + " In version 3 of the format, a step without effect fails the scenario.");
+}
+
+}  // namespace stampede::internal
