@@ -6,6 +6,7 @@ import re
 
 import pytest
 from test_binaries import cluster
+from test_upgrades import node as versioned_node
 
 from conftest import ROOT, count, python, stampede
 
@@ -77,6 +78,21 @@ def test_an_operation_must_be_sent_and_manual_delivery_has_no_delays(run):
     assert idle(run([PUT, PUT])) == [2]
     slow = [{"slow-node": "r0", "by": "1s"}, {"delay": "Request c0->r0", "by": "1s"}]
     assert idle(run([*slow, PUT, {"deliver": "Request c0->r0"}], **MANUAL)) == [1, 2]
+
+
+def test_the_name_of_a_group_is_one_item(run):
+    def pausing(nodes):
+        steps = [{"crash": "shard0.r1"}, {"pause": nodes}, {"run": "1s"}]
+        return run(steps, "--node", python("shards.py"), protocol="shards")
+
+    assert pausing("shard0")["code"] == 0
+    assert "delayed no input of shard0.r1" in pausing(["shard1", "shard0.r1"])["failure"]
+
+
+def test_an_upgrade_must_start_another_version(run, tmp_path):
+    steps = [{"upgrade": "r0"}, {"upgrade": "r0"}, {"crash": "r1"}, {"upgrade": "r1"}, WAIT]
+    keys = {"protocol": "t", "cluster": {"version": 1}}
+    assert idle(run(steps, "--node", versioned_node(tmp_path), **keys)) == [2, 4]
 
 
 def test_an_optional_check_still_has_to_hold(run):
