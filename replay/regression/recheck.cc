@@ -57,6 +57,10 @@ constexpr std::array<SearchStage, 4> kSearchStages = {{
     {"hunt",      "runs of a short hunt", nullptr,     {5'000, 1'500'000}, {300, 60'000}, {30, 40'000}}}};
 // clang-format on
 
+bool IsRequiredFault(const scenario::Step& step, const Vocabulary& vocabulary) {
+  return !step.is_optional && scenario::edits::IsFault(step.action, vocabulary);
+}
+
 // What the search needs to know of most runs. A fork of a shared start returns it as JSON.
 struct SearchedRun {
   std::uint64_t steps = 0;
@@ -75,11 +79,14 @@ SearchedRun SummarizeRun(const scenario::Scenario& scenario, const ScenarioResul
                          const Vocabulary& vocabulary) {
   SearchedRun summary = SummarizeRun(result.run);
   for (std::size_t i = 0; i < scenario.steps.size() && !summary.has_fault; ++i) {
-    summary.has_fault = scenario::edits::IsFault(scenario.steps[i].action, vocabulary) &&
+    summary.has_fault = IsRequiredFault(scenario.steps[i], vocabulary) &&
                         !std::ranges::binary_search(result.idle, i) &&
                         !std::ranges::binary_search(result.not_reached, i);
   }
-  summary.is_whole = result.idle.empty() && Disagreement({}, result).empty();
+  summary.is_whole =
+      std::ranges::all_of(result.idle,
+                          [&](std::size_t i) { return scenario.steps[i].is_optional; }) &&
+      Disagreement({}, result).empty();
   return summary;
 }
 
@@ -306,7 +313,7 @@ class Rechecker {
     }
     const Vocabulary vocabulary = protocol_.vocabulary();
     const auto fault = std::ranges::find_if(scenario_.steps, [&](const scenario::Step& step) {
-      return scenario::edits::IsFault(step.action, vocabulary);
+      return IsRequiredFault(step, vocabulary);
     });
     if (has_fault_ || fault == scenario_.steps.end()) return "";
     return "None of its faults can be injected, such as " + ShowStepOf(*fault, vocabulary) +

@@ -7,6 +7,8 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/shrink/scenario_edits.h"
+#include "stampede/scenarios/scenario_driver.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 namespace {
@@ -73,7 +75,9 @@ class Variator {
                               {}};
     link.span = hop_ * (4 << Below(Draw(step_key_, 1), 7));
     if (link.verb == Verb::kDelay) link.by = on->verb == Verb::kDelay ? on->by : *link.span;
-    return scenario::Step{"", "", scenario::When{sent}, link};
+    scenario::Step wider{"", "", scenario::When{sent}, link};
+    wider.is_optional = step.is_optional;
+    return wider;
   }
 
  private:
@@ -189,6 +193,33 @@ scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number
   return scenario;
 }
 
+// If a message type was split in two, a fault must hit the new type too. Number `choice` selects
+// one type that the file names and one that it does not. The added steps are optional, which tells
+// them from the file's own faults.
+scenario::Scenario WithFaultsOfSplitType(scenario::Scenario scenario, const Vocabulary& vocabulary,
+                                         std::uint64_t choice) {
+  const std::vector<bool> is_named = ScheduledTypes(scenario, vocabulary);
+  std::vector<std::uint8_t> named;
+  std::vector<std::uint8_t> others;
+  for (std::size_t type = 0; type < is_named.size(); ++type)
+    (is_named[type] ? named : others).push_back(static_cast<std::uint8_t>(type));
+  if (named.empty() || others.empty()) return scenario;
+  const std::uint8_t old_type = named[choice % named.size()];
+  const std::uint8_t new_type = others[choice / named.size() % others.size()];
+  for (scenario::Step& step : std::exchange(scenario.steps, {})) {
+    scenario.steps.push_back(step);
+    auto* on = std::get_if<scenario::OnMessages>(&step.action);
+    const auto is_old = [&](const MessagePattern& message) { return message.type == old_type; };
+    if (on == nullptr || !on->with.empty() || !step.with_roles.empty() ||
+        !std::ranges::all_of(on->messages, is_old))
+      continue;
+    for (MessagePattern& message : on->messages) message.type = new_type;
+    step.is_optional = true;
+    scenario.steps.push_back(std::move(step));
+  }
+  return scenario;
+}
+
 // Whether hunts give both replicas the same faults. A cluster file may spare a role some of them.
 bool HaveSameFaults(const SwarmShape& shape, NodeId a, NodeId b) {
   if (shape.spared == nullptr) return true;
@@ -226,9 +257,16 @@ std::vector<ReplicaSwap> PossibleSwaps(const SwarmShape& shape) {
 
 }  // namespace
 
-absl::StatusOr<NumberedScenarios> Variations(const ProtocolDriver&,
+absl::StatusOr<NumberedScenarios> Variations(const ProtocolDriver& protocol,
                                              const scenario::Scenario& saved) {
-  return NumberedScenarios([&saved](std::uint64_t number) { return VariationOf(saved, number); });
+  return NumberedScenarios([&saved, vocabulary = protocol.vocabulary()](std::uint64_t number) {
+    // An exact schedule delivers new types by itself.
+    const bool splits = number % 8 == 0 && saved.finding.has_value() && !saved.manual_delivery &&
+                        !StepsAreOpaque(vocabulary);
+    if (!splits) return VariationOf(saved, number);
+    const scenario::Scenario split = WithFaultsOfSplitType(saved, vocabulary, number / 16);
+    return number % 16 == 8 ? split : VariationOf(split, number);
+  });
 }
 
 absl::StatusOr<NumberedScenarios> Exchanges(const ProtocolDriver& protocol,

@@ -160,6 +160,16 @@ def test_a_short_hunt_finds_the_bug_that_no_variation_reaches(lock, late):
     assert paste("Replay: ", said, late.parents[1])[0] == 1
 
 
+def test_a_fault_follows_a_message_type_that_was_split(lock, tmp_path):
+    steps = [{"delay": "Return r1->r0 with turn == 1", "by": "500ms"}, {"run": "1s"}]
+    (tmp_path / "s.json").write_text(json.dumps(TIMED | {"steps": steps}))
+    sends = ('send(0, "Return"', 'send(0, "Free" if self.turn == 1 else "Return"')
+    receives = ('kind == "Return"', 'kind == "Free" and self.turn == 3 or kind == "Return"')
+    split = [sends, receives, ('"Knock"]', '"Knock", "Free"]')]
+    code, said = lock("run", "s.json", "--search=near", edits=split)
+    assert code == 1 and "--search variation:" in said, said
+
+
 def test_the_steps_follow_work_to_another_node(lock, late):
     late.write_text(json.dumps(json.loads(late.read_text()) | {"cluster": {"clients": 0}}))
     moved = [("id == 1", "id == 2"), ("send(1,", "send(2,"), ("[1]", "[2]"), ("< 2", "< 3")]

@@ -33,7 +33,7 @@ BUGS = {
     "election": "forgets-vote no-sync old-vote old-heartbeat heartbeat-clears-vote"
     " second-restart term-wraps",
     "synod": "forgets-accepted no-sync promises-all accepts-all old-reply lowest-ballot"
-    " second-restart round-wraps",
+    " second-restart round-wraps accept-keeps-promise",
     "service": "new-id hides-failure no-sync",
     "race": "no-lock late-read",
 }

@@ -16,7 +16,7 @@ class Synod(stampede.Node):
         if BUG == "forgets-accepted":
             self.saved["accepted"] = [0, 0]
         if BUG == "second-restart":
-            self.env.disk.put("state", self.saved | {"promised": 0})
+            self.env.disk.put("state", self.saved | {"accepted": [0, 0]})
             self.env.disk.sync()
         self.ballot, self.value, self.awaits = 0, 0, ""
         self.replies: dict[int, list[int]] = {}
