@@ -222,13 +222,15 @@ test-old-programs:
 	@tools/install-dependencies.sh cluster
 	@tools/install-dependencies.sh examples
 	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
-	tests/package/old_programs.sh build/installed 3059ddc $(call few,examples/accumulator$$)
-	tests/package/old_programs.sh build/installed eb8fd0e $(call few,templates/request-reply)
-	tests/package/old_programs.sh build/installed bfb3673 $(call few,examples/hosted|templates/(python|go)$$)
-	tests/package/old_programs.sh build/installed ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$)
-	tests/package/old_programs.sh build/installed a03eb356 $(call few,examples/accumulator$$|templates/(python|go)$$)
-	tests/package/old_programs.sh build/installed 447b0c78 $(call few,templates/python$$)
-few = $(if $(filter few,$(OLD_PROGRAMS)),'$1')
+	printf '%s %s\n' \
+	  3059ddc $(call few,examples/accumulator$$) \
+	  eb8fd0e $(call few,templates/request-reply) \
+	  bfb3673 $(call few,examples/hosted|templates/(python|go)$$) \
+	  ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$) \
+	  a03eb356 $(call few,examples/accumulator$$|templates/(python|go)$$) \
+	  447b0c78 $(call few,templates/python$$) \
+	  | xargs -P $(JOBS) -L 1 tests/package/old_programs.sh build/installed
+few = $(if $(filter few,$(OLD_PROGRAMS)),'$1',.)
 
 test-old-servers: configure-cluster
 	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis_v1
@@ -318,10 +320,12 @@ test-trixie test-conda test-arm: test-%: configure
 # The three tests that need root. The Debian packages are those of the release build, which is not trained on hunts.
 test-installs: SLURM_TEST_ARGS = --tasks 2 --runs 8000
 ifeq ($(shell id -u),0)
-test-installs: configure test-wheel test-slurm
+test-installs: configure wheel test-slurm
+	@tools/install-dependencies.sh package
 	@cmake --build --preset release -j $(JOBS) --target stampede_installed
 	@cpack --config build/release/CPackConfig.cmake -B build/release/packages
-	tests/package/debian_package.sh build/release/packages
+	printf 'tests/package/%s %s\n' debian_package.sh build/release/packages wheel.sh build/wheel/*.whl \
+	  | xargs -P $(JOBS) -L 1 env
 else
 test-installs:
 	@echo 'make test-installs: NOT TRIED, since it needs root'
