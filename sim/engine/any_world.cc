@@ -288,6 +288,14 @@ void AnyWorld::FinishStep() {
 }
 
 void AnyWorld::FinishUnusualStep(Node& node) {
+  // A scenario's crash at time 0 precedes the first boot. That boot's timers and sync must not
+  // reach the next incarnation, which never asked for them.
+  if (input_ == InputKind::kBoot && !node.up) {
+    timers_.CancelAll(node.slot);
+    node.disk.syncing = false;
+    node.disk.waiting.clear();
+    nodes().Crash(node.slot, DiskLoss::kUnsynced, std::exchange(node.disk.unsynced, 0), 0);
+  }
   if (std::exchange(nodes().turn().crashed, false))
     Crash(node, node.crash.loss, node.crash.down, node.crash.tear);
   if (role_changed_ && parts_.network->held() > 0 && !healed_) ReleaseHeld(RoleChange(node));

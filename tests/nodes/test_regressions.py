@@ -284,6 +284,14 @@ def test_the_corpus_knows_that_a_race_needs_a_stall(tmp_path):
     assert code == 0 and '"known":true' in said, said
 
 
+def test_a_crash_at_time_zero_discards_the_first_sync(lock, tmp_path):
+    syncs = ("0, False, False", "0, False, False; self.env.disk.put('k', 1); self.env.disk.sync()")
+    steps = [{"at": "0us", "crash": "r0", "for": "2us"}, {"run": "1ms"}]
+    (tmp_path / "s.json").write_text(json.dumps(SCHEDULE | {"steps": steps}))
+    code, said = lock("run", "s.json", "--log=debug", edits=[syncs])
+    assert code == 0 and "sync#2 r0" in said and "sync#1 r0" not in said, said
+
+
 def test_saving_shrinks_a_finding_that_is_still_long(lock, saved):
     test = json.loads(saved.read_text())
     steps = len(test["steps"])
