@@ -119,6 +119,7 @@ class FaultAimer {
       const fault::RandomStalls anywhere{StallOfStep(fault)->nodes,
                                          static_cast<std::int64_t>(number)};
       fault = {"", "", scenario::AtTime{}, scenario::Inject{anywhere, std::nullopt}};
+      fault.is_optional = true;  // it is not the fault of the file
     }
     return plan;
   }

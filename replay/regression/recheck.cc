@@ -13,15 +13,16 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
 #include "stampede/replay/internal/promise_watch.h"
+#include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/scenario_edits.h"
+#include "stampede/replay/shrink/scenario_faults.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -216,8 +217,12 @@ class Rechecker {
       }
     }
     rechecked_.note = Summary();
-    if (rechecked_.stale.empty() && depth != SearchChoice::Depth::kNone)
-      rechecked_.stale = WhyStepsDoNotFit();
+    if (rechecked_.stale.empty() && depth != SearchChoice::Depth::kNone) {
+      // A compiler may inline a stalled function, and a stripped program has none to name. The hunt
+      // has stalled other sites, so such a test goes on working.
+      const bool is_covered = has_hunted_ && FaultsOf(scenario_).contains("stall");
+      (is_covered ? rechecked_.warning : rechecked_.stale) = WhyStepsDoNotFit();
+    }
     return std::move(rechecked_);
   }
 
@@ -265,6 +270,7 @@ class Rechecker {
       if (is_news && ShowsBug(runs->scenario(number), absl::StrCat(stage.name, ":", number)))
         return true;
     }
+    has_hunted_ = stage.open == nullptr;
     searched_.push_back(absl::StrCat(
         number, " ", stage.plural,
         fatal_runs == kMaxFatalRuns ? " (cut short by runs that crashed or hung)" : ""));
@@ -291,8 +297,10 @@ class Rechecker {
   }
 
   std::string Summary() const {
-    std::string text = absl::StrCat("Skipped ", first_.result.idle.size(), " of ",
-                                    scenario_.steps.size(), " steps.");
+    std::string text = absl::StrCat(
+        "Skipped ", first_.result.idle.size(), " of ", scenario_.steps.size(),
+        scenario_.flexible->unknown_names.empty() ? " steps."
+                                                  : " steps, besides those with unknown names.");
     if (!searched_.empty())
       absl::StrAppend(&text, " Searched ", absl::StrJoin(searched_, ", "), ".");
     for (const auto& [why, stages] : left_out_)
@@ -325,6 +333,7 @@ class Rechecker {
   const Attempt& first_;
   std::string wanted_;  // the violation that fails the test; empty: any
   bool has_fault_ = false;
+  bool has_hunted_ = false;
   bool has_whole_run_ = false;
   std::uint64_t undecided_ = 0;
   std::uint64_t excused_ = 0;
@@ -366,6 +375,20 @@ absl::StatusOr<scenario::Scenario> RunOfSearch(const ProtocolDriver& protocol,
   return runs->scenario(choice.run);
 }
 
+void SetAsideUnknownInvariants(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
+  if (!scenario.finding.has_value() || !scenario.flexible.has_value()) return;
+  auto spec = SpecOfScenario(protocol, scenario);
+  if (!spec.ok()) return;
+  std::erase_if(scenario.disable, [&](const std::string& name) {
+    if (std::ranges::count(protocol.invariants(), name, &InvariantInfo::name) > 0) return false;
+    spec->disabled = {name};  // such as a part of the exam
+    if (protocol.Begin(*spec, {0, std::make_unique<QuietAdversary>(), nullptr, nullptr}, "").ok())
+      return false;
+    scenario.flexible->unknown_names.push_back(name);
+    return true;
+  });
+}
+
 std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
   if (!scenario.flexible.has_value()) return "";
   const Vocabulary vocabulary = protocol.vocabulary();
@@ -376,22 +399,13 @@ std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scena
     if (std::ranges::count(known, type) + std::ranges::count(unknown, type) == 0)
       unknown.push_back(type);
   }
-  std::vector<std::string> sentences;
-  const auto add = [&](const char* what, const std::string& name, const char* advice) {
-    const std::string hint = Suggestion(name, known);
-    sentences.push_back(absl::StrCat("The protocol has no ", what, " '", name, "'", hint,
-                                     hint.ends_with('?') ? " " : ". ", advice));
-  };
-  for (const std::string& name : unknown)
-    add("message or timer", name,
-        "Rename it throughout the file, or remove what names it if it is gone.");
-  if (HasLostInvariant(protocol, scenario)) {
-    known.clear();
-    for (const InvariantInfo& info : protocol.invariants()) known.push_back(info.name);
-    add("invariant", scenario.finding->violation,
-        "Rename it throughout the file, or remove the test if it is gone.");
-  }
-  return absl::StrJoin(sentences, " ");
+  if (HasLostInvariant(protocol, scenario)) unknown.push_back(scenario.finding->violation);
+  if (unknown.empty()) return "";
+  for (const InvariantInfo& info : protocol.invariants()) known.push_back(info.name);
+  return absl::StrCat("The protocol has no message, timer or invariant '",
+                      absl::StrJoin(unknown, "' or '"), "'. It has ",
+                      absl::StrJoin(known, ", ", absl::StreamFormatter()),
+                      ". Rename it throughout the file, or remove what names it if it is gone.");
 }
 
 absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,

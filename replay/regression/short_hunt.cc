@@ -1,13 +1,16 @@
 // The last stage of a saved test's search. It ignores the steps, so no edit can mislead it.
 //
-// The file does not say which faults its hunt had switched off, and correct code may rely on their
-// absence. So this hunt has only the fault types that the steps have.
+// The file does not say which faults and operations its hunt had switched off, and correct code may
+// rely on their absence. So this hunt has only the types that the steps have.
 #include <algorithm>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
+#include "stampede/replay/driver/described_protocol.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/scenario_recorder.h"
@@ -65,6 +68,45 @@ FaultChoice FaultTypesOf(const scenario::Scenario& saved, const Vocabulary& voca
   return choice;
 }
 
+// Whether an operation such as "put x 1" or {"type": "put"} has this type.
+bool NamesOperationType(const std::string& operation, const std::string& type) {
+  const std::string text = absl::AsciiStrToLower(operation);
+  const std::string quoted = '"' + absl::AsciiStrToLower(type);
+  return text.starts_with(quoted + ' ') || text.find(quoted + '"') != std::string::npos;
+}
+
+// The types, among `all`, that the scenario is known to use. Returns all if its operations do not
+// say.
+std::vector<OperationWeight> OperationTypesOf(const scenario::Scenario& saved,
+                                              std::vector<OperationWeight> all) {
+  if (saved.workload.has_value()) return saved.workload->mix.empty() ? all : saved.workload->mix;
+  const ExamOptions exam = ExamOf(saved);
+  if (exam.timeouts > 0 && exam.operations.empty()) return all;
+  std::set<std::string> used(exam.operations.begin(), exam.operations.end());
+  for (const scenario::Step& step : saved.steps) {
+    const auto* invoke = std::get_if<scenario::Invoke>(&step.action);
+    if (invoke == nullptr || exam.timeouts > 0) continue;
+    const auto type = std::ranges::find_if(all, [&](const OperationWeight& one) {
+      return NamesOperationType(invoke->operation, one.kind);
+    });
+    if (type == all.end()) return all;
+    used.insert(type->kind);
+  }
+  std::erase_if(all, [&](const OperationWeight& one) { return !used.contains(one.kind); });
+  return all;
+}
+
+std::vector<OperationWeight> AllOperationTypes(const ProtocolDriver& protocol,
+                                               const RunSpec& spec) {
+  std::vector<OperationWeight> all;
+  const auto* described = dynamic_cast<const DescribedProtocol*>(&protocol);
+  if (described == nullptr) return all;
+  const auto options = described->OptionsOf(spec, "").value();
+  for (const std::string_view type : options->facts().operation_kinds)
+    all.push_back({std::string(type), 1});
+  return all;
+}
+
 std::uint64_t SeedOfShortHunt(std::uint64_t number) {
   return PortfolioSeed(Draw(SubKey(0, "short hunt"), number), number);
 }
@@ -79,10 +121,14 @@ absl::StatusOr<ShortHunt> ShortHunt::Open(const ProtocolDriver& protocol,
   choices.settings.clear();  // SpecOf() takes the whole configuration from the scenario
   choices.clients = {std::max<std::uint16_t>(saved.clients, 1)};
   choices.profile.faults = FaultTypesOf(saved, protocol.vocabulary());
-  // The exam lists the operation types if the hunt had a --mix.
-  for (const std::string& kind : ExamOf(saved).operations)
-    choices.workload.weights.push_back({kind, 1});
-  if (!choices.workload.weights.empty()) choices.workload.mix = WorkloadChoice::Mix::kFixed;
+  ShortHunt hunt;
+  hunt.saved_ = &saved;
+  hunt.cluster_ = SpecOfScenario(protocol, saved).value();
+  if (const auto all = AllOperationTypes(protocol, hunt.cluster_); all.size() > 1) {
+    const auto used = OperationTypesOf(saved, all);
+    if (used.empty()) hunt.cluster_.clients = 0;
+    if (!used.empty() && used != all) choices.workload = {WorkloadChoice::Mix::kFixed, used};
+  }
   auto ordinary = protocol.Open(choices);
   if (!ordinary.ok()) {  // this number of replicas may need the scenario's settings
     choices.replicas = RunChoices().replicas;
@@ -90,9 +136,6 @@ absl::StatusOr<ShortHunt> ShortHunt::Open(const ProtocolDriver& protocol,
     ordinary = protocol.Open(choices);
   }
   if (!ordinary.ok()) return ordinary.status();
-  ShortHunt hunt;
-  hunt.saved_ = &saved;
-  hunt.cluster_ = SpecOfScenario(protocol, saved).value();
   hunt.cluster_.settings.liveness_bound =
       std::max(hunt.cluster_.settings.liveness_bound, protocol.LivenessBoundOf(hunt.cluster_));
   hunt.ordinary_ = *std::move(ordinary);
@@ -105,7 +148,7 @@ absl::StatusOr<ShortHunt> ShortHunt::Open(const ProtocolDriver& protocol,
 RunSpec ShortHunt::SpecOf(std::uint64_t number) const {
   RunSpec drawn = ordinary_->SpecOf(SeedOfShortHunt(number));
   RunSpec spec = cluster_;
-  spec.clients = drawn.clients;
+  if (spec.clients > 0 || !drawn.settings.workload.scripted.empty()) spec.clients = drawn.clients;
   RunSettings& settings = spec.settings = std::move(drawn.settings);
   settings.liveness_bound = cluster_.settings.liveness_bound;
   settings.network.ordered = cluster_.settings.network.ordered;

@@ -26,6 +26,20 @@ std::vector<WrittenValue> WrittenPartsOf(std::string_view value) {
   return parts;
 }
 
+// The comments inside a value, so that they survive its replacement.
+std::string CommentsIn(std::string_view value) {
+  std::string comments;
+  while (!value.empty()) {
+    std::size_t length = 1;
+    if (value.starts_with('"')) length = JsonScanner(value).Value().size();
+    if (value.starts_with("//")) length = value.find('\n') + 1;
+    if (value.starts_with("/*")) length = value.find("*/", 2) + 2;
+    if (value.starts_with('/')) comments.append(value.substr(0, length)).append(" ");
+    value.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return comments;
+}
+
 // Adds the expected values of the steps below `owner`, in the order in which they run.
 void AddExpectedValues(std::string_view owner, std::vector<WrittenValue>& values) {
   for (const WrittenValue& part : WrittenPartsOf(owner)) {
@@ -66,7 +80,9 @@ class ValuePatcher {
     const auto line = 1 + std::ranges::count(text_.substr(0, begin), '\n');
     updated_.changes.push_back("line " + std::to_string(line) + ", " + JsonLine(Json(path)) + ": " +
                                JsonLine(old) + " -> " + JsonLine(found));
-    updated_.text.append(text_.substr(copied_, begin - copied_)).append(JsonLine(found));
+    updated_.text.append(text_.substr(copied_, begin - copied_))
+        .append(CommentsIn(written))
+        .append(JsonLine(found));
     copied_ = begin + written.size();
   }
 

@@ -211,6 +211,9 @@ def test_the_corpus_keeps_a_stale_entry_and_gets_no_short_hunt(lock, tmp_path):
     for action, expected in ("prune", 4), ("minimize", 2):
         code, said = lock("corpus", action, "corpus", edits=[BUG, *LATER, ("Return", "Free")])
         assert code == expected and "stale" in said and story.read_text() == text, said
+    story.write_text(text.replace("held-is-taken", "r0-knows"))
+    code, said = lock("corpus", "list", "corpus", edits=[BUG, ("held_is_taken", "r0_knows")])
+    assert code == 1 and "r0-knows: still fails" in said, said
 
 
 WRITTEN = """{"version": 2, "protocol": "vsr", "expect": "pass", // a read sees the write
@@ -226,6 +229,39 @@ def test_update_changes_only_the_values_of_a_file_that_it_is_given(tmp_path):
     code, said = paste("name the file: ", said, tmp_path)
     assert code == 0 and '"answers": "7" -> "1"' in said and '3, "is.view": 7 -> 0' in said, said
     assert written.read_text() == WRITTEN.replace('"7"', '"1"').replace("7", "0")
+
+
+def test_update_keeps_line_endings_and_the_comments_of_a_replaced_value(tmp_path):
+    text = "\ufeff" + WRITTEN.replace("\n", "\r\n")
+    (tmp_path / "s.json").write_bytes(text.replace('"7"', '["//", /* why */ 7]').encode())
+    assert stampede("run", "s.json", "--update", cwd=tmp_path)[0] == 0
+    updated = text.replace('"7"', '/* why */ "1"').replace("7", "0")
+    assert (tmp_path / "s.json").read_bytes() == updated.encode()
+
+
+def test_a_disabled_invariant_that_is_gone_makes_a_test_stale(lock, late):
+    late.write_text(json.dumps(json.loads(late.read_text()) | {"disable": ["exam", "gone"]}))
+    code, said = lock("run", late, "--search=none")
+    assert code == 4 and "invariant 'gone'." in said, said
+
+
+@pytest.mark.parametrize(("types", "expected"), [([], 0), (["read"], 0), (["read", "write"], 1)])
+def test_the_short_hunt_has_only_the_operation_types_of_the_steps(tmp_path, types, expected):
+    (tmp_path / "node.py").write_text("""
+import stampede
+
+class Node(stampede.Node):
+    def on_request(self, request):
+        self.env.reply(request, {"read": None}[request["type"]])
+
+stampede.serve(Node, name="t", workload="register")
+""")
+    operations = {"read": {"type": "read"}, "write": {"type": "write", "value": 1}}
+    steps = [{"at": "9s", "invoke": operations[type]} for type in types] + [{"run": "1ms"}]
+    test = {"protocol": "t", "flexible": True, "finding": {"violates": "exception"}}
+    text = json.dumps(test | {"steps": steps, "expect": "pass"})
+    code, said = stampede("run", "-", stdin=text, node=NODE, cwd=tmp_path)
+    assert code == expected and re.search(r"\d runs of a short hunt|search hunt:", said), said
 
 
 @pytest.mark.parametrize("name", ["saved", "updated"])
@@ -282,6 +318,9 @@ def test_the_corpus_knows_that_a_race_needs_a_stall(tmp_path):
     entry.write_text(entry.read_text().replace(" with stall", ""))  # as an earlier release did
     code, said = stampede(*hunt, f"--runs={run}..{run + 1}", cwd=tmp_path)
     assert code == 0 and '"known":true' in said, said
+    subprocess.run(["cc", "-DAllocate=Renamed", "ids.c", "-o", "ids"], cwd=tmp_path, check=True)
+    code, said = stampede("corpus", "prune", "corpus", "--cluster=cluster.json", cwd=tmp_path)
+    assert code == 4 and entry.exists(), said
 
 
 def test_a_crash_at_time_zero_discards_the_first_sync(lock, tmp_path):

@@ -50,7 +50,8 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
     }
     if (!verdict.error.empty()) exit_code = FirstOf(exit_code, kBadInput);
     if (!verdict.stale.empty() && !verdict.fails) exit_code = FirstOf(exit_code, kUndecided);
-    if (verdict.fails && !prune) exit_code = FirstOf(exit_code, kViolationFound);
+    if ((verdict.fails || !verdict.violation.empty()) && !prune)
+      exit_code = FirstOf(exit_code, kViolationFound);
   }
   return exit_code;
 }

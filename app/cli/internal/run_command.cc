@@ -5,6 +5,7 @@
 #include <map>
 #include <system_error>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
@@ -53,6 +54,15 @@ std::vector<ScenarioFileResult> RunFiles(const std::vector<std::string>& files,
   return options.children.executor().RunScenarioFiles(files, protocols, run);
 }
 
+// `text` with the line endings and the UTF-8 byte-order mark that the file has.
+std::string InStyleOfFile(const std::string& file, const std::string& text) {
+  const std::string mark = "\xEF\xBB\xBF";
+  const std::string bytes = ReadBytes(file).value_or("");
+  return (bytes.starts_with(mark) ? mark : "") +
+         (bytes.find("\r\n") == std::string::npos ? text
+                                                  : absl::StrReplaceAll(text, {{"\n", "\r\n"}}));
+}
+
 // Writes the values that the file's checks find. A run ends at its first wrong value, so it is
 // repeated.
 void Update(ScenarioFileResult& result, const ScenarioOptions& options,
@@ -65,7 +75,8 @@ void Update(ScenarioFileResult& result, const ScenarioOptions& options,
   constexpr int kMaxRounds = 100;
   std::vector<std::string> changes;
   for (int round = 0; round < kMaxRounds && !result.updated.empty(); ++round) {
-    if (const auto status = WriteFile(result.file, result.updated); !status.ok()) {
+    if (const auto status = WriteFile(result.file, InStyleOfFile(result.file, result.updated));
+        !status.ok()) {
       result.error = std::string(status.message());
       break;
     }

@@ -164,6 +164,7 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
     result.warnings.push_back("A run of the search violates " + violation +
                               ", which may be another bug. Replay it: " + command(run));
   }
+  if (!rechecked.warning.empty()) result.warnings.push_back(rechecked.warning);
   if (rechecked.stale.empty()) return;
   if (ran.run.violation.has_value() || !ran.stuck.empty()) {
     result.warnings.push_back("The file is stale. " + rechecked.stale);
@@ -188,6 +189,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   const Vocabulary vocabulary = protocol.vocabulary();
   auto scenario = ParseScenario(text, vocabulary);
   if (!scenario.ok()) return scenario.status();
+  internal::SetAsideUnknownInvariants(protocol, *scenario);
   result.title = scenario->title;
   result.expected_violation = scenario->expect.violation;
   // Deleting a planted defect is one way to fix it.

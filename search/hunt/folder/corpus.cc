@@ -223,12 +223,21 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   const std::string folder = FolderOf(corpus, entry);
   const auto judge = [&](const std::string& invariant) {
     // The claim of an assertion may hold data, which shrinking changes.
-    verdict.fails = internal::WithoutData(invariant) == internal::WithoutData(entry.invariant);
+    verdict.fails =
+        internal::WithoutData(invariant) == internal::WithoutData(verdict.entry.invariant);
     verdict.violation = verdict.fails ? "" : invariant;
   };
   const auto scenario = ReadScenario(folder, protocol);
-  const auto result = scenario.ok() ? RecheckInChild(entry, protocol, *scenario, limits, searches)
-                                    : scenario.status();
+  // After an invariant was renamed, the user repairs only the scenario.
+  if (scenario.ok() && scenario->finding.has_value() && !scenario->finding->is_assertion &&
+      entry.signature.starts_with(entry.invariant) &&
+      scenario->finding->violation == scenario->expect.violation) {
+    verdict.entry.invariant = scenario->finding->violation;
+    verdict.entry.signature.replace(0, entry.invariant.size(), verdict.entry.invariant);
+  }
+  const auto result = scenario.ok()
+                          ? RecheckInChild(verdict.entry, protocol, *scenario, limits, searches)
+                          : scenario.status();
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
@@ -267,7 +276,10 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
   const std::string stale =
       verdict.stale.empty() ? "" : "its " + kScenarioFile + " is stale. " + verdict.stale;
   if (verdict.fails) return text + "still fails" + (stale.empty() ? "" : ", but " + stale);
-  if (!stale.empty() && verdict.violation.empty()) return text + stale;
+  if (!stale.empty())
+    return text +
+           (verdict.violation.empty() ? "" : "now violates " + verdict.violation + ", and ") +
+           stale;
   text += verdict.violation.empty() ? "no longer fails" : "now violates " + verdict.violation;
   if (verdict.idle > 0) {
     text += "; " + std::to_string(verdict.idle) + " of the " + std::to_string(entry.actions) +
