@@ -278,7 +278,8 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   if ((!violated && outcome.ending != Ending::kBrief && outcome.ending != Ending::kExcused &&
        !ends_before_restart) ||
       of_liveness || is_examined_) {
-    if (healed_at_.has_value()) append(scenario::Run{*healed_at_ + Microseconds(1) - Time()});
+    // The run of a scenario may end without healing.
+    append(scenario::Run{healed_at_.value_or(outcome.end) + Microseconds(1) - Time()});
     append(scenario::Settle{});
   } else {
     // The run has ended while these clients thought. Without a later operation they would ask

@@ -129,7 +129,27 @@ bool ScenarioDriver::WaitsForTimeline(RunControl& run) {
   for (const auto& [index, end] : span_ends_) {
     if (waits_for(end) && IsInForce(index, run)) return true;
   }
-  return latest_triggered_.has_value() && waits_for(*latest_triggered_);
+  return (latest_triggered_.has_value() && waits_for(*latest_triggered_)) ||
+         (arrivals_until_ > Time() && waits_for(arrivals_until_));
+}
+
+// Only the first message of a rule counts, since one with "every" may never run out of them.
+void ScenarioDriver::NotePostponedMessages(RunControl& run) {
+  std::erase_if(postponing_, [&](const auto& rule) {
+    if (!AdversaryOf(run).Used(rule.first)) return false;
+    arrivals_until_ = std::max(arrivals_until_, run.now() + rule.second + scenario_->latency_max);
+    return true;
+  });
+}
+
+// A file that ends with `invoke` would pass before any replica has seen the operation.
+bool ScenarioDriver::WaitsForResponses(const RunControl& run) {
+  if (scenario_->version < 3 || (scenario_->manual_delivery && !has_healed_all_)) return false;
+  deadline_ = responses_until_;
+  for (std::uint16_t client = 0; client < scenario_->clients && run.now() < deadline_; ++client) {
+    if (run.HasWork(client)) return true;
+  }
+  return false;
 }
 
 }  // namespace stampede

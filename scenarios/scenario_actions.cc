@@ -60,9 +60,12 @@ bool ScenarioDriver::AddRule(const scenario::OnMessages& on, std::size_t message
     };
   }
   AdversaryOf(run).SetRun(run);
-  Rule& rule = rules_[AdversaryOf(run).Rule(pattern, MessageFaultOf(on), every, std::move(filter),
-                                            on.holds_copy)];
-  rule = {{index, message}, std::nullopt, !arranged_};
+  const std::size_t number =
+      AdversaryOf(run).Rule(pattern, MessageFaultOf(on), every, std::move(filter), on.holds_copy);
+  Rule& rule = rules_[number] = {{index, message}, std::nullopt, !arranged_};
+  if (on.verb == scenario::OnMessages::Verb::kDuplicate) rule.duplicates = pattern;
+  if (scenario_->version >= 3 && (rule.duplicates.has_value() || on.by > Duration()))
+    postponing_[number] = on.by;
   if (on.span.has_value()) rule.until = run.now() + *on.span;
   AwaitEndOf(index, on.span, run);
   holds_copies_ |= on.holds_copy;
@@ -92,6 +95,7 @@ bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, 
     why_ = "a scenario with a workload cannot invoke operations";
     return false;
   }
+  responses_until_ = run.now() + Seconds(10);
   const std::uint16_t client = action.client.index();
   const std::uint64_t number = ++asked_[client];
   if (action.answers.has_value() && !tolerant_) unanswered_[{client, number}] = index;
@@ -199,6 +203,8 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, std::size_t messa
     return false;
   }
   if (!none) effects_.Touch({index, message});
+  if (!none && action.verb == Verb::kRelease)
+    arrivals_until_ = std::max(arrivals_until_, run.now() + scenario_->latency_max);
   if (action.verb == Verb::kDrop && (none || action.which == Which::kEvery))
     return AddRule(action, message, action.which == Which::kEvery, index, run);
   if (!none || action.which == Which::kAll) return true;

@@ -161,13 +161,14 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   if (!arranged_) Arrange(run);
   if (!rules_.empty()) AdversaryOf(run).SetRun(run);
   AfterStep(run);
+  NotePostponedMessages(run);
   if (HasFailed() || !AnswersFit(run)) return DriverAct::kStuck;
   if (DoDue(run)) return result_.stuck.empty() ? DriverAct::kActed : DriverAct::kStuck;
   const bool is_at_end = next_in_order_ == in_order_.size();
   if (!waiting_ &&
       (is_at_end ||
        std::holds_alternative<scenario::Settle>(ActionOf(in_order_[next_in_order_]))) &&
-      WaitsForTimeline(run)) {
+      (WaitsForTimeline(run) || (is_at_end && WaitsForResponses(run)))) {
     Wait(run);
     return DriverAct::kActed;
   }
@@ -236,7 +237,9 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
     if (!AdversaryOf(run).Used(number)) continue;
     done_[rule.item.step] = true;
     armed_.erase(rule.item.step);
-    if (AdversaryOf(run).HadEffect(number)) effects_.Touch(rule.item);
+    if (AdversaryOf(run).HadEffect(number) &&
+        (!rule.duplicates.has_value() || outcome.violation.has_value()))
+      effects_.Touch(rule.item);
   }
   // A violation in the step that breaks a `never` says more.
   if (!outcome.violation.has_value()) {
@@ -497,6 +500,7 @@ ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
   if (IsWait(action)) {
     why_.clear();
     if (!IsWaitOver(index, begins, run)) return why_.empty() ? Progress::kWaits : stuck();
+    responses_until_ = Time();
   } else {
     if (run.now() == Time()) {  // let the nodes boot first
       while (!run.ended() && run.AdvanceBefore(Time(1))) {
@@ -548,6 +552,7 @@ void ScenarioDriver::NoticeStep(RunControl& run) {
   seen_steps_ = run.steps();
   conditions_.NoticeStep(run);
   effects_.OnNodeStep(run);
+  NoteDuplicate(run);
   const auto [first, last] = after_input_.equal_range(run.cause().packed_name);
   for (auto i = first; i != last; ++i) {
     const auto& trigger = std::get<scenario::AfterInput>(scenario_->steps[i->second].trigger);
@@ -561,6 +566,17 @@ void ScenarioDriver::NoticeStep(RunControl& run) {
     if (crash.node != run.latest_node()) continue;
     effects_.Touch({i->second});
     AwaitEndOf(i->second, crash.span, run);
+  }
+}
+
+void ScenarioDriver::NoteDuplicate(RunControl& run) {
+  if (!effects_.is_on() || !IsNameOfMessage(run.cause().packed_name)) return;
+  MessageName original = MessageName::Unpack(run.cause().packed_name);
+  if (std::exchange(original.copy, 0) == 0) return;
+  for (const auto& [number, rule] : rules_) {
+    if (rule.duplicates.has_value() && rule.duplicates->Matches(original) &&
+        AdversaryOf(run).Used(number))
+      effects_.Touch(rule.item);
   }
 }
 

@@ -66,6 +66,7 @@ class ScenarioDriver final : public RunDriver {
     StepItem item;
     std::optional<Time> until;
     bool applies_from_start = false;
+    std::optional<MessagePattern> duplicates = {};
   };
 
   static ScenarioAdversary& AdversaryOf(RunControl& run);
@@ -153,8 +154,13 @@ class ScenarioDriver final : public RunDriver {
   void AwaitEndOf(std::size_t index, std::optional<Duration> span, const RunControl& run);
   bool IsInForce(std::size_t index, RunControl& run) const;
   // Whether `settle` or the end of the file must wait for a step whose time is known, or for the
-  // end of a `for`. If so, sets deadline_.
+  // end of a `for`, or for a message that a step has postponed. If so, sets deadline_.
   bool WaitsForTimeline(RunControl& run);
+  // The same for the responses to operations that no wait has followed.
+  bool WaitsForResponses(const RunControl& run);
+  void NotePostponedMessages(RunControl& run);
+  // A duplicate has an effect when it arrives.
+  void NoteDuplicate(RunControl& run);
 
   // Flexible replay: see flexible_replay.cc.
   bool skips() const { return tolerant_ || scenario_->flexible.has_value(); }
@@ -216,6 +222,10 @@ class ScenarioDriver final : public RunDriver {
   std::map<std::size_t, Time> span_ends_;        // by step: when its `for` is over
   std::set<std::size_t> triggered_;              // steps that a trigger has started
   std::optional<Time> latest_triggered_;         // when the last of them was added
+  std::map<std::size_t, Duration>
+      postponing_;       // unused rules that delay or duplicate, and by how much
+  Time arrivals_until_;  // postponed and released messages are on their way until then
+  Time responses_until_;
   std::set<NodeId> held_syncs_;
   std::map<NodeId, std::uint32_t> versions_;  // of the nodes that a step has upgraded
   bool holds_copies_ = false;

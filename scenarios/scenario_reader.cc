@@ -109,6 +109,8 @@ absl::Status ReadCluster(const Json* given, const Vocabulary& vocabulary, Scenar
   if (const Json* groups = cluster.Find("groups"))
     cluster.ReportError(ReadGroupSizes(*groups, roles, scenario.groups));
   if (!roles.empty()) scenario.replicas = ClusterLayout(roles, scenario.groups, 0).replicas();
+  if (scenario.version >= 3 && vocabulary.only_replicas > 0)
+    scenario.replicas = vocabulary.only_replicas;
   cluster.Get("replicas", scenario.replicas);
   const ClusterLayout layout(roles, scenario.groups, scenario.replicas);
   scenario.groups = layout.sizes();
@@ -270,9 +272,14 @@ class StepListReader {
     ObjectReader block(json, where);
     std::string note;
     block.Get("note", note);
+    bool is_optional = false;
+    block.Get("optional", is_optional);
     const Json* list = block.Find("steps");
+    const std::size_t first = scenario_.steps.size();
     block.ReportError(list->empty() ? JsonMisfit(block.At("steps"), "at least one step", *list)
                                     : Read(list, where));
+    for (std::size_t i = first; i < scenario_.steps.size(); ++i)
+      scenario_.steps[i].is_optional |= is_optional;
     return block.Finish();
   }
 

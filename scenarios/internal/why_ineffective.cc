@@ -66,6 +66,10 @@ std::string WhyFaultMissed(const scenario::Inject& inject, const UntouchedItem& 
          ". ";
   if (scenario.manual_delivery)
     return why + "With manual delivery, only the steps decide when a message arrives";
+  if (std::holds_alternative<fault::Stall>(inject.fault))
+    why += "Check that the site exists and runs. ";
+  if (std::holds_alternative<fault::Partition>(inject.fault))
+    why += "A node on no side still reaches all others. ";
   const bool was_cut_short = span < inject.span.value_or(scenario.latency_min);
   return why + (was_cut_short ? kAddWait + std::string(" before it is healed or the scenario ends")
                               : "Make it last longer, or invoke an operation while it lasts");
@@ -84,6 +88,14 @@ std::string WhyMessagesMissed(const scenario::OnMessages& on, const UntouchedIte
     return "with manual delivery, every message already waits until a step delivers it";
   if (on.messages[item.index].copy != 0)
     return R"(a rule cannot match a duplicate. Give the "duplicate" step "by" or "copy": "held")";
+  if (on.verb == Verb::kDuplicate)
+    return none +
+           " was duplicated, or its duplicate never arrived. Put the step before the one that "
+           "causes the message, and release or deliver a held duplicate";
+  if (on.messages[item.index].IsName())
+    return none +
+           " was sent, or another fault took it first. Check its number in `run --trace FILE`, or "
+           "let more time pass";
   return none + " was sent while the rule applied (from " + ShowMilliseconds(item.began) +
          "), or another fault took it first. Put the step before the one that causes the message, "
          "and let time pass after that";
@@ -117,11 +129,13 @@ std::string WhyIneffective(const UntouchedItem& item, const Vocabulary& vocabula
             return heal.links.empty()
                        ? "no fault could be healed" + when +
                              R"(. Use "restart" for a crashed node, and "settle" to wait for recovery)"
+                             R"(. Healing does not end a fault with "for": "ever")"
                        : ShowLink(heal.links[item.index]) + " had no cut that could end" + when +
                              R"(. Use "end" for other faults)";
           },
           [&](const scenario::EndRule&) {
-            return "that step had no rule or fault that could end" + when;
+            return "that step had no rule or fault that could end" + when +
+                   R"(. Use "restart" for a crashed node)";
           },
           [](const scenario::Hold& hold) {
             return hold.node.ToString() +

@@ -75,7 +75,7 @@ def test_a_warning_reaches_the_terminal_and_junit_but_spares_flexible_files(run,
 
 
 def test_an_operation_must_be_sent_and_manual_delivery_has_no_delays(run):
-    assert idle(run([PUT, PUT])) == [2]
+    assert idle(run([PUT, PUT, {"run": "1us"}])) == [2]
     slow = [{"slow-node": "r0", "by": "1s"}, {"delay": "Request c0->r0", "by": "1s"}]
     assert idle(run([*slow, PUT, {"deliver": "Request c0->r0"}], **MANUAL)) == [1, 2]
 
@@ -174,6 +174,28 @@ def test_a_held_duplicate_arrives_only_when_it_is_released(run):
     steps = [{"duplicate": "Request c0->r0", "copy": "held"}, PUT, DONE | {"within": "5ms"}, WAIT]
     steps += [{"check": f"not {twice}"}, {"release": "Request c0->r0"}, {"until": twice}]
     assert run(steps)["code"] == 0
+
+
+def test_the_end_waits_for_duplicates_and_responses(run):
+    late, held = ({"duplicate": "Request c0->r0"} | by for by in ({"by": "1s"}, {"copy": "held"}))
+    for steps in [late, PUT, SETTLE], [held, PUT, DONE, {"release": "Request c0->r0"}]:
+        assert run(steps)["code"] == 0
+        twice = {"never": "received Request c0->r0 twice"}
+        assert "step 1 failed" in run([twice, *steps])["failure"]
+    assert idle(run([held, PUT, DONE])) == [1]
+    assert "was violated" in run([PUT | {"at": "5ms"}], defect="reply-before-commit")["failure"]
+    assert run([PUT, {"invoke": "get x", "answers": "1"}])["code"] == 0
+
+
+def test_a_repeated_block_can_be_optional(run):
+    assert run([{"repeat": 2, "optional": True, "steps": [HEAL]}])["code"] == 0
+
+
+def test_the_debugger_saves_a_run_that_never_healed(run, tmp_path):
+    steps = run([{"at": "5ms", "cut": "r0->r2", "for": "20ms"}, WAIT])["steps"]
+    stampede("debug", "s.json", stdin="save d.json", cwd=tmp_path)
+    saved = json.loads(stampede("run", "d.json", "--format=json", cwd=tmp_path)[1])
+    assert saved["steps"] >= steps and not idle(saved), saved
 
 
 def test_repeated_steps_keep_their_places_in_the_file(run, tmp_path):
@@ -286,7 +308,7 @@ def test_a_fault_of_a_binary_is_ineffective_exactly_if_no_call_changes(tmp_path)
     option = cluster(tmp_path, "", roles=roles, timeout="1s")
 
     def play(*faults):
-        keys = {"version": 3, "protocol": "t", "cluster": {"replicas": 2, "clients": 0}}
+        keys = {"version": 3, "protocol": "t", "cluster": {"clients": 0}}
         keys |= {"steps": [*faults, {"run": "3s"}], "expect": "pass"}
         (tmp_path / "s.json").write_text(json.dumps(keys))
         code, said = stampede("run", option, tmp_path / "s.json", "--log=debug")
