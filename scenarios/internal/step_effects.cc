@@ -148,7 +148,8 @@ bool StepEffects::HasChangedNode(const Unseen& change) const {
 }
 
 void StepEffects::OnTime(Time now) {
-  if (adversary_ == nullptr) return;
+  // Thousands of faults may begin at one time, and each is a call.
+  if (adversary_ == nullptr || std::exchange(now_, now) == now) return;
   for (const ScenarioAdversary::BegunFault& fault : adversary_->faults()) {
     std::vector<ItemRecord>& items = steps_[fault.item.step].items;
     if (fault.item.index < items.size()) items[fault.item.index].active_until = now;

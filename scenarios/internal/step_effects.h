@@ -76,6 +76,7 @@ class StepEffects final : public FaultHitListener {
   bool HasChangedNode(const Unseen& change) const;
 
   const ScenarioAdversary* adversary_ = nullptr;
+  Time now_;
   std::vector<StepRecord> steps_;
   std::vector<Unseen> unseen_;
   std::map<NodeId, Time> first_timers_;  // as they were due when the latest step began
