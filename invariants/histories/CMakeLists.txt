@@ -40,6 +40,8 @@ stampede_test(histories_test
     cases_test.cc levels/consistency_levels_test.cc read/every_model_test.cc read/formats_test.cc history_check_test.cc
     history_reader_test.cc own_model_test.cc read/json_record_test.cc recorded_histories_test.cc
     models/direct_rules_test.cc transactions_test.cc
+  LONG_CASES
+    Of/EveryModelTest.AgreesWithItsDefinitionWhereValuesDiffer/*
   DEPENDS
     stampede::histories)
 
