@@ -29,6 +29,7 @@ function(stampede_fuzzer name)
 endfunction()
 
 stampede_fuzzer(scenario_reader_fuzz SEEDS scenarios/vsr scenarios/raft scenarios/abd
+                tests/data/stored/scenarios-3 tests/data/stored/findings-447b0c78
                 DEPENDS stampede::scenarios stampede::vsr stampede::raft stampede::abd)
 stampede_fuzzer(trace_reader_fuzz SEEDS tests/data/traces
                 DEPENDS stampede::replay stampede::vsr stampede::raft stampede::abd)
