@@ -424,6 +424,7 @@ class ScheduleReducer {
         done.crash_in = crash_in_;
         return run.Do(CrashNode{event.node, event.loss, {}, event.tear});
       case ScheduleEvent::Kind::kRestart:
+        if (!run.slots().Exists(event.node)) return false;  // the cluster has been made smaller
         if (event.version != 0 && !run.IsUp(event.node))
           run.Do(UpgradeNode{event.node, event.version});
         return run.Do(RestartNode{event.node});
