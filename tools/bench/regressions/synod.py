@@ -82,7 +82,11 @@ class Synod(stampede.Node):
             self.env.execute(1, self.value)
 
 
-NEW_MESSAGES = {"heartbeat": ["Beat"], "round-trip": ["Hello", "Welcome"], "split-reply": ["Report"]}
+NEW_MESSAGES = {
+    "heartbeat": ["Beat"],
+    "round-trip": ["Hello", "Welcome"],
+    "split-reply": ["Report"],
+}
 stampede.serve(
     Synod,
     name="synod",
