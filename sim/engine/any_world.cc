@@ -289,8 +289,8 @@ void AnyWorld::FinishStep() {
 
 void AnyWorld::FinishUnusualStep(Node& node) {
   // A scenario's crash at time 0 precedes the first boot. That boot's timers and sync must not
-  // reach the next incarnation, which never asked for them.
-  if (input_ == InputKind::kBoot && !node.up) {
+  // reach the next incarnation, which never asked for them. A crash inside a boot has its own loss.
+  if (input_ == InputKind::kBoot && !node.up && !nodes().turn().crashed) {
     timers_.CancelAll(node.slot);
     node.disk.syncing = false;
     node.disk.waiting.clear();
