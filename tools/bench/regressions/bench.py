@@ -111,7 +111,8 @@ class Project:
         """Gives the file an older name of a timer or message, and then follows the advice."""
         file = self.folder / TEST
         text = file.read_text()
-        named = re.search(r'"(tick|propose)[ #]', text) or re.search(r'"(\w+)[#\d]* r\d->', text)
+        steps = text.partition('"steps"')[2]
+        named = re.search(r'"(tick|propose)[ #]', steps) or re.search(r'"(\w+)[#\d]* r\d->', steps)
         if named is None:
             return True
         file.write_text(re.sub(rf'"{named[1]}\b', '"former', text))
