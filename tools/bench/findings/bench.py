@@ -1,0 +1,220 @@
+#!/usr/bin/env python3
+"""Measures findings against planted defects: their size, and how often two are told apart.
+
+The method and the results are in docs/hunt-folder.md. Finished cases stay in --work, and are not
+repeated.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import shutil
+import subprocess
+from collections.abc import Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from program import build
+
+# The defects of a pair mostly violate the same invariant, which is the hard case. Tune only on
+# the first half.
+PAIRS = {
+    "tuned": [
+        ("vsr", "transfer-truncates-log", "longest-log-wins"),
+        ("vsr", "primary-keeps-own-log", "counts-acks-per-message"),
+        ("vsr", "acks-in-view-change", "accepts-older-view"),
+        ("raft", "missing-term-is-zero", "commits-beyond-match"),
+        ("raft", "acknowledges-before-write", "acknowledges-whole-log"),
+    ],
+    "untuned": [
+        ("vsr", "small-view-change-quorum", "ranks-by-last-entry"),
+        ("vsr", "start-view-keeps-tail", "transfer-keeps-tail"),
+        ("vsr", "recovers-with-too-few", "start-view-of-lower-view"),
+        ("raft", "old-vote-counts", "vote-not-durable"),
+        ("raft", "heartbeat-truncates", "match-index-falls"),
+    ],
+}
+SEEDS = (1, 2, 3, 4)
+Row = dict[str, Any]
+
+
+def count_actions(scenario: Row) -> int:
+    verbs = ("deliver", "drop", "duplicate", "hold", "release", "delay")
+    return sum(
+        max(len(step[verb]) if isinstance(step.get(verb), list) else 1 for verb in verbs)
+        for step in scenario["steps"]
+    )
+
+
+@dataclass
+class Case:
+    program: Path
+    folder: Path
+    protocol: str
+    seed: int
+    seconds: float = 0  # the CPU time of the last command
+
+    def call(self, defects: str, *words: object) -> int:
+        with open(self.folder / "log", "a") as log:
+            command = [str(self.program), *map(str, words), "--jobs", "1"]
+            variables = {**os.environ, "PLANTED": defects}
+            child = subprocess.Popen(command, env=variables, stdout=log, stderr=log)
+            _, status, usage = os.wait4(child.pid, 0)
+        self.seconds = usage.ru_utime + usage.ru_stime
+        code = child.returncode = os.waitstatus_to_exitcode(status)
+        assert code in (0, 1, 4, 5), f"see {self.folder}/log"
+        return code
+
+    def hunt(self, defects: str, out: str, *words: object) -> int:
+        own = ("--seed", self.seed, "--out", self.folder / out)
+        return self.call(defects, "hunt", self.protocol, *own, *words)
+
+    def failures(self, defects: str, *words: object) -> dict[int, object]:
+        """The fingerprint of each failing run."""
+        self.hunt(defects, "scan", "--no-shrink", *words)
+        file = self.folder / "scan/findings.jsonl"
+        rows = [json.loads(line) for line in file.read_text().splitlines()] if file.exists() else []
+        shutil.rmtree(self.folder / "scan")
+        return {row["run"]: row["outcome"]["fingerprint"] for row in rows}
+
+    def runs_of(self, defect: str, other: str) -> list[int]:
+        """The runs with both defects that the first alone fails, step for step."""
+        scan = ("--runs", 300, "--keep-going")
+        both = self.failures(f"{defect},{other}", *scan)
+        return sorted(run for run, _ in self.failures(defect, *scan).items() & both.items())
+
+    def stories(self) -> list[Row]:
+        files = sorted(self.folder.glob("found/groups/*/story.json"))
+        return [json.loads(file.read_text()) for file in files]
+
+    def shows(self, defect: str) -> bool:
+        """Whether the steps of some group fail with this defect alone."""
+        strict = self.folder / "strict.json"
+        for story in self.stories():
+            story = {key: story[key] for key in story if key not in ("flexible", "finding")}
+            strict.write_text(json.dumps(story))
+            if self.call(defect, "run", strict) == 0:
+                return True
+        return False
+
+    def is_known(self, defects: str, run: int, known: str | None) -> bool:
+        """Shrinks the run. The corpus has the first finding of the defect `known`."""
+        corpus = self.folder / "corpus"
+        if known:
+            shutil.copytree(self.folder.parent / f"alone.{known}.{SEEDS[0]}/corpus", corpus)
+        words = ("--runs", f"{run}..{run + 1}", "--corpus", corpus, "--allow-known")
+        return self.hunt(defects, "found", *words) != 1
+
+
+def alone(case: Case, defect: str, _other: str) -> Row:
+    run = min(case.failures(defect, "--runs", 20000))
+    known = case.is_known(defect, run, defect if case.seed != SEEDS[0] else None)
+    (story,) = case.stories()
+    size = {"replicas": story["cluster"]["replicas"], "actions": count_actions(story)}
+    invariant = story["expect"]["violation"]
+    return {"invariant": invariant, **size, "seconds": round(case.seconds, 1), "known": known}
+
+
+def beside(case: Case, defect: str, other: str) -> Row:
+    """The other defect is known, and this one is new."""
+    runs = case.runs_of(defect, other)
+    if not runs:
+        return {}
+    hidden = case.is_known(f"{defect},{other}", runs[0], other)
+    return {"hidden": hidden, "slipped": not case.shows(defect)}
+
+
+def together(case: Case, defect: str, other: str) -> Row:
+    """One hunt, long enough for both defects to fail a run."""
+    firsts = [runs[0] for runs in (case.runs_of(defect, other), case.runs_of(other, defect)) if runs]
+    if len(firsts) < 2:
+        return {}
+    case.hunt(f"{defect},{other}", "found", "--runs", max(20, max(firsts) + 1), "--keep-going")
+    row = {"groups": len(case.stories()), "seconds": round(case.seconds, 1)}
+    return {**row, "shown": case.shows(defect) + case.shows(other)}
+
+
+def read_rows(work: Path) -> list[Row]:
+    return [json.loads(file.read_text()) for file in sorted(work.glob("*/row.json"))]
+
+
+def summarize(rows: list[Row], baseline: list[Row]) -> None:
+    def count(what: str, values: Iterable[bool]) -> None:
+        listed = list(values)
+        print(f"  {what}: {sum(listed)} of {len(listed)}")
+
+    def alike(row: Row, others: list[Row]) -> list[Row]:
+        keys = ("defect", "invariant")
+        return [other for other in others if all(other.get(key) == row[key] for key in keys)]
+
+    def is_small(row: Row) -> bool:
+        others = alike(row, rows + baseline)
+        fewest = min(other["actions"] for other in others)
+        return bool(
+            row["replicas"] == min(other["replicas"] for other in others)
+            and row["actions"] <= max(1.5 * fewest, fewest + 3)
+        )
+
+    single = [row for row in rows if "known" in row]
+    first = [row for row in single if row["seed"] == SEEDS[0]]
+    later = [row for row in single if row not in first]
+    count("small findings", map(is_small, single))
+    print(f"  CPU seconds to shrink them: {sum(row['seconds'] for row in single):.0f}")
+    count("known bugs called new", (not row["known"] for row in later))
+    count("  with the same invariant", (not row["known"] for row in later if alike(row, first)))
+    count("new bugs called known", (row["hidden"] for row in rows if "hidden" in row))
+    count("shrunk to the other bug", (row["slipped"] for row in rows if "slipped" in row))
+    hunts = [row for row in rows if "shown" in row]
+    shown, groups, seconds = (sum(row[key] for row in hunts) for key in ("shown", "groups", "seconds"))
+    print(f"  bugs with a group: {shown} of {2 * len(hunts)}, in {groups} groups and {seconds:.0f} s")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", type=Path, default=Path("build/release"))
+    parser.add_argument("--work", type=Path, default=Path("build/bench-findings"))
+    parser.add_argument("--baseline", type=Path, help="the --work of another commit, for its sizes")
+    parser.add_argument("--half", choices=PAIRS)
+    parser.add_argument("--only", choices=("alone", "beside", "together"))
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    options = parser.parse_args()
+    work = options.work.resolve()
+    work.mkdir(parents=True, exist_ok=True)
+    if not (work / "stampede").exists():
+        build(options.build, work / "stampede")
+
+    def measure(stage: Callable[[Case, str, str], Row], pair: tuple[str, ...], seed: int) -> None:
+        protocol, defect, other = pair
+        folder = work / f"{stage.__name__}.{defect}.{seed}"
+        if (folder / "row.json").exists() or options.only not in (None, stage.__name__):
+            return
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir()
+        row = stage(Case(work / "stampede", folder, protocol, seed), defect, other)
+        (folder / "row.json").write_text(json.dumps({"defect": defect, "seed": seed, **row}))
+        print(folder.name, row, flush=True)
+
+    for half in [options.half] if options.half else PAIRS:
+        pairs = PAIRS[half]
+        each = pairs + [(protocol, b, a) for protocol, a, b in pairs]
+        stages: list[tuple[Callable[[Case, str, str], Row], list[Any], tuple[int, ...]]] = [
+            (alone, each, SEEDS[:1]),
+            (alone, each, SEEDS[1:]),
+            (beside, each, SEEDS[1:]),
+            (together, pairs, SEEDS[:1]),
+        ]
+        for stage, cases, seeds in stages:
+            with ThreadPoolExecutor(options.jobs) as pool:
+                for job in [pool.submit(measure, stage, p, seed) for p in cases for seed in seeds]:
+                    job.result()
+        print(half)
+        rows = [row for row in read_rows(work) if any(row["defect"] in pair for pair in pairs)]
+        summarize(rows, read_rows(options.baseline) if options.baseline else [])
+
+
+if __name__ == "__main__":
+    main()
