@@ -18,7 +18,7 @@ stampede_library(sim
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/waits.h engine/who_must_progress.h
-    faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h
+    faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h faults/fault_table.h
     faults/faults.h faults/patterns.h faults/profile.h faults/spare.h faults/stalls.h faults/struck_by.h
     typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
     typed/protocol_options.h typed/saboteur.h typed/spoil.h typed/workload.h

@@ -27,6 +27,7 @@ SparedFaults SparedBy(const RoleFaultKeys& keys) {
         {kCuts.begin(), kCuts.end()},
         {kLastingCuts, kLastingIsolation, kLastingOneWayIsolation},
         {kRestart, kTargetedCrash},
+        {kSlowNode, kLastingSlowNode},
         {kDelay, kReorder}};
     is_spared(kind) = value;
     for (const auto& family : families) {

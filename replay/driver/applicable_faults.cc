@@ -9,21 +9,11 @@
 namespace stampede::internal {
 namespace {
 
-template <class... Faults>
-bool IsOneOfFaults(const TimedFault& fault) {
-  return (std::holds_alternative<Faults>(fault) || ...);
-}
-
 std::string WhyNoDisk(const ProtocolDriver& protocol) {
   return protocol.has_disks() || protocol.has_files() ? "" : "the protocol does not write to disk";
 }
 
 std::string WhyNoFault(const TimedFault& timed, const ProtocolDriver& protocol) {
-  const auto needs = [&](bool has, const char* lack) {
-    bool names_client = false;
-    VisitNodes(timed, [&](NodeId node) { names_client |= node.is_client(); });
-    return !has ? lack : names_client ? "it only applies to replicas" : "";
-  };
   if (const auto* partition = std::get_if<fault::Partition>(&timed)) {
     const auto has_nodes = [](const auto& side) { return !side.empty(); };
     if (std::ranges::count_if(partition->groups, has_nodes) < 2) {
@@ -31,20 +21,13 @@ std::string WhyNoFault(const TimedFault& timed, const ProtocolDriver& protocol) 
              "A node that is on no side reaches all nodes";
     }
   }
-  if (IsOneOfFaults<fault::SlowDisk, fault::FullDisk, fault::HungDisk>(timed))
-    return WhyNoDisk(protocol);
-  if (IsOneOfFaults<fault::ReadErrors, fault::ShortWrites, fault::SyncErrors>(timed))
-    return needs(protocol.has_files(), "the nodes have no files");
-  if (IsOneOfFaults<fault::Resets, fault::Fragments, fault::FullBuffers>(timed))
-    return needs(protocol.has_sockets(), "the nodes have no sockets");
-  if (IsOneOfFaults<fault::ClockSetBack>(timed))
-    return needs(protocol.has_wall_clock(), "the nodes have no wall clock");
-  if (IsOneOfFaults<fault::Stall, fault::RandomStalls>(timed))
-    return needs(HasThreads(protocol.vocabulary()), "only binaries have threads");
-  if (IsOneOfFaults<fault::Stop, fault::LostReplies>(timed))
-    return needs(HasServerFaults(protocol.vocabulary()),
-                 "it only applies to the servers of a cluster file");
-  return "";
+  // The World blocks syncs, so a scenario can hang any disk.
+  const FaultNeeds needs =
+      std::holds_alternative<fault::HungDisk>(timed) ? FaultNeeds::kDisk : RowOf(timed).needs;
+  if (std::string lack = WhatIsLacking(needs, protocol); !lack.empty()) return lack;
+  bool names_client = false;
+  VisitNodes(timed, [&](NodeId node) { names_client |= node.is_client(); });
+  return names_client && needs >= FaultNeeds::kFiles ? "it only applies to replicas" : "";
 }
 
 std::string WhyNoLoss(DiskLoss loss, const ProtocolDriver& protocol) {
@@ -54,12 +37,31 @@ std::string WhyNoLoss(DiskLoss loss, const ProtocolDriver& protocol) {
     case DiskLoss::kCorrupted: return WhyNoDisk(protocol);
     case DiskLoss::kGarbled:
     case DiskLoss::kRotten:
-    case DiskLoss::kMisdirected: return protocol.has_files() ? "" : "the nodes have no files";
+    case DiskLoss::kMisdirected: return WhatIsLacking(FaultNeeds::kFiles, protocol);
     default: return "";
   }
 }
 
 }  // namespace
+
+std::string WhatIsLacking(FaultNeeds needs, const ProtocolDriver& protocol) {
+  const Vocabulary words = protocol.vocabulary();
+  switch (needs) {
+    case FaultNeeds::kNothing: return "";
+    case FaultNeeds::kDisk: return WhyNoDisk(protocol);
+    case FaultNeeds::kVersions:
+      return words.versions.are_several() ? "" : "the protocol declares only one version";
+    case FaultNeeds::kFiles: return protocol.has_files() ? "" : "the nodes have no files";
+    case FaultNeeds::kSockets: return protocol.has_sockets() ? "" : "the nodes have no sockets";
+    case FaultNeeds::kWallClock:
+      return protocol.has_wall_clock() ? "" : "the nodes have no wall clock";
+    case FaultNeeds::kThreads: return HasThreads(words) ? "" : "only binaries have threads";
+    case FaultNeeds::kActions: return words.actions > 0 ? "" : "no cluster file names an action";
+    case FaultNeeds::kServers:
+      return HasServerFaults(words) ? "" : "it only applies to the servers of a cluster file";
+  }
+  return "";
+}
 
 std::string WhyInapplicable(const scenario::Action& action, const ProtocolDriver& protocol) {
   if (const auto* inject = std::get_if<scenario::Inject>(&action))

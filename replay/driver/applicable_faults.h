@@ -6,8 +6,12 @@
 
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
+#include "stampede/sim/faults/fault_table.h"
 
 namespace stampede::internal {
+
+// Why the protocol lacks what a fault needs; "" if it has that.
+std::string WhatIsLacking(FaultNeeds needs, const ProtocolDriver& protocol);
 
 // Why the action's fault can never have an effect; empty if it can, or if it has no fault.
 std::string WhyInapplicable(const scenario::Action& action, const ProtocolDriver& protocol);

@@ -3,11 +3,13 @@
 #include <cstdio>
 #include <type_traits>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/internal/unsynced_writes.h"
+#include "stampede/sim/faults/fault_table.h"
 
 namespace stampede::report {
 namespace {
@@ -202,88 +204,62 @@ std::string ShowRate(std::int64_t rate) {
 
 std::string InPlainWords(const TimedFault& fault) {
   return internal::Visit(
-      Overloaded{[](const fault::Cut& cut) {
-                   return Links(cut.links) + (cut.links.size() == 1 ? " is cut" : " are cut");
-                 },
-                 [](const fault::Partition& partition) {
-                   return "the network is partitioned into " +
-                          Enumerate(partition.groups, [](const std::vector<NodeId>& group) {
-                            return "{" + Show(group) + "}";
-                          });
-                 },
-                 [](const fault::Pause& pause) {
-                   return Show(pause.nodes) + (pause.nodes.size() == 1 ? " pauses" : " pause");
-                 },
-                 [](const fault::SlowNode& slow) {
-                   return "messages to and from " + Show(slow.nodes) + " take " +
-                          ShowDuration(slow.by) + " longer";
-                 },
-                 [](const fault::SlowLink& slow) {
-                   return Links(slow.links) + (slow.links.size() == 1 ? " is " : " are ") +
-                          ShowDuration(slow.by) + " slower";
-                 },
-                 [](const fault::LossyLink& lossy) {
-                   return Links(lossy.links) + (lossy.links.size() == 1 ? " loses" : " lose") +
-                          " one message in " + std::to_string(lossy.one_in);
-                 },
-                 [](const fault::SlowDisk& slow) {
-                   return Owners("disk", "disks", slow.nodes) +
-                          (slow.nodes.size() == 1 ? " takes " : " take ") + ShowDuration(slow.by) +
-                          " longer to sync";
-                 },
-                 [](const fault::FullDisk& full) {
-                   return Owners("disk", "disks", full.nodes) +
-                          (full.nodes.size() == 1 ? " is full" : " are full");
-                 },
-                 [](const fault::ReadErrors& errors) {
-                   return "reads of " + Owners("disk", "disks", errors.nodes) + " fail";
-                 },
-                 [](const fault::ShortWrites& writes) {
-                   return "writes to " + Owners("disk", "disks", writes.nodes) + " are cut short";
-                 },
-                 [](const fault::SyncErrors& errors) {
-                   return "syncs of " + Owners("disk", "disks", errors.nodes) + " fail";
-                 },
-                 [](const fault::Resets& resets) {
-                   return "connections of " + Show(resets.nodes) + " are reset";
-                 },
-                 [](const fault::Fragments& fragments) {
-                   return "bytes reach " + Show(fragments.nodes) + " in pieces";
-                 },
-                 [](const fault::FullBuffers& full) {
-                   return "the send buffers of " + Show(full.nodes) + " are nearly full";
-                 },
-                 [](const fault::Stop& stop) {
-                   return "the processes of " + Show(stop.nodes) + " are stopped";
-                 },
-                 [](const fault::LostReplies& lost) {
-                   return "the replies of " + Show(lost.nodes) + " are lost";
-                 },
-                 [](const fault::HungDisk& hung) {
-                   return "syncs of " + Owners("disk", "disks", hung.nodes) + " hang";
-                 },
-                 [](const fault::ClockSetBack& back) {
-                   return Owners("wall clock", "wall clocks", back.nodes) +
-                          (back.nodes.size() == 1 ? " is" : " are") + " set back by " +
-                          ShowDuration(back.by);
-                 },
-                 [](const fault::RandomStalls& stalls) {
-                   return "threads of " + Show(stalls.nodes) + " stall at random";
-                 },
-                 [](const fault::Stall& stall) {
-                   return (stall.hit.has_value() ? "one thread at a time of " : "each thread of ") +
-                          Show(stall.nodes) + " stalls for " + ShowDuration(stall.by) + " at `" +
-                          stall.site + "`";
-                 },
-                 [](const fault::ClockDrift& drift) {
-                   return Owners("clock", "clocks", drift.nodes) +
-                          (drift.nodes.size() == 1 ? " runs " : " run ") + ShowRate(drift.rate);
-                 },
-                 [](const fault::ClockJump& jump) {
-                   return Owners("clock", "clocks", jump.nodes) +
-                          (jump.nodes.size() == 1 ? " jumps" : " jump") + " ahead by " +
-                          ShowDuration(jump.by);
-                 }},
+      Overloaded{
+          []<class F>(const F& one) {
+            constexpr const char* kText = internal::RowOf(internal::kKindOfFault<F>).field.active;
+            static_assert(kText != nullptr);
+            return absl::StrReplaceAll(kText, {{"$0", Show(one.nodes)},
+                                               {"$1", Owners("disk", "disks", one.nodes)},
+                                               {"$2", one.nodes.size() == 1 ? "is" : "are"}});
+          },
+          [](const fault::Cut& cut) {
+            return Links(cut.links) + (cut.links.size() == 1 ? " is cut" : " are cut");
+          },
+          [](const fault::Partition& partition) {
+            return "the network is partitioned into " +
+                   Enumerate(partition.groups, [](const std::vector<NodeId>& group) {
+                     return "{" + Show(group) + "}";
+                   });
+          },
+          [](const fault::SlowNode& slow) {
+            return "messages to and from " + Show(slow.nodes) + " take " + ShowDuration(slow.by) +
+                   " longer";
+          },
+          [](const fault::SlowLink& slow) {
+            return Links(slow.links) + (slow.links.size() == 1 ? " is " : " are ") +
+                   ShowDuration(slow.by) + " slower";
+          },
+          [](const fault::LossyLink& lossy) {
+            return Links(lossy.links) + (lossy.links.size() == 1 ? " loses" : " lose") +
+                   " one message in " + std::to_string(lossy.one_in);
+          },
+          [](const fault::SlowDisk& slow) {
+            return Owners("disk", "disks", slow.nodes) +
+                   (slow.nodes.size() == 1 ? " takes " : " take ") + ShowDuration(slow.by) +
+                   " longer to sync";
+          },
+          [](const fault::ClockSetBack& back) {
+            return Owners("wall clock", "wall clocks", back.nodes) +
+                   (back.nodes.size() == 1 ? " is" : " are") + " set back by " +
+                   ShowDuration(back.by);
+          },
+          [](const fault::RandomStalls& stalls) {
+            return "threads of " + Show(stalls.nodes) + " stall at random";
+          },
+          [](const fault::Stall& stall) {
+            return (stall.hit.has_value() ? "one thread at a time of " : "each thread of ") +
+                   Show(stall.nodes) + " stalls for " + ShowDuration(stall.by) + " at `" +
+                   stall.site + "`";
+          },
+          [](const fault::ClockDrift& drift) {
+            return Owners("clock", "clocks", drift.nodes) +
+                   (drift.nodes.size() == 1 ? " runs " : " run ") + ShowRate(drift.rate);
+          },
+          [](const fault::ClockJump& jump) {
+            return Owners("clock", "clocks", jump.nodes) +
+                   (jump.nodes.size() == 1 ? " jumps" : " jump") + " ahead by " +
+                   ShowDuration(jump.by);
+          }},
       fault);
 }
 

@@ -48,29 +48,17 @@ std::pair<std::string, std::int64_t> StrengthOf(const TimedFault& timed) {
   return {NameOfFault(timed), amount == nullptr ? 1 : amount->microseconds()};
 }
 
-// Of the losses the strongest come first, because taking one away leaves the next weaker.
-constexpr std::string_view kCauses[] = {
-    "upgrade",      "everything",   "corrupted",   "stale",        "rot",
-    "garbage",      "torn",         "unsynced",    "kill",         "restart",
-    "duplicate",    "read-errors",  "sync-errors", "resets",       "fragments",
-    "full-buffers", "short-writes", "full-disk",   "client-crash", "clock-set-back",
-    "stall",        "action",       "stop",        "lost-replies", "hung-disk"};
-// These only lose or delay messages and timers.
-constexpr std::string_view kNotCauses[] = {"cut",       "partition",   "pause",
-                                           "slow-node", "slow-link",   "lossy-link",
-                                           "slow-disk", "clock-drift", "clock-jump"};
-
-template <class... Faults>
-constexpr bool AreClassified(const std::variant<Faults...>*) {
-  const auto is_listed = [](std::string_view name) {
-    return name == fault::RandomStalls::kName ||
-           std::ranges::count(kCauses, name) + std::ranges::count(kNotCauses, name) == 1;
-  };
-  return (is_listed(Faults::kName) && ...);
+// An upgrade is also a restart. Of the losses the strongest come first, because taking one away
+// leaves the next weaker.
+std::vector<std::string_view> AllCauses() {
+  std::vector<std::string_view> causes = {"upgrade", "everything", "corrupted", "stale", "rot",
+                                          "garbage", "torn",       "unsynced",  "kill",  "restart"};
+  for (const FaultRow& row : kFaultTable) {
+    if (row.role == FaultRole::kCause && std::ranges::count(causes, row.name) == 0)
+      causes.push_back(row.name);
+  }
+  return causes;
 }
-// A cause that is missing lets --allow-known take a new bug for a known one.
-static_assert(AreClassified(static_cast<const TimedFault*>(nullptr)),
-              "list each fault in kCauses or in kNotCauses");
 
 void RemoveCause(std::string_view cause, const ProtocolDriver& protocol,
                  scenario::Scenario& scenario) {
@@ -165,7 +153,7 @@ std::string SignatureWithCauses(const std::string& story, const std::vector<std:
 
 scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
                                   const ProtocolDriver& protocol) {
-  for (const std::string_view cause : kCauses) {
+  for (const std::string_view cause : AllCauses()) {
     if (std::ranges::find(kept, cause) == kept.end()) RemoveCause(cause, protocol, scenario);
   }
   return scenario;
@@ -174,7 +162,7 @@ scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector
 std::vector<std::string> NeededCauses(scenario::Scenario scenario, const ProtocolDriver& protocol,
                                       const std::function<bool(const scenario::Scenario&)>& fails) {
   std::vector<std::string> needed;
-  for (const std::string_view cause : kCauses) {
+  for (const std::string_view cause : AllCauses()) {
     scenario::Scenario without = scenario;
     RemoveCause(cause, protocol, without);
     if (without == scenario || fails(without)) {

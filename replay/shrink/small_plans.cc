@@ -133,12 +133,7 @@ SmallPlans::SmallPlans(const ProtocolDriver& protocol, const scenario::Scenario&
 
 void SmallPlans::AddFault(scenario::Action action, Duration length) {
   auto* inject = std::get_if<scenario::Inject>(&action);
-  const bool stops = inject == nullptr || std::holds_alternative<fault::Cut>(inject->fault) ||
-                     std::holds_alternative<fault::Partition>(inject->fault) ||
-                     std::holds_alternative<fault::Pause>(inject->fault) ||
-                     std::holds_alternative<fault::Stop>(inject->fault) ||
-                     std::holds_alternative<fault::LostReplies>(inject->fault) ||
-                     std::holds_alternative<fault::HungDisk>(inject->fault);
+  const bool stops = inject == nullptr || RowOf(inject->fault).impact == FaultImpact::kOutage;
   if (inject != nullptr && !inject->lasts && !IsInstant(inject->fault)) inject->span = timeout_;
   if (Duration* span = scenario::edits::LengthOf(action)) *span = timeout_;
   auto& faults = stops && length * 2 >= timeout_ ? hard_ : soft_;

@@ -9,6 +9,7 @@
 
 #include "stampede/core/internal/visit.h"
 #include "stampede/scenarios/internal/why_ineffective.h"
+#include "stampede/sim/faults/fault_table.h"
 
 namespace stampede::internal {
 namespace {
@@ -23,26 +24,17 @@ bool CausesHit(const FaultState& faults, const FaultHit& hit) {
     case FaultHit::kLossyLink: return faults.LossOf(from, to) != 0;
     case FaultHit::kTransit:
       return node.slow + faults.node(to).slow + faults.SlownessOf(from, to) != Duration();
-    case FaultHit::kPause: return node.paused;
     case FaultHit::kSlowDisk: return node.disk_slow != Duration();
-    case FaultHit::kFullDisk: return node.disk_full;
-    case FaultHit::kHungDisk: return node.disk_hung;
-    case FaultHit::kHeldSync: return false;
-    case FaultHit::kReadError: return node.read_errors;
-    case FaultHit::kShortWrite: return node.short_writes;
-    case FaultHit::kSyncError: return node.sync_errors;
-    case FaultHit::kReset: return node.resets;
-    case FaultHit::kFragment: return node.fragments;
-    case FaultHit::kFullBuffer: return node.full_buffers;
-    case FaultHit::kStop: return node.stopped;
-    case FaultHit::kLostReply: return node.lost_replies;
     case FaultHit::kStall:
       return std::ranges::any_of(faults.stalls(), [&](const NodeStall& stall) {
         return stall.node == hit.node && stall.site == hit.site;
       });
     case FaultHit::kStep: return node.clock_set_back != Duration();
+    default:
+      return std::ranges::any_of(kFaultTable, [&](const FaultRow& row) {
+        return row.field.hit == hit.kind && node.*row.field.flag;
+      });
   }
-  return false;
 }
 
 std::size_t LengthOfList(const scenario::Action& action) {

@@ -4,6 +4,7 @@
 
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
+#include "stampede/sim/faults/fault_table.h"
 
 namespace stampede::internal {
 namespace {
@@ -28,23 +29,16 @@ std::string WhatFaultMissed(const TimedFault& timed, std::size_t i) {
   };
   return Visit(
       Overloaded{
+          [&]<class F>(const F& one) {
+            static_assert(RowOf(kKindOfFault<F>).field.missed != nullptr);
+            return of(RowOf(timed).field.missed, one);
+          },
           [](const fault::Partition&) { return std::string("lost no message"); },
           [&](const fault::Cut& one) { return of("lost no message", one); },
           [&](const fault::LossyLink& one) { return of("lost no message", one); },
           [&](const fault::SlowLink& one) { return of("delayed no message", one); },
           [&](const fault::SlowNode& one) { return of("delayed no message", one); },
-          [&](const fault::Pause& one) { return of("delayed no input", one); },
-          [&](const fault::Stop& one) { return of("delayed no process", one); },
           [&](const fault::SlowDisk& one) { return of("delayed no sync", one); },
-          [&](const fault::HungDisk& one) { return of("blocked no sync", one); },
-          [&](const fault::FullDisk& one) { return of("hit no write or sync", one); },
-          [&](const fault::ReadErrors& one) { return of("failed no read", one); },
-          [&](const fault::ShortWrites& one) { return of("shortened no write", one); },
-          [&](const fault::SyncErrors& one) { return of("failed no sync", one); },
-          [&](const fault::Resets& one) { return of("reset no connection", one); },
-          [&](const fault::Fragments& one) { return of("split no incoming data", one); },
-          [&](const fault::FullBuffers& one) { return of("limited no send", one); },
-          [&](const fault::LostReplies& one) { return of("lost no reply", one); },
           [&](const fault::Stall& one) { return of("stalled no thread", one); },
           [&](const fault::RandomStalls& one) { return of("stalled no thread", one); },
           [&](const fault::ClockDrift& one) { return of("changed the clock in no step", one); },

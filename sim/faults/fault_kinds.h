@@ -10,157 +10,21 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/time.h"
+#include "stampede/sim/faults/fault_table.h"
 #include "stampede/sim/faults/faults.h"
 
 namespace stampede {
 
-// Random draws are keyed by these numbers. Never change one; give a new kind a new number.
-enum class FaultKind : std::uint8_t {
-  kDrop = 0,
-  kDuplicate = 1,
-  kDelay = 2,
-  kReorder = 3,
-  kHold = 4,
-  kPartition = 5,
-  kOneWayPartition = 6,
-  kFlappingPartition = 7,
-  kCutLink = 8,
-  kPause = 9,
-  kSlowNode = 10,
-  kClockDrift = 11,
-  kClockJump = 12,
-  kSlowDisk = 13,
-  kFullDisk = 14,
-  kCrash = 15,
-  kRestart = 16,
-  kTargetedCrash = 17,
-  kClientCrash = 18,
-  kSlowLink = 19,
-  kLastingPause = 20,
-  kLastingIsolation = 21,
-  kLastingOneWayIsolation = 22,
-  kLastingSlowNode = 23,
-  kLastingCuts = 24,
-  kLastingDrift = 25,
-  kReadErrors = 26,
-  kShortWrites = 27,
-  kLastingLoss = 28,
-  kKill = 29,
-  kGarbage = 30,
-  kRot = 31,
-  kSyncErrors = 32,
-  kResets = 33,
-  kFragments = 34,
-  kFullBuffers = 35,
-  kUpgrade = 36,
-  kClockSetBack = 37,
-  kStall = 38,
-  kAction = 39,
-  kStop = 40,
-  kLostReplies = 41,
-  kHungDisk = 42,
-  kLastingStop = 43,
-  kLastingHungDisk = 44,
-};
 constexpr auto EnumNames(FaultKind) {
-  return std::to_array<std::string_view>({"drop",
-                                          "duplicate",
-                                          "delay",
-                                          "reorder",
-                                          "hold",
-                                          "partition",
-                                          "one-way-partition",
-                                          "flapping-partition",
-                                          "cut-link",
-                                          "pause",
-                                          "slow-node",
-                                          "clock-drift",
-                                          "clock-jump",
-                                          "slow-disk",
-                                          "full-disk",
-                                          "crash",
-                                          "restart",
-                                          "targeted-crash",
-                                          "client-crash",
-                                          "slow-link",
-                                          "lasting-pause",
-                                          "lasting-isolation",
-                                          "lasting-one-way-isolation",
-                                          "lasting-slow-node",
-                                          "lasting-cuts",
-                                          "lasting-drift",
-                                          "read-errors",
-                                          "short-writes",
-                                          "lasting-loss",
-                                          "kill",
-                                          "garbage",
-                                          "rot",
-                                          "sync-errors",
-                                          "resets",
-                                          "fragments",
-                                          "full-buffers",
-                                          "upgrade",
-                                          "clock-set-back",
-                                          "stall",
-                                          "action",
-                                          "stop",
-                                          "lost-replies",
-                                          "hung-disk",
-                                          "lasting-stop",
-                                          "lasting-hung-disk"});
+  std::array<std::string_view, internal::kFaultTable.size()> names;
+  for (std::size_t i = 0; i < names.size(); ++i) names[i] = internal::kFaultTable[i].name;
+  return names;
 }
 inline constexpr std::size_t kFaultKindCount = EnumCount<FaultKind>();
 
 // A one-sentence description of the kind, for lists.
 constexpr std::string_view Describe(FaultKind kind) {
-  constexpr std::array<std::string_view, kFaultKindCount> kText = {
-      "a message is lost",
-      "a message arrives twice",
-      "a message takes many times as long",
-      "a message is overtaken by later ones",
-      "a message is held back until something else has happened",
-      "two groups of nodes cannot reach each other",
-      "one group's messages to another are lost, not those the other way",
-      "a partition comes and goes quickly",
-      "a single link loses everything, in one direction",
-      "a node stops for a while, then goes on as if nothing had happened",
-      "everything to and from a node takes longer",
-      "a node's clock runs fast or slow",
-      "a node's clock leaps ahead",
-      "a node's disk takes longer to make things durable",
-      "a node's disk makes nothing durable until it has room again",
-      "a node crashes for good, possibly half-way through a step",
-      "a node crashes, possibly half-way through a step, and restarts with its disk",
-      "a node crashes at a role change and restarts at once, while its messages are held",
-      "a client crashes, possibly half-way through a step, and restarts knowing nothing",
-      "everything on a single link takes longer, in one direction",
-      "after healing, some replicas stop for good",
-      "after healing, some replicas stay cut off from all others",
-      "after healing, some replicas still hear nobody, or nobody hears them",
-      "after healing, some replicas stay slow",
-      "after healing, links between replicas stay cut, as the protocol promises to survive",
-      "after healing, clocks go on to run fast or slow",
-      "reads of files fail",
-      "writes to files take only some of the bytes",
-      "after healing, all links go on to lose a few of their messages",
-      "a crash ends only the process: its files' unsynced bytes stay, and can be lost later",
-      "a crash leaves garbage where a file lacks its data",
-      "a crash changes a synced sector of a file, if the protocol allows it",
-      "the sync of a file fails, and its dirty pages are never written",
-      "TCP connections are reset",
-      "bytes of TCP streams arrive in pieces",
-      "TCP streams take only a few bytes at a time",
-      "a node restarts in the next version of the protocol, or goes back if that is allowed",
-      "a node's wall clock steps back, and is put right later",
-      "a thread of a binary stops for a moment, while the node's other threads go on",
-      "an operator runs a command that the cluster file names",
-      "a server's processes stop, as by SIGSTOP, while its kernel accepts connections and data",
-      "a server executes requests, but its replies are lost or late",
-      "a server's syncs block for a while",
-      "after healing, a server's processes stay stopped",
-      "after healing, a server's syncs block permanently",
-  };
-  return kText[static_cast<std::size_t>(kind)];
+  return internal::RowOf(kind).description;
 }
 
 // The kinds among which one hash per message chooses, in this order.
@@ -186,11 +50,8 @@ constexpr bool IsOfCrashedFiles(FaultKind kind) {
 }
 // Whether the kind strikes only nodes that have files and sockets.
 constexpr bool IsOfFiles(FaultKind kind) {
-  for (const FaultKind of_sockets : kSocketFaults) {
-    if (kind == of_sockets) return true;
-  }
-  return kind == FaultKind::kReadErrors || kind == FaultKind::kShortWrites ||
-         kind == FaultKind::kSyncErrors || IsOfCrashedFiles(kind);
+  const internal::FaultNeeds needs = internal::RowOf(kind).needs;
+  return needs == internal::FaultNeeds::kFiles || needs == internal::FaultNeeds::kSockets;
 }
 
 // The kinds that last after healing. A run has at most one of them, or else kLastingLoss. The swarm
@@ -199,16 +60,12 @@ inline constexpr std::array kLastingFaults = {
     FaultKind::kLastingPause,    FaultKind::kLastingIsolation, FaultKind::kLastingOneWayIsolation,
     FaultKind::kLastingSlowNode, FaultKind::kLastingCuts,      FaultKind::kLastingDrift};
 constexpr bool IsLasting(FaultKind kind) {
-  for (const FaultKind lasting : kLastingFaults) {
-    if (kind == lasting) return true;
-  }
-  return kind == FaultKind::kLastingLoss || kind == FaultKind::kLastingStop ||
-         kind == FaultKind::kLastingHungDisk;
+  return internal::RowOf(kind).impact == internal::FaultImpact::kPermanent;
 }
 
 // Whether hunts inject the kind only into the servers of a cluster file.
 constexpr bool IsOfServers(FaultKind kind) {
-  return FaultKind::kStop <= kind && kind <= FaultKind::kLastingHungDisk;
+  return internal::RowOf(kind).needs == internal::FaultNeeds::kServers;
 }
 
 // The faults that hunts keep away from one replica.
@@ -256,6 +113,21 @@ inline std::int64_t ClockRate(std::int64_t max, std::uint64_t draw) {
   return Between(draw, kTrue * kTrue / (kTrue + max), kTrue + max);
 }
 
+// The row of a fault of replicas that has no amount.
+template <FaultKind kKind>
+constexpr SwarmFault SwarmFlag(std::int64_t chance_low, std::int64_t chance_high) {
+  return {kKind,
+          SwarmFault::Strikes::kReplicas,
+          SwarmFault::Lasts::kNodeEra,
+          chance_low,
+          chance_high,
+          0,
+          0,
+          [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
+            faults.node(node).*RowOf(kKind).field.flag = true;
+          }};
+}
+
 }  // namespace internal
 
 // The order of the rows does not matter, because draws are keyed by kind.
@@ -273,11 +145,7 @@ inline constexpr std::array kSwarmFaults = {
                20'000, 300'000, 500, 50'000,
                [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t draw,
                   std::int64_t max) { faults.node(node).disk_slow = internal::UpTo(max, draw); }},
-    SwarmFault{FaultKind::kFullDisk, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               10'000, 200'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).disk_full = true;
-               }},
+    internal::SwarmFlag<FaultKind::kFullDisk>(10'000, 200'000),
     SwarmFault{
         FaultKind::kClockDrift, SwarmFault::Strikes::kNodes, SwarmFault::Lasts::kEra, 100'000,
         900'000, 1'000'000, 1'000'000,
@@ -291,36 +159,12 @@ inline constexpr std::array kSwarmFaults = {
                10'000, 100'000, 500, 50'000,
                [](FaultState& faults, std::size_t node, std::size_t to, std::uint64_t draw,
                   std::int64_t max) { faults.SlowLink(node, to, internal::UpTo(max, draw)); }},
-    SwarmFault{FaultKind::kReadErrors, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               10'000, 200'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).read_errors = true;
-               }},
-    SwarmFault{FaultKind::kShortWrites, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               10'000, 200'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).short_writes = true;
-               }},
-    SwarmFault{FaultKind::kSyncErrors, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               10'000, 200'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).sync_errors = true;
-               }},
-    SwarmFault{FaultKind::kResets, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               10'000, 200'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).resets = true;
-               }},
-    SwarmFault{FaultKind::kFragments, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               100'000, 900'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).fragments = true;
-               }},
-    SwarmFault{FaultKind::kFullBuffers, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
-               20'000, 400'000, 0, 0,
-               [](FaultState& faults, std::size_t node, std::size_t, std::uint64_t, std::int64_t) {
-                 faults.node(node).full_buffers = true;
-               }},
+    internal::SwarmFlag<FaultKind::kReadErrors>(10'000, 200'000),
+    internal::SwarmFlag<FaultKind::kShortWrites>(10'000, 200'000),
+    internal::SwarmFlag<FaultKind::kSyncErrors>(10'000, 200'000),
+    internal::SwarmFlag<FaultKind::kResets>(10'000, 200'000),
+    internal::SwarmFlag<FaultKind::kFragments>(100'000, 900'000),
+    internal::SwarmFlag<FaultKind::kFullBuffers>(20'000, 400'000),
     SwarmFault{
         FaultKind::kClockSetBack, SwarmFault::Strikes::kReplicas, SwarmFault::Lasts::kNodeEra,
         100'000, 600'000, 50'000, 400'000,

@@ -40,11 +40,10 @@ struct NodeFaults {
                   clock_set_back, stopped, lost_replies, disk_hung)
 
   bool IsNone() const {  // branch-free: called for every node in every window
-    return (int{paused} | int{disk_full} | int{read_errors} | int{short_writes} | int{sync_errors} |
-            int{resets} | int{fragments} | int{full_buffers} | int{stopped} | int{lost_replies} |
-            int{disk_hung} | int{slow != Duration()} | int{disk_slow != Duration()} |
-            int{clock_rate != std::int64_t{kMillion}} | int{clock_jump != Duration()} |
-            int{clock_set_back != Duration()}) == 0;
+    static constexpr NodeFaults kNone;
+    return WithFields(*this, [](const auto&... own) {
+      return WithFields(kNone, [&](const auto&... none) { return (int{own != none} | ...) == 0; });
+    });
   }
 };
 
@@ -153,32 +152,7 @@ class FaultState {
 
   // Merges in the faults of `other`, except clock jumps. The longer of two delays wins, and a drift
   // in `other` replaces the clock rate. REQUIRES: both have the same slots.
-  void Add(const FaultState& other) {
-    for (std::size_t i = 0; i < cut_.size(); ++i) cut_[i] |= other.cut_[i];
-    for (const SlowLinkState& link : other.slow_links_) SlowLink(link.from, link.to, link.by);
-    for (const LossyLinkState& link : other.lossy_links_)
-      LossyLink(link.from, link.to, link.one_in);
-    for (const NodeStall& stall : other.stalls_) Stall(stall);
-    for (std::size_t slot = 0; slot < nodes_.size(); ++slot) {
-      NodeFaults& node = nodes_[slot];
-      const NodeFaults& added = other.nodes_[slot];
-      node.paused |= added.paused;
-      node.disk_full |= added.disk_full;
-      node.read_errors |= added.read_errors;
-      node.short_writes |= added.short_writes;
-      node.sync_errors |= added.sync_errors;
-      node.resets |= added.resets;
-      node.fragments |= added.fragments;
-      node.full_buffers |= added.full_buffers;
-      node.stopped |= added.stopped;
-      node.lost_replies |= added.lost_replies;
-      node.disk_hung |= added.disk_hung;
-      node.clock_set_back = std::max(node.clock_set_back, added.clock_set_back);
-      node.slow = std::max(node.slow, added.slow);
-      node.disk_slow = std::max(node.disk_slow, added.disk_slow);
-      if (added.clock_rate != std::int64_t{kMillion}) node.clock_rate = added.clock_rate;
-    }
-  }
+  void Add(const FaultState& other);
   bool IsNone() const {
     const auto healthy = [](const NodeFaults& node) { return node == NodeFaults(); };
     return slow_links_.empty() && lossy_links_.empty() && stalls_.empty() &&

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "stampede/core/internal/visit.h"
+#include "stampede/sim/faults/fault_table.h"
 
 namespace stampede {
 
@@ -81,6 +82,35 @@ std::vector<TimedFault> Unite(const std::vector<TimedFault>& faults) {
     if (!added) united.push_back(fault);
   }
   return united;
+}
+
+static_assert(std::ranges::all_of(internal::kFaultTable,
+                                  [](const internal::FaultRow& row) {
+                                    return &internal::RowOf(row.kind) == &row;
+                                  }),
+              "the rows must be in the order of FaultKind");
+
+const internal::FaultRow& internal::RowOf(const TimedFault& fault) {
+  return RowOf(Visit([]<class F>(const F&) { return kKindOfFault<F>; }, fault));
+}
+
+void FaultState::Add(const FaultState& other) {
+  for (std::size_t i = 0; i < cut_.size(); ++i) cut_[i] |= other.cut_[i];
+  for (const SlowLinkState& link : other.slow_links_) SlowLink(link.from, link.to, link.by);
+  for (const LossyLinkState& link : other.lossy_links_) LossyLink(link.from, link.to, link.one_in);
+  for (const NodeStall& stall : other.stalls_) Stall(stall);
+  for (std::size_t slot = 0; slot < nodes_.size(); ++slot) {
+    NodeFaults& node = nodes_[slot];
+    const NodeFaults& added = other.nodes_[slot];
+    if (added.IsNone()) continue;
+    for (const internal::FaultRow& row : internal::kFaultTable) {
+      if (const auto flag = row.field.flag) node.*flag |= added.*flag;
+      if (const auto amount = row.field.amount;
+          amount != nullptr && row.kind != FaultKind::kClockJump)
+        node.*amount = std::max(node.*amount, added.*amount);
+    }
+    if (added.clock_rate != std::int64_t{kMillion}) node.clock_rate = added.clock_rate;
+  }
 }
 
 void fault::Stop::Apply(FaultState& state) const {

@@ -2,8 +2,7 @@
 // Its field list determines how it is stored, shown, recorded, edited and shrunk. The World reads
 // faults compiled into a FaultState. decisions.h has message faults and crashes.
 //
-// To add a fault, write a struct here, its state (fault_state.h), the part of the World that
-// applies it, a number and a swarm row (fault_kinds.h), and a test.
+// docs/ARCHITECTURE.md says how to add a fault.
 #ifndef STAMPEDE_SIM_FAULTS_FAULTS_H_
 #define STAMPEDE_SIM_FAULTS_FAULTS_H_
 

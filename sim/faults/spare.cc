@@ -13,22 +13,15 @@ bool SparesLink(const SparedFaults* spared, NodeId from, NodeId to, FaultKind ki
 }
 
 void SpareNode(const SparedFaults& spared, bool are_lasting, NodeFaults& node) {
-  const auto reset = [&](FaultKind kind, auto field) {
-    if (spared.Has(kind)) node.*field = NodeFaults().*field;
+  const auto reset = [&](auto field) {
+    if (field != nullptr) node.*field = NodeFaults().*field;
   };
-  reset(are_lasting ? FaultKind::kLastingPause : FaultKind::kPause, &NodeFaults::paused);
-  reset(are_lasting ? FaultKind::kLastingDrift : FaultKind::kClockDrift, &NodeFaults::clock_rate);
-  reset(FaultKind::kSlowNode, &NodeFaults::slow);
-  reset(FaultKind::kSlowDisk, &NodeFaults::disk_slow);
-  reset(FaultKind::kFullDisk, &NodeFaults::disk_full);
-  reset(FaultKind::kClockJump, &NodeFaults::clock_jump);
-  reset(FaultKind::kClockSetBack, &NodeFaults::clock_set_back);
-  reset(FaultKind::kReadErrors, &NodeFaults::read_errors);
-  reset(FaultKind::kShortWrites, &NodeFaults::short_writes);
-  reset(FaultKind::kSyncErrors, &NodeFaults::sync_errors);
-  reset(FaultKind::kResets, &NodeFaults::resets);
-  reset(FaultKind::kFragments, &NodeFaults::fragments);
-  reset(FaultKind::kFullBuffers, &NodeFaults::full_buffers);
+  for (const FaultRow& row : kFaultTable) {
+    if (!spared.Has(row.kind) || IsLasting(row.kind) != are_lasting) continue;
+    reset(row.field.flag);
+    reset(row.field.amount);
+    reset(row.field.rate);
+  }
 }
 
 }  // namespace

@@ -18,42 +18,6 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
                      const FaultBudget& promised) {
   const ExploreBudget& budget = options.budget;
   switch (kind) {
-    // Messages arrive in any order or never, and timers run out at any moment.
-    case FaultKind::kDrop:
-    case FaultKind::kDelay:
-    case FaultKind::kReorder:
-    case FaultKind::kHold:
-    case FaultKind::kPartition:
-    case FaultKind::kOneWayPartition:
-    case FaultKind::kFlappingPartition:
-    case FaultKind::kCutLink:
-    case FaultKind::kPause:
-    case FaultKind::kSlowNode:
-    case FaultKind::kSlowLink:
-    case FaultKind::kLastingPause:
-    case FaultKind::kLastingIsolation:
-    case FaultKind::kLastingOneWayIsolation:
-    case FaultKind::kLastingSlowNode:
-    case FaultKind::kLastingCuts:
-    case FaultKind::kLastingLoss:
-    // Only hosted nodes have files, and they are refused.
-    case FaultKind::kReadErrors:
-    case FaultKind::kKill:
-    case FaultKind::kGarbage:
-    case FaultKind::kRot:
-    case FaultKind::kSyncErrors:
-    case FaultKind::kResets:
-    case FaultKind::kFragments:
-    case FaultKind::kFullBuffers:
-    case FaultKind::kClockSetBack:
-    case FaultKind::kStall:
-    case FaultKind::kAction:
-    case FaultKind::kStop:
-    case FaultKind::kLostReplies:
-    case FaultKind::kHungDisk:
-    case FaultKind::kLastingStop:
-    case FaultKind::kLastingHungDisk:
-    case FaultKind::kShortWrites: return "";
     case FaultKind::kUpgrade: return protocol.vocabulary().versions.are_several() ? "upgrades" : "";
     case FaultKind::kDuplicate:
       return budget.repeat > 0 ? "a third arrival of one message" : "messages that arrive twice";
@@ -77,8 +41,14 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
       if (budget.client_crash == 0) return "client crashes";
       return promised.client_crashes ? ""
                                      : "client crashes, since the protocol's Budget allows none";
+    default: break;
   }
-  return "";
+  // Messages arrive in any order or never, and timers fire at any moment. That covers the types
+  // that are no cause. Nodes with files are refused.
+  const stampede::internal::FaultRow& row = stampede::internal::RowOf(kind);
+  const bool is_missed = row.role == stampede::internal::FaultRole::kCause &&
+                         row.needs < stampede::internal::FaultNeeds::kFiles;
+  return is_missed ? std::string(row.name) : "";
 }
 
 // The kinds of timers that had a budget, or were given none by name, and never ran out.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "stampede/core/json.h"
+#include "stampede/replay/driver/applicable_faults.h"
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/faults/faults.h"
 #include "stampede/sim/faults/struck_by.h"
@@ -125,12 +126,10 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
   NamedTotals named;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     const auto kind = static_cast<FaultKind>(i);
-    if (IsOfFiles(kind) && !protocol.has_files()) continue;
-    if (kind == FaultKind::kClockSetBack && !protocol.has_wall_clock()) continue;
-    if (kind == FaultKind::kStall && !HasThreads(protocol.vocabulary())) continue;
-    if (IsOfServers(kind) && !HasServerFaults(protocol.vocabulary())) continue;
-    if (kind == FaultKind::kAction && protocol.vocabulary().actions == 0) continue;
-    if (kind == FaultKind::kUpgrade && !protocol.vocabulary().versions.are_several()) continue;
+    // The JSON summary has always had the faults of disks, and those of sockets with files.
+    const auto needs = IsOfFiles(kind) ? internal::FaultNeeds::kFiles : internal::RowOf(kind).needs;
+    if (needs != internal::FaultNeeds::kDisk && !internal::WhatIsLacking(needs, protocol).empty())
+      continue;
     named.faults.push_back({std::string(EnumName(kind)), totals.faults[i]});
   }
   const auto marks = protocol.marks();

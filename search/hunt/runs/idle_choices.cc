@@ -6,6 +6,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/progress.h"
+#include "stampede/replay/driver/applicable_faults.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -22,8 +23,9 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
   const ClockBounds clocks = Narrower(shape.faults.clocks, shape.budget.clocks);
   if (!shape.faults.Allows(kind)) return "it is switched off";
   if (IsCut(kind)) return unless(shape.replicas + shape.clients > 1, "there is only one node");
-  if (IsOfServers(kind) && !HasServerFaults(protocol.vocabulary()))
-    return "it only applies to the servers of a cluster file";
+  if (std::string lack = internal::WhatIsLacking(internal::RowOf(kind).needs, protocol);
+      !lack.empty())
+    return lack;
   if (shape.spared != nullptr &&
       std::all_of(shape.spared, shape.spared + shape.replicas,
                   [kind](const SparedFaults& one) { return one.Has(kind); }))
@@ -35,10 +37,9 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
     case FaultKind::kLastingDrift:
       return unless(clocks.drift_per_million > 0, "the maximum clock drift is 0");
     case FaultKind::kClockJump:
-      return unless(clocks.jump > Duration(), "the maximum clock jump is 0");
     case FaultKind::kClockSetBack:
-      if (!shape.wall_clocks) return "the nodes have no wall clock";
       return unless(clocks.jump > Duration(), "the maximum clock jump is 0");
+    case FaultKind::kUpgrade:
     case FaultKind::kRestart:
     case FaultKind::kTargetedCrash:
       return unless(shape.budget.restarts, BudgetAllows("no restart"));
@@ -47,32 +48,19 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
       return unless(shape.budget.client_crashes,
                     internal::Hint("the protocol's Budget allows no client crashes",
                                    "the clients of this protocol do not crash"));
-    case FaultKind::kUpgrade:
-      if (!shape.upgrades) return "the protocol declares only one version";
-      return unless(shape.budget.restarts, BudgetAllows("no restart"));
-    case FaultKind::kAction:
-      return unless(protocol.vocabulary().actions > 0, "no cluster file names an action");
-    case FaultKind::kStall:
-      return unless(HasThreads(protocol.vocabulary()), "only binaries have threads");
     case FaultKind::kSlowLink: return unless(shape.replicas > 1, "there is only one replica");
     case FaultKind::kSlowDisk:
     case FaultKind::kFullDisk:
       return unless(protocol.has_disks(), "the protocol does not write to disk");
-    case FaultKind::kReadErrors:
-    case FaultKind::kShortWrites: return unless(shape.files, "the nodes have no files");
     case FaultKind::kKill:
     case FaultKind::kGarbage:
     case FaultKind::kRot:
-      if (!shape.files) return "the nodes have no files";
       if (!shape.budget.restarts) return BudgetAllows("no restart");
       return unless(kind != FaultKind::kRot || shape.budget.rots > 0, BudgetAllows("no rot"));
     case FaultKind::kSyncErrors:
       return unless(shape.syncs_fail,
                     internal::Hint("the nodes have no files, or do not declare kSyncsFail",
                                    "the nodes have no files"));
-    case FaultKind::kResets:
-    case FaultKind::kFragments:
-    case FaultKind::kFullBuffers: return unless(shape.sockets, "the nodes have no sockets");
     default:
       return unless((kind != FaultKind::kCrash && !IsLasting(kind)) || shape.budget.crashes > 0,
                     BudgetAllows("the loss of no replica"));

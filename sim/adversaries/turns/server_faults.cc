@@ -10,10 +10,7 @@ namespace stampede {
 namespace {
 
 void SetServerFault(FaultKind kind, NodeFaults& node) {
-  node.stopped |= kind == FaultKind::kStop || kind == FaultKind::kLastingStop;
-  node.disk_hung |= kind == FaultKind::kHungDisk || kind == FaultKind::kLastingHungDisk;
-  node.lost_replies |= kind == FaultKind::kLostReplies;
-  node.read_errors |= kind == FaultKind::kReadErrors;
+  if (const auto flag = internal::RowOf(kind).field.flag) node.*flag = true;
 }
 
 // Files are read at a start, so read errors come with a restart.
