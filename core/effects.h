@@ -349,7 +349,8 @@ class Effects {
   static constexpr std::uint64_t BitOf(std::size_t type) { return std::uint64_t{1} << type % 64; }
   template <class Type, class... All>
   static constexpr std::uint64_t BitsOf(const std::variant<All...>*) {
-    static_assert((std::same_as<Type, All> || ...), "this type is no message of the protocol");
+    static_assert((std::same_as<Type, All> || ...),
+                  "this type is not in the protocol's Message variant");
     std::uint64_t bits = 0;
     std::size_t type = 0;
     ((bits |= std::same_as<Type, All> ? BitOf(type) : 0, ++type), ...);

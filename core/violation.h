@@ -20,12 +20,31 @@ struct Violation {
   std::uint64_t step = 0;            // the step after which the invariant failed
   Time at;
   NodeId node;  // the node that took that step
-  STAMPEDE_FIELDS(Violation, invariant, summary, details, step, at, node)
+  // As in ViolationFacts. Files of earlier releases lack these.
+  std::string kind = {};
+  std::vector<NodeId> nodes = {};
+  std::vector<std::uint64_t> steps = {};
+  // The type of that step's input: a message, a timer, "invoke", "sync" or "boot". Empty if it is
+  // accidental, as for the step at a deadline or a TCP segment.
+  std::string handler = {};
+  STAMPEDE_FIELDS(Violation, invariant, summary, details, step, at, node, kind, nodes, steps,
+                  handler)
+};
+
+// What the tools know about a violation without reading its text. Each member is optional.
+struct ViolationFacts {
+  // A stable name for the way in which the invariant failed, without data: "double-vote".
+  // Violations of different kinds are different findings. Without it, the summary is compared.
+  std::string kind = {};
+  std::vector<NodeId> nodes = {};         // whose states are at fault; empty: possibly all
+  std::vector<std::uint64_t> steps = {};  // earlier steps that an explanation must show
 };
 
 namespace internal {
 
-// The summary of a failed assertion begins with this. Stored findings rely on it.
+inline constexpr char kDeadlineKind[] = "deadline";
+inline constexpr char kAssertionKind[] = "assertion";
+// The summary of a failed assertion begins with this. Files without a kind rely on it.
 inline constexpr char kClaimPrefix[] = "this does not hold at ";
 
 }  // namespace internal

@@ -1,6 +1,7 @@
 package stampede
 
 import (
+	"errors"
 	"fmt"
 	"time"
 )
@@ -42,6 +43,7 @@ type Run struct {
 	History  []*Call     // all operations so far, in the order of their invocations
 	Answered []*Call     // those with OK since this function was last asked
 	Memory   map[any]any // this function's own. It lasts for the run, also across crashes
+	Step     int64       // the number of the latest step
 }
 
 // A Call is a client's operation, and what has become of it.
@@ -103,7 +105,7 @@ func (r *record) runFor(name string, given *input) *Run {
 	answered := r.answered[r.shown[name]:]
 	r.shown[name] = len(r.answered)
 	return &Run{time.Duration(given.Time) * time.Microsecond, given.Healed, given.Down, given.Waiting,
-		r.history, answered, r.memories[name]}
+		r.history, answered, r.memories[name], given.Step}
 }
 
 // check answers the inputs check and eventually.
@@ -148,10 +150,25 @@ func (given *input) asks(name string) bool {
 	return given.Names == nil
 }
 
+// Violation is an error that an invariant or condition may return, also wrapped. Only What is required.
+type Violation struct {
+	What  string
+	Kind  string  // a stable name for the way in which it failed; different kinds are different findings
+	Nodes []int   // whose states are at fault
+	Steps []int64 // earlier values of Run.Step that the explanation must show
+}
+
+func (v Violation) Error() string { return v.What }
+
 func violate(name string, err error) {
-	if err != nil {
-		what := withoutAddresses(err.Error())
-		current.begin("violate").text("name", name).text("what", what)
+	if err == nil {
+		return
+	}
+	out := current.begin("violate").text("name", name).text("what", withoutAddresses(err.Error()))
+	if facts := new(Violation); errors.As(err, facts) || errors.As(err, &facts) {
+		out.text("kind", facts.Kind).
+			raw("nodes", encode(append([]int{}, facts.Nodes...))).
+			raw("steps", encode(append([]int64{}, facts.Steps...)))
 	}
 }
 

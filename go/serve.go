@@ -38,6 +38,7 @@ type input struct {
 	Names  []string `json:"names"`
 	Down   []int    `json:"down"`
 	Time   int64    `json:"time"`
+	Step   int64    `json:"step"`
 	Healed bool     `json:"healed"`
 	Events []event  `json:"events"`
 

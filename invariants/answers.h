@@ -29,7 +29,7 @@ template <class P>
 class Answers {
  public:
   static constexpr InvariantInfo kInfo = {
-      "answers", "every answer that is sent is that of its request's place in the decided order"};
+      "answers", "every response is the result of executing the committed log up to its request"};
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = internal::kUnitOfAnswers;
@@ -114,16 +114,17 @@ class Answers {
     if (place == places_.end()) {
       if (forgot_ || ghost.decided.incomplete() || reads_.contains(name)) return std::nullopt;
       return Violated(kInfo, seen, Answering(seen, answer) + " before it was executed anywhere",
-                      {"the answer is " + Show(*answer.result)});
+                      {"the answer is " + Show(*answer.result)}, {"not-executed", {seen.node}});
     }
     if (!ghost.decided.Knows(place->second)) return std::nullopt;
     const std::string& specified = ghost.decided.at(place->second).result;
     if (specified == *answer.result) return std::nullopt;
     return Violated(kInfo, seen,
-                    Answering(seen, answer) + " otherwise than its place in the log does",
+                    Answering(seen, answer) + " with a result that contradicts the committed log",
                     {"the answer is " + Show(*answer.result),
                      "the specification says " + Show(specified) + " for " +
-                         ghost.decided.Describe(place->second)});
+                         ghost.decided.Describe(place->second)},
+                    {"wrong-result"});
   }
 
   template <class Answer>

@@ -18,8 +18,7 @@ namespace stampede {
 template <class P>
 class AtMostOnce {
  public:
-  static constexpr InvariantInfo kInfo = {"at-most-once",
-                                          "a request has at most one place in the log"};
+  static constexpr InvariantInfo kInfo = {"at-most-once", "a request is in the log at most once"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = "new entries";
@@ -48,7 +47,8 @@ class AtMostOnce {
             kInfo, seen,
             logged.Name() + " was decided as operation " + std::to_string(latest.position) +
                 " and again as " + std::to_string(seen_rows_),
-            {ghost.decided.Describe(latest.position), ghost.decided.Describe(seen_rows_)});
+            {ghost.decided.Describe(latest.position), ghost.decided.Describe(seen_rows_)},
+            {"decided-twice"});
       }
       latest = {logged.request, seen_rows_};
     }
@@ -84,7 +84,7 @@ class AtMostOnce {
                     "the log of " + seen.node.ToString() + " holds " + added.Name() +
                         " twice, as operations " + std::to_string(twin) + " and " +
                         std::to_string(last),
-                    {});
+                    {}, {"logged-twice", {seen.node}});
   }
 
   // latest_ has an entry per client, or per request if a client may have several outstanding.

@@ -23,7 +23,7 @@ template <class P>
 class CommitOrderWitness {
  public:
   static constexpr InvariantInfo kInfo = {
-      "commit-order", "every answer is that of the decided order, which respects real time"};
+      "commit-order", "every response matches the commit order, which respects real time"};
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = internal::kUnitOfAnswers;
@@ -83,7 +83,8 @@ class CommitOrderWitness {
               kInfo, seen,
               "the log holds another operation for " + request->id.Name() +
                   " than its client invoked",
-              {"the client invoked " + Show(request->call), ghost.decided.Describe(seen_rows_)});
+              {"the client invoked " + Show(request->call), ghost.decided.Describe(seen_rows_)},
+              {"wrong-operation"});
         }
       }
       if (seen_rows_ <= request->floor) {
@@ -91,7 +92,8 @@ class CommitOrderWitness {
                         "operation " + std::to_string(seen_rows_) +
                             " was invoked after a later one had been answered",
                         {ghost.decided.Describe(seen_rows_),
-                         ghost.decided.Describe(request->floor) + ", answered before"});
+                         ghost.decided.Describe(request->floor) + ", answered before"},
+                        {"real-time-order"});
       }
     }
     return std::nullopt;
@@ -104,15 +106,16 @@ class CommitOrderWitness {
     if (request.position == 0) {
       return Violated(kInfo, seen,
                       request.id.Name() + " was answered before it was executed anywhere",
-                      {"the answer was " + Show(result)});
+                      {"the answer was " + Show(result)}, {"not-executed"});
     }
     if (!ghost.decided.Knows(request.position)) return std::nullopt;  // decided long ago
     const std::string& specified = ghost.decided.at(request.position).result;
     if (specified != result) {
       return Violated(
-          kInfo, seen, request.id.Name() + " got another answer than its place in the log gives",
+          kInfo, seen, request.id.Name() + " got a result that contradicts the committed log",
           {"the answer was " + Show(result), "the specification says " + Show(specified) + " for " +
-                                                 ghost.decided.Describe(request.position)});
+                                                 ghost.decided.Describe(request.position)},
+          {"wrong-result"});
     }
     if (request.position > latest_answered_) latest_answered_ = request.position;
     return std::nullopt;

@@ -25,7 +25,7 @@ template <class P>
 class DurableTerm {
  public:
   static constexpr InvariantInfo kInfo = {
-      "durable-term", "a replica never starts again in a lower term than one that it has named"};
+      "durable-term", "a replica never restarts with a term lower than one that it has sent"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = "restarts";
@@ -59,7 +59,7 @@ class DurableTerm {
       return Violated(kInfo, seen,
                       seen.node.ToString() + " starts again in " + Show(now) +
                           " after it had named " + Show(named.latest()),
-                      {});
+                      {}, {"lower-term", {seen.node}});
     }
     for (const auto& item : seen.effects.items()) {
       named.Pass(item);

@@ -44,7 +44,7 @@ class ElectionSafety {
                     seen.node.ToString() + " leads term " + std::to_string(term) +
                         (epoch == 0 ? "" : " of epoch " + std::to_string(epoch)) +
                         ", which was led by " + leader->ToString(),
-                    {});
+                    {}, {"two-leaders", {seen.node, *leader}});
   }
 
   std::string Describe(const GhostState<P>&) const {

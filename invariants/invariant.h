@@ -85,13 +85,17 @@ inline std::string NowAndEarlier(NodeId now, NodeId earlier) {
 // A violation of the invariant `info` by the step that `seen` shows.
 template <class P>
 [[gnu::cold]] Violation Violated(const InvariantInfo& info, const Observation<P>& seen,
-                                 std::string summary, std::vector<std::string> details) {
+                                 std::string summary, std::vector<std::string> details,
+                                 ViolationFacts facts = {}) {
   return Violation{std::string(info.name),
                    std::move(summary),
                    std::move(details),
                    seen.step,
                    seen.now,
-                   seen.node};
+                   seen.node,
+                   std::move(facts.kind),
+                   std::move(facts.nodes),
+                   std::move(facts.steps)};
 }
 
 }  // namespace stampede

@@ -207,7 +207,8 @@ class InvariantSet {
         {},
         step,
         now,
-        client};
+        client,
+        "idle-client"};
   }
   // Call when the run has healed and has no events left. Afterwards it is settled, or violated.
   std::optional<Violation> CheckQuiet(const Observation<P>& seen, std::optional<NodeId> waiting) {
@@ -475,10 +476,14 @@ class InvariantSet {
     const std::string claim(seen.effects.failed_claim());
     const auto off = std::find(claims_off_.begin(), claims_off_.end(), claim);
     if (assertions_off_ || off != claims_off_.end()) return false;
-    violation_ =
-        Violation{claim,    stampede::internal::kClaimPrefix + seen.node.ToString() + ": " + claim,
-                  {},       seen.step,
-                  seen.now, seen.node};
+    violation_ = Violation{claim,
+                           stampede::internal::kClaimPrefix + seen.node.ToString() + ": " + claim,
+                           {},
+                           seen.step,
+                           seen.now,
+                           seen.node,
+                           stampede::internal::kAssertionKind,
+                           {seen.node}};
     return true;
   }
 

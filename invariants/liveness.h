@@ -44,13 +44,12 @@ class Liveness {
   static constexpr InvariantInfo kProgress = {
       kProgressName, "after healing every pending operation is answered in time"};
   static constexpr InvariantInfo kConvergence = {
-      kConvergenceName,
-      "after healing all replicas come to the same state; where they have logs, in one term"};
+      kConvergenceName, "after healing, all replicas converge to the same state and term"};
   static constexpr InvariantInfo kStability = {
       kStabilityName,
-      "while faults last, the terms and leaders of replicas that can make progress come to rest"};
-  static constexpr InvariantInfo kDuties = {kDutiesName,
-                                            "after healing every duty of a replica ends"};
+      "under permanent faults, replicas that can make progress settle on a term and a leader"};
+  static constexpr InvariantInfo kDuties = {
+      kDutiesName, "after healing, every replica finishes its pending work"};
 
   // The liveness invariants that apply to P.
   static std::vector<InvariantInfo> List() {
@@ -117,9 +116,12 @@ class Liveness {
       if (!Demands(Missed(seen)) || PromisesNothing(seen)) settled_ = halted_ = true;
     }
     if (settled_ || seen.now <= deadline_) return std::nullopt;
-    return Report(seen, " " + ShowDuration(bound_) + " of virtual time after " +
-                            (seen.connectivity->anything_lasts() ? "all but lasting faults ended"
-                                                                 : "everything healed"));
+    return Report(seen,
+                  " " + ShowDuration(bound_) + " of virtual time after " +
+                      (seen.connectivity->anything_lasts() ? "all but lasting faults ended"
+                                                           : "everything healed"),
+                  seen.connectivity->anything_lasts() ? "deadline-with-faults"
+                                                      : stampede::internal::kDeadlineKind);
   }
 
   // No event is left, so what has not happened never will. REQUIRES: the run has healed.
@@ -132,7 +134,7 @@ class Liveness {
     settled_ = at_rest_ = IsAtRest(seen);
     if (!settled_ && (!Demands(Missed(seen)) || PromisesNothing(seen))) settled_ = halted_ = true;
     if (settled_) return std::nullopt;
-    return Report(seen, ", and nothing will ever happen any more");
+    return Report(seen, ", and nothing will ever happen any more", "idle");
   }
 
   // A scenario gives the run something to do. If it was at rest, it gets time for that.
@@ -353,7 +355,7 @@ class Liveness {
                                 *seen.connectivity);
   }
 
-  Violation Report(const Observation<P>& seen, const std::string& late) const {
+  Violation Report(const Observation<P>& seen, const std::string& late, const char* kind) const {
     std::vector<std::string> details = ShowReplicas(seen);
     if (!progress_demanded_ && !core_.empty()) {
       details.push_back("the protocol promises that " + Show(core_) +
@@ -362,18 +364,18 @@ class Liveness {
     const InvariantInfo missed = Missed(seen);
     if (missed.name == kProgressName) {
       return Violated(kProgress, seen, "an operation is still without an answer" + late,
-                      std::move(details));
+                      std::move(details), {kind});
     }
     if (missed.name == kStabilityName) {
       return Violated(kStability, seen,
                       changed_.ToString() + " still changes its term or leads anew" + late,
-                      std::move(details));
+                      std::move(details), {kind});
     }
     if (missed.name == kDutiesName) {
       const Duty duty = FindDuty(seen).value_or(Duty{});
       return Violated(kDuties, seen,
                       duty.node.ToString() + " still has to " + std::string(duty.what) + late,
-                      std::move(details));
+                      std::move(details), {kind + (": " + std::string(duty.what))});
     }
     if constexpr (kHasSummary<P> && kHasDigest && !kHasLog<P>) {
       // A summary does not show what differs.
@@ -381,7 +383,7 @@ class Liveness {
         details.push_back(id.ToString() + " holds " + Show(seen.replica(id)).substr(0, kMostShown));
     }
     return Violated(kConvergence, seen, "the replicas still have not converged" + late,
-                    std::move(details));
+                    std::move(details), {kind});
   }
 
   std::vector<std::string> ShowReplicas(const Observation<P>& seen) const {

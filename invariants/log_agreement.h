@@ -49,15 +49,19 @@ class LogAgreement {
       return Violated(kInfo, seen,
                       seen.node.ToString() + " executed other operations up to " + dropped +
                           " than were decided, and has dropped them from its log",
-                      {"decided is " + ghost.decided.Describe(committed)});
+                      {"decided is " + ghost.decided.Describe(committed)}, {"different-prefix"});
     }
     while (agrees(first)) ++first;
     const NodeId other = ghost.decided.at(first).by;
-    return Violated(kInfo, seen,
-                    seen.node.ToString() + " executed another operation " + std::to_string(first) +
-                        " than " + (other == seen.node ? "it did earlier" : other.ToString()),
-                    {seen.node.ToString() + " holds " + Show(P::OperationAt(seen.replica(), first)),
-                     "decided is " + ghost.decided.Describe(first)});
+    const std::string where = " at log index " + std::to_string(first);
+    return Violated(
+        kInfo, seen,
+        seen.node.ToString() + (other == seen.node ? " executed two different operations" + where
+                                                   : " executed a different operation" + where +
+                                                         " than " + other.ToString()),
+        {seen.node.ToString() + " holds " + Show(P::OperationAt(seen.replica(), first)),
+         "decided is " + ghost.decided.Describe(first)},
+        {other == seen.node ? "replaced-operation" : "different-operation", {seen.node, other}});
   }
 
  private:

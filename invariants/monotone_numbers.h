@@ -32,24 +32,28 @@ class MonotoneNumbers {
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     const ReplicaSummary& now = seen.summary();
-    const auto broken = [&seen](const std::string& what) {
-      return Violated(kInfo, seen, seen.node.ToString() + " " + what, {});
+    const auto broken = [&seen](const std::string& what, const char* kind) {
+      return Violated(kInfo, seen, seen.node.ToString() + " " + what, {}, {kind, {seen.node}});
     };
     if (now.committed < seen.before.committed) {
       return broken("had executed up to operation " + std::to_string(seen.before.committed) +
-                    " and now says " + std::to_string(now.committed));
+                        " and now says " + std::to_string(now.committed),
+                    "lower-commit");
     }
     if (now.epoch < seen.before.epoch) {
       return broken("went back from epoch " + std::to_string(seen.before.epoch) + " to " +
-                    std::to_string(now.epoch));
+                        std::to_string(now.epoch),
+                    "lower-epoch");
     }
     if (now.epoch == seen.before.epoch && now.term < seen.before.term) {
       return broken("went back from term " + std::to_string(seen.before.term) + " to " +
-                    std::to_string(now.term));
+                        std::to_string(now.term),
+                    "lower-term");
     }
     if (now.committed > now.last) {
       return broken("has executed up to operation " + std::to_string(now.committed) +
-                    ", but its log ends at " + std::to_string(now.last));
+                        ", but its log ends at " + std::to_string(now.last),
+                    "commit-beyond-log");
     }
     return std::nullopt;
   }

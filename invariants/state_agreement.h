@@ -37,7 +37,8 @@ class StateAgreement {
                     "the state of " + seen.node.ToString() + " after operation " + position +
                         " is not the one that operations 1.." + position + " lead to",
                     {seen.node.ToString() + " has state digest " + std::to_string(digest),
-                     "the specification has " + std::to_string(ghost.decided.StateAt(committed))});
+                     "the specification has " + std::to_string(ghost.decided.StateAt(committed))},
+                    {"wrong-state", {seen.node}});
   }
 };
 

@@ -134,8 +134,8 @@ class Timeliness<P, true> {
                              {lost, lost | Recovering(seen.summaries, seen.up)})) {
       return std::nullopt;
     }
-    return Violated({miss->invariant, ""}, seen, std::move(miss->summary),
-                    std::move(miss->details));
+    return Violated({miss->invariant, ""}, seen, std::move(miss->summary), std::move(miss->details),
+                    {std::string(miss->kind)});
   }
 
   Time CalmSince(const Observation<P>& seen) const {

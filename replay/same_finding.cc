@@ -34,7 +34,7 @@ class CauseRecorder final : public RunObserver {
     std::vector<std::string> types;
     while (step > 0 && step < causes_.size() && types.size() < kMost) {
       const Cause& cause = causes_[step];
-      types.push_back(TypeOf(ShowInputName(cause.packed_name, vocabulary)));
+      types.push_back(internal::TypeOfInput(cause.packed_name, vocabulary));
       const auto& messages = vocabulary.messages;
       if (std::find(messages.begin(), messages.end(), types.back()) != messages.end()) break;
       step = cause.step;
@@ -43,14 +43,6 @@ class CauseRecorder final : public RunObserver {
   }
 
  private:
-  // "Prepare#3 r0->r2" has the type "Prepare"; "c0#4" has the type "invoke".
-  static std::string TypeOf(const std::string& input) {
-    const std::string type = input.substr(0, input.find('#'));
-    const bool client = type.size() > 1 && type[0] == 'c' &&
-                        type.find_first_not_of("0123456789", 1) == std::string::npos;
-    return client ? "invoke" : type;
-  }
-
   std::vector<Cause> causes_;
 };
 
@@ -158,6 +150,7 @@ std::string WithoutData(std::string_view text) {
 }
 
 bool IsClaim(const Violation& violation) {
+  if (!violation.kind.empty() && violation.kind != kAssertionKind) return false;
   return violation.summary.starts_with(stampede::internal::kClaimPrefix) &&
          violation.summary.ends_with(": " + violation.invariant);
 }
@@ -175,7 +168,9 @@ std::string HeadlineOf(const Violation& violation) {
 std::string SignatureOf(const Violation& violation) {
   using internal::WithoutData;
   const std::string head = internal::NameOfKind(violation) + ": ";
-  // Signatures are stored, and group ids derive from them, so rewording must not change them.
+  // Two assertions with one claim differ in their places.
+  if (!violation.kind.empty() && violation.kind != internal::kAssertionKind)
+    return head + violation.kind;
   const std::string wording = internal::EarlierWording(violation.summary);
   const std::string_view summary = wording;
   if (IsFatal(violation.invariant)) {
@@ -208,7 +203,8 @@ std::map<std::string, std::string> FirstsButForKeys(const std::vector<Violation>
   std::vector<std::pair<std::string, std::string>> in_order;  // invariants and signatures
   for (const Violation& violation : violations) {
     std::string signature = SignatureOf(violation);
-    if (!firsts.emplace(signature, "").second) continue;
+    if (!firsts.emplace(signature, signature).second) continue;
+    if (!violation.kind.empty() && violation.kind != internal::kAssertionKind) continue;
     const Words words = absl::StrSplit(signature, ' ');
     auto& of_shape = values[{violation.invariant, words.size()}];
     of_shape.resize(words.size());

@@ -18,9 +18,9 @@
 
 namespace stampede {
 
-// Equal signatures mean the same violation. The signature is the invariant and the summary without
-// its data: quoted strings, and words with a digit. If the details have a stack, the place in the
-// program replaces the summary, but for the type of an exception.
+// Equal signatures mean the same violation. The signature is the invariant and the kind. Without a
+// kind, it has the summary without its data: quoted strings, and words with a digit. If the details
+// have a stack, the place in the program replaces the summary, but for the type of an exception.
 std::string SignatureOf(const Violation& violation);
 
 // Whether SignatureOf() says all: the violation ends its process, or is an exception with a place.

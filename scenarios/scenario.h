@@ -239,6 +239,7 @@ struct Expectation {
   // protocol promises. `no_progress_within`: the violation "progress" must occur with that bound.
   bool progress = false;
   std::optional<Duration> no_progress_within;
+  std::string kind = {};  // of the violation; empty: any
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };
 

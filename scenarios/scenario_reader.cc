@@ -201,6 +201,7 @@ absl::Status ReadExpectation(const Json* json, const ClusterLayout& layout, Scen
     return ParseNode(layout.WithNumbers(text));
   };
   if (expect.Get("node", node, parse_node)) scenario.expect.node = node;
+  expect.Get("kind", scenario.expect.kind);
   expect.Get("says", scenario.expect.says);
   bool progress = true;
   scenario.expect.progress = expect.Get("progress", progress);

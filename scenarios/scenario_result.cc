@@ -47,12 +47,18 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
     return expected + " by a step of " + expect.node->ToString() + ", but it was one of " +
            violation.node.ToString() + ": " + violation.summary;
   }
+  if (!expect.kind.empty() && expect.kind != violation.kind) {
+    return expected + " of the kind \"" + expect.kind + "\", but its kind is \"" + violation.kind +
+           "\": " + violation.summary;
+  }
   const auto says_it = [&](const std::string& line) {
     return line.find(expect.says) != line.npos ||
            internal::EarlierWording(line).find(expect.says) != line.npos;
   };
-  if (!says_it(violation.summary) && std::ranges::none_of(violation.details, says_it)) {
-    return expected + " that says \"" + expect.says + "\", but it says: " + violation.summary;
+  if (!says_it(violation.summary) && std::ranges::none_of(violation.details, says_it) &&
+      !says_it(internal::SummaryBeforeKinds(violation))) {
+    return expected + " that says \"" + expect.says + "\", but it says: " + violation.summary +
+           (violation.kind.empty() ? "" : R"( (its "kind" is ")" + violation.kind + "\")");
   }
   return "";
 }

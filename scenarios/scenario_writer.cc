@@ -257,6 +257,7 @@ Json ExpectationToJson(const Expectation& expect, const ClusterLayout& layout) {
   if (expect.violation.empty()) return "pass";
   Json json = {{"violation", expect.violation}};
   if (expect.node.has_value()) json["node"] = layout.NameOf(*expect.node);
+  if (!expect.kind.empty()) json["kind"] = expect.kind;
   if (!expect.says.empty()) json["says"] = expect.says;
   return json;
 }

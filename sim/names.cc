@@ -82,6 +82,12 @@ std::string ShowInputName(std::uint64_t packed_name, const Vocabulary& vocabular
   }
 }
 
+std::string internal::TypeOfInput(std::uint64_t packed_name, const Vocabulary& vocabulary) {
+  if (static_cast<NameKind>(packed_name >> 56) == NameKind::kInvoke) return "invoke";
+  const std::string name = ShowInputName(packed_name, vocabulary);
+  return name.substr(0, name.find('#'));
+}
+
 std::optional<std::uint64_t> ParseInputName(std::string_view text, const Vocabulary& vocabulary) {
   if (text.find("->") != std::string_view::npos) {
     const auto name = ParseMessageName(text, vocabulary);

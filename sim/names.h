@@ -132,6 +132,10 @@ std::optional<MessageName> ParseMessageName(std::string_view text, const Vocabul
 // Convert the packed name of an input to and from text: `Prepare#3 r0->r2`, `view#5 r2`, `c0#4`,
 // `sync#7 r1`, `boot#1 r0`.
 std::string ShowInputName(std::uint64_t packed_name, const Vocabulary& vocabulary);
+namespace internal {
+// "Prepare#3 r0->r2" has the type "Prepare", and "c0#4" the type "invoke".
+std::string TypeOfInput(std::uint64_t packed_name, const Vocabulary& vocabulary);
+}  // namespace internal
 std::optional<std::uint64_t> ParseInputName(std::string_view text, const Vocabulary& vocabulary);
 
 }  // namespace stampede

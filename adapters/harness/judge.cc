@@ -94,15 +94,18 @@ bool Applies(const WorkloadSpec& workload, Check check) {
   return HasFinalReads(workload);
 }
 
-Violation WrongAnswerTo(const Asked& asked, const Moment& at, const Result& answer,
-                        const std::string& what, std::string why) {
+Violation WrongAnswerTo(const Asked& asked, const Moment& at, const Result& answer, Flaw flaw,
+                        std::string why) {
   const std::string of_node =
       asked.node_read.has_value() ? ", a final read of " + asked.node_read->ToString() : "";
-  return Finding(
-      asked.call.client.ToString() + " got an answer that " + what,
-      {absl::StrCat("its ", asked.operation.ToString(), of_node, ", steps ", asked.at.step, " to ",
-                    at.step, ", was answered ", answer.ToString()),
-       std::move(why)});
+  Violation violation =
+      Finding("the response to " + asked.call.client.ToString() + " " + flaw.what,
+              {absl::StrCat("its ", asked.operation.ToString(), of_node, ", steps ", asked.at.step,
+                            " to ", at.step, ", was answered ", answer.ToString()),
+               std::move(why)},
+              flaw.kind);
+  violation.steps = {asked.at.step};
+  return violation;
 }
 
 class Judge::State {
@@ -128,7 +131,7 @@ class Judge::State {
       if (check_ == Check::kFailedOperations || check_ == Check::kConvergence)
         return rule_->Abandon(asked, at, false);
       is_beyond_history_ = true;
-      return WrongAnswerTo(asked, at, result, "does not fit its operation",
+      return WrongAnswerTo(asked, at, result, {"wrong-type", "does not fit its operation"},
                            "no " + std::string(EnumName(asked.operation.type)) +
                                " of the workload " + std::string(EnumName(workload_)) +
                                " is answered so");

@@ -33,11 +33,11 @@ enum class Check : std::uint8_t {
 };
 inline constexpr std::array<InvariantInfo, 6> kInfoOfChecks = {{
     {"failed-operations", "no client sees the value of an operation that every node has refused"},
-    {"linearizability", "one order of the operations explains all answers"},
-    {"consistency", "the answers keep the level of consistency that the workload promises"},
+    {"linearizability", "one sequential order of the operations explains all responses"},
+    {"consistency", "the responses satisfy the workload's consistency model"},
     {"unique-ids", "no id is given twice"},
-    {"eventual-consistency", "answers hold nothing that is invented, or that contradicts itself"},
-    {"convergence", "after healing all readers come to agree, and nothing acknowledged is lost"},
+    {"eventual-consistency", "responses contain no invented or contradictory values"},
+    {"convergence", "after healing, all reads converge, and no acknowledged write is lost"},
 }};
 // Whether the workload's promise takes the check. None applies to kOwn.
 bool Applies(const WorkloadSpec& workload, Check check);

@@ -20,8 +20,8 @@ namespace stampede::harness {
 template <class P>
 class SameCommands {
  public:
-  static constexpr InvariantInfo kInfo = {
-      "same-commands", "nodes execute the same command at each place of their log"};
+  static constexpr InvariantInfo kInfo = {"same-commands",
+                                          "nodes execute the same command at each log index"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
 
@@ -43,7 +43,8 @@ class SameCommands {
                       NowAndEarlier(seen.node, node) + " execute different commands at place " +
                           std::to_string(now.index),
                       {node.ToString() + (is_alone ? ", earlier: " : ": ") + Show(command),
-                       seen.node.ToString() + (is_alone ? ", now: " : ": ") + Show(now.command)});
+                       seen.node.ToString() + (is_alone ? ", now: " : ": ") + Show(now.command)},
+                      {"different-commands", {seen.node, node}});
     }
     return std::nullopt;
   }

@@ -49,7 +49,8 @@ std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
       if (!is_total_) continue;
       return Violated(kInfo, seen, request.node.ToString() + " has not served a request",
                       {seen.node.ToString() + " got an error, or no reply in time, for " +
-                       operation.ToString()});
+                       operation.ToString()},
+                      {"unserved-request", {request.node}});
     }
   }
   return std::nullopt;
@@ -63,7 +64,8 @@ std::optional<Violation> Availability::AtEnd(const Observation<Maelstrom>& seen,
     return std::nullopt;
   return Violated(kInfo, seen, "the nodes have served too few requests",
                   {absl::StrCat(until_healing_.successes, " of ", all,
-                                " were served; --availability asks for ", share_)});
+                                " were served; --availability asks for ", share_)},
+                  {"too-few-served"});
 }
 
 void Availability::CountSuccesses(internal::JudgedSink sink) const {

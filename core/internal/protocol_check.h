@@ -34,7 +34,8 @@ struct NoNodeHasOnMessageFor;
 // Not constexpr, so that clang reports one error and not one for each caller.
 template <class Message>
 void ReportUntaken() {
-  static_assert(sizeof(NoNodeHasOnMessageFor<Message>) > 0, "no node takes this message");
+  static_assert(sizeof(NoNodeHasOnMessageFor<Message>) > 0,
+                "no OnMessage handler for this message");
 }
 
 // Whether some node handles the message.
@@ -101,10 +102,10 @@ constexpr bool MeetsContract() {
     static_assert(kNever, "Client must be default constructible");
     return false;
   } else if constexpr (!(!kHasClient<P> || requires { typename P::Operation; })) {
-    static_assert(kNever, "a protocol with a Client needs a type Operation, what a user asks");
+    static_assert(kNever, "a protocol with a Client needs a type Operation, the request type");
     return false;
   } else if constexpr (!(!kHasClient<P> || requires { typename P::Result; })) {
-    static_assert(kNever, "a protocol with a Client needs a type Result, what a user is answered");
+    static_assert(kNever, "a protocol with a Client needs a type Result, the response type");
     return false;
   } else if constexpr (!(Bad::kFault != FieldFault::kPointer)) {
     static_assert(kNever,
@@ -156,7 +157,7 @@ constexpr bool MeetsContract() {
     return false;
   } else if constexpr (!(kTimersAreTaken<P, TimerOf<P>>)) {
     static_assert(kNever,
-                  "no node takes a Timer: it needs static void OnTimer(const StepContext<P>&, "
+                  "no OnTimer handler: a Timer needs static void OnTimer(const StepContext<P>&, "
                   "Replica&, Timer, Effects<P>&)");
     return false;
   } else if constexpr (!(kAllAreTaken<P, typename P::Message>)) {

@@ -159,9 +159,8 @@ void ReplicaStep::On(NodeId from, const StartView& message) {
   }
   out_.Note(Mark::kStartViewAccepted);
   if (!Comparable(self_.log, message.log.log)) out_.Note(Mark::kUncommittedTailDropped);
-  out_.Log(
-      "takes the log of view {}, {} operations, in place of its own, {} operations, {} executed",
-      message.view, message.log.last(), self_.log.last(), self_.executed);
+  out_.Log("adopts the log of view {}: log length {}, was {}, {} executed", message.view,
+           message.log.last(), self_.log.last(), self_.executed);
   InstallStartView(message);
   EnterNormal(message.view);
   Acknowledge();

@@ -158,18 +158,18 @@ std::string AtLine(const ExplainedOperation& operation) {
 void AddSentences(const ObjectFinding& finding, const std::string& rule, Explanation& explanation) {
   const ExplainedOperation& misfit = explanation.operations[explanation.misfit];
   std::string sentence = "The answer" + AtLine(misfit) + ", " + Begun(misfit.text) + " -> " +
-                         Begun(misfit.answer) + ", has no place: ";
+                         Begun(misfit.answer) + ", is impossible: ";
   if (!rule.empty()) {
     sentence += Begun(rule);
   } else if (explanation.conflict.size() == 1) {
     sentence += "no order gives it, whatever the other answers were";
   } else {
-    sentence += "in every order that explains the answers before it, ";
+    sentence += "after the earlier operations, ";
     const std::vector<std::string>& states = finding.finals.states;
     if (!explanation.could.empty()) {
       sentence += "it would have been " + internal::ListOf(Begun(explanation.could), " or ");
     } else if (finding.finals.complete && !states.empty() && states.size() <= 4) {
-      sentence += "what is left is " + internal::ListOf(Begun(states), " or ");
+      sentence += "the value must be " + internal::ListOf(Begun(states), " or ");
     } else {
       sentence += "it would have been another one";
     }

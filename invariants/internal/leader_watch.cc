@@ -85,7 +85,8 @@ std::optional<LeaderWatch::Miss> LeaderWatch::Look(const Scene& scene, Time calm
             "the leader keeps changing, although no fault is injected",
             {std::to_string(fallen_) + " leaders in a row have lost their terms, the last " +
                  was.leader->ToString() + " term " + std::to_string(was.term),
-             "no fault has been injected since " + ShowMilliseconds(calm)}};
+             "no fault has been injected since " + ShowMilliseconds(calm)},
+            "leader-churn"};
   }
   // A member that pauses its service in the same term, as to fetch a state, deposes nobody.
   const bool deposes = !same_leader || (!scene.node.is_client() &&
@@ -96,7 +97,8 @@ std::optional<LeaderWatch::Miss> LeaderWatch::Look(const Scene& scene, Time calm
             {was.leader->ToString() + " has led " +
              (was.lost.empty() ? "all members" : "the remaining members") + " in term " +
              std::to_string(was.term) + ", and no fault has been injected, since " +
-             ShowMilliseconds(std::max(since_, calm))}};
+             ShowMilliseconds(std::max(since_, calm))},
+            "leader-deposed"};
   }
   fails_over_ = settled && is.lost.Contains(*was.leader);
   state_ = is;

@@ -14,6 +14,7 @@
 #include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
 #include "stampede/core/time.h"
+#include "stampede/core/violation.h"
 
 namespace stampede {
 
@@ -64,6 +65,7 @@ class LeaderWatch {
     std::string_view invariant;
     std::string summary;
     std::vector<std::string> details;
+    std::string_view kind = kDeadlineKind;
   };
 
   void Start(const LeaderBounds& bounds, Duration timeout, bool has_log);

@@ -286,6 +286,7 @@ class ChecksOfPart {
     violation.invariant = Prefixed(violation.invariant);
     violation.summary = names.Outward(violation.summary);
     for (std::string& detail : violation.details) detail = names.Outward(detail);
+    for (NodeId& node : violation.nodes) node = names.Outward(node);
     violation.node = seen.node;
     return violation;
   }

@@ -51,8 +51,8 @@ struct LogWitnessOf<P> {
 template <class P, bool kSearchAlways = false>
 class Linearizability {
  public:
-  static constexpr InvariantInfo kInfo = {kLinearizabilityName,
-                                          "one order of the operations explains all answers"};
+  static constexpr InvariantInfo kInfo = {
+      kLinearizabilityName, "one sequential order of the operations explains all responses"};
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
   static constexpr bool kFollowsGhostState = true;

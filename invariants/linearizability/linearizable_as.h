@@ -39,7 +39,7 @@ class LinearizableAs {
  public:
   // Under the name of Linearizability, tools would hold the run against HistoryOf<P>.
   static constexpr InvariantInfo kInfo = {
-      "model-linearizability", "the model gives all answers in one order of the operations"};
+      "model-linearizability", "the responses are linearizable with respect to the model"};
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
   static constexpr bool kFollowsGhostState = true;

@@ -56,7 +56,7 @@ class Copies {
       const Index match = leads.lead.peers[seen.node.index()].match;
       if (match > leads.log.last() || IsDiskLost(seen, seen.node)) continue;
       if (HoldsCopy(seen.replica().log, leads.log, match)) continue;
-      return Report(seen, leader, seen.node, match, "no longer holds them");
+      return Report(seen, leader, seen.node, match, "no longer holds them", "copy-removed");
     }
     return std::nullopt;
   }
@@ -77,25 +77,28 @@ class Copies {
       const Index match = leader.lead.peers[id.index()].match;
       Index& before = known.matches[id.index()];
       if (match == before) continue;
-      if (match < before) return Report(seen, seen.node, id, before, "has acknowledged them");
+      if (match < before)
+        return Report(seen, seen.node, id, before, "has acknowledged them", "lower-match");
       before = match;
       const Record& disk = seen.disks[id.index()];
       if (disk.term > leader.term || IsDiskLost(seen, id)) continue;  // may have a new leader
       if (match > leader.log.last() || !HoldsCopy(disk.log, leader.log, match)) {
-        return Report(seen, seen.node, id, match, "does not hold them on its disk");
+        return Report(seen, seen.node, id, match, "does not hold them on its disk",
+                      "copy-not-on-disk");
       }
     }
     return std::nullopt;
   }
 
   static Violation Report(const Observation<P>& seen, NodeId leader, NodeId follower, Index match,
-                          const std::string& but) {
+                          const std::string& but, const char* kind) {
     return Violated(kInfo, seen,
                     leader.ToString() + " counts " + follower.ToString() +
                         " for the entries up to " + Show(match) + ", and that replica " + but,
                     {leader.ToString() + " holds " + Show(seen.replica(leader).log),
                      follower.ToString() + " holds " + Show(seen.replica(follower).log) +
-                         ", on its disk " + Show(seen.disks[follower.index()].log)});
+                         ", on its disk " + Show(seen.disks[follower.index()].log)},
+                    {kind, {leader, follower}});
   }
 
   std::vector<Known> known_;  // by leader

@@ -54,7 +54,8 @@ class CurrentReads {
                       seen.node.ToString() + " answers the read " + asked.request.Name() +
                           " from a state that is older than the read",
                       {"it has executed " + std::to_string(applied) + " entries",
-                       "committed were " + ghost.decided.Describe(asked.committed)});
+                       "committed were " + ghost.decided.Describe(asked.committed)},
+                      {"stale-read"});
     }
     return std::nullopt;
   }

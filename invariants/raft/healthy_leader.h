@@ -40,7 +40,7 @@ class HealthyLeader {
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     const Replica& replica = seen.replica();
     if (seen.before.leading && replica.role != Role::kLeader && replica.role != Role::kFollower) {
-      return Broken(seen, "leads, and stands again");
+      return Broken(seen, "leads, and stands again", "leader-campaigns");
     }
     const auto* receive = std::get_if<Receive<P>>(&seen.input.event);
     const auto* append =
@@ -56,18 +56,22 @@ class HealthyLeader {
       if (vote != nullptr && vote->granted && request != nullptr) {
         const bool hears = replica.hears_leader || seen.before.leading;
         if (hears && !request->by_order) {
-          return Broken(seen, "supports " + receive->from.ToString() + " against a leader");
+          return Broken(seen, "supports " + receive->from.ToString() + " against a leader",
+                        "vote-against-leader");
         }
         if (vote->pre && request->last < replica.last()) {
-          return Broken(seen, "supports " + receive->from.ToString() + ", whose log is behind");
+          return Broken(seen, "supports " + receive->from.ToString() + ", whose log is behind",
+                        "vote-for-stale-log");
         }
       }
       if (std::holds_alternative<TimeoutNow>(message) && LacksTheLog(seen, item.to)) {
-        return Broken(seen, "hands over to " + item.to.ToString() +
-                                ", whose disk does not hold the whole log");
+        return Broken(
+            seen,
+            "hands over to " + item.to.ToString() + ", whose disk does not hold the whole log",
+            "early-transfer");
       }
     }
-    if (!answers && !seen.crashed) return Broken(seen, "does not answer its leader");
+    if (!answers && !seen.crashed) return Broken(seen, "does not answer its leader", "no-response");
     return std::nullopt;
   }
 
@@ -81,10 +85,11 @@ class HealthyLeader {
     return !HoldsCopy(disk.log, leader.log, leader.log.last());
   }
 
-  static Violation Broken(const Observation<P>& seen, const std::string& what) {
+  static Violation Broken(const Observation<P>& seen, const std::string& what, const char* kind) {
     return Violated(
         kInfo, seen, seen.node.ToString() + " " + what,
-        {"it is a " + Show(seen.replica().role) + " in term " + Show(seen.replica().term)});
+        {"it is a " + Show(seen.replica().role) + " in term " + Show(seen.replica().term)},
+        {kind, {seen.node}});
   }
 };
 

@@ -60,14 +60,16 @@ class LeaderCompleteness {
     if (std::uint64_t& held = held_[seen.node.index()]; !Holds(replica.log, held, ghost)) {
       held = std::min(held, DecidedBefore(replica.term + 1));
       if (!Holds(replica.log, held, ghost)) {
-        return Broken(seen, ghost, seen.node.ToString() + " has removed a committed entry");
+        return Broken(seen, ghost, seen.node.ToString() + " has removed a committed entry",
+                      "entry-removed");
       }
     }
     const bool led = seen.before.leading && seen.before.term == replica.term.value();
     if (led && replica.commit > before && !replica.group.IsMajority(HoldersOf(seen, replica))) {
       return Broken(seen, ghost,
                     seen.node.ToString() + " commits entry " + Show(replica.commit) +
-                        ", which no majority has on its disks");
+                        ", which no majority has on its disks",
+                    "unsafe-commit");
     }
     if (decided_ == ghost.decided.size()) {
       Learn(seen, ghost, seen.node);
@@ -79,13 +81,15 @@ class LeaderCompleteness {
     }
     if (replica.role == Role::kLeader && !seen.before.leading &&
         !Holds(replica.log, DecidedBefore(replica.term), ghost)) {
-      return Broken(seen, ghost, seen.node.ToString() + " leads without a committed entry");
+      return Broken(seen, ghost, seen.node.ToString() + " leads without a committed entry",
+                    "incomplete-leader");
     }
     for (const NodeId id : seen.up) {
       if (held_[id.index()] >= decided_ || !CouldBeElected(seen, id)) continue;
       if (Holds(seen.replica(id).log, decided_, ghost)) continue;
       return Broken(seen, ghost,
-                    id.ToString() + " could now be elected, and lacks a committed entry");
+                    id.ToString() + " could now be elected, and lacks a committed entry",
+                    "incomplete-candidate");
     }
     return std::nullopt;
   }
@@ -123,14 +127,15 @@ class LeaderCompleteness {
            seen.replica(candidate).group.IsMajority(WouldVoteFor(seen, candidate));
   }
 
-  Violation Broken(const Observation<P>& seen, const GhostState<P>& ghost, std::string what) const {
+  Violation Broken(const Observation<P>& seen, const GhostState<P>& ghost, std::string what,
+                   const char* kind) const {
     std::vector<std::string> details = {"committed: " + ghost.decided.Describe(decided_)};
     for (const NodeId id : seen.all_replicas()) {
       details.push_back(id.ToString() + (seen.up.Contains(id) ? "" : " (crashed)") + ": term " +
                         Show(seen.replica(id).term) + ", log " + Show(seen.replica(id).log) +
                         ", group " + Show(seen.replica(id).group));
     }
-    return Violated(kInfo, seen, std::move(what), std::move(details));
+    return Violated(kInfo, seen, std::move(what), std::move(details), {kind});
   }
 
   std::uint64_t decided_ = 0;

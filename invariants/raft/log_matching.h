@@ -41,7 +41,8 @@ class LogMatching {
                       "the logs of " + NowAndEarlier(seen.node, first->second.node) +
                           " differ up to entry " + Show(last.index) +
                           ", though both end there in term " + Show(last.term),
-                      {seen.node.ToString() + " holds " + Show(replica.log)});
+                      {seen.node.ToString() + " holds " + Show(replica.log)},
+                      {"different-prefix", {seen.node, first->second.node}});
     }
     if (first_.size() > kKept) first_.erase(first_.begin(), std::next(first_.begin(), kKept / 2));
     return std::nullopt;

@@ -35,7 +35,8 @@ class OneWinner {
       return Violated(
           kInfo, seen,
           seen.node.ToString() + " and " + other.ToString() + " could both win the next election",
-          {Describe(seen, seen.node), Describe(seen, other)});
+          {Describe(seen, seen.node), Describe(seen, other)},
+          {"disjoint-quorums", {seen.node, other}});
     }
     return std::nullopt;
   }

@@ -52,7 +52,7 @@ class Votes {
           return Violated(kInfo, seen,
                           seen.node.ToString() + " has voted for " + from.ToString() + " in term " +
                               Show(request->election) + ", and now refuses it",
-                          {});
+                          {}, {"vote-withdrawn", {seen.node, from}});
         }
       }
     }
@@ -73,7 +73,7 @@ class Votes {
     return Violated(kInfo, seen,
                     voter.ToString() + " voted for " + vote->second.ToString() + " and for " +
                         candidate.ToString() + " in term " + Show(term),
-                    {});
+                    {}, {"double-vote", {voter}});
   }
 
   // Whether the replica refuses a candidate that it has voted for, without a valid reason.
@@ -104,7 +104,8 @@ class Votes {
         kInfo, seen,
         seen.node.ToString() + " leads term " + Show(replica.term) +
             " without the votes of a majority",
-        {"it has votes of " + Show(voters) + ", and the group is " + Show(replica.group)});
+        {"it has votes of " + Show(voters) + ", and the group is " + Show(replica.group)},
+        {"no-majority"});
   }
 
   std::map<std::pair<Term, NodeId>, NodeId> given_;  // by term and voter

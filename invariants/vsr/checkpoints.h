@@ -38,7 +38,7 @@ class Checkpoints {
                       seen.node.ToString() + " has dropped " + Show(replica.log.dropped()) +
                           " operations and executed " + Show(replica.executed) +
                           ", with a checkpoint after operation " + Show(op),
-                      {});
+                      {}, {"checkpoint-behind", {seen.node}});
     }
     if (op == OpNumber(0)) return std::nullopt;
     const auto [at, is_first] =
@@ -51,7 +51,8 @@ class Checkpoints {
                                             : NowAndEarlier(at->second.node, seen.node)) +
               " after operation " + Show(op) + " differ",
           {seen.node.ToString() + " has clients " + Show(replica.checkpoint->clients) + ", " +
-           Show(replica.checkpoint->service) + " and " + Show(replica.checkpoint->group)});
+           Show(replica.checkpoint->service) + " and " + Show(replica.checkpoint->group)},
+          {"different-checkpoints"});
     }
     if (is_first && first_.size() > kKept) first_.erase(first_.begin());
     return std::nullopt;

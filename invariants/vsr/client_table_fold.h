@@ -33,11 +33,11 @@ class ClientTableFold {
     if (executed > ghost.decided.size()) return std::nullopt;  // MonotoneNumbers reports this
     if (!ghost.decided.Knows(executed)) return std::nullopt;   // an old position, checked earlier
     if (replica.clients.Digest() == ghost.decided.at(executed).clients_digest) return std::nullopt;
-    return Violated(kInfo, seen,
-                    "the client table of " + seen.node.ToString() +
-                        " is not what its executed operations 1.." + std::to_string(executed) +
-                        " make it",
-                    {seen.node.ToString() + " has " + Show(replica.clients)});
+    return Violated(
+        kInfo, seen,
+        "the client table of " + seen.node.ToString() + " is not what its executed operations 1.." +
+            std::to_string(executed) + " make it",
+        {seen.node.ToString() + " has " + Show(replica.clients)}, {"wrong-table", {seen.node}});
   }
 };
 

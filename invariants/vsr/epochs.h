@@ -41,22 +41,26 @@ class Epochs {
     if (replica.status == Status::kFresh) return std::nullopt;
     const std::uint64_t epoch = replica.group.epoch.value();
     if (epoch >= epochs_.size()) {
-      return Broken(seen, "is in an epoch that no decided reconfiguration began");
+      return Broken(seen, "is in an epoch that no decided reconfiguration began", "unknown-epoch");
     }
     Known& known = epochs_[epoch];
     if (!(replica.group == known.group)) {
       return Broken(
-          seen, "believes that epoch " + Show(replica.group) + " is what is " + Show(known.group));
+          seen, "believes that epoch " + Show(replica.group) + " is what is " + Show(known.group),
+          "wrong-group");
     }
     if (replica.status == Status::kNormal) {
       if (replica.executed < known.group.start) {
-        return Broken(seen, "works, and lacks operations that the epoch begins with");
+        return Broken(seen, "works, and lacks operations that the epoch begins with",
+                      "missing-state");
       }
-      if (!known.group.members.Contains(seen.node)) return Broken(seen, "works, but is no member");
+      if (!known.group.members.Contains(seen.node))
+        return Broken(seen, "works, but is no member", "not-a-member");
       known.worked.Add(seen.node);
     }
     if (replica.status == Status::kRetired && known.worked.size() < known.group.members.quorum()) {
-      return Broken(seen, "has retired before a quorum of the new members worked");
+      return Broken(seen, "has retired before a quorum of the new members worked",
+                    "early-retirement");
     }
     return std::nullopt;
   }
@@ -78,7 +82,7 @@ class Epochs {
                         "operation " + std::to_string(seen_rows_) + " was decided in epoch " +
                             Show(row.logged.epoch) + ", but stands in epoch " + Show(now.epoch) +
                             ", which began after operation " + Show(now.start),
-                        {ghost.decided.Describe(seen_rows_)});
+                        {ghost.decided.Describe(seen_rows_)}, {"wrong-epoch"});
       }
       if (row.logged.kind != EntryKind::kReconfiguration || row.result.empty()) continue;
       const Group next{now.epoch + 1,        row.logged.members, now.members,
@@ -88,12 +92,13 @@ class Epochs {
     return std::nullopt;
   }
 
-  static Violation Broken(const Observation<Vsr>& seen, const std::string& how) {
+  static Violation Broken(const Observation<Vsr>& seen, const std::string& how, const char* kind) {
     return Violated(
         kInfo, seen,
         seen.node.ToString() + ", in epoch " + Show(seen.replica().group.epoch) + ", " + how,
         {"it is " + Show(seen.replica().status) + " and has executed " +
-         Show(seen.replica().executed)});
+         Show(seen.replica().executed)},
+        {kind});
   }
 
   std::vector<Known> epochs_;

@@ -56,7 +56,7 @@ class LogMatch {
                           " holds other entries up to " + std::to_string(last) + " than " +
                           (longest.holder == seen.node ? "it" : longest.holder.ToString()) +
                           " has executed",
-                      {"decided is " + ghost.decided.Describe(last)});
+                      {"decided is " + ghost.decided.Describe(last)}, {"different-entries"});
     }
     if (replica.log.last() > longest.log.last()) longest = {replica.log, seen.node};
     return std::nullopt;
@@ -105,12 +105,14 @@ class LogMatch {
     if (log.ChainAt(op.value()) != longest.log.ChainAt(op.value())) {  // a dropped entry differs
       return Violated(kInfo, seen, both + "up to " + Show(op),
                       {seen.node.ToString() + " holds " + Show(log),
-                       longest.holder.ToString() + " holds or held " + Show(longest.log)});
+                       longest.holder.ToString() + " holds or held " + Show(longest.log)},
+                      {"different-entries", {seen.node, longest.holder}});
     }
     while (log.ChainAt(op.value()) == longest.log.ChainAt(op.value())) ++op;
     return Violated(kInfo, seen, both + Show(op),
                     {seen.node.ToString() + " holds " + Show(log[op]),
-                     longest.holder.ToString() + " holds or held " + Show(longest.log[op])});
+                     longest.holder.ToString() + " holds or held " + Show(longest.log[op])},
+                    {"different-entries", {seen.node, longest.holder}});
   }
 
   std::map<EpochAndView, Longest> views_;

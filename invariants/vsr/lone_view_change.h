@@ -49,7 +49,7 @@ class LoneViewChange {
                     seen.node.ToString() + " goes on to view " + Show(now.term) +
                         " though it has heard from nobody since it left for view " +
                         Show(seen.before.term),
-                    {});
+                    {}, {"repeated-view-change", {seen.node}});
   }
 
  private:

@@ -34,7 +34,7 @@ class NormalView {
     return Violated(kInfo, seen,
                     seen.node.ToString() + " is in status " + Show(replica.status) + " in view " +
                         Show(replica.view) + " with last normal view " + Show(replica.last_normal),
-                    {});
+                    {}, {"wrong-last-normal-view", {seen.node}});
   }
 };
 

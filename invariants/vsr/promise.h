@@ -44,7 +44,7 @@ class Promise {
     DurableMax<EpochAndView>& promises = promises_[seen.node.index()];
     promises.Begin(seen);
     if (IsNormalBelow(seen, promises.latest())) {
-      return Broken(seen, promises.latest(), "is normal in", Now(seen));
+      return Broken(seen, promises.latest(), "is normal in", Now(seen), "normal-in-lower-view");
     }
     for (const auto& item : seen.effects.items()) {
       promises.Pass(item);
@@ -57,7 +57,8 @@ class Promise {
       } else if (const auto* ok = std::get_if<PrepareOk>(&message)) {
         const EpochAndView acknowledged{ok->header.epoch, ok->view};
         if (acknowledged < promises.latest()) {
-          return Broken(seen, promises.latest(), "acknowledged in", acknowledged);
+          return Broken(seen, promises.latest(), "acknowledged in", acknowledged,
+                        "ack-in-lower-view");
         }
       }
     }
@@ -80,11 +81,11 @@ class Promise {
   }
 
   static Violation Broken(const Observation<Vsr>& seen, const EpochAndView& promised,
-                          const std::string& did, const EpochAndView& view) {
+                          const std::string& did, const EpochAndView& view, const char* kind) {
     return Violated(kInfo, seen,
                     seen.node.ToString() + " " + did + " " + Name(view) +
                         " after it had sent DoViewChange for " + Name(promised),
-                    {"now: " + Show(seen.summary())});
+                    {"now: " + Show(seen.summary())}, {kind, {seen.node}});
   }
 
   // By replica: the highest view that it promised to join.

@@ -23,7 +23,7 @@ namespace stampede::vsr {
 class QuorumDurability {
  public:
   static constexpr InvariantInfo kInfo = {
-      "quorum-durability", "the best log of every quorum holds all that was decided"};
+      "quorum-durability", "the best log of every quorum contains all committed operations"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = "logs held against decided operations";
@@ -98,7 +98,7 @@ class QuorumDurability {
                       "operation " + std::to_string(op) + " was committed while " +
                           (holders.empty() ? "nobody" : Show(holders)) + " held it, of " +
                           Show(members),
-                      {ghost.decided.Describe(op)});
+                      {ghost.decided.Describe(op)}, {"commit-without-quorum"});
     }
     return std::nullopt;
   }
@@ -159,7 +159,7 @@ class QuorumDurability {
     return Violated(kInfo, seen,
                     "a view change could now elect the log of " + winner.ToString() +
                         ", which lacks decided operations",
-                    std::move(details));
+                    std::move(details), {"incomplete-log-electable"});
   }
 
   std::uint64_t decided_ = 0;

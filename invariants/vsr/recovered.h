@@ -145,7 +145,8 @@ class Recovered {
                     seen.node.ToString() + " came back without operation " + std::to_string(last) +
                         ", which it had acknowledged before it crashed",
                     {"decided is " + ghost.decided.Describe(last),
-                     seen.node.ToString() + " now holds " + Show(log)});
+                     seen.node.ToString() + " now holds " + Show(log)},
+                    {"lost-operation", {seen.node}});
   }
 
   std::vector<Past> pasts_;       // by replica

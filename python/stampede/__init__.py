@@ -6,7 +6,7 @@ hunts it, and so does `hunt` in a test.
 
 from stampede._declarations import Clocks, Faults, Leaders, Role, Versions
 from stampede._env import Disk, Env, Error, Message, Request, Timer
-from stampede._run import LOST, Call, Draw, Operations, Run
+from stampede._run import LOST, Call, Draw, Operations, Run, Violation
 from stampede._serve import Node, serve
 from stampede._testing import find, hunt, run
 
@@ -28,6 +28,7 @@ __all__ = [
     "Run",
     "Timer",
     "Versions",
+    "Violation",
     "find",
     "hunt",
     "run",

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from stampede._model import Model
-from stampede._run import Call, Draw, Operations, Run
+from stampede._run import Call, Draw, Operations, Run, Violation
 from stampede._step import shown, step, thrown
 from stampede._values import encode
 
@@ -22,6 +22,16 @@ def sees_whole_run(function: Check) -> bool:
         return True
     second = list(signature.parameters.values())[1:2]
     return any(one.name == "run" or re.search(r"\bRun\b", str(one.annotation)) for one in second)
+
+
+def _describe(verdict: object, is_condition: bool) -> dict[str, Any]:
+    if isinstance(verdict, Violation):
+        involved = {"nodes": list(verdict.nodes), "steps": list(verdict.steps)}
+        return {"what": shown(verdict.what), "kind": verdict.kind, **involved}
+    what = ("" if isinstance(verdict, str) else "it returned ") + shown(verdict)
+    if is_condition and not isinstance(verdict, bool | str):
+        what += ", and a condition holds only if it returns True"
+    return {"what": what}
 
 
 class Record:
@@ -57,6 +67,7 @@ class Record:
             history=self.history,
             answered=answered,
             memory=self.memories.setdefault(name, {}),
+            step=given.get("step", 0),
         )
 
 
@@ -89,17 +100,14 @@ class Questions:
                     check(running, record.run_for(name, given)) if is_whole else check(running)
                 )
             except AssertionError as error:
-                found = thrown(error)
+                found: dict[str, Any] = thrown(error)
                 found["what"] = found["what"].removeprefix("AssertionError: ")
             else:
                 # None is what next(), get() and `and` give for a condition that does not hold.
                 is_condition = given["input"] == "eventually"
                 if verdict is True or (verdict is None and not is_condition):
                     continue
-                what = ("" if isinstance(verdict, str) else "it returned ") + shown(verdict)
-                if is_condition and not isinstance(verdict, bool | str):
-                    what += ", and a condition holds only if it returns True"
-                found = {"what": what}
+                found = _describe(verdict, is_condition)
             step.effects.append(encode({"do": "violate", "name": name, **found}))
 
     def _draw(self, given: dict[str, Any]) -> None:

@@ -1,6 +1,6 @@
 """What invariants, conditions and own operations see of a run."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
@@ -21,6 +21,17 @@ class Call:
 
 
 @dataclass(frozen=True)
+class Violation:
+    """What an invariant or condition may return in place of a string."""
+
+    what: str
+    # A stable name for the way in which it failed. Different kinds are different findings.
+    kind: str = ""
+    nodes: Iterable[int] = ()  # whose states are at fault
+    steps: Iterable[int] = ()  # earlier values of `Run.step` that the explanation must show
+
+
+@dataclass(frozen=True)
 class Run:
     """The second argument of an invariant or condition. Change nothing but `memory`."""
 
@@ -31,6 +42,7 @@ class Run:
     history: Sequence[Call]  # all operations so far, in the order of their invocations
     answered: Sequence[Call]  # those with "ok" since this function was last asked
     memory: dict[Any, Any]  # this function's own. It lasts for the run, also across crashes
+    step: int = 0  # the number of the latest step
 
 
 @dataclass(frozen=True)

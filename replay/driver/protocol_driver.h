@@ -66,6 +66,9 @@ struct RunChoices {
 absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices);
 
 class ProtocolDriver;
+namespace internal {
+struct ShrinkPlan;
+}
 
 // Observes a run from its spec to its outcome, whether from a seed, a trace or a scenario.
 class WholeRunObserver : public RunObserver {
@@ -202,6 +205,8 @@ class ProtocolDriver {
   virtual std::string scenario_defaults() const { return "{}"; }
   // The newest value of its setting `kernel`; 0 if its nodes are not binaries.
   virtual int latest_kernel() const { return 0; }
+  // How its findings are shrunk; null: as those of pure steps.
+  virtual const internal::ShrinkPlan* shrink_plan() const { return nullptr; }
 
   // Errors say which choice does not fit and why.
   virtual absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const = 0;

@@ -134,6 +134,7 @@ struct ProtocolTable {
   // As in ProtocolDriver.
   std::string scenario_defaults = "{}";
   int latest_kernel = 0;
+  const ShrinkPlan* shrink_plan = nullptr;
 };
 
 // The driver of such a protocol.

@@ -1,14 +1,17 @@
 #include "stampede/scenarios/internal/earlier_wording.h"
 
+#include <algorithm>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 
 namespace stampede::internal {
 
 std::string EarlierWording(const std::string& line) {
-  // {current phrase, earlier phrase}. Add a row whenever you reword a violation. If two phrases
-  // start at the same position, the longer one is replaced.
+  // {later phrase, earlier phrase}. Of two phrases at one position, the longer one is replaced.
   return absl::StrReplaceAll(
       line, {
                 {"never ends: messages and timers keep triggering each other",
@@ -46,6 +49,39 @@ std::string EarlierWording(const std::string& line) {
                 {"the run used more memory than ", "the run came to take more memory than "},
                 {" of CPU time", " of processor time"},
             });
+}
+
+std::string SummaryBeforeKinds(const Violation& violation) {
+  // Each # is the summary's next word with a digit, and $ is its last word.
+  constexpr std::pair<std::string_view, std::string_view> kByKind[] = {
+      {"not-linearizable", "# got an answer that no order of the operations gives"},
+      {"inconsistent-response", "# got an answer that breaks the promise $"},
+      {"inconsistent-log", "# got an answer that no single log gives"},
+      {"invented-value", "# got an answer that contains an invented value"},
+      {"repeated-id", "# got an answer that repeats an id"},
+      {"stale-write", "# got an answer that accepts a stale write"},
+      {"two-holders", "# got an answer that makes two clients hold the lock"},
+      {"wrong-echo", "# got an answer that does not echo the request"},
+      {"wrong-type", "# got an answer that does not fit its operation"},
+      {"isolation-anomaly", "the transactions break the promise $"},
+      {"replaced-operation", "# executed another operation # than it did earlier"},
+      {"different-operation", "# executed another operation # than #"},
+      {"wrong-result", "# answers # otherwise than its place in the log does"},
+      {"wrong-result", "# got another answer than its place in the log gives"}};
+  const std::vector<std::string> words = absl::StrSplit(violation.summary, ' ');
+  std::vector<std::string> data = words;
+  std::erase_if(data, [](const std::string& word) {
+    return word.find_first_of("0123456789") == std::string::npos;
+  });
+  for (const auto& [kind, form] : kByKind) {
+    if (kind != violation.kind || std::ranges::count(form, '#') != std::ssize(data)) continue;
+    std::string summary;
+    auto next = data.begin();
+    for (const char letter : form)
+      summary += letter == '#' ? *next++ : letter == '$' ? words.back() : std::string(1, letter);
+    return summary;
+  }
+  return "";
 }
 
 }  // namespace stampede::internal

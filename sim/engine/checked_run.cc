@@ -11,6 +11,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
 #include "stampede/sim/engine/waits.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 
@@ -252,7 +253,15 @@ void CheckedRun::Violate(Violation violation) {
     outcome_.ending = Ending::kExcused;
     return;
   }
-  if (checks_->IsOfLiveness(violation.invariant)) SayWhatWaits(violation);
+  const Vocabulary& words = world_->nodes().facts().vocabulary;
+  if (checks_->IsOfLiveness(violation.invariant)) {
+    SayWhatWaits(violation);
+  } else if (violation.invariant == kStormName || violation.invariant == kLivelockName) {
+    violation.kind = "endless";
+  } else if (!ended() && !StepsAreOpaque(words) && violation.step == world_->steps() &&
+             violation.kind != internal::kDeadlineKind) {
+    violation.handler = internal::TypeOfInput(world_->cause().packed_name, words);
+  }
   const ClusterLayout& layout = world_->nodes().layout();
   violation.summary = layout.WithNames(violation.summary);
   for (std::string& detail : violation.details) detail = layout.WithNames(detail);

@@ -248,7 +248,9 @@ class Exam::Sitting {
              HowToDisable(part)},
             world.steps(),
             world.now(),
-            world.latest_node()};
+            world.latest_node(),
+            // Which operation has failed is only in the summary.
+            std::string(part == kExamRestName ? part : "")};
   }
 
   using Era = std::pair<std::uint64_t, std::uint64_t>;  // epoch and term

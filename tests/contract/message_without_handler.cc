@@ -1,4 +1,4 @@
-// expect: no node takes this message
+// expect: no OnMessage handler for this message
 // expect: NoNodeHasOnMessageFor<stampede::Forgotten>
 #include "tests/contract/parts.h"
 

@@ -356,7 +356,8 @@ Found Convergence::LacksOverdue(const Round& round, NodeId client) {
       client.ToString(), " made this final read ", ShowDuration(round.began - last_invoked_),
       " of virtual time after the load's last operation; the nodes had ", ShowDuration(rest),
       " to converge"));
-  return Finding("final reads lack something that was acknowledged", std::move(shortfall.details));
+  return Finding("final reads lack something that was acknowledged", std::move(shortfall.details),
+                 "lost-write");
 }
 
 Found Convergence::EndRound(NodeId client, const Moment& at) {
@@ -379,7 +380,8 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     return Finding("a running node does not respond to final reads",
                    {absl::StrCat(client.ToString(), " asked ", Show(missed), " without success, ",
                                  ShowDuration(round->began - calm_since_),
-                                 " of virtual time after healing and the last operation")});
+                                 " of virtual time after healing and the last operation")},
+                   "no-final-read");
   }
   if (round->views.empty()) {
     if (is_late) unsettled_.clear();  // no node serves reads, so there is nothing to judge
@@ -416,7 +418,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     shortfall.details.push_back("if the system is right to do so, disable " +
                                 std::string(kExamRestName));
     return Finding("final reads agree only for a while, and then lack something again",
-                   std::move(shortfall.details));
+                   std::move(shortfall.details), "diverged-again");
   }
   latest_round_ = at.now;
   agreed_since_.reset();
@@ -439,7 +441,8 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   }
   return Finding(shortfall.has_lost ? "final reads lack something that was acknowledged"
                                     : "final reads of different nodes still disagree",
-                 std::move(shortfall.details));
+                 std::move(shortfall.details),
+                 shortfall.has_lost ? "lost-write" : "different-reads");
 }
 
 }  // namespace stampede::harness

@@ -60,8 +60,8 @@ class IsolationRule final : public Cloneable<IsolationRule> {
     if (anomaly == nullptr) return std::nullopt;
     // The summary leaves out the anomaly, so that shrinking may arrive at a simpler one.
     Violation violation =
-        Finding("the transactions break the promise " + std::string(EnumName(level_)),
-                {anomaly->name + ": " + anomaly->what});
+        Finding("the transactions violate the isolation level " + std::string(EnumName(level_)),
+                {anomaly->name + ": " + anomaly->what}, "isolation-anomaly");
     for (std::string& line : ShowAnomaly(history_, *anomaly, "step"))
       violation.details.push_back(std::move(line));
     return violation;

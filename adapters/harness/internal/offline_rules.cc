@@ -130,9 +130,10 @@ class QueueRule final : public OfflineRule<QueueRule> {
     const Explanation explanation = Explain(AsRecorded(ModelKind::kQueue, history), events, finding,
                                             ConflictingAnswers(ModelKind::kQueue, history, wrong));
     const ExplainedOperation& misfit = explanation.operations[explanation.misfit];
-    found = Finding(absl::StrCat(misfit.client, " got an answer that ", kNoOrderGives),
+    found = Finding(absl::StrCat("the response to ", misfit.client, " ", kNotLinearizable.what),
                     {absl::StrCat("its ", misfit.text, ", steps ", misfit.call_line, " to ",
-                                  misfit.end_line, ", was answered ", misfit.answer)});
+                                  misfit.end_line, ", was answered ", misfit.answer)},
+                    kNotLinearizable.kind);
     if (explanation.conflict.size() > 1) {
       found->details.emplace_back("no order gives all of these answers, whatever the others were:");
       AddConflict(explanation, found->details);
@@ -155,9 +156,9 @@ class LevelRule final : public OfflineRule<LevelRule> {
     if (finding.verdict != Verdict::kViolation) return finding.verdict;
     const Explanation explanation =
         ExplainLevel(AsRecorded(ModelKind::kCasRegister, history), finding);
-    found = Finding(explanation.operations[explanation.misfit].client +
-                        " got an answer that breaks the promise " + std::string(EnumName(level_)),
-                    {});
+    found = Finding("the response to " + explanation.operations[explanation.misfit].client +
+                        " violates the consistency model " + std::string(EnumName(level_)),
+                    {}, "inconsistent-response");
     for (const std::string& sentence : explanation.why)
       found->details.push_back(absl::StrReplaceAll(sentence, {{"(line ", "(step "}}));
     AddConflict(explanation, found->details);

@@ -115,7 +115,7 @@ class CellsRule final : public SearchedRule<CellsRule, Linearizability<OnlyOpera
     denies_key_ = FindsNoKey(operation, answer) && step <= asked.at.step;
     if (!denies_key_) return std::nullopt;
     return WrongAnswerTo(
-        asked, at, answer, kNoOrderGives,
+        asked, at, answer, kNotLinearizable,
         "the key exists: " + shown_by + " had succeeded by step " + std::to_string(step));
   }
 

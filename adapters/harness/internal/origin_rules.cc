@@ -40,7 +40,8 @@ std::string RefusalOf(const Asked& asked, const Moment& at) {
 
 Violation TookEffect(const std::string& refusal, std::int64_t value, std::uint64_t step) {
   return Finding("an operation that failed for certain has taken effect",
-                 {refusal, absl::StrCat("a client saw ", value, " in step ", step)});
+                 {refusal, absl::StrCat("a client saw ", value, " in step ", step)},
+                 "failed-but-applied");
 }
 
 // Who has written each value, and who has seen it. A value may be seen before its writer fails.
@@ -138,7 +139,7 @@ class FailedSumsRule final : public Cloneable<FailedSumsRule> {
   std::string refusal_;
 };
 
-constexpr const char* kIsInvented = "contains an invented value";
+constexpr Flaw kIsInvented = {"invented-value", "contains an invented value"};
 
 class InventionsRule final : public Cloneable<InventionsRule> {
  public:

@@ -13,9 +13,10 @@
 
 namespace stampede::harness {
 
-using Found = std::optional<Violation>;  // with its summary and details only
-inline Violation Finding(std::string summary, std::vector<std::string> details) {
+using Found = std::optional<Violation>;  // without its name, time and node
+inline Violation Finding(std::string summary, std::vector<std::string> details, std::string kind) {
   Violation violation;
+  violation.kind = std::move(kind);
   violation.summary = std::move(summary);
   violation.details = std::move(details);
   return violation;
@@ -33,10 +34,14 @@ struct Asked {
   std::string Name() const { return call.client.ToString() + "'s " + operation.ToString(); }
 };
 
-// The violation by one answer. `what` completes "c0 got an answer that".
-Violation WrongAnswerTo(const Asked& asked, const Moment& at, const Result& answer,
-                        const std::string& what, std::string why);
-inline constexpr const char* kNoOrderGives = "no order of the operations gives";
+// What is wrong with a response. `what` completes "the response to c0".
+struct Flaw {
+  const char* kind;
+  const char* what;
+};
+inline constexpr Flaw kNotLinearizable = {"not-linearizable", "is not linearizable"};
+Violation WrongAnswerTo(const Asked& asked, const Moment& at, const Result& answer, Flaw flaw,
+                        std::string why);
 
 class Rule {
  public:

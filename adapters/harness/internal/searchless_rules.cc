@@ -17,9 +17,9 @@ using linearizability::FencedLock;
 using linearizability::OffsetLog;
 
 Found WrongIfAny(const Asked& asked, const Moment& at, const Result& result, std::string why,
-                 const std::string& what = kNoOrderGives) {
+                 Flaw flaw = kNotLinearizable) {
   if (why.empty()) return std::nullopt;
-  return WrongAnswerTo(asked, at, result, what, std::move(why));
+  return WrongAnswerTo(asked, at, result, flaw, std::move(why));
 }
 
 class SetRule final : public Cloneable<SetRule> {
@@ -46,7 +46,8 @@ class IdsRule final : public Cloneable<IdsRule> {
  public:
   Found Answer(const Asked& asked, const Moment& at, const Result& result) override {
     const std::string to = absl::StrCat(asked.call.client.ToString(), " in step ", at.step);
-    return WrongIfAny(asked, at, result, ids_.Given(result.ToString(), to), "repeats an id");
+    return WrongIfAny(asked, at, result, ids_.Given(result.ToString(), to),
+                      {"repeated-id", "repeats an id"});
   }
 
  private:
@@ -57,7 +58,7 @@ class EchoRule final : public Cloneable<EchoRule> {
  public:
   Found Answer(const Asked& asked, const Moment& at, const Result& result) override {
     if (result.value == asked.operation.value) return std::nullopt;
-    return WrongAnswerTo(asked, at, result, "does not echo the request",
+    return WrongAnswerTo(asked, at, result, {"wrong-echo", "does not echo the request"},
                          "an echo has the value of its request");
   }
 };
@@ -88,7 +89,10 @@ class LogRule final : public Cloneable<LogRule> {
     for (const auto& [key, offset] : KeysOf(asked.operation)) {
       const std::string why = AnswerOfLog(key, offset, before.at(key), asked.operation, result);
       if (why.empty()) continue;
-      return WrongAnswerTo(asked, at, result, real_time_ ? kNoOrderGives : "no single log gives",
+      return WrongAnswerTo(asked, at, result,
+                           real_time_
+                               ? kNotLinearizable
+                               : Flaw{"inconsistent-log", "is inconsistent with a single log"},
                            "in the log " + key + ", " + why);
     }
     return std::nullopt;
@@ -222,12 +226,12 @@ class LockRule final : public Cloneable<LockRule> {
       return std::nullopt;
     if (operation.token.has_value()) {
       return WrongIfAny(asked, at, result, lock_.Accepted(before, *operation.token),
-                        "accepts a stale write");
+                        {"stale-write", "accepts a stale write"});
     }
     const std::int64_t token = result.value.value_or(0);
     if (Found found = WrongIfAny(asked, at, result, lock_.Granted(before, token))) return found;
     return WrongIfAny(asked, at, result, leases_.Granted(asked, at, token),
-                      "makes two clients hold the lock");
+                      {"two-holders", "makes two clients hold the lock"});
   }
   Found Abandon(const Asked& asked, const Moment&, bool) override {
     before_.erase(asked.serial);

@@ -65,9 +65,15 @@ template <class P>
     details.emplace_back("no order gives all of these answers, whatever the other answers were:");
     for (const std::size_t number : conflict) details.push_back(describe(number));
   }
-  return Violated(info, seen,
-                  event.client.ToString() + " got an answer that no order of the operations gives",
-                  std::move(details));
+  std::vector<std::uint64_t> steps;
+  const auto involve = [&](std::size_t answered) {
+    if (const Recorded* invocation = InvocationOf(history, answered))
+      steps.insert(steps.end(), {invocation->step, history.at(answered).step});
+  };
+  involve(wrong);
+  if (conflict.size() <= kMostShown) std::ranges::for_each(conflict, involve);
+  return Violated(info, seen, "the response to " + event.client.ToString() + " is not linearizable",
+                  std::move(details), {"not-linearizable", {}, std::move(steps)});
 }
 
 }  // namespace stampede::linearizability

@@ -118,6 +118,7 @@ class TypedGroupMemories final : public GroupMemories<P> {
       violation.invariant.insert(0, prefix_);
       violation.summary = names.Outward(violation.summary);
       for (std::string& line : violation.details) line = names.Outward(line);
+      for (NodeId& node : violation.nodes) node = names.Outward(node);
       violation.node = seen.node;
       return violation;
     }
