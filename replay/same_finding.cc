@@ -13,48 +13,12 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/run_position.h"
-#include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/failure_site.h"
 #include "stampede/scenarios/internal/earlier_wording.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
 namespace {
-
-// Records the cause of each step.
-class CauseRecorder final : public RunObserver {
- public:
-  void OnStep(const StepView& step) override {
-    if (causes_.size() <= step.step) causes_.resize(step.step + 1);
-    causes_[step.step] = step.cause;
-  }
-
-  // The input types of `step` and its causes, back to the first message; at most three.
-  std::vector<std::string> TypesOf(std::uint64_t step, const Vocabulary& vocabulary) const {
-    constexpr std::size_t kMost = 3;
-    std::vector<std::string> types;
-    while (step > 0 && step < causes_.size() && types.size() < kMost) {
-      const Cause& cause = causes_[step];
-      types.push_back(internal::TypeOfInput(cause.packed_name, vocabulary));
-      const auto& messages = vocabulary.messages;
-      if (std::find(messages.begin(), messages.end(), types.back()) != messages.end()) break;
-      step = cause.step;
-    }
-    return types;
-  }
-
- private:
-  std::vector<Cause> causes_;
-};
-
-std::string RoleOf(NodeId node, const RunControl& run) {
-  if (node.is_client()) return "client";
-  if (!run.IsUp(node)) return "replica down";
-  const ReplicaSummary& replica = run.summaries()[node.index()];
-  std::string role = replica.leading ? "leader" : "replica";
-  if (!replica.member) role += " outside the group";
-  if (replica.recovering) return role + " recovering";
-  return role + (replica.serving ? " serving" : " not serving");
-}
 
 // That of the node protocol: the summary is "NODE threw TYPE: TEXT".
 constexpr std::string_view kNameOfException = "exception";
@@ -159,6 +123,10 @@ std::string NameOfKind(const Violation& violation) {
   return IsClaim(violation) ? WithoutData(violation.invariant) : violation.invariant;
 }
 
+std::string FailureOf(const Violation& violation) {
+  return SignatureOf(violation) + (IsKnownByPlace(violation) ? "" : " in " + violation.handler);
+}
+
 std::string HeadlineOf(const Violation& violation) {
   return IsClaim(violation) ? violation.summary : violation.invariant + ": " + violation.summary;
 }
@@ -235,23 +203,7 @@ std::string GroupId(const std::string& signature) {
 }
 
 std::string StorySignature(const ProtocolDriver& protocol, const scenario::Scenario& shrunk) {
-  const auto spec = SpecOfScenario(protocol, shrunk);
-  if (!spec.ok()) return "";
-  CauseRecorder causes;
-  auto run =
-      BeginScenario(protocol, *spec, std::make_shared<scenario::Scenario>(shrunk), false, &causes);
-  if (!run.ok()) return "";
-  const RunOutcome outcome = (*run)->Finish();
-  if (!outcome.violation.has_value()) return "";
-  const Violation& violation = *outcome.violation;
-  std::string signature =
-      internal::NameOfKind(violation) + " at a " + RoleOf(violation.node, **run);
-  std::string_view before = " in ";
-  for (const std::string& type : causes.TypesOf(violation.step, protocol.vocabulary())) {
-    signature += std::string(before) + type;
-    before = " after ";
-  }
-  return signature;
+  return internal::SiteOf(protocol, shrunk).signature;
 }
 
 }  // namespace stampede

@@ -31,11 +31,8 @@ bool IsKnownByPlace(const Violation& violation);
 // quotes or digits looks like any word, and is told only by taking many values.
 std::map<std::string, std::string> FirstsButForKeys(const std::vector<Violation>& violations);
 
-// The signature of a shrunk scenario, or "" if it does not fail. It consists of the invariant, the
-// role of the node that took the violating step (replica or client, leading, serving, recovering
-// ...), and the step's input type: a message, or a timer and its causes. It omits numbers, times,
-// node names and earlier steps, because many paths lead to one bug. REQUIRES: no step kills the
-// process.
+// The signature of a shrunk scenario (failure_site.h), or "" if it does not fail.
+// REQUIRES: no step kills the process.
 std::string StorySignature(const ProtocolDriver& protocol, const scenario::Scenario& shrunk);
 
 // Twelve hexadecimal digits that name the group of `signature`.
@@ -49,6 +46,8 @@ std::string WithoutData(std::string_view text);
 bool IsClaim(const Violation& violation);
 // The invariant's name. A claim may hold data, which differ between runs with one bug.
 std::string NameOfKind(const Violation& violation);
+// The signature and the handler. Shrinking keeps it, and a hunt shrinks a run of each.
+std::string FailureOf(const Violation& violation);
 // The invariant and the summary in one line.
 std::string HeadlineOf(const Violation& violation);
 

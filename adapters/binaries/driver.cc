@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/binaries/checks.h"
 #include "stampede/binaries/ready_cluster.h"
+#include "stampede/binaries/shrink_plan.h"
 #include "stampede/core/internal/caveats.h"
 #include "stampede/core/json.h"
 #include "stampede/external/driver.h"
@@ -148,6 +149,7 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
   table.values = std::make_unique<internal::ProtocolValues<Binaries>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Binaries>()); };
   table.checks = NewChecks();
+  table.shrink_plan = internal::ShrinkPlanOfBinaries();
   table.latest_kernel = kernel::kLatestVersion;
   table.scenario_defaults =
       JsonLine({{"kernel", kKernelOfScenarios},

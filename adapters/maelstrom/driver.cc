@@ -8,6 +8,7 @@
 #include "stampede/binaries/driver.h"
 #include "stampede/binaries/excuses.h"
 #include "stampede/binaries/node.h"
+#include "stampede/binaries/shrink_plan.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/process/child_process.h"
@@ -103,6 +104,7 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   table.values = std::make_unique<internal::ProtocolValues<Maelstrom>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Maelstrom>()); };
   table.checks = std::make_unique<internal::DriverChecks<Maelstrom, AllChecks>>();
+  table.shrink_plan = internal::ShrinkPlanOfBinaries();
   table.latest_kernel = kernel::kLatestVersion;
   table.scenario_defaults = JsonLine({{"kernel", binaries::kKernelOfScenarios},
                                       {"processors", binaries::kUsualProcessors},

@@ -6,6 +6,7 @@
 #include <type_traits>
 
 #include "stampede/core/internal/visit.h"
+#include "stampede/replay/readable.h"
 
 namespace stampede::scenario::edits {
 namespace {
@@ -195,7 +196,7 @@ Cost CostOf(const Scenario& scenario) {
                                                     (tears ? 8 : 0));
     }
   }
-  return {scenario.steps.size(), items, settings, times};
+  return {CountActions(scenario), items, settings, times};
 }
 
 }  // namespace stampede::scenario::edits

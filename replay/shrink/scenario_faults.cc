@@ -148,7 +148,7 @@ bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
 }
 
 std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes) {
-  return causes.empty() ? story : story + " with " + absl::StrJoin(causes, ", ");
+  return causes.empty() || story.empty() ? story : story + " with " + absl::StrJoin(causes, ", ");
 }
 
 scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,

@@ -196,7 +196,7 @@ class ScheduleReducer {
         })) {
       return false;
     }
-    signature_ = SignatureOf(*outcome.violation);
+    signature_ = IdentityOf(*outcome.violation);
     events_ = std::move(observer.events);
     boot_entropy_ = std::move(observer.boot_entropy);
     upgraded_before_boot_ = std::move(observer.upgraded_before_boot);
@@ -399,8 +399,11 @@ class ScheduleReducer {
     const auto result = protocol_.RunScenario(schedule, false, {});
     return result.ok() && IsTheViolation(result->run);
   }
+  std::string IdentityOf(const Violation& violation) const {
+    return guard_ == nullptr ? SignatureOf(violation) : internal::FailureOf(violation);
+  }
   bool IsTheViolation(const RunOutcome& outcome) const {
-    return outcome.violation.has_value() && SignatureOf(*outcome.violation) == signature_;
+    return outcome.violation.has_value() && IdentityOf(*outcome.violation) == signature_;
   }
 
   // Executes one event. Returns false if the event is not possible.

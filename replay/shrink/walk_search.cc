@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include "stampede/core/keyed_random.h"
@@ -13,25 +14,23 @@
 namespace stampede {
 namespace {
 
-// `like` with as few replicas as its settings allow, and as it is.
+// `like` with each number of replicas that its settings allow, up to its own.
 std::vector<RunSpec> SmallSpecs(const ProtocolDriver& protocol, const scenario::Scenario& like,
-                                const ShrinkGuard& guard) {
-  constexpr std::uint16_t kFewest = 3;
+                                std::uint16_t min_replicas, const ShrinkGuard& guard) {
   std::vector<RunSpec> specs;
   const auto add = [&](std::uint16_t replicas) {
     scenario::Scenario small = like;
     small.steps.clear();
     small.replicas = replicas;
     auto spec = SpecOfScenario(protocol, small);
-    if (!spec.ok() || !guard.AdmitsSetup(small)) return false;
+    if (!spec.ok() || !guard.AdmitsSetup(small)) return;
     if (!protocol.Begin(*spec, {0, std::make_unique<QuietAdversary>(), nullptr, nullptr}, "").ok())
-      return false;
+      return;
     specs.push_back(*std::move(spec));
-    return true;
   };
-  for (std::uint16_t replicas = kFewest; replicas < like.replicas && like.groups[0] == 0;
+  for (std::uint16_t replicas = min_replicas; replicas < like.replicas && like.groups[0] == 0;
        ++replicas) {
-    if (add(replicas)) break;
+    add(replicas);
   }
   add(like.replicas);
   return specs;
@@ -112,10 +111,10 @@ RunOutcome MakeRun(const ProtocolDriver& protocol, const RunSpec& spec, SwarmSha
 }
 
 std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& protocol,
-                                       const scenario::Scenario& like, const ShrinkGuard& guard,
-                                       const RunFilter& filter, std::size_t most,
-                                       const std::function<bool()>& stop) {
-  std::vector<RunSpec> specs = SmallSpecs(protocol, like, guard);
+                                       const scenario::Scenario& like, std::uint16_t min_replicas,
+                                       const ShrinkGuard& guard, const RunFilter& filter,
+                                       std::size_t most, const std::function<bool()>& stop) {
+  std::vector<RunSpec> specs = SmallSpecs(protocol, like, min_replicas, guard);
   if (specs.empty() || !like.disks.empty()) return {};
   std::vector<SwarmShape> shapes;
   for (RunSpec& spec : specs) {
@@ -123,8 +122,10 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
     shapes.push_back(protocol.ShapeOf(spec));
   }
   if (strategy == Strategy::kSprints && !shapes[0].files) return {};
-  // Three of four runs have the fewest replicas.
-  const auto which = [&](std::uint64_t number) { return number % 4 == 3 ? specs.size() - 1 : 0; };
+  // Small clusters get most runs. After a hit, no run has more than that one.
+  std::size_t sizes = specs.size();
+  std::vector<std::size_t> size_of_run;
+  const auto which = [&](std::uint64_t number) { return size_of_run[number]; };
   const auto spec_of = [&](std::uint64_t number) {
     return strategy == Strategy::kWalks ? SpecOfWalk(specs[which(number)], guard, number)
                                         : SpecOfSprint(specs[which(number)], guard, number);
@@ -132,15 +133,19 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
   const auto walk = [&](std::uint64_t number, RunObserver* observer) {
     return MakeRun(protocol, spec_of(number), shapes[which(number)], strategy, number, observer);
   };
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> hits;  // steps and number
-  for (std::uint64_t number = 0; hits.size() < 8 * most && !stop(); ++number) {
+  std::vector<std::tuple<std::size_t, std::uint64_t, std::uint64_t>> hits;  // size, steps, number
+  for (std::uint64_t number = 0; (sizes > 1 || hits.size() < 8 * most) && !stop(); ++number) {
+    size_of_run.push_back(Draw(number, 2) %
+                          (number % 2 == 0 ? std::min<std::size_t>(sizes, 2) : sizes));
     const RunOutcome outcome = walk(number, nullptr);
-    if (filter(outcome)) hits.emplace_back(outcome.steps, number);
+    if (!filter(outcome)) continue;
+    hits.emplace_back(which(number), outcome.steps, number);
+    sizes = which(number) + 1;
   }
   std::sort(hits.begin(), hits.end());
   hits.resize(std::min(hits.size(), most));
   std::vector<scenario::Scenario> found;
-  for (const auto& [steps, number] : hits) {
+  for (const auto& [size, steps, number] : hits) {
     ScenarioRecorder recorder(spec_of(number), protocol.name(), protocol.usual_config(),
                               protocol.network());
     found.push_back(recorder.Finish(walk(number, &recorder)));
@@ -157,16 +162,18 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
 
 std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
-                                            const ShrinkGuard& guard, const RunFilter& filter,
-                                            std::size_t most, const std::function<bool()>& stop) {
-  return FindBy(Strategy::kWalks, protocol, like, guard, filter, most, stop);
+                                            std::uint16_t min_replicas, const ShrinkGuard& guard,
+                                            const RunFilter& filter, std::size_t most,
+                                            const std::function<bool()>& stop) {
+  return FindBy(Strategy::kWalks, protocol, like, min_replicas, guard, filter, most, stop);
 }
 
 std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
                                               const scenario::Scenario& like,
-                                              const ShrinkGuard& guard, const RunFilter& filter,
-                                              std::size_t most, const std::function<bool()>& stop) {
-  return FindBy(Strategy::kSprints, protocol, like, guard, filter, most, stop);
+                                              std::uint16_t min_replicas, const ShrinkGuard& guard,
+                                              const RunFilter& filter, std::size_t most,
+                                              const std::function<bool()>& stop) {
+  return FindBy(Strategy::kSprints, protocol, like, min_replicas, guard, filter, most, stop);
 }
 
 }  // namespace stampede

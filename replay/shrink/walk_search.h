@@ -21,15 +21,17 @@ using RunFilter = std::function<bool(const RunOutcome&)>;
 // the guard admits. `stop` is polled before each run.
 std::vector<scenario::Scenario> FindByWalks(const ProtocolDriver& protocol,
                                             const scenario::Scenario& like,
-                                            const ShrinkGuard& guard, const RunFilter& filter,
-                                            std::size_t most, const std::function<bool()>& stop);
+                                            std::uint16_t min_replicas, const ShrinkGuard& guard,
+                                            const RunFilter& filter, std::size_t most,
+                                            const std::function<bool()>& stop);
 
 // The same for nodes with files, which walks do not damage. Its runs are sprints with those
 // crashes and faults of files that the guard admits, and with next to nothing else.
 std::vector<scenario::Scenario> FindBySprints(const ProtocolDriver& protocol,
                                               const scenario::Scenario& like,
-                                              const ShrinkGuard& guard, const RunFilter& filter,
-                                              std::size_t most, const std::function<bool()>& stop);
+                                              std::uint16_t min_replicas, const ShrinkGuard& guard,
+                                              const RunFilter& filter, std::size_t most,
+                                              const std::function<bool()>& stop);
 
 }  // namespace stampede
 

@@ -16,7 +16,7 @@ stampede_library(hunt
     files/output_file.h files/text_style.h
     findings/finding_page.h findings/finding_report.h findings/history_page.h findings/last_events.h
     findings/other_causes.h findings/scenario_files.h findings/shrink_budget.h findings/shrink_within.h
-    findings/ineffective_steps.h findings/without_defect.h
+    findings/ineffective_steps.h findings/shrinker.h findings/without_defect.h
     folder/corpus.h folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h
     folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h
     internal/evidence.h internal/hunt_cases.h internal/sabotage_audit.h internal/stored_verdict.h
@@ -31,7 +31,7 @@ stampede_library(hunt
     files/figures.cc files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc
     findings/finding_page.cc findings/finding_report.cc findings/history_page.cc findings/scenario_files.cc
     findings/finding_text.cc findings/other_causes.cc findings/shrink_budget.cc findings/shrink_within.cc
-    findings/ineffective_steps.cc findings/without_defect.cc
+    findings/ineffective_steps.cc findings/shrink_passes.cc findings/shrinker.cc findings/without_defect.cc
     folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc folder/hunt_recorder.cc
     folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc folder/resume.cc
     internal/evidence.cc internal/hunt_cases.cc internal/sabotage_audit.cc internal/stored_verdict.cc

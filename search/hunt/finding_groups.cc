@@ -62,6 +62,11 @@ bool FindingGroups::IsReporting() {
 }
 
 void FindingGroups::Keep(FindingReport report) {
+  // Of two steps that together break an invariant, either may come last.
+  for (const auto& [id, group] : groups_) {
+    if (!report.outline.empty() && report.outline == group.report.outline)
+      report.signature = group.report.signature;
+  }
   if (setup_.folder != nullptr) {
     const auto group =
         setup_.folder->KeepStory(report, SignatureOf(*report.outcome.violation),
@@ -79,7 +84,7 @@ void FindingGroups::PutIntoGroup(FindingReport report) {
   reported_[report.run.value_or(0)] = id;
   const auto length = [](const FindingReport& each) {
     // A report that was not shrunk is the longest.
-    const std::size_t steps = each.scenario_steps.size();
+    const std::size_t steps = each.size();
     return std::pair(steps == 0 ? ~std::size_t{0} : steps, each.run.value_or(0));
   };
   const auto known = groups_.find(id);
@@ -133,45 +138,57 @@ absl::Status FindingGroups::ReportFirst(const Finding& finding, const std::atomi
 }
 
 // A finding that no group so far explains is shrunk too, and begins a group if it needs other
-// faults. Shrinking is dear, so each such try that brings nothing new lowers the demands.
+// faults or fails elsewhere. Shrinking is slow, so each such try that brings nothing new lowers the
+// demands.
 std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& alike,
                                              const std::atomic<bool>& stop) {
   using internal::Proof;
   std::vector<std::string> ids = {reported_.at(alike[0]->run)};  // of the groups
   std::vector<std::string> sorted = ids;                         // by finding
-  const auto& first = groups_.at(ids[0]).report.needs;
-  std::vector<std::vector<std::string>> needs = {first.value_or(std::vector<std::string>())};
+  const auto traits_of = [](const FindingReport& report) {
+    return internal::GroupTraits{report.needs.value_or(std::vector<std::string>()),
+                                 {report.story_signature}};
+  };
+  std::vector traits = {traits_of(groups_.at(ids[0]).report)};
   CallOptions call;
   call.stop = [&stop] { return stop.load(); };
-  const bool can_tell = first.has_value() && setup_.options.shrink.has_value();
+  const bool can_tell =
+      groups_.at(ids[0]).report.needs.has_value() && setup_.options.shrink.has_value();
   for (int in_vain = 0; can_tell && sorted.size() < alike.size() && !stop;) {
     const Proof proof = in_vain < 2   ? Proof::kFailsWithThem
                         : in_vain < 4 ? Proof::kHasThem
                                       : Proof::kNone;
-    const auto explained = internal::ExplainByCauses(std::span(alike).subspan(sorted.size()), needs,
-                                                     proof, *setup_.runs, executor_, call);
+    const auto explained = internal::ExplainByGroups(std::span(alike).subspan(sorted.size()),
+                                                     traits, proof, *setup_.runs, executor_, call);
     if (!explained.has_value()) {  // a run without some of its faults has ended its process
       if (proof != Proof::kFailsWithThem) break;
       in_vain = 2;
       continue;
     }
-    for (const std::uint64_t group : *explained) sorted.push_back(ids.at(group));
+    for (const std::uint64_t group : explained->groups) sorted.push_back(ids.at(group));
     if (sorted.size() == alike.size()) break;
 
     const Finding& finding = *alike[sorted.size()];
     const auto known = reported_.find(finding.run);
     auto report =
         known != reported_.end() ? groups_.at(known->second).report : Report(finding, stop);
-    const auto own = report.ok() ? report->needs : std::nullopt;
-    const auto same = own.has_value() ? std::ranges::find(needs, *own) : needs.begin();
-    if (same != needs.end()) {
-      ++in_vain;
-      sorted.push_back(ids[static_cast<std::size_t>(same - needs.begin())]);
-      continue;
+    std::size_t group = 0;
+    if (report.ok() && report->needs.has_value()) {
+      const internal::GroupTraits own = traits_of(*report);
+      // Only causes tell the findings of binaries apart.
+      const auto same = std::ranges::find(traits, own.needs, &internal::GroupTraits::needs);
+      group = static_cast<std::size_t>(same - traits.begin());
+      if (same == traits.end() || !report->outline.empty()) {
+        if (known == reported_.end()) Keep(*std::move(report));
+        group = static_cast<std::size_t>(std::ranges::find(ids, reported_.at(finding.run)) -
+                                         ids.begin());
+      }
+      if (group == ids.size()) traits.push_back(own);
     }
-    if (known == reported_.end()) Keep(*std::move(report));
-    needs.push_back(*own);
-    sorted.push_back(ids.emplace_back(reported_.at(finding.run)));
+    if (group < ids.size()) ++in_vain;
+    if (group == ids.size()) ids.push_back(reported_.at(finding.run));
+    traits[group].sites.insert(explained->next_site);
+    sorted.push_back(ids[group]);
   }
   sorted.resize(alike.size(), ids[0]);
   return sorted;
@@ -205,12 +222,23 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
   }
   std::map<std::uint64_t, std::string> group_of;  // by run
   for (const std::string& signature : signatures) {
-    const std::vector<const Finding*>& alike = by_signature[signature];
-    if (!reported_.contains(alike[0]->run)) continue;
-    const std::vector<std::string> sorted = Sort(alike, stop);
-    for (std::size_t i = 0; i < alike.size(); ++i) {
-      group_of[alike[i]->run] = sorted[i];
-      signatures_tell &= sorted[i] == sorted[0];
+    const std::uint64_t first = by_signature[signature][0]->run;
+    if (!reported_.contains(first)) continue;
+    // However many findings there are, each handler gets a report.
+    std::map<std::string, std::vector<const Finding*>> by_handler;
+    for (const Finding* finding : by_signature[signature]) {
+      const Violation& violation = *finding->outcome.violation;
+      const bool tells = setup_.options.shrink.has_value() && !IsKnownByPlace(violation);
+      by_handler[tells ? violation.handler : ""].push_back(finding);
+    }
+    for (const auto& [handler, alike] : by_handler) {
+      if (auto status = ReportFirst(*alike[0], stop, finished); !status.ok()) return status;
+      if (!reported_.contains(alike[0]->run)) continue;
+      const std::vector<std::string> sorted = Sort(alike, stop);
+      for (std::size_t i = 0; i < alike.size(); ++i) {
+        group_of[alike[i]->run] = sorted[i];
+        signatures_tell &= sorted[i] == reported_.at(first);
+      }
     }
   }
   if (setup_.folder != nullptr) {

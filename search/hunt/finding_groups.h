@@ -23,9 +23,9 @@
 
 namespace stampede {
 
-// Reports the first finding of each violation signature, so the choice does not depend on
-// interruptions of the hunt, and a few later ones that other faults seem to cause. Reports with the
-// same signature form a group, which keeps the shortest report. The comment on Finding (hunt.h)
+// Reports the first finding of each violation signature and handler, so the choice does not depend
+// on interruptions of the hunt, and a few later ones that other faults seem to cause. Reports with
+// the same signature form a group, which keeps the shortest report. The comment on Finding (hunt.h)
 // defines these terms.
 class FindingGroups {
  public:

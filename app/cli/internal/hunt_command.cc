@@ -475,7 +475,12 @@ class OneHunt {
       if (known_.Allows(group)) allowed_.insert(group.report.signature);
       if (options_.human()) {
         std::cout << "\n"
-                  << (known ? "Known, as " + group.id + " of the corpus:\n" : "")
+                  << (known ? "Known, as " + group.id + " of the corpus" +
+                                  (IsKnownByPlace(*group.report.outcome.violation)
+                                       ? ""
+                                       : " (probably: it fails in the same way)") +
+                                  ":\n"
+                            : "")
                   << Shown(group.report);
         if (options_.allow_known && !known && !group.report.needs.has_value() &&
             !IsKnownByPlace(*group.report.outcome.violation))

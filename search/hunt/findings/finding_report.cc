@@ -11,6 +11,7 @@
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/process/run_executor.h"
+#include "stampede/replay/readable.h"
 
 namespace stampede {
 namespace {
@@ -33,7 +34,9 @@ report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDrive
     report.signature = shrunk->signature;
     report.story_signature = shrunk->story_signature;
     report.needs = shrunk->needs;
+    report.outline = shrunk->outline;
   }
+  report.actions = CountActions(shrunk->test ? *shrunk->test : shrunk->shrunk.scenario);
   for (const scenario::Step& step :
        (shrunk->test ? *shrunk->test : shrunk->shrunk.scenario).steps) {
     report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));

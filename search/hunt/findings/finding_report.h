@@ -53,12 +53,16 @@ struct FindingReport {
   bool is_small_plan = false;     // see ShrinkReport
   bool has_logs = false;          // they are beside `trace_file`
   std::string save_command = {};  // for display only; it is not stored
+  std::uint64_t actions = 0;  // of the scenario, see CountActions(); 0 in files of earlier releases
+  std::string outline = {};   // see ShrinkReport
 
   void SetCauses(report::Causes told) {
     causes = std::move(told.lines);
     asides = std::move(told.asides);
     worths = std::move(told.worths);
   }
+
+  std::uint64_t size() const { return actions > 0 ? actions : scenario_steps.size(); }
 
   // The violation of the run whose steps the report shows.
   const Violation& shown_violation() const {
@@ -68,7 +72,8 @@ struct FindingReport {
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
-                  asides, story_signature, needs, strategy, worths, is_small_plan, has_logs)
+                  asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
+                  actions, outline)
   STAMPEDE_LEFT_OUT(save_command)
 };
 

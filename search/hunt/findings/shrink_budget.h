@@ -9,19 +9,19 @@
 
 namespace stampede::internal {
 
+struct ShrinkPlan;
+
 class ShrinkBudget {
  public:
   // REQUIRES: `limits` outlive this.
-  ShrinkBudget(const ShrinkLimits& limits, const ProtocolDriver& protocol);
+  ShrinkBudget(const ShrinkLimits& limits, const ShrinkPlan& plan, std::size_t steps_before);
 
   // The runs end their process or never end, so a limit of runs alone might mean hours.
   void NoteDearRuns() { counts_events_ = !limits_.time.has_value(); }
   // Counts a run that a child has made. Those of this thread count by themselves.
   void NoteRunInChild(const RunOutcome& outcome);
-  // Counts the work of a scenario's steps. Call it after its run.
-  void NoteScenario(const scenario::Scenario& scenario) {
-    events_ = Spent() + 2 * scenario.steps.size();
-  }
+  // Counts the work of a scenario's steps, and reports progress. Call it after its run.
+  void NoteScenario(const scenario::Scenario& scenario, bool has_failed);
 
   // The events of all runs so far, and what each start costs in events.
   std::uint64_t Spent();
@@ -29,13 +29,13 @@ class ShrinkBudget {
   std::uint64_t usual_events() const { return usual_events_; }
   std::chrono::duration<double> elapsed() const { return Clock::now() - start_; }
 
-  // Whether no further phase may begin.
+  // Whether no further pass may begin.
   bool IsStopped();
-  // Whether the current phase has used its `share` of the limits. Call it before every run.
+  // Whether the current pass has used its `share` of the limits. Call it before every run.
   bool IsOver();
 
-  double share = 1;  // the fraction of the limits usable by the end of the current phase
-  bool reached_limit = false;
+  double share = 1;  // the fraction of the limits usable by the end of the current pass
+  std::uint64_t runs = 0;
   bool cut_short = false;  // see ShrinkReport
 
  private:
@@ -47,6 +47,8 @@ class ShrinkBudget {
   std::uint64_t events_of_start_;
   bool counts_events_;
   std::uint64_t seen_runs_;
+  std::size_t steps_before_;
+  std::size_t fewest_steps_;
   std::uint64_t events_ = 0;
   std::uint64_t tried_ = 0;
 };

@@ -60,14 +60,13 @@ struct ShrinkReport {
   std::optional<std::vector<std::string>> needs;
   std::vector<int> worths;                  // of `causes`
   std::map<std::string, std::string> logs;  // see report::Causes
-  bool is_small_plan = false;               // see small_plans.h
+  bool is_small_plan = false;               // it is a new run, with some of the faults
   std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test
+  std::string outline;                      // that of its FailureSite, with `needs`
 };
 
-// Shrinks `scenario` both as a scenario and as an exact schedule, and keeps the result that is
-// shorter to read. If that is long, looks for other runs that fail alike. Each candidate passes a
-// ShrinkGuard. At a limit, returns the best result so far. Fails if the scenario does not fit the
-// protocol or violates no invariant.
+// Runs the passes of the protocol's adapter (shrinker.h). At a limit, returns the best result so
+// far. Fails if the scenario does not fit the protocol or violates no invariant.
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
                                           const ProtocolDriver& protocol,
                                           const scenario::Scenario& scenario);

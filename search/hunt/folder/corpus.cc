@@ -9,14 +9,16 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/findings/other_causes.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/process/run_executor.h"
+#include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/scenario_faults.h"
 #include "stampede/replay/shrink/shrink.h"
-#include "stampede/sim/traits_of_runs.h"
+#include "stampede/scenarios/internal/earlier_wording.h"
 
 namespace stampede {
 namespace {
@@ -75,15 +77,13 @@ absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
   return verdict;
 }
 
-// Earlier releases left the faults of threads and server processes out of an entry's causes.
-// `violation` is that of the run of `failing`.
-std::string CurrentSignature(const CorpusEntry& entry, const ProtocolDriver& protocol,
-                             const scenario::Scenario& failing, const Violation& violation) {
-  if (!HasThreads(protocol.vocabulary()) || !entry.tells_causes || IsKnownByPlace(violation))
-    return entry.signature;
-  const std::string story = internal::CallKeepingStart(
-      protocol, failing, [&] { return StorySignature(protocol, failing); });
-  if (story.empty() || !entry.signature.starts_with(story)) return entry.signature;
+// Signatures change with releases, and with the marks in the code. `violation` is that of the run
+// of `failing`. If that fails in another handler than the entry did, it may be another bug.
+void AddCurrentSignatures(const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                          const Violation& violation, CorpusEntry& entry) {
+  if (IsKnownByPlace(violation)) return;
+  const internal::FailureSite site = internal::SiteKeepingStart(protocol, failing);
+  if (site.head.empty() || !entry.signature.starts_with(site.head)) return;
   const auto fails = [&](const scenario::Scenario& other) {
     return SignatureOf(violation) == internal::CallKeepingStart(protocol, other, [&] {
              const RunOutcome run =
@@ -91,7 +91,9 @@ std::string CurrentSignature(const CorpusEntry& entry, const ProtocolDriver& pro
              return run.violation.has_value() ? SignatureOf(*run.violation) : "";
            });
   };
-  return internal::SignatureWithCauses(story, internal::NeededCauses(failing, protocol, fails));
+  const std::vector<std::string> needs = internal::NeededCauses(failing, protocol, fails);
+  for (const std::string& one : {site.signature, site.outline})
+    entry.signatures.push_back(internal::SignatureWithCauses(one, needs));
 }
 
 // Sets `violation` for any invariant. There is no short hunt, which could find another bug.
@@ -113,8 +115,8 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     if (!result.ok()) return result.status();
     if (const auto& violation = result->run.violation) {
       verdict.violation = violation->invariant;
-      verdict.entry.signature =
-          CurrentSignature(entry, protocol, rechecked.failing.value_or(scenario), *violation);
+      AddCurrentSignatures(protocol, rechecked.failing.value_or(scenario), *violation,
+                           verdict.entry);
     }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
@@ -158,6 +160,11 @@ bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
   const Violation& violation = *report.outcome.violation;
   // Without its causes, a finding looks like any other bug that breaks this invariant.
   if (entry.tells_causes && !report.needs.has_value() && !IsKnownByPlace(violation)) return false;
+  if (!entry.signatures.empty() && report.needs.has_value()) {
+    return std::ranges::any_of(entry.signatures, [&](const std::string& one) {
+      return !one.empty() && (one == report.signature || one == report.outline);
+    });
+  }
   if (entry.signature == report.signature) return true;
   if (entry.invariant != violation.invariant) return false;
   const auto without_lines = [](std::string text) {
@@ -170,8 +177,10 @@ bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
   const auto of_summary = [&](const std::string& summary) {
     return without_lines(SignatureOf({violation.invariant, summary, {}, 0, {}, {}}));
   };
-  return !entry.tells_causes && (entry.signature == report.story_signature ||
-                                 of_summary(entry.summary) == of_summary(violation.summary));
+  return !entry.tells_causes &&
+         (entry.signature == report.story_signature ||
+          of_summary(entry.summary) == of_summary(violation.summary) ||
+          of_summary(entry.summary) == of_summary(internal::SummaryBeforeKinds(violation)));
 }
 
 absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
@@ -181,7 +190,8 @@ absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
   entry.invariant = report.outcome.violation->invariant;
   entry.summary = report.outcome.violation->summary;
   entry.run_seed = report.outcome.seed;
-  entry.actions = report.scenario_steps.size();
+  entry.actions = report.size();
+  if (report.needs.has_value()) entry.signatures = {report.signature, report.outline};
   entry.replay_command = report.replay_command;
   entry.added = UtcNow();
   // A provisional signature equals no other, so such an entry excuses nothing.
@@ -311,7 +321,11 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
     CorpusEntry shorter = entry;
     if (!report->signature.empty()) shorter.signature = report->signature;
     if (shorter.signature != entry.signature) shorter.id = GroupId(shorter.signature);
-    shorter.actions = report->shrunk.scenario.steps.size();
+    shorter.actions = CountActions(report->test.value_or(report->shrunk.scenario));
+    for (const std::string& one : {report->signature, report->outline}) {
+      if (report->needs.has_value() && std::ranges::count(shorter.signatures, one) == 0)
+        shorter.signatures.push_back(one);
+    }
     return Shorter(shorter, ShrunkFile(*report, protocol, entry.replay_command));
   };
   const auto called = RunExecutor(limits).CallTrying(

@@ -27,12 +27,15 @@ struct CorpusEntry {
   std::string invariant;
   std::string summary;
   std::uint64_t run_seed = 0;
-  std::uint64_t actions = 0;  // the number of steps in the scenario
+  std::uint64_t actions = 0;  // of the scenario; earlier releases counted its steps
   std::string replay_command;
   std::string added;          // UTC
   bool tells_causes = false;  // the signature is of a version that tells findings by their faults
+  // All that a finding may match: `signature`, the outline of its steps, and after RunEntry() both
+  // as this build computes them from the scenario.
+  std::vector<std::string> signatures = {};
   STAMPEDE_FIELDS(CorpusEntry, id, protocol, defect, signature, invariant, summary, run_seed,
-                  actions, replay_command, added, tells_causes)
+                  actions, replay_command, added, tells_causes, signatures)
 };
 
 // The entries of `protocol` (empty: of all protocols), sorted by id. A missing folder has none.

@@ -202,7 +202,7 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const
   group.summary = violation.summary;
   group.run = report.run.value_or(0);
   group.run_seed = report.outcome.seed;
-  group.actions = report.scenario_steps.size();
+  group.actions = report.size();
   group.replay_command = replay_command;
   group.kinds = {kind};
   // A provisional report is made again when the hunt resumes.

@@ -1,4 +1,4 @@
-#include "stampede/replay/shrink/small_plans.h"
+#include "stampede/binaries/small_plans.h"
 
 #include <algorithm>
 #include <map>

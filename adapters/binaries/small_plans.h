@@ -1,8 +1,8 @@
 // Small runs that are made of the faults and operations of a long one, for binaries. Their exact
 // run cannot be kept: without any one step, hundreds of later ones name other segments. So a plan
 // takes up to three of the run's faults, early and under a steady load, and names no segment.
-#ifndef STAMPEDE_REPLAY_SHRINK_SMALL_PLANS_H_
-#define STAMPEDE_REPLAY_SHRINK_SMALL_PLANS_H_
+#ifndef STAMPEDE_BINARIES_SMALL_PLANS_H_
+#define STAMPEDE_BINARIES_SMALL_PLANS_H_
 
 #include <cstdint>
 #include <vector>
@@ -39,4 +39,4 @@ scenario::Scenario WithTimedActions(const ProtocolDriver& protocol, scenario::Sc
 
 }  // namespace stampede::internal
 
-#endif  // STAMPEDE_REPLAY_SHRINK_SMALL_PLANS_H_
+#endif  // STAMPEDE_BINARIES_SMALL_PLANS_H_

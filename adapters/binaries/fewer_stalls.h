@@ -1,6 +1,6 @@
 // From the random stalls of a run to the few that its violation needs, each with its name.
-#ifndef STAMPEDE_REPLAY_SHRINK_FEWER_STALLS_H_
-#define STAMPEDE_REPLAY_SHRINK_FEWER_STALLS_H_
+#ifndef STAMPEDE_BINARIES_FEWER_STALLS_H_
+#define STAMPEDE_BINARIES_FEWER_STALLS_H_
 
 #include <functional>
 #include <optional>
@@ -27,4 +27,4 @@ scenario::Scenario WithFewerStalls(const scenario::Scenario& named,
 
 }  // namespace stampede::internal
 
-#endif  // STAMPEDE_REPLAY_SHRINK_FEWER_STALLS_H_
+#endif  // STAMPEDE_BINARIES_FEWER_STALLS_H_

@@ -1,4 +1,4 @@
-#include "stampede/replay/shrink/fewer_stalls.h"
+#include "stampede/binaries/fewer_stalls.h"
 
 #include <algorithm>
 #include <iterator>

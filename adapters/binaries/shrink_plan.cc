@@ -1,0 +1,85 @@
+#include "stampede/binaries/shrink_plan.h"
+
+#include <utility>
+
+#include "stampede/binaries/fewer_stalls.h"
+#include "stampede/binaries/small_plans.h"
+#include "stampede/hunt/findings/shrinker.h"
+#include "stampede/replay/readable.h"
+#include "stampede/replay/shrink/aimed_plans.h"
+#include "stampede/sim/traits_of_runs.h"
+
+namespace stampede::internal {
+namespace {
+
+using scenario::Scenario;
+
+constexpr std::size_t kFewActions = 10;
+
+// Most runs have stalls, and most violations need none.
+void RemoveStalls(Shrinker& shrinker) {
+  shrinker.Rewrite(WithoutStalls(shrinker.best().scenario));
+}
+
+void FindSmallPlan(Shrinker& shrinker) {
+  constexpr std::uint64_t kMaxPlans = 60;
+  const Scenario plain = WithoutStalls(shrinker.best().scenario);
+  if (CountActions(plain) <= kFewActions) return;
+  // Without its stalls the run is another, so only a plan can show that they are needless. If they
+  // are needed, no plan fails.
+  if (plain != shrinker.best().scenario) shrinker.budget().share = 0.45;
+  const auto is_done = [&](const Scenario& plan) {
+    return shrinker.budget().IsOver() || shrinker.TrySmallPlan(plan);
+  };
+  // A plan without message numbers follows changes of the code better, so some come first.
+  const SmallPlans plans(shrinker.protocol(), plain);
+  for (std::uint64_t number = 0; number < kMaxPlans && !shrinker.is_small_plan(); ++number) {
+    if (is_done(plans.Draw(number))) return;
+    if (number == kMaxPlans / 4 && HasServerFaults(shrinker.protocol().vocabulary()))
+      TryAimedPlans(shrinker.protocol(), shrinker.original(), is_done);
+  }
+}
+
+void NameStalls(Shrinker& shrinker) {
+  const Scenario& whole = shrinker.best().scenario;
+  if (!HasRandomStalls(whole)) return;
+  const Scenario named = WithNamedStalls(shrinker.protocol(), whole);
+  if (!shrinker.Fails(named)) return;
+  Scenario fewer = WithFewerStalls(
+      named, [&](const Scenario& variant) { return shrinker.Fails(variant); },
+      [&] { return shrinker.budget().IsOver(); });
+  // One step for all stalls is easier to read than a hundred.
+  if (CountActions(fewer) <= CountActions(whole) + kFewActions) shrinker.Rewrite(std::move(fewer));
+}
+
+// These forms survive the removal of earlier steps. A plan has them already.
+void ReplaceNamesWithTimes(Shrinker& shrinker) {
+  if (shrinker.is_small_plan()) return;
+  ReplaceDropsWithCuts(shrinker);
+  shrinker.Rewrite(WithTimedActions(shrinker.protocol(), shrinker.best().scenario));
+}
+
+void ReduceSteps(Shrinker& shrinker) {
+  shrinker.Offer(shrinker.Reduce(shrinker.best().scenario));
+}
+
+constexpr ShrinkPass kPasses[] = {{RemoveStalls, ShrinkPass::kOutcomes, 1},
+                                  {FindSmallPlan, ShrinkPass::kThisProcess, 0.7},
+                                  {NameStalls, ShrinkPass::kThisProcess, 0.85},
+                                  {ReplaceNamesWithTimes, ShrinkPass::kThisProcess, 1},
+                                  {ReduceSteps, ShrinkPass::kOutcomes, 1}};
+
+}  // namespace
+
+const ShrinkPlan* ShrinkPlanOfBinaries() {
+  static constexpr ShrinkPlan kPlan = {
+      .passes = kPasses,
+      .events = 650'000,  // about two minutes
+      .events_of_start = 1'000,
+      .liveness_divisor = 4,
+      .min_step_timeout = std::chrono::seconds(1),  // a start is a step
+      .coarse = Milliseconds(500)};
+  return &kPlan;
+}
+
+}  // namespace stampede::internal

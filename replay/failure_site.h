@@ -1,0 +1,42 @@
+// Where in the code under test a run fails, as far as its steps show. It omits numbers, times and
+// node names. docs/hunt-folder.md says how often this tells two bugs apart, or one from itself.
+#ifndef STAMPEDE_REPLAY_FAILURE_SITE_H_
+#define STAMPEDE_REPLAY_FAILURE_SITE_H_
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "stampede/core/fields.h"
+#include "stampede/replay/driver/protocol_driver.h"
+
+namespace stampede::internal {
+
+// All members are empty if the run does not fail.
+struct FailureSite {
+  // The invariant, and the role and input of the violating step. The signatures of all releases
+  // begin like this.
+  std::string head;
+  // `head`, the step's marks and the violation's kind. A client's step and the end of a sync only
+  // reveal a failure, so the replica's step that led to them is added. A stuck run has the messages
+  // of its loop instead.
+  std::string signature;
+  std::string handler;             // `signature` without the marks
+  std::vector<std::string> marks;  // those of `signature`; sorted
+  std::vector<std::string> path;   // the types of all inputs, and all marks; sorted
+  // Equal for runs with the same violation and the same steps in any order.
+  std::string outline;
+  STAMPEDE_FIELDS(FailureSite, head, signature, handler, marks, path, outline)
+};
+
+// Whether `part` fails in the handler of `whole`, and executes no code that `whole` does without.
+bool IsWithin(const FailureSite& part, const FailureSite& whole);
+
+// `make` makes the run with the given outputs. REQUIRES for both: no step ends the process.
+FailureSite SiteOf(const Vocabulary& vocabulary,
+                   const std::function<RunOutcome(const RunOutputs&)>& make);
+FailureSite SiteOf(const ProtocolDriver& protocol, const scenario::Scenario& scenario);
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_REPLAY_FAILURE_SITE_H_
