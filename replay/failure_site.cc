@@ -56,17 +56,23 @@ void AddHandler(std::span<const SiteStep> steps, const Vocabulary& words, Failur
 
 // The types of messages that repeat in the last quarter of the run.
 std::string LoopOf(std::span<const SiteStep> steps, const Vocabulary& words) {
-  constexpr int kOften = 5;
-  std::map<std::string, int> times;
+  const std::size_t often = std::max<std::size_t>(5, steps.size() / 400);
+  std::map<std::string, std::size_t> times;
   std::set<std::string> loop;
   for (const SiteStep& step : steps.last(steps.size() / 4)) {
     const std::string type = TypeOfInput(step.cause.packed_name, words);
-    if (step.input == InputKind::kReceive && ++times[type] == kOften) loop.insert(type);
+    if (step.input == InputKind::kReceive && ++times[type] == often) loop.insert(type);
   }
   return absl::StrJoin(loop, ", ");
 }
 
 }  // namespace
+
+bool AreFarApart(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+  const auto shared = std::ranges::count_if(
+      a, [&b](const std::string& one) { return std::ranges::count(b, one) > 0; });
+  return !a.empty() && !b.empty() && 3 * shared < std::ssize(a) + std::ssize(b);
+}
 
 // A step of a large run often does something else as well, so `part` may lack some of its marks.
 bool IsWithin(const FailureSite& part, const FailureSite& whole) {

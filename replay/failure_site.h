@@ -32,6 +32,10 @@ struct FailureSite {
 // Whether `part` fails in the handler of `whole`, and executes no code that `whole` does without.
 bool IsWithin(const FailureSite& part, const FailureSite& whole);
 
+// Whether the paths of two shrunk runs share less than half of what they have together. They are
+// then likely to be two bugs, even at one site. False if a path is empty.
+bool AreFarApart(const std::vector<std::string>& a, const std::vector<std::string>& b);
+
 // `make` makes the run with the given outputs. REQUIRES for both: no step ends the process.
 FailureSite SiteOf(const Vocabulary& vocabulary,
                    const std::function<RunOutcome(const RunOutputs&)>& make);

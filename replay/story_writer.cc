@@ -7,6 +7,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -99,7 +100,10 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
   } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
     OnLost(drop->message, Loss::kDropped);
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
-    NoteFaults(now, change->faults);
+    // A reader of tags shows the jumps at the steps that they affect.
+    FaultState faults = change->faults;
+    if (tags_lines_ && !StepsAreOpaque(vocabulary_)) faults.ClearJumps();
+    NoteFaults(now, faults);
   } else if (std::holds_alternative<BeginExam>(command)) {
     Between(ShowMilliseconds(now), "", "the cluster has recovered, and the exam begins");
   }  // other commands show up as the steps that they cause, or as lost messages

@@ -79,7 +79,7 @@ std::string internal::RenameNodesIn(std::string_view text,
 
 std::string ClusterLayout::WithNames(std::string_view text) const {
   if (!is_declared()) return std::string(text);
-  return ReplaceWords(text, true, [&](std::string_view rest, std::size_t word, std::string& done) {
+  return ReplaceWords(text, false, [&](std::string_view rest, std::size_t word, std::string& done) {
     const auto node = NodeId::Parse(rest.substr(0, word));
     if (node.has_value()) done += NameOf(*node);
     return node.has_value() ? word : 0;

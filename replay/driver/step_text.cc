@@ -56,6 +56,8 @@ void StepText::Write(const StepView& step, bool with_state, ValueWriter& out) co
   WriteField(out, "step", step.step);
   WriteField(out, "at", step.at);
   WriteField(out, "node", step.node);
+  if (nodes_.layout().is_declared())
+    WriteField(out, "node_name", nodes_.layout().NameOf(step.node));
   WriteField(out, "name", ShowInputName(step.cause.packed_name, nodes_.facts().vocabulary));
   if (step.cause.step != 0) WriteField(out, "because", step.cause.step);
   out.Key("input");

@@ -30,6 +30,7 @@ std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const N
     const NamedInText named = NamedIn(*violation, steps.size(), nodes);
     open = named.steps;
     for (const NodeId node : named.nodes) open.push_back(latest[nodes.SlotOf(node)]);
+    if (violation->nodes.empty()) open.insert(open.end(), latest.begin(), latest.end());
   }
   std::vector<bool> seen(steps.size() + 1, false);
   std::vector<std::uint64_t> past;
@@ -44,6 +45,11 @@ std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const N
   }
   std::sort(past.begin(), past.end());
   return past;
+}
+
+bool HidesState(const RunControl& run) {
+  const auto* own = dynamic_cast<const AnyRun*>(&run);
+  return own != nullptr && own->Fork() == nullptr;
 }
 
 std::vector<std::uint64_t> EndOfCausalPast(const RecordedRun& run, std::size_t most) {

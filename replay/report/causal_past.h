@@ -10,8 +10,8 @@
 
 namespace stampede::report {
 
-// The steps that the violation names, the latest change of each node that it names, and all their
-// causes, in order. Without a violation, the last
+// The steps that the violation names, the latest change of each of its `nodes` (of all nodes, if it
+// has none), and all their causes, in order. Without a violation, the last
 // step and its causes. A step's direct causes are the step that sent its message or set its timer,
 // and the latest earlier step that changed its node's state. This is Lamport's happened-before,
 // without the steps that had no effect.
@@ -25,6 +25,9 @@ struct CausalLink {
 };
 std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const NodeSlots& nodes,
                                       const Violation* violation);
+
+// Whether the nodes are live objects or processes. Any step may change what they do not report.
+bool HidesState(const RunControl& run);
 
 // The last `most` steps of CausalPast(), for a small picture.
 std::vector<std::uint64_t> EndOfCausalPast(const RecordedRun& run, std::size_t most);

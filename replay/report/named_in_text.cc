@@ -53,19 +53,23 @@ void FindNames(std::string_view text, std::uint64_t steps, const NodeSlots& node
 }  // namespace
 
 NamedInText NamedIn(const Violation& violation, const RecordedRun& run) {
-  const ClusterLayout layout = run.spec.layout(run.vocabulary);
-  Violation numbered = violation;
-  numbered.summary = layout.WithNumbers(violation.summary);
-  for (std::string& detail : numbered.details) detail = layout.WithNumbers(detail);
-  return NamedIn(numbered, run.steps.size(), {run.spec.replicas, run.spec.clients});
+  return NamedIn(violation, run.steps.size(), {run.spec.replicas, run.spec.clients},
+                 run.spec.layout(run.vocabulary));
 }
 
-NamedInText NamedIn(const Violation& violation, std::uint64_t steps, const NodeSlots& nodes) {
-  NamedInText named;
-  named.nodes.push_back(violation.node);
-  named.steps.push_back(violation.step);
-  FindNames(violation.summary, steps, nodes, named);
-  for (const std::string& detail : violation.details) FindNames(detail, steps, nodes, named);
+NamedInText NamedIn(const Violation& violation, std::uint64_t steps, const NodeSlots& nodes,
+                    const ClusterLayout& layout) {
+  NamedInText named{{violation.node}, {violation.step}};
+  FindNames(layout.WithNumbers(violation.summary), steps, nodes, named);
+  for (const std::string& detail : violation.details)
+    FindNames(layout.WithNumbers(detail), steps, nodes, named);
+  if (!violation.nodes.empty()) named.nodes.resize(1);
+  for (const NodeId node : violation.nodes) {
+    if (nodes.Exists(node)) AddOnce(named.nodes, node);
+  }
+  for (const std::uint64_t step : violation.steps) {
+    if (0 < step && step <= steps) AddOnce(named.steps, step);
+  }
   return named;
 }
 

@@ -1,4 +1,5 @@
-// Finds the nodes and steps that the text of a violation mentions, so that reports can mark them.
+// Finds the nodes and steps that a violation lists or its text mentions, so that reports can mark
+// them.
 #ifndef STAMPEDE_REPLAY_REPORT_NAMED_IN_TEXT_H_
 #define STAMPEDE_REPLAY_REPORT_NAMED_IN_TEXT_H_
 
@@ -17,7 +18,8 @@ struct NamedInText {
 };
 NamedInText NamedIn(const Violation& violation, const RecordedRun& run);
 // The same for a run of `steps` steps with these nodes.
-NamedInText NamedIn(const Violation& violation, std::uint64_t steps, const NodeSlots& nodes);
+NamedInText NamedIn(const Violation& violation, std::uint64_t steps, const NodeSlots& nodes,
+                    const ClusterLayout& layout = {});
 
 }  // namespace stampede::report
 

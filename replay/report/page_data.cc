@@ -202,7 +202,11 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
                        {"faults", fault_names}});
   Json invariants = Json::array();
   for (const InvariantInfo& info : run.invariants) {
-    invariants.push_back({{"name", info.name}, {"claim", info.claim}});
+    const auto from = run.checked_from.find(std::string(info.name));
+    invariants.push_back({{"name", info.name},
+                          {"claim", info.claim},
+                          {"off", std::ranges::count(run.spec.disabled, info.name) > 0},
+                          {"from", from == run.checked_from.end() ? 0 : from->second}});
   }
   object.Add("invariants", invariants);
   AddSteps(run, object.Raw("steps"));

@@ -146,6 +146,8 @@ struct RecordedRun {
   std::vector<ToldLine> told = {};           // of binaries: the lines that a finding shows
   std::map<NodeId, std::string> hosts = {};  // of binaries: the servers' host names
   Vocabulary vocabulary = {};                // REQUIRES: the protocol's driver outlives this
+  // By invariant: the first step after which it had checked something. Absent if it never did.
+  std::map<std::string, std::uint64_t> checked_from = {};
 };
 
 }  // namespace stampede::report

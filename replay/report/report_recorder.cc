@@ -7,7 +7,9 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/internal/unsynced_writes.h"
+#include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/facts.h"
 #include "stampede/replay/report/json_spans.h"
 #include "stampede/replay/report/plain_words.h"
@@ -133,7 +135,40 @@ void ReportRecorder::OnStep(const StepView& view) {
   AddOperations(view);
   if (StepsAreOpaque(run_.vocabulary)) chooser_.OnStep(view);
   if (number >= details_from_) AddDetails(view, step);
+  if (number == 1 && any_run_ != nullptr) hides_state_ = HidesState(*any_run_);
+  step.changed |= hides_state_;
+  NoteEarlyTimer(view);
   run_.steps.push_back(std::move(step));
+  if (number >= details_from_ || number % kStepsInBlock == 1) NoteChecks();
+}
+
+void ReportRecorder::NoteChecks() {
+  const auto* own = dynamic_cast<const internal::ProtocolRun*>(any_run_);
+  if (own == nullptr) return;
+  own->checked().checks().Count([this](const internal::Judged& judged) {
+    if (!judged.is_on || judged.count == 0) return;
+    const std::string part = judged.part.empty() ? "" : std::string(judged.part) + ".";
+    run_.checked_from.try_emplace(part + std::string(judged.check), run_.steps.size());
+  });
+  run_.checked_from.try_emplace("assertions", 1);  // nothing counts them
+}
+
+// A walk fires a timer early by making several clocks jump, that of the timer's node the most.
+void ReportRecorder::NoteEarlyTimer(const StepView& view) {
+  if (view.input != InputKind::kExpire || !jumps_.contains(view.node) ||
+      StepsAreOpaque(run_.vocabulary))
+    return;
+  report::Note& note = run_.notes[note_of_jumps_];
+  const Duration jump = jumps_[view.node];
+  if (note.at != view.at ||
+      std::ranges::any_of(jumps_, [jump](const auto& other) { return other.second > jump; }))
+    return;
+  note.node = view.node;
+  note.kind = "early-timer";
+  note.after_step = view.step - 1;
+  note.text = "the " + run_.timers[view.timer] + " timer of " + run_.NameOf(view.node) +
+              " fires early: " + (jumps_.size() > 1 ? "clocks jump" : "its clock jumps") + " by " +
+              ShowDuration(jump);
 }
 
 void ReportRecorder::AddDetails(const StepView& view, Step& step) {
@@ -237,9 +272,15 @@ void ReportRecorder::OnWindow(std::uint64_t window, const FaultState& faults) {
 
 void ReportRecorder::SetFaults(Time at, const FaultState& faults) {
   FaultSpans::Change change = faults_.Set(at, faults);
-  for (const TimedFault& fault : change.instants) {
-    const Span span = SpanOf({fault, at}, at);
-    Note(at, span.kind, span.node, InPlainWords(fault));
+  if (!change.instants.empty()) {
+    jumps_.clear();
+    fault::ClockJump all;
+    for (const fault::ClockJump& jump : fault::ClockJump::In(faults)) {
+      all.by = std::max(all.by, jumps_[all.nodes.emplace_back(jump.nodes.front())] = jump.by);
+    }
+    note_of_jumps_ = run_.notes.size();
+    Note(at, std::string(fault::ClockJump::kName), all.nodes.front(),
+         InPlainWords(all) + (Unite(change.instants).size() > 1 ? " or less" : ""));
   }
   Close(change.ended, at);
 }
@@ -320,6 +361,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
 
 void ReportRecorder::OnEnd(const RunOutcome& outcome) {
   run_.outcome = outcome;
+  NoteChecks();
   run_.told = chooser_.Choose(outcome.violation, {run_.spec.replicas, run_.spec.clients});
   run_.hosts = chooser_.Hosts();
   Close(faults_.Clear(), std::nullopt);

@@ -52,6 +52,8 @@ class ReportRecorder final : public WholeRunObserver {
   void GoDown(NodeId node, Time at, DiskLoss loss, Duration down);
   void ComeUp(NodeId node, Time at);
   void AddDetails(const StepView& view, Step& step);
+  void NoteChecks();
+  void NoteEarlyTimer(const StepView& view);
   void AddOperations(const StepView& view);
   Message* Find(const MessageName& name);
   std::string Show(const MessageName& name) const;
@@ -62,6 +64,9 @@ class ReportRecorder final : public WholeRunObserver {
   std::unique_ptr<States> states_;
   FaultSpans faults_;
   LineChooser chooser_;
+  bool hides_state_ = false;
+  std::map<NodeId, Duration> jumps_;  // of the latest note about clocks
+  std::size_t note_of_jumps_ = 0;
   std::map<NodeId, Span> down_;
   std::map<std::uint64_t, std::size_t> under_way_;  // by packed name
   // The sending step of each message that has not left yet, by link and type. They leave in order.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "stampede/replay/report/plain_words.h"
+#include "stampede/replay/shrink/scenario_faults.h"
 
 namespace stampede::report {
 namespace {
@@ -26,7 +27,8 @@ class Finder {
 
   // Finds the step with this input and sets `number`. Returns null if the input did not occur.
   const Step* Taken(std::uint64_t input, std::uint64_t& number) const {
-    const auto found = steps_.find(ShowInputName(input, run_.vocabulary));
+    const auto found = steps_.find(
+        run_.spec.layout(run_.vocabulary).WithNames(ShowInputName(input, run_.vocabulary)));
     if (found == steps_.end()) return nullptr;
     number = found->second + 1;
     return &run_.steps[found->second];
@@ -80,15 +82,6 @@ class Finder {
   std::uint64_t delivered_ = 0;  // the step of the latest delivery
 };
 
-bool IsFault(const scenario::Action& action) {
-  using Verb = scenario::OnMessages::Verb;
-  if (const auto* on = std::get_if<scenario::OnMessages>(&action)) {
-    return on->verb != Verb::kDeliver && on->verb != Verb::kRelease;
-  }
-  return std::holds_alternative<scenario::Inject>(action) ||
-         std::holds_alternative<scenario::Crash>(action);
-}
-
 // Sets the time and step in `found` to where the action's effect is visible, whatever its trigger.
 void Place(const scenario::Action& action, const RecordedRun& run, Finder& finder,
            ScenarioStepInRun& found) {
@@ -138,9 +131,9 @@ std::vector<ScenarioStepInRun> StepsInRun(const scenario::Scenario& scenario,
   for (const scenario::Step& step : scenario.steps) {
     ScenarioStepInRun found;
     found.text = ShowStepOf(step, run.vocabulary);
-    found.plain = InPlainWords(step, run.vocabulary);
+    found.plain = run.spec.layout(run.vocabulary).WithNames(InPlainWords(step, run.vocabulary));
     found.note = step.note;
-    found.fault = IsFault(step.action);
+    found.fault = stampede::internal::IsFault(step.action);
     if (const auto* time = std::get_if<scenario::AtTime>(&step.trigger)) {
       if (time->at <= run.outcome.end) found.at = time->at;
     } else if (const auto* after = std::get_if<scenario::AfterInput>(&step.trigger)) {

@@ -89,6 +89,17 @@ void RemoveCause(std::string_view cause, const ProtocolDriver& protocol,
 
 }  // namespace
 
+bool IsFault(const scenario::Action& action) {
+  using Verb = scenario::OnMessages::Verb;
+  if (const auto* on = std::get_if<scenario::OnMessages>(&action)) {
+    return on->verb != Verb::kDeliver && on->verb != Verb::kRelease;
+  }
+  return std::holds_alternative<scenario::Hold>(action) ||
+         std::holds_alternative<scenario::Upgrade>(action) ||
+         std::holds_alternative<scenario::Inject>(action) ||
+         std::holds_alternative<scenario::Crash>(action);
+}
+
 ReplicaSet LostForGood(const scenario::Scenario& scenario) {
   std::map<NodeId, int> down;
   for (const scenario::Step& step : scenario.steps) {

@@ -21,6 +21,8 @@ namespace stampede::internal {
 using FaultStrengths = std::map<std::string, std::int64_t>;
 FaultStrengths FaultsOf(const scenario::Scenario& scenario);
 
+bool IsFault(const scenario::Action& action);
+
 // The replicas that crash and do not restart.
 ReplicaSet LostForGood(const scenario::Scenario& scenario);
 

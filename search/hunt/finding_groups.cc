@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "stampede/hunt/findings/other_causes.h"
 #include "stampede/replay/same_finding.h"
 
@@ -61,12 +62,23 @@ bool FindingGroups::IsReporting() {
   return false;
 }
 
-void FindingGroups::Keep(FindingReport report) {
-  // Of two steps that together break an invariant, either may come last.
+std::string FindingGroups::SignatureOfGroup(const FindingReport& report) const {
+  if (report.outline.empty()) return report.signature;
   for (const auto& [id, group] : groups_) {
-    if (!report.outline.empty() && report.outline == group.report.outline)
-      report.signature = group.report.signature;
+    const FindingReport& known = group.report;
+    // Of two steps that together break an invariant, either may come last.
+    if (report.outline == known.outline ||
+        (report.story_signature == known.story_signature && report.needs == known.needs &&
+         !internal::AreFarApart(report.path, known.path)))
+      return known.signature;
   }
+  return groups_.contains(GroupId(report.signature))
+             ? report.signature + ", via " + absl::StrJoin(report.path, ", ")
+             : report.signature;
+}
+
+void FindingGroups::Keep(FindingReport report) {
+  report.signature = SignatureOfGroup(report);
   if (setup_.folder != nullptr) {
     const auto group =
         setup_.folder->KeepStory(report, SignatureOf(*report.outcome.violation),
@@ -146,8 +158,8 @@ std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& 
   std::vector<std::string> ids = {reported_.at(alike[0]->run)};  // of the groups
   std::vector<std::string> sorted = ids;                         // by finding
   const auto traits_of = [](const FindingReport& report) {
-    return internal::GroupTraits{report.needs.value_or(std::vector<std::string>()),
-                                 {report.story_signature}};
+    return internal::GroupTraits{
+        report.needs.value_or(std::vector<std::string>()), {report.story_signature}, report.path};
   };
   std::vector traits = {traits_of(groups_.at(ids[0]).report)};
   CallOptions call;
@@ -158,8 +170,14 @@ std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& 
     const Proof proof = in_vain < 2   ? Proof::kFailsWithThem
                         : in_vain < 4 ? Proof::kHasThem
                                       : Proof::kNone;
-    const auto explained = internal::ExplainByGroups(std::span(alike).subspan(sorted.size()),
-                                                     traits, proof, *setup_.runs, executor_, call);
+    // Two bugs may look alike until they are shrunk, so a few samples are shrunk regardless.
+    std::size_t end = alike.size();
+    for (const std::size_t sample : {128u, 32u, 8u}) {
+      if (sample >= sorted.size() && !traits[0].path.empty()) end = std::min(end, sample);
+    }
+    const auto explained =
+        internal::ExplainByGroups(std::span(alike).subspan(sorted.size(), end - sorted.size()),
+                                  traits, proof, *setup_.runs, executor_, call);
     if (!explained.has_value()) {  // a run without some of its faults has ended its process
       if (proof != Proof::kFailsWithThem) break;
       in_vain = 2;
@@ -185,9 +203,9 @@ std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& 
       }
       if (group == ids.size()) traits.push_back(own);
     }
-    if (group < ids.size()) ++in_vain;
+    if (group < ids.size() && sorted.size() != end) ++in_vain;
     if (group == ids.size()) ids.push_back(reported_.at(finding.run));
-    traits[group].sites.insert(explained->next_site);
+    if (sorted.size() != end) traits[group].sites.insert(explained->next_site);
     sorted.push_back(ids[group]);
   }
   sorted.resize(alike.size(), ids[0]);

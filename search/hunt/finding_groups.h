@@ -70,6 +70,7 @@ class FindingGroups {
   bool IsReporting();
   bool IsOfAnotherBuild(const Finding& finding) const;
   absl::StatusOr<FindingReport> Report(const Finding& finding, const std::atomic<bool>& stop);
+  std::string SignatureOfGroup(const FindingReport& report) const;
   // Puts the report into the folder, and into its group.
   void Keep(FindingReport report);
   void PutIntoGroup(FindingReport report);

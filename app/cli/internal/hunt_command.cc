@@ -329,6 +329,9 @@ class OneHunt {
     how.recorded_command = [this](std::uint64_t seed) {
       return program_.Recorded(chosen_.ReplayArguments(seed));
     };
+    how.command_with = [this](const std::string& arguments) {
+      return program_.Recorded(arguments);
+    };
     if (!options_.no_shrink) {
       how.shrink = ShrinkLimitsOf(options_.shrink_time, shrinking_);
       how.shrink->runs = options_.shrink_runs.value_or(ShrinkLimits().runs);

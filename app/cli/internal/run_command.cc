@@ -127,7 +127,9 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style,
               << hunted[violation] << " above.\n";
     return ShowWarnings(result);
   }
-  if (!result.title.empty() && !result.stale)
+  // The title of a saved finding is its summary, which `failure` repeats.
+  if (!result.title.empty() && !result.stale &&
+      (!result.is_saved_finding || result.explanation.empty()))
     std::cout << "      " << OneLine(result.title) << "\n";
   std::cout << "      " << (result.variant.empty() ? "" : result.variant + ": ") << result.error
             << (result.error.empty() || result.failure.empty() ? "" : "; ") << result.failure
@@ -138,6 +140,8 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style,
     std::cout << "      While another bug is open, --search near leaves out the hunt.\n";
   ShowWarnings(result);
   if (!result.explains_idle) ShowSteps(result.idle, "had no effect");
+  for (const std::string& line : result.explanation) std::cout << line << "\n";
+  if (!result.explanation.empty()) return;
   if (!result.last_events.lines().empty()) std::cout << "      The last events before that:\n";
   for (const std::string& line : result.last_events.lines()) {
     std::cout << style.dim << line << style.plain << "\n";

@@ -186,7 +186,7 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
   std::string message = path + "\n" + result.error + result.failure + "\n";
   if (!result.variant.empty()) message += "(" + result.variant + ")\n";
   for (const std::string& step : idle) message += "  never took effect: " + step + "\n";
-  for (const std::string& line : result.last_events.lines()) message += "  " + line + "\n";
+  for (const std::string& line : result.shown_events()) message += "  " + line + "\n";
   if (!result.replay_command.empty()) message += "Replay: " + result.replay_command + "\n";
   if (result.error.empty() && std::filesystem::exists(trace_file, error))
     message += "Trace: " + trace_file + "\n";

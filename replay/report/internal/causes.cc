@@ -8,7 +8,7 @@
 #include <tuple>
 #include <utility>
 
-#include "absl/strings/str_join.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/hash.h"
@@ -16,12 +16,11 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/report/causal_past.h"
+#include "stampede/replay/report/internal/change_text.h"
 #include "stampede/replay/report/internal/line_chooser.h"
 #include "stampede/replay/report/named_in_text.h"
-#include "stampede/replay/state_text.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::report {
@@ -30,13 +29,13 @@ namespace {
 using ::stampede::internal::Clipped;
 using ::stampede::internal::WithCommas;
 
-constexpr std::size_t kMostToldSteps = 24;
+constexpr std::size_t kMostToldSteps = 32;
+constexpr std::size_t kShortRun = 64;  // all its steps are told
 constexpr std::size_t kLastSteps = 4;  // of the causal past: these are always told
 constexpr std::size_t kMostToldFaults = 14;
 constexpr std::size_t kMostToldLosses = 6;
 // States are compared only at the end of a long run: each comparison writes a whole state.
 constexpr std::uint64_t kComparedSteps = 1'000;
-constexpr std::size_t kLineWidth = 130;
 constexpr int kWorthOfMust = 200;
 constexpr int kWorthOfLoop = 210;
 constexpr std::string_view kUnderStep = "                         ";
@@ -61,8 +60,18 @@ struct Outline {
   std::vector<CausalLink> steps;
   std::vector<std::uint64_t> before_restarts;  // the last step of each node that then restarts
 
-  NamedInText Named() const { return NamedIn(*outcome.violation, steps.size(), nodes); }
+  ClusterLayout layout;
+  bool hides_state = false;  // see HidesState()
+
+  NamedInText Named() const { return NamedIn(*outcome.violation, steps.size(), nodes, layout); }
 };
+
+// Nodes that hide their state report it only once it is durable. Such a step runs none of their
+// code.
+bool OnlyEndsSync(const StepView& view) {
+  return view.input == InputKind::kSynced && view.effects.empty() && view.marks.empty() &&
+         view.cause.step != 0;
+}
 
 // A first pass over the run, which makes no text of steps.
 class Sketcher {
@@ -70,7 +79,11 @@ class Sketcher {
   explicit Sketcher(const RunOutcome& outcome) { run_.outcome = outcome; }
 
   void OnStep(const StepView& view, const RunControl& control) {
-    run_.nodes = control.slots();
+    if (run_.steps.empty()) {
+      run_.nodes = control.slots();
+      run_.layout = control.layout();
+      run_.hides_state = HidesState(control);
+    }
     CausalLink& step = run_.steps.emplace_back();
     step.node = view.node;
     step.because = view.cause.step;
@@ -83,11 +96,21 @@ class Sketcher {
     const ReplicaSummary now =
         view.node.is_client() ? ReplicaSummary() : control.summaries()[view.node.index()];
     const bool is_first = !std::exchange(known.has_booted, true);
-    sketches_.push_back({is_first && view.step < run_.outcome.steps
-                             ? Weight::kNothing
-                             : WeightOf(view, step.changed, known.summary, now),
-                         KindOf(view), TypeOfInput(view)});
+    sketches_.push_back(
+        {is_first && view.step < run_.outcome.steps &&
+                 std::ranges::count(view.effects, EffectKind::kSend, &EffectView::kind) == 0
+             ? Weight::kNothing
+             : WeightOf(view, step.changed, known.summary, now),
+         KindOf(view), TypeOfInput(view)});
     known.summary = now;
+    if (is_first) sketches_.back().weight = std::min(sketches_.back().weight, Weight::kPlain);
+    if (run_.hides_state && OnlyEndsSync(view) && !view.crashed) {
+      Weight& of_cause = sketches_[view.cause.step - 1].weight;
+      of_cause = std::max({of_cause, std::exchange(sketches_.back().weight, Weight::kNothing),
+                           step.changed ? Weight::kChange : Weight::kNothing});
+      if (view.step == run_.outcome.violation->step) revealed_ = view.cause.step;
+    }
+    step.changed |= run_.hides_state;
 
     // The step that lacks a sync may be far from the violation. What never reaches a disk is as
     // guilty as what a crash takes from it, so the last write counts too.
@@ -149,8 +172,17 @@ class Sketcher {
     }
     std::sort(ranked.rbegin(), ranked.rend());
     for (std::size_t i = 0; i < std::min(ranked.size(), kMostToldSteps); ++i) {
-      const int worth = std::get<0>(ranked[i]) ? kWorthOfMust : 190 - 3 * static_cast<int>(i);
+      const int worth = std::get<0>(ranked[i]) ? kWorthOfMust : 190 - 2 * static_cast<int>(i);
       chosen.try_emplace(std::get<4>(ranked[i]), Chosen{worth});
+    }
+    for (std::uint64_t step = 1; step <= run_.steps.size() && run_.steps.size() <= kShortRun;
+         ++step) {
+      const int worth = std::ranges::count(past, step) > 0 ? 125 : 100;
+      chosen.try_emplace(step,
+                         Chosen{At(step).weight == Weight::kNothing ? Causes::kTrivial : worth});
+    }
+    for (const std::uint64_t step : {violation.step, revealed_}) {
+      if (step != 0 && !waits) chosen[step].worth = Causes::kNeverCut;
     }
     return chosen;
   }
@@ -248,59 +280,8 @@ class Sketcher {
       writes_;  // steps whose writes a crash or the violation has met; restarts
   std::vector<std::uint64_t> unsynced_writes_;  // those of them that a crash has met
   std::uint64_t healed_after_ = 0;
+  std::uint64_t revealed_ = 0;  // the step whose changes the violating sync has made visible
 };
-
-// The short changes are the terms, roles and counters. The step's own line shows its entries.
-std::string ChangesInOneLine(std::vector<std::string> changes) {
-  constexpr std::size_t kShort = 56;
-  const auto is_short = [](const std::string& one) { return one.size() <= kShort; };
-  if (std::ranges::any_of(changes, is_short)) std::erase_if(changes, std::not_fn(is_short));
-  // Elements of lists come last: they shift with each insertion.
-  std::stable_partition(changes.begin(), changes.end(), [](const std::string& one) {
-    return one.find_first_of("0123456789") > one.find(':');
-  });
-  return Clipped(absl::StrJoin(changes, ", "), kLineWidth);
-}
-
-// A long value shows only the first place where it differs.
-std::string ShowDifference(const std::string& key, const Json& first, const Json& second) {
-  const std::string whole = key + ": " + JsonLine(first) + " | " + JsonLine(second);
-  if (whole.size() <= kLineWidth / 2) return whole;
-  const auto places = FieldDifferences(first, second, 1);
-  if (places.empty()) return Clipped(whole, kLineWidth);
-  return key + absl::StrReplaceAll(places[0].field, {{"/", "."}}) + ": " +
-         Clipped(places[0].first, kLineWidth / 2) + " | " +
-         Clipped(places[0].second, kLineWidth / 2);
-}
-
-// A change of a table or log, in few words. The step's own line says more than the value written.
-std::string ShowEdit(const Json& edit) {
-  constexpr std::size_t kMaxLength = 36;
-  return Clipped(absl::StrReplaceAll(
-                     JsonLine(edit),
-                     {{"\\\"", ""}, {"\"", ""}, {"{", ""}, {"}", ""}, {":", " "}, {",", ", "}}),
-                 kMaxLength);
-}
-
-// What the step writes: of a whole record, where it differs from the one on the disk.
-std::string ShowWrites(const StepView& view, const RunControl& control) {
-  const Json disk = ParseJson(control.DiskOf(view.node)).value_or(Json());
-  const Json step = ParseJson(view.TraceLine()).value_or(Json::object());
-  std::vector<std::string> edits;
-  for (const Json& effect : step.value("effects", Json::array())) {
-    if (!effect.contains("write")) continue;
-    const Json& write = effect["write"];
-    const bool is_record = write.is_object() && disk.is_object() && !disk.empty() &&
-                           write.size() == disk.size() && write.contains(disk.begin().key());
-    if (is_record) edits.clear();
-    edits.push_back(is_record ? ChangesInOneLine(StateChanges(JsonLine(disk), JsonLine(write)))
-                              : ShowEdit(write));
-  }
-  if (const std::size_t count = edits.size(); count > 2)
-    edits = {edits[0], "and " + std::to_string(count - 1) + " more"};
-  const std::string text = absl::StrJoin(edits, "; ");
-  return "(" + (text.empty() ? "no change" : Clipped(text, kLineWidth)) + ")";
-}
 
 // The user has not written the harness's client, whose state has this field.
 bool IsBuiltInClient(NodeId node, const std::string& state) {
@@ -313,10 +294,10 @@ bool IsLoss(LineKind kind) {
 }
 
 // A second pass, which tells the chosen steps.
-class Teller {
+class Teller final : public WholeRunObserver {
  public:
-  Teller(const Outline& run, std::map<std::uint64_t, Chosen> chosen)
-      : run_(run), chosen_(std::move(chosen)) {
+  Teller(const Outline& run, const Vocabulary& words, std::map<std::uint64_t, Chosen> chosen)
+      : layout_(run.layout), words_(words), run_(run), chosen_(std::move(chosen)) {
     std::map<NodeId, std::uint64_t> latest;
     for (std::uint64_t step = 1; step <= run.steps.size(); ++step) {
       const std::uint64_t before = std::exchange(latest[run.steps[step - 1].node], step);
@@ -327,7 +308,22 @@ class Teller {
       late_crashes_from_ = std::ranges::min(std::span(run.before_restarts).last(kLateCrashes));
   }
 
+  void OnBegin(const ProtocolDriver&, const RunSpec&) override {}
+  void OnEnd(const RunOutcome&) override {}
+  // A walk fires a timer early by making clocks jump. The step that follows says so.
+  void OnCommand(const stampede::Command& command, Time) override {
+    const auto* change = std::get_if<ChangeFaults>(&command);
+    for (std::size_t slot = 0; change != nullptr && slot < change->faults.nodes(); ++slot) {
+      Duration& jump = nodes_[change->faults.slots().IdOf(slot)].jump;
+      jump = jump + change->faults.node(slot).clock_jump;
+    }
+  }
+
   void OnLine(LineKind kind, const std::string& line) {
+    if (kind == LineKind::kCrash && crash_line_.has_value()) {
+      crash_line_ = line;
+      return;
+    }
     const bool is_loss = IsLoss(kind);
     if (kind == LineKind::kLostMessage && !chosen_.contains(step_)) return;
     const bool is_crash = kind == LineKind::kCrash;
@@ -336,77 +332,142 @@ class Teller {
     const bool is_late = is_crash && step_ + 1 >= late_crashes_from_;
     if (is_crash && !is_late && ++crashes_ > kMostToldFaults) return;
     const bool heals = kind == LineKind::kHealing || kind == LineKind::kHealingWithFaults;
-    is_last_aside_a_crash_ = is_crash;
     const int worth = is_loss ? 110 : 150 - 3 * static_cast<int>(faults_ + crashes_);
+    if (kind != LineKind::kLostMessage) fault_lines_.push_back(told_.lines.size());
     told_.Add(Clipped(line, 2 * kLineWidth), is_late || heals ? kWorthOfMust : worth, true);
   }
 
-  void OnStep(const StepView& view, const RunControl& control) {
-    if (step_ == 0) layout_ = control.layout();
+  // The line of a crash in a step arrives before that step, and is told after it.
+  void OnCrash(const CrashPoint&) override { crash_line_.emplace(); }
+  void AfterStep(const StepView& view, const RunControl& control) {
+    const auto crash = std::exchange(crash_line_, std::nullopt);
+    TellStep(view, control);
+    if (crash.has_value() && !crash->empty()) OnLine(LineKind::kCrash, *crash);
+  }
+
+  Causes Told() && {
+    for (const auto& [step, change] : changes_) {
+      if (change.before.empty() || IsBuiltInClient(run_.steps[step - 1].node, change.before))
+        continue;
+      const std::string text =
+          ShowChanges(change.before, change.after, told_.worths[change.line] == Causes::kNeverCut);
+      if (!text.empty())
+        told_.lines[change.line] =
+            absl::StrCat(std::string(kUnderStep), "> ", WithNames(text), change.doubt);
+    }
+    // If the faults are few, as after shrinking, each is likely to matter.
+    constexpr std::size_t kFewFaults = 6;
+    for (const std::size_t line : fault_lines_) {
+      if (fault_lines_.size() <= kFewFaults) told_.worths[line] = kWorthOfMust;
+    }
+    Causes all;
+    if (layout_.is_declared()) all.node_name = layout_.NameOf(run_.outcome.violation->node);
+    for (const Causes* part : {&told_, &end_}) {
+      for (std::size_t i = 0; i < part->lines.size(); ++i) {
+        if (!part->lines[i].empty())
+          all.Add(part->lines[i], part->worths[i], std::ranges::binary_search(part->asides, i));
+      }
+    }
+    return all;
+  }
+
+ private:
+  struct Node {
+    std::string state;
+    Time at;                                 // of its latest step
+    Duration latest_jump;                    // just before that time
+    Duration jump;                           // of its clock, since its latest step
+    std::map<NodeId, std::uint64_t> newest;  // by sender: the latest step whose message has arrived
+    std::uint64_t syncing_step = 0;          // the latest that asked for a sync
+    std::uint64_t latest_step = 0;           // that ran its code
+  };
+  struct Change {
+    std::size_t line = 0;
+    std::string before;
+    std::string after;
+    std::string doubt;
+  };
+
+  std::string TimingOf(const StepView& view) {
+    Node& own = nodes_[view.node];
+    std::string text;
+    if (view.input == InputKind::kReceive) {
+      const MessageName name = MessageName::Unpack(view.cause.packed_name);
+      std::uint64_t& newest = own.newest[name.from];
+      if (name.copy != 0 || view.cause.step < newest)
+        text = absl::StrCat(name.copy != 0 ? " (a duplicate" : " (late", ", from step ",
+                            view.cause.step, ")");
+      newest = std::max(newest, view.cause.step);
+    }
+    // One jump may fire several timers at once. In a long walk, most other steps follow some jump.
+    if (std::exchange(own.at, view.at) != view.at) own.latest_jump = Duration();
+    const Duration jump = std::exchange(own.jump, Duration());
+    own.latest_jump = own.latest_jump + jump;
+    if (view.input == InputKind::kExpire && own.latest_jump > Duration())
+      return " (early: clock +" + ShowDuration(own.latest_jump) + ")";
+    const bool tells = run_.steps.size() <= kShortRun || view.step == run_.steps.size();
+    return jump > Duration() && tells ? text + " (clock +" + ShowDuration(jump) + ")" : text;
+  }
+
+  void NoteChange(const StepView& view, const std::string& before) {
+    Node& own = nodes_[view.node];
+    const bool reveals = run_.hides_state && OnlyEndsSync(view);
+    const std::uint64_t step = reveals ? view.cause.step : view.step;
+    if (chosen_.contains(step) && before != own.state) {
+      Change& change = changes_[step];
+      if (change.after.empty()) change.before = before;
+      change.after = own.state;
+      if (reveals && step == own.syncing_step && own.latest_step > step)
+        change.doubt = absl::StrCat(" (here, or up to step ", own.latest_step, ")");
+    }
+    if (std::ranges::count(view.effects, EffectKind::kSync, &EffectView::kind) > 0)
+      own.syncing_step = view.step;
+    if (!reveals) own.latest_step = view.step;
+  }
+
+  // A state has a replica's number in the whole cluster, and "r1" need not be worker.r1.
+  std::string WithNames(std::string text) const {
+    for (const NodeId node : ReplicaSet::First(layout_.is_declared() ? run_.nodes.replicas : 0))
+      absl::StrReplaceAll({{'"' + node.ToString() + '"', layout_.NameOf(node)}}, &text);
+    return text;
+  }
+
+  void TellStep(const StepView& view, const RunControl& control) {
     step_ = view.step;
     unsynced_.OnStep(view);
+    const std::string timing = TimingOf(view);
     const auto chosen = chosen_.find(step_);
-    if (chosen == chosen_.end() && !precede_chosen_.contains(step_)) return;
-    const std::string before = std::exchange(states_[view.node], control.StateOf(view.node));
+    if (chosen == chosen_.end() && !precede_chosen_.contains(step_) && !run_.hides_state) return;
+    Node& own = nodes_[view.node];
+    const std::string before = std::exchange(own.state, control.StateOf(view.node));
+    NoteChange(view, before);
     if (chosen == chosen_.end()) return;
     const auto [worth, times] = chosen->second;
     if (times > 0 && !std::exchange(has_told_loop_, true))
       told_.Add("These steps repeat until the run ends; the last of each is shown:",
                 kWorthOfLoop + 1);
     std::string line = view.Show();
+    const std::string name = layout_.WithNames(ShowInputName(view.cause.packed_name, words_));
+    if (const std::size_t at = line.find(name); at != std::string::npos)
+      line.insert(at + name.size(), timing);
     if (times > 0)
       line.insert(std::min(line.find('\n'), line.size()), " (" + WithCommas(times) + " times)");
     const std::size_t writes = line.find(" writes", line.find("  =>  "));
     if (writes < line.find('\n') && !view.text->has_files() &&
         std::ranges::count(view.effects, EffectKind::kWrite, &EffectView::kind) > 0) {
-      line.insert(writes + sizeof(" writes") - 1, " " + ShowWrites(view, control));
+      line.insert(writes + sizeof(" writes") - 1, " " + WithNames(ShowWrites(view, control)));
     }
     told_.Add(std::move(line), worth);
-    // The line of a crash in this step has come first.
-    if (const std::size_t size = told_.lines.size();
-        view.crashed && size > 1 && is_last_aside_a_crash_ && !told_.asides.empty() &&
-        told_.asides.back() == size - 2) {
-      std::swap(told_.lines[size - 2], told_.lines[size - 1]);
-      std::swap(told_.worths[size - 2], told_.worths[size - 1]);
-      ++told_.asides.back();
-    }
-    if (!before.empty() && !IsBuiltInClient(view.node, before)) {
-      const std::vector<std::string> changes = stampede::StateChanges(before, states_[view.node]);
-      if (!changes.empty())
-        told_.Add(std::string(kUnderStep) + "> " + ChangesInOneLine(changes), worth - 35, true);
-    }
+    // Told() fills in this line, because a later sync may reveal more of the change.
+    changes_[step_].line = told_.lines.size();
+    told_.Add("", worth == Causes::kNeverCut ? worth : worth - (view.node.is_client() ? 70 : 8),
+              true);
     if (step_ != run_.outcome.violation->step) return;
     for (const NodeId node : run_.Named().nodes) {
       if (const std::string waiting = unsynced_.Show(node); !waiting.empty() && control.IsUp(node))
         end_.Add(control.layout().NameOf(node) + " has not synced " + waiting + ".", kWorthOfMust);
     }
     TellDifferences(control);
-  }
-
-  Causes Told() && {
-    for (std::size_t i = 0; i < end_.lines.size(); ++i) told_.Add(end_.lines[i], end_.worths[i]);
-    TellLegend();
-    return std::move(told_);
-  }
-
- private:
-  // Values show a replica by its number in the whole cluster, and r1 need not be worker.r1.
-  void TellLegend() {
-    if (!layout_.is_declared()) return;
-    const Violation& violation = *run_.outcome.violation;
-    std::map<NodeId, std::string> names;
-    for (const auto& lines : {told_.lines, violation.details, {violation.summary}}) {
-      for (const std::string& line : lines) {
-        stampede::internal::RenameNodesIn(line, [&](NodeId node) {
-          if (layout_.NameOf(node) != node.ToString()) names[node] = layout_.NameOf(node);
-          return node;
-        });
-      }
-    }
-    std::string legend;
-    for (const auto& [node, name] : names)
-      legend += (legend.empty() ? "In values, " : ", ") + node.ToString() + " = " + name;
-    if (!legend.empty()) told_.Add(legend + ".", kWorthOfLoop + 2);
   }
 
   void TellDifferences(const RunControl& control) {
@@ -417,7 +478,7 @@ class Teller {
     const Json second = ParseJson(control.StateOf(nodes[1])).value_or(Json());
     if (!first.is_object() || !second.is_object()) return;
     constexpr int kMostFields = 8;
-    constexpr int kWorthOfFirst = 170;
+    constexpr int kWorthOfFirst = 120;
     int fields = 0;
     for (const auto& [key, value] : first.items()) {
       if (!second.contains(key) || second[key] == value) continue;
@@ -426,24 +487,27 @@ class Teller {
                      layout_.NameOf(nodes[1]) + " differ in:",
                  kWorthOfFirst);
       }
-      end_.Add("  " + ShowDifference(key, value, second[key]),
-               fields == 0 ? kWorthOfFirst : 150 - 6 * fields);
+      end_.Add("  " + WithNames(ShowDifference(key, value, second[key])),
+               fields == 0 ? kWorthOfFirst : 110 - 6 * fields);
       if (++fields == kMostFields) return;
     }
   }
 
-  ClusterLayout layout_;
+  const ClusterLayout& layout_;
+  const Vocabulary& words_;
   const Outline& run_;
   const std::map<std::uint64_t, Chosen> chosen_;
   std::set<std::uint64_t> precede_chosen_;  // the steps that leave the states which those find
-  std::map<NodeId, std::string> states_;
+  std::map<NodeId, Node> nodes_;
+  std::map<std::uint64_t, Change> changes_;  // by step
+  std::vector<std::size_t> fault_lines_;
+  std::optional<std::string> crash_line_;
   std::uint64_t step_ = 0;
   std::size_t losses_ = 0;
   std::size_t faults_ = 0;
   std::size_t crashes_ = 0;
   std::uint64_t late_crashes_from_ = 0;  // a step
   bool has_told_loop_ = false;
-  bool is_last_aside_a_crash_ = false;
   stampede::internal::UnsyncedWrites unsynced_;
   Causes told_;
   Causes end_;  // the lines after the last step
@@ -499,12 +563,15 @@ Causes TellCauses(const RunOutcome& outcome, const Vocabulary& vocabulary,
   make(first);
   if (sketcher.run().steps.size() != outcome.steps) return {};  // it did not repeat
 
-  Teller teller(sketcher.run(), sketcher.Choose());
+  Teller teller(sketcher.run(), vocabulary, sketcher.Choose());
   RunOutputs second;
-  second.on_step = [&](const StepView& step, const RunControl& run) { teller.OnStep(step, run); };
+  second.on_step = [&](const StepView& step, const RunControl& run) {
+    teller.AfterStep(step, run);
+  };
   second.between_steps = [&](const std::string& line) {
     teller.OnLine(KindOfLine(line), Untagged(line));
   };
+  second.observer = &teller;
   second.tags_lines = true;
   make(second);
   return std::move(teller).Told();

@@ -28,6 +28,7 @@ absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report,
   if (!kept.ok()) return kept.status();
   const std::string history = HistoryOfRun(*kept);
   report::RecordedRun& run = kept->run;
+  for (const auto& [does, line] : report.page_commands) run.commands.push_back({does, line});
   run.commands.push_back({"Replay the original run", replay_command});
   constexpr std::string_view kReplay = " replay ";
   if (const std::size_t at = replay_command.find(kReplay); at != std::string::npos) {

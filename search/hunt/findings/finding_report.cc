@@ -12,6 +12,7 @@
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/readable.h"
+#include "stampede/scenarios/internal/layout_json.h"
 
 namespace stampede {
 namespace {
@@ -34,19 +35,24 @@ report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDrive
     report.signature = shrunk->signature;
     report.story_signature = shrunk->story_signature;
     report.needs = shrunk->needs;
+    report.path = shrunk->path;
     report.outline = shrunk->outline;
   }
   report.actions = CountActions(shrunk->test ? *shrunk->test : shrunk->shrunk.scenario);
-  for (const scenario::Step& step :
-       (shrunk->test ? *shrunk->test : shrunk->shrunk.scenario).steps) {
-    report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
-  }
   report.last_events = shrunk->last_events;
   report.is_small_plan = shrunk->is_small_plan;
   if (!shrunk->violation.invariant.empty()) report.scenario_violation = shrunk->violation;
   const ClusterLayout layout(protocol.vocabulary().roles, shrunk->shrunk.scenario.groups,
                              shrunk->shrunk.scenario.replicas);
   if (layout.is_declared()) report.node_name = layout.NameOf(report.shown_violation().node);
+  for (const scenario::Step& step :
+       (shrunk->test ? *shrunk->test : shrunk->shrunk.scenario).steps) {
+    report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
+    if (layout.is_declared())
+      report.scenario_steps.back() =
+          JsonLine(StepWithNames(*ParseJson(report.scenario_steps.back()), layout));
+    if (internal::IsFault(step.action)) report.faults.push_back(report.scenario_steps.back());
+  }
   report.shortest = shrunk->shrunk.finished;
   return {shrunk->causes, shrunk->asides, shrunk->worths, shrunk->logs};
 }
@@ -153,6 +159,12 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";
     keep(report.scenario_file, WriteFile(report.scenario_file, report.scenario));
+  }
+  if (!report.scenario_file.empty() && options.command_with) {
+    const std::string file = std::filesystem::path(report.scenario_file).filename().string();
+    report.page_commands = {{"Replay this run, from the file beside this page",
+                             options.command_with("run " + file + " --verbose")},
+                            {"Step through it", options.command_with("debug " + file)}};
   }
   // After an interrupt, skip the page: `stampede report` can make it from the trace.
   if (!writes || ChildStop().load()) return report;

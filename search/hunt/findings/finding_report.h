@@ -53,13 +53,17 @@ struct FindingReport {
   bool is_small_plan = false;     // see ShrinkReport
   bool has_logs = false;          // they are beside `trace_file`
   std::string save_command = {};  // for display only; it is not stored
+  std::vector<std::pair<std::string, std::string>> page_commands = {};  // nor are these
   std::uint64_t actions = 0;  // of the scenario, see CountActions(); 0 in files of earlier releases
-  std::string outline = {};   // see ShrinkReport
+  std::vector<std::string> faults = {};  // those of `scenario_steps` that inject one
+  std::vector<std::string> path = {};    // see ShrinkReport
+  std::string outline = {};              // see ShrinkReport
 
   void SetCauses(report::Causes told) {
     causes = std::move(told.lines);
     asides = std::move(told.asides);
     worths = std::move(told.worths);
+    if (!told.node_name.empty()) node_name = std::move(told.node_name);
   }
 
   std::uint64_t size() const { return actions > 0 ? actions : scenario_steps.size(); }
@@ -73,8 +77,8 @@ struct FindingReport {
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
                   asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
-                  actions, outline)
-  STAMPEDE_LEFT_OUT(save_command)
+                  actions, faults, path, outline)
+  STAMPEDE_LEFT_OUT(save_command, page_commands)
 };
 
 struct FindingReportOptions {
@@ -88,6 +92,8 @@ struct FindingReportOptions {
   std::function<std::string(std::uint64_t run_seed)> recorded_command = nullptr;
   // Set if the run may end its process. The runs after the recording are then made in children.
   std::optional<ChildLimits> children = std::nullopt;
+  // Makes a command for a file from its arguments, such as "debug story.json". May be null.
+  std::function<std::string(const std::string& arguments)> command_with = nullptr;
 };
 
 // Repeats the finding's run, shrinks it and writes its files. Returns a report even if shrinking or
@@ -126,9 +132,12 @@ std::vector<std::string> ScenarioToPaste(const FindingReport& report);
 // The report as human-readable text.
 std::string ShowFinding(const FindingReport& report, const TextStyle& style = {});
 // As much of that as fits a screen of 120 columns and 60 lines, with a hunt's summary. If anything
-// is left out, a line says so and ends with `rest`, which tells where to find it.
+// is left out, a line says so and ends with `rest`, which tells where to find it. The violating
+// step and the scenario's faults are never left out.
 std::string ShowFindingOnScreen(const FindingReport& report, const TextStyle& style,
                                 const std::string& rest);
+// The lines of that below its summary, without the commands: for the report of a failed test.
+std::vector<std::string> ExplainOnScreen(const FindingReport& report);
 nlohmann::ordered_json FindingToJson(const FindingReport& report);
 
 }  // namespace stampede

@@ -3,6 +3,7 @@
 #include <functional>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/message_text.h"
@@ -16,6 +17,8 @@ using Lines = std::vector<std::string>;
 
 constexpr std::size_t kScreenColumns = 120;
 constexpr std::size_t kScreenRows = 54;  // a hunt prints up to six more
+
+constexpr int kMaxWorthOfLog = 250;
 
 struct EventLine {
   std::string text;
@@ -50,9 +53,11 @@ std::vector<EventLine> EventsOf(const FindingReport& report) {
     for (std::size_t row = 0; row < own.size(); ++row) {
       const std::size_t first = own[row].find_first_not_of(' ');
       const bool is_under = row > 0 || (first != std::string::npos && own[row][first] == '>');
-      const bool tells_of_crash = own[row].find("crash ") != std::string::npos;
-      const int less = row == 0 ? 0 : (tells_of_crash ? 0 : 20) + 4 * static_cast<int>(row);
-      events.push_back({"  " + own[row], worth - less, is_aside, is_under});
+      // A step's log is worth less than its changes, and what a crash loses as much as the crash.
+      const int less = (is_aside || own[row].find("crash ") != std::string::npos ? 0 : 45) +
+                       4 * static_cast<int>(row);
+      events.push_back({"  " + own[row], row == 0 ? worth : std::min(worth, kMaxWorthOfLog) - less,
+                        is_aside, is_under});
     }
   }
   return events;
@@ -219,7 +224,6 @@ std::string InOneRow(std::string line) {
 // Gives the rows to the lines of most worth. A long line gets its further rows as if they were
 // lines of less worth. Returns whether anything is left out.
 bool FitEvents(std::size_t rows, std::vector<EventLine>& events) {
-  constexpr int kLessForMoreRows = 18;
   constexpr std::size_t kMostRowsOfLine = 3;
   // The columns of step and time have room for long runs.
   std::size_t margin = 4;
@@ -242,13 +246,20 @@ bool FitEvents(std::size_t rows, std::vector<EventLine>& events) {
     wrapped.push_back(Wrapped(text, 31 - margin));
     wishes.push_back({events[i].worth, i, false});
     if (wrapped[i].size() > 1)
-      wishes.push_back(
-          {events[i].worth - (events[i].is_under ? 3 : 1) * kLessForMoreRows, i, true});
+      wishes.push_back({events[i].worth - (events[i].is_under ? 60 : 70), i, true});
   }
   std::ranges::stable_sort(wishes, std::greater(), &Wish::worth);
   std::vector<std::size_t> given(events.size());  // rows
+  auto trivial = static_cast<std::size_t>(
+      std::ranges::count(events, report::Causes::kTrivial, &EventLine::worth));
   for (const Wish& wish : wishes) {
     const std::size_t i = wish.event;
+    if (events[i].worth == report::Causes::kNeverCut) {
+      rows -= std::min(rows, wrapped[i].size() - std::exchange(given[i], wrapped[i].size()));
+      continue;
+    }
+    if (wish.worth <= report::Causes::kTrivial && std::exchange(trivial, 0) > rows)
+      break;  // all or none
     const std::size_t wanted = wish.is_whole ? std::min(wrapped[i].size(), kMostRowsOfLine) : 1;
     const bool has_base = wish.is_whole ? given[i] > 0 : above[i] == i || given[above[i]] > 0;
     if (!has_base || wanted - given[i] > rows) continue;
@@ -259,7 +270,7 @@ bool FitEvents(std::size_t rows, std::vector<EventLine>& events) {
   for (std::size_t i = 0; i < events.size(); ++i) {
     Lines& own = wrapped[i];
     if (given[i] < own.size()) {
-      is_cut = true;
+      is_cut |= events[i].worth > report::Causes::kTrivial;
       own.resize(given[i]);
       if (given[i] > 0)
         own.back() = given[i] == 1
@@ -271,6 +282,64 @@ bool FitEvents(std::size_t rows, std::vector<EventLine>& events) {
   }
   events = std::move(fitted);
   return is_cut;
+}
+
+// Half a file cannot be pasted, so this takes the place of a scenario that does not fit.
+Lines ScenarioInBrief(const FindingReport& report) {
+  // Shrinking has not looked at all of so many.
+  constexpr std::size_t kMaxUnshrunkFaults = 20;
+  const bool lists = report.shortest || report.faults.size() <= kMaxUnshrunkFaults;
+  Lines lines = {absl::StrCat("    ", report.size(), " actions; ",
+                              !report.scenario_file.empty()
+                                  ? "its file is named below"
+                                  : "`save` below writes its file, and --whole prints it",
+                              report.faults.empty() ? "."
+                              : lists               ? ". Its faults:"
+                                      : absl::StrCat(". ", report.faults.size(), " are faults."))};
+  if (report.faults.empty() || !lists) return lines;
+  for (const std::string& fault : report.faults) {
+    const std::string plain = absl::StrReplaceAll(
+        WithoutNewlines(fault), {{"\": ", " "}, {"\":", " "}, {"\"", ""}, {"{", ""}, {"}", ""}});
+    if (lines.size() > 1 && lines.back().size() + plain.size() + 2 <= kScreenColumns) {
+      absl::StrAppend(&lines.back(), "; ", plain);
+    } else {
+      lines.push_back("      " + plain);
+    }
+  }
+  return AllWrapped(lines, 10);
+}
+
+FindingParts FittedParts(const FindingReport& report, const std::string& rest) {
+  constexpr std::size_t kLeastOfDetails = 10;
+  constexpr std::size_t kLeastOfEvents = 12;
+  constexpr std::size_t kEnoughEvents = 26;
+  FindingParts parts = PartsOf(report);
+  const std::string more = "  Truncated:   " + rest;
+  bool is_cut = parts.title.size() > 3 * kScreenColumns;
+  parts.title = internal::Clipped(parts.title, 3 * kScreenColumns);
+  parts.details = AllWrapped(parts.details, 8);
+  parts.middle = AllWrapped(parts.middle, 8);
+  parts.scenario = AllWrapped(parts.scenario, 10, /*is_json=*/true);
+  parts.heading = AllWrapped(parts.heading, 8);
+  const auto minus = [](std::size_t a, std::size_t b) { return a - std::min(a, b); };
+  std::size_t rows = minus(kScreenRows, RowsOf({parts.title, more}) + RowsOf(parts.middle) +
+                                            RowsOf(parts.heading) + RowsOf(parts.foot));
+  const auto is_needed = [](const EventLine& event) {
+    return event.worth > report::Causes::kTrivial && (!event.is_under || event.is_aside);
+  };
+  const std::size_t events = std::min(
+      kEnoughEvents, static_cast<std::size_t>(std::ranges::count_if(parts.events, is_needed)));
+  is_cut |= KeepEnds(std::max(kLeastOfDetails, minus(rows, RowsOf(parts.scenario) + events)),
+                     parts.details);
+  rows = minus(rows, RowsOf(parts.details));
+  if (!parts.scenario.empty() && RowsOf(parts.scenario) + events > rows) {
+    parts.scenario = ScenarioInBrief(report);
+    is_cut = true;
+  }
+  is_cut |= FitEvents(std::max(minus(rows, RowsOf(parts.scenario)), std::min(rows, kLeastOfEvents)),
+                      parts.events);
+  if (is_cut) parts.foot.insert(parts.foot.begin() + 1, more);
+  return parts;
 }
 
 }  // namespace
@@ -298,33 +367,22 @@ std::string ShowFinding(const FindingReport& report, const TextStyle& style) {
 
 std::string ShowFindingOnScreen(const FindingReport& report, const TextStyle& style,
                                 const std::string& rest) {
-  constexpr std::size_t kLeastOfDetails = 10;
-  constexpr std::size_t kLeastOfEvents = 12;
-  FindingParts parts = PartsOf(report);
-  const std::string more = "  Truncated:   " + rest;
-  bool is_cut = parts.title.size() > 3 * kScreenColumns;
-  parts.title = internal::Clipped(parts.title, 3 * kScreenColumns);
-  parts.details = AllWrapped(parts.details, 8);
-  parts.middle = AllWrapped(parts.middle, 8);
-  parts.scenario = AllWrapped(parts.scenario, 10, /*is_json=*/true);
-  parts.heading = AllWrapped(parts.heading, 8);
-  const auto minus = [](std::size_t a, std::size_t b) { return a - std::min(a, b); };
-  std::size_t rows = minus(kScreenRows, RowsOf({parts.title, more}) + RowsOf(parts.middle) +
-                                            RowsOf(parts.heading) + RowsOf(parts.foot));
-  // A scenario that is cut cannot be pasted, so the events give way to it as far as they can.
-  const std::size_t events = std::min(kLeastOfEvents, parts.events.size());
-  is_cut |= KeepEnds(
-      std::max(kLeastOfDetails, minus(rows, RowsOf(parts.scenario) +
-                                                std::min(2 * kLeastOfEvents, parts.events.size()))),
-      parts.details);
-  rows = minus(rows, RowsOf(parts.details));
-  if (RowsOf(parts.scenario) + events > rows)
-    is_cut |=
-        KeepEnds(std::max<std::size_t>(3, std::max(rows / 3, minus(rows, parts.events.size()))),
-                 parts.scenario);
-  is_cut |= FitEvents(minus(rows, RowsOf(parts.scenario)), parts.events);
-  if (is_cut) parts.foot.insert(parts.foot.begin() + 1, more);
-  return TextOf(parts, style);
+  return TextOf(FittedParts(report, rest), style);
+}
+
+std::vector<std::string> ExplainOnScreen(const FindingReport& report) {
+  FindingReport brief = report;
+  if (!brief.outcome.violation.has_value()) brief.outcome.violation.emplace();
+  brief.outcome.violation->summary.clear();
+  const FindingParts parts = FittedParts(brief, "");
+  Lines lines;
+  if (report.outcome.violation.has_value()) {
+    lines.assign(parts.details.begin() + 1, parts.details.end());
+    lines.insert(lines.end(), parts.middle.begin(), parts.middle.end());
+  }
+  if (!parts.heading.empty()) lines.push_back(parts.heading.back());
+  for (const EventLine& event : parts.events) lines.push_back(event.text);
+  return lines;
 }
 
 }  // namespace stampede

@@ -20,11 +20,17 @@ std::optional<std::uint64_t> GroupThatExplains(const Finding& finding,
   if (is_evident && proof != Proof::kFailsWithThem) return 0;
   scenario::Scenario scenario;
   RunOutcome again;
-  site = SiteOf(runs.protocol().vocabulary(), [&](RunOutputs outputs) {
-           if (!has_site) outputs.on_step = nullptr;
-           outputs.scenario = &scenario;
-           return again = runs.Record(finding.outcome.seed, outputs);
-         }).signature;
+  const FailureSite own = SiteOf(runs.protocol().vocabulary(), [&](RunOutputs outputs) {
+    if (!has_site) outputs.on_step = nullptr;
+    outputs.scenario = &scenario;
+    return again = runs.Record(finding.outcome.seed, outputs);
+  });
+  site = own.signature;
+  const auto is_at = [&](const GroupTraits& group) {
+    std::vector<std::string> shared;
+    std::ranges::set_intersection(group.path, own.path, std::back_inserter(shared));
+    return !has_site || (group.sites.contains(site) && !AreFarApart(shared, group.path));
+  };
   // Another build may have found it.
   if (again.fingerprint != finding.outcome.fingerprint || !again.violation.has_value()) return 0;
   const auto explains = [&](const std::vector<std::string>& causes) {
@@ -47,8 +53,7 @@ std::optional<std::uint64_t> GroupThatExplains(const Finding& finding,
         !best.has_value() ||
         (proof == Proof::kFailsWithThem ? groups[i].needs.size() < groups[*best].needs.size()
                                         : groups[i].needs.size() > groups[*best].needs.size());
-    if (is_better && (!has_site || groups[i].sites.contains(site)) && explains(groups[i].needs))
-      best = i;
+    if (is_better && is_at(groups[i]) && explains(groups[i].needs)) best = i;
   }
   return proof == Proof::kNone ? best.value_or(0) : best;
 }

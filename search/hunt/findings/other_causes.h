@@ -23,12 +23,13 @@ struct GroupTraits {
   std::vector<std::string> needs;  // see NeededCauses()
   std::set<std::string>
       sites;  // the signatures of its scenario, and of the runs that were shrunk to it
+  std::vector<std::string> path;  // of its scenario
 };
 
 // What shows that a group explains a finding.
 enum class Proof : std::uint8_t {
   kFailsWithThem,  // as kHasThem, and its run fails alike without all other causes
-  kHasThem,        // its run has the group's causes, and one of its sites
+  kHasThem,        // its run has the group's causes, one of its sites, and much of its path
   kNone,           // the same, but the first group takes the findings that none explains
 };
 

@@ -14,6 +14,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/files/output_file.h"
+#include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/ineffective_steps.h"
 #include "stampede/hunt/process/debuggers.h"
 #include "stampede/replay/internal/scenario_run.h"
@@ -23,6 +24,7 @@
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/internal/updated_text.h"
 #include "stampede/scenarios/scenario.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -108,6 +110,24 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
                                 : std::to_string(different.size()) + " of them different.");
 }
 
+// Repeats the run. Without a violation, the last events say more, unless they are TCP segments.
+std::vector<std::string> Explain(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                                 bool without_defect, const RunOutcome& outcome) {
+  const std::optional<Violation>& violation = outcome.violation;
+  if (violation.has_value() ? IsFatal(violation->invariant)
+                            : !StepsAreOpaque(protocol.vocabulary()))
+    return {};
+  if (internal::TimeInDebuggers().count() > 0) return {};  // it would stop at each breakpoint again
+  FindingReport report;
+  report.outcome = outcome;
+  report.SetCauses(
+      report::TellCauses(outcome, protocol.vocabulary(), [&](const RunOutputs& outputs) {
+        protocol.RunScenario(scenario, without_defect, outputs).status().IgnoreError();
+      }));
+  if (violation.has_value()) report.rule = RuleOf(violation->invariant, protocol);
+  return report.causes.empty() ? std::vector<std::string>() : ExplainOnScreen(report);
+}
+
 // Makes one run, with its trace and last events, and writes its verdict into `result`.
 absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
                                               const scenario::Scenario& scenario,
@@ -146,6 +166,8 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   result.steps += ran.run.steps;
   ++result.runs;
   result.last_events = result.passed() ? LastEvents() : events;
+  result.explanation.clear();
+  if (!result.passed()) result.explanation = Explain(protocol, scenario, without_defect, ran.run);
   if (!result.passed() && without_defect) result.variant = "without its defect";
   return attempt;
 }
@@ -172,6 +194,7 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
     result.stale = result.undecided = true;
     result.failure = "the test is stale. " + rechecked.stale;
     result.last_events = {};
+    result.explanation.clear();
   }
 }
 
@@ -439,7 +462,7 @@ void WriteAsJunit(const std::vector<ScenarioFileResult>& results, std::string_vi
   std::vector<JunitCase> cases;
   for (const ScenarioFileResult& result : results) {
     cases.push_back({result.file, result.title, result.seconds.count(),
-                     result.error + result.failure, result.last_events.lines()});
+                     result.error + result.failure, result.shown_events()});
     if (!result.replay_command.empty())
       cases.back().details.push_back("Replay: " + result.replay_command);
     for (const std::string& text : result.warnings)

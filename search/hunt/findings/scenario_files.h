@@ -43,12 +43,16 @@ struct ScenarioFileResult {
   std::string found_by_hunt = {};
   std::string replay_command = {};  // of the run of the search that failed
   bool explains_idle = false;       // `failure` or `warnings` already name the steps of `idle`
+  std::vector<std::string> explanation = {};  // of the failure, as a hunt gives it; may be empty
   STAMPEDE_FIELDS(ScenarioFileResult, file, title, error, failure, variant, expected_violation,
                   idle, not_reached, last_events, story, updated, steps, undecided, not_checked,
                   stale, runs, warnings, changes, is_saved_finding, skipped, found_by_hunt,
-                  replay_command, explains_idle)
+                  replay_command, explains_idle, explanation)
   STAMPEDE_LEFT_OUT(seconds)
 
+  const std::vector<std::string>& shown_events() const {
+    return explanation.empty() ? last_events.lines() : explanation;
+  }
   bool passed() const { return error.empty() && failure.empty(); }
 };
 

@@ -192,8 +192,10 @@ void HuntForShorterRun(Shrinker& shrinker) {
       continue;
     if (!is_storm && !shrinker.IsAlike(worker->Run(seed))) continue;
     Scenario other;
-    if (record(seed, screened_steps, other).steps >= screened_steps || !is_storm)
-      found.emplace_back(ReadingCost(other), seed);
+    if (record(seed, screened_steps, other).steps < screened_steps && is_storm) continue;
+    // Reducing may remove a fault that the guard refuses, but that is less promising.
+    if (others.needed().AdmitsSetup(other))
+      found.emplace_back(ReadingCost(other) * (others.needed().Admits(other) ? 1 : 4), seed);
   }
   std::ranges::sort(found);
   for (const auto& [cost, seed] : found) {

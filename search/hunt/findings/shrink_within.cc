@@ -139,6 +139,7 @@ class ShrinkReporter {
     report_.needs = internal::NeededCauses(
         best, protocol_, [this](const Scenario& other) { return shrinker_.FailsUnguarded(other); });
     report_.signature = internal::SignatureWithCauses(site.signature, *report_.needs);
+    report_.path = site.path;
     report_.outline = internal::SignatureWithCauses(site.outline, *report_.needs);
   }
 

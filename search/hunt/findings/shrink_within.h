@@ -63,6 +63,7 @@ struct ShrinkReport {
   bool is_small_plan = false;               // it is a new run, with some of the faults
   std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test
   std::string outline;                      // that of its FailureSite, with `needs`
+  std::vector<std::string> path;            // that of its FailureSite
 };
 
 // Runs the passes of the protocol's adapter (shrinker.h). At a limit, returns the best result so

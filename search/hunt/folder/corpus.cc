@@ -92,6 +92,7 @@ void AddCurrentSignatures(const ProtocolDriver& protocol, const scenario::Scenar
            });
   };
   const std::vector<std::string> needs = internal::NeededCauses(failing, protocol, fails);
+  entry.path = site.path;
   for (const std::string& one : {site.signature, site.outline})
     entry.signatures.push_back(internal::SignatureWithCauses(one, needs));
 }
@@ -161,9 +162,12 @@ bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
   // Without its causes, a finding looks like any other bug that breaks this invariant.
   if (entry.tells_causes && !report.needs.has_value() && !IsKnownByPlace(violation)) return false;
   if (!entry.signatures.empty() && report.needs.has_value()) {
-    return std::ranges::any_of(entry.signatures, [&](const std::string& one) {
-      return !one.empty() && (one == report.signature || one == report.outline);
-    });
+    const std::string own = internal::SignatureWithCauses(report.story_signature, *report.needs);
+    return !internal::AreFarApart(entry.path, report.path) &&
+           std::ranges::any_of(entry.signatures, [&](const std::string& one) {
+             return !one.empty() &&
+                    (one == own || one == report.signature || one == report.outline);
+           });
   }
   if (entry.signature == report.signature) return true;
   if (entry.invariant != violation.invariant) return false;

@@ -34,8 +34,9 @@ struct CorpusEntry {
   // All that a finding may match: `signature`, the outline of its steps, and after RunEntry() both
   // as this build computes them from the scenario.
   std::vector<std::string> signatures = {};
+  std::vector<std::string> path = {};  // see FailureSite; RunEntry() sets it
   STAMPEDE_FIELDS(CorpusEntry, id, protocol, defect, signature, invariant, summary, run_seed,
-                  actions, replay_command, added, tells_causes, signatures)
+                  actions, replay_command, added, tells_causes, signatures, path)
 };
 
 // The entries of `protocol` (empty: of all protocols), sorted by id. A missing folder has none.

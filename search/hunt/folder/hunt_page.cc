@@ -17,7 +17,7 @@ Json FactsOf(const MergedHunt& merged) {
   Json facts = Json::array();
   const auto add = [&facts](const char* name, const std::string& value) {
     if (value.empty()) return;
-    facts.push_back({{"name", name}, {"value", value}, {"usual", true}});
+    facts.push_back({{"name", name}, {"value", value}, {"usual", false}});
   };
   add("hunt seed", std::to_string(merged.hunt.hunt_seed));
   add("options", merged.hunt.options);
@@ -43,6 +43,7 @@ Json CoverageOf(const NamedTotals& named) {
   add("Message types", named.received);
   add("Fault types", named.faults);
   add("Status changes", named.transitions);
+  groups.back()["open"] = true;  // a protocol does not declare which are possible
   return groups;
 }
 
@@ -80,13 +81,17 @@ Json GroupOf(const MergedGroup& each, const std::string& page_folder) {
   const RecordedGroup& group = each.group;
   const std::string story(kStoryName);
   Json steps = Json::array();
+  std::string summary = group.summary;
   if (const auto report = ParseJson(TextOf(each, kReportFile));
       report.ok() && report->contains("scenario_steps")) {
     steps = (*report)["scenario_steps"];
+    // The picture is that of the shrunk run, whose nodes may be others.
+    if (Violation shrunk; FromJson(report->value("scenario_violation", Json()), shrunk).ok())
+      summary = shrunk.summary;
   }
   return {{"id", group.id},
           {"invariant", group.invariant},
-          {"summary", group.summary},
+          {"summary", summary},
           {"count", each.count},
           {"firstRun", group.run},
           {"replay", group.replay_command},

@@ -31,7 +31,8 @@ export interface Run {
     marks: string[];
     faults: string[];
   };
-  invariants: { name: string; claim: string }[];
+  // `from` is the first step after which it had checked something; 0: it never did.
+  invariants: { name: string; claim: string; off: boolean; from: number }[];
   steps: Steps;
   blocks: { first: number; size: number };
   messages: Messages;
@@ -224,6 +225,7 @@ export interface HuntGroup {
 export interface CoverageGroup {
   title: string; // "marks", "message types", "faults", "changes of status"
   entries: { name: string; count: number; runs: number }[]; // count 0: never
+  open?: boolean; // only the entries that occurred are known
 }
 // How often each fault (row) hit a replica in each status (column); 0: never. There are no rows if
 // the protocol has no statuses or the hunt did not count them.

@@ -145,7 +145,7 @@ export class Diagram {
         'div',
         {class: blamed.has(node) ? 'head blamed' : 'head'},
         this.model.names[node],
-        h('small', {}, blamed.has(node) ? (node !== violation?.node ? '\u2717 involved' : this.model.isReplica(node) ? '\u2717 guilty' : '\u2717 sees it') : this.model.caption(node)),
+        h('small', {}, blamed.has(node) ? (node !== violation?.node ? '\u2717 involved' : this.model.isReplica(node) ? '\u2717 violates' : '\u2717 sees it') : this.model.caption(node)),
       );
       head.style.left = `${lanes.x(node) - lanes.spacing / 2}px`;
       head.style.width = `${lanes.spacing}px`;
@@ -191,6 +191,9 @@ export class Diagram {
       this.canvas.append(...layers);
     }
     this.updateNotes(top, bottom);
+    // All texts refer to step numbers, so they stay at the edge of the view.
+    const beyond = this.whole ? 0 : Math.min(this.element.scrollLeft + this.element.clientWidth - drawing.lanes.width, 0);
+    this.canvas.style.setProperty('--beyond', `${beyond}px`);
   }
 
   private updateNotes(top: number, bottom: number): void {
@@ -203,7 +206,7 @@ export class Diagram {
         this.shownNotes.delete(index);
         return;
       }
-      const text = h('button', {class: note.fault ? 'note fault' : 'note', 'data-step': note.step, tabindex: -1}, note.text);
+      const text = h('button', {class: note.fault ? 'note fault' : 'note', 'data-step': note.step, tabindex: -1, title: note.whole}, note.text);
       text.style.top = `${note.top}px`;
       text.style.maxHeight = `${note.height}px`;
       const height = Math.abs(note.top + 9 - note.y) + 2;

@@ -107,7 +107,7 @@ function coverage(group: CoverageGroup): HTMLElement {
   return h(
     'section',
     {class: 'coverage'},
-    h('h3', {}, `${capital(group.title)}: ${reached.length} of ${group.entries.length} reached`),
+    h('h3', {}, `${capital(group.title)}: ${reached.length} ${group.open ? 'seen' : `of ${group.entries.length} reached`}`),
     never.length > 0 && h('p', {}, h('b', {}, `Never reached: `), never.map((entry) => entry.name).join(', '), '.'),
     rows.length > 0 &&
       h(

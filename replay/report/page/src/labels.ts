@@ -240,28 +240,18 @@ function inputOf({model, texts, signs}: Drawing, step: number): Piece[] {
 
 function outcomeOf(drawing: Drawing, step: number): Piece[] {
   const pieces: Piece[] = [];
-  const done = committedBy(drawing, step);
+  const done = drawing.model.committedBy(step);
   if (done) pieces.push(['commit', `\u2713 ${done}`]);
   const lost = drawing.model.lostBy(step);
   if (lost) pieces.push(['loss', `${done ? ' ' : ''}\u2702 ${lost}`]);
   return pieces;
 }
 
-function committedBy({model}: Drawing, step: number): string {
-  if (!model.isReplica(model.nodeOf(step))) return '';
-  const before = model.before[step];
-  const {committed} = model.run.steps;
-  const from = before > 0 ? committed[before - 1] : 0;
-  const to = committed[step - 1];
-  if (to <= from) return '';
-  return to === from + 1 ? `commits ${to}` : `commits ${from + 1}\u2013${to}`;
-}
-
 function momentWishes(drawing: Drawing, part: number): Wish[] {
   const {lanes} = drawing;
   return drawing.momentsOf(part).map(({moment, y}) => {
     const [x, gap] = moment.node >= 0 ? [lanes.x(moment.node), BESIDE] : [lanes.left, 4];
-    return {style: 'label moment', wordings: [moment.text, moment.kind], x, y, side: 1, gap};
+    return {style: 'label moment', wordings: [moment.text, moment.kind.replace('early-timer', 'fires early')], x, y, side: 1, gap};
   });
 }
 
@@ -322,8 +312,8 @@ function messageWishes(drawing: Drawing, part: number): Wish[] {
     if (isLost(messages.fate[message])) {
       const key = messages.sentIn[message] * way;
       losses.set(key, [...(losses.get(key) ?? []), message]);
-    } else if (messages.fate[message] === 0 && !model.manual && (messages.held[message] || messages.delay[message] > 0 || messages.copy[message])) {
-      const words = messages.copy[message] ? 'duplicate' : `${messages.held[message] ? 'held' : 'late'} ${time(model.late(message))}`;
+    } else if (messages.fate[message] === 0 && (model.isLate(message) || messages.copy[message])) {
+      const words = messages.copy[message] ? 'duplicate' : model.manual ? 'late' : `${messages.held[message] ? 'held' : 'late'} ${time(model.late(message))}`;
       const [x, y] = drawing.end(message);
       late.push({style: 'label quiet', wordings: [words], x, y, side: -way, gap: 8, message});
     }

@@ -156,6 +156,7 @@ export class Lanes {
 
 export interface Note {
   text: string;
+  whole: string; // with the notes that were folded into it
   y: number; // the y of the event that the note describes
   top: number;
   height: number;
@@ -169,9 +170,10 @@ const DRAWN = /^\{"(deliver|invoke|check|run|until|settle)"/;
 // As in the style sheet, where a note has the font of the diagram's text.
 const NOTE_LINE = 15;
 const NOTE_WIDTH = 158;
+const MAX_DRIFT = 2 * ROW; // between a note and its step
 
 export function notesOf(model: RunModel, axis: Axis): Note[] {
-  const steps = model.run.scenario?.steps ?? [];
+  const steps = model.scenarioSteps();
   const notes: Note[] = [];
   let last = 1; // untimed scenario steps are placed in order, from this step on
   const next = new Map<string, number>(); // by kind: index of the next moment
@@ -183,17 +185,27 @@ export function notesOf(model: RunModel, axis: Axis): Note[] {
     last = step;
     const drawn = !one.fault && DRAWN.test(one.text);
     const text = [drawn ? '' : one.note ? one.plain.replace(/\.$/, '') : one.plain, one.note ?? ''].filter((part) => part !== '').join(': ');
-    if (text !== '') notes.push({text: oneLine(text), y, top: y, height: 0, step, fault: one.fault});
+    if (text !== '') notes.push({text: oneLine(text), whole: oneLine(text), y, top: y, height: 0, step, fault: one.fault});
   }
   notes.sort((a, b) => a.y - b.y);
   const font = Font.of('part', '', '');
-  let free = 0;
+  const height = (text: string): number => font.wrap(text, NOTE_WIDTH - 1).length * NOTE_LINE;
+  const shown: Note[] = [];
+  let folded = 0; // into the last shown note
+  let own = '';
   for (const note of notes) {
-    note.top = Math.max(note.y - NOTE_LINE / 2 - 2, free);
-    note.height = font.wrap(note.text, NOTE_WIDTH - 1).length * NOTE_LINE;
-    free = note.top + note.height + 8;
+    const above = shown.at(-1);
+    note.top = Math.max(note.y - NOTE_LINE / 2 - 2, above ? above.top + above.height + 8 : 0);
+    if (above && note.top - note.y > MAX_DRIFT) {
+      above.text = `${own} (+${++folded} more)`;
+      above.whole += `\n${note.whole}`;
+      above.height = height(above.text);
+    } else {
+      [folded, own, note.height] = [0, note.text, height(note.text)];
+      shown.push(note);
+    }
   }
-  return notes;
+  return shown;
 }
 
 // The run's step at which a scenario step took effect, or 0. Uses the next moment of the same kind,

@@ -73,6 +73,7 @@ function pageView(root: HTMLElement, page: Page, lines: Lines): void {
   };
   replace(root, header(page, buttons), main);
   if (views.length > 0) show(views[0]);
+  keepInAddress(runs, (run) => show(views.find((view) => view.name === `run${run}`) ?? views[0]));
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || !current?.key) return;
     const target = event.target as HTMLElement;
@@ -82,6 +83,36 @@ function pageView(root: HTMLElement, page: Page, lines: Lines): void {
     if (target.closest('.beside') && !/^[a-z]$/.test(event.key)) return;
     if (current.key(event)) event.preventDefault();
   });
+}
+
+// The selected step is in the address, as #step=12, or #run=2&step=12 for the second run.
+function keepInAddress(runs: RunView[], show: (run: number) => void): void {
+  let follows = false;
+  let repeats = false; // a key is held down, which should not fill the browser's history
+  addEventListener('keydown', (event) => (repeats = event.repeat), true);
+  addEventListener('keyup', () => (repeats = false), true);
+  runs.forEach((view, run) => {
+    view.onSelect = (step) => {
+      const hash = `#${run > 0 ? `run=${run + 1}&` : ''}step=${step}`;
+      if (follows || location.hash === hash) return;
+      try {
+        history[repeats ? 'replaceState' : 'pushState'](null, '', hash);
+      } catch {
+        // Browsers limit the rate of changes, and a sandboxed frame allows none.
+      }
+    };
+  });
+  const follow = (): void => {
+    const wanted = new URLSearchParams(location.hash.slice(1));
+    const run = Number(wanted.get('run') ?? 1) - 1;
+    if (!runs[run]) return;
+    follows = true;
+    show(wanted.has('step') ? run : -1);
+    runs[run].go(Math.floor(Number(wanted.get('step'))) || runs[run].model.guilty() || 1);
+    follows = false;
+  };
+  addEventListener('hashchange', follow);
+  if (location.hash !== '') follow();
 }
 
 function header(page: Page, buttons: HTMLElement[]): HTMLElement {

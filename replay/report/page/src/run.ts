@@ -1,6 +1,6 @@
 // A run with the indices that the views need: the messages of each step, the steps of each node.
 
-import type {Run, Span} from './data';
+import type {Run, ScenarioStep, Span} from './data';
 
 interface Band {
   step: number; // the band's first step
@@ -10,6 +10,8 @@ interface Band {
 }
 
 const MOST_TOLD = 30;
+// How a random walk orders events. The diagram shows the results: late messages and early timers.
+const MECHANICS = /"(hold|release|deliver|clock-jump)": ?(?!\s*"sync )/;
 
 export class RunModel {
   readonly length: number;
@@ -28,6 +30,7 @@ export class RunModel {
   readonly ofBinaries: boolean; // the nodes are servers, which report no terms or roles
   readonly past: Uint8Array | null = null; // by step: whether it led to the violation
 
+  private readonly overtaken = new Set<number>(); // messages, by a later one on their link
   private readonly sentFirst: Int32Array;
   private readonly sent: Int32Array;
   private readonly committed: Int32Array; // the highest commit of any replica before each step
@@ -68,6 +71,13 @@ export class RunModel {
     let held = 0;
     for (const one of messages.held) if (one) ++held;
     this.manual = held > messages.held.length * 0.6;
+    const newest = new Int32Array(this.nodes * this.nodes); // by link: the latest sending step heard of
+    for (const message of this.manual ? steps.message : []) {
+      if (message < 0) continue;
+      const link = messages.from[message] * this.nodes + messages.to[message];
+      if (messages.sentIn[message] < newest[link] || messages.copy[message]) this.overtaken.add(message);
+      newest[link] = Math.max(newest[link], messages.sentIn[message]);
+    }
     this.committed = new Int32Array(this.length + 2);
     for (let step = 1; step <= this.length; ++step) {
       const own = this.isReplica(this.nodeOf(step)) ? steps.committed[step - 1] : 0;
@@ -130,8 +140,30 @@ export class RunModel {
     return messages.ended[message] - messages.left[message];
   }
 
-  // Describes committed entries that the step removes from its node's log: "loses 1, committed", or
-  // "". Most violations begin with such a loss. A new epoch or a restart does not count.
+  // Whether a fault made the message late. Where most messages are held, it must have been overtaken.
+  isLate(message: number): boolean {
+    return this.manual ? this.overtaken.has(message) : this.late(message) > 0;
+  }
+
+  // The steps of the scenario that are worth a note. A scenario without a title was recorded.
+  scenarioSteps(): ScenarioStep[] {
+    const {scenario} = this.run;
+    if (!scenario) return [];
+    return scenario.steps.filter((step) => scenario.title !== '' || step.note || !MECHANICS.test(step.text));
+  }
+
+  committedBy(step: number): string {
+    if (!this.isReplica(this.nodeOf(step))) return '';
+    const before = this.before[step];
+    const {committed} = this.run.steps;
+    const from = before > 0 ? committed[before - 1] : 0;
+    const to = committed[step - 1];
+    if (to <= from) return '';
+    return to === from + 1 ? `commits ${to}` : `commits ${from + 1}\u2013${to}`;
+  }
+
+  // Describes committed entries that the step removes from its node's log, or returns "".
+  // Most violations begin with such a loss. A new epoch or a restart does not count.
   lostBy(step: number): string {
     const before = this.before[step];
     if (before === 0 || !this.isReplica(this.nodeOf(step))) return '';
@@ -140,7 +172,7 @@ export class RunModel {
     const had = Math.min(steps.last[before - 1], this.committed[step]);
     const has = steps.last[step - 1];
     if (has >= had) return '';
-    return `loses ${has + 1 === had ? had : `${has + 1}\u2013${had}`}, committed`;
+    return `loses committed ${has + 1 === had ? `entry ${had}` : `entries ${has + 1}\u2013${had}`}`;
   }
 
   // The groups of nodes that the cuts separate from each other; null if all nodes stay connected.

@@ -11,6 +11,7 @@ import {legend} from './legend';
 import type {Lines} from './load';
 import {rerunPanel} from './rerun_panel';
 import {RunModel} from './run';
+import {Search} from './search';
 import {StepPanel} from './step_panel';
 import {clientTexts, Story, StoryPanel} from './story';
 import {time} from './words';
@@ -18,11 +19,13 @@ import {time} from './words';
 export class RunView {
   readonly element: HTMLElement;
   readonly model: RunModel;
+  onSelect: (step: number) => void = () => undefined;
   private readonly diagram: Diagram;
   private readonly filter: Filter;
   private readonly tabs: Tabs;
   private readonly stepPanel: StepPanel;
   private readonly storyPanel: StoryPanel;
+  private readonly search: Search;
   private readonly place = h('span', {class: 'place'});
   private readonly selection: Selection = {step: 0, message: -1};
   private axis: Axis;
@@ -48,8 +51,11 @@ export class RunView {
       step: onStep,
       message: (message: number): void => this.follow(message),
     };
-    this.stepPanel = new StepPanel(model, new Details(model, lines), links);
-    this.storyPanel = new StoryPanel(model, new Story(model, texts), (step) => this.select(step, -1, false));
+    const details = new Details(model, lines);
+    const story = new Story(model, texts);
+    this.search = new Search(model, details, story);
+    this.stepPanel = new StepPanel(model, details, links);
+    this.storyPanel = new StoryPanel(model, story, (step) => this.select(step, -1, false));
     this.tabs = new Tabs('Beside the diagram', [
       {name: 'story', title: 'Story', panel: this.storyPanel.element},
       {name: 'step', title: 'Step', panel: this.stepPanel.element},
@@ -146,6 +152,7 @@ export class RunView {
     if (step < 1 || step > this.model.length) return;
     if (!this.filter.step(step)) this.showAll();
     this.choose(step, message);
+    this.onSelect(step);
     if (open) this.tabs.show('step');
     this.diagram.reveal(step);
     announce(`Step ${step}, ${time(this.model.at(step))}, ${this.model.names[this.model.nodeOf(step)]}: ${this.model.run.steps.text[step - 1]}`);
@@ -170,9 +177,9 @@ export class RunView {
     if (types.length > 0) this.menus.push(menu('Messages', types, this.filter.types, changed));
     const guilty = model.guilty() > 0 && h('button', {class: 'small guilty', click: () => this.go(model.guilty())}, '\u2717 Violation');
     if (model.past) this.whyButton = h('button', {class: 'small', 'aria-pressed': 'false', click: () => void this.toggleWhy()}, 'Why: only its causes');
-    const find = h('input', {type: 'search', class: 'find', placeholder: 'step or name', 'aria-label': 'Find a step by number or name', size: 14});
+    const find = h('input', {type: 'search', class: 'find', placeholder: 'step or text', 'aria-label': 'Find a step by number or text', size: 14});
     find.addEventListener('keydown', (event) => {
-      if (event.key === 'Enter') this.find(find.value.trim());
+      if (event.key === 'Enter') void this.find(find.value.trim());
     });
     return h(
       'div',
@@ -186,20 +193,13 @@ export class RunView {
     );
   }
 
-  private find(text: string): void {
-    const {model} = this;
-    const number = /^\d+$/.test(text) ? Number(text) : 0;
-    if (number > 0) return void this.go(Math.min(number, model.length));
+  private async find(text: string): Promise<void> {
     if (text === '') return;
-    const wanted = text.toLowerCase();
-    for (let i = 1; i <= model.length; ++i) {
-      const step = ((this.selection.step - 1 + i) % model.length) + 1;
-      if (!model.name(step).toLowerCase().includes(wanted)) continue;
-      this.go(step);
-      return;
-    }
-    announce('Nothing has this name.');
-    this.place.textContent = 'no such name';
+    const number = /^\d+$/.test(text) && Number(text) <= this.model.length ? Number(text) : 0;
+    const step = number || (await this.search.next(text, this.selection.step));
+    if (step > 0) return void this.go(step);
+    announce('No step has this text.');
+    this.place.textContent = 'not found';
   }
 
   private toggleWhy(): boolean {

@@ -179,20 +179,14 @@ export class StepPanel {
   private invariants(step: number): HTMLElement | null {
     const {invariants, violation} = this.model.run;
     if (invariants.length === 0) return null;
-    const guilty = violation && violation.step === step ? violation.invariant : '';
-    const later = violation !== null && step > violation.step;
-    return h(
-      'section',
-      {},
-      h('h3', {}, 'Invariants after this step'),
-      h(
-        'ul',
-        {class: 'invariants'},
-        ...invariants.map(({name, claim}) =>
-          h('li', {class: name === guilty ? 'violated' : ''}, h('span', {class: 'sign'}, name === guilty ? '\u2717' : later ? '\u2013' : '\u2713'), h('b', {}, name), ' ', name === guilty ? h('em', {}, 'violated. ') : null, claim),
-        ),
-      ),
-    );
+    const ended = violation !== null && step >= violation.step;
+    const items = invariants.map(({name, claim, off, from}) => {
+      const violated = ended && name === violation.invariant;
+      const unchecked = off ? 'disabled' : from === 0 ? 'never checked in this run' : step < from ? 'not checked yet' : ended ? 'held before this step' : '';
+      const [style, sign, state] = violated ? ['violated', '\u2717', 'violated'] : unchecked ? ['unchecked', '\u2013', unchecked] : ['', '\u2713', ''];
+      return h('li', {class: style}, h('span', {class: 'sign'}, sign), h('b', {}, name), ' ', state !== '' && h('em', {}, `${state}. `), claim);
+    });
+    return h('section', {}, h('h3', {}, 'Invariants after this step'), h('ul', {class: 'invariants'}, ...items));
   }
 }
 

@@ -51,7 +51,7 @@ export function clientTexts(history: History | null): Map<number, string> {
   for (const key of history.keys) {
     for (const operation of key.operations) {
       if (operation.callLine > 0) texts.set(operation.callLine, `\u201c${operation.text}\u201d`);
-      if (operation.end >= 0 && operation.endLine > 0) texts.set(operation.endLine, `given the response \u201c${operation.answer}\u201d`);
+      if (operation.end >= 0 && operation.endLine > 0) texts.set(operation.endLine, `receives \u201c${operation.answer}\u201d`);
     }
   }
   return texts;
@@ -61,6 +61,7 @@ export class Story {
   readonly sentences: Sentence[] = [];
   private readonly silence: Silence;
   private readonly fired = new Set<string>(); // timers that a scenario fired, by step and node
+  private readonly early = new Set<number>(); // steps whose timer a clock jump has fired
   private committed = 0; // the highest commit of any replica so far
 
   constructor(
@@ -69,6 +70,7 @@ export class Story {
   ) {
     this.silence = new Silence(model);
     for (const moment of model.run.moments) if (moment.kind === 'fire') this.fired.add(`${moment.afterStep + 1} ${moment.node}`);
+    for (const moment of model.run.moments) if (moment.kind === 'early-timer') this.early.add(moment.afterStep + 1);
     this.addFaults();
     this.addDrops();
     for (const {step, text, worth} of model.run.told) this.add(step, model.at(step), `${model.ids[model.nodeOf(step)]}: ${text}`, worth / 5 - 20);
@@ -100,11 +102,11 @@ export class Story {
     const results = model.isReplica(node) ? this.turns(step) : [];
     const said = this.texts.get(step);
     if (input === 4) return this.add(step, model.at(step), `${name} requests ${said ?? shortName(model.name(step))}.`, 22);
-    if (said && !model.isReplica(node)) return this.add(step, model.at(step), `${name} is ${said}.`, 22);
+    if (said && !model.isReplica(node)) return this.add(step, model.at(step), `${name} ${said}.`, 22);
     const marked = (steps.marks[step - 1] ?? []).length > 0;
-    if (input === 2 && (results.length > 0 || (marked && model.isReplica(node)))) return this.addTimer(step, node, results);
+    if (input === 2 && (results.length > 0 || this.early.has(step) || (marked && model.isReplica(node)))) return this.addTimer(step, node, results);
     const message = steps.message[step - 1];
-    if (message >= 0 && !model.manual && model.late(message) > 0 && (marked || results.length > 0 || step === model.guilty())) {
+    if (message >= 0 && model.isLate(message) && (marked || results.length > 0 || step === model.guilty())) {
       return this.addLate(step, message, results);
     }
     if (results.length === 0) return;
@@ -136,7 +138,7 @@ export class Story {
     if (gone & MEMBER) say('is no longer a member');
     if (before > 0 && steps.last[i] < steps.last[before - 1]) {
       const lost = this.model.lostBy(step);
-      say(`truncates its log from ${steps.last[before - 1]} to ${steps.last[i]}${lost ? ` and ${lost} before` : ''}`, lost !== '');
+      say(`truncates its log from ${steps.last[before - 1]} to ${steps.last[i]}${lost ? ` and ${lost}` : ''}`, lost !== '');
     }
     if (steps.committed[i] > this.committed) {
       const from = this.committed + 1;
@@ -153,11 +155,11 @@ export class Story {
     const timer = shortName(model.name(step)).replace(/#\d+$/, '');
     const silent = this.silence.unheard(node, set, step);
     const fired = this.fired.has(`${step} ${node}`) || this.fired.has(`${step} -1`);
-    const words = [fired ? `The ${timer} timer of ${name} is fired by the scenario` : `The ${timer} timer of ${name} fires${ranFor(model, step)}`];
+    const words = [fired ? `The ${timer} timer of ${name} is fired by the scenario` : `The ${timer} timer of ${name} fires${this.early.has(step) ? ' early, after a clock jump' : ranFor(model, step)}`];
     if (silent.text) words.push(silent.text);
     let text = words.join(': ');
-    text += results.length > 0 ? `. It ${list(results.map((one) => one.text))}.` : `. Reached: ${this.marks(step)}.`;
-    this.add(step, model.at(step), text, results.length > 0 ? 42 : 20, silent.steps);
+    text += results.length > 0 ? `. It ${list(results.map((one) => one.text))}.` : this.marks(step) ? `. Reached: ${this.marks(step)}.` : '.';
+    this.add(step, model.at(step), text, results.length > 0 ? 42 : 20, silent.steps, this.early.has(step));
   }
 
   private addLate(step: number, message: number, results: {text: string}[]): void {
@@ -166,6 +168,7 @@ export class Story {
     const name = model.names[model.nodeOf(step)];
     const cause = messages.held[message] ? 'held it back' : 'delayed it';
     let text = `${name} receives ${messages.name[message]} ${time(model.late(message))} after it was sent: a fault ${cause}`;
+    if (model.manual) text = `${name} receives ${messages.name[message]} late, after a newer message on that link`;
     if (messages.copy[message]) text = `${name} receives ${messages.name[message]}, an injected duplicate, ${time(model.late(message))} after it was sent`;
     text += results.length > 0 ? `. It ${list(results.map((one) => one.text))}.` : '.';
     this.add(step, model.at(step), text, 45, [messages.sentIn[message]], true);
@@ -181,7 +184,7 @@ export class Story {
     const {model} = this;
     const {moments, spans} = model.run;
     for (const moment of moments) {
-      if (['deliver', 'fire', 'invoke', 'release', 'drop', 'change-faults'].includes(moment.kind)) continue;
+      if (['deliver', 'fire', 'invoke', 'release', 'drop', 'change-faults', 'early-timer'].includes(moment.kind)) continue;
       this.add(moment.afterStep, moment.at, `${capital(moment.text)}.`, 45, [], moment.kind !== 'heal', 0.5);
     }
     const together = new Map<string, {names: string[]; spans: Span[]; start: number; end: number; kind: string; amount: string}>();
@@ -368,7 +371,7 @@ export class StoryPanel {
       });
     }
     const {violation, scenario, ended} = model.run;
-    const faults = scenario?.steps.filter((step) => step.fault) ?? [];
+    const faults = model.scenarioSteps().filter((step) => step.fault);
     const facts = unusual(model);
     this.element = h(
       'div',
