@@ -198,6 +198,20 @@ class ListSigns {
   bool fits_only_lists_ = false;
 };
 
+// Nothing can tell a key that holds this value from an absent one, so writing it is a delete.
+void ClearAbsent(const std::string& absent, Record& record) {
+  const auto clear = [&absent](Datum& value) {
+    if (!value.is_list() && !value.is_map() && CellText(&value) == absent) value.Clear();
+  };
+  const auto function = ParseFunction(record.function);
+  if (function == Function::kWrite || record.function.empty() || IsAnswered(record.function))
+    clear(record.value);
+  for (Datum& item : record.value.items) {
+    if (function == Function::kCas) clear(item);
+    if (item.is_list() && item.items.size() == 3) clear(item.items[2]);  // a transaction's step
+  }
+}
+
 // Reads one text, possibly several times. Holds its header, skipped input and notes.
 class Reading {
  public:
@@ -224,6 +238,7 @@ class Reading {
         record.has_value = true;  // Go and serde omit a value that was not found
         Count(kReadsWithoutValue, passed_over_);
       }
+      if (options_.absent.has_value()) ClearAbsent(*options_.absent, record);
       if (!record.nemesis && !SameWord(record.type, "invoke")) NoteEnd(record);
       return sink(record);
     };

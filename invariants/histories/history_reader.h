@@ -121,6 +121,7 @@ struct ReadOptions {
   // "_s", "_ms", "_us" or "_ns". Default: the suffix of the column's name.
   std::string time_unit = {};
   std::string duration_unit = {};
+  std::optional<std::string> absent = {};  // the value that stands for an absent key
 };
 
 // A status or error whose meaning is open, and the operations that end with it.

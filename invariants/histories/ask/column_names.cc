@@ -1,13 +1,13 @@
 #include "stampede/histories/ask/column_names.h"
 
 #include <algorithm>
-#include <array>
-#include <cmath>
 #include <map>
 #include <set>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/core/internal/plain_text.h"
+#include "stampede/core/internal/suggest.h"
 #include "stampede/histories/read/call_rows.h"
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/elements.h"
@@ -28,8 +28,6 @@ struct Cells {
   // Of the times:
   RecordTime first = {};
   long double sum = 0;
-  long double span = 0;  // the largest distance from the first
-  std::set<std::string> distinct = {};
 
   long double mean() const { return sum / std::max(times, 1); }
 };
@@ -47,11 +45,11 @@ const Columns::value_type* ColumnFor(CallField field, const Columns& columns,
   return found == columns.end() ? nullptr : &*found;
 }
 
-Columns SampleColumns(std::string_view text) {
+Columns SampleColumns(std::string_view text, bool with_empty = false) {
   constexpr std::size_t kMaxColumns = 256;
   Columns columns;
   const auto count = [&](const std::string& column, const std::string& cell) {
-    if (cell.empty() || column.empty() || columns.size() == kMaxColumns) return;
+    if ((cell.empty() && !with_empty) || column.empty() || columns.size() == kMaxColumns) return;
     Cells& cells = columns[column];
     ++cells.all;
     const bool is_steps = cell.starts_with("[[") || cell.starts_with("[{");
@@ -59,12 +57,10 @@ Columns SampleColumns(std::string_view text) {
     cells.swaps += ParseFunction(cell) == linearizability::Function::kCas ? 1 : 0;
     cells.calls += Matches(kCallEvents, cell) ? 1 : 0;
     cells.returns += Matches(kReturnEvents, cell) ? 1 : 0;
-    cells.distinct.insert(cell.substr(0, kShownOfWord));
     const auto time = ReadTime(Datum::Text(cell));
     if (!time.ok()) return;
     if (cells.times++ == 0) cells.first = *time;
     cells.sum += AsNumber(*time);
-    cells.span = std::max(cells.span, std::abs(AsNumber(*time) - AsNumber(cells.first)));
   };
   std::string copy;
   text = PlainText(text, copy).value_or("");
@@ -76,7 +72,7 @@ Columns SampleColumns(std::string_view text) {
 
 }  // namespace
 
-decltype(ReadOptions::columns) SuggestColumns(std::string_view text, const ReadOptions& options) {
+Inquiry AskAboutColumns(std::string_view text, const ReadOptions& options) {
   using enum ColumnMeaning;
   const Columns columns = SampleColumns(text);
   if (columns.contains("process") && columns.contains("type") && columns.contains("f"))
@@ -118,6 +114,7 @@ decltype(ReadOptions::columns) SuggestColumns(std::string_view text, const ReadO
              one.second.calls < one.second.all;
     });
   }
+  bool is_lone_time = false;
   if (has(kEvent)) {
     suggest(kTime, "*time*|ts*|t|t_*|at", is_time);
     suggest(kId, "id|*op*id|*req*id|*call*id|seq", is_argument);
@@ -127,6 +124,7 @@ decltype(ReadOptions::columns) SuggestColumns(std::string_view text, const ReadO
       suggest(kReturn, "end*|*_end*|*finish*|*return*|*complet*|*stop*|*done*|t1", is_time);
     if (!has(kCall) || !has(kReturn))
       suggest(kDuration, "*latenc*|*elapsed*|*dur*|*took*|rtt*", is_time);
+    is_lone_time = !has(kCall) && !has(kReturn);
     if (!has(kReturn) || !has(kDuration)) suggest(kCall, "*time*|ts*|t|t_*|at", is_time);
     // Another time is later than the call, and a duration is far smaller.
     if (const auto* call = ColumnFor(CallField::kCall, columns, options);
@@ -141,61 +139,74 @@ decltype(ReadOptions::columns) SuggestColumns(std::string_view text, const ReadO
     if (has(kFrom)) suggest(kTo, "new*|to_*", is_argument);
   }
   suggest(kValue, "*val*|data|payload|body", is_argument);
-  if (found.empty()) return found;
+  if (found.empty()) return {};
   suggest(kKey, "*key*", is_argument);
   suggest(kClient, "*client*|*thread*|*worker*|*session*|who", is_argument);
-  return found;
+  Inquiry inquiry = {{"These columns have no default meaning. They look like this:"},
+                     {{{}, options}}};
+  inquiry.answers[0].options.columns.insert(found.begin(), found.end());
+  for (const auto& [column, meaning] : found) {
+    inquiry.questions[0] += "\n  '" + column + "': " + std::string(EnumName(meaning));
+    if (meaning != kCall || !is_lone_time) continue;
+    inquiry.questions[0] += " or return";
+    inquiry.answers.push_back(
+        {{"'" + column + "' is when the call started"}, inquiry.answers[0].options});
+    inquiry.answers[0].assumes = {"'" + column + "' is when the call returned"};
+    inquiry.answers[0].options.columns[column] = kReturn;
+  }
+  return inquiry;
 }
 
-std::string SuggestUnits(std::string_view text, ReadOptions& options) {
-  constexpr std::array<std::string_view, 4> kUnits = {"_s", "_ms", "_us", "_ns"};
-  constexpr std::size_t kManyClients = 32;
+Inquiry AskAboutUnits(std::string_view text, const ReadOptions& options) {
   const Columns columns = SampleColumns(text);
   const auto* const call = ColumnFor(CallField::kCall, columns, options);
   const auto* const time = call != nullptr ? call : ColumnFor(CallField::kReturn, columns, options);
   const auto* const duration = ColumnFor(CallField::kDuration, columns, options);
-  const auto* const client = ColumnFor(CallField::kClient, columns, options);
-  if (time == nullptr || duration == nullptr) return "";
-  const auto of_time = [&](std::string_view unit) {
-    return static_cast<long double>(NanosOf(time->first, unit, time->second.first));
-  };
-  const auto of_duration = [&](std::string_view unit) {
-    return static_cast<long double>(NanosOf(duration->first, unit));
-  };
-  const bool knows_time = of_time(options.time_unit) > 0;
-  const bool knows_duration = of_duration(options.duration_unit) > 0;
-  if (knows_time && knows_duration) return "";
-  // The guess makes operations as long as is plausible: they take less than a second on average,
-  // and each client runs about one at a time.
-  const auto clients =
-      static_cast<long double>(client != nullptr ? client->second.distinct.size() : kManyClients);
-  const auto fits = [&] {
-    const long double unit = of_duration(options.duration_unit);
-    return (knows_duration || duration->second.mean() * unit < 1e9L) &&
-           duration->second.sum * unit <=
-               4 * clients * time->second.span * of_time(options.time_unit);
-  };
-  for (std::size_t i = 0; i < kUnits.size() * kUnits.size(); ++i) {
-    if (!knows_duration) options.duration_unit = kUnits[i / kUnits.size()];
-    if (!knows_time) options.time_unit = kUnits[kUnits.size() - 1 - i % kUnits.size()];
-    if (fits()) break;
+  if (time == nullptr || duration == nullptr) return {};
+  const bool knows_time = NanosOf(time->first, options.time_unit, time->second.first) > 0;
+  const bool knows_duration = NanosOf(duration->first, options.duration_unit) > 0;
+  if (knows_time && knows_duration) return {};
+  Inquiry inquiry = {{"The verdict depends on units, which may be s, ms, us or ns."}};
+  for (const std::string unit : {"ns", "us", "ms", "s"}) {
+    const std::string& column = (knows_time ? duration : time)->first;
+    ReadOptions& its =
+        inquiry.answers.emplace_back(Answer{{absl::StrCat("'", column, "' is in ", unit)}, options})
+            .options;
+    (knows_time ? its.duration_unit : its.time_unit) = "_" + unit;
+    if (!knows_time)
+      its.columns[column] = time == call ? ColumnMeaning::kCall : ColumnMeaning::kReturn;
   }
-  std::string question =
-      "The verdict depends on units, which may be s, ms, us or ns. They look like this:";
-  if (!knows_time) {
-    options.columns[time->first] = time == call ? ColumnMeaning::kCall : ColumnMeaning::kReturn;
-    question += "\n  '" + time->first + "': " + options.time_unit.substr(1);
+  return inquiry;
+}
+
+std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions& options) {
+  std::vector<std::string> names, warnings;
+  for (const auto& column : SampleColumns(options.columns.empty() ? "" : text, true))
+    names.push_back(column.first);
+  for (const auto& named : options.columns) {
+    const std::string& column = named.first;
+    const auto is_it = [&](const std::string& name) {
+      return Matches("*." + column + ".*", "." + name + ".");
+    };
+    // A key may first appear after the sample.
+    const std::string key = column.substr(column.rfind('.') + 1);
+    const bool is_late =
+        std::ranges::none_of(names, [&](auto& name) { return name.ends_with(key); }) &&
+        (text.find('"' + key + "\":") != text.npos || text.find(':' + key + ' ') != text.npos);
+    if (!is_late && column != "NAME" && std::ranges::none_of(names, is_it))
+      warnings.push_back("--column: the file has no column '" + column + "'" +
+                         (names.empty() ? "" : Suggestion(column, names)));
   }
-  if (!knows_duration)
-    question += "\n  '" + duration->first + "': " + options.duration_unit.substr(1);
-  return question;
+  return warnings;
 }
 
 bool MayBeHistory(std::string_view text, const ReadOptions& options) {
   if (LooksLikeHistory(text)) return true;
   ReadOptions named = options;
-  named.columns.merge(SuggestColumns(text, options));
-  SuggestUnits(text, named);
+  for (const auto ask : {AskAboutColumns, AskAboutUnits, AskAboutUnits}) {
+    if (const Inquiry inquiry = ask(text, named); !inquiry.answers.empty())
+      named = inquiry.answers[0].options;
+  }
   named.assumed.emplace();
   const auto take = [](const Record&, PassedOver&) { return absl::OkStatus(); };
   return !named.columns.empty() && ReadRecords(

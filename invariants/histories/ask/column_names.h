@@ -5,17 +5,16 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/histories/history_reader.h"
+#include "stampede/histories/ask/questions.h"
 
 namespace stampede::internal {
 
-// The meanings that `options` and the default names leave out, by column. Empty unless one of them
-// is needed to read the file.
-decltype(ReadOptions::columns) SuggestColumns(std::string_view text, const ReadOptions& options);
+// Each asks nothing unless the file needs that to be read.
+Inquiry AskAboutColumns(std::string_view text, const ReadOptions& options);
+Inquiry AskAboutUnits(std::string_view text, const ReadOptions& options);
 
-// If the unit of a duration or of its time is unknown, adds a guess to `options` and returns the
-// question. Otherwise returns "".
-std::string SuggestUnits(std::string_view text, ReadOptions& options);
+// A warning for each column of `options` that the file lacks.
+std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions& options);
 
 // Like LooksLikeHistory, but also true if given or suggested columns make the table readable.
 bool MayBeHistory(std::string_view text, const ReadOptions& options);

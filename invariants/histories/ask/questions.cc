@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "stampede/core/enum_names.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/ask/skipped_columns.h"
 #include "stampede/histories/read/defaults.h"
@@ -17,14 +18,15 @@ namespace {
 using linearizability::Verdict;
 
 // The value that reads return in place of nothing, such as Go's 0 or "(nil)". Nobody writes it, no
-// read finds nothing, and some read returns it before any write of its key has ended.
-std::optional<InitialValue> StandInForNothing(const RecordedHistory& file) {
+// read finds nothing, and some read returns it before any write of its key has ended, or after a
+// delete.
+std::optional<std::string> StandInForNothing(const RecordedHistory& file) {
   using linearizability::Event;
   using linearizability::Function;
   if (!IsTable(file) || !file.guesses.initial || file.model > linearizability::ModelKind::kKv)
     return std::nullopt;
   std::set<linearizability::ValueId> written, early;
-  std::set<std::uint32_t> written_keys, early_reads;
+  std::set<std::uint32_t> written_keys, deleted_keys, early_reads;
   for (const FailedCall& failed : file.failed) written.insert({failed.call.a, failed.call.b});
   for (const Event& event : file.history.events) {
     if (event.function == Function::kAppend || event.function == Function::kTxn)
@@ -32,10 +34,14 @@ std::optional<InitialValue> StandInForNothing(const RecordedHistory& file) {
     const bool reads = event.function == Function::kRead;
     if (event.kind == Event::Kind::kInvoke) {
       if (!reads) written.insert(event.function == Function::kCas ? event.b : event.a);
+      if (event.function == Function::kDelete ||
+          (event.function == Function::kWrite && event.a <= linearizability::ValueTable::kEmpty))
+        deleted_keys.insert(event.key);
       if (reads && !written_keys.contains(event.key)) early_reads.insert(event.operation);
     } else if (event.kind == Event::Kind::kReturn && reads) {
       if (event.a <= linearizability::ValueTable::kEmpty) return std::nullopt;
-      if (early_reads.contains(event.operation)) early.insert(event.a);
+      if (early_reads.contains(event.operation) || deleted_keys.contains(event.key))
+        early.insert(event.a);
     } else {
       written_keys.insert(event.key);
     }
@@ -43,7 +49,8 @@ std::optional<InitialValue> StandInForNothing(const RecordedHistory& file) {
   std::erase_if(early, [&](auto value) { return written.contains(value); });
   if (early.size() != 1) return std::nullopt;
   const auto value = ParseInitialValue(file.history.values.Show(*early.begin()));
-  return value.ok() ? std::optional(*value) : std::nullopt;
+  if (!value.ok()) return std::nullopt;
+  return value->kind == InitialValue::Kind::kText ? value->text : std::to_string(value->number);
 }
 
 // Finds the next question about one reading of a file.
@@ -61,15 +68,17 @@ class Questioner {
     const bool passes = first_.verdict == Verdict::kOk;
     std::optional<Result> result;
     bool has_milder_column = false;
+    Inquiry asked;  // about one column
     for (const ColumnRole& role : RolesOfSkippedColumns(text_, options_, first_.file, passes)) {
+      if (!asked.answers.empty() && !asked.answers[0].options.columns.contains(role.column))
+        continue;
       ReadOptions other = options_;
       other.columns[role.column] = role.meaning;
       if (role.words.empty()) {
-        if (MattersAs(role, other)) return {{AboutColumn(role)}, other, {}};
+        if (MattersAs(role, other)) AskAboutColumn(role, asked);
         continue;
       }
       if (!result.has_value()) result = TryReadings(options_, guesses_.words, first_.verdict);
-      ReadOptions answered = other;
       for (const std::string& word : role.ok) Assume(word, Outcome::kOk, other);
       for (const auto& [word, open] : role.words) Assume(word, Outcome::kInfo, other);
       const auto likely = VerdictOf(other);
@@ -86,20 +95,15 @@ class Questioner {
                                         role.column + "' need not have happened");
       } else if (with.verdict != Verdict::kUnknown &&
                  (!with.verdict || with.verdict != result->verdict)) {
-        for (const std::string& word : role.ok) {
-          if (!word.empty()) answered.outcomes.emplace(word, Outcome::kOk);
-        }
-        const std::string list = ListWords(role.words, answered);
-        return {{AboutColumn(role) + list}, answered, {}};
+        AskAboutColumn(role, asked);
       }
     }
+    if (!asked.answers.empty()) return asked;
     if (LacksAnswers()) {
-      ReadOptions other = options_;
-      other.columns["NAME"] = ColumnMeaning::kOutput;
-      return {{"No read has a value. Put the column or key that holds the answers in place of "
-               "NAME, or leave NAME if all reads found nothing."},
-              other,
-              {}};
+      return {{"No read has a value."},
+              {With("the answers are in the column or key that you put in place of NAME, or all "
+                    "reads found nothing",
+                    [](ReadOptions& its) { its.columns["NAME"] = ColumnMeaning::kOutput; })}};
     }
     return (result ? *result : TryReadings(options_, guesses_.words, first_.verdict)).inquiry;
   }
@@ -113,6 +117,11 @@ class Questioner {
   static void Assume(const std::string& word, Outcome outcome, ReadOptions& options) {
     if (!options.assumed.has_value()) options.assumed.emplace();
     (*options.assumed)[word] = outcome;
+  }
+  Answer With(std::string assumes, absl::FunctionRef<void(ReadOptions&)> change) const {
+    Answer answer = {{std::move(assumes)}, options_};
+    change(answer.options);
+    return answer;
   }
   // Unset if the file cannot be read that way.
   std::optional<Verdict> VerdictOf(const ReadOptions& options) const {
@@ -135,15 +144,25 @@ class Questioner {
            ((role.is_evident && (first_.verdict != Verdict::kOk || LacksAnswers())) ||
             (verdict != first_.verdict && verdict != Verdict::kUnknown));
   }
-  static std::string AboutColumn(const ColumnRole& role) {
+  void AskAboutColumn(const ColumnRole& role, Inquiry& asked) const {
     const char* const what = role.meaning == ColumnMeaning::kOutput  ? "holds the answers"
                              : role.meaning == ColumnMeaning::kKey   ? "names the keys"
                              : role.meaning == ColumnMeaning::kValue ? "holds the amounts"
                              : role.meaning == ColumnMeaning::kSwapped
                                  ? "says which compare-and-sets succeeded"
                                  : "says how the operations ended";
-    return "The verdict depends on whether the column '" + role.column + "' " + what +
-           ". If it does not, use " + Advice("--column", role.column, "skip") + ".";
+    const std::string column = "the column '" + role.column + "' ";
+    if (asked.answers.empty())
+      asked.answers = {With(column + "does not matter", [&](ReadOptions& its) {
+        its.columns[role.column] = ColumnMeaning::kSkip;
+      })};
+    Answer answer =
+        With(column + what, [&](ReadOptions& its) { its.columns[role.column] = role.meaning; });
+    for (const std::string& word : role.ok) {
+      if (!word.empty()) answer.options.outcomes.emplace(word, Outcome::kOk);
+    }
+    asked.questions.push_back("The verdict depends on whether " + column + what + "." +
+                              ListWords(role.words, answer, asked.answers));
   }
 
   // Whether the word may be how the client says that a read found nothing. Another word is likelier
@@ -169,8 +188,10 @@ class Questioner {
             std::ranges::none_of(words, has_more));
   }
 
-  // Lists the words with their counts, and adds a suggestion for each to `answered`.
-  std::string ListWords(const OpenWords& words, ReadOptions& answered) const {
+  // Lists the words with their counts, and adds to `answers` the readings of them that extend
+  // `base`.
+  std::string ListWords(const OpenWords& words, const Answer& base,
+                        std::vector<Answer>& answers) const {
     constexpr std::size_t kMaxListed = 12;
     OpenWords groups;  // many words differ only in a key or an address
     for (const auto& [word, open] : words) {
@@ -188,37 +209,51 @@ class Questioner {
         group->second.*count += open.*count;
     }
     std::string list;
+    Answer mild = base, failed = base, succeeded = base, unanswered = base;
     std::size_t listed = 0;
     for (const auto& [word, open] : groups) {
-      const bool is_absent =
-          IsLikelyAbsent(word, open) && open.writes == 0 && !IsOneOf(Words::kFail, word);
+      using enum Outcome;
       const bool is_ok = IsLikelyOk(open, groups);
-      if (!is_ok && !is_absent && ++listed > 4 * kMaxListed) {
-        if (answered.outcomes.emplace("*", Outcome::kInfo).second) list += "\n  and others";
-        continue;
-      }
-      answered.outcomes.emplace(word, is_ok || is_absent ? Outcome::kOk : Outcome::kInfo);
-      list += "\n  " + std::to_string(open.count) + " x '" + word + "'";
+      const bool is_absent = !is_ok && IsLikelyAbsent(word, open) && open.writes == 0;
+      const bool is_listed = is_ok || is_absent || ++listed <= 4 * kMaxListed;
+      const Outcome usual = is_ok || is_absent ? kOk : kInfo;
+      const std::string name = is_listed ? word : "*";
+      if (!mild.options.outcomes.emplace(name, usual).second) continue;
+      const bool may_fail =
+          groups.size() == 1 || (usual == kInfo && !IsOneOf(Words::kTimeout, word));
+      failed.options.outcomes.emplace(name, may_fail && !is_absent ? kFail : usual);
+      succeeded.options.outcomes.emplace(name,
+                                         open.may_be_ok || open.reads == open.count ? kOk : usual);
+      unanswered.options.outcomes.emplace(name, is_ok ? kOk : kInfo);
+      list +=
+          is_listed ? "\n  " + std::to_string(open.count) + " x '" + word + "'" : "\n  and others";
       if (word.empty()) list += " (an empty status)";
       if (word == kNoError) list += " (not ok, and without an error)";
-      if (open.reads == open.count && !is_ok) {
-        list += ", only reads: ok if they found nothing";
-        if (!is_absent) list += " (the command below assumes an error instead)";
-      }
+      if (open.reads == open.count && !is_ok) list += ", only reads: ok if they found nothing";
       if (open.reads + open.writes == 0 && !is_ok)
         list += " (use compared if it means that a cas found another value)";
+    }
+    for (Answer* answer : {&failed, &succeeded, &unanswered, &mild}) {
+      if (answer != &mild && answer->options.outcomes == mild.options.outcomes) continue;
+      std::map<Outcome, std::vector<std::string>> by_outcome;
+      for (const auto& [word, outcome] : answer->options.outcomes) {
+        if (!options_.outcomes.contains(word)) by_outcome[outcome].push_back("'" + word + "'");
+      }
+      constexpr const char* kMeanings[] = {" succeeded", " did not happen", " may have happened"};
+      for (const auto& [outcome, its] : by_outcome)
+        answer->assumes.push_back("operations with " + ListOf(its, " or ", 3) +
+                                  kMeanings[static_cast<int>(outcome)]);
+      answers.push_back(*answer);
     }
     return list;
   }
   Result AskAboutWords(const OpenWords& words) const {
-    ReadOptions answered = options_;
-    const std::string list = ListWords(words, answered);
-    return {std::nullopt,
-            {{"The verdict depends on what these outcomes mean: ok, fail (it did not happen) or "
-              "info (it may have happened)." +
-              list},
-             answered,
-             {}}};
+    Result result;
+    result.inquiry.questions = {
+        "The verdict depends on what these outcomes mean: ok, fail (it did not happen) or info (it "
+        "may have happened)." +
+        ListWords(words, {{}, options_}, result.inquiry.answers)};
+    return result;
   }
 
   // `likely` is the verdict of `options`, which give each of `words` its most likely outcome.
@@ -250,7 +285,7 @@ class Questioner {
       if (verdict == Verdict::kViolation) return AskAboutWords(words);
       // The first reading checks the most answers.
       if (verdict == Verdict::kUnknown || (verdict.has_value() && &reading == &readings.front()))
-        result = {verdict, {{}, reading, {}}};
+        result = {verdict, {.options = reading}};
     }
     if (result.verdict == Verdict::kOk && !std::ranges::any_of(words, [&](const auto& word) {
           return IsLikelyOk(word.second, words);
@@ -283,31 +318,27 @@ class Questioner {
     }
     if (differs && is_gone("operations with an unknown outcome may or may not have happened"))
       return AskAboutWords(words);
-    ReadOptions answered = options_;
-    if (const auto initial = StandInForNothing(first_.file)) {
-      mild.initial = answered.initial = initial;
-      const std::string value = initial->kind == InitialValue::Kind::kText
-                                    ? initial->text
-                                    : std::to_string(initial->number);
-      if (is_gone("objects hold '" + value + "' at first")) {
+    if (const auto value = options_.absent ? std::nullopt : StandInForNothing(first_.file)) {
+      mild.absent = value;
+      if (const std::string assumes = "'" + *value + "' means that a key is absent";
+          is_gone(assumes)) {
         return {std::nullopt,
-                {{"Reads return '" + value +
-                  "', which nobody writes. The verdict depends on whether objects "
-                  "hold it at first. If they are empty, use --initial null."},
-                 answered,
-                 {}}};
+                {{"Reads return '" + *value + "', which nobody writes."},
+                 {With(assumes, [&](ReadOptions& its) { its.absent = value; }),
+                  With("it is a value like any other, and objects start empty",
+                       [](ReadOptions& its) { its.initial.emplace(); })}}};
       }
     }
     if (guesses_.failed_cas && guesses_.has_silent_cas) {
-      mild.failed_cas = answered.failed_cas = FailedCas::kUnknown;
-      if (is_gone("a failed compare-and-set need not have compared the value")) {
-        return {
-            std::nullopt,
-            {{"The verdict depends on whether each failed compare-and-set has compared the value. "
-              "The command below assumes that none has.\nIf all have, change it to --failed-cas "
-              "compared. If only some have, replace that flag with --outcome WORD=compared."},
-             answered,
-             {}}};
+      mild.failed_cas = FailedCas::kUnknown;
+      if (const std::string assumes = "a failed compare-and-set need not have compared the value";
+          is_gone(assumes)) {
+        return {std::nullopt,
+                {{"The verdict depends on whether each failed compare-and-set has compared the "
+                  "value. If only some have, use --outcome WORD=compared."},
+                 {With("each failed compare-and-set found another value",
+                       [](ReadOptions& its) { its.failed_cas = FailedCas::kCompared; }),
+                  With(assumes, [](ReadOptions& its) { its.failed_cas = FailedCas::kUnknown; })}}};
       }
     }
     return result;
@@ -323,36 +354,32 @@ class Questioner {
 Inquiry NextQuestion(std::string_view text, const ReadOptions& options,
                      const absl::StatusOr<Interpretation>& judged, Judge judge) {
   if (judged.ok()) return Questioner(text, options, *judged, judge).Ask();
-  const auto columns = SuggestColumns(text, options);
-  ReadOptions answered = options;
-  if (columns.empty()) {
-    const std::string question = SuggestUnits(text, answered);
-    return question.empty() ? Inquiry() : Inquiry{{question}, answered, {}};
-  }
-  std::string question = "These columns have no default meaning. They look like this:";
-  for (const auto& [column, meaning] : columns) {
-    answered.columns[column] = meaning;
-    question += "\n  '" + column + "': " + std::string(EnumName(meaning));
-  }
-  return {{question}, answered, {}};
+  Inquiry columns = AskAboutColumns(text, options);
+  return columns.answers.empty() ? AskAboutUnits(text, options) : columns;
 }
 
 }  // namespace
 
 Inquiry Inquire(std::string_view text, const ReadOptions& options,
                 const absl::StatusOr<Interpretation>& first, Judge judge) {
-  constexpr std::size_t kMaxQuestions = 8;
+  constexpr std::size_t kMaxAnswers = 8;
   Inquiry all = NextQuestion(text, options, first, judge);
-  // An answer may raise another question. The user gets all of them at once.
-  while (!all.questions.empty() && all.options.has_value() &&
-         all.questions.size() < kMaxQuestions) {
-    const auto judged = judge(*all.options);
-    Inquiry next = NextQuestion(text, *all.options, judged, judge);
-    if (!judged.ok() && next.questions.empty())
-      all.questions.push_back("That still leaves: " + std::string(judged.status().message()));
-    if (next.questions.empty() || next.questions[0] == all.questions.back()) break;
-    all.questions.push_back(next.questions[0]);
-    all.options = std::move(next.options);
+  // An answer may raise another question. The user gets all of them at once, while they are few.
+  for (std::size_t left = all.answers.size(), asked = 0; left > 0 && ++asked <= 2 * kMaxAnswers;) {
+    const auto at = all.answers.begin() + static_cast<std::ptrdiff_t>(--left);
+    const auto judged = judge(at->options);
+    Inquiry next = NextQuestion(text, at->options, judged, judge);
+    if (!judged.ok() && next.answers.empty())
+      at->assumes.push_back("that still leaves: " + std::string(judged.status().message()));
+    if (next.answers.empty() || all.answers.size() + next.answers.size() > kMaxAnswers + 1)
+      continue;
+    for (const std::string& question : next.questions) {
+      if (std::ranges::count(all.questions, question) == 0) all.questions.push_back(question);
+    }
+    for (Answer& one : next.answers)
+      one.assumes.insert(one.assumes.begin(), at->assumes.begin(), at->assumes.end());
+    all.answers.insert(all.answers.erase(at), next.answers.begin(), next.answers.end());
+    left += next.answers.size();
   }
   return all;
 }

@@ -24,13 +24,18 @@ struct Interpretation {
 };
 using Judge = absl::FunctionRef<absl::StatusOr<Interpretation>(const ReadOptions&)>;
 
+// One way to read a file.
+struct Answer {
+  std::vector<std::string> assumes;
+  ReadOptions options;
+};
+
 struct Inquiry {
   // If there are any, there is no verdict. Each may have several lines.
-  std::vector<std::string> questions;
-  // With the suggested answers to all questions; otherwise the reading to report. Unset if that is
-  // the first one.
-  std::optional<ReadOptions> options;
-  std::vector<std::string> notes;  // how that reading differs from the first
+  std::vector<std::string> questions = {};
+  std::vector<Answer> answers = {};
+  std::optional<ReadOptions> options = {};  // the reading to report; unset: the first one
+  std::vector<std::string> notes = {};      // how that reading differs from the first
 };
 
 // `first` is the result of `judge(options)`. REQUIRES: `options.assumed` is set.

@@ -15,21 +15,14 @@ namespace {
 
 using linearizability::Function;
 
-bool IsNamed(Words row, std::string_view column) {
-  column.remove_prefix(column.rfind('.') + 1);
-  return std::ranges::any_of(std::array{"", "is", "has", "was", "tx", "txn", "transaction"},
-                             [&](std::string_view prefix) {
-                               return SameWord(column.substr(0, prefix.size()), prefix) &&
-                                      Resembles(row, column.substr(prefix.size()));
-                             });
-}
-
-bool NamesFailures(std::string_view column) {
-  return IsNamed(Words::kFailureName, column) && !IsNamed(Words::kNoFailureName, column);
-}
-
 bool NamesStatuses(std::string_view column) {
-  return NamesFailures(column) || IsNamed(Words::kStatusName, column);
+  column.remove_prefix(column.rfind('.') + 1);
+  const auto has = [column](std::string_view prefix) {
+    return SameWord(column.substr(0, prefix.size()), prefix) &&
+           Resembles(Words::kStatusName, column.substr(prefix.size()));
+  };
+  return std::ranges::any_of(std::array{"", "is", "has", "was", "tx", "txn", "transaction"}, has) &&
+         !Resembles(Words::kNoFailureName, column);
 }
 
 bool ReadsValue(const Datum& steps) {
@@ -64,14 +57,13 @@ struct Survey {
     const bool is_pair = function == Function::kCas && call.value.items.size() == 2;
     if (!reads && keeps_values)
       written[CellText(is_pair ? &call.value.items[1] : &call.value)].insert(word);
-    if (reads ? HasAnswer(end) : ReadsValue(end.value) || ReadsValue(call.value)) {
+    if (reads ? HasAnswer(end) && CellText(&end.value) != "0"
+              : ReadsValue(end.value) || ReadsValue(call.value)) {
       ++use.answers;
       ++answers;
       answer_words.insert(word);
-      is_interleaved = has_other;
       if (reads && keeps_values) answered.emplace_back(CellText(&end.value), word);
     }
-    has_other = has_other || (answers > 0 && !answer_words.contains(word));
   }
 
   std::set<std::string> WordsWith(const auto& holds) const {
@@ -100,15 +92,15 @@ struct Survey {
     });
     return answer_words.size() > 1 && 10 * static_cast<std::uint64_t>(same) >= 9 * answers;
   }
-  // Whether only compare-and-sets have a cell, and it says false of one that counts as ok.
-  bool HoldsSwaps() const {
-    bool differs = false;
-    for (const auto& [word, use] : words) {
-      const bool is_true = IsOneOf(Words::kTrue, word);
-      if (!word.empty() && (use.swaps < use.count || !Matches("true|false", word))) return false;
-      differs = differs || (!is_true && use.ok_swaps > 0);
-    }
-    return differs && words.size() > 1;
+  // Whether compare-and-sets have a flag here, and it is false for one that counts as ok.
+  bool MayHoldSwaps() const {
+    const auto has = [this](const auto& holds) { return !WordsWith(holds).empty(); };
+    const auto is_true = [](auto& word) { return IsOneOf(Words::kTrue, word); };
+    return has([&](auto& word, auto& use) { return use.ok_swaps > 0 && !is_true(word); }) &&
+           has([](auto& word, auto& use) { return use.swaps > 0 && !word.empty(); }) &&
+           !has([&](auto& word, auto&) {
+             return !word.empty() && !is_true(word) && !IsOneOf(Words::kFalse, word);
+           });
   }
 
   bool keeps_values = false;
@@ -116,8 +108,6 @@ struct Survey {
   std::set<std::string> answer_words = {};  // of reads with a value
   std::uint64_t answers = 0;
   bool has_errors = false;
-  bool has_other = false;
-  bool is_interleaved = false;  // unlike the phases of a test, failures come between answers
   std::map<std::string, std::set<std::string>> written = {};       // cells by value
   std::vector<std::pair<std::string, std::string>> answered = {};  // values and cells
 };
@@ -139,81 +129,33 @@ Survey SurveyOf(std::string_view text, const ReadOptions& options, const std::st
   return ReadRecords(text, WithColumnAsKeys(options, column), begin, take).ok() ? survey : Survey();
 }
 
-// The sets of words that may mean success, if the column says how operations ended.
-std::vector<std::set<std::string>> WordsForSuccess(const Survey& survey, const std::string& column,
-                                                   bool has_failures, bool passes) {
-  // A column of two shards has one word in so many answers in fewer than 1 of 100 tables.
-  constexpr std::size_t kEnoughAnswers = 8;
+// The words that may mean success, if the column says how operations ended. A read that
+// returns a value has succeeded, and so has some write.
+std::set<std::string> WordsForSuccess(const Survey& survey, const std::string& column,
+                                      bool has_failures) {
   constexpr std::size_t kFewWords = 8;
+  const auto numbers = survey.WordsWith(
+      [](auto& word, auto&) { return word.empty() || ParseDecimal(word).has_value(); });
+  const auto repeated = survey.WordsWith([](auto&, auto& use) { return use.count > 1; });
+  // Ids and latencies differ from row to row. So do error texts, but not in successful rows.
   const bool is_named = NamesStatuses(column);
-  if (IsNamed(Words::kTimeoutName, column))  // its other numbers are the client's limits
-    return {survey.WordsWith([](auto& word, auto&) { return !IsOneOf(Words::kTrue, word); })};
-  if (has_failures) {
-    // Error texts tell only some failures. The code also tells those that got no response.
-    const bool is_code = Matches("*code|http*", column);
-    if (is_code && !passes && survey.answer_words.size() == 1)
-      return {
-          survey.WordsWith([](auto& word, auto& use) { return use.answers > 0 || word.empty(); })};
-    auto ok = survey.WordsWith([](auto& word, auto& use) { return use.ok > 0 || word.empty(); });
-    const auto telling = survey.WordsWith(
-        [](auto& word, auto&) { return SaysAbsent(word) || IsOneOf(Words::kTimeout, word); });
-    // Operations that give up all have the same latency.
-    const bool are_measures =
-        !is_code && survey
-                        .WordsWith([](auto& word, auto&) {
-                          return !word.empty() && !ParseDecimal(word).has_value();
-                        })
-                        .empty();
-    const bool is_unlikely =
-        (are_measures || ok.size() - ok.count("") > 1) && !is_named && telling.empty();
-    if (survey.has_errors || is_unlikely) return {};
-    return {ok};
-  }
-  std::vector<std::set<std::string>> sets;
-  const auto positive = survey.WordsWith([&](auto& word, auto&) {
-    return SaysOk(word) || IsOneOf(Words::kLikeOk, word) ||
-           (is_named && IsOneOf(Words::kTrue, word));
-  });
-  const auto negative = survey.WordsWith([](auto& word, auto&) {
-    return Matches("|00000|none", word) || IsOneOf(Words::kFalse, word);
-  });
-  const bool has_false =
-      !survey.WordsWith([](auto& word, auto&) { return Matches("false|no", word); }).empty();
-  if (survey.answer_words.size() == 1) {  // a read that returns a value has succeeded
-    const bool is_flag =
-        survey.words.size() == 2 && survey.words.contains("0") && survey.words.contains("1");
-    const bool is_likely = !positive.empty() || has_false || is_flag ||
-                           (survey.answers >= kEnoughAnswers && survey.is_interleaved) ||
-                           (!passes && survey.words.size() <= kFewWords);
-    const auto& use = survey.words.at(*survey.answer_words.begin());
-    // Writes may have their own word for success, as in VALUE and STORED.
-    const auto& [usual, of_usual] = *std::ranges::max_element(
-        survey.words, {}, [](const auto& word) { return word.second.writes; });
-    const bool has_own = !is_named && use.count == use.reads && of_usual.writes > 0 &&
-                         positive.empty() && survey.words.size() <= kFewWords;
-    if (is_named || (is_likely && (use.count > use.reads || has_own))) {
-      std::set<std::string>& ok = sets.emplace_back(survey.answer_words);
-      if (positive.contains(*ok.begin())) ok = positive;
-      if (has_own) ok.insert(usual);
-    }
-  }
-  if (sets.empty() && !positive.empty() && !NamesFailures(column)) {
-    // A column that is false only where a read has no value says whether it found one.
-    if (survey.answer_words.size() != 1 || !survey.words.contains("")) sets.push_back(positive);
-  }
-  if (survey.answer_words.size() != 1 && (has_false || NamesFailures(column)))
-    sets.push_back(negative);
-  // Any column of numbers has a 200 somewhere.
-  std::erase_if(sets, [&](const std::set<std::string>& ok) {
-    std::uint64_t answers = 0;
-    for (const std::string& word : ok) answers += survey.words.at(word).answers;
-    return !is_named &&
-           (4 * answers < survey.answers || (answers == 0 && survey.words.size() > kFewWords));
-  });
-  if (sets.empty())
-    sets.push_back(
-        survey.WordsWith([](auto& word, auto&) { return !IsOneOf(Words::kTimeout, word); }));
-  return sets;
+  if ((repeated.empty() && numbers.size() == survey.words.size() && !is_named) ||
+      survey.words.empty() ||
+      (survey.words.size() > kFewWords && survey.answer_words.size() != 1 && !is_named))
+    return {};
+  std::set<std::string> ok =
+      survey.WordsWith([](auto& word, auto& use) { return use.answers > 0 || SaysOk(word); });
+  if (survey.WordsWith([&](auto& word, auto& use) { return ok.contains(word) && use.writes > 0; })
+          .empty())
+    ok.insert(std::ranges::max_element(survey.words, {}, [](auto& one) {
+                return one.second.writes;
+              })->first);
+  if (!has_failures) return ok;
+  // The column may give the reason for a failure, or tell of failures that the status omits.
+  ok.merge(survey.WordsWith([](auto& word, auto&) { return word.empty(); }));
+  auto known = survey.WordsWith([](auto& word, auto& use) { return use.ok > 0 || word.empty(); });
+  if (survey.has_errors && std::ranges::includes(ok, known)) return {};
+  return ok;
 }
 
 }  // namespace
@@ -255,20 +197,25 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
       best_share = std::max(best_share, share);
     }
     if (lacks_keys && survey.HoldsKeys()) roles.push_back({column, kKey, true});
-    if (IsTable(file) && survey.HoldsSwaps()) roles.push_back({column, kSwapped, true});
-    if (!may_hold_statuses || survey.HoldsSwaps()) continue;
-    for (const auto& ok : WordsForSuccess(survey, column, has_failures, passes)) {
-      if (ok.empty() || ok.size() == survey.words.size()) continue;
-      ColumnRole role = {column, has_failures ? kError : kStatus, false, ok};
-      for (const auto& [word, use] : survey.words) {
-        if (ok.contains(word)) continue;
-        OpenWord& open = role.words[word] = use;
-        open.answers = 0;
-        open.may_be_info = true;
-        open.may_be_fail = !has_failures && !IsOneOf(Words::kTimeout, column + " " + word) &&
-                           !IsOneOf(Words::kAnswerLost, word);
-      }
-      statuses.push_back(std::move(role));
+    if (IsTable(file) && survey.MayHoldSwaps() && !NamesColumn(options, kSwapped)) {
+      const bool is_only_of_swaps = survey
+                                        .WordsWith([](auto& word, auto& use) {
+                                          return !word.empty() && use.swaps < use.count;
+                                        })
+                                        .empty();
+      roles.push_back({column, kSwapped, is_only_of_swaps});
+      if (is_only_of_swaps) continue;
+    }
+    const std::set<std::string> ok = WordsForSuccess(survey, column, has_failures);
+    if (!may_hold_statuses || ok.empty() || ok.size() == survey.words.size()) continue;
+    ColumnRole& role = statuses.emplace_back(
+        ColumnRole{column, has_failures && !survey.has_errors ? kError : kStatus, false, ok});
+    for (const auto& [word, use] : survey.words) {
+      if (ok.contains(word)) continue;
+      OpenWord& open = role.words[word] = use;
+      open.may_be_info = true;
+      open.may_be_fail = use.ok > 0 && !IsOneOf(Words::kTimeout, column + " " + word) &&
+                         !IsOneOf(Words::kAnswerLost, word);
     }
   }
   roles.insert(roles.end(), statuses.begin(), statuses.end());

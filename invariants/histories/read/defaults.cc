@@ -30,11 +30,10 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Words::kUnreacha
      "name|account|topic|bucket|file|table|resource|entity|document|doc|cell|slot|field"),
     "amount|delta|by|n|step|increment|count|quantity|diff",
     ("commit|committed|ok|success|succeeded|successful|ack|acked|acknowledged|applied|done|passed|"
-     "accepted|confirmed|status|state|outcome|result|decision"),
-    ("err*|*error*|*fail*|*abort*|*exception*|*reject*|*refus*|*cancel*|*rollback*|*rolledback*|"
+     "accepted|confirmed|status|state|outcome|result|decision|"
+     "err*|*error*|*fail*|*abort*|*exception*|*reject*|*refus*|*cancel*|*rollback*|*rolledback*|"
      "sqlstate|rc|retcode|returncode|exitcode|statuscode"),
     "*count*|*attempts*|*retries*|*failover*|*noerr*",
-    "timeout|timedout",
     // kNull
     "|nil|null|NULL|None|NaN|nan|<NA>",
     "-|none|null|nil|<nil>|na|n/a|nan|\\N|[]",
@@ -43,8 +42,6 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Words::kUnreacha
     "ok|success|succeeded|done",
     "pass|passed|ack|acked",
     "done|complete|completed|finished|returned",
-    ("true|200|201|202|204|yes|complete|completed|commit|committed|applied|ack|acked|pass|passed|"
-     "accepted|confirmed|good|successful"),
     // kFail
     "fail|failed|false|failure",
     "info|unknown|timeout|timed-out|timed_out|timed out|error",

@@ -28,9 +28,7 @@ enum class Words : std::uint8_t {
   kKeyName,
   kAmountName,
   kStatusName,
-  kFailureName,
   kNoFailureName,
-  kTimeoutName,
   // Cells.
   kNull,  // case-sensitive
   kNothing,
@@ -39,7 +37,6 @@ enum class Words : std::uint8_t {
   kOk,
   kPassed,
   kEnded,
-  kLikeOk,  // only in a skipped column
   kFail,
   kInfo,
   kCommitted,

@@ -104,6 +104,7 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
   if (!options.initial.empty()) {
     read.initial = errors.Take(ParseInitialValue(options.initial), "--initial");
   }
+  if (!options.absent.empty()) read.absent = options.absent;
   if (!options.timeout.empty()) options.most_time = errors.Take(ParseSpan(options.timeout));
   CheckSettings& check = options.check;
   constexpr std::uint64_t kNoLimit = std::uint64_t{1} << 60;
@@ -166,6 +167,9 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
     command.Add("--initial", options->initial,
                 "The initial value of each object: null, an integer, a quoted string, or any if it "
                 "is unknown");
+    command.Add("--absent", options->absent,
+                "The value that reads return for a key that was never written or is deleted, such "
+                "as 0 or (nil)");
   }
   command
       .Add("--format", options->format,

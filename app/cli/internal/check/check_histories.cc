@@ -13,6 +13,7 @@
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/core/json.h"
+#include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/ask/questions.h"
 #include "stampede/histories/hints.h"
 #include "stampede/histories/history_check.h"
@@ -317,14 +318,18 @@ int ReportCheck(const std::string& name, const Checked& checked, const CheckOpti
 // history.
 int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brief,
                std::vector<std::string>& passed_over) {
-  const auto unreadable = [&](const absl::Status& status) {
-    if (options.json()) {
-      std::cout << JsonLine({{"file", input.name}, {"error", std::string(status.message())}})
-                << "\n";
-    }
-    return RefuseInput(status, input.name);
-  };
   const auto all = ReadAll(input.files);
+  std::vector<std::string> warnings;
+  const auto unreadable = [&](const absl::Status& status) {
+    std::string message(status.message());
+    for (const std::string& warning : warnings) message += "\n" + warning;
+    if (options.json()) std::cout << JsonLine({{"file", input.name}, {"error", message}}) << "\n";
+    if (all.ok())
+      message +=
+          "\nIt always works to convert the log to Stampede's own format: "
+          "docs/history-format.md#converting-a-log has a script.";
+    return RefuseInput({status.code(), message}, input.name);
+  };
   if (!all.ok()) return unreadable(all.status());
   const std::string& text = all->text;
   ReadOptions read = options.read;
@@ -334,6 +339,7 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
     passed_over.push_back(input.name);
     return kNothingFound;
   }
+  warnings = internal::UnknownColumns(text, read);
   // Only their times can order the events of different files.
   if (options.merge && input.files.size() > 1)
     read.order = read.order.value_or(HistoryOrder::kTime);
@@ -373,6 +379,7 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
   }
   auto& notes =
       checked.transactions.has_value() ? checked.transactions->file.notes : checked.report.warnings;
+  notes.insert(notes.end(), warnings.begin(), warnings.end());
   notes.insert(notes.end(), inquiry.notes.begin(), inquiry.notes.end());
   if (!checked.transactions.has_value())
     internal::AddHints(text, read, checked.judged->file, settings, checked.report);

@@ -29,6 +29,7 @@ struct CheckOptions {
   std::string memory = std::to_string(linearizability::Limits().bytes >> 20) + "MiB";
   std::string max_memory;
   std::string failed_cas = "by-line";
+  std::string absent;
   std::string initial;
   std::string order;
   std::vector<std::string> outcomes;
@@ -69,9 +70,9 @@ std::string_view ColorOf(linearizability::Verdict verdict, const Style& style);
 std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, const Style& style,
                       bool brief);
 
-// The questions, and last `command` with the flags that the suggested answers add to `given`.
+// The questions, and for each reading `command` with the flags that it adds to `given`.
 std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& given,
-                          std::string command);
+                          const std::string& command);
 
 std::string ShowPassedOver(const std::vector<std::string>& files);
 

@@ -1,6 +1,7 @@
 // The text that `stampede check` prints: verdicts, their reasons, and questions for the user.
 #include <algorithm>
 
+#include "absl/strings/str_join.h"
 #include "stampede/cli/internal/check/check_options.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/isolation_report.h"
@@ -131,6 +132,27 @@ std::string ShowLevel(const CheckReport& report, bool brief) {
   return shown + DrawOperations(*report.explanation);
 }
 
+std::string CommandFor(const ReadOptions& answered, const ReadOptions& given, std::string command) {
+  const auto add = [&command](const std::string& flag, const std::string& value) {
+    command += " " + flag + (value.starts_with('-') ? "=" : " ") + ShellWord(value);
+  };
+  for (const auto& [column, meaning] : answered.columns) {
+    const std::string* const unit = UnitFor(meaning, answered);
+    const bool adds_unit = unit != nullptr && *unit != *UnitFor(meaning, given);
+    if (!given.columns.contains(column) || adds_unit)
+      add("--column", column + "=" + std::string(EnumName(meaning)) + (adds_unit ? *unit : ""));
+  }
+  for (const auto& [word, outcome] : answered.outcomes) {
+    if (!given.outcomes.contains(word))
+      add("--outcome", word + "=" + std::string(EnumName(outcome)));
+  }
+  if (answered.initial.has_value() && !given.initial.has_value()) add("--initial", "null");
+  if (answered.absent != given.absent) add("--absent", *answered.absent);
+  if (answered.failed_cas != given.failed_cas)
+    add("--failed-cas", std::string(EnumName(answered.failed_cas)));
+  return command;
+}
+
 }  // namespace
 
 std::string_view ColorOf(Verdict verdict, const Style& style) {
@@ -179,31 +201,19 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
 }
 
 std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& given,
-                          std::string command) {
-  const ReadOptions answered = inquiry.options.value_or(given);
-  const auto add = [&command](const std::string& flag, const std::string& value) {
-    command += " " + flag + (value.starts_with('-') ? "=" : " ") + ShellWord(value);
-  };
-  for (const auto& [column, meaning] : answered.columns) {
-    const std::string* const unit = UnitFor(meaning, answered);
-    const bool adds_unit = unit != nullptr && *unit != *UnitFor(meaning, given);
-    if (!given.columns.contains(column) || adds_unit)
-      add("--column", column + "=" + std::string(EnumName(meaning)) + (adds_unit ? *unit : ""));
-  }
-  for (const auto& [word, outcome] : answered.outcomes) {
-    if (!given.outcomes.contains(word))
-      add("--outcome", word + "=" + std::string(EnumName(outcome)));
-  }
-  if (answered.initial.has_value() && !given.initial.has_value()) {
-    const InitialValue& initial = *answered.initial;
-    add("--initial", initial.kind == InitialValue::Kind::kText ? '"' + initial.text + '"'
-                                                               : std::to_string(initial.number));
-  }
-  if (answered.failed_cas != given.failed_cas)
-    add("--failed-cas", std::string(EnumName(answered.failed_cas)));
+                          const std::string& command) {
   std::string text = "no verdict yet, because the file can be read in several ways.\n";
   for (const std::string& question : inquiry.questions) text += question + "\n";
-  return text + "Review the suggested flags, and run:\n  " + command;
+  text +=
+      "Only you know your client. Run the reading that is true of it, and correct any flag that is "
+      "not:";
+  for (const internal::Answer& answer : inquiry.answers) {
+    text += "\n- If " +
+            (answer.assumes.empty() ? "the columns are as above"
+                                    : absl::StrJoin(answer.assumes, "; ")) +
+            ":\n    " + CommandFor(answer.options, given, command);
+  }
+  return text;
 }
 
 std::string ShowPassedOver(const std::vector<std::string>& files) {
