@@ -140,7 +140,7 @@ TEST(CheckQuestions, AsksAboutASkippedColumnWithWordsForSuccess) {
       {table("acked", "yes", "no"), "", 2, asks},
       {table("state", "done", "aborted"), "", 2, asks},
       {table("grpc", "OK", "DEADLINE_EXCEEDED"), "", 2, asks},
-      {table("server", "east", "west"), "", 2, "--column 'server=skip'"},
+      {table("server", "east", "west"), "", 2, "--column server=skip"},
       {table("server", "east", "west"), "--column server=skip", 1, "violation"},
       {table("server", "east", "east"), "", 1, "violation"},
       {table("shard", "1", "0"), "", 2, asks},
@@ -175,7 +175,7 @@ TEST(CheckQuestions, AsksAboutUnknownStatusesWhateverTheVerdict) {
          {TransactionsWithStatuses(name, yes, no), "--consistency serializable", 2, asks}});
   }
   ExpectChecks({{WithStatuses("state", "A", "B", "2"), "", 2, "--outcome A=ok --outcome B=info"},
-                {WithStatuses("server", "A", "B", "2"), "", 0, "ok"},
+                {WithStatuses("server", "A", "B", "2"), "", 2, "--column server=skip"},
                 {WithStatuses("has_error", "False", "True", "2"), "", 2,
                  "--outcome False=ok --outcome True=info"},
                 {WithStatuses("timed_out", "False", "True", "1"), "", 2,
@@ -305,6 +305,7 @@ TEST(CheckQuestions, GivesNoWrongVerdictOnGeneratedTablesWithMadeUpWords) {
     Result result = Stampede("check " + file);
     if (result.code == 2) {  // The user knows that these failures did not happen.
       std::string answer = result.err.substr(result.err.rfind("check " + file));
+      answer.resize(answer.find('\n'));
       for (std::size_t at = 0; (at = answer.find("=info")) != std::string::npos;)
         answer.replace(at, 5, "=fail");
       result = Stampede(answer);
@@ -382,7 +383,8 @@ TEST(CheckQuestions, AsksAboutASkippedColumnThatTellsOfMissingKeys) {
        "ok"},
       {WithStatuses("status,why", "ok,", "ok,", "2") + "1,read,,,7,8,fail,E17\n", "", 2, asks},
       {table("status,found", "ok,True", "fail,False"), "", 2, "the column 'found'"},
-      {table("status,found", "ok,True", "fail,False"), "--outcome fail=ok", 1, "violation"},
+      {table("status,found", "ok,True", "fail,False"), "--outcome fail=ok --column found=skip", 1,
+       "violation"},
       {table("status,millis", "ok,3", "failed,1000"), "--outcome failed=fail", 0, "ok"},
       {table("status,node", "ok,n1", "failed,n1"), "", 2, "3 x 'failed', only reads"},
   });
@@ -497,7 +499,7 @@ TEST(CheckQuestions, AsksOnceAboutAllWordsAndOnlyIfTheyMatter) {
 
 TEST(CheckQuestions, AsksAboutAPlaceholderForNothing) {
   const std::string start = "client,op,value,call,return\n0,read,0,1,2\n0,write,7,3,4\n";
-  ExpectChecks({{start + "1,read,7,5,6\n", "", 2, "--initial 0"},
+  ExpectChecks({{start + "1,read,7,5,6\n", "", 2, "--absent 0"},
                 {start + "1,read,0,5,6\n", "", 1, "no order explains line 4"}});
 }
 

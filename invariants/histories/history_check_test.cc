@@ -130,9 +130,8 @@ TEST(HistoryCheck, ExplainsAViolation) {
   EXPECT_EQ(why.operations[why.misfit].text, "read");
   EXPECT_EQ(why.operations[why.misfit].call_line, 6u);
   EXPECT_THAT(why.could, ElementsAre("2"));
-  EXPECT_THAT(why.why, ElementsAre(HasSubstr("The answer of line 7, read -> 1, is impossible: in "
-                                             "every order that explains the answers before it, it "
-                                             "would have been 2."),
+  EXPECT_THAT(why.why, ElementsAre(HasSubstr("The answer of line 7, read -> 1, is impossible: "
+                                             "after the earlier operations, it would have been 2."),
                                    HasSubstr("The answers of lines 3, 5 and 7 contradict")));
   EXPECT_THAT(why.order, ElementsAre(0, 1));
   EXPECT_THAT(why.states, ElementsAre("1", "2"));

@@ -88,11 +88,12 @@ enum class ColumnMeaning : std::uint8_t {
   kEvent,    // whether a row is a call or a return
   kTime,     // the time of such a row
   kId,       // joins a return to its call, if a client has several open
+  kDetail,   // a further status, whose words ReadOptions::outcomes names as COLUMN:WORD
 };
 constexpr auto EnumNames(ColumnMeaning) {
-  return std::array<std::string_view, 17>{
+  return std::array<std::string_view, 18>{
       "skip",   "op",       "client", "key", "value",   "output", "status", "error", "call",
-      "return", "duration", "from",   "to",  "swapped", "event",  "time",   "id"};
+      "return", "duration", "from",   "to",  "swapped", "event",  "time",   "id",    "detail"};
 }
 
 struct OwnType;  // own_model.h

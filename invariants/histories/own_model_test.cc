@@ -300,7 +300,7 @@ TEST(OwnModel, AViolationIsExplainedInTheWordsOfTheFile) {
   EXPECT_THAT(DrawOperations(*report.explanation), HasSubstr("write 5 -> ok"));
   EXPECT_THAT(DrawOperations(*report.explanation), HasSubstr("read -> 6   <- fits nowhere"));
   ASSERT_FALSE(report.explanation->why.empty());
-  EXPECT_THAT(report.explanation->why[0], HasSubstr("read -> 6, has no place"));
+  EXPECT_THAT(report.explanation->why[0], HasSubstr("read -> 6, is impossible"));
 }
 
 TEST(OwnModel, IsWrittenInOurOwnForm) {

@@ -2,6 +2,7 @@
 
 import json
 import os
+import random
 import shlex
 import subprocess
 import sys
@@ -14,15 +15,23 @@ from conftest import ROOT, stampede
 LAYOUTS = ROOT.parent / "shared/cases/tables/layouts.py"
 
 
-def follow(file: Path, *flags: str) -> tuple[int, str, int]:
-    """Pastes each suggested command. Returns the last exit code and text, and how many ran."""
+def readings(said: str) -> list[list[str]]:
+    lines = [line.strip() for line in said.splitlines()]
+    return [shlex.split(line)[1:] for line in lines if line.startswith(os.environ["STAMPEDE"])]
+
+
+def follow(file: Path, *flags: str, true: tuple[str, ...] = ()) -> tuple[int, str, int]:
+    """Runs the reading with most of the `true` flags, or else the last one, which is the mildest.
+
+    Returns the last exit code and text, and how many commands ran.
+    """
     words = ["check", str(file), *flags]
     for commands in range(1, 4):
         code, said = stampede(*words)
         if code != 2:
             return code, said, commands
-        program, *words = shlex.split(said.splitlines()[-1])
-        assert program == os.environ["STAMPEDE"], said
+        assert "#converting-a-log" in said and readings(said), said
+        words = max(reversed(readings(said)), key=lambda its: len({*its} & {"--absent", *true}))
     raise AssertionError(said)
 
 
@@ -32,7 +41,14 @@ def test_each_layout_gets_its_verdict_in_three_commands(tmp_path: Path) -> None:
     files = [file for file in sorted(tmp_path.iterdir()) if file.suffix != ".truth"]
     assert len(files) == 50
     for file in files:
-        code, said, _ = follow(file)
+        true = (
+            "elapsed=duration_ms",
+            "read=output",
+            "present=skip",
+            "output.found=skip",
+            "output.Found=skip",
+        )
+        code, said, _ = follow(file, true=true)
         assert code == file.stem.endswith("bad"), said
         assert "verdict depends on" not in said
 
@@ -129,7 +145,8 @@ SHAPES = {
 def test_a_shape_gets_its_verdict_in_two_commands(tmp_path: Path, shape: str) -> None:
     for seen, expected in ("b", 0), ("a", 1), (None, 1):
         (tmp_path / "log").write_text(SHAPES[shape](rows(seen)))
-        code, said, commands = follow(tmp_path / "log")
+        true = "service_time=duration_ms", "took=duration_ms", "start=call_s", "Elapsed=duration_ns"
+        code, said, commands = follow(tmp_path / "log", true=true)
         assert code == expected and commands <= 2, said
 
 
@@ -147,7 +164,7 @@ def test_replies_that_mix_values_and_errors_are_outputs(tmp_path: Path) -> None:
     for seen, expected in ("b", 0), ("a", 1):
         table = answered(rows(seen), "said", lambda value: value or "OK")[1:]
         (tmp_path / "log").write_text(csv(table + failed))
-        code, said, _ = follow(tmp_path / "log")
+        code, said, _ = follow(tmp_path / "log", true=("said=output",))
         assert code == expected and "nothing was observed" not in said, said
         assert code == 0 or "no order explains line 5" in said, said
 
@@ -290,3 +307,99 @@ def test_a_code_column_counts_beside_error_texts(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text("start,end,op,value,http_code,output\n" + text)
     code, said, _ = follow(tmp_path / "log.csv")
     assert code == 0, said
+
+
+def verdicts(file: Path, *flags: str) -> dict[str, int]:
+    """The exit code of each reading that `check` lists, by its flags."""
+    code, said = stampede("check", file, *flags)
+    assert code == 2, said
+    return {" ".join(words[2:]): stampede(*words)[0] for words in readings(said)}
+
+
+def go_log(seed: int, is_broken: bool, errors=("connection refused", "timeout")):
+    """Operations on a map, with Go's zero values. A broken map loses its last write."""
+    chance, data, table = random.Random(seed), {}, []
+    plan = [chance.choice(["Get", "Get", "Put", "Cas", "Delete"]) for _ in range(80)]
+    for i, op in enumerate([*plan, "Put", "Get"], 1):
+        is_last = i > len(plan)
+        key = "z" if is_last else chance.choice("ab")
+        error = chance.choice(errors) if not is_last and chance.random() < 0.15 else ""
+        old = data.get(key, -1) if chance.random() < 0.6 else -1
+        found, swapped = op == "Get" and key in data and not error, op == "Cas" and old > 0
+        value = data[key] if found else i if op in ("Put", "Cas") else 0
+        if not (is_last and is_broken) and (not error or (error == "timeout" and i % 2)):
+            if op == "Put" or swapped:
+                data[key] = value
+            if op == "Delete":
+                data.pop(key, None)
+        flags = {"Found": found, "Swapped": swapped and not error, "Err": error}
+        row = {"Op": op, "Key": key, "Value": value, "Start": 2 * i, "End": 2 * i + 1}
+        table.append(row | flags | ({"Old": old} if op == "Cas" else {}))
+    return table
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_the_script_of_the_manual_converts_a_log(seed: int) -> None:
+    script = (ROOT / "docs/history-format.md").read_text().split("```python")[1].split("```")[0]
+    for is_broken in False, True:
+        log = 'starting\n{"msg": "ready"}\n' + lines(go_log(seed, is_broken))
+        history = subprocess.check_output([sys.executable, "-c", script], input=log, text=True)
+        code, said = stampede("check", "-", stdin=history)
+        assert code == is_broken, said
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_flag_columns_and_zero_values_give_no_wrong_verdict(tmp_path: Path, seed: int) -> None:
+    for is_broken in False, True:
+        (tmp_path / "log").write_text(lines(go_log(seed, is_broken, ["timeout"])))
+        code, said, _ = follow(tmp_path / "log", true=("Swapped=swapped", "Found=skip"))
+        assert code == is_broken, said
+
+
+def test_a_flag_column_may_or_may_not_be_a_status(tmp_path: Path) -> None:
+    table = [row | {"hit": "value" in row} if row["op"] == "get" else row for row in rows(None)]
+    (tmp_path / "log").write_text(lines(table))
+    found = verdicts(tmp_path / "log")
+    assert found["--column hit=skip"] == 1 and 0 in found.values(), found
+
+
+def test_a_lone_timestamp_may_be_the_start_or_the_end(tmp_path: Path) -> None:
+    (tmp_path / "log").write_text("ts_ms,op,value,took_ms\n12,get,x,2\n25,put,x,20\n")
+    found = {flags.split("=")[-1]: code for flags, code in verdicts(tmp_path / "log").items()}
+    assert found == {"return": 0, "call": 1}
+
+
+def test_a_placeholder_also_means_absent_after_a_delete(tmp_path: Path) -> None:
+    log = "op,key,value,start,end\nset,a,x,3,4\ndel,a,,5,6\nget,a,(nil),7,8\n"
+    (tmp_path / "log").write_text(log)
+    assert verdicts(tmp_path / "log") == {"--absent (nil)": 0, "--initial null": 1}
+    lost = log + "set,a,y,9,10\nget,a,(nil),11,12\n"
+    assert stampede("check", "-", "--absent=(nil)", stdin=lost)[0] == 1
+
+
+@pytest.mark.parametrize("write", [lines, csv])
+def test_a_column_that_the_file_lacks_gets_a_warning(write) -> None:
+    table = [row | {"latency": 1} for row in rows("b")]
+    said = stampede("check", "-", "--column=latncy=skip", stdin=write(table))[1]
+    assert "no column 'latncy'" in said and "'latency'" in said, said
+    assert "no column" not in stampede("check", "-", "--column=LATENCY=skip", stdin=write(table))[1]
+
+
+SECOND_STATUS = "op,key,value,expected,start,end,status,{}\nput,k,1,,1,2,ok,{}\n{}\n"
+
+
+@pytest.mark.parametrize(
+    ("columns", "usual", "middle", "true"),
+    [
+        ("applied", "true", "put,k,2,,3,4,ok,false", "applied:false=fail"),
+        ("late,shed", "no,no", "put,k,3,,3,4,ok,yes,no\nput,k,2,,3,4,ok,no,yes", "shed:yes=fail"),
+        ("reply", "", "cas,k,1,1,3,4,ok,A\ncas,k,2,7,3,4,ok,B", "reply:A=ok"),
+    ],
+)
+def test_columns_beside_a_status_are_asked_about(tmp_path, columns, usual, middle, true) -> None:
+    """The write of 2 has failed, although its status is ok."""
+    for seen, expected in (1, 0), (2, 1):
+        text = SECOND_STATUS.format(columns, usual, middle) + f"get,k,{seen},,5,6,ok,{usual}\n"
+        (tmp_path / "log").write_text(text)
+        code, said, _ = follow(tmp_path / "log", true=(true, "late:yes=info"))
+        assert code == expected, said

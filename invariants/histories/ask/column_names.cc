@@ -179,6 +179,10 @@ Inquiry AskAboutUnits(std::string_view text, const ReadOptions& options) {
   return inquiry;
 }
 
+bool HasColumnFor(ColumnMeaning meaning, std::string_view text, const ReadOptions& options) {
+  return ColumnFor(*CallFieldOf(meaning), SampleColumns(text, true), options) != nullptr;
+}
+
 std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions& options) {
   std::vector<std::string> names, warnings;
   for (const auto& column : SampleColumns(options.columns.empty() ? "" : text, true))

@@ -13,6 +13,7 @@ namespace stampede::internal {
 Inquiry AskAboutColumns(std::string_view text, const ReadOptions& options);
 Inquiry AskAboutUnits(std::string_view text, const ReadOptions& options);
 
+bool HasColumnFor(ColumnMeaning meaning, std::string_view text, const ReadOptions& options);
 // A warning for each column of `options` that the file lacks.
 std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions& options);
 

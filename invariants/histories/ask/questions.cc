@@ -68,7 +68,7 @@ class Questioner {
     const bool passes = first_.verdict == Verdict::kOk;
     std::optional<Result> result;
     bool has_milder_column = false;
-    Inquiry asked;  // about one column
+    Inquiry asked, joint;  // each about one column, which matters alone or together with others
     for (const ColumnRole& role : RolesOfSkippedColumns(text_, options_, first_.file, passes)) {
       if (!asked.answers.empty() && !asked.answers[0].options.columns.contains(role.column))
         continue;
@@ -81,13 +81,16 @@ class Questioner {
       if (!result.has_value()) result = TryReadings(options_, guesses_.words, first_.verdict);
       for (const std::string& word : role.ok) Assume(word, Outcome::kOk, other);
       for (const auto& [word, open] : role.words) Assume(word, Outcome::kInfo, other);
-      const auto likely = VerdictOf(other);
-      if (!likely.has_value()) continue;
+      const auto likely = judge_(other);
+      if (!likely.ok()) continue;
       OpenWords words = role.words;
       words.insert(guesses_.words.begin(), guesses_.words.end());
-      Result with = TryReadings(other, words, *likely);
+      Result with = TryReadings(other, words, likely->verdict);
       if (with.verdict == Verdict::kViolation && result->verdict == Verdict::kViolation) {
         if (std::exchange(has_milder_column, true)) continue;
+        // It may take a further column to explain the violation.
+        if (!Questioner(text_, other, *likely, judge_).Ask().answers.empty())
+          AskAboutColumn(role, joint);
         result->inquiry = std::move(with.inquiry);
         result->inquiry.options = result->inquiry.options.value_or(other);
         result->inquiry.notes.push_back("the violation remains if operations with words such as '" +
@@ -98,7 +101,8 @@ class Questioner {
         AskAboutColumn(role, asked);
       }
     }
-    if (!asked.answers.empty()) return asked;
+    if (asked.answers.size() + joint.answers.size() > 0)
+      return asked.answers.empty() ? joint : asked;
     if (LacksAnswers()) {
       return {{"No read has a value."},
               {With("the answers are in the column or key that you put in place of NAME, or all "
@@ -139,10 +143,14 @@ class Questioner {
            !NamesColumn(options_, ColumnMeaning::kOutput);
   }
   bool MattersAs(const ColumnRole& role, const ReadOptions& options) const {
-    const auto verdict = VerdictOf(options);
-    return verdict.has_value() &&
-           ((role.is_evident && (first_.verdict != Verdict::kOk || LacksAnswers())) ||
-            (verdict != first_.verdict && verdict != Verdict::kUnknown));
+    const auto other = judge_(options);
+    if (!other.ok()) return false;
+    const bool passes = first_.verdict == Verdict::kOk;
+    if (role.is_evident && (!passes || LacksAnswers())) return true;
+    if (other->verdict != first_.verdict) return other->verdict != Verdict::kUnknown;
+    // A violation may go only together with another answer, such as that 0 means absent.
+    return !passes && role.meaning == ColumnMeaning::kSwapped &&
+           !Questioner(text_, options, *other, judge_).Ask().answers.empty();
   }
   void AskAboutColumn(const ColumnRole& role, Inquiry& asked) const {
     const char* const what = role.meaning == ColumnMeaning::kOutput  ? "holds the answers"
@@ -153,7 +161,7 @@ class Questioner {
                                  : "says how the operations ended";
     const std::string column = "the column '" + role.column + "' ";
     if (asked.answers.empty())
-      asked.answers = {With(column + "does not matter", [&](ReadOptions& its) {
+      asked.answers = {With(column + "means something else", [&](ReadOptions& its) {
         its.columns[role.column] = ColumnMeaning::kSkip;
       })};
     Answer answer =
@@ -210,7 +218,8 @@ class Questioner {
     }
     std::string list;
     Answer mild = base, failed = base, succeeded = base, unanswered = base;
-    std::size_t listed = 0;
+    std::size_t listed = 0, swap_words = 0;
+    const auto is_of_swaps = [](auto& one) { return one.second.reads + one.second.writes == 0; };
     for (const auto& [word, open] : groups) {
       using enum Outcome;
       const bool is_ok = IsLikelyOk(open, groups);
@@ -220,8 +229,14 @@ class Questioner {
       const std::string name = is_listed ? word : "*";
       if (!mild.options.outcomes.emplace(name, usual).second) continue;
       const bool may_fail =
-          groups.size() == 1 || (usual == kInfo && !IsOneOf(Words::kTimeout, word));
+          groups.size() == 1 || (usual == kInfo && !IsOneOf(Words::kTimeout, word) &&
+                                 !IsOneOf(Words::kAnswerLost, word.substr(word.find(':') + 1)));
       failed.options.outcomes.emplace(name, may_fail && !is_absent ? kFail : usual);
+      // Of two words that only compare-and-sets have, either may mean success.
+      if (std::ranges::count_if(groups, is_of_swaps) == 2 && open.reads + open.writes == 0) {
+        succeeded.options.outcomes.emplace(name, ++swap_words == 1 ? kOk : kFail);
+        unanswered.options.outcomes.emplace(name, swap_words == 1 ? kFail : kOk);
+      }
       succeeded.options.outcomes.emplace(name,
                                          open.may_be_ok || open.reads == open.count ? kOk : usual);
       unanswered.options.outcomes.emplace(name, is_ok ? kOk : kInfo);

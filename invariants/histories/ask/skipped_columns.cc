@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/history_builder.h"
 #include "stampede/histories/read/outcome.h"
@@ -61,6 +62,7 @@ struct Survey {
               : ReadsValue(end.value) || ReadsValue(call.value)) {
       ++use.answers;
       ++answers;
+      is_answer = is_answer && !word.empty() && word == CellText(&end.value);
       answer_words.insert(word);
       if (reads && keeps_values) answered.emplace_back(CellText(&end.value), word);
     }
@@ -73,6 +75,7 @@ struct Survey {
     }
     return found;
   }
+  bool Has(const auto& holds) const { return !WordsWith(holds).empty(); }
 
   // The share of the reads' cells that are values which some operation writes.
   double ShareOfValues() const {
@@ -94,13 +97,14 @@ struct Survey {
   }
   // Whether compare-and-sets have a flag here, and it is false for one that counts as ok.
   bool MayHoldSwaps() const {
-    const auto has = [this](const auto& holds) { return !WordsWith(holds).empty(); };
-    const auto is_true = [](auto& word) { return IsOneOf(Words::kTrue, word); };
-    return has([&](auto& word, auto& use) { return use.ok_swaps > 0 && !is_true(word); }) &&
-           has([](auto& word, auto& use) { return use.swaps > 0 && !word.empty(); }) &&
-           !has([&](auto& word, auto&) {
-             return !word.empty() && !is_true(word) && !IsOneOf(Words::kFalse, word);
-           });
+    return Has([](auto& word, auto& use) { return use.ok_swaps > 0 && !IsTrue(word); }) &&
+           Has([](auto& word, auto& use) { return use.swaps > 0 && !word.empty(); }) && IsFlag();
+  }
+  static bool IsTrue(const std::string& word) { return IsOneOf(Words::kTrue, word); }
+  bool IsFlag() const {
+    return !Has([](auto& word, auto&) {
+      return !word.empty() && !IsTrue(word) && !IsOneOf(Words::kFalse, word);
+    });
   }
 
   bool keeps_values = false;
@@ -108,7 +112,8 @@ struct Survey {
   std::set<std::string> answer_words = {};  // of reads with a value
   std::uint64_t answers = 0;
   bool has_errors = false;
-  std::map<std::string, std::set<std::string>> written = {};       // cells by value
+  bool is_answer = true;                                      // each read has returned its cell
+  std::map<std::string, std::set<std::string>> written = {};  // cells by value
   std::vector<std::pair<std::string, std::string>> answered = {};  // values and cells
 };
 
@@ -130,31 +135,27 @@ Survey SurveyOf(std::string_view text, const ReadOptions& options, const std::st
 }
 
 // The words that may mean success, if the column says how operations ended. A read that
-// returns a value has succeeded, and so has some write.
-std::set<std::string> WordsForSuccess(const Survey& survey, const std::string& column,
-                                      bool has_failures) {
-  constexpr std::size_t kFewWords = 8;
-  const auto numbers = survey.WordsWith(
-      [](auto& word, auto&) { return word.empty() || ParseDecimal(word).has_value(); });
-  const auto repeated = survey.WordsWith([](auto&, auto& use) { return use.count > 1; });
+// returns a value has succeeded, and so has, most likely, some write.
+std::set<std::string> WordsForSuccess(const Survey& survey, const std::string& column) {
+  constexpr std::size_t kFew = 8;
   // Ids and latencies differ from row to row. So do error texts, but not in successful rows.
-  const bool is_named = NamesStatuses(column);
-  if ((repeated.empty() && numbers.size() == survey.words.size() && !is_named) ||
-      survey.words.empty() ||
-      (survey.words.size() > kFewWords && survey.answer_words.size() != 1 && !is_named))
+  const bool has_text =
+      survey.Has([](auto& word, auto&) { return !word.empty() && !ParseDecimal(word); });
+  const bool is_steady = survey.answer_words.size() == 1 || survey.words.size() <= kFew;
+  const bool is_named = NamesStatuses(column) || Matches("*code|http*", column);
+  if (survey.words.empty() || (!is_named && !survey.IsFlag() &&
+                               (!is_steady || (!has_text && survey.answers < kFew) ||
+                                (survey.is_answer && survey.answers > 0))))
     return {};
-  std::set<std::string> ok =
-      survey.WordsWith([](auto& word, auto& use) { return use.answers > 0 || SaysOk(word); });
-  if (survey.WordsWith([&](auto& word, auto& use) { return ok.contains(word) && use.writes > 0; })
-          .empty())
-    ok.insert(std::ranges::max_element(survey.words, {}, [](auto& one) {
-                return one.second.writes;
-              })->first);
-  if (!has_failures) return ok;
-  // The column may give the reason for a failure, or tell of failures that the status omits.
-  ok.merge(survey.WordsWith([](auto& word, auto&) { return word.empty(); }));
-  auto known = survey.WordsWith([](auto& word, auto& use) { return use.ok > 0 || word.empty(); });
-  if (survey.has_errors && std::ranges::includes(ok, known)) return {};
+  auto ok = survey.WordsWith([](auto& word, auto& use) { return use.answers > 0 || SaysOk(word); });
+  const std::string& usual = std::ranges::max_element(survey.words, {}, [](auto& one) {
+                               return one.second.writes;
+                             })->first;
+  const bool may_all_fail = IsOneOf(Words::kFail, usual) ||
+                            (NamesStatuses(column) && ok.size() + 1 == survey.words.size());
+  if (!survey.Has([&](auto& word, auto& use) { return ok.contains(word) && use.writes > 0; }) &&
+      (ok.empty() || !may_all_fail))
+    ok.insert(usual);
   return ok;
 }
 
@@ -174,6 +175,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
   const bool is_sum = file.model == ModelKind::kCounter || file.model == ModelKind::kAccumulator;
   const bool lacks_keys = !guesses.has_keys && !passes;
   const bool has_failures = IsTable(file) && guesses.has_status;
+  const bool has_status = has_failures || (IsTable(file) && HasColumnFor(kStatus, text, options));
   std::vector<ColumnRole> roles;
   std::vector<ColumnRole> statuses;
   double best_share = 0;
@@ -195,24 +197,31 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
         !guesses.has_answers && (!passes || share == 1)) {
       roles.insert(share > best_share ? roles.begin() : roles.end(), {column, kOutput, share > 0});
       best_share = std::max(best_share, share);
+      if (share > 0) continue;
     }
     if (lacks_keys && survey.HoldsKeys()) roles.push_back({column, kKey, true});
     if (IsTable(file) && survey.MayHoldSwaps() && !NamesColumn(options, kSwapped)) {
-      const bool is_only_of_swaps = survey
-                                        .WordsWith([](auto& word, auto& use) {
-                                          return !word.empty() && use.swaps < use.count;
-                                        })
-                                        .empty();
+      const bool is_only_of_swaps =
+          !survey.Has([](auto& word, auto& use) { return !word.empty() && use.swaps < use.count; });
       roles.push_back({column, kSwapped, is_only_of_swaps});
       if (is_only_of_swaps) continue;
     }
-    const std::set<std::string> ok = WordsForSuccess(survey, column, has_failures);
+    std::set<std::string> ok = WordsForSuccess(survey, column);
+    if (has_failures && !ok.empty() && survey.words.contains("")) ok.insert("");
     if (!may_hold_statuses || ok.empty() || ok.size() == survey.words.size()) continue;
+    // It may replace the error column only if it tells of all failures, and of nothing else.
+    const bool is_error =
+        has_failures && !survey.has_errors && !survey.Has([&](auto& word, auto& use) {
+          return use.ok != (ok.contains(word) ? use.count : 0);
+        });
+    const bool is_detail = !is_error && has_status;
     ColumnRole& role = statuses.emplace_back(
-        ColumnRole{column, has_failures && !survey.has_errors ? kError : kStatus, false, ok});
+        is_detail ? ColumnRole{column, kDetail}
+                  : ColumnRole{column, is_error ? kError : kStatus, false, ok});
+    const std::string prefix = is_detail ? column.substr(column.rfind('.') + 1) + ":" : "";
     for (const auto& [word, use] : survey.words) {
       if (ok.contains(word)) continue;
-      OpenWord& open = role.words[word] = use;
+      OpenWord& open = role.words[prefix + word] = use;
       open.may_be_info = true;
       open.may_be_fail = use.ok > 0 && !IsOneOf(Words::kTimeout, column + " " + word) &&
                          !IsOneOf(Words::kAnswerLost, word);

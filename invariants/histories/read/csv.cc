@@ -164,7 +164,7 @@ absl::Status CheckColumns(const Columns& columns) {
     if (!field.has_value()) continue;
     const auto same = std::find(columns.fields.begin(), columns.fields.end(), field);
     const auto other = static_cast<std::size_t>(same - columns.fields.begin());
-    if (other != i && field != CallField::kClient) {
+    if (other != i && field != CallField::kClient && field != CallField::kDetail) {
       return absl::InvalidArgumentError(
           "the columns '" + columns.titles[other] + "' and '" + columns.titles[i] +
           "' mean the same: take one out, or give --column NAME=skip");

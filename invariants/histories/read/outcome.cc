@@ -168,6 +168,14 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
   return absl::OkStatus();
 }
 
+void ApplyDetail(const std::string& word, const ReadOptions& options, Record& end) {
+  const Outcome outcome = SettledOutcome(word, options).value_or(Outcome::kOk);
+  if (outcome == Outcome::kOk || (outcome == Outcome::kFail && end.type != "ok")) return;
+  end.type = EnumName(outcome);
+  end.error = word;
+  end.doubt = Doubt::kNone;
+}
+
 absl::Status SetOutcome(const CallFields& fields, const ReadOptions& options, bool versions,
                         Record& end) {
   using enum CallField;

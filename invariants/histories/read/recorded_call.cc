@@ -283,6 +283,7 @@ std::optional<CallField> CallFieldOf(ColumnMeaning meaning) {
     case ColumnMeaning::kSwapped: return CallField::kSwapped;
     case ColumnMeaning::kEvent: return CallField::kEvent;
     case ColumnMeaning::kTime: return CallField::kCall;
+    case ColumnMeaning::kDetail: return CallField::kDetail;
     case ColumnMeaning::kId: return CallField::kId;
     default: return CallFieldOf(EnumName(meaning));
   }
@@ -435,6 +436,7 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
   const bool has_compared = end.type == "fail";
   end.type = "ok";
   auto status = SetOutcome(ending, options, invocation.has_version, end);
+  for (const std::string& word : fields.details) ApplyDetail(word, options, end);
   if (has_compared && end.type == "ok") {
     end.type = "fail";
   } else if (end.type == "fail" && !end.has_error && ParseFunction(*function) == Function::kCas) {

@@ -42,6 +42,7 @@ enum class CallField : std::uint8_t {
   kCompared,     // whether a compare-and-set found the expected value
   kSwapped,      // the same, but an empty cell means false
   kDuration,
+  kDetail,
   kEvent,  // whether the row is a call or a return; kCall is then the time of the row
   kId,     // joins a return to its call
 };
@@ -76,8 +77,11 @@ struct CallFields {
   std::array<const Datum*, kCallFields> at{};
   std::array<std::string_view, kCallFields> names{};  // of the columns
   const OutputColumn* outputs = nullptr;              // what the file's first operations have shown
+  std::vector<std::string> details = {};              // COLUMN:WORD for each kDetail
 
   void Set(CallField field, std::string_view column, const Datum& value) {
+    if (field == CallField::kDetail)
+      return details.push_back(std::string(column) + ":" + NameOf(value));
     (*this)[field] = &value;
     names[static_cast<std::size_t>(field)] = column;
   }

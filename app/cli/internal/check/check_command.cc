@@ -194,10 +194,11 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
               "WORD=info (it may have); *=info for all others. WORD=compared: a compare-and-set "
               "found another value. The word no-error stands for a "
               "failure without an error");
-  command.Add("--column", options->columns,
-              "What a column or a JSON path (a.b) means: NAME=op, client, key, value, output, "
-              "status, error, call, return, duration, from, to, swapped, event, time, id or skip. "
-              "The three times may have a unit, as in duration_ms");
+  command.Add(
+      "--column", options->columns,
+      "What a column or a JSON path (a.b) means: NAME=op, client, key, value, output, "
+      "status, error, detail, call, return, duration, from, to, swapped, event, time, id or skip. "
+      "The three times may have a unit, as in duration_ms");
   command.AddFlag(
       "--merge", options->merge,
       "Check all files as one history, such as the logs of several clients with one clock");
