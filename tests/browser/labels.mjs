@@ -33,6 +33,7 @@ const frames = (page) => page.evaluate(() => new Promise((ready) => requestAnima
 // A diagram draws only what is near the view, so this scrolls through it, `most` screens at most.
 export async function faultsOfDiagram(page, most = 12) {
   const diagram = page.locator('.diagram').first();
+  await diagram.evaluate((element) => (element.scrollLeft = element.scrollWidth)); // the step numbers float until then
   await frames(page);
   const faults = new Set(await faultsIn(page, '.heads', '.head'));
   const {height, all} = await diagram.evaluate((element) => ({height: element.clientHeight, all: element.scrollHeight}));

@@ -30,8 +30,8 @@ function reportOf(...words) {
 }
 
 const findings = [
-  ['the state-transfer loss', 'vsr/transfer-truncates-log-to-the-end', 'log-agreement', /r1 receives Prepare#1 from r2: it goes from term 0 to 2 and truncates its log from 1 to 0 and loses 1, committed/],
-  ['the recovery loss', 'vsr/recovery-forgets-promise-to-the-end', 'log-agreement', /r1 executed another operation 1 than r0/],
+  ['the state-transfer loss', 'vsr/transfer-truncates-log-to-the-end', 'log-agreement', /r1 receives Prepare#1 from r2: it goes from term 0 to 2 and truncates its log from 1 to 0 and loses committed entry 1/],
+  ['the recovery loss', 'vsr/recovery-forgets-promise-to-the-end', 'log-agreement', /r1 executed a different operation at log index 1 than r0/],
   ['a read inversion', 'abd/new-old-inversion', 'linearizability', /c2 requests/],
   ['a liveness finding', 'vsr/partial-partition-quorum-loss', 'progress', /still without an answer 10s of virtual time after all but lasting faults ended/],
 ];
@@ -147,5 +147,22 @@ test('a cycle of transactions, with its inferred orders', async () => {
   const cutOff = await picture.evaluate((svg) => [...svg.querySelectorAll('text')].filter((text) => text.getBoundingClientRect().right > svg.getBoundingClientRect().right).length);
   assert.equal(cutOff, 0);
   assert.match(await page.locator('body').innerText(), /T1 wrote <b>a before T2 did, since T4 read b = 20, and T4 read <b>a = 11/);
+  await page.close();
+});
+
+test('a random walk shows early timers, and its notes stay beside their steps', async () => {
+  const page = await browser.open(reportOf('6315769506026197127', '--defect', 'transfer-truncates-log'));
+  assert.match(await page.locator('.story-panel').innerText(), /fires early/);
+  const notes = await page.locator('.note').evaluateAll((all) =>
+    all.map((note) => {
+      const row = document.querySelector(`.row[data-step="${note.dataset.step}"]`) ?? note;
+      return {text: note.title, drift: Math.abs(note.getBoundingClientRect().top - row.getBoundingClientRect().top)};
+    }),
+  );
+  assert.ok(notes.length > 0);
+  assert.deepEqual(notes.filter(({text, drift}) => /hold|release|jump/i.test(text) || drift > 100), []);
+  await page.getByRole('searchbox').fill('status: view-change'); // only in the state of a replica
+  await page.keyboard.press('Enter');
+  await page.waitForURL(/#step=/, {timeout: 10_000});
   await page.close();
 });

@@ -201,3 +201,43 @@ test('the faults of the run are listed, and one sentence covers all dropped mess
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
+
+test('only an invariant that was checked gets a check mark', async () => {
+  const {page: other, blocks: details} = finding();
+  const invariant = (name, off, from) => ({name, claim: '', off, from});
+  other.runs[0].invariants = [invariant('a', false, 1), invariant('b', true, 0), invariant('c', false, 0), invariant('d', false, 5)];
+  const page = await browser.open(html(other, details));
+  await page.keyboard.press('Home');
+  await page.getByText('not checked yet').waitFor();
+  assert.deepEqual(await page.locator('.invariants .sign').allInnerTexts(), ['✓', '–', '–', '–']);
+  assert.match(await page.locator('.invariants').innerText(), /b disabled[^]*c never checked/);
+  await page.close();
+});
+
+const reaches = (page, step) => page.locator('.place', {hasText: `step ${step} of`}).waitFor({timeout: 10_000});
+
+test('a step has a URL, and Back returns to the previous one', async () => {
+  const page = await browser.open(text);
+  await page.keyboard.press('Home');
+  await page.keyboard.press('ArrowDown');
+  assert.match(page.url(), /#step=2$/);
+  await page.reload();
+  await reaches(page, 2);
+  for (const step of [1, steps.guilty]) {
+    await page.goBack();
+    await reaches(page, step);
+  }
+  await page.close();
+});
+
+test('search finds labels and the reasons of losses', async () => {
+  const page = await browser.open(text);
+  const {messages} = data.runs[0];
+  const lostIn = messages.sentIn[messages.name.indexOf('Prepare#1 r0->r2')];
+  for (const [wanted, step] of [['the link is cut', lostIn], ['commits 1', steps.committed]]) {
+    await page.getByRole('searchbox').fill(wanted);
+    await page.keyboard.press('Enter');
+    await reaches(page, step);
+  }
+  await page.close();
+});

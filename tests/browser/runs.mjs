@@ -16,8 +16,8 @@ export class RunWriter {
       commands: [{does: 'Replay it', line: 'stampede replay 123 --defect made-up'}],
       names: {nodes: Array.from({length: this.nodes}, (_, node) => (node < replicas ? `r${node}` : `c${node - replicas}`)), messages: [], timers: ['view'], marks: ['view change started'], faults: ['cut']},
       invariants: [
-        {name: 'log-agreement', claim: 'All replicas execute the same operation in the same place of the log.'},
-        {name: 'quorum-durability', claim: 'What is committed is held by a majority.'},
+        {name: 'log-agreement', claim: 'All replicas execute the same operation in the same place of the log.', off: false, from: 1},
+        {name: 'quorum-durability', claim: 'What is committed is held by a majority.', off: false, from: 1},
       ],
       steps: {at: [], node: [], input: [], name: [], because: [], message: [], marks: [], crashed: [], wrote: [], text: [], epoch: [], term: [], role: [], last: [], committed: [], changed: []},
       blocks: {first: 1, size},

@@ -13,13 +13,14 @@ interface Drawn {
   lines: SVGElement[];
   markers: SVGElement[];
   labels: SVGElement[];
+  numbers: SVGElement[]; // on top, since they stay in view while a wide diagram scrolls
 }
 
 export function drawPart(drawing: Drawing, labels: Labels, part: number, selection: Selection): SVGSVGElement[] {
   const top = drawing.top(part);
   const bottom = drawing.bottom(part);
   const {axis, lanes} = drawing;
-  const drawn: Drawn = {grounds: [], lines: [], markers: [], labels: []};
+  const drawn: Drawn = {grounds: [], lines: [], markers: [], labels: [], numbers: []};
 
   drawSpans(drawing, top, bottom, false, drawn);
   drawLanes(drawing, top, bottom, drawn);
@@ -32,7 +33,7 @@ export function drawPart(drawing: Drawing, labels: Labels, part: number, selecti
   for (const label of labels.of(part, selection.message)) drawLabel(label, top, drawn);
 
   // Labels may reach over the edge of their part, and lie above the lines of the next one.
-  return [layer('part lines', [...drawn.grounds, ...drawn.lines]), layer('part labels', [...drawn.markers, ...drawn.labels])];
+  return [layer('part lines', [...drawn.grounds, ...drawn.lines]), layer('part labels', [...drawn.markers, ...drawn.labels, ...drawn.numbers])];
 
   function layer(name: string, content: SVGElement[]): SVGSVGElement {
     const svg = s('svg', {class: name, width: lanes.width, height: bottom - top, 'aria-hidden': 'true', focusable: 'false'});
@@ -42,7 +43,7 @@ export function drawPart(drawing: Drawing, labels: Labels, part: number, selecti
   }
 }
 
-function drawRow(drawing: Drawing, row: number, top: number, selection: Selection, {grounds, markers, labels}: Drawn): void {
+function drawRow(drawing: Drawing, row: number, top: number, selection: Selection, {grounds, markers, labels, numbers}: Drawn): void {
   const {axis, lanes, model} = drawing;
   const {steps, violation} = model.run;
   const step = axis.steps[row];
@@ -65,7 +66,7 @@ function drawRow(drawing: Drawing, row: number, top: number, selection: Selectio
   // Show the time only if it differs from the previous row's.
   const before = row > 0 ? model.at(axis.steps[row - 1]) : -1;
   if (model.at(step) !== before) labels.push(s('text', {class: 'time', x: 64, y: y + 4, 'text-anchor': 'end', 'data-step': step}, time(model.at(step))));
-  labels.push(s('text', {class: 'number', x: lanes.width - 8, y: y + 4, 'text-anchor': 'end', 'data-step': step}, String(step)));
+  numbers.push(s('text', {class: 'number', x: lanes.width - 8, y: y + 4, 'text-anchor': 'end', 'data-step': step}, String(step)));
   if (axis.breaks.has(row)) {
     const gap = axis.y[row] - axis.y[row - 1];
     labels.push(s('path', {class: 'break', d: `M63 ${y - gap / 2 - 5}l8 3l-10 4l8 3`}));

@@ -10,8 +10,8 @@ interface Band {
 }
 
 const MOST_TOLD = 30;
-// How a random walk orders events. The diagram shows the results: late messages and early timers.
-const MECHANICS = /"(hold|release|deliver|clock-jump)": ?(?!\s*"sync )/;
+// How a random walk orders events. The diagram shows the results: late messages, duplicates and early timers.
+const MECHANICS = /"(hold|release|deliver|duplicate|clock-jump)": ?(?!\s*"sync )/;
 
 export class RunModel {
   readonly length: number;
@@ -149,7 +149,8 @@ export class RunModel {
   scenarioSteps(): ScenarioStep[] {
     const {scenario} = this.run;
     if (!scenario) return [];
-    return scenario.steps.filter((step) => scenario.title !== '' || step.note || !MECHANICS.test(step.text));
+    const isWalk = scenario.title === '' && scenario.steps.some((step) => /"(deliver|release)":/.test(step.text));
+    return scenario.steps.filter((step) => !isWalk || step.note || !MECHANICS.test(step.text));
   }
 
   committedBy(step: number): string {

@@ -51,7 +51,7 @@ export function clientTexts(history: History | null): Map<number, string> {
   for (const key of history.keys) {
     for (const operation of key.operations) {
       if (operation.callLine > 0) texts.set(operation.callLine, `\u201c${operation.text}\u201d`);
-      if (operation.end >= 0 && operation.endLine > 0) texts.set(operation.endLine, `receives \u201c${operation.answer}\u201d`);
+      if (operation.end >= 0 && operation.endLine > 0) texts.set(operation.endLine, `receives \u201c${operation.answer.replace(/^"(.*)"$/, '$1')}\u201d`);
     }
   }
   return texts;
@@ -185,7 +185,7 @@ export class Story {
     const {moments, spans} = model.run;
     for (const moment of moments) {
       if (['deliver', 'fire', 'invoke', 'release', 'drop', 'change-faults', 'early-timer'].includes(moment.kind)) continue;
-      this.add(moment.afterStep, moment.at, `${capital(moment.text)}.`, 45, [], moment.kind !== 'heal', 0.5);
+      this.add(moment.afterStep, moment.at, `${moment.text.startsWith(model.names[moment.node]) ? moment.text : capital(moment.text)}.`, 45, [], moment.kind !== 'heal', 0.5);
     }
     const together = new Map<string, {names: string[]; spans: Span[]; start: number; end: number; kind: string; amount: string}>();
     for (const span of spans) {
