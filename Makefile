@@ -4,7 +4,7 @@
 .PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm test-trixie test-conda test-arm
 .PHONY: format format-check lint tidy configure-lint check-nodes check-report-page
 .PHONY: nightly night-tests night-users night-ports night-benchmarks self-test chaos large campaign random-histories fuzz
-.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages bench-regressions bench-mutants scoreboard
+.PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages bench-regressions bench-findings bench-mutants scoreboard
 
 # In a pipe the failure of any command is one.
 SHELL = /bin/bash
@@ -50,6 +50,7 @@ help:
 	@echo 'make bench-check               the speed of history checking: the tables of docs/checking.md and transactions.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
 	@echo 'make bench-regressions         whether saved findings still notice their bugs after edits'
+	@echo 'make bench-findings            the size, groups and explanations of findings'
 	@echo 'make bench-mutants             whether default hunts find mechanical mutants of three examples'
 	@echo 'make bench-pages               how fast the pages of long runs open and scroll'
 	@echo 'make random-histories          the history checkers against their definitions, 100,000 of each kind'
@@ -258,6 +259,12 @@ bench-check: configure
 	@tools/bench_check.sh build/release/cli/stampede
 	@tools/bench_transactions.sh build/release/cli/stampede
 
+bench-findings: configure
+	@cmake --build --preset release -j $(JOBS) --target stampede
+	@rm -rf build/bench-findings
+	@python3 -B tools/bench/findings/bench.py $(ARGS)
+	@for protocol in vsr raft abd; do python3 -B tools/bench/findings/guilty.py build/release/cli/stampede --protocol $$protocol || exit; done
+
 bench-regressions: configure
 	@tools/install-dependencies.sh long
 	@cmake --build --preset release -j $(JOBS) --target stampede election
@@ -303,7 +310,7 @@ night-users: PREFIX = $(CURDIR)/build/installed
 night-users: install test-package test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
 night-ports: test-trixie test-conda test-arm
 night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
-night-benchmarks: bench bench-check bench-compile bench-pages bench-regressions bench-mutants scoreboard
+night-benchmarks: bench bench-check bench-compile bench-pages bench-regressions bench-findings bench-mutants scoreboard
 
 deb: train-package
 	@tools/install-dependencies.sh package

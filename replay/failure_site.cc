@@ -49,6 +49,7 @@ void AddHandler(std::span<const SiteStep> steps, const Vocabulary& words, Failur
   site.handler =
       site.head +
       (step == &steps.back() || step->is_client ? "" : " after " + RoleAndInput(*step, words));
+  site.input = TypeOfInput(step->cause.packed_name, words);
   std::set<std::string> marks;
   for (const std::uint8_t mark : step->marks) marks.emplace(words.marks[mark]);
   site.marks.assign(marks.begin(), marks.end());
@@ -76,8 +77,10 @@ bool AreFarApart(const std::vector<std::string>& a, const std::vector<std::strin
 
 // A step of a large run often does something else as well, so `part` may lack some of its marks.
 bool IsWithin(const FailureSite& part, const FailureSite& whole) {
-  return part.handler == whole.handler && std::ranges::includes(whole.path, part.path) &&
-         std::ranges::includes(whole.marks, part.marks) &&
+  if (!std::ranges::includes(whole.path, part.path)) return false;
+  // A smaller run may fail in the handler itself, without waiting for its sync.
+  if (whole.head.ends_with(" in sync") && part.head != whole.head) return part.input == whole.input;
+  return part.handler == whole.handler && std::ranges::includes(whole.marks, part.marks) &&
          part.marks.empty() == whole.marks.empty();
 }
 

@@ -22,11 +22,12 @@ struct FailureSite {
   // of its loop instead.
   std::string signature;
   std::string handler;             // `signature` without the marks
+  std::string input;               // the type of message or timer that `handler` ends with
   std::vector<std::string> marks;  // those of `signature`; sorted
   std::vector<std::string> path;   // the types of all inputs, and all marks; sorted
   // Equal for runs with the same violation and the same steps in any order.
   std::string outline;
-  STAMPEDE_FIELDS(FailureSite, head, signature, handler, marks, path, outline)
+  STAMPEDE_FIELDS(FailureSite, head, signature, handler, input, marks, path, outline)
 };
 
 // Whether `part` fails in the handler of `whole`, and executes no code that `whole` does without.

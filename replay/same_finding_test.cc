@@ -34,6 +34,18 @@ TEST(Signature, KeepsTheWords) {
   EXPECT_NE(Signed("rule", "r0 fails"), Signed("rule", "c0 fails"));
 }
 
+TEST(Signature, WithAKindDoesNotDependOnTheWords) {
+  std::vector<Violation> violations;
+  for (const char* kind : {"ant", "bee", "cow", "doe", "elk"})
+    violations.emplace_back(Saying("rule", "r0 fails")).kind = kind;
+  Violation reworded = violations[0];
+  reworded.summary = "the first replica is wrong";
+  EXPECT_EQ(SignatureOf(reworded), SignatureOf(violations[0]));
+  const auto firsts = FirstsButForKeys(violations);
+  EXPECT_EQ(firsts.size(), violations.size());
+  for (const auto& [signature, first] : firsts) EXPECT_EQ(signature, first);
+}
+
 TEST(Signature, OfAnExceptionIsItsTypeAndItsPlaceInTheProgram) {
   const std::string timer = "/app/node.py:9 in on_timer: self.load()";
   const std::string message = "/app/node.py:14 in on_message: self.load()";

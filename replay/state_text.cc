@@ -49,10 +49,10 @@ absl::StatusOr<Json> PartOf(const std::string& state, std::string_view path) {
 }  // namespace
 
 std::vector<std::string> StateChanges(const std::string& before, const std::string& after,
-                                      std::size_t most) {
+                                      std::size_t most, std::size_t width) {
   std::vector<std::string> lines;
   for (const FieldDifference& field :
-       FieldDifferences(*ParseJson(before), *ParseJson(after), most + 1)) {
+       FieldDifferences(*ParseJson(before), *ParseJson(after), most + 1, width)) {
     if (lines.size() == most) {
       lines.emplace_back("and more");
       break;

@@ -13,7 +13,7 @@ namespace stampede {
 // Compares two JSON states. Returns a line such as "log.size: 1 -> 2" for each changed field. After
 // `most` lines, a last line says that there are more.
 std::vector<std::string> StateChanges(const std::string& before, const std::string& after,
-                                      std::size_t most = 20);
+                                      std::size_t most = 20, std::size_t width = 120);
 
 // Formats a JSON state as indented lines. A non-empty `path`, such as "log.entries.0", selects one
 // field. If that field is missing, the error lists the existing fields.

@@ -143,7 +143,7 @@ TEST(Verdicts, NoInvariantTrustsTheLog) {
 }
 
 TEST(Verdicts, AnOperationThatIsGivenUpIsNoProgress) {
-  const Result hunt = HuntFlawed("--defect silent --set gives_up=true");
+  const Result hunt = HuntFlawed("--defect silent --set gives_up=true --whole");
   EXPECT_THAT(hunt, Ends(1, "VIOLATION progress"));
   EXPECT_THAT(hunt.out, HasSubstr(R"({"settle": true})")) << "the finding is a scenario, too";
   EXPECT_THAT(RunText(R"({"protocol": "ledger", "defect": "silent", "options": {"gives_up": true},

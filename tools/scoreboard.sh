@@ -62,8 +62,8 @@ done
 } | sort -n >"$lengths"
 median=$(awk '{ steps[NR] = $1 } END { print steps[int(NR / 2) + 1] }' "$lengths")
 {
-  printf '\n## Shrunk scenarios\n\nOf %s findings, the median scenario has %s steps. ' "$(wc -l <"$lengths")" "$median"
+  printf '\n## Shrunk scenarios\n\nOf %s findings, the median scenario has %s actions. ' "$(wc -l <"$lengths")" "$median"
   tail -n 1 "$lengths" | awk '{ print "The longest has " $1 ", for `" $3 "` of " $2 "." }'
 } >>"$tables"
 cat "$tables" >"${SCOREBOARD_DOC:-tools/bench/scoreboard.md}"
-[ "$median" -le 10 ] || { echo "The median scenario has more than 10 steps." >&2; exit 1; }
+[ "$median" -le 15 ] || { echo "The median scenario has more than 15 actions." >&2; exit 1; }

@@ -37,6 +37,12 @@ std::size_t RowsOnTerminal(const std::string& text) {
   return rows;
 }
 
+std::size_t ActionsIn(const Json& scenario) {
+  std::size_t actions = 0;
+  for (const Json& step : scenario["steps"]) actions += step.value("deliver", Json("one")).size();
+  return actions;
+}
+
 Json ScenarioOfDefect(const std::string& words) {
   const std::string out = HuntOfDefect(words + " --format json").out;
   return (*ParseJson(out.substr(0, out.find('\n'))))["finding"]["scenario"];
@@ -59,7 +65,7 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     if (hunt.code == 0) continue;
     ++pasted;
     EXPECT_LE(RowsOnTerminal(hunt.out), 60u) << hunt.out;
-    const char* const whole = hunt.out.find(" more lines\n") == std::string::npos ? "" : " --whole";
+    const char* const whole = hunt.out.find("Truncated: ") == std::string::npos ? "" : " --whole";
     if (*whole != '\0') hunt = Stampede(words + whole);
     const std::string scenario = PartOf(hunt.out, "\n    {\n", "\n    }\n");
     std::ofstream(file) << scenario;
@@ -145,13 +151,13 @@ TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
 TEST(ShrunkScenario, HoldsASyncThatMustBeUnderWay) {
   const Json scenario = ScenarioOfDefect("raft --defect acknowledges-before-write");
   EXPECT_EQ(scenario["timers"], "manual");
-  EXPECT_LE(scenario["steps"].size(), 4u);
+  EXPECT_LE(ActionsIn(scenario), 4u);
   EXPECT_THAT(scenario["steps"].dump(), testing::HasSubstr(R"({"hold":"sync r)"));
 }
 
 // The run that the hunt finds first keeps 45 steps.
 TEST(ShrunkScenario, ComesFromAnotherRunIfTheFirstStaysLong) {
-  EXPECT_LE(ScenarioOfDefect("raft --defect reads-without-quorum")["steps"].size(), 20u);
+  EXPECT_LE(ActionsIn(ScenarioOfDefect("raft --defect reads-without-quorum")), 20u);
 }
 
 TEST(WholeTrace, HasNoReferencesAndTheValuesOfTheAbridgedOne) {
@@ -172,7 +178,7 @@ TEST(FindingText, ANodeThatContradictsItselfIsNotTwoNodes) {
   const std::string file = NewFolder() + "/run.trace.jsonl";
   Stampede("run " + InTree("/scenarios/vsr/transfer-truncates-log-to-the-end.json") + " --trace " +
            file);
-  EXPECT_THAT(Stampede("replay " + file).out, testing::HasSubstr("than it did earlier"));
+  EXPECT_THAT(Stampede("replay " + file).out, testing::HasSubstr("two different operations"));
 }
 
 }  // namespace

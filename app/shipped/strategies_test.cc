@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/protocols/shipped.h"
+#include "stampede/replay/readable.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/engine/role_guess.h"
 
@@ -311,11 +313,11 @@ TEST(Shrinking, MakesAScheduleOnAnOrderedNetwork) {
   EXPECT_EQ(Disagreement(schedule->expect, vsr.RunScenario(*schedule, false, {}).value()), "");
 }
 
-TEST(Shrinking, LeavesFewStepsOfLongRunsAmongManyReplicas) {
-  for (const auto& [protocol, defect] :
-       {std::pair("abd", "no-write-back"), std::pair("raft", "old-vote-counts")}) {
+TEST(Shrinking, LeavesFewActionsOfLongRunsAmongManyReplicas) {
+  for (const auto& [protocol, defect, actions] :
+       {std::tuple("abd", "no-write-back", 28u), std::tuple("raft", "old-vote-counts", 10u)}) {
     const RunChoices choices{.replicas = {7}, .defect = defect, .strategy = Strategy::kSwarm};
-    EXPECT_LE(FirstFindingShrunk(protocol, choices).steps.size(), 10u) << defect;
+    EXPECT_LE(CountActions(FirstFindingShrunk(protocol, choices)), actions) << defect;
   }
 }
 

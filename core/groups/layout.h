@@ -135,7 +135,7 @@ class ClusterLayout {
   std::optional<NodeId> Parse(std::string_view name) const;
   // "master, shard0 of 3, shard1 of 5"
   std::string ToString() const;
-  // Names the replicas in a line for people: "r4" becomes "shard1.r0". Values stay as they are.
+  // Names the replicas in a line for people: "r4" becomes "shard1.r0". Quoted strings stay.
   std::string WithNames(std::string_view text) const;
   // The reverse, for what people write. A single word after a comparison or "is" stays.
   std::string WithNumbers(std::string_view text) const;

@@ -51,10 +51,11 @@ TEST(Layout, DrawsEverySizeAndNoOther) {
   EXPECT_FALSE(ClusterLayout(kRoles, {}, 13).Validate(13).ok());
 }
 
-TEST(Layout, RenamesNodesAndLeavesValuesAlone) {
+TEST(Layout, RenamesNodesAndLeavesStringsAlone) {
   const ClusterLayout layout(kRoles, {}, 8);
-  EXPECT_EQ(layout.WithNames(R"(Vote#1 r0->r4 {for r1} "put r1" {r1 r2} c0 r9 xr1 r12)"),
-            R"(Vote#1 master->shard1.r0 {for r1} "put r1" {shard0.r0 shard0.r1} c0 r9 xr1 r12)");
+  EXPECT_EQ(
+      layout.WithNames(R"(Vote#1 r0->r4 {for r1} "put r1" {r1 r2} c0 r9 xr1 r12)"),
+      R"(Vote#1 master->shard1.r0 {for shard0.r0} "put r1" {shard0.r0 shard0.r1} c0 r9 xr1 r12)");
   EXPECT_EQ(layout.WithNames("shard1.r0"), "shard1.r0");
   EXPECT_EQ(layout.WithNumbers("Vote#1 master->shard1.r0"), "Vote#1 r0->r4");
   EXPECT_EQ(

@@ -123,7 +123,7 @@ TEST(LinearizableAs, AViolationNamesTheAnswersThatContradictEachOther) {
   clients.Call(0, Acquire(9), false);
   clients.Call(1, Acquire(2), true);
   ASSERT_TRUE(clients.End().has_value());
-  EXPECT_EQ(clients.End()->summary, "c1 got an answer that no order of the operations gives");
+  EXPECT_EQ(clients.End()->summary, "the response to c1 is not linearizable");
   EXPECT_THAT(clients.End()->details,
               testing::ElementsAre(
                   "the operation Operation{acquires true, permits 2} was answered true",

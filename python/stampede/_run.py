@@ -30,6 +30,16 @@ class Violation:
     nodes: Iterable[int] = ()  # whose states are at fault
     steps: Iterable[int] = ()  # earlier values of `Run.step` that the explanation must show
 
+    def __post_init__(self) -> None:
+        if not isinstance(self.kind, str):
+            raise TypeError(f"Violation: kind must be a string, not {self.kind!r}")
+        for name in "nodes", "steps":
+            given = getattr(self, name)
+            numbers = tuple(given) if isinstance(given, Iterable) else None
+            if numbers is None or not all(isinstance(one, int) for one in numbers):
+                raise TypeError(f"Violation: {name} must be a list of numbers, not {given!r}")
+            object.__setattr__(self, name, numbers)
+
 
 @dataclass(frozen=True)
 class Run:

@@ -69,19 +69,20 @@ std::string TextOfPath(const Json& path) {
   return text;
 }
 
-std::string TextOfLeaf(const Json* json) {
+std::string TextOfLeaf(const Json* json, std::size_t width) {
   if (json == nullptr) return "nothing";
   std::string text = JsonLine(*json);
-  return text.size() > 120 ? text.substr(0, 117) + "..." : text;
+  return text.size() > width ? text.substr(0, width - 3) + "..." : text;
 }
 
 }  // namespace
 
-std::vector<FieldDifference> FieldDifferences(const Json& a, const Json& b, std::size_t most) {
+std::vector<FieldDifference> FieldDifferences(const Json& a, const Json& b, std::size_t most,
+                                              std::size_t width) {
   std::vector<FieldDifference> fields;
   if (most == 0 || a == b) return fields;
   Comparison([&](const Json& path, const Json* first, const Json* second) {
-    fields.push_back({TextOfPath(path), TextOfLeaf(first), TextOfLeaf(second)});
+    fields.push_back({TextOfPath(path), TextOfLeaf(first, width), TextOfLeaf(second, width)});
     return fields.size() < most;
   }).Compare(&a, &b);
   return fields;

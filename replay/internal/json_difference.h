@@ -12,9 +12,10 @@
 
 namespace stampede {
 
-// Every leaf that differs, at most `most` of them.
+// Every leaf that differs, at most `most` of them. Values are truncated to `width`.
 std::vector<FieldDifference> FieldDifferences(const nlohmann::ordered_json& a,
-                                              const nlohmann::ordered_json& b, std::size_t most);
+                                              const nlohmann::ordered_json& b, std::size_t most,
+                                              std::size_t width = 120);
 
 // "/effects/0/delay: A_NAME 7, B_NAME 9" for every leaf that differs, at most `most` of them.
 std::vector<std::string> JsonDifferences(const nlohmann::ordered_json& a, std::string_view a_name,

@@ -211,8 +211,9 @@ class Rechecker {
             is_hunt
                 ? "The saved steps pass, but a short hunt with their fault types fails. The bug is "
                   "back, or this is another bug."
-                : absl::StrCat("The steps as written do not show the violation, but one of the ",
-                               stage.plural, " does.");
+                : absl::StrCat(
+                      "The steps as written do not show the violation, but a search among ",
+                      stage.plural, " does.");
         return std::move(rechecked_);
       }
     }

@@ -166,6 +166,7 @@ std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& 
   call.stop = [&stop] { return stop.load(); };
   const bool can_tell =
       groups_.at(ids[0]).report.needs.has_value() && setup_.options.shrink.has_value();
+  std::size_t last_sample = 0;
   for (int in_vain = 0; can_tell && sorted.size() < alike.size() && !stop;) {
     const Proof proof = in_vain < 2   ? Proof::kFailsWithThem
                         : in_vain < 4 ? Proof::kHasThem
@@ -173,7 +174,8 @@ std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& 
     // Two bugs may look alike until they are shrunk, so a few samples are shrunk regardless.
     std::size_t end = alike.size();
     for (const std::size_t sample : {128u, 32u, 8u}) {
-      if (sample >= sorted.size() && !traits[0].path.empty()) end = std::min(end, sample);
+      if (sample >= sorted.size() && sample > last_sample && !traits[0].path.empty())
+        end = std::min(end, sample);
     }
     const auto explained =
         internal::ExplainByGroups(std::span(alike).subspan(sorted.size(), end - sorted.size()),
@@ -193,6 +195,17 @@ std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& 
     std::size_t group = 0;
     if (report.ok() && report->needs.has_value()) {
       const internal::GroupTraits own = traits_of(*report);
+      // A sample may keep a torn write where a lost one would do. If it fails like a group, the
+      // usual test of its causes decides.
+      const auto fails_alike = [&](const std::string& id) {
+        const FindingReport& its = groups_.at(id).report;
+        return its.story_signature == report->story_signature && its.path == report->path &&
+               its.needs != report->needs;
+      };
+      if (sorted.size() == end && proof != Proof::kNone && std::ranges::any_of(ids, fails_alike)) {
+        last_sample = end;
+        continue;
+      }
       // Only causes tell the findings of binaries apart.
       const auto same = std::ranges::find(traits, own.needs, &internal::GroupTraits::needs);
       group = static_cast<std::size_t>(same - traits.begin());

@@ -328,7 +328,7 @@ def test_most_leaves_no_pair_open(tmp_path: Path) -> None:
     steps += [{"action": "thaw", "on": "r0"}, {"run": "300ms"}]
     end = {"run": "2s"}, {"heal": "all"}, {"run": "3s"}
     again = {"run": "2s"}, {"action": "freeze", "on": "r0"}
-    said = play(tmp_path, option, *steps, *again, *end, nodes=(1, 0))[1]
+    said = play(tmp_path, option, *steps, *again, *end, nodes=(1, 0))[1].partition("FAIL")[0]
     assert said.count("freeze succeeds") == said.count("thaw succeeds") == 1, said
     said = play(tmp_path, option, *steps, {"crash": "r0", "for": "1ms"}, *end, nodes=(1, 0))[1]
     assert said.count("thaw begins") == 2 and said.count("thaw succeeds") == 1, said

@@ -108,7 +108,8 @@ def test_a_part_of_the_exam_can_be_disabled_and_the_summary_says_so(words, part,
 
 
 def test_a_shrunk_scenario_upgrades_as_hunts_do(tmp_path):
-    assert hunt(system("migrating"), *ALONE, "--out", tmp_path / "out", runs=200)[0] == 1
+    options = *ALONE, "--shrink-for", "60s", "--out", tmp_path / "out"
+    assert hunt(system("migrating"), *options, runs=200)[0] == 1
     (story,) = tmp_path.glob("out/groups/*/story.json")
     steps = json.loads(story.read_text())["steps"]
     assert [step["version"] for step in steps if step.get("upgrade") == "r0"] == [2, 3], steps

@@ -18,7 +18,7 @@ def test_a_correct_bank_passes_and_no_batch_is_torn(either):
 @pytest.mark.parametrize(
     ("quirk", "text"),
     [
-        ("tears", "no order of the operations gives"),
+        ("tears", "is not linearizable"),
         ("denies", "an operation that failed for certain has taken effect"),
     ],
 )

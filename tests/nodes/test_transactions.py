@@ -269,7 +269,7 @@ def test_public_histories_get_the_verdicts_of_their_sources(file, level, anomaly
 def test_split_transactions_break_even_a_weak_level(go_nodes, level):
     node = f"{go_nodes} workloads txn-list-append {level}"
     code, said = hunt(node, *SHORT, "--saboteur=splits", runs=500)
-    assert code == 1 and f"break the promise {level}" in said, said
+    assert code == 1 and f"violate the isolation level {level}" in said, said
 
 
 def test_every_way_of_the_saboteur_is_noticed(go_nodes):

@@ -20,7 +20,7 @@ def test_correct_nodes_pass(either, case):
     [
         ("ids never-syncs", "never-twice", "is given twice"),
         ("counts never-syncs", "count-grows", "a count has gone back"),
-        ("counts remembers-too-much", "count-grows", "remember nothing of a node while it waits"),
+        ("counts remembers-too-much", "count-grows", "it must skip waiting nodes"),
         ("sees", "sees-all", "it has seen all"),
         ("turns drifts", "one-holder", "two hold the lock"),
         ("leaders late", "leaderless", ""),

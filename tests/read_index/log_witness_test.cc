@@ -303,7 +303,7 @@ TEST(LogAgreement, SeesAReplacedEntryBeforeOneThatTheSameStepDecides) {
   EXPECT_EQ(execute_all(0), "");
   replicas[1].log.push_back({2, 0, 0, 2, "another"});
   replicas[1].log.push_back({2, 0, 0, 3, "later"});
-  EXPECT_EQ(execute_all(1), "r1 executed another operation 1 than r0");
+  EXPECT_EQ(execute_all(1), "r1 executed a different operation at log index 1 than r0");
 }
 
 }  // namespace

@@ -124,8 +124,13 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
   if (!merged.ok()) return merged;
   HuntDescription& hunt = merged->hunt;
   const bool usual = hunt.protocol == protocols.default_protocol().name();
-  const std::string options =
-      (usual ? "" : " --protocol " + ShellWord(hunt.protocol)) + QuotedOptions(hunt);
+  std::string options = usual ? "" : " --protocol " + ShellWord(hunt.protocol);
+  // A directory from elsewhere must not choose the program that a pasted command starts.
+  for (const auto& [flag, value] : {std::pair(" --node", " COMMAND"), {" --cluster", " FILE"}}) {
+    if (!protocols.Find(hunt.protocol).ok() && hunt.command.find(flag) != std::string::npos)
+      options = std::string(flag) + value;
+  }
+  options += QuotedOptions(hunt);
   const auto replay = [&](std::uint64_t run_seed) {
     return program.Recorded("replay " + std::to_string(run_seed) + options);
   };

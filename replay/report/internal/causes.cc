@@ -30,7 +30,8 @@ using ::stampede::internal::Clipped;
 using ::stampede::internal::WithCommas;
 
 constexpr std::size_t kMostToldSteps = 32;
-constexpr std::size_t kShortRun = 64;  // all its steps are told
+constexpr std::size_t kShortRun = 64;  // all its steps that do something are told
+constexpr std::size_t kTinyRun = 20;   // the others too
 constexpr std::size_t kLastSteps = 4;  // of the causal past: these are always told
 constexpr std::size_t kMostToldFaults = 14;
 constexpr std::size_t kMostToldLosses = 6;
@@ -143,6 +144,12 @@ class Sketcher {
       std::iota(past.begin(), past.end(), 1);
     }
     const bool loops = !chosen.empty();
+    // A step of the loop first goes wrong where it first occurs.
+    for (const auto& [last, its] : std::map(chosen)) {
+      const auto first = std::ranges::find(sketches_, At(last).kind, &Sketch::kind);
+      if (its.worth == kWorthOfLoop)
+        chosen.try_emplace(static_cast<std::uint64_t>(first - sketches_.begin()) + 1, Chosen{178});
+    }
     std::erase_if(past, [this](std::uint64_t step) { return At(step).weight == Weight::kNothing; });
     std::vector<std::uint64_t> named = run_.Named().steps;
     // Of a stuck run, restarts and writes that were synced rarely matter.
@@ -177,6 +184,7 @@ class Sketcher {
     }
     for (std::uint64_t step = 1; step <= run_.steps.size() && run_.steps.size() <= kShortRun;
          ++step) {
+      if (At(step).weight == Weight::kNothing && run_.steps.size() > kTinyRun) continue;
       const int worth = std::ranges::count(past, step) > 0 ? 125 : 100;
       chosen.try_emplace(step,
                          Chosen{At(step).weight == Weight::kNothing ? Causes::kTrivial : worth});
@@ -231,7 +239,7 @@ class Sketcher {
     order.resize(std::min(order.size(), kMostKinds));
     std::map<std::uint64_t, Chosen> loop;
     for (const auto& [before, i] : order)
-      loop[often[i].second] = {kWorthOfLoop - 35 * std::min(before, 3), often[i].first};
+      loop[often[i].second] = {kWorthOfLoop - 70 * std::min(before, 2), often[i].first};
     return loop;
   }
 
@@ -251,7 +259,8 @@ class Sketcher {
       return Weight::kTurn;
     }
     if (!view.marks.empty()) return Weight::kMark;
-    if (view.input == InputKind::kSynced && !has(EffectKind::kSend)) return Weight::kNothing;
+    if (view.input == InputKind::kSynced && !has(EffectKind::kSend) && before == now)
+      return Weight::kNothing;
     return changed ? Weight::kChange : Weight::kPlain;
   }
 
@@ -378,7 +387,7 @@ class Teller final : public WholeRunObserver {
     Duration latest_jump;                    // just before that time
     Duration jump;                           // of its clock, since its latest step
     std::map<NodeId, std::uint64_t> newest;  // by sender: the latest step whose message has arrived
-    std::uint64_t syncing_step = 0;          // the latest that asked for a sync
+    std::uint64_t syncing_step = 0;          // the latest whose sync has not ended
     std::uint64_t latest_step = 0;           // that ran its code
   };
   struct Change {
@@ -419,7 +428,13 @@ class Teller final : public WholeRunObserver {
       change.after = own.state;
       if (reveals && step == own.syncing_step && own.latest_step > step)
         change.doubt = absl::StrCat(" (here, or up to step ", own.latest_step, ")");
+      if (run_.hides_state && view.input == InputKind::kBoot && own.syncing_step != 0)
+        change.doubt = absl::StrCat(" (since before step ", own.syncing_step,
+                                    ", whose changes were never reported)");
     }
+    if (view.input == InputKind::kBoot ||
+        (view.input == InputKind::kSynced && view.cause.step == own.syncing_step))
+      own.syncing_step = 0;
     if (std::ranges::count(view.effects, EffectKind::kSync, &EffectView::kind) > 0)
       own.syncing_step = view.step;
     if (!reveals) own.latest_step = view.step;

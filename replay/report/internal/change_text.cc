@@ -28,7 +28,7 @@ std::string ShowEdit(const Json& edit) {
 std::string ShowChanges(const std::string& before, const std::string& after, bool is_complete) {
   constexpr std::size_t kShort = 56;
   const std::vector<std::string> all =
-      stampede::StateChanges(before, after, is_complete ? 400 : 40);
+      stampede::StateChanges(before, after, is_complete ? 400 : 40, is_complete ? 4'000 : 120);
   // The short changes are the terms, roles and counters. Elements of lists shift with each
   // insertion, and "disk.term" only repeats "term".
   const auto rank = [&all](const std::string& one) {

@@ -242,6 +242,7 @@ Json FindingToJson(const FindingReport& report) {
   if (!report.scenario.empty()) json["scenario"] = *ParseJson(report.scenario);
   if (report.scenario_violation.has_value()) {
     json["scenario_violation"] = ToJson(*report.scenario_violation);
+    json["actions"] = report.size();
     json["shortest"] = report.shortest;
     if (report.is_small_plan) json["small_plan"] = true;
   }

@@ -255,7 +255,9 @@ bool FitEvents(std::size_t rows, std::vector<EventLine>& events) {
   for (const Wish& wish : wishes) {
     const std::size_t i = wish.event;
     if (events[i].worth == report::Causes::kNeverCut) {
-      rows -= std::min(rows, wrapped[i].size() - std::exchange(given[i], wrapped[i].size()));
+      // A huge step exceeds the screen, and does not push out its causes.
+      if (!wish.is_whole)
+        rows -= std::min({rows, given[i] = wrapped[i].size(), 2 * kMostRowsOfLine});
       continue;
     }
     if (wish.worth <= report::Causes::kTrivial && std::exchange(trivial, 0) > rows)
@@ -324,11 +326,12 @@ FindingParts FittedParts(const FindingReport& report, const std::string& rest) {
   const auto minus = [](std::size_t a, std::size_t b) { return a - std::min(a, b); };
   std::size_t rows = minus(kScreenRows, RowsOf({parts.title, more}) + RowsOf(parts.middle) +
                                             RowsOf(parts.heading) + RowsOf(parts.foot));
-  const auto is_needed = [](const EventLine& event) {
-    return event.worth > report::Causes::kTrivial && (!event.is_under || event.is_aside);
-  };
-  const std::size_t events = std::min(
-      kEnoughEvents, static_cast<std::size_t>(std::ranges::count_if(parts.events, is_needed)));
+  std::size_t events = 0;  // the rows for all steps and their changes
+  for (const EventLine& event : parts.events) {
+    if (event.worth > report::Causes::kTrivial && (!event.is_under || event.is_aside))
+      events += event.worth == report::Causes::kNeverCut ? RowsOf({event.text}) : 1;
+  }
+  events = std::min(events, kEnoughEvents);
   is_cut |= KeepEnds(std::max(kLeastOfDetails, minus(rows, RowsOf(parts.scenario) + events)),
                      parts.details);
   rows = minus(rows, RowsOf(parts.details));

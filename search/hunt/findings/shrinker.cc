@@ -5,6 +5,7 @@
 
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/invariants/liveness.h"
+#include "stampede/replay/failure_site.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/aimed_plans.h"
@@ -40,6 +41,8 @@ absl::Status Shrinker::Begin(const Scenario& scenario) {
   max_steps_ = 4 * first->run.steps + 10'000;
   best_.scenario = best_timed_.scenario = original_ = WithAllAsSteps(scenario);
   guard_.emplace(protocol_, original_, limits_.choices, executor_.in_process());
+  if (violation_.handler == "sync" && executor_.in_process() && !IsKnownByPlace(violation_))
+    input_before_sync_ = SiteOf(protocol_, original_).input;
   return absl::OkStatus();
 }
 
@@ -72,8 +75,7 @@ std::optional<Shrunk> Shrinker::ShrinkAnother(Scenario other, std::span<const Sh
   other.title = original_.title;
   other.why = original_.why;
   Shrinker shrinker(limits_, protocol_, plan_, budget_);
-  if (!shrinker.Begin(other).ok() || FailureOf(shrinker.violation_) != FailureOf(violation_))
-    return std::nullopt;
+  if (!shrinker.Begin(other).ok() || !IsAlike(shrinker.violation_)) return std::nullopt;
   shrinker.RunPasses(passes);
   return std::move(shrinker.best_);
 }
@@ -85,7 +87,14 @@ bool Shrinker::waits() const {
 // --- Judging -------------------------------------------------------------------------------------
 
 bool Shrinker::IsAlike(const RunOutcome& run) const {
-  return run.violation.has_value() && FailureOf(*run.violation) == FailureOf(violation_);
+  return run.violation.has_value() && IsAlike(*run.violation);
+}
+
+// A smaller run may fail in the handler itself, without waiting for its sync.
+bool Shrinker::IsAlike(Violation other) const {
+  if (!input_before_sync_.empty() && other.handler == input_before_sync_)
+    other.handler = violation_.handler;
+  return FailureOf(other) == FailureOf(violation_);
 }
 
 ScenarioResult Shrinker::Judge(const Scenario& variant) {
@@ -95,6 +104,9 @@ ScenarioResult Shrinker::Judge(const Scenario& variant) {
   // With a short liveness bound, a storm shows as another violation.
   if (!violation.has_value() || SignatureOf(*violation) != SignatureOf(violation_)) return result;
   if (!IsAlike(result.run) || !guard_->KeepsPromise(variant)) return {};
+  if (!input_before_sync_.empty() && violation->handler != input_before_sync_ &&
+      SiteOf(protocol_, variant).input != input_before_sync_)
+    return {};
   return result;
 }
 

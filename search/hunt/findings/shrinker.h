@@ -111,6 +111,7 @@ class Shrinker {
  private:
   using Judgement = std::function<ScenarioResult(const Scenario&)>;
 
+  bool IsAlike(Violation other) const;
   Scenario WithAllAsSteps(const Scenario& scenario);
   std::optional<Scenario> Impatient(const Scenario& from);
   Scenario Patient(Scenario variant) const;
@@ -128,6 +129,8 @@ class Shrinker {
 
   Scenario original_;
   Violation violation_;
+  // The end of a sync reveals the bugs of all handlers, so the one that asked for it must stay.
+  std::string input_before_sync_;
   std::optional<ShrinkGuard> guard_;
   std::uint64_t max_steps_ = 0;
   Shrunk best_;

@@ -7,6 +7,7 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/progress.h"
 #include "stampede/replay/driver/applicable_faults.h"
+#include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -161,6 +162,10 @@ class IdleFinder {
   }
 
   void LookAtNames() {
+    if (const auto chosen = choices_.strategy; chosen.has_value() &&
+                                               RunsAreSlow(protocol_.vocabulary()) &&
+                                               !PacedAdversary::Supports(*chosen))
+      Note("--strategy " + std::string(EnumName(*chosen)), "binaries run sprints in its place");
     if (protocol_.knobs().empty() && !(choices_.knobs.empty() && choices_.no_knobs.empty())) {
       Note(choices_.knobs.empty() ? "--no-knobs" : "--knobs", name_ + " has no knobs");
     }

@@ -130,7 +130,9 @@ def beside(case: Case, defect: str, other: str) -> Row:
 
 def together(case: Case, defect: str, other: str) -> Row:
     """One hunt, long enough for both defects to fail a run."""
-    firsts = [runs[0] for runs in (case.runs_of(defect, other), case.runs_of(other, defect)) if runs]
+    firsts = [
+        runs[0] for runs in (case.runs_of(defect, other), case.runs_of(other, defect)) if runs
+    ]
     if len(firsts) < 2:
         return {}
     case.hunt(f"{defect},{other}", "found", "--runs", max(20, max(firsts) + 1), "--keep-going")
@@ -169,8 +171,12 @@ def summarize(rows: list[Row], baseline: list[Row]) -> None:
     count("new bugs called known", (row["hidden"] for row in rows if "hidden" in row))
     count("shrunk to the other bug", (row["slipped"] for row in rows if "slipped" in row))
     hunts = [row for row in rows if "shown" in row]
-    shown, groups, seconds = (sum(row[key] for row in hunts) for key in ("shown", "groups", "seconds"))
-    print(f"  bugs with a group: {shown} of {2 * len(hunts)}, in {groups} groups and {seconds:.0f} s")
+    shown, groups, seconds = (
+        sum(row[key] for row in hunts) for key in ("shown", "groups", "seconds")
+    )
+    print(
+        f"  bugs with a group: {shown} of {2 * len(hunts)}, in {groups} groups and {seconds:.0f} s"
+    )
 
 
 def main() -> None:

@@ -87,7 +87,10 @@ def measure(options: argparse.Namespace, program: list[str], defect: str, folder
     shown = {int(number) for number in re.findall(r"^ +(\d+) +[\d.]+ ms ", output, re.MULTILINE)}
     whole = all(one["step"] in shown or re.match("boot#1 |sync#", one["name"]) for one in wrong)
     result = f"{'whole' if whole else 'not whole'}, {is_shown(output, step, changes)}"
-    print(f"{defect}: step {step} of {len(wrong)}, {len(output.splitlines())} rows, {result}", flush=True)
+    print(
+        f"{defect}: step {step} of {len(wrong)}, {len(output.splitlines())} rows, {result}",
+        flush=True,
+    )
     return result
 
 
@@ -106,7 +109,9 @@ def main() -> None:
     options.hides_state |= bool(options.node)
     program = [options.program, *(["--node", options.node] if options.node else [])]
     listing = [options.program, "list", "defects", *options.protocol, *program[1:]]
-    defects = re.findall(r"^  ([a-z][\w-]*)", subprocess.check_output(listing, text=True), re.MULTILINE)
+    defects = re.findall(
+        r"^  ([a-z][\w-]*)", subprocess.check_output(listing, text=True), re.MULTILINE
+    )
     results: Counter[str] = Counter()
     with tempfile.TemporaryDirectory() as scratch:
         for defect in defects[options.first :: options.every]:
