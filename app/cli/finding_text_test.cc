@@ -64,7 +64,9 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     Result hunt = Stampede(words);
     if (hunt.code == 0) continue;
     ++pasted;
-    EXPECT_LE(RowsOnTerminal(hunt.out), 60u) << hunt.out;
+    // The violating step is never cut, so its rows after the sixth may exceed the screen.
+    const std::string last = PartOf(hunt.out.substr(hunt.out.rfind(" ms  ")), " ms", "\n\n");
+    EXPECT_LE(RowsOnTerminal(hunt.out), 54 + std::max<std::size_t>(6, RowsOnTerminal(last) - 1)) << hunt.out;
     const char* const whole = hunt.out.find("Truncated: ") == std::string::npos ? "" : " --whole";
     if (*whole != '\0') hunt = Stampede(words + whole);
     const std::string scenario = PartOf(hunt.out, "\n    {\n", "\n    }\n");
@@ -99,7 +101,7 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
 }
 
 TEST(FindingText, ReachesBackToTheCauseAndShowsWhatChanged) {
-  const std::string steps = PartOf(HuntOfDefect("--defect stale-read --strategy swarm --whole").out,
+  const std::string steps = PartOf(Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 6").out,
                                    "Steps that led", "Replay it");
   EXPECT_THAT(steps, testing::HasSubstr("view started by its primary"));
   EXPECT_THAT(steps, testing::HasSubstr("view: 0 -> 1"));

@@ -403,3 +403,11 @@ def test_columns_beside_a_status_are_asked_about(tmp_path, columns, usual, middl
         (tmp_path / "log").write_text(text)
         code, said, _ = follow(tmp_path / "log", true=(true, "late:yes=info"))
         assert code == expected, said
+
+
+@pytest.mark.parametrize("flags", [(), ("--column=why=detail", "--outcome=why:shed=fail")])
+def test_a_column_may_say_which_errors_are_certain(tmp_path, flags) -> None:
+    middle = "put,k,3,,3,4,error,deadline\nput,k,2,,3,4,error,shed\nget,k,2,,5,6,ok,"
+    (tmp_path / "log").write_text(SECOND_STATUS.format("why", "", middle))
+    code, said, _ = follow(tmp_path / "log", *flags, true=("shed=fail", "why:shed+info=fail"))
+    assert code == 1, said

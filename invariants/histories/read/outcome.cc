@@ -169,8 +169,14 @@ absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bo
 }
 
 void ApplyDetail(const std::string& word, const ReadOptions& options, Record& end) {
-  const Outcome outcome = SettledOutcome(word, options).value_or(Outcome::kOk);
-  if (outcome == Outcome::kOk || (outcome == Outcome::kFail && end.type != "ok")) return;
+  Outcome outcome = SettledOutcome(word, options).value_or(Outcome::kOk);
+  if (outcome == Outcome::kOk || (outcome == Outcome::kFail && end.type == "fail")) return;
+  // After a timeout, "applied: false" means nothing, but "sent: false" still does.
+  if (outcome == Outcome::kFail && end.type == "info") {
+    const auto both = SettledOutcome(word + "+info", options);
+    if (!both.has_value()) return end.SetDoubt(Doubt::kUnknownError, word + "+info");
+    outcome = *both;
+  }
   end.type = EnumName(outcome);
   end.error = word;
   end.doubt = Doubt::kNone;

@@ -40,7 +40,7 @@ absl::Status ApplyWord(std::string_view word, bool is_status, const ReadOptions&
 // By an error that accompanies `end.type`:
 absl::Status ApplyReason(std::string_view reason, const ReadOptions& options, bool versions,
                          Record& end);
-// By a further status. A timeout outweighs a failure, and a failure outweighs success.
+// By a further status. If it says `fail` of a row that is `info`, the word is WORD+info.
 void ApplyDetail(const std::string& word, const ReadOptions& options, Record& end);
 // By an error code of MIT's 6.5840 key-value stores. Returns false for other errors.
 bool SetLabAnswer(std::string_view error, bool reads, bool versions, Record& end);
