@@ -34,7 +34,7 @@ struct NoNodeHasOnMessageFor;
 // Not constexpr, so that clang reports one error and not one for each caller.
 template <class Message>
 void ReportUntaken() {
-  static_assert(sizeof(NoNodeHasOnMessageFor<Message>) > 0,
+  static_assert(sizeof(NoNodeHasOnMessageFor<Message>) > 0,  // no OnMessage handler for this type
                 "no OnMessage handler for this message");
 }
 

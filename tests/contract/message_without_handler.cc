@@ -1,4 +1,4 @@
-// expect: no OnMessage handler for this message
+// expect: no OnMessage handler for this type
 // expect: NoNodeHasOnMessageFor<stampede::Forgotten>
 #include "tests/contract/parts.h"
 
