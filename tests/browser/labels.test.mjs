@@ -55,7 +55,9 @@ for (const [title, group] of groups) {
     assert.equal(steps, run.steps.at.length);
     const cut = page.locator('.label.step', {hasText: 'W\u2026'}).first();
     assert.match(await cut.locator('title').textContent(), /^W{90}#/, 'a label that is cut has all in its tooltip');
-    assert.deepEqual(await page.locator('.note').evaluateAll((all) => all.map((note) => note.scrollHeight > note.clientHeight + 1)), [false, false, false, false]);
+    assert.deepEqual(await page.locator('.note').evaluateAll((all) => all.map((note) => note.scrollHeight > note.clientHeight + 1)), [false]);
+    assert.match(await page.locator('.note').innerText(), /\(\+3 more\)$/, 'notes that would drift from their step are folded');
+    assert.equal((await page.locator('.note').getAttribute('title')).split('\n').length, 4);
     await page.close();
   });
 
