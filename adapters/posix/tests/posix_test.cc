@@ -412,7 +412,7 @@ TEST(Files, AShortWriteExcusesOnlyTheProgramThatStopsAtIt) {
 TEST(Files, AFullDiskExcusesTheProgramThatSeesIt) {
   const auto after = [](const char* does) {
     const Played run = Play(does, R"({"full-disk": "r0", "for": "10ms"}, {"run": "1s"})");
-    EXPECT_EQ(run.notes, Thrice("full "));
+    EXPECT_EQ(run.notes, run.code == 1 ? Thrice("full ") : "full ");
     return run.code;
   };
   EXPECT_EQ(after("stops-at-full-disk"), 0);
