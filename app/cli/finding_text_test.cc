@@ -66,7 +66,8 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     ++pasted;
     // The violating step is never cut, so its rows after the sixth may exceed the screen.
     const std::string last = PartOf(hunt.out.substr(hunt.out.rfind(" ms  ")), " ms", "\n\n");
-    EXPECT_LE(RowsOnTerminal(hunt.out), 54 + std::max<std::size_t>(6, RowsOnTerminal(last) - 1)) << hunt.out;
+    EXPECT_LE(RowsOnTerminal(hunt.out), 54 + std::max<std::size_t>(6, RowsOnTerminal(last) - 1))
+        << hunt.out;
     const char* const whole = hunt.out.find("Truncated: ") == std::string::npos ? "" : " --whole";
     if (*whole != '\0') hunt = Stampede(words + whole);
     const std::string scenario = PartOf(hunt.out, "\n    {\n", "\n    }\n");
@@ -101,8 +102,9 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
 }
 
 TEST(FindingText, ReachesBackToTheCauseAndShowsWhatChanged) {
-  const std::string steps = PartOf(Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 6").out,
-                                   "Steps that led", "Replay it");
+  const std::string steps =
+      PartOf(Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 6").out,
+             "Steps that led", "Replay it");
   EXPECT_THAT(steps, testing::HasSubstr("view started by its primary"));
   EXPECT_THAT(steps, testing::HasSubstr("view: 0 -> 1"));
   EXPECT_THAT(steps, testing::Not(testing::ContainsRegex("sync#[0-9]+ r[0-9]\n")));

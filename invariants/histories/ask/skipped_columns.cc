@@ -223,7 +223,8 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
       if (ok.contains(word)) continue;
       OpenWord& open = role.words[prefix + word] = use;
       open.may_be_info = true;
-      open.may_be_fail = (use.ok > 0 || (is_error && survey.words.size() > ok.size() + 1)) && !IsOneOf(Words::kTimeout, column + " " + word) &&
+      open.may_be_fail = (use.ok > 0 || (is_error && survey.words.size() > ok.size() + 1)) &&
+                         !IsOneOf(Words::kTimeout, column + " " + word) &&
                          !IsOneOf(Words::kAnswerLost, word);
     }
   }
