@@ -30,6 +30,8 @@ class WorldView {
  public:
   virtual LocalTime ClockOf(NodeId replica) const = 0;
   virtual bool WaitsForDisk(NodeId replica) const = 0;
+  // Whether the replica's latest crash has lost data that was synced.
+  virtual bool HasLostDisk(NodeId /*replica*/) const { return false; }
   virtual ExamStage exam() const { return {}; }
   // The latest step in which the network has copied a message; 0 if there is none.
   static constexpr std::uint64_t kUnknown = ~std::uint64_t{0};
@@ -67,6 +69,7 @@ struct Observation {
   Time lost_at = {};  // when a replica last crashed for good, or the run healed. Known likewise
   const internal::WorldView* world = nullptr;
   std::uint16_t first_in_world = 0;  // the World's number of r0, which differs in a part
+  ReplicaSet restarted = {};         // at least once in this run
 
   // What the replica's own clock shows at `now`, the true time. Where no time passes, as in
   // `explore`, all clocks show that of the input.
@@ -78,6 +81,7 @@ struct Observation {
   bool WaitsForDisk(NodeId id) const {
     return world != nullptr && world->WaitsForDisk(InWorld(id));
   }
+  internal::Reports reports() const { return {summaries, restarted}; }
   NodeId InWorld(NodeId id) const {
     return NodeId::Replica(static_cast<std::uint16_t>(first_in_world + id.index()));
   }

@@ -52,8 +52,31 @@ struct Agreement {
   }
 };
 
-// The members of the newest epoch known to a replica in `up`. A protocol with changing membership
-// defines `static ReplicaSet MembersOf(const Replica&)`.
+namespace internal {
+
+// The newest `voters` that a replica in `among` reports; empty if none reports any.
+ReplicaSet NewestVoters(std::span<const ReplicaSummary> summaries, ReplicaSet among);
+
+// Whether each group keeps a majority of its newest committed voters, and of any pending ones.
+bool KeepsVoterMajorities(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
+                          const ReplicaLosses& losses);
+
+// Adds what the replicas report to `losses`.
+ReplicaLosses WithReports(ReplicaLosses losses, const Reports& reports);
+
+}  // namespace internal
+
+// WithinFaultModel() for a run in which the replicas report this.
+template <class P>
+bool WithinFaultModel(const Cluster<P>& cluster, std::span<const typename P::Replica> replicas,
+                      const ReplicaLosses& losses, const internal::Reports& reports) {
+  const ReplicaLosses all = internal::WithReports(losses, reports);
+  return WithinFaultModel<P>(cluster, replicas, all) &&
+         internal::KeepsVoterMajorities(cluster.layout(), reports.summaries, all);
+}
+
+// The members of the newest configuration known to a replica in `up`: from MembersOf, or else from
+// the reported `voters`.
 template <class P>
 ReplicaSet NewestMembers(std::span<const typename P::Replica> replicas,
                          std::span<const ReplicaSummary> summaries, ReplicaSet up) {
@@ -68,7 +91,9 @@ ReplicaSet NewestMembers(std::span<const typename P::Replica> replicas,
     }
     return members;
   } else {
-    return ReplicaSet::First(replicas.size());
+    const ReplicaSet voters = internal::NewestVoters(summaries, up);
+    return voters.empty() ? ReplicaSet::First(replicas.size())
+                          : voters & ReplicaSet::First(replicas.size());
   }
 }
 
@@ -84,7 +109,8 @@ ReplicaSet NewestMembers([[maybe_unused]] const Cluster<P>& cluster,
     for (const ReplicaGroup group : cluster.layout()) {
       ReplicaSet members;
       if constexpr (kHasParts<P>) {
-        members = P::NewestMembersOf(cluster, group, replicas, up);
+        members = internal::NewestVoters(summaries, up & group.members()) & group.members();
+        if (members.empty()) members = P::NewestMembersOf(cluster, group, replicas, up);
       } else {
         members = NewestMembers<P>(replicas, summaries, up & group.members()) & group.members();
       }
@@ -126,10 +152,12 @@ ReplicaLosses LossesBesides(ReplicaSet core, std::size_t replicas, ReplicaSet re
 // Whether the protocol promises that `core` makes progress.
 template <class P>
 bool PromisesProgress(const Cluster<P>& cluster, std::span<const typename P::Replica> replicas,
-                      ReplicaSet core, ReplicaSet recovering, const Connectivity& connectivity) {
+                      ReplicaSet core, ReplicaSet recovering, const Connectivity& connectivity,
+                      const internal::Reports& reports = {}) {
   return (connectivity.whole() || !core.empty()) &&
          WithinFaultModel<P>(cluster, replicas,
-                             LossesBesides(core, replicas.size(), recovering, connectivity));
+                             LossesBesides(core, replicas.size(), recovering, connectivity),
+                             reports);
 }
 
 // The replicas of `among` that have lost their memory and not yet recovered it.

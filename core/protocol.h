@@ -101,7 +101,8 @@ namespace stampede {
 //     Default: any minority of replicas crashes permanently, any replica restarts with its disk.
 // static bool WithinFaultModel(const Cluster<P>&, std::span<const Replica>, const ReplicaLosses&)
 //     Whether the protocol promises to survive these losses at once. Default: true if no more
-//     replicas have crashed permanently than Budget allows.
+//     replicas have crashed permanently than Budget allows. While one reports `recovering`, all
+//     that are down or recovering count. A majority of reported `voters` must remain in any case.
 // static ReplicaSet CanProgress(const Cluster<P>&, ReplicaSet members, const Connectivity&
 //                               [, std::span<const ReplicaSummary>])
 //     Under lasting faults: the replicas of `members` (the newest group) that must make progress
@@ -203,7 +204,9 @@ inline constexpr bool kHasOperationKinds = internal::kDrawsOperationOfKind<P>;
 //     The content of a log entry. If P defines it, the generic log invariants apply, and all these
 //     members are required:
 // using RequestId
-//     Identifies a request: copies of a request have the same id. Compared with ==.
+//     Identifies a request: copies of a request have the same id. Compared with ==. An entry that
+//     no client has requested has the id RequestId(). If the id has integer fields `client` and
+//     `request`, the requests of one client must grow from 1, and 0 marks such an entry.
 // static std::uint64_t ChainAt(const Replica&, std::uint64_t n)
 //     A hash of entries 1..n, for n from FirstHeld - 1 on.
 // static std::uint64_t FirstHeld(const Replica&)
@@ -254,6 +257,9 @@ inline constexpr bool kHasLog = requires {
 //
 // static ReplicaSummary Summarize(const Context<P>&, const Replica&)
 //     Default: the replica is serving, in term 0.
+// static constexpr bool kConverges
+//     After healing, every member finishes `recovering` and catches up with the `committed` of the
+//     others (docs/node-reports.md). Default: only with a replicated log.
 // static constexpr std::string_view kTitle
 //     Default: kName.
 // enum class Mark, with EnumNames
@@ -290,6 +296,12 @@ template <class P>
 inline constexpr bool kHasSummary = requires(const Context<P>& context,
                                              const typename P::Replica& replica) {
   { P::Summarize(context, replica) } -> std::same_as<ReplicaSummary>;
+};
+
+// Whether P declares kConverges.
+template <class P>
+inline constexpr bool kConverges = requires {
+  requires P::kConverges;
 };
 
 // Whether P has BoundsOfLeaders.

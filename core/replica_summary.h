@@ -3,6 +3,8 @@
 #define STAMPEDE_CORE_REPLICA_SUMMARY_H_
 
 #include <cstdint>
+#include <optional>
+#include <span>
 
 #include "stampede/core/clock_bounds.h"
 #include "stampede/core/fields.h"
@@ -13,16 +15,19 @@ namespace stampede {
 // Generic invariants, adversaries and progress displays read only this summary of a replica. A
 // protocol without logs or leaders leaves the fields for them at zero.
 struct ReplicaSummary {
-  std::uint64_t epoch = 0;      // grows when the membership changes; terms then start over
-  std::uint64_t term = 0;       // grows with every change of leader (a view, a ballot)
-  bool member = true;           // belongs to the group of its epoch
-  bool serving = false;         // takes part in normal operation
-  bool leading = false;         // believes itself to be the leader
-  bool recovering = false;      // lost its memory in a crash and has not recovered it
-  std::uint64_t last = 0;       // length of its log
-  std::uint64_t committed = 0;  // length of the prefix that it executed
+  std::uint64_t epoch = 0;         // grows when the membership changes; terms may then start over
+  std::uint64_t term = 0;          // grows with every change of leader (a view, a ballot)
+  bool member = true;              // belongs to the group of its epoch
+  bool serving = false;            // takes part in normal operation
+  bool leading = false;            // believes itself to be the leader
+  bool recovering = false;         // lost its memory in a crash, and needs its peers to get it back
+  std::uint64_t last = 0;          // length of its log
+  std::uint64_t committed = 0;     // length of the prefix that it executed
+  ReplicaSet voters = {};          // of the newest configuration that it knows to be committed
+  ReplicaSet pending_voters = {};  // of a configuration that may replace that one
+  std::optional<NodeId> vote = {};  // whom it has voted for in `term`; not a pre-vote
   STAMPEDE_FIELDS(ReplicaSummary, epoch, term, member, serving, leading, recovering, last,
-                  committed)
+                  committed, voters, pending_voters, vote)
 };
 
 // The faults under which a protocol promises safety and liveness. An adversary may plan them.
@@ -47,10 +52,20 @@ struct LeaderBounds {
 
 // The replicas that are currently out of service.
 struct ReplicaLosses {
-  ReplicaSet crashed;      // permanently down
-  ReplicaSet unavailable;  // down, permanently or not, or recovering
+  ReplicaSet crashed;          // permanently down
+  ReplicaSet unavailable;      // down, permanently or not, or recovering
+  ReplicaSet recovering = {};  // those of `unavailable` that are known to need their peers
 };
 
+namespace internal {
+
+// What the fault model takes from a run, besides the protocol's declarations.
+struct Reports {
+  std::span<const ReplicaSummary> summaries = {};
+  ReplicaSet restarted = {};
+};
+
+}  // namespace internal
 }  // namespace stampede
 
 #endif  // STAMPEDE_CORE_REPLICA_SUMMARY_H_

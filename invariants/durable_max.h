@@ -71,12 +71,24 @@ class DurableMax {
     }
   }
 
+  // A tracker of other values of the same node, which has sent none of them yet.
+  template <class Other>
+  DurableMax<Other, kCountsSyncs> ForValuesOf() const {
+    DurableMax<Other, kCountsSyncs> other;
+    other.latest_ = latest_;
+    other.done_ = done_;
+    return other;
+  }
+
   // The largest value that has left the node.
   const T& left() const { return left_; }
   // The largest value that this incarnation has sent, or that has left an earlier one.
   const T& latest() const { return said_; }
 
  private:
+  template <class, bool>
+  friend class DurableMax;
+
   struct Waiting {
     SyncToken behind;
     T value{};  // the largest value sent before the next sync

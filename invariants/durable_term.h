@@ -15,17 +15,23 @@
 
 namespace stampede {
 
-// For protocols that make a term durable before they send a message in it: a replica never restarts
-// in a term below one in which it has sent to another. Replicas that may be wiped are left out. A
-// protocol whose sync tokens grow may instead say when this holds, with static bool KeepsTerm(const
-// Cluster<P>&); its messages to clients then count too. A
-// message sent with SendNow does not promise an epoch that is still being written. A Raft leader
+// For protocols that make a term durable before they send a message in it. Neither a restart nor a
+// step takes a replica back to a term below one in which it has sent to another. The restarts of
+// replicas that may be wiped are left out. A protocol whose sync tokens grow may instead say when
+// this holds, with static bool KeepsTerm(const Cluster<P>&); its messages to clients then count
+// too.
+//
+// A message sent with SendNow does not promise an epoch that is still being written. A Raft leader
 // may know that the others' disks have committed a group change before its own disk holds it.
+//
+// A reported vote is sent with the next message to its candidate, or to any replica if it is for
+// the voter itself. From then on it stays for the rest of its term, unless the voter's disk is
+// lost.
 template <class P>
 class DurableTerm {
  public:
   static constexpr InvariantInfo kInfo = {
-      "durable-term", "a replica never restarts with a term lower than one that it has sent"};
+      "durable-term", "a replica never takes back a term or a vote that it has sent"};
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = "restarts";
@@ -37,11 +43,17 @@ class DurableTerm {
       on_ = true;
     }
     named_.assign(cluster.replicas, {});
+    votes_.clear();
+    has_voters_ = false;
   }
+  // Stored scenarios expect a falling term under that name.
+  void LeaveStepsToMonotoneNumbers() { checks_steps_ = false; }
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
     if (!on_) return false;
-    return Named::ConcernsDisk(seen) || named_[seen.node.index()].left() < TermOf(seen);
+    const Named& named = named_[seen.node.index()];
+    return Named::ConcernsDisk(seen) || named.left() < TermOf(seen) || !votes_.empty() ||
+           SummaryOf(seen).vote.has_value() || (checks_steps_ && TermOf(seen) < named.latest());
   }
 
   static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
@@ -52,14 +64,14 @@ class DurableTerm {
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     if (!on_) return std::nullopt;
     Named& named = named_[seen.node.index()];
+    if (votes_.empty() && SummaryOf(seen).vote.has_value()) {
+      for (const Named& one : named_) votes_.push_back(one.template ForValuesOf<Vote>());
+    }
+    has_voters_ |= !SummaryOf(seen).voters.empty();
     named.Begin(seen);
     const Term now = TermOf(seen);
-    if (std::holds_alternative<Boot<P>>(seen.input.event) && now < named.latest() &&
-        (kDeclares || !BudgetAt<P>(seen.cluster, seen.node).wipes)) {
-      return Violated(kInfo, seen,
-                      seen.node.ToString() + " starts again in " + Show(now) +
-                          " after it had named " + Show(named.latest()),
-                      {}, {"lower-term", {seen.node}});
+    if (now < named.latest()) {
+      if (auto violation = CheckLowerTerm(seen, named)) return violation;
     }
     for (const auto& item : seen.effects.items()) {
       named.Pass(item);
@@ -71,7 +83,7 @@ class DurableTerm {
         named.Raise(now);
       }
     }
-    return std::nullopt;
+    return votes_.empty() ? std::nullopt : CheckVote(seen);
   }
 
  private:
@@ -79,13 +91,73 @@ class DurableTerm {
   static constexpr bool kDeclares = requires(const Cluster<P>& cluster) { P::KeepsTerm(cluster); };
   using Named = DurableMax<Term, /*kCountsSyncs=*/!kDeclares>;
 
-  // The summary of an external node lags behind while it syncs, but its messages do not.
-  static Term TermOf(const Observation<P>& seen) {
-    if constexpr (requires { P::LatestSummary(seen.replica()); }) {
-      return {P::LatestSummary(seen.replica()).epoch, P::LatestSummary(seen.replica()).term};
-    } else {
-      return {seen.summary().epoch, seen.summary().term};
+  using Vote = std::pair<Term, std::optional<NodeId>>;
+  using Votes = DurableMax<Vote, /*kCountsSyncs=*/!kDeclares>;
+
+  [[gnu::cold]] std::optional<Violation> CheckLowerTerm(const Observation<P>& seen, Named& named) {
+    const Term now = TermOf(seen);
+    const Term sent = named.latest();
+    if (!std::holds_alternative<Boot<P>>(seen.input.event)) {
+      if (!checks_steps_ || now.first != sent.first) return std::nullopt;
+      return Violated(
+          kInfo, seen,
+          seen.node.ToString() + " goes back to " + Show(now) + " after it had sent " + Show(sent),
+          {}, {"falling-term", {seen.node}});
     }
+    if (!kDeclares && BudgetAt<P>(seen.cluster, seen.node).wipes) {
+      named = {};
+      return std::nullopt;
+    }
+    // Raft keeps its term on disk, but not which configuration was committed.
+    if (has_voters_ && now.second >= sent.second) return std::nullopt;
+    return Violated(kInfo, seen,
+                    seen.node.ToString() + " starts again in " + Show(now) +
+                        " after it had named " + Show(sent),
+                    {}, {"lower-term", {seen.node}});
+  }
+
+  [[gnu::noinline]] std::optional<Violation> CheckVote(const Observation<P>& seen) {
+    Votes& votes = votes_[seen.node.index()];
+    const bool boots = std::holds_alternative<Boot<P>>(seen.input.event);
+    if (boots && (seen.world == nullptr ? BudgetAt<P>(seen.cluster, seen.node).wipes
+                                        : seen.world->HasLostDisk(seen.InWorld(seen.node))))
+      votes = {};
+    votes.Begin(seen);
+    const std::optional<NodeId> vote = SummaryOf(seen).vote;
+    const auto [term, sent] = votes.latest();
+    if (sent.has_value() && term == TermOf(seen) && vote != sent &&
+        (vote.has_value() || !SummaryOf(seen).recovering)) {
+      return Violated(kInfo, seen,
+                      seen.node.ToString() + " has sent its vote for " + sent->ToString() + " in " +
+                          Show(term) +
+                          (vote.has_value() ? ", and now votes for " + vote->ToString()
+                                            : ", and has forgotten it"),
+                      {}, {vote.has_value() ? "changed-vote" : "forgotten-vote", {seen.node}});
+    }
+    // The summary is that of the step's end, and an earlier message may precede the vote.
+    const typename Effects<P>::Item* last = nullptr;
+    for (const auto& item : seen.effects.items()) {
+      if (item.kind == EffectKind::kSend && !item.to.is_client() && item.to != seen.node &&
+          (vote == item.to || vote == seen.node))
+        last = &item;
+    }
+    for (const auto& item : seen.effects.items()) {
+      votes.Pass(item);
+      if (&item == last && !seen.crashed) votes.Raise({TermOf(seen), vote}, item.at_once);
+    }
+    return std::nullopt;
+  }
+
+  // The summary of a hosted or external node lags behind while it syncs, but its messages do not.
+  static const ReplicaSummary& SummaryOf(const Observation<P>& seen) {
+    if constexpr (requires { P::LatestSummary(seen.replica()); }) {
+      return P::LatestSummary(seen.replica());
+    } else {
+      return seen.summary();
+    }
+  }
+  static Term TermOf(const Observation<P>& seen) {
+    return {SummaryOf(seen).epoch, SummaryOf(seen).term};
   }
 
   static std::string Show(const Term& term) {
@@ -94,10 +166,13 @@ class DurableTerm {
   }
 
   bool on_ = false;
+  bool checks_steps_ = true;
+  bool has_voters_ = false;
   std::vector<Named> named_;  // by replica
+  std::vector<Votes> votes_;  // likewise; empty until a replica reports a vote
 
  public:
-  STAMPEDE_FIELDS(DurableTerm, on_, named_)
+  STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, has_voters_, named_, votes_)
 };
 
 }  // namespace stampede

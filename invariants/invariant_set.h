@@ -121,6 +121,9 @@ class InvariantSet {
     ForEachPart(*this, [&](auto& part) { part.Start(cluster, demand, brief_); });
     ForEachWithPlace(*this, [&]([[maybe_unused]] auto& invariant, std::size_t) {
       if constexpr (requires { invariant.SetDemand(demand); }) invariant.SetDemand(demand);
+      if constexpr (requires { invariant.LeaveStepsToMonotoneNumbers(); }) {
+        if (Has("monotone-numbers")) invariant.LeaveStepsToMonotoneNumbers();
+      }
     });
     is_quiet_ = false;
     std::apply([&](auto&... invariant) { (invariant.Start(cluster), ...); }, invariants_);

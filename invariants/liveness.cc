@@ -12,7 +12,11 @@ std::string ShowSummary(const ReplicaSummary& summary, bool has_log) {
           : summary.leading  ? ", leading"
           : summary.serving  ? ", serving"
                              : ", not serving";
-  if (!has_log && summary.last == 0) return text;
+  if (!summary.voters.empty()) text += ", voters " + Show(summary.voters);
+  if (!summary.pending_voters.empty()) text += ", pending " + Show(summary.pending_voters);
+  if (!has_log && summary.last == 0)
+    return summary.committed == 0 ? text
+                                  : text + ", " + std::to_string(summary.committed) + " committed";
   return text + ", log of " + std::to_string(summary.last) + ", " +
          std::to_string(summary.committed) + " executed";
 }

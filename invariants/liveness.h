@@ -16,6 +16,7 @@
 #include "stampede/core/show.h"
 #include "stampede/core/time.h"
 #include "stampede/invariants/converged.h"
+#include "stampede/invariants/internal/catch_up.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede {
@@ -55,7 +56,7 @@ class Liveness {
   static std::vector<InvariantInfo> List() {
     std::vector<InvariantInfo> list;
     if (kHasClients<P>) list.push_back(kProgress);
-    if (kHasLog<P> || kHasDigest) list.push_back(kConvergence);
+    if (kComparesStates || kConverges<P>) list.push_back(kConvergence);
     if (kHasSummary<P>) list.push_back(kStability);
     if (kHasDuties) list.push_back(kDuties);
     return list;
@@ -83,8 +84,9 @@ class Liveness {
       sink({info.name, unit, judged && counts ? 1u : 0u, Demands(info)});
     };
     if (kHasClients<P>) count(kProgress, "runs judged to their end", true);
-    if (kHasLog<P> || kHasDigest)
-      count(kConvergence, internal::kUnitOfComparisons, compares_ && !excuses_);
+    if (kComparesStates || kConverges<P>)
+      count(kConvergence, internal::kUnitOfComparisons,
+            compares_ && !excuses_ && (kComparesStates || catch_up_.has_commits()));
     if (kHasSummary<P>) count(kStability, "runs judged under lasting faults", watched_);
     if (kHasDuties) count(kDuties, "runs judged to their end", !excuses_);
   }
@@ -93,6 +95,7 @@ class Liveness {
     bound_ = demand.bound;
     progress_demanded_ = demand.progress;
     healed_at_.reset();
+    catch_up_ = {};
     settled_ = false;
     halted_ = false;
     at_rest_ = false;
@@ -187,6 +190,7 @@ class Liveness {
     P::StateDigest(replica);
   }
   || requires { requires P::kPartsConverge; };
+  static constexpr bool kComparesStates = kHasLog<P> || kHasDigest;
   static constexpr bool kHasDuties =
       requires(const Context<P>& context, const typename P::Replica& replica) {
     P::Pending(context, replica);
@@ -223,9 +227,18 @@ class Liveness {
     FindReplicas(seen);
   }
 
-  bool IsAtRest(const Observation<P>& seen) const {
-    if (excuses_) return seen.clients_done;
-    return seen.clients_done && Converged(seen, core_) && !FindDuty(seen).has_value();
+  bool IsAtRest(const Observation<P>& seen) {
+    if (!seen.clients_done) catch_up_.Restart();
+    if (excuses_ || !seen.clients_done) return seen.clients_done;
+    if constexpr (requires { P::UpdateCatchUp(seen, core_, catch_up_); }) {
+      P::UpdateCatchUp(seen, core_, catch_up_);  // external nodes declare it at run time
+    } else if (kConverges<P>) {
+      catch_up_.Update(seen.cluster.layout(), seen.summaries, core_, /*compares_committed=*/true);
+    }
+    return HasConverged(seen) && !FindDuty(seen).has_value();
+  }
+  bool HasConverged(const Observation<P>& seen) const {
+    return catch_up_.is_done() && Converged(seen, core_);
   }
 
   // When all else is first at rest, notes what the sessions of replicas have under way. That must
@@ -272,9 +285,10 @@ class Liveness {
     deadline_ = std::max(deadline_, now + Duration(bound_.microseconds() / 2));
   }
 
-  // Whether the step changed the replica's epoch, or whether it leads, or whether it is recovering.
+  // Whether the step changed the replica's configuration, or whether it leads or is recovering.
   static bool HasMoved(const Observation<P>& seen) {
     return !seen.node.is_client() && (seen.before.epoch != seen.summary().epoch ||
+                                      seen.before.voters != seen.summary().voters ||
                                       seen.before.leading != seen.summary().leading ||
                                       seen.before.recovering != seen.summary().recovering);
   }
@@ -345,14 +359,14 @@ class Liveness {
   InvariantInfo Missed(const Observation<P>& seen) const {
     if (!seen.clients_done) return kProgress;
     if (seen.now < last_change_ + calm_) return kStability;
-    return Converged(seen, core_) ? kDuties : kConvergence;
+    return HasConverged(seen) ? kDuties : kConvergence;
   }
 
   bool PromisesNothing(const Observation<P>& seen) {
     if (progress_demanded_) return false;
     FindReplicas(seen);
-    return !PromisesProgress<P>(seen.cluster, seen.replicas, core_, recovering_,
-                                *seen.connectivity);
+    return !PromisesProgress<P>(seen.cluster, seen.replicas, core_, recovering_, *seen.connectivity,
+                                seen.reports());
   }
 
   Violation Report(const Observation<P>& seen, const std::string& late, const char* kind) const {
@@ -377,9 +391,10 @@ class Liveness {
                       duty.node.ToString() + " still has to " + std::string(duty.what) + late,
                       std::move(details), {kind + (": " + std::string(duty.what))});
     }
+    if (!catch_up_.is_done()) details.push_back(catch_up_.Describe(seen.summaries));
     if constexpr (kHasSummary<P> && kHasDigest && !kHasLog<P>) {
       // A summary does not show what differs.
-      for (const NodeId id : core_)
+      for (const NodeId id : Converged(seen, core_) ? ReplicaSet() : core_)
         details.push_back(id.ToString() + " holds " + Show(seen.replica(id)).substr(0, kMostShown));
     }
     return Violated(kConvergence, seen, "the replicas still have not converged" + late,
@@ -429,6 +444,8 @@ class Liveness {
   ReplicaSet attached_;    // core_ and the replicas in touch with all of it
   bool compares_ = false;  // some group has two replicas in core_
   bool excuses_ = false;   // the replicas need not converge
+  internal::CatchUp catch_up_;
+
   bool watched_ = false;
   Duration calm_;     // how long terms and leaders must stay unchanged
   Time last_change_;  // when the highest term or a leader last changed, or the run healed

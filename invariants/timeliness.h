@@ -131,7 +131,7 @@ class Timeliness<P, true> {
     if (!miss.has_value()) return std::nullopt;
     const ReplicaSet lost = seen.all_replicas() - watch_.working();
     if (!WithinFaultModel<P>(seen.cluster, seen.replicas,
-                             {lost, lost | Recovering(seen.summaries, seen.up)})) {
+                             {lost, lost | Recovering(seen.summaries, seen.up)}, seen.reports())) {
       return std::nullopt;
     }
     return Violated({miss->invariant, ""}, seen, std::move(miss->summary), std::move(miss->details),

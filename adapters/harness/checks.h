@@ -139,9 +139,10 @@ class Judged {
   Healed HealedOf(const Observation<P>& seen) {
     const Connectivity& links = *seen.connectivity;
     if (!is_promised_.has_value() || seen.node.is_client()) {
-      is_promised_ = links.whole() && !links.loses() &&
-                     PromisesProgress<P>(seen.cluster, seen.replicas, links.running(),
-                                         Recovering(seen.summaries, seen.up), links);
+      is_promised_ =
+          links.whole() && !links.loses() &&
+          PromisesProgress<P>(seen.cluster, seen.replicas, links.running(),
+                              Recovering(seen.summaries, seen.up), links, seen.reports());
     }
     std::optional<Duration> rest;
     if constexpr (requires { P::RestAfterLoad(seen.cluster); })

@@ -16,6 +16,9 @@
 //                                    handles a client's request; without it there are no clients
 //   ReplicaSummary Summary() const   leadership and log length, for strategies, checks and
 //                                    reports; default: serving, in term 0
+//   static constexpr bool kConverges = true, kKeepsTerm = true
+//                                    turn on `convergence` and `durable-term`, which judge the
+//                                    Summary (docs/node-reports.md)
 //   State()                          returns a struct with a field list, which reports, scenarios
 //                                    and your own invariants see as replica.state
 //   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
@@ -74,6 +77,7 @@
 #include "stampede/hosted/internal/host.h"
 #include "stampede/hosted/internal/node_traits.h"
 #include "stampede/hosted/internal/real_calls.h"
+#include "stampede/invariants/durable_term.h"
 #include "stampede/invariants/election_safety.h"
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/invariants/invariants_of.h"
@@ -104,6 +108,8 @@ struct Hosted : hosted::internal::ClientsOf<
   static constexpr Versions kVersions = kVersionsOf<Node>;
   static constexpr bool kHasSockets = hosted::internal::HasSockets<Node>;
   static constexpr bool kSyncsFail = stampede::kSyncsFail<Node>;
+  static constexpr bool kConverges = stampede::kConverges<Node>;
+  static constexpr bool kKeepsTerm = requires { requires Node::kKeepsTerm; };
   static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();
   static constexpr std::size_t kMessageCount = kMessageNames.size();
   static constexpr auto kTimerNames = hosted::internal::TimerNames<Node>();
@@ -155,10 +161,14 @@ struct Hosted : hosted::internal::ClientsOf<
     typename hosted::internal::StateOf<Node>::Type state;
     std::unique_ptr<Process, EndProcess> process;
     FileFaults file_faults;  // faults of the current step
+    ReplicaSummary latest;   // also during a blocking sync, if kKeepsTerm
     STAMPEDE_FIELDS(Replica, summary, executed, state)
-    STAMPEDE_LEFT_OUT(process, file_faults)
+    STAMPEDE_LEFT_OUT(process, file_faults, latest)
   };
 
+  static const ReplicaSummary& LatestSummary(const Replica& replica) {
+    return P::kKeepsTerm ? replica.latest : replica.summary;
+  }
   static void End(Replica& replica) { replica.process.reset(); }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.file_faults = faults; }
   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
@@ -286,6 +296,8 @@ struct Hosted : hosted::internal::ClientsOf<
       out.Assert(false, host.failed_claim());
     self.executed.clear();
     if (!host.blocked()) Show(*self.process, self);
+    if constexpr (P::kKeepsTerm)
+      self.latest = host.blocked() ? self.process->node->Summary() : self.summary;
   }
 
   static hosted::internal::Start StartOf(const Context<P>& context, const Boot<P>& boot) {
@@ -386,13 +398,17 @@ template <hosted::internal::HasDefaultInvariants P>
 struct InvariantsOf<P> {
   template <class... More>
   using Set = InvariantSet<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>;
+  template <class... More>
   static auto Choose() {
-    if constexpr (harness::ChoosesWorkload<typename P::HostedNode>) {
-      return std::type_identity<harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>>>();
+    if constexpr (P::kKeepsTerm && sizeof...(More) == 0) {
+      return Choose<DurableTerm<P>>();
+    } else if constexpr (harness::ChoosesWorkload<typename P::HostedNode>) {
+      return std::type_identity<
+          harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>>();
     } else if constexpr (requires(const Cluster<P>& cluster) { HistoryOf<P>::Model(cluster); }) {
-      return std::type_identity<Set<Linearizability<P>>>();
+      return std::type_identity<Set<More..., Linearizability<P>>>();
     } else {
-      return std::type_identity<Set<>>();
+      return std::type_identity<Set<More...>>();
     }
   }
   using Type = typename decltype(Choose())::type;

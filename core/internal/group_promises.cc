@@ -44,11 +44,18 @@ FaultBudget CommonBudget(const FaultBudget& a, const FaultBudget& b) {
       a.client_crashes && b.client_crashes, Narrower(a.clocks, b.clocks), std::min(a.rots, b.rots)};
 }
 
+// One replica may always recover, or a budget without permanent crashes would allow no restart.
+bool CanRecover(ReplicaSet group, const FaultBudget& budget, const ReplicaLosses& losses) {
+  return (losses.recovering & group).empty() ||
+         ((losses.crashed | losses.unavailable) & group).size() <= std::max(budget.crashes, 1);
+}
+
 bool IsWithinBudget(const ReplicaGroup& group, const FaultBudget& budget,
                     const ReplicaLosses& losses) {
   const ReplicaSet lost =
       budget.restarts || budget.wipes ? losses.crashed : losses.crashed | losses.unavailable;
-  return (lost & group.members()).size() <= budget.crashes;
+  return (lost & group.members()).size() <= budget.crashes &&
+         CanRecover(group.members(), budget, losses);
 }
 
 std::optional<ReplicaSet> ConnectedWithinBudget(ReplicaSet members, const FaultBudget& budget,

@@ -21,6 +21,9 @@ FaultBudget BudgetOfAllGroups(const ClusterLayout& layout, BudgetOfGroup budget_
 // The faults that both allow.
 FaultBudget CommonBudget(const FaultBudget& a, const FaultBudget& b);
 
+// While a replica recovers from its peers, all that are down or recovering count as crashed.
+bool CanRecover(ReplicaSet group, const FaultBudget& budget, const ReplicaLosses& losses);
+
 bool IsWithinBudget(const ReplicaGroup& group, const FaultBudget& budget,
                     const ReplicaLosses& losses);
 

@@ -111,11 +111,16 @@ typename P::Replica NewReplica(const Context<P>& context) {
 
 template <class P>
 ReplicaSummary Summarize(const Context<P>& context, const typename P::Replica& replica) {
-  if constexpr (requires { P::Summarize(context, replica); }) {
-    return P::Summarize(context, replica);
-  } else {
-    return {.serving = true};
-  }
+  ReplicaSummary summary = [&]() -> ReplicaSummary {
+    if constexpr (requires { P::Summarize(context, replica); }) {
+      return P::Summarize(context, replica);
+    } else {
+      return {.serving = true};
+    }
+  }();
+  if (!summary.voters.empty() && !(summary.voters | summary.pending_voters).Contains(context.self))
+    summary.member = false;
+  return summary;
 }
 
 template <class P>
@@ -199,7 +204,9 @@ bool WithinFaultModel(const Cluster<P>& cluster, std::span<const typename P::Rep
           return false;
       }
     }
-    return losses.crashed.size() <= BudgetOf<P>(cluster).crashes;
+    const FaultBudget budget = BudgetOf<P>(cluster);
+    return losses.crashed.size() <= budget.crashes &&
+           (kHasLayout<P> || internal::CanRecover(losses.unavailable, budget, losses));
   }
 }
 

@@ -156,12 +156,19 @@ struct Composed : Own {
     ReplicaSummary summary;
     const auto of_part = [&](const auto& inner, const auto& state) {
       summary = stampede::Summarize(inner, state);
+      if (summary.voters.empty() && !summary.vote.has_value()) return;
+      const ReplicaGroup group = context.group();
+      summary.voters = group.Outward(summary.voters);
+      summary.pending_voters = group.Outward(summary.pending_voters);
+      if (summary.vote.has_value()) summary.vote = group.replica(summary.vote->index());
     };
     if (((kHasSummary<typename Parts::Protocol> && WithMember<Parts>(context, replica, of_part)) ||
          ...))
       return summary;
     return SummarizeOwn(context, replica);
   }
+  static constexpr bool kConverges =
+      (stampede::kConverges<Own> || ... || stampede::kConverges<typename Parts::Protocol>);
   template <class P>
   static ReplicaSummary SummarizeOwn(const stampede::Context<P>& context, const Replica& replica) {
     const auto knobs = OwnKnobs(context);

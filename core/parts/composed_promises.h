@@ -100,7 +100,8 @@ class ComposedPromises {
     ForEachRun([&]<class Part>(const ReplicaGroup& group, const auto& inner) {
       within = within && stampede::WithinFaultModel<typename Part::Protocol>(
                              inner, MembersIn<Part>(group, replicas),
-                             {group.Inward(losses.crashed), group.Inward(losses.unavailable)});
+                             {group.Inward(losses.crashed), group.Inward(losses.unavailable),
+                              group.Inward(losses.recovering)});
     });
     return within;
   }

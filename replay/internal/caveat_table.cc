@@ -9,7 +9,7 @@
 namespace stampede::internal {
 namespace {
 
-// How the notes of a kind become a caveat. Its $0 lists their subjects.
+// How the notes of a kind become a caveat. Its $0 lists their subjects, and $2 counts the runs.
 enum class FromNotes : std::uint8_t {
   kNo,
   kNeverMet,  // the subjects that no run has met, in quotes
@@ -52,6 +52,8 @@ constexpr CaveatRow kCaveatRows[] = {
      "of the timeout.", "leader-election bounds were not checked"},
     {CaveatKind::kNoUpgrade, "upgrade", kNothingFound, "Upgrades are not tested: $0",
      "upgrades were not tested"},
+    {CaveatKind::kChecksOff, "checks off", kNothingFound,
+     "Standard checks that are off, and what nodes must report for each (docs/node-reports.md): $0."},
 
     {CaveatKind::kNothingChecked, "nothing checked", kUndecided,
      "Nothing was checked to completion."},
@@ -106,6 +108,13 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kStillRecovering, "still recovering", kNothingFound,
      "These nodes were still recovering when a run ended, although all faults had healed: $0.",
      "some nodes did not finish recovering", FromNotes::kWithRun},
+    {CaveatKind::kTooManyRecovering, "too many recovering", kNothingFound,
+     "Liveness was not checked in $2, because more nodes were recovering or lost than the fault "
+     "budget allows. A node that needs only its own disk should not report `recovering`.", "",
+     FromNotes::kWithRun},
+    {CaveatKind::kNoVoterMajority, "no voter majority", kNothingFound,
+     "Liveness was not checked in $2, because no majority of the committed or pending voters was "
+     "left.", "", FromNotes::kWithRun},
     {CaveatKind::kNotReady, "not ready", kNothingFound,
      "After a restart, these servers were still not ready 40 timeouts after the faults had healed: "
      "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},
@@ -195,13 +204,17 @@ std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay
   std::vector<Caveat> caveats;
   for (const CaveatRow& row : kCaveatRows) {
     std::vector<std::string> subjects;
+    std::uint64_t runs = 0;
     for (const RunNote& note : notes.Of(row.kind)) {
+      runs += note.due - note.met;
       if (note.met == 0) subjects.push_back(note.subject);
     }
     if (row.from == FromNotes::kNo || subjects.empty()) continue;
     const std::string list =
         row.from == FromNotes::kNeverMet ? QuotedList(subjects) : absl::StrJoin(subjects, ", ");
-    caveats.push_back(MakeCaveat(row.kind, {list, absl::StrJoin(subjects, ",")}));
+    caveats.push_back(
+        MakeCaveat(row.kind, {list, absl::StrJoin(subjects, ","),
+                              std::to_string(runs) + (runs == 1 ? " run" : " runs")}));
     if (row.from == FromNotes::kWithRun && replay_command)
       caveats.back().advice = {"Look at it: " + replay_command(notes.Of(row.kind)[0].run_seed)};
   }

@@ -11,6 +11,7 @@ AnyNodes::~AnyNodes() = default;
 void AnyNodes::StartWith(const NodeSlots& slots, const RunSettings& settings, RunSettings& own) {
   own = settings;
   slots_ = slots;
+  restarted_.Clear();
   summaries_.assign(slots.replicas, {});
 }
 

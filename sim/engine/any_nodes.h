@@ -30,6 +30,7 @@ class AnyNodes {
   const ProtocolFacts& facts() const { return *facts_; }
   const NodeSlots& slots() const { return slots_; }
   std::span<const ReplicaSummary> summaries() const { return {summaries_.data(), slots_.replicas}; }
+  internal::Reports reports() const { return {summaries(), restarted_}; }
   const ClusterLayout& layout() const { return layout_; }
   Turn& turn() { return turn_; }
   const Turn& turn() const { return turn_; }
@@ -98,7 +99,11 @@ class AnyNodes {
   virtual void Crash(std::size_t slot, DiskLoss loss, std::size_t unsynced, std::uint64_t key) = 0;
 
   // --- What the protocol promises: core/progress.h and core/protocol.h.
-  virtual bool WithinFaultModel(const ReplicaLosses& losses) const = 0;
+  bool WithinFaultModel(const ReplicaLosses& losses) const {
+    return WithinFaultModel(losses, reports());
+  }
+  virtual bool WithinFaultModel(const ReplicaLosses& losses,
+                                const internal::Reports& reports) const = 0;
   virtual int Rots() const = 0;  // of its FaultBudget
   // Whether the replica may restart with an empty disk, and not with its own.
   virtual bool IsOnlyWiped(NodeId replica) const = 0;
@@ -135,6 +140,7 @@ class AnyNodes {
   Turn turn_;
   std::size_t effect_room_ = 0;            // turn_.effect_room.size() would divide
   std::vector<ReplicaSummary> summaries_;  // by replica
+  ReplicaSet restarted_;
   AnyCoverageCounter coverage_;
 };
 

@@ -162,6 +162,10 @@ void AnyWorld::ReactToChange(Node& node) {
   const bool boots = input_ == InputKind::kBoot;
   role_changed_ = before.term != after.term || before.epoch != after.epoch ||
                   before.serving != after.serving || (boots && node.starts > 1);
+  if (before.recovering && !after.recovering && node.starts > 1 && input_ == InputKind::kReceive) {
+    for (const NodeId id : nodes().layout().GroupOf(node.id).members())
+      states_[id.index()].needs_peers = true;
+  }
   if (healed_) {
     // After a change of leader, different clients may be cut off from the leader.
     if (role_changed_ || before.leading != after.leading)

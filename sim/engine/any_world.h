@@ -165,6 +165,7 @@ class AnyWorld : public internal::WorldView {
   bool WaitsForDisk(NodeId replica) const override {
     return IsUp(replica) && disk(replica).syncing;
   }
+  bool HasLostDisk(NodeId replica) const override { return states_[replica.index()].has_lost_disk; }
   // Whether the protocol promises to survive this crash in addition to the existing losses.
   bool IsWithinFaultModel(const CrashPoint& crash) const;
   // Lets the adversary choose among the losses of a file system, if the node has one.
@@ -203,6 +204,8 @@ class AnyWorld : public internal::WorldView {
     bool returns = false;        // while down: whether a restart is scheduled
     bool may_crash = false;      // `crashes` or `planned` is not empty
     bool is_steered = false;     // a client whose messages reach only `steered_to`
+    bool has_lost_disk = false;  // in its latest crash
+    bool needs_peers = false;    // a message has ended a recovery in its group
     NodeId steered_to;
     Time returns_at;           // the time of that restart
     std::uint32_t starts = 0;  // boots so far

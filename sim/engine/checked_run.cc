@@ -318,6 +318,9 @@ RunOutcome CheckedRun::outcome() const {
   checks_->AddNotes(outcome.notes);
   if (outcome.ending == Ending::kDone || outcome.halted())
     exam_.AddNotes(*world_, *checks_, outcome.notes);
+  if (outcome.halted() && world_->healed())
+    WhoMustProgress::NoteExcuse(world_->nodes(), world_->up(), world_->connectivity(),
+                                outcome.notes);
   for (internal::RunNote& note : outcome.notes.all)
     note.run_seed = note.met == 0 ? outcome.seed : 0;
   return outcome;

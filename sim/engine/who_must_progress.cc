@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "stampede/core/progress.h"
+#include "stampede/sim/caveat_kind.h"
 
 namespace stampede {
 namespace {
@@ -92,6 +93,21 @@ bool WhoMustProgress::IsPromised(const Scene& scene, ReplicaSet returning) {
       Progressing(nodes, nodes.NewestMembers(scene.up), recovering, connectivity);
   return (connectivity.whole() || !core.empty()) &&
          nodes.WithinFaultModel(LossesBesides(core, replicas, recovering, connectivity));
+}
+
+void WhoMustProgress::NoteExcuse(const AnyNodes& nodes, ReplicaSet up,
+                                 const Connectivity& connectivity, internal::RunNotes& notes) {
+  const ReplicaSet recovering = Recovering(nodes.summaries(), up);
+  const ReplicaSet core = Progressing(nodes, nodes.NewestMembers(up), recovering, connectivity);
+  const ReplicaLosses losses =
+      LossesBesides(core, nodes.slots().replicas, recovering, connectivity);
+  internal::Reports without_restarts = nodes.reports();
+  without_restarts.restarted.Clear();
+  if (!internal::KeepsVoterMajorities(nodes.layout(), nodes.summaries(), losses)) {
+    notes.Note(internal::CaveatKind::kNoVoterMajority);
+  } else if (!nodes.WithinFaultModel(losses) && nodes.WithinFaultModel(losses, without_restarts)) {
+    notes.Note(internal::CaveatKind::kTooManyRecovering);
+  }
 }
 
 void WhoMustProgress::Heal(const Scene& scene) {

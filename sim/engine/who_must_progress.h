@@ -6,6 +6,7 @@
 #include "stampede/core/node_id.h"
 #include "stampede/sim/engine/any_nodes.h"
 #include "stampede/sim/faults/fault_state.h"
+#include "stampede/sim/run_notes.h"
 
 namespace stampede {
 
@@ -25,6 +26,10 @@ class WhoMustProgress {
   // The replicas that the client needs and cannot reach if the scene's faults last. It is owed no
   // response if there are any.
   static ReplicaSet OutOfReach(const Scene& scene, NodeId client);
+
+  // For a run that has halted: notes if only the replicas' reports have excused it.
+  static void NoteExcuse(const AnyNodes& nodes, ReplicaSet up, const Connectivity& connectivity,
+                         internal::RunNotes& notes);
 
   // Which nodes reach each other. Valid after Heal().
   const Connectivity& connectivity() const { return connectivity_; }

@@ -62,6 +62,8 @@ void AnyWorld::Crash(Node& node, DiskLoss loss, Duration down, std::uint64_t tea
   node.up = false;
   node.returns = down != Duration();
   node.returns_at = now_ + down;
+  node.has_lost_disk = loss == DiskLoss::kEverything || loss == DiskLoss::kCorrupted ||
+                       loss == DiskLoss::kRotten || loss == DiskLoss::kMisdirected;
   timers_.CancelAll(node.slot);
   node.disk.syncing = node.disk.put_off = false;
   node.disk.waiting.clear();
@@ -161,6 +163,10 @@ bool AnyWorld::IsWithinFaultModel(const CrashPoint& crash) const {
   }
   losses.unavailable.Add(crash.node);
   if (crash.down == Duration()) losses.crashed.Add(crash.node);
+  // Until a run shows that a restarted replica needs its peers, all may be down at once.
+  for (const NodeId id : losses.unavailable - losses.crashed) {
+    if (states_[id.index()].needs_peers) losses.recovering.Add(id);
+  }
   return nodes().WithinFaultModel(losses);
 }
 

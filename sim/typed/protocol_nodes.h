@@ -177,6 +177,8 @@ class ProtocolNodes final : public AnyNodes {
     } else {
       replicas_[slot] = NewReplica<P>(ContextOf(slots_.IdOf(slot)));
       summaries_[slot] = {};
+      restarted_.Add(slots_.IdOf(slot));
+      if (seen_.value.has_value()) seen_.value->restarted = restarted_;
     }
   }
   bool End([[maybe_unused]] std::size_t slot, [[maybe_unused]] std::uint64_t step,
@@ -290,8 +292,10 @@ class ProtocolNodes final : public AnyNodes {
     }
   }
 
-  bool WithinFaultModel(const ReplicaLosses& losses) const override {
-    return stampede::WithinFaultModel<P>(options_.cluster, replicas_, losses);
+  using AnyNodes::WithinFaultModel;
+  bool WithinFaultModel(const ReplicaLosses& losses,
+                        const internal::Reports& reports) const override {
+    return stampede::WithinFaultModel<P>(options_.cluster, replicas_, losses, reports);
   }
   int Rots() const override {
     if constexpr (kHasFiles<P>) return BudgetOf<P>(options_.cluster).rots;
@@ -420,7 +424,8 @@ class ProtocolNodes final : public AnyNodes {
                        .before = {},
                        .up = {},
                        .clients = clients_,
-                       .disks = std::span<const Durable>(durable_).first(replicas_.size())});
+                       .disks = std::span<const Durable>(durable_).first(replicas_.size()),
+                       .restarted = restarted_});
   }
 
   // Takes the step of `input_`, whose event is set.
