@@ -12,6 +12,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "stampede/core/show.h"
+#include "stampede/invariants/internal/request_id.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede {
@@ -67,13 +68,14 @@ class Answers {
         return std::nullopt;
       }
       while (seen_rows_ < ghost.decided.size()) {
-        const auto& logged = ghost.decided.at(++seen_rows_).logged;
-        if (logged.request != 0) Remember({logged.client, logged.request});
+        const Name name = internal::ClientAndRequest(ghost.decided.at(++seen_rows_).id);
+        if (name.second != 0) Remember(name);
       }
       for (const auto& item : seen.effects.items()) {
         if (item.kind != EffectKind::kSend || !item.to.is_client()) continue;
         const auto answer = P::AnswerIn(seen.effects.message(item));
-        if (!answer.has_value() || answer->request.request == 0) continue;
+        if (!answer.has_value() || internal::ClientAndRequest(answer->request).second == 0)
+          continue;
         if (auto violation = Judge(seen, ghost, *answer)) return violation;
       }
     }
@@ -97,19 +99,19 @@ class Answers {
   void Learn(const Observation<P>& seen) {
     const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event);
     if (invoke == nullptr || !P::ReadsOnly(invoke->operation)) return;
-    const auto request = RequestOf<P>(seen.client(), invoke->number);
+    const Name name = internal::ClientAndRequest(RequestOf<P>(seen.client(), invoke->number));
     if (reads_.size() == kKept) {
       reads_.clear();
       forgot_ = true;
     }
-    reads_.insert({request.client, request.request});
-    reads_digest_ += Mix(request.client, request.request);
+    reads_.insert(name);
+    reads_digest_ += Mix(name.first, name.second);
   }
 
   template <class Answer>
   std::optional<Violation> Judge(const Observation<P>& seen, const GhostState<P>& ghost,
                                  const Answer& answer) const {
-    const Name name{answer.request.client, answer.request.request};
+    const Name name = internal::ClientAndRequest(answer.request);
     const auto place = places_.find(name);
     if (place == places_.end()) {
       if (forgot_ || ghost.decided.incomplete() || reads_.contains(name)) return std::nullopt;
@@ -129,7 +131,7 @@ class Answers {
 
   template <class Answer>
   static std::string Answering(const Observation<P>& seen, const Answer& answer) {
-    return seen.node.ToString() + " answers " + answer.request.Name();
+    return seen.node.ToString() + " answers " + internal::NameOfRequest(answer.request);
   }
 
   static constexpr std::size_t kKept = 1 << 15;

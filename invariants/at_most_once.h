@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "stampede/invariants/internal/request_id.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede {
@@ -39,18 +40,19 @@ class AtMostOnce {
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     while (seen_rows_ < ghost.decided.size()) {
-      const auto& logged = ghost.decided.at(++seen_rows_).logged;
-      if (logged.request == 0) continue;
-      Place& latest = PlaceOf(logged.client, logged.request);
-      if (logged.request <= latest.request) {
+      const auto& row = ghost.decided.at(++seen_rows_);
+      const auto [client, request] = internal::ClientAndRequest(row.id);
+      if (request == 0) continue;
+      Place& latest = PlaceOf(client, request);
+      if (request <= latest.request) {
         return Violated(
             kInfo, seen,
-            logged.Name() + " was decided as operation " + std::to_string(latest.position) +
-                " and again as " + std::to_string(seen_rows_),
+            internal::NameOfRequest(row.logged) + " was decided as operation " +
+                std::to_string(latest.position) + " and again as " + std::to_string(seen_rows_),
             {ghost.decided.Describe(latest.position), ghost.decided.Describe(seen_rows_)},
             {"decided-twice"});
       }
-      latest = {logged.request, seen_rows_};
+      latest = {request, seen_rows_};
     }
     return CheckAppended(seen);
   }
@@ -67,23 +69,24 @@ class AtMostOnce {
     const std::uint64_t last = seen.summary().last;
     if (last != seen.before.last + 1 || last <= seen.summary().committed) return std::nullopt;
     const auto added = P::RequestAt(seen.replica(), last);
-    if (added.request == 0) return std::nullopt;
+    const auto [client, request] = internal::ClientAndRequest(added);
+    if (request == 0) return std::nullopt;
     std::uint64_t twin = 0;
     for (std::uint64_t i = last - 1; i > seen.summary().committed && twin == 0; --i) {
       if (P::RequestAt(seen.replica(), i) == added) twin = i;
     }
-    const auto place = latest_.find(NameOf(added.client, added.request));
+    const auto place = latest_.find(NameOf(client, request));
     if (twin == 0 && place != latest_.end()) {
-      if (place->second.request == added.request &&
-          place->second.position <= seen.summary().committed && place->second.position != last) {
+      if (place->second.request == request && place->second.position <= seen.summary().committed &&
+          place->second.position != last) {
         twin = place->second.position;
       }
     }
     if (twin == 0) return std::nullopt;
     return Violated(kInfo, seen,
-                    "the log of " + seen.node.ToString() + " holds " + added.Name() +
-                        " twice, as operations " + std::to_string(twin) + " and " +
-                        std::to_string(last),
+                    "the log of " + seen.node.ToString() + " holds " +
+                        internal::NameOfRequest(added) + " twice, as operations " +
+                        std::to_string(twin) + " and " + std::to_string(last),
                     {}, {"logged-twice", {seen.node}});
   }
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "stampede/core/show.h"
+#include "stampede/invariants/internal/request_id.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/invariants/outstanding_requests.h"
 
@@ -73,15 +74,14 @@ class CommitOrderWitness {
   std::optional<Violation> Place(const Observation<P>& seen, const GhostState<P>& ghost) {
     while (seen_rows_ < ghost.decided.size()) {
       const auto& row = ghost.decided.at(++seen_rows_);
-      Request* request =
-          requests_.Undecided(row.logged.node, {row.logged.client, row.logged.request});
+      Request* request = requests_.Undecided(row);
       if (request == nullptr) continue;
       request->position = seen_rows_;
       if constexpr (kComparesEntries<P>) {
         if (!P::IsEntryOf(row.logged, request->call)) {
           return Violated(
               kInfo, seen,
-              "the log holds another operation for " + request->id.Name() +
+              "the log holds another operation for " + internal::NameOfRequest(request->id) +
                   " than its client invoked",
               {"the client invoked " + Show(request->call), ghost.decided.Describe(seen_rows_)},
               {"wrong-operation"});
@@ -104,15 +104,17 @@ class CommitOrderWitness {
     if (request.position == 0 && request.reads_only) return std::nullopt;  // see Linearizability
     if (request.position == 0 && ghost.decided.incomplete()) return std::nullopt;
     if (request.position == 0) {
-      return Violated(kInfo, seen,
-                      request.id.Name() + " was answered before it was executed anywhere",
-                      {"the answer was " + Show(result)}, {"not-executed"});
+      return Violated(
+          kInfo, seen,
+          internal::NameOfRequest(request.id) + " was answered before it was executed anywhere",
+          {"the answer was " + Show(result)}, {"not-executed"});
     }
     if (!ghost.decided.Knows(request.position)) return std::nullopt;  // decided long ago
     const std::string& specified = ghost.decided.at(request.position).result;
     if (specified != result) {
       return Violated(
-          kInfo, seen, request.id.Name() + " got a result that contradicts the committed log",
+          kInfo, seen,
+          internal::NameOfRequest(request.id) + " got a result that contradicts the committed log",
           {"the answer was " + Show(result), "the specification says " + Show(specified) + " for " +
                                                  ghost.decided.Describe(request.position)},
           {"wrong-result"});

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "stampede/core/observation.h"
+#include "stampede/core/show.h"
 
 namespace stampede {
 
@@ -40,6 +41,7 @@ class DecidedLog {
     std::string result;      // the specification's answer
     NodeId by;               // the replica that executed it first
     std::uint64_t step = 0;  // the step in which it did so
+    typename P::RequestId id = {};
   };
 
   void Start(const Cluster<P>& cluster) {
@@ -65,6 +67,7 @@ class DecidedLog {
       Row& row = rows_.emplace_back();
       size_ = position;
       row.logged = P::OperationAt(*holder, position);
+      row.id = P::RequestAt(*holder, position);
       row.chain = P::ChainAt(*holder, position);
       row.result = specification_[0].Execute(row.logged);
       row.state_digest = specification_[0].StateDigest();
@@ -94,8 +97,8 @@ class DecidedLog {
   std::string Describe(std::uint64_t position) const {
     if (!Knows(position)) return "op " + std::to_string(position);
     const Row& row = at(position);
-    return "op " + std::to_string(position) + ": " + row.logged.ToString() +
-           ", first executed by " + row.by.ToString() + " at step " + std::to_string(row.step);
+    return "op " + std::to_string(position) + ": " + Show(row.logged) + ", first executed by " +
+           row.by.ToString() + " at step " + std::to_string(row.step);
   }
 
  private:

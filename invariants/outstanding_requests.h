@@ -3,6 +3,7 @@
 #define STAMPEDE_INVARIANTS_OUTSTANDING_REQUESTS_H_
 
 #include <algorithm>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <variant>
@@ -84,6 +85,20 @@ class OutstandingRequests {
       Request& request = given_up_[i].request;
       if (given_up_[i].client == client && request.id == id && request.position == 0)
         return &request;
+    }
+    return nullptr;
+  }
+
+  // The same for a row of the decided log. A field `node` says which client to try first.
+  template <class Row>
+  Request* Undecided(const Row& row) {
+    if constexpr (requires { requires std::integral<decltype(row.logged.node)>; }) {
+      const auto client = static_cast<std::size_t>(row.logged.node);
+      if (Request* request = client < clients_.size() ? Undecided(client, row.id) : nullptr)
+        return request;
+    }
+    for (std::size_t client = 0; client < clients_.size(); ++client) {
+      if (Request* request = Undecided(client, row.id)) return request;
     }
     return nullptr;
   }

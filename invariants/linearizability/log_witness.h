@@ -88,8 +88,7 @@ class LogWitness {
   using Request = typename Requests::Request;
 
   void Decide(const DecidedLog<P>& log, std::uint64_t position) {
-    const auto& logged = log.at(position).logged;
-    Request* request = requests_.Undecided(logged.node, {logged.client, logged.request});
+    Request* request = requests_.Undecided(log.at(position));
     if (request == nullptr) return;
     if (Call& call = request->call; call.in_model) {
       call.before = states_.StateFor(call.invocation);

@@ -49,9 +49,11 @@ class CountedFirst {
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
 // all nodes converge after the faults heal.
+using ProtocolNameInvariants = stampede::InvariantSet<ProtocolName, CountedFirst>;
+
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
-  using Type = InvariantSet<::ProtocolName, CountedFirst>;
+  using Type = ::ProtocolNameInvariants;
 };
 
 #endif  // PROTOCOL_NAME_INVARIANTS_H_

@@ -74,11 +74,13 @@ struct stampede::HistoryOf<ProtocolName> {
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
 // after the faults heal every operation completes and all logs become equal.
+using ProtocolNameInvariants = stampede::InvariantSet<
+    ProtocolName, stampede::LogAgreement<ProtocolName>, stampede::MonotoneNumbers<ProtocolName>,
+    stampede::StateAgreement<ProtocolName>, OnAMajority, stampede::Linearizability<ProtocolName>>;
+
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
-  using Type =
-      InvariantSet<::ProtocolName, LogAgreement<::ProtocolName>, MonotoneNumbers<::ProtocolName>,
-                   StateAgreement<::ProtocolName>, OnAMajority, Linearizability<::ProtocolName>>;
+  using Type = ::ProtocolNameInvariants;
 };
 
 #endif  // PROTOCOL_NAME_INVARIANTS_H_

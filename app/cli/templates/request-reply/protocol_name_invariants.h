@@ -62,9 +62,12 @@ struct stampede::HistoryOf<ProtocolName> {
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
 // every operation completes after the faults heal.
+using ProtocolNameInvariants =
+    stampede::InvariantSet<ProtocolName, OneAnswer, stampede::Linearizability<ProtocolName>>;
+
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
-  using Type = InvariantSet<::ProtocolName, OneAnswer, Linearizability<::ProtocolName>>;
+  using Type = ::ProtocolNameInvariants;
 };
 
 #endif  // PROTOCOL_NAME_INVARIANTS_H_

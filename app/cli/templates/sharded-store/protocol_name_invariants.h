@@ -48,9 +48,12 @@ struct stampede::HistoryOf<ProtocolName> : stampede::KeyValueHistory<::ProtocolN
 
 // The invariants are checked in this order. Stampede also checks the assertions in steps, and that
 // every operation completes after the faults heal.
+using ProtocolNameInvariants =
+    stampede::InvariantSet<ProtocolName, OnMajority, stampede::Linearizability<ProtocolName>>;
+
 template <>
 struct stampede::InvariantsOf<ProtocolName> {
-  using Type = InvariantSet<::ProtocolName, OnMajority, Linearizability<::ProtocolName>>;
+  using Type = ::ProtocolNameInvariants;
 };
 
 #endif  // PROTOCOL_NAME_INVARIANTS_H_
