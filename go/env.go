@@ -340,12 +340,35 @@ func (e *Env) ReportRole(term uint64, leading, serving bool) {
 	}
 }
 
-// ReportRecovering says whether the node has lost its memory, and not yet got it back.
+// NoVote is the candidate of a node that has not voted in its term.
+const NoVote = -1
+
+// ReportVote tells the check DurableTerm whom this node has voted for. Call it after ReportRole,
+// because a new term clears the vote. A pre-vote is no vote.
+func (e *Env) ReportVote(candidate int) {
+	if candidate == NoVote {
+		e.begin("report").raw("vote", []byte("null"))
+	} else {
+		e.begin("report").number("vote", int64(candidate))
+	}
+}
+
+// ReportVoters gives the newest configuration that this node knows to be committed, and one that may
+// replace it, or nil. Progress is required only while a majority of each is left.
+func (e *Env) ReportVoters(committed, pending []int) {
+	e.begin("report").raw("voters", encode(append([]int{}, committed...))).
+		raw("pending_voters", encode(append([]int{}, pending...)))
+}
+
+// ReportEpoch is for protocols whose terms start over with each configuration.
+func (e *Env) ReportEpoch(epoch uint64) { e.begin("report").number("epoch", int64(epoch)) }
+
+// ReportRecovering says whether the node has lost its memory, and needs its peers to get it back.
 func (e *Env) ReportRecovering(recovering bool) {
 	e.begin("report").raw("recovering", encode(recovering))
 }
 
-// ReportLog tells strategies the length of the node's log, and how much of it is executed.
+// ReportLog tells checks and strategies the length of the node's log, and how much of it is executed.
 func (e *Env) ReportLog(last, committed uint64) {
 	if now := [2]uint64{last, committed}; now != e.position {
 		e.position = now

@@ -2,7 +2,6 @@ package stampede
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -12,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+	"unsafe"
 )
 
 // input has the keys of all inputs of the node protocol, version 1.
@@ -101,9 +101,9 @@ func serve[N Node](protocol Protocol[N], build string, in io.Reader, out io.Writ
 	lines := bufio.NewScanner(in)
 	lines.Buffer(make([]byte, 1<<16), 1<<31-1)
 	_, err := out.Write(protocol.hello(build))
+	reader, given := inputReader{map[string]string{}}, input{}
 	for err == nil && lines.Scan() {
-		var given input
-		if err := json.Unmarshal(lines.Bytes(), &given); err != nil {
+		if err := reader.read(lines.Bytes(), &given); err != nil {
 			return err
 		}
 		s.take(&given)
@@ -264,9 +264,25 @@ func stack() string {
 // A pipe is a descriptor that blocks its thread. An os.File would wake other threads at each step.
 type pipe int
 
+// If Go's scheduler knows that a thread waits, it wakes another to look for work. That is needed only
+// if the program has other goroutines.
+func (p pipe) call(number uintptr, buffer []byte) (int, error) {
+	var count uintptr
+	var errno syscall.Errno
+	if hasBackground {
+		count, _, errno = syscall.Syscall(number, uintptr(p), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)))
+	} else {
+		count, _, errno = syscall.RawSyscall(number, uintptr(p), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)))
+	}
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(count), nil
+}
+
 func (p pipe) Read(buffer []byte) (int, error) {
 	for {
-		count, err := syscall.Read(int(p), buffer)
+		count, err := p.call(syscall.SYS_READ, buffer)
 		switch {
 		case err == syscall.EINTR:
 		case err != nil:
@@ -281,7 +297,7 @@ func (p pipe) Read(buffer []byte) (int, error) {
 
 func (p pipe) Write(line []byte) (int, error) {
 	for written := 0; written < len(line); {
-		count, err := syscall.Write(int(p), line[written:])
+		count, err := p.call(syscall.SYS_WRITE, line[written:])
 		if err == nil {
 			written += count
 		} else if err != syscall.EINTR {

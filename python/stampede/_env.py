@@ -4,7 +4,7 @@ import base64
 import contextlib
 import json
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Literal, NamedTuple, TypedDict
 
 from stampede._step import Process, step
@@ -299,13 +299,18 @@ class Env:
         recovering: bool | None = None,
         last: int | None = None,
         committed: int | None = None,
+        epoch: int | None = None,
+        voters: Iterable[int] | None = None,
+        pending_voters: Iterable[int] | None = _UNCHANGED,
+        vote: int | None = _UNCHANGED,
         state: Any = _UNCHANGED,
         data: Any = _UNCHANGED,
     ) -> None:
         """Tells checks, strategies and reports about this node. What is left out stays as it was.
 
         `state` is only shown. `data` must become the same at all nodes of a group, and is compared
-        as a command of `execute` is. For these two, None is a value like any other.
+        as a command of `execute` is. For these two, None is a value like any other. None also
+        clears `vote` and `pending_voters`. docs/node-reports.md says what each report is used for.
         """
         given = {
             "do": "report",
@@ -315,8 +320,14 @@ class Env:
             "recovering": recovering,
             "last": last,
             "committed": committed,
+            "epoch": epoch,
+            "voters": None if voters is None else sorted(voters),
         }
         told: dict[str, Any] = {key: value for key, value in given.items() if value is not None}
+        if pending_voters is not _UNCHANGED:
+            told["pending_voters"] = sorted(pending_voters or ())
+        if vote is not _UNCHANGED:
+            told["vote"] = vote
         if state is not _UNCHANGED:
             told["state"] = state
         if data is not _UNCHANGED:

@@ -5,10 +5,28 @@ import enum
 import json
 import math
 import re
+from collections.abc import Callable
 from typing import Any
 
-# NaN and the infinities are no JSON.
-encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
+
+def _encoder(default: Callable[[Any], Any] | None = None) -> Callable[[Any], str]:
+    """JSONEncoder.encode builds a C encoder for each call, which costs more than a small value."""
+    # NaN and the infinities are no JSON.
+    plain = json.JSONEncoder(
+        separators=(",", ":"), allow_nan=False, check_circular=False, default=default
+    )
+    internals = vars(json.encoder)
+    try:
+        quote = internals["encode_basestring_ascii"]
+        chunks = internals["c_make_encoder"](
+            None, plain.default, quote, None, ":", ",", False, False, False
+        )
+    except (KeyError, TypeError):  # they are undocumented, and another Python may lack them
+        return plain.encode
+    return lambda value: "".join(chunks(value, 0))
+
+
+encode = _encoder()
 
 _canonical = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 _has_surrogate = re.compile("[\ud800-\udfff]").search
@@ -22,9 +40,7 @@ def _elements(value: Any) -> list[Any]:
     return sorted(value)
 
 
-encode_with_sets = json.JSONEncoder(
-    separators=(",", ":"), allow_nan=False, check_circular=False, default=_elements
-).encode
+encode_with_sets = _encoder(_elements)
 
 
 def _arrives_as(answer: Any, other: Any) -> bool:
