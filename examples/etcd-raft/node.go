@@ -3,6 +3,7 @@
 package main
 
 import (
+	"flag"
 	"fmt"
 	"io"
 	"log"
@@ -68,26 +69,30 @@ func (n *node) OnStart(env *stampede.Env) {
 		n.members.Voters = append(n.members.Voters, uint64(id))
 	}
 	n.recover()
+	n.startRaft()
+	env.SetTimer("tick", tick)
+	env.ReportData(n.data)
+	n.handleReady()
+}
+
+func (n *node) startRaft() {
 	config := raft.Config{
-		ID: uint64(env.ID + 1), Storage: n.storage, Applied: n.applied,
+		ID: uint64(n.env.ID + 1), Storage: n.storage, Applied: n.applied,
 		ElectionTick: electionTicks, HeartbeatTick: 1, PreVote: true, CheckQuorum: true,
 		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256,
 		// The network may copy a forwarded proposal, which would then be executed twice.
 		DisableProposalForwarding: true,
 		Logger:                    &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
-	if env.Verbose() {
+	if n.env.Verbose() {
 		config.Logger = &raft.DefaultLogger{Logger: log.New(n, "", 0)}
 	}
-	if env.IsOn("small-batches") {
+	if n.env.IsOn("small-batches") {
 		config.MaxSizePerMsg, config.MaxInflightMsgs = 1, 2
 	}
 	var err error
 	n.raft, err = raft.NewRawNode(&config)
 	must(err)
-	env.SetTimer("tick", tick)
-	env.ReportData(n.data)
-	n.handleReady()
 }
 
 // Write takes the library's log.
@@ -99,6 +104,9 @@ func (n *node) Write(line []byte) (int, error) {
 func (n *node) OnTimer(stampede.Timer) {
 	n.env.SetTimer("tick", tick)
 	n.raft.Tick()
+	if *changesMembers {
+		n.proposeChange()
+	}
 	waiting := n.reads[:0]
 	for _, one := range n.reads {
 		if one.ticks++; one.ticks > 4*electionTicks {
@@ -124,7 +132,9 @@ func (n *node) OnMessage(message stampede.Message) {
 		}
 		n.contexts[context] = true
 	}
-	must(n.raft.Step(m))
+	if err := n.raft.Step(m); err != raft.ErrStepPeerNotFound { // the sender was removed
+		must(err)
+	}
 	n.handleReady()
 }
 
@@ -165,7 +175,8 @@ func describe(m pb.Message) map[string]any {
 }
 
 func main() {
-	stampede.Serve(stampede.Protocol[*node]{
+	flag.Parse()
+	protocol := stampede.Protocol[*node]{
 		New:  func() *node { return &node{} },
 		Name: "etcd-raft",
 		Messages: []string{"MsgPreVote", "MsgPreVoteResp", "MsgVote", "MsgVoteResp", "MsgApp", "MsgAppResp",
@@ -191,5 +202,12 @@ func main() {
 		// With pre-vote and check-quorum, followers keep a leader that others do not hear.
 		Progress: stampede.LedMajority,
 		Timeout:  2 * electionTicks * tick,
-	})
+	}
+	if *changesMembers {
+		protocol.Marks = append(protocol.Marks, "the voters change")
+		protocol.Checks = append(protocol.Checks, stampede.DurableTerm)
+		protocol.Defects = append(protocol.Defects,
+			stampede.Defect{Name: "removed-leader-stays", What: "a leader that has been removed keeps running"})
+	}
+	stampede.Serve(protocol)
 }

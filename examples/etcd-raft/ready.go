@@ -32,15 +32,23 @@ func (n *node) handleReady() {
 		n.raft.Advance(ready)
 	}
 	if first, _ := n.storage.FirstIndex(); n.env.IsOn("snapshots") && n.applied > first+3 {
-		_, err := n.storage.CreateSnapshot(n.applied, &n.members, encode(n.data))
-		must(err)
+		if _, err := n.storage.CreateSnapshot(n.applied, &n.members, encode(n.data)); err != raft.ErrSnapOutOfDate {
+			must(err)
+		}
 		must(n.storage.Compact(n.applied - 1))
+	}
+	if *changesMembers {
+		n.stepDownIfRemoved()
 	}
 	status := n.raft.BasicStatus()
 	leads := status.RaftState == raft.StateLeader
 	n.env.ReportRole(status.Term, leads, leads || status.RaftState == raft.StateFollower)
 	last, _ := n.storage.LastIndex()
 	n.env.ReportLog(last, n.applied)
+	if *changesMembers {
+		n.reportVoters()
+		n.env.ReportVote(int(status.Vote) - 1)
+	}
 }
 
 // A record is what one Ready puts on the disk. A crash keeps all of it or nothing.
@@ -107,6 +115,7 @@ func (n *node) recover() {
 
 func (n *node) restore(snapshot pb.Snapshot) {
 	n.applied, n.data = snapshot.Metadata.Index, map[string]int64{}
+	n.members = snapshot.Metadata.ConfState
 	stampede.JSON(snapshot.Data).Decode(&n.data)
 }
 
@@ -132,6 +141,11 @@ func (n *node) apply(ready raft.Ready) {
 	}
 	for _, entry := range ready.CommittedEntries {
 		n.applied = entry.Index
+		if entry.Type == pb.EntryConfChange {
+			n.env.Execute(entry.Index, entry.Data)
+			n.applyChange(entry)
+			continue
+		}
 		n.env.Execute(entry.Index, stampede.JSON(entry.Data))
 		if len(entry.Data) > 0 { // a new leader appends an empty entry
 			var request stampede.Request

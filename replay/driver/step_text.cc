@@ -18,6 +18,19 @@ void WriteField(ValueWriter& out, std::string_view name, const T& value) {
   WriteValue(out, value);
 }
 
+// Every step has one, so it leaves out the voters and the vote unless they are reported.
+void WriteSummary(ValueWriter& out, const ReplicaSummary& summary) {
+  out.Key("summary");
+  out.BeginObject();
+  const std::string_view* name = kFieldNames<ReplicaSummary>.data();
+  const auto write = [&]<class T>(const T& field) {
+    if (std::integral<T> || field != T()) WriteField(out, *name, field);
+    ++name;
+  };
+  WithFields(summary, [&](const auto&... field) { (write(field), ...); });
+  out.End();
+}
+
 void WriteEffectOfStep(const AnyValues& values, const AnyNodes& nodes, std::size_t number,
                        ValueWriter& out) {
   const Effect& effect = nodes.turn().effects()[number];
@@ -72,7 +85,7 @@ void StepText::Write(const StepView& step, bool with_state, ValueWriter& out) co
   std::vector<std::string> lines;
   for (const std::string& line : log_) lines.push_back(Untagged(line));
   if (!lines.empty()) WriteField(out, "log", lines);
-  if (!step.node.is_client()) WriteField(out, "summary", nodes_.summaries()[step.node.index()]);
+  if (!step.node.is_client()) WriteSummary(out, nodes_.summaries()[step.node.index()]);
   WriteField(out, "fingerprint", std::to_string(step.fingerprint));
   if (with_state) {
     out.Key("state");

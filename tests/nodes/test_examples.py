@@ -42,6 +42,18 @@ def test_etcd_is_clean(etcd, runs):
     assert code == 0, said
 
 
+@pytest.mark.parametrize("runs", [count(60, 10_000)])
+def test_etcd_changes_its_members_with_liveness_on(etcd, runs):
+    code, said = hunt(etcd + " --change-members", "--require", "the voters change", runs=runs)
+    assert code == 0 and "no majority of the committed or pending voters" in said, said
+
+
+def test_a_reported_vote_shows_that_etcd_has_not_saved_it(etcd):
+    options = "--defect", "vote-not-saved", "--no-shrink"
+    code, said = hunt(etcd + " --change-members", *options, runs=30)
+    assert code == 1 and "and has forgotten it" in said, said
+
+
 @pytest.mark.parametrize("runs", [count(10, 10_000)])
 def test_mended_pysyncobj_is_clean(runs):
     code, said = hunt(SYNCOBJ + " --mended", runs=runs)

@@ -1,0 +1,193 @@
+// What nodes report gives the same verdicts in pure steps, hosted classes and external nodes.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <memory>
+#include <string>
+#include <variant>
+
+#include "stampede/external/driver.h"
+#include "stampede/hosted/hosted.h"
+#include "stampede/testing/hunt.h"
+#include "tests/paths.h"
+#include "tests/reports/system.h"
+
+namespace stampede::reporting {
+namespace {
+
+constexpr Duration kTick = Milliseconds(50);
+
+FaultBudget WithWipes(int replicas) {
+  return {.crashes = (replicas - 1) / 2, .restarts = true, .wipes = true};
+}
+
+struct Pure {
+  using Defect = Case;
+  struct Ask {
+    bool is_recovering = false;
+    STAMPEDE_FIELDS(Ask, is_recovering)
+  };
+  struct Answer {
+    STAMPEDE_NO_FIELDS(Answer)
+  };
+  using Message = std::variant<Ask, Answer>;
+  enum class Timer : std::uint8_t { kTimer };
+  friend constexpr auto EnumNames(Timer) { return Names("timer"); }
+  struct Durable {
+    std::optional<NodeId> vote;
+    STAMPEDE_FIELDS(Durable, vote)
+  };
+  using Replica = System;
+  using Invariants = InvariantSet<Pure, DurableTerm<Pure>>;
+  static constexpr bool kConverges = true;
+
+  struct Io {
+    const Context<Pure>& context;
+    Effects<Pure>& out;
+    void AskAll(bool is_recovering) const {
+      for (const NodeId to : context.all_replicas()) {
+        if (to != context.self) out.Send(to, Ask{is_recovering});
+      }
+    }
+    void AnswerTo(NodeId to) const { out.Send(to, Answer{}); }
+    void SetTimer() const { out.SetTimer(Timer::kTimer, kTick); }
+    void Fail(std::string_view claim) const { out.Assert(false, claim); }
+    void Save(NodeId vote) const {
+      out.Write({vote});
+      out.Sync(SyncToken());
+    }
+  };
+  static void Step(const Context<Pure>& context, System& self, const Input<Pure>& input,
+                   Effects<Pure>& out) {
+    const Io io{context, out};
+    if (const auto* boot = std::get_if<Boot<Pure>>(&input.event)) {
+      self = {context.config.defect, context.self, {}, {}};
+      self.Start(boot->incarnation > 0, boot->disk.vote, io);
+    } else if (const auto* receive = std::get_if<Receive<Pure>>(&input.event)) {
+      const auto* ask = std::get_if<Ask>(&receive->message);
+      ask != nullptr ? self.OnAsk(receive->from, ask->is_recovering, io)
+                     : self.OnAnswer(receive->from);
+    } else if (std::holds_alternative<Expire<Pure>>(input.event)) {
+      self.OnTimer(io);
+    }
+  }
+  static ReplicaSummary Summarize(const Context<Pure>&, const System& self) { return self.summary; }
+  static FaultBudget Budget(const Cluster<Pure>& cluster) { return WithWipes(cluster.replicas); }
+};
+
+class Node {
+ public:
+  using Defect = Case;
+  static constexpr auto kMessages = Names("Ask", "Answer");
+  static constexpr bool kConverges = true;
+  static constexpr bool kKeepsTerm = true;
+
+  explicit Node(hosted::Env& env) : env_(env) {
+    for (std::size_t i = 0; i < EnumCount<Case>(); ++i) {
+      if (env.IsPlanted(static_cast<Case>(i))) system_.which = static_cast<Case>(i);
+    }
+    system_.self = NodeId::Replica(env.self());
+    const hosted::File& file = env.OpenFile("vote");
+    system_.Start(env.incarnation() > 0, NodeId::Parse(file.empty() ? "" : file.At(1)),
+                  Io{env_, system_});
+  }
+  void OnMessage(const hosted::Message& message) {
+    const NodeId from = NodeId::Replica(message.from);
+    message.name == "Ask" ? system_.OnAsk(from, !message.bytes.empty(), Io{env_, system_})
+                          : system_.OnAnswer(from);
+  }
+  ReplicaSummary Summary() const { return system_.summary; }
+
+ private:
+  struct Io {
+    hosted::Env& env;
+    System& system;
+    void AskAll(bool is_recovering) const {
+      for (std::uint16_t to = 0; to < env.nodes(); ++to) {
+        if (to != env.self()) env.Send(to, "Ask", is_recovering ? "recovering" : "");
+      }
+    }
+    void AnswerTo(NodeId to) const { env.Send(to.index(), "Answer", ""); }
+    void SetTimer() const {
+      env.SetTimer(kTick, [io = *this] { io.system.OnTimer(io); });
+    }
+    void Fail(std::string_view claim) const { env.Fail(claim); }
+    void Save(NodeId vote) const {
+      env.OpenFile("vote").Replace(vote.ToString());
+      env.SyncNow();
+    }
+  };
+
+  hosted::Env& env_;
+  System system_;
+};
+
+struct HostedNodes : Hosted<Node, HostedNodes> {
+  static FaultBudget Budget(const Cluster<HostedNodes>& cluster) {
+    return WithWipes(cluster.replicas);
+  }
+};
+
+struct Row {
+  std::string name;
+  std::string invariant;  // "": the hunt passes
+  std::string says = {};  // in the violation, or else in a caveat
+};
+
+class ReportsTest : public testing::TestWithParam<std::string> {
+ protected:
+  static std::unique_ptr<ProtocolDriver> NewDriver() {
+    if (GetParam() == "pure") return NewProtocolDriver<Pure>();
+    if (GetParam() == "hosted") return NewProtocolDriver<HostedNodes>();
+    std::string command = "PYTHONPATH='" + InTree("/python") + "' python3 -B '" +
+                          InTree("/tests/reports/node.py") + "'";
+    for (const std::string_view name : EnumNames(Case{})) {
+      if (name != "none") command.append(" ").append(name);
+    }
+    return external::NewDriver(command).value();
+  }
+};
+
+TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
+  const Row rows[] = {
+      {"recovery", "", "because more nodes were recovering or lost"},
+      {"recovery-hangs", "convergence", "is still recovering"},
+      {"disk", ""},
+      {"disk-needs-a-peer", "some node stays up"},
+      {"log", "",
+       GetParam() == "pure" ? "(docs/node-reports.md): election-safety (term, leading)" : ""},
+      {"log-asks-once", "convergence", "is still behind, with 0 committed"},
+      {"voters", ""},
+      {"voters-must-all-answer", "convergence", "pending {r0 r3 r4}"},
+      {"voters-are-not-reported", "convergence"},
+      {"term", ""},
+      {"term-falls", "durable-term", "goes back to term 2"},
+      {"vote", ""},
+      {"vote-is-not-saved", "durable-term", "has forgotten it"},
+      {"vote-changes", "durable-term", "now votes for"}};
+  const auto driver = NewDriver();
+  for (const Row& row : rows) {
+    SCOPED_TRACE(row.name);
+    HuntOptions options{.runs = GetParam() == "external" && row.invariant.empty() ? 60u : 2'000u,
+                        .shrink_for = {}};
+    options.choices.defect = row.name;
+    options.choices.replicas = {static_cast<std::uint16_t>(row.name.starts_with("voters") ? 5 : 3)};
+    if (row.name.starts_with("disk")) {  // no late message may feign a restart of all nodes
+      options.choices.profile.faults.DrawOnly({FaultKind::kRestart});
+    }
+    const HuntReport report = Hunt(*driver, options).value();
+    const Violation found = report.findings.empty()
+                                ? Violation()
+                                : report.findings[0].outcome.violation.value_or(Violation());
+    EXPECT_EQ(found.invariant, row.invariant) << Show(found);
+    EXPECT_EQ(report.survived(), row.invariant.empty()) << report.blind;
+    EXPECT_THAT(row.invariant.empty() ? report.warnings : Show(found),
+                testing::HasSubstr(row.says));
+    EXPECT_LT(report.totals.halted * 4, report.totals.runs + 8);
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Adapters, ReportsTest, testing::Values("pure", "hosted", "external"),
+                         [](const auto& adapter) { return adapter.param; });
+
+}  // namespace
+}  // namespace stampede::reporting
