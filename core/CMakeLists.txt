@@ -12,7 +12,7 @@ stampede_library(core PIC
     internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h
     internal/same_bits.h internal/shared_rows.h internal/slips.h internal/suggest.h internal/time_text.h
     internal/type_name.h internal/unnamed.h internal/value_reader.h internal/value_writer.h internal/visit.h
-    kv/service.h log/shared_log.h
+    kv/service.h lies/change_one_field.h log/shared_log.h
     parts/composed.h parts/composed_promises.h parts/composed_step.h parts/composed_types.h parts/defects_with_parts.h
     parts/forward.h parts/part.h parts/part_names.h
     settings/setting_info.h

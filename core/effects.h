@@ -331,6 +331,12 @@ class Effects {
     items_[place].to = to;
     receivers_end_[0] = std::max(receivers_end_[0], static_cast<std::uint16_t>(to.index() + 1));
   }
+  // Sends the message of effect number `place` to `to` as well, as the next effect.
+  void SendCopy(std::size_t place, NodeId to) {
+    Send(to, Message(message(items_[place])));
+    items_.back().at_once = items_[place].at_once;
+    for (std::size_t i = items_.size() - 1; i > place + 1; --i) std::swap(items_[i], items_[i - 1]);
+  }
   // Keeps only the first `count` effects, because the node crashed after them.
   void CutAfter(std::size_t count) {
     if (!lines_of_effects_.empty()) DropLinesOfEffectsAfter(count);

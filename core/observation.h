@@ -70,6 +70,7 @@ struct Observation {
   const internal::WorldView* world = nullptr;
   std::uint16_t first_in_world = 0;  // the World's number of r0, which differs in a part
   ReplicaSet restarted = {};         // at least once in this run
+  ReplicaSet byzantine = {};         // may lie in this run. Invariants see none of their steps
 
   // What the replica's own clock shows at `now`, the true time. Where no time passes, as in
   // `explore`, all clocks show that of the input.
@@ -81,13 +82,14 @@ struct Observation {
   bool WaitsForDisk(NodeId id) const {
     return world != nullptr && world->WaitsForDisk(InWorld(id));
   }
-  internal::Reports reports() const { return {summaries, restarted}; }
+  internal::Reports reports() const { return {summaries, restarted, byzantine}; }
   NodeId InWorld(NodeId id) const {
     return NodeId::Replica(static_cast<std::uint16_t>(first_in_world + id.index()));
   }
 
   // The ids of the entries in `replicas` and `summaries`.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas.size()); }
+  ReplicaSet honest() const { return all_replicas() - byzantine; }
   const typename P::Replica& replica() const { return replicas[node.index()]; }
   // REQUIRES: a client took the step.
   const ClientOf<P>& client() const { return clients[node.index()]; }

@@ -46,6 +46,8 @@ bool KeepsVoterMajorities(const ClusterLayout& layout, std::span<const ReplicaSu
 
 // A replica that is recovering at its first start has suffered no fault, so that excuses nothing.
 ReplicaLosses WithReports(ReplicaLosses losses, const Reports& reports) {
+  losses.crashed = (losses.crashed | reports.byzantine) - reports.twins;
+  losses.unavailable = (losses.unavailable | reports.byzantine) - reports.twins;
   const ReplicaSet returning = losses.unavailable - losses.crashed;
   losses.recovering =
       losses.recovering | Recovering(reports.summaries, returning & reports.restarted);

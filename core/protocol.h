@@ -99,6 +99,9 @@ namespace stampede {
 //     Vary and steps can query them: context.IsOn(Knob::kSmallBatches). Default: none.
 // static FaultBudget Budget(const Cluster<P>&)
 //     Default: any minority of replicas crashes permanently, any replica restarts with its disk.
+// static void Lie(const Context<P>&, const Replica&, NodeId to, std::uint64_t bits, Message&)
+//     If Budget has `byzantine`: changes a message that such a replica sends, as the random bits
+//     say, without forging what others have signed (docs/byzantine.md). Default: only twins lie.
 // static bool WithinFaultModel(const Cluster<P>&, std::span<const Replica>, const ReplicaLosses&)
 //     Whether the protocol promises to survive these losses at once. Default: true if no more
 //     replicas have crashed permanently than Budget allows. While one reports `recovering`, all
@@ -260,6 +263,9 @@ inline constexpr bool kHasLog = requires {
 // static constexpr bool kConverges
 //     After healing, every member finishes `recovering` and catches up with the `committed` of the
 //     others (docs/node-reports.md). Default: only with a replicated log.
+// static constexpr bool kRotatesLeaders
+//     Terms advance even without faults, as in a blockchain. `stability` is then off, and replicas
+//     converge by `committed`, not by their terms and states. Default: false.
 // static constexpr std::string_view kTitle
 //     Default: kName.
 // enum class Mark, with EnumNames
@@ -302,6 +308,12 @@ inline constexpr bool kHasSummary = requires(const Context<P>& context,
 template <class P>
 inline constexpr bool kConverges = requires {
   requires P::kConverges;
+};
+
+// Whether P declares kRotatesLeaders.
+template <class P>
+inline constexpr bool kRotatesLeaders = requires {
+  requires P::kRotatesLeaders;
 };
 
 // Whether P has BoundsOfLeaders.

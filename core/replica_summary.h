@@ -38,6 +38,9 @@ struct FaultBudget {
   bool client_crashes = true;  // clients may crash and restart without their state
   ClockBounds clocks = {};     // the allowed errors of node clocks
   int rots = 0;                // on how many replicas synced bytes of files may rot or go astray
+  // How many replicas may lie (docs/byzantine.md). They count as crashed, and `crashes` is at least
+  // this. All the others are a quorum.
+  int byzantine = 0;
 };
 
 // What a protocol promises of its leaders while no fault strikes. The numbers count Timeouts; 0
@@ -63,6 +66,8 @@ namespace internal {
 struct Reports {
   std::span<const ReplicaSummary> summaries = {};
   ReplicaSet restarted = {};
+  ReplicaSet byzantine = {};
+  ReplicaSet twins = {};  // the additional nodes
 };
 
 }  // namespace internal

@@ -118,7 +118,7 @@ class DecidedLog {
     if (first <= position) [[likely]]
       return &seen.replica();
     // Crashed replicas count too: they keep the log that they had at the crash.
-    for (const NodeId id : seen.all_replicas()) {
+    for (const NodeId id : seen.honest()) {
       const typename P::Replica& other = seen.replica(id);
       const std::uint64_t held = P::FirstHeld(other);
       if (held <= position && seen.summary(id).last >= first - 1 &&

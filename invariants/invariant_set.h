@@ -169,6 +169,11 @@ class InvariantSet {
     return !violation_.has_value();
   }
 
+  // The same for a step of a Byzantine replica. Only the time that has passed counts.
+  [[gnu::cold]] bool CheckDeadlines(const Observation<P>& seen) {
+    violation_ = liveness_.After(seen, /*changed=*/false);
+    return !violation_.has_value();
+  }
   // REQUIRES: CheckAfterStep() was false.
   const Violation& violation() const { return *violation_; }
 

@@ -57,7 +57,7 @@ class Liveness {
     std::vector<InvariantInfo> list;
     if (kHasClients<P>) list.push_back(kProgress);
     if (kComparesStates || kConverges<P>) list.push_back(kConvergence);
-    if (kHasSummary<P>) list.push_back(kStability);
+    if (kHasStability) list.push_back(kStability);
     if (kHasDuties) list.push_back(kDuties);
     return list;
   }
@@ -70,6 +70,7 @@ class Liveness {
     return true;
   }
   bool Demands(const InvariantInfo& info) const {
+    if (kRotatesLeaders<P> && info.name == kStabilityName) return false;
     return std::find(off_.begin(), off_.end(), info.name) == off_.end();
   }
   bool DemandsAnything() const {
@@ -86,8 +87,8 @@ class Liveness {
     if (kHasClients<P>) count(kProgress, "runs judged to their end", true);
     if (kComparesStates || kConverges<P>)
       count(kConvergence, internal::kUnitOfComparisons,
-            compares_ && !excuses_ && (kComparesStates || catch_up_.has_commits()));
-    if (kHasSummary<P>) count(kStability, "runs judged under lasting faults", watched_);
+            compares_ && !excuses_ && (compares_states_ || catch_up_.has_commits()));
+    if (kHasStability) count(kStability, "runs judged under lasting faults", watched_);
     if (kHasDuties) count(kDuties, "runs judged to their end", !excuses_);
   }
 
@@ -155,7 +156,7 @@ class Liveness {
     // Only the exam's first look needs it, and the protocol's CanProgress may be slow.
     Agreement agreement{seen.world->exam().has_begun || !PromisesNothing(seen), core_};
     if constexpr (!kHasLog<P> && kHasDigest) {
-      if (excuses_ || !compares_) return agreement;
+      if (excuses_ || !compares_ || !compares_states_) return agreement;
       for (const ReplicaGroup group : seen.cluster.layout()) {
         const ReplicaSet members = core_ & group.members();
         if constexpr (requires { P::StateDigest(seen.replicas[0]); })
@@ -190,6 +191,7 @@ class Liveness {
     P::StateDigest(replica);
   }
   || requires { requires P::kPartsConverge; };
+  static constexpr bool kHasStability = kHasSummary<P> && !kRotatesLeaders<P>;
   static constexpr bool kComparesStates = kHasLog<P> || kHasDigest;
   static constexpr bool kHasDuties =
       requires(const Context<P>& context, const typename P::Replica& replica) {
@@ -211,6 +213,10 @@ class Liveness {
                kHasSummary<P> && Demands(kStability);
     // Replicas without a log may rely on the clients' last operations to make up for what was lost.
     excuses_ = !kHasLog<P> && seen.connectivity->loses();
+    // A liar can leave an honest replica alone in a later view, or with an entry that never
+    // commits.
+    compares_states_ = kComparesStates && !kRotatesLeaders<P> &&
+                       !(kHasLog<P> && BudgetOf<P>(seen.cluster).byzantine > 0);
     changes_ = 0;
     calm_ = watched_ ? TimeoutOf<P>(seen.cluster) : Duration();
     highest_ = {};
@@ -232,13 +238,13 @@ class Liveness {
     if (excuses_ || !seen.clients_done) return seen.clients_done;
     if constexpr (requires { P::UpdateCatchUp(seen, core_, catch_up_); }) {
       P::UpdateCatchUp(seen, core_, catch_up_);  // external nodes declare it at run time
-    } else if (kConverges<P>) {
+    } else if (kConverges<P> || (kComparesStates && !compares_states_)) {
       catch_up_.Update(seen.cluster.layout(), seen.summaries, core_, /*compares_committed=*/true);
     }
     return HasConverged(seen) && !FindDuty(seen).has_value();
   }
   bool HasConverged(const Observation<P>& seen) const {
-    return catch_up_.is_done() && Converged(seen, core_);
+    return catch_up_.is_done() && (!compares_states_ || Converged(seen, core_));
   }
 
   // When all else is first at rest, notes what the sessions of replicas have under way. That must
@@ -415,9 +421,10 @@ class Liveness {
       }();
       const bool outside = !seen.connectivity->whole() && !attached_.Contains(id);
       details.push_back(id.ToString() +
-                        (!seen.up.Contains(id) ? " (crashed): "
-                         : outside             ? " (cut off, slow or paused): "
-                                               : ": ") +
+                        (seen.byzantine.Contains(id) ? " (Byzantine): "
+                         : !seen.up.Contains(id)     ? " (crashed): "
+                         : outside                   ? " (cut off, slow or paused): "
+                                                     : ": ") +
                         shown);
     }
     return details;
@@ -444,6 +451,7 @@ class Liveness {
   ReplicaSet attached_;    // core_ and the replicas in touch with all of it
   bool compares_ = false;  // some group has two replicas in core_
   bool excuses_ = false;   // the replicas need not converge
+  bool compares_states_ = false;
   internal::CatchUp catch_up_;
 
   bool watched_ = false;

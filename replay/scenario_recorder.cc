@@ -250,6 +250,7 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   scenario.manual_timers = settings.manual_timers;
   scenario.served = settings.served;
   scenario.first_version = settings.version;
+  scenario.byzantine = {settings.byzantine.replicas, settings.byzantine.twins, outcome.lies};
   scenario.saboteur = settings.sabotage;
   scenario.disable = spec_.disabled;
   scenario.knobs = spec_.knobs;

@@ -106,6 +106,7 @@ void TraceWriter::Begin(const RunSpec& spec, const TraceOrigin& origin) {
   if (!spec.knobs.empty()) header["cluster"]["knobs"] = spec.knobs;
   if (!spec.disks.empty()) header["disks"] = *ParseJson(spec.disks);
   header["settings"] = ToJson(spec.settings);
+  if (spec.settings.byzantine.replicas.empty()) header["settings"].erase("byzantine");
   entropy_salt_ = spec.settings.entropy_salt;
   Write(JsonLine(header));
 }

@@ -21,6 +21,7 @@
 #include "stampede/core/node_id.h"
 #include "stampede/core/time.h"
 #include "stampede/scenarios/condition.h"
+#include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/faults/decisions.h"
 #include "stampede/sim/faults/fault_choice.h"
 #include "stampede/sim/faults/faults.h"
@@ -327,6 +328,7 @@ struct Scenario {
   std::optional<Flexible> flexible = {};
   std::optional<SavedFinding> finding = {};
   int version = 2;  // of the format, whose rules and defaults apply. Version 1 is read as 2
+  ByzantineOptions byzantine = {};  // `replicas` includes its twins, unlike in the file
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

@@ -103,6 +103,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.manual_timers = scenario.manual_timers;
   settings.served = scenario.served;
   settings.version = scenario.first_version;
+  settings.byzantine = scenario.byzantine;
   settings.sabotage = scenario.saboteur;
   settings.exam = ExamOf(scenario);
   settings.insist = !LooksAfterHealing(scenario);

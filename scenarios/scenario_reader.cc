@@ -11,6 +11,7 @@
 
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/progress.h"
+#include "stampede/scenarios/internal/byzantine_json.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/finding_json.h"
@@ -117,6 +118,7 @@ absl::Status ReadCluster(const Json* given, const Vocabulary& vocabulary, Scenar
   if (auto status = layout.Validate(scenario.replicas); !status.ok())
     cluster.ReportError(absl::InvalidArgumentError("/cluster: " + std::string(status.message())));
   cluster.Get("clients", scenario.clients);
+  internal::ReadByzantineReplicas(cluster, scenario);
   if (cluster.Get("version", scenario.first_version)) {
     if (auto status = ValidateVersion(scenario.first_version, vocabulary.versions); !status.ok())
       cluster.ReportError(
@@ -373,6 +375,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.Get("disable", scenario.disable);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
   internal::ReadFinding(fields, scenario);
+  internal::ReadLies(fields, vocabulary, scenario);
   fields.ReportError(StepListReader(vocabulary, scenario).Read(fields.Find("steps"), ""));
   fields.ReportError(ReadExpectation(fields.Find("expect"), layout, scenario));
   if (const Json* verdict = fields.Find("without_defect"); verdict != nullptr) {

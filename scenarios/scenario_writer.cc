@@ -6,6 +6,7 @@
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/core/progress.h"
+#include "stampede/scenarios/internal/byzantine_json.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/finding_json.h"
@@ -192,6 +193,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   if (!scenario.defect.empty()) json["defect"] = scenario.defect;
   if (scenario.saboteur != usual.saboteur) json["saboteur"] = ToJson(scenario.saboteur);
   json["cluster"] = {{"replicas", scenario.replicas}, {"clients", scenario.clients}};
+  internal::WriteByzantineReplicas(scenario, json["cluster"]);
   if (Json groups = GroupSizesToJson(layout); !groups.empty()) json["cluster"]["groups"] = groups;
   if (scenario.first_version != 0) json["cluster"]["version"] = scenario.first_version;
   if (!scenario.disks.empty()) json["disks"] = *ParseJson(scenario.disks);
@@ -307,6 +309,11 @@ std::string WriteScenario(const Scenario& scenario, const Vocabulary& vocabulary
   const Json head = HeadToJson(scenario, layout, schema);
   for (const auto& [key, value] : head.items()) {
     text += "  " + JsonLine(Json(key)) + ": " + Spaced(value) + ",\n";
+  }
+  const std::vector<MessageLie>& lies = scenario.byzantine.lies;
+  for (std::size_t i = 0; i < lies.size(); ++i) {
+    text += (i > 0 ? "    " : "  \"lies\": [\n    ") + Spaced(internal::LieToJson(lies[i])) +
+            (i + 1 < lies.size() ? ",\n" : "\n  ],\n");
   }
   text += "  \"steps\": [";
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {

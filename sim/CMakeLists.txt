@@ -12,6 +12,7 @@ stampede_library(sim
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walks/walk.h adversaries/walks/walk_adversary.h
     adversaries/walks/walk_style.h adversaries/wrapping_adversary.h
+    byzantine/liar.h byzantine/options.h byzantine/steps.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
     engine/count_runs.h engine/exam.h
@@ -34,6 +35,7 @@ stampede_library(sim
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walks/walk.cc
     adversaries/walks/walk_adversary.cc adversaries/walks/walk_loose.cc adversaries/walks/walk_phases.cc adversaries/walks/walk_style.cc
     adversaries/wrapping_adversary.cc
+    byzantine/liar.cc byzantine/options.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc
     engine/coverage.cc engine/draw_options.cc engine/exam.cc

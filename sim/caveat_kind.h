@@ -43,6 +43,8 @@ enum class CaveatKind : std::uint8_t {
   kIdleTimer,
   kNoLoad,
   kNoWipe,
+  kNoLiars,
+  kLiesEnd,
   kRequired,
   kInterrupted,
   kUnfinishedShard,
@@ -75,18 +77,19 @@ enum class CaveatKind : std::uint8_t {
   kRealCpuid,
 };
 constexpr auto EnumNames(CaveatKind) {
-  return Names(
-      "other", "environment", "answers-unchecked", "hidden-field", "no-invariants", "disabled",
-      "liveness-disabled", "no-liveness", "no-failover", "no-leader-bounds", "no-upgrade",
-      "checks-off", "nothing-checked", "expected-finding", "needless-defect", "unfinished-run",
-      "killed-run", "undecided-runs", "too-few-runs", "no-answers", "answers-left-out", "no-reads",
-      "few-answers", "brief-runs", "halted-runs", "idle-check", "unasked-check", "no-restarts",
-      "idle-timer", "no-load", "no-wipe", "required", "interrupted", "unfinished-shard",
-      "not-covered", "damaged", "exam", "still-recovering", "too-many-recovering",
-      "no-voter-majority", "not-ready", "silent-node", "unread-assertion", "driver", "action",
-      "assertion", "unnamed-message", "refused-call", "ignored-call", "missing-call",
-      "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
-      "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls", "real-cpuid");
+  return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
+               "disabled", "liveness-disabled", "no-liveness", "no-failover", "no-leader-bounds",
+               "no-upgrade", "checks-off", "nothing-checked", "expected-finding", "needless-defect",
+               "unfinished-run", "killed-run", "undecided-runs", "too-few-runs", "no-answers",
+               "answers-left-out", "no-reads", "few-answers", "brief-runs", "halted-runs",
+               "idle-check", "unasked-check", "no-restarts", "idle-timer", "no-load", "no-wipe",
+               "no-liars", "lies-end", "required", "interrupted", "unfinished-shard", "not-covered",
+               "damaged", "exam", "still-recovering", "too-many-recovering", "no-voter-majority",
+               "not-ready", "silent-node", "unread-assertion", "driver", "action", "assertion",
+               "unnamed-message", "refused-call", "ignored-call", "missing-call",
+               "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
+               "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
+               "real-cpuid");
 }
 
 }  // namespace stampede::internal

@@ -14,6 +14,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/time.h"
+#include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/faults/fault_choice.h"
 #include "stampede/sim/sabotage.h"
 #include "stampede/sim/workload_choice.h"
@@ -105,10 +106,11 @@ struct RunSettings {
   std::uint32_t last_version = 0;  // upgrades go on up to this one; 0: up to the next
   bool insist_on_key = false;      // what a client asks again also has the key that it gave up
   ExamOptions exam;
+  ByzantineOptions byzantine = {};
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,
-                  aims, version, last_version, insist_on_key, exam)
+                  aims, version, last_version, insist_on_key, exam, byzantine)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

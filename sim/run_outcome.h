@@ -11,6 +11,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/time.h"
 #include "stampede/core/violation.h"
+#include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/run_notes.h"
 
 namespace stampede {
@@ -40,7 +41,9 @@ struct RunOutcome {
   std::optional<Violation> violation;
   bool undecided = false;  // no violation was found, but some check gave up without a verdict
   internal::RunNotes notes = {};
-  STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided, notes)
+  std::vector<MessageLie> lies = {};  // that have changed a message
+  STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided, notes,
+                  lies)
 
   bool halted() const { return ending == Ending::kHalted; }
 };

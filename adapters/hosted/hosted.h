@@ -108,6 +108,7 @@ struct Hosted : hosted::internal::ClientsOf<
   static constexpr Versions kVersions = kVersionsOf<Node>;
   static constexpr bool kHasSockets = hosted::internal::HasSockets<Node>;
   static constexpr bool kSyncsFail = stampede::kSyncsFail<Node>;
+  static constexpr bool kRotatesLeaders = stampede::kRotatesLeaders<Node>;
   static constexpr bool kConverges = stampede::kConverges<Node>;
   static constexpr bool kKeepsTerm = requires { requires Node::kKeepsTerm; };
   static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();

@@ -29,6 +29,7 @@ FaultBudget BudgetOfAllGroups(const ClusterLayout& layout, BudgetOfGroup budget_
   for (const ReplicaGroup group : layout) {
     const FaultBudget one = budget_of(group);
     all.crashes += one.crashes;
+    all.byzantine += one.byzantine;
     all.restarts |= one.restarts;
     all.wipes |= one.wipes;
     all.rots = group.number == 0 ? one.rots : std::min(all.rots, one.rots);
@@ -41,7 +42,9 @@ FaultBudget BudgetOfAllGroups(const ClusterLayout& layout, BudgetOfGroup budget_
 FaultBudget CommonBudget(const FaultBudget& a, const FaultBudget& b) {
   return {
       std::min(a.crashes, b.crashes),       a.restarts && b.restarts,     a.wipes && b.wipes,
-      a.client_crashes && b.client_crashes, Narrower(a.clocks, b.clocks), std::min(a.rots, b.rots)};
+      a.client_crashes && b.client_crashes, Narrower(a.clocks, b.clocks), std::min(a.rots, b.rots),
+      std::max(a.byzantine, b.byzantine)  // so that it is refused, and not lost
+  };
 }
 
 // One replica may always recover, or a budget without permanent crashes would allow no restart.

@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_ACCESS_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_ACCESS_H_
 
+#include <algorithm>
 #include <array>
 #include <concepts>
 #include <cstdint>
@@ -173,7 +174,9 @@ FaultBudget GroupBudgetOf(const Cluster<P>& cluster, const ReplicaGroup& group) 
 template <class P>
 FaultBudget BudgetOf(const Cluster<P>& cluster) {
   if constexpr (requires { P::Budget(cluster); }) {
-    return P::Budget(cluster);
+    FaultBudget budget = P::Budget(cluster);
+    budget.crashes = std::max(budget.crashes, budget.byzantine);
+    return budget;
   } else if constexpr (kHasLayout<P>) {
     return internal::BudgetOfAllGroups(cluster.layout(), [&](const ReplicaGroup& group) {
       return GroupBudgetOf<P>(cluster, group);
@@ -240,7 +243,10 @@ ReplicaSet CanProgress(const Cluster<P>& cluster, ReplicaSet members,
                                      summaries);
         });
   } else {
-    return ConnectedMajority(members, connectivity);
+    const FaultBudget budget = BudgetOf<P>(cluster);
+    return budget.byzantine > 0
+               ? Connected(members, std::max(members.size() - budget.crashes, 1), connectivity)
+               : ConnectedMajority(members, connectivity);
   }
 }
 
@@ -272,7 +278,8 @@ ReplicaSet NeededByClients(const Cluster<P>& cluster, ReplicaSet progressing, Re
   if constexpr (requires { P::NeededByClients(cluster, progressing, leaders); }) {
     return P::NeededByClients(cluster, progressing, leaders);
   } else {
-    return leaders.empty() ? progressing : leaders;
+    // A client that cannot trust one reply needs several.
+    return leaders.empty() || BudgetOf<P>(cluster).byzantine > 0 ? progressing | leaders : leaders;
   }
 }
 

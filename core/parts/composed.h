@@ -167,6 +167,8 @@ struct Composed : Own {
       return summary;
     return SummarizeOwn(context, replica);
   }
+  static constexpr bool kRotatesLeaders = (stampede::kRotatesLeaders<Own> || ... ||
+                                           stampede::kRotatesLeaders<typename Parts::Protocol>);
   static constexpr bool kConverges =
       (stampede::kConverges<Own> || ... || stampede::kConverges<typename Parts::Protocol>);
   template <class P>

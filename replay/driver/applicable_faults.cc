@@ -57,6 +57,13 @@ std::string WhatIsLacking(FaultNeeds needs, const ProtocolDriver& protocol) {
       return protocol.has_wall_clock() ? "" : "the nodes have no wall clock";
     case FaultNeeds::kThreads: return HasThreads(words) ? "" : "only binaries have threads";
     case FaultNeeds::kActions: return words.actions > 0 ? "" : "no cluster file names an action";
+    case FaultNeeds::kByzantine:
+    case FaultNeeds::kLieHook:
+      if (protocol.byzantine_sizes().empty())
+        return "it needs pure C++ steps whose Budget has `byzantine`";
+      return needs == FaultNeeds::kByzantine || protocol.has_lie_hook()
+                 ? ""
+                 : "the protocol has no hook Lie";
     case FaultNeeds::kServers:
       return HasServerFaults(words) ? "" : "it only applies to the servers of a cluster file";
   }

@@ -264,7 +264,8 @@ absl::StatusOr<std::unique_ptr<AnyOptions>> DescribedProtocol::OptionsOf(
   absl::Status status = ReadFromText(spec.config, where_config, [&](ValueReader& in) {
     table_->values->ReadConfig(in, *options);
   });
-  AnyOptions::Shape shape{spec.replicas, spec.clients, 0, spec.groups};
+  AnyOptions::Shape shape{spec.settings.byzantine.WithoutTwins(spec.replicas), spec.clients, 0,
+                          spec.groups};
   for (const std::string& name : spec.knobs)
     status.Update(SwitchOnKnob(name, facts().knobs, shape.knobs));
   options->SetShape(shape);
@@ -305,6 +306,8 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   if (!strategy.ok()) return strategy.status();
   settings.strategy = *strategy;
   if (auto status = FixSettings(choices, table_, settings); !status.ok()) return status;
+  if (auto sizes = ByzantineSizes(*settings.base); !sizes.empty() && !settings.fixed.replicas)
+    settings.replicas = std::move(sizes);
   if (auto status = FixKnobs(choices, facts().knobs, settings); !status.ok()) return status;
   std::unique_ptr<AnyDriverChecks> checks = table_->checks->Clone();
   if (auto status = DisableAll(choices.disable, *checks); !status.ok()) return status;
@@ -394,7 +397,7 @@ RunSpec DescribedRuns::SpecOf(std::uint64_t seed) const {
   for (std::size_t i = 0; i < options->facts().knobs.size(); ++i) {
     if ((shape.knobs >> i & 1) != 0) knobs.emplace_back(options->facts().knobs[i]);
   }
-  return {shape.replicas,
+  return {options->settings().byzantine.WithTwins(shape.replicas),
           shape.clients,
           ConfigText(*table_, *options),
           options->settings(),

@@ -38,6 +38,10 @@ class DescribedProtocol : public ProtocolDriver {
   Network network() const override { return facts().network; }
   bool has_files() const override { return facts().has_files; }
   bool has_sockets() const override { return facts().has_sockets; }
+  std::vector<std::uint16_t> byzantine_sizes() const override {
+    return ByzantineSizes(*table_->options);
+  }
+  bool has_lie_hook() const override { return facts().has_lie_hook; }
   bool has_wall_clock() const override { return facts().has_wall_clock; }
   bool has_load() const override { return facts().load != nullptr; }
   bool has_clients() const override { return facts().has_clients; }

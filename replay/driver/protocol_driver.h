@@ -181,6 +181,9 @@ class ProtocolDriver {
   virtual bool has_files() const { return false; }
   virtual bool has_sockets() const { return false; }
   virtual bool has_wall_clock() const { return false; }
+  // See ByzantineSizes() in sim/engine/any_options.h.
+  virtual std::vector<std::uint16_t> byzantine_sizes() const { return {}; }
+  virtual bool has_lie_hook() const { return false; }
   // Whether the user asks for a load: see sim/adversaries/turns/load_adversary.h.
   virtual bool has_load() const { return false; }
   virtual bool has_clients() const { return true; }

@@ -65,6 +65,11 @@ void PromiseWatch::OnRun(const AnyRun& run) {
   world_ = &own->world();
   if (protocol_->network() == Network::kOrdered && !spec_.settings.network.ordered)
     excesses_.push_back({NodeId(), "the network is not \"ordered\"", nullptr});
+  const ReplicaSet liars = spec_.settings.byzantine.replicas;
+  const auto tolerates = [liars](const FaultBudget& budget) {
+    return liars.size() <= budget.byzantine;
+  };
+  Demand("byzantine", NodeId(), tolerates, ReplicasAre(liars) + " Byzantine");
   const Duration offset = spec_.settings.clock_offset_max;
   for (std::size_t slot = 0; slot < run.slots().nodes(); ++slot) {
     Demand(

@@ -155,6 +155,11 @@ RunSpec ShortHunt::SpecOf(std::uint64_t number) const {
   settings.sabotage = cluster_.settings.sabotage;
   settings.version = cluster_.settings.version;
   settings.last_version = 0;
+  const std::uint16_t identities = cluster_.settings.byzantine.WithoutTwins(cluster_.replicas);
+  settings.byzantine =
+      DrawByzantine(settings.entropy_salt, identities, cluster_.settings.byzantine.replicas.size(),
+                    settings.faults, ordinary_->protocol().has_lie_hook());
+  spec.replicas = settings.byzantine.WithTwins(identities);
   // Binaries get few runs, so each has the faults that other hunts have only in some.
   for (const FaultKind kind : {FaultKind::kStall, FaultKind::kStop, FaultKind::kLostReplies,
                                FaultKind::kHungDisk, FaultKind::kAction}) {

@@ -239,7 +239,7 @@ struct ReplicaSwap {
 std::vector<ReplicaSwap> PossibleSwaps(const SwarmShape& shape) {
   const ClusterLayout& layout = shape.layout;
   std::vector<ReplicaSwap> swaps;
-  for (const NodeId a : ReplicaSet::First(shape.replicas)) {
+  for (const NodeId a : ReplicaSet::First(shape.replicas - shape.twins.size())) {
     for (const NodeId b : ReplicaSet::First(a.index())) {
       if (!HaveSameFaults(shape, a, b)) continue;
       if (!layout.is_declared() || layout.GroupOf(a).Contains(b)) {

@@ -168,6 +168,8 @@ Cost CostOf(const Scenario& scenario) {
   settings += scenario.knobs.size();
   settings += scenario.first_version != usual.first_version;
   std::uint64_t items = std::uint64_t{scenario.replicas} + scenario.clients;
+  items += static_cast<std::uint64_t>(scenario.byzantine.replicas.size());
+  for (const MessageLie& lie : scenario.byzantine.lies) items += lie.with.size() + lie.says.size();
   std::uint64_t times = 0;
   for (const Step& step : scenario.steps) {
     if (const auto* at = std::get_if<AtTime>(&step.trigger)) times += CostOfTime(at->at - Time());

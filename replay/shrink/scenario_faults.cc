@@ -63,6 +63,12 @@ std::vector<std::string_view> AllCauses() {
 void RemoveCause(std::string_view cause, const ProtocolDriver& protocol,
                  scenario::Scenario& scenario) {
   if (cause == "full-disk" && !protocol.has_files()) return;  // a disk of records is only late
+  if (cause == "lie") scenario.byzantine.lies.clear();
+  if (const int twins = static_cast<int>(scenario.byzantine.twins.size());
+      cause == "twin" && twins > 0) {
+    const NodeId first = NodeId::Replica(scenario.byzantine.WithoutTwins(scenario.replicas));
+    scenario = scenario::edits::WithoutNodes(scenario, first, twins);
+  }
   const auto is_restart = [cause](NodeId node) {
     return cause == (node.is_client() ? "client-crash" : "restart");
   };
@@ -144,6 +150,8 @@ FaultStrengths FaultsOf(const scenario::Scenario& scenario) {
     }
   }
   const auto lost = static_cast<std::int64_t>(LostForGood(scenario).size());
+  if (!scenario.byzantine.twins.empty()) faults["twin"] = std::ssize(scenario.byzantine.twins);
+  if (!scenario.byzantine.lies.empty()) faults["lie"] = 1;
   if (lost > 0) faults["crash"] = lost;
   if (crashes > lost) faults["restart"] = crashes - lost;
   return faults;

@@ -255,7 +255,8 @@ class ScheduleReducer {
     stand_in_ = first_stand_in_;
     if (!Fails(all)) return std::nullopt;
     const std::uint16_t whole = spec_.replicas;
-    for (std::uint16_t replicas = 3; replicas < whole && ending_.empty() && spec_.groups[0] == 0;
+    for (std::uint16_t replicas = 3; replicas < whole && ending_.empty() && spec_.groups[0] == 0 &&
+                                     scenario_.byzantine.replicas.empty();
          ++replicas) {
       scenario::Scenario smaller = scenario_;
       smaller.replicas = spec_.replicas = replicas;
@@ -576,6 +577,7 @@ class ScheduleReducer {
     schedule.clients = scenario_.clients;
     schedule.groups = scenario_.groups;
     schedule.first_version = scenario_.first_version;
+    schedule.byzantine = scenario_.byzantine;
     schedule.disks = scenario_.disks;
     schedule.disable = scenario_.disable;
     schedule.network_salt = scenario_.network_salt;  // also determines the clock offsets

@@ -7,6 +7,7 @@
 
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/replay/shrink/fewer_liars.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede {
@@ -50,6 +51,8 @@ class Shrinker {
     bool better = true;
     while (better && !stopped_) {
       better = TryOneVersion();
+      better |=
+          RemoveByzantineFaults(best_, [this](Scenario fewer) { return Try(std::move(fewer)); });
       better |= RemoveSteps();
       better |= SimplifySettings();
       better |= ShrinkCluster();
@@ -342,8 +345,9 @@ class Shrinker {
         better |= Try(std::move(candidate));
       }
     }
-    for (std::uint16_t size = 3; size < best_.replicas && best_.groups[0] == 0; ++size) {
-      better |= Try(WithoutNodes(best_, NodeId::Replica(size), best_.replicas - size));
+    const auto identities = [this] { return best_.byzantine.WithoutTwins(best_.replicas); };
+    for (std::uint16_t size = 3; size < identities() && best_.groups[0] == 0; ++size) {
+      better |= Try(WithoutNodes(best_, NodeId::Replica(size), identities() - size));
       if (auto moved = OnFewerReplicas(best_, size)) better |= Try(*std::move(moved));
     }
     return better;

@@ -71,7 +71,7 @@ class CrashWatcher final : public RunObserver {
 }  // namespace
 
 RunChoices ChoicesOfFile(const scenario::Scenario& scenario) {
-  RunChoices choices{.replicas = {scenario.replicas},
+  RunChoices choices{.replicas = {scenario.byzantine.WithoutTwins(scenario.replicas)},
                      .clients = {scenario.clients},
                      .knobs = scenario.knobs,
                      .exact_replicas = true};
@@ -154,11 +154,21 @@ bool ShrinkGuard::AdmitsSetup(const scenario::Scenario& variant) const {
        variant.latency_max != original.latency_max)) {
     return false;
   }
+  const std::uint16_t replicas = variant.byzantine.WithoutTwins(variant.replicas);
+  const bool has_same_size = replicas == original.byzantine.WithoutTwins(original.replicas);
+  // Quorums of 2f + 1 are wrong for five or six replicas, and four tolerate only one liar.
+  if (const auto sizes =
+          has_same_size ? std::vector<std::uint16_t>() : protocol_->byzantine_sizes();
+      !sizes.empty()) {
+    const auto size = std::ranges::find(sizes, replicas);
+    if (size == sizes.end() || variant.byzantine.replicas.size() > size - sizes.begin() + 1)
+      return false;
+  }
   // A run may have spare machines beside the chosen number. Some setting then says which are spare.
   const RunChoices usual;
   if ((choices.exact_replicas || choices.replicas != usual.replicas) &&
-      !among(choices.replicas, variant.replicas) &&
-      (variant.replicas != original.replicas || variant.options != original.options)) {
+      !among(choices.replicas, replicas) &&
+      (!has_same_size || variant.options != original.options)) {
     return false;
   }
   GroupSizes groups = variant.groups;
@@ -220,6 +230,7 @@ std::set<std::string> ShrinkGuard::BeyondBudget(const scenario::Scenario& scenar
   note("clock-drift",
        std::max(faults["fast clock"], faults["slow clock"]) > clocks.drift_per_million);
   note("client-crash", faults["client-crash"] > 0 && !shape.budget.client_crashes);
+  note("byzantine", scenario.byzantine.replicas.size() > shape.budget.byzantine);
   note("rot", faults["rot"] > 0 && shape.budget.rots == 0);
   NoteOddUpgrades(scenario, protocol_->vocabulary().versions, beyond);
   const ReplicaSet lost = internal::LostForGood(scenario);

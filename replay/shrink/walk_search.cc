@@ -63,6 +63,7 @@ RunSpec SpecOfWalk(RunSpec spec, const ShrinkGuard& guard, std::uint64_t number)
   settings.network.ordered = spec.settings.network.ordered;
   settings.sabotage = spec.settings.sabotage;
   settings.version = spec.settings.version;
+  settings.byzantine = spec.settings.byzantine;
   settings.workload.think_min = settings.workload.think_max = Milliseconds(50);
   settings.workload.salt = Draw(number, 1);
   settings.entropy_salt = number % 8;

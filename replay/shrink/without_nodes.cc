@@ -38,10 +38,31 @@ bool Remap(const NodeMap& map, std::vector<std::vector<NodeId>>& groups) {
   return groups.size() > 1;
 }
 
+// A twin that outlives its replica gets a client as its identity, which no run accepts.
+ByzantineOptions ByzantineRenumbered(const Scenario& from, const NodeMap& map) {
+  ByzantineOptions to;
+  for (const NodeId id : from.byzantine.replicas) {
+    if (const auto mapped = map(id)) to.replicas.Add(*mapped);
+  }
+  std::uint16_t twin = from.byzantine.WithoutTwins(from.replicas);
+  for (const NodeId identity : from.byzantine.twins) {
+    if (map(NodeId::Replica(twin++)).has_value())
+      to.twins.push_back(map(identity).value_or(NodeId::Client(0)));
+  }
+  for (MessageLie lie : from.byzantine.lies) {
+    const auto sender = map(lie.from);
+    if (!sender.has_value() || (lie.to.has_value() && !Remap(map, lie.to))) continue;
+    lie.from = *sender;
+    to.lies.push_back(std::move(lie));
+  }
+  return to;
+}
+
 // Renames the nodes in the steps. Drops steps of removed nodes; a fault keeps its other targets.
 Scenario Renumbered(const Scenario& from, const NodeMap& map) {
   Scenario to = from;
   to.steps.clear();
+  to.byzantine = ByzantineRenumbered(from, map);
   for (Step step : from.steps) {
     bool whole = true;
     const auto node = [&](NodeId& id) {
@@ -125,6 +146,7 @@ Scenario OnOtherReplicas(const Scenario& from, const std::vector<NodeId>& replic
 }
 
 std::optional<Scenario> OnFewerReplicas(const Scenario& from, std::uint16_t size) {
+  if (!from.byzantine.twins.empty()) return std::nullopt;  // they must stay the last
   std::map<NodeId, NodeId> places;
   Renumbered(from, [&places](NodeId id) { return places[id] = id; });
   std::uint16_t spare = 0;

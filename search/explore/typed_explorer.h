@@ -59,6 +59,11 @@ class TypedExplorer final : public Explorer {
             name + " cannot be explored with " + std::string(needs) +
             ": they rely on clocks, and an exhaustive search has no time");
       }
+      if (BudgetOf<P>(cluster).byzantine > 0) {
+        return absl::InvalidArgumentError(name +
+                                          " cannot be explored: its Budget has `byzantine`, and an "
+                                          "exhaustive search has neither twins nor lies. Use hunt");
+      }
       if (options.network.ordered) {
         return absl::InvalidArgumentError(
             name + " cannot be explored: its network keeps the order of messages");

@@ -16,15 +16,19 @@ NodeId AnyOf(ReplicaSet from, std::uint64_t draw) {
   return *at;
 }
 
-// Adds random replicas of `from` to `group` until it has `size` replicas or `from` is used up.
-ReplicaSet FilledUp(ReplicaSet group, int size, ReplicaSet from, std::uint64_t key) {
-  while (group.size() < size && !(from - group).empty()) {
-    group.Add(AnyOf(from - group, Draw(key, group.bits())));
+}  // namespace
+
+// Adds random replicas of `from` to `group` until it has `size` replicas or `from` is used up. A
+// replica and its twin have one vote, so they end up on different sides.
+ReplicaSet QuorumAdversary::FilledUp(ReplicaSet group, int size, ReplicaSet from,
+                                     std::uint64_t key) const {
+  while (group.size() < size) {
+    from = from - shape_.WithTwinsOf(group);
+    if (from.empty()) break;
+    group.Add(AnyOf(from, Draw(key, group.bits())));
   }
   return group;
 }
-
-}  // namespace
 
 void QuorumAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   *this = QuorumAdversary();
@@ -78,7 +82,7 @@ void QuorumAdversary::BeginElection() {
   const internal::NamedDraws draw = NextPhase();
   ReplicaSet voters = members_;
   if (leader_.has_value()) voters.Remove(*leader_);
-  phase_.group = FilledUp({}, Majority(), voters, draw.Bits("voters"));
+  phase_.group = FilledUp({}, Quorum(), voters, draw.Bits("voters"));
   if (phase_.group.empty()) phase_.group = ReplicaSet::First(shape_.replicas);
   // If no leader has appeared so far, the protocol may have none: end the phase by steps.
   phase_.until = leader_.has_value() ? Until::kLeader : Until::kStep;
@@ -97,12 +101,12 @@ void QuorumAdversary::BeginTerm() {
   const std::uint64_t followers = draw.Bits("followers");
   switch (draw.Uniform("reach", 0, 4)) {
     case 0: phase_.group = leader; break;
-    case 1: phase_.group = FilledUp(leader, Majority() - 1, members_, followers); break;
-    case 2: phase_.group = FilledUp(leader, Majority(), members_, followers); break;
+    case 1: phase_.group = FilledUp(leader, Quorum() - 1, members_, followers); break;
+    case 2: phase_.group = FilledUp(leader, Quorum(), members_, followers); break;
     case 3: phase_.group = phase_.group | leader; break;
     default: phase_.group = ReplicaSet::First(shape_.replicas); break;
   }
-  phase_.until = phase_.group.size() < Majority() || draw.Flip("append", kMillion / 3)
+  phase_.until = phase_.group.size() < Quorum() || draw.Flip("append", kMillion / 3)
                      ? Until::kAppend
                      : Until::kCommit;
   phase_.count = draw.Logarithmic("times", 1, phase_.until == Until::kCommit ? 7 : 3);
@@ -181,7 +185,7 @@ bool QuorumAdversary::Crosses(const MessageName& message) const {
   if (client.is_client()) {
     if (leader_.has_value() || phases_ == 0 || replica.is_client()) return false;
     const std::uint64_t draw = Draw(Mix(key_, phases_), client.code());
-    const int size = Majority() - (Chance(draw, kMillion / 3) ? 1 : 0);
+    const int size = Quorum() - (Chance(draw, kMillion / 3) ? 1 : 0);
     return !FilledUp({}, size, members_, draw).Contains(replica);
   }
   return members_.Contains(message.from) && members_.Contains(message.to) &&

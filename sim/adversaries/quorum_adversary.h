@@ -62,7 +62,8 @@ class QuorumAdversary final : public SeededAdversary {
   void BeginElection();
   void BeginTerm();
   void Reach(Until milestone);
-  int Majority() const { return members_.size() / 2 + 1; }
+  int Quorum() const { return shape_.Quorum(members_.size()); }
+  ReplicaSet FilledUp(ReplicaSet group, int size, ReplicaSet from, std::uint64_t key) const;
   bool Crosses(const MessageName& message) const;
 
   std::uint64_t seed_ = 0;

@@ -231,4 +231,18 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
   return plan;
 }
 
+int SwarmShape::Quorum(int nodes) const {
+  if (budget.byzantine == 0) return nodes / 2 + 1;
+  return std::max(1, nodes - static_cast<int>(twins.size()) - budget.crashes);
+}
+
+ReplicaSet SwarmShape::WithTwinsOf(ReplicaSet nodes) const {
+  for (std::size_t i = 0; i < twins.size(); ++i) {
+    const NodeId twin = NodeId::Replica(static_cast<std::uint16_t>(replicas - twins.size() + i));
+    if (nodes.Contains(twin)) nodes.Add(twins[i]);
+    if (nodes.Contains(twins[i])) nodes.Add(twin);
+  }
+  return nodes;
+}
+
 }  // namespace stampede

@@ -42,6 +42,13 @@ struct SwarmShape {
   bool upgrades = false;                 // the protocol has several versions
   bool wall_clocks = false;              // replicas can read one
   const SparedFaults* spared = nullptr;  // as in ProtocolFacts
+  std::vector<NodeId> twins = {};        // the identities of the last replicas
+  bool has_terms = true;                 // replicas report them
+
+  // How many replicas of a group with so many nodes can decide without the others.
+  int Quorum(int nodes) const;
+  // `nodes`, and all that have the identity of one of them.
+  ReplicaSet WithTwinsOf(ReplicaSet nodes) const;
 };
 
 struct SwarmPlan {

@@ -10,9 +10,12 @@ AnyNodes::~AnyNodes() = default;
 
 void AnyNodes::StartWith(const NodeSlots& slots, const RunSettings& settings, RunSettings& own) {
   own = settings;
-  slots_ = slots;
+  slots_ = {settings.byzantine.WithTwins(slots.replicas), slots.clients};
+  twins_ = ReplicaSet::First(slots_.replicas) - ReplicaSet::First(slots.replicas);
+  faulty_ = settings.byzantine.replicas | twins_;
+  liar_ = internal::Liar();
   restarted_.Clear();
-  summaries_.assign(slots.replicas, {});
+  summaries_.assign(slots_.replicas, {});
 }
 
 void AnyNodes::GrowEffectRoom() {

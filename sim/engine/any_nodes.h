@@ -13,6 +13,7 @@
 
 #include "stampede/core/connectivity.h"
 #include "stampede/core/disk_faults.h"
+#include "stampede/sim/byzantine/liar.h"
 #include "stampede/sim/engine/any_network.h"
 #include "stampede/sim/engine/any_workload.h"
 #include "stampede/sim/engine/coverage.h"
@@ -30,7 +31,12 @@ class AnyNodes {
   const ProtocolFacts& facts() const { return *facts_; }
   const NodeSlots& slots() const { return slots_; }
   std::span<const ReplicaSummary> summaries() const { return {summaries_.data(), slots_.replicas}; }
-  internal::Reports reports() const { return {summaries(), restarted_}; }
+  internal::Reports reports() const { return {summaries(), restarted_, faulty_ - twins_, twins_}; }
+  ReplicaSet faulty() const { return faulty_; }  // Byzantine replicas and their twins
+  bool IsFaulty(NodeId node) const {
+    return !faulty_.empty() && !node.is_client() && faulty_.Contains(node);
+  }
+  const internal::Liar& liar() const { return liar_; }
   const ClusterLayout& layout() const { return layout_; }
   Turn& turn() { return turn_; }
   const Turn& turn() const { return turn_; }
@@ -141,6 +147,9 @@ class AnyNodes {
   std::size_t effect_room_ = 0;            // turn_.effect_room.size() would divide
   std::vector<ReplicaSummary> summaries_;  // by replica
   ReplicaSet restarted_;
+  ReplicaSet faulty_;
+  ReplicaSet twins_;
+  internal::Liar liar_;
   AnyCoverageCounter coverage_;
 };
 

@@ -3,6 +3,29 @@
 #include <memory>
 
 namespace stampede {
+namespace {
+
+absl::Status ValidateByzantine(const AnyOptions& options) {
+  const ByzantineOptions& byzantine = options.settings().byzantine;
+  const std::uint16_t replicas = options.shape().replicas;
+  const bool is_declared = options.Budget().byzantine > 0;
+  if (is_declared && !options.facts().supports_byzantine) {
+    return absl::InvalidArgumentError(
+        "a Budget with `byzantine` needs pure C++ steps with their own client: no hosted class, "
+        "layout, parts, built-in workload or BoundsOfLeaders");
+  }
+  if (!is_declared && byzantine != ByzantineOptions()) {
+    return absl::InvalidArgumentError(
+        "twins and lies need pure C++ steps whose Budget has `byzantine`, and this protocol "
+        "declares none with " +
+        std::to_string(replicas) + " replicas");
+  }
+  if (!byzantine.lies.empty() && !options.facts().has_lie_hook)
+    return absl::InvalidArgumentError("lies need the hook Lie, which the protocol does not have");
+  return byzantine.Validate(replicas);
+}
+
+}  // namespace
 
 std::unique_ptr<AnyOptions> AnyOptions::Clone() const {
   std::unique_ptr<AnyOptions> copy = NewDefaults();
@@ -21,7 +44,25 @@ absl::Status Validate(const AnyOptions& options) {
     status = ValidateOutstanding(settings.workload.outstanding, options.facts().most_outstanding);
   const Versions& versions = options.facts().vocabulary.versions;
   if (status.ok() && settings.version != 0) status = ValidateVersion(settings.version, versions);
-  return status.ok() ? options.ValidateCluster() : status;
+  if (status.ok()) status = options.ValidateCluster();
+  return status.ok() ? ValidateByzantine(options) : status;
+}
+
+std::vector<std::uint16_t> ByzantineSizes(const AnyOptions& options) {
+  constexpr std::uint16_t kMinSize = 4;
+  constexpr std::uint16_t kMaxSize = 11;  // 5f + 1, as in fast protocols
+  std::vector<std::uint16_t> sizes;
+  if (!options.facts().supports_byzantine) return sizes;
+  const std::unique_ptr<AnyOptions> sized = options.Clone();
+  int tolerated = 0;
+  for (std::uint16_t size = kMinSize; size <= (sizes.empty() ? 7 : kMaxSize) && sizes.size() < 2;
+       ++size) {
+    sized->SetShape({size, options.facts().has_clients});
+    if (!sized->ValidateCluster().ok() || sized->Budget().byzantine <= tolerated) continue;
+    tolerated = sized->Budget().byzantine;
+    sizes.push_back(size);
+  }
+  return sizes;
 }
 
 }  // namespace stampede

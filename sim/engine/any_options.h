@@ -34,7 +34,8 @@ class AnyOptions {
   virtual const RunSettings& settings() const = 0;
   virtual Shape shape() const = 0;
   ClusterLayout layout() const {
-    return {facts().vocabulary.roles, shape().groups, shape().replicas};
+    return {facts().vocabulary.roles, shape().groups,
+            settings().byzantine.WithTwins(shape().replicas)};
   }
   virtual void SetShape(const Shape& shape) = 0;
   // REQUIRES: `other` are options of the same protocol.
@@ -60,6 +61,10 @@ class AnyOptions {
 
 // Like Validate() in sim/run_options.h.
 absl::Status Validate(const AnyOptions& options);
+
+// The smallest clusters that tolerate one and two Byzantine replicas; empty if the protocol
+// declares none.
+std::vector<std::uint16_t> ByzantineSizes(const AnyOptions& options);
 
 }  // namespace stampede
 

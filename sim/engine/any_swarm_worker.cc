@@ -59,7 +59,7 @@ RunOutcome AnySwarmWorker::Make(std::uint64_t seed, bool may_fork) {
   std::swap(run_->adversary(), idle_[strategy_]);
   const SwarmShape shape = ShapeOf(*options_, settings_);
   adversaries_[strategy_]->Start(seed, shape);
-  run_->Start(options_->settings(), {shape.replicas, shape.clients}, seed);
+  run_->Start(options_->settings(), {options_->shape().replicas, shape.clients}, seed);
   if (forks) KeepTrunk(FamilyOf(strategy, seed));
   return run_->Finish();
 }

@@ -263,6 +263,10 @@ void CheckedRun::Violate(Violation violation) {
     violation.handler = internal::TypeOfInput(world_->cause().packed_name, words);
   }
   const ClusterLayout& layout = world_->nodes().layout();
+  const ByzantineOptions& byzantine = world_->settings().byzantine;
+  for (std::string& line : byzantine.Describe(byzantine.WithoutTwins(layout.replicas())))
+    violation.details.push_back(std::move(line));
+  world_->nodes().liar().Explain(violation);
   violation.summary = layout.WithNames(violation.summary);
   for (std::string& detail : violation.details) detail = layout.WithNames(detail);
   outcome_.violation = std::move(violation);
@@ -313,6 +317,7 @@ RunOutcome CheckedRun::outcome() const {
   outcome.steps = world_->steps();
   outcome.fingerprint = world_->fingerprint();
   outcome.end = world_->now();
+  outcome.lies = world_->nodes().liar().told();
   outcome.undecided = !outcome.violation.has_value() &&
                       (outcome.ending == Ending::kExcused || checks_->undecided());
   checks_->AddNotes(outcome.notes);

@@ -53,7 +53,10 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
   totals.virtual_time = totals.virtual_time + (outcome.end - Time());
   totals.fingerprint += Mix(outcome.seed, outcome.fingerprint);
   const auto& adversary = static_cast<const SeededAdversary&>(run.any_world().adversary().get());
-  const auto& counts = adversary.counts();
+  auto counts = adversary.counts();
+  counts[static_cast<std::size_t>(FaultKind::kTwin)] =
+      run.any_world().settings().byzantine.twins.size();
+  counts[static_cast<std::size_t>(FaultKind::kLie)] = outcome.lies.size();
   std::uint64_t cuts = 0;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     const std::uint64_t count = counts[i];

@@ -360,6 +360,10 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
       Chance(Draw(key, 20), kMillion / 4) ? DrawnValues::kRepeated : DrawnValues::kWithZero;
   run.workload.spares_checkers = run.insist_on_key = true;
   if (run.calm_events == 0) run.exam = DrawExam(Draw(key, 21), settings);
+  if (facts.supports_byzantine) {
+    run.byzantine = DrawByzantine(Draw(key, 22), options.shape().replicas,
+                                  options.Budget().byzantine, run.faults, facts.has_lie_hook);
+  }
   if (load != nullptr) TakeLoad(*load, settings, options);
 }
 
@@ -370,7 +374,7 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
   for (std::size_t i = 0; layout.is_declared() && i < layout.size(); ++i)
     group_budgets.push_back(WithRestartsForWipes(options.GroupBudget(layout[i])));
   return SwarmShape{
-      .replicas = options.shape().replicas,
+      .replicas = settings.byzantine.WithTwins(options.shape().replicas),
       .clients = options.shape().clients,
       .budget = WithRestartsForWipes(options.Budget()),
       .message_types = static_cast<std::uint8_t>(options.facts().vocabulary.messages.size()),
@@ -388,7 +392,9 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
       .sockets = options.facts().has_sockets,
       .upgrades = options.facts().vocabulary.versions.are_several(),
       .wall_clocks = options.facts().has_wall_clock,
-      .spared = options.facts().spared};
+      .spared = options.facts().spared,
+      .twins = settings.byzantine.twins,
+      .has_terms = options.facts().vocabulary.summarizes};
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings) {

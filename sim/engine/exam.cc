@@ -321,7 +321,7 @@ void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
   if (!was_demanded_) return;
   notes.Note(internal::CaveatKind::kExam, "", !sitting_.empty());
   if (world.connectivity().anything_lasts()) return;
-  const ReplicaSet members = world.nodes().NewestMembers(world.up());
+  const ReplicaSet members = world.nodes().NewestMembers(world.up()) - world.nodes().faulty();
   const ReplicaSet recovering = Recovering(world.summaries(), members & world.up());
   // A replica may need the others in order to recover, so more losses than that explain a halt.
   if (checks.halted() && (recovering | (members - world.up())).size() > 1) return;

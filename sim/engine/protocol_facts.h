@@ -40,6 +40,8 @@ struct ProtocolFacts {
   bool has_wall_clock = false;
   const Load* load = nullptr;            // that the user asks for
   const SparedFaults* spared = nullptr;  // one for each replica, if any is spared
+  bool supports_byzantine = false;
+  bool has_lie_hook = false;
 };
 
 namespace internal {
@@ -51,6 +53,21 @@ inline constexpr bool kExamines = requires {
 template <class P>
 inline constexpr bool kHasWallClock = requires {
   requires P::kHasWallClock;
+};
+
+// The harness's client believes one reply, and a Byzantine leader keeps no BoundsOfLeaders.
+template <class P>
+inline constexpr bool kSupportsByzantine =
+    !kHasLayout<P> && !kHasParts<P> && !kHasFiles<P> && !kExamines<P> && !kBoundsLeaders<P> &&
+    requires(const Cluster<P>& cluster) {
+  P::Budget(cluster);
+};
+
+template <class P>
+inline constexpr bool kHasLieHook = requires(const Context<P>& context,
+                                             const typename P::Replica& replica, std::uint64_t bits,
+                                             typename P::Message& message) {
+  P::Lie(context, replica, NodeId(), bits, message);
 };
 
 template <class E>
@@ -92,7 +109,9 @@ inline constexpr ProtocolFacts kFactsOf = {
     .syncs_fail = kSyncsFail<P>,
     .has_sockets = kHasSockets<P>,
     .has_harness = internal::kExamines<P>,
-    .has_wall_clock = internal::kHasWallClock<P>};
+    .has_wall_clock = internal::kHasWallClock<P>,
+    .supports_byzantine = internal::kSupportsByzantine<P>,
+    .has_lie_hook = internal::kHasLieHook<P>};
 
 }  // namespace stampede
 

@@ -86,7 +86,7 @@ bool WhoMustProgress::IsPromised(const Scene& scene, ReplicaSet returning) {
   const std::size_t replicas = nodes.slots().replicas;
   Connectivity connectivity;
   FindConnectivity(scene, connectivity);
-  connectivity.SetRunning(NotPaused(scene.up | returning, scene.faults));
+  connectivity.SetRunning(NotPaused(scene.up | returning, scene.faults) - nodes.faulty());
   const ReplicaSet recovering =
       Recovering(nodes.summaries(), scene.up) | (ReplicaSet::First(replicas) - scene.up);
   const ReplicaSet core =
@@ -116,7 +116,7 @@ void WhoMustProgress::Heal(const Scene& scene) {
 }
 
 void WhoMustProgress::NoteRunning(const Scene& scene) {
-  connectivity_.SetRunning(NotPaused(scene.up, scene.faults));
+  connectivity_.SetRunning(NotPaused(scene.up, scene.faults) - scene.nodes.faulty());
 }
 
 void WhoMustProgress::ExcuseClients(const Scene& scene, AnyWorkload& workload) {

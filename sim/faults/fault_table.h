@@ -60,6 +60,8 @@ enum class FaultKind : std::uint8_t {
   kHungDisk = 42,
   kLastingStop = 43,
   kLastingHungDisk = 44,
+  kTwin = 45,
+  kLie = 46,
 };
 
 namespace internal {
@@ -76,6 +78,9 @@ enum class FaultNeeds : std::uint8_t {
   kThreads,
   kActions,
   kServers,
+  // Only pure steps have these.
+  kByzantine,
+  kLieHook,
 };
 enum class FaultImpact : std::uint8_t {
   kPartial,    // the node or link still does some of its work
@@ -243,6 +248,10 @@ inline constexpr auto kFaultTable = [] {
        "after healing, a server's processes stay stopped", &NodeFaults::stopped},
       {kLastingHungDisk, "lasting-hung-disk", kServers, kPermanent, kNoCause,
        "after healing, a server's syncs block permanently", &NodeFaults::disk_hung},
+      {kTwin, "twin", kByzantine, kPartial, kCause,
+       "a Byzantine replica runs twice under one identity, and so contradicts itself", kNoField},
+      {kLie, "lie", kLieHook, kPartial, kCause,
+       "a Byzantine replica sends a message that the protocol's Lie hook has changed", kNoField},
   });
   // clang-format on
 }();

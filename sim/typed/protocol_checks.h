@@ -28,7 +28,10 @@ class ProtocolChecks : public Base {
     Refresh();
   }
   bool CheckAfterStep(const AnyWorld& world) final {
-    const bool holds = checks_.CheckAfterStep(Nodes::Observe(world));
+    const Observation<P>& seen = Nodes::Observe(world);
+    const bool is_faulty =
+        internal::kSupportsByzantine<P> && world.nodes().IsFaulty(world.nodes().turn().node);
+    const bool holds = is_faulty ? CheckDeadlines(seen) : checks_.CheckAfterStep(seen);
     Refresh();
     return holds;
   }
@@ -111,6 +114,11 @@ class ProtocolChecks : public Base {
 
  private:
   using Nodes = ProtocolNodes<P>;
+  bool CheckDeadlines([[maybe_unused]] const Observation<P>& seen) {
+    if constexpr (requires { checks_.CheckDeadlines(seen); }) return checks_.CheckDeadlines(seen);
+    return true;
+  }
+
   Checks checks_;
 };
 

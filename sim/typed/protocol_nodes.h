@@ -18,6 +18,7 @@
 #include "stampede/core/protocol.h"
 #include "stampede/core/show.h"
 #include "stampede/core/wire/older.h"
+#include "stampede/sim/byzantine/steps.h"
 #include "stampede/sim/engine/any_nodes.h"
 #include "stampede/sim/engine/any_world.h"
 #include "stampede/sim/engine/crash_rules.h"
@@ -79,6 +80,8 @@ class ProtocolNodes final : public AnyNodes {
       seen.healed = true;
       seen.clients_done = nodes.workload_.AllDone();
     }
+    if (nodes.has_faulty()) [[unlikely]]
+      nodes.HideFaulty(seen);
     return seen;
   }
   // The nodes as they are now, with the input and effects of the latest step.
@@ -89,6 +92,7 @@ class ProtocolNodes final : public AnyNodes {
     seen.node = world.latest_node();
     seen.before = seen.node.is_client() ? ReplicaSummary() : nodes.summaries_[seen.node.index()];
     seen.crashed = !world.is_latest_node_up();
+    if (nodes.has_faulty()) nodes.HideFaulty(seen);
     return seen;
   }
 
@@ -98,7 +102,7 @@ class ProtocolNodes final : public AnyNodes {
     const Cluster<P>& cluster = options_.cluster =
         static_cast<const RunOptions<P>&>(options).cluster;
     StartWith({cluster.replicas, cluster.clients}, options, options_);
-    layout_ = cluster.layout();
+    layout_ = internal::kUnsizedLayout<P>.Sized(cluster.groups, slots_.replicas);
     if constexpr (kHasSeveralVersions)
       versions_.assign(slots_.nodes(), facts().vocabulary.versions.newest);
     replicas_.clear();
@@ -129,7 +133,7 @@ class ProtocolNodes final : public AnyNodes {
     auto* receive =
         std::get_if<stampede::Receive<P>>(&input_.event);  // most steps follow a delivery
     if (receive == nullptr) receive = &input_.event.template emplace<stampede::Receive<P>>();
-    receive->from = from;
+    receive->from = IdentityOf(from);
     receive->message = std::move(network_.body(body));
     if constexpr (kHasSeveralVersions) HideNewerFields(receive->message);
     Step();
@@ -295,7 +299,8 @@ class ProtocolNodes final : public AnyNodes {
   using AnyNodes::WithinFaultModel;
   bool WithinFaultModel(const ReplicaLosses& losses,
                         const internal::Reports& reports) const override {
-    return stampede::WithinFaultModel<P>(options_.cluster, replicas_, losses, reports);
+    return stampede::WithinFaultModel<P>(options_.cluster, WithoutTwins(replicas_), losses,
+                                         reports);
   }
   int Rots() const override {
     if constexpr (kHasFiles<P>) return BudgetOf<P>(options_.cluster).rots;
@@ -314,10 +319,12 @@ class ProtocolNodes final : public AnyNodes {
     return Timeout();
   }
   ReplicaSet NewestMembers(ReplicaSet up) const override {
-    return stampede::NewestMembers<P>(options_.cluster, replicas_, summaries_, up);
+    return stampede::NewestMembers<P>(options_.cluster, WithoutTwins(replicas_), summaries_,
+                                      up - faulty_);
   }
   ReplicaSet CanProgress(ReplicaSet members, const Connectivity& connectivity) const override {
-    return stampede::CanProgress<P>(options_.cluster, members, connectivity, summaries_);
+    return stampede::CanProgress<P>(options_.cluster, members, connectivity,
+                                    WithoutTwins(summaries_));
   }
   ReplicaSet NeededByClients(ReplicaSet progressing, ReplicaSet leaders) const override {
     return stampede::NeededByClients<P>(options_.cluster, progressing, leaders);
@@ -366,6 +373,7 @@ class ProtocolNodes final : public AnyNodes {
     Seen& operator=(const Seen&) = delete;
     ~Seen() = default;
     std::optional<Observation<P>> value;
+    Effects<P> honest_effects;  // see HideFaulty()
   };
 
   static Item ItemOf(std::uint32_t index) {
@@ -373,8 +381,49 @@ class ProtocolNodes final : public AnyNodes {
     item.index = index;
     return item;
   }
+  bool has_faulty() const { return internal::kSupportsByzantine<P> && !faulty_.empty(); }
+  NodeId IdentityOf(NodeId node) const {
+    if (!has_faulty()) [[likely]]
+      return node;
+    return options_.byzantine.IdentityOf(node, options_.cluster.replicas);
+  }
+  template <class T>
+  std::span<const T> WithoutTwins(const std::vector<T>& all) const {
+    return {all.data(), options_.cluster.replicas};
+  }
+  // Invariants know no twins. To them, a Byzantine step is an honest one in which nothing happens.
+  [[gnu::noinline]] void HideFaulty([[maybe_unused]] Observation<P>& seen) const {
+    if constexpr (internal::kSupportsByzantine<P>) {
+      seen.up = seen.up - twins_;
+      if (IsFaulty(turn_.node)) {
+        seen.node = *seen.honest().begin();
+        seen.before = seen.summary();
+        return seen_.honest_effects.Clear();
+      }
+      seen_.honest_effects = effects_;
+      internal::EraseSendsBeyond(options_.cluster.replicas, slots_.clients, seen_.honest_effects);
+    }
+  }
+  [[gnu::noinline]] void ApplyByzantineFaults([[maybe_unused]] NodeId id) {
+    if constexpr (internal::kSupportsByzantine<P>) {
+      if (IsFaulty(id)) {
+        // A twin hears answers to what it never asked, so its assertions may fail.
+        if (has_failed()) effects_.Clear();
+        internal::EraseSendsBeyond(options_.cluster.replicas, slots_.clients, effects_);
+        if constexpr (internal::kHasLieHook<P>) {
+          turn_.position->EnterStep();
+          if (!turn_.healed)
+            internal::TellLies(options_.byzantine, ContextOf(id), id, replicas_[id.index()],
+                               turn_.position->step, liar_, effects_);
+          turn_.position->LeaveStep();
+        }
+      }
+      internal::SendToTwins(options_.byzantine, options_.cluster.replicas, id, effects_);
+    }
+  }
+
   Context<P> ContextOf(NodeId id) const {
-    Context<P> context(options_.cluster, id);
+    Context<P> context(options_.cluster, IdentityOf(id));
     if constexpr (kHasSeveralVersions) context.version = versions_[slots_.SlotOf(id)];
     return context;
   }
@@ -412,20 +461,20 @@ class ProtocolNodes final : public AnyNodes {
     if (!text.empty()) effects_.Log("{}", text);
   }
   [[gnu::cold, gnu::noinline]] void BeginObserving() const {
-    seen_.value.emplace(
-        Observation<P>{.cluster = options_.cluster,
-                       .step = 0,
-                       .now = {},
-                       .node = {},
-                       .input = input_,
-                       .effects = effects_,
-                       .replicas = replicas_,
-                       .summaries = summaries_,
-                       .before = {},
-                       .up = {},
-                       .clients = clients_,
-                       .disks = std::span<const Durable>(durable_).first(replicas_.size()),
-                       .restarted = restarted_});
+    seen_.value.emplace(Observation<P>{.cluster = options_.cluster,
+                                       .step = 0,
+                                       .now = {},
+                                       .node = {},
+                                       .input = input_,
+                                       .effects = has_faulty() ? seen_.honest_effects : effects_,
+                                       .replicas = WithoutTwins(replicas_),
+                                       .summaries = WithoutTwins(summaries_),
+                                       .before = {},
+                                       .up = {},
+                                       .clients = clients_,
+                                       .disks = WithoutTwins(durable_),
+                                       .restarted = restarted_,
+                                       .byzantine = options_.byzantine.replicas});
   }
 
   // Takes the step of `input_`, whose event is set.
@@ -438,6 +487,8 @@ class ProtocolNodes final : public AnyNodes {
       BeginObserving();
     const NodeId id = seen_.value->node = turn_.node;
     id.is_client() ? StepClient(id) : StepReplica(id);
+    if (has_faulty()) [[unlikely]]
+      ApplyByzantineFaults(id);
     if constexpr (kHasSeveralVersions) {
       for (const Item& item : effects_.items()) {
         if (item.kind == EffectKind::kSend) HideNewerFields(effects_.message(item));

@@ -51,7 +51,16 @@ class ProtocolOptions final : public AnyOptions {
     if constexpr (requires { P::TakeLoad(options_.cluster); }) P::TakeLoad(options_.cluster);
   }
   absl::Status ValidateCluster() const override {
-    return stampede::ValidateCluster<P>(options_.cluster);
+    absl::Status status = stampede::ValidateCluster<P>(options_.cluster);
+    // Without the budget, a protocol may use that name for something else.
+    if constexpr (internal::kNames_Lie<P> && !internal::kHasLieHook<P>) {
+      if (status.ok() && Budget().byzantine > 0) {
+        return absl::InvalidArgumentError(
+            "Lie must be static void Lie(const Context<P>&, const Replica&, NodeId to, "
+            "std::uint64_t bits, Message&)");
+      }
+    }
+    return status;
   }
   absl::StatusOr<Duration> LivenessBound(Duration latency) const override {
     return LivenessBoundOf<P>(options_.cluster, latency);

@@ -96,6 +96,9 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
   if (const std::uint16_t only = protocol.vocabulary().only_replicas;
       only != 0 && !choices.exact_replicas) {
     sizes += ", replicas " + std::to_string(only);
+  } else if (const auto byzantine = protocol.byzantine_sizes();
+             !byzantine.empty() && !choices.exact_replicas) {
+    sizes += ", replicas " + absl::StrJoin(byzantine, ",");
   } else if (roles.empty() || choices.exact_replicas) {
     sizes += ", replicas " + absl::StrJoin(choices.replicas, ",");
   }

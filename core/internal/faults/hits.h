@@ -55,6 +55,8 @@ inline void ReportHit(const FaultHit& hit) {
 
 // Reports a hit on the node that is taking a step.
 void ReportHitInStep(FaultHit::Kind kind, std::string_view site = {});
+// How many of those this thread has reported, in all of its runs. Adversaries aim at a change.
+std::uint64_t CountHitsInSteps(FaultHit::Kind kind);
 
 }  // namespace stampede::internal
 

@@ -7,10 +7,14 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/replay/driver/applicable_faults.h"
+#include "stampede/scenarios/internal/byzantine_json.h"
 
 namespace stampede::internal {
 
 void IneffectiveSteps::AddRun(const ScenarioResult& run) {
+  for (const MessageLie& lie : run.run.lies) {
+    if (std::ranges::count(told_, lie) == 0) told_.push_back(lie);
+  }
   if (!in_all_runs_.has_value()) in_all_runs_ = run.ineffective;
   const auto is_before = [](const IneffectiveStep& a, const IneffectiveStep& b) {
     return std::pair(a.step, a.item) < std::pair(b.step, b.item);
@@ -24,7 +28,15 @@ void IneffectiveSteps::Report(const scenario::Scenario& scenario, const Protocol
                               ScenarioFileResult& result) const {
   result.idle.clear();
   result.explains_idle = true;
-  if (!in_all_runs_.has_value() || in_all_runs_->empty()) return;
+  if (!in_all_runs_.has_value()) return;
+  for (const MessageLie& lie : scenario.byzantine.lies) {
+    if (std::ranges::count(told_, lie) > 0) continue;
+    result.failure = "a lie was never told: " + JsonLine(LieToJson(lie)) +
+                     ". Either no such message was sent before healing, or the protocol's hook Lie "
+                     "never makes that change";
+    return;
+  }
+  if (in_all_runs_->empty()) return;
   const auto add_once = [](std::vector<std::string>& list, const std::string& text) {
     if (list.empty() || list.back() != text) list.push_back(text);
   };

@@ -23,6 +23,7 @@ class IneffectiveSteps {
               ScenarioFileResult& result) const;
 
  private:
+  std::vector<MessageLie> told_;  // in some run
   std::optional<std::vector<IneffectiveStep>> in_all_runs_;
 };
 

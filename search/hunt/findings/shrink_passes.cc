@@ -13,6 +13,7 @@
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/shrink/drops_as_cuts.h"
+#include "stampede/replay/shrink/fewer_liars.h"
 #include "stampede/replay/shrink/walk_search.h"
 
 namespace stampede::internal {
@@ -43,13 +44,26 @@ void ReduceTimed(Shrinker& shrinker) {
   shrinker.Offer(shrinker.Reduce(shrinker.best_timed().scenario));
 }
 
+// Finding the bits of a stated lie costs more than the rest of a run, so this comes first.
+void RemoveLiars(Shrinker& shrinker) {
+  Shrunk best = shrinker.best();
+  const bool is_better = scenario::edits::RemoveByzantineFaults(best.scenario, [&](Scenario fewer) {
+    if (fewer == best.scenario || shrinker.budget().IsStopped() || !shrinker.Fails(fewer))
+      return false;
+    best.scenario = std::move(fewer);
+    return true;
+  });
+  if (is_better) shrinker.Offer(std::move(best));
+}
+
 void FinishBest(Shrinker& shrinker) {
   if (!shrinker.best().finished) shrinker.Offer(shrinker.Reduce(shrinker.best().scenario));
 }
 
 constexpr ShrinkPass kPassesOfWalk[] = {{ReduceSchedule, ShrinkPass::kThisProcess, 1}};
 constexpr ShrinkPass kPassesOfSprint[] = {{ReduceTimed, ShrinkPass::kOutcomes, 1}};
-constexpr ShrinkPass kPassesOfAnyRun[] = {{ReplaceDropsWithCuts, ShrinkPass::kThisProcess, 1},
+constexpr ShrinkPass kPassesOfAnyRun[] = {{RemoveLiars, ShrinkPass::kOutcomes, 1},
+                                          {ReplaceDropsWithCuts, ShrinkPass::kThisProcess, 1},
                                           {ReduceSchedule, ShrinkPass::kThisProcess, 1},
                                           {FinishBest, ShrinkPass::kOutcomes, 1}};
 
@@ -239,6 +253,7 @@ void AddMargins(Shrinker& shrinker) {
 }
 
 constexpr ShrinkPass kPassesOfSteps[] = {
+    {RemoveLiars, ShrinkPass::kOutcomes, 1},
     {ReplaceDropsWithCuts, ShrinkPass::kThisProcess, 1},
     // The runs of a schedule are the shortest, so there is soon a readable result.
     {ReduceSchedule, ShrinkPass::kThisProcess, 0.25},
@@ -251,6 +266,7 @@ constexpr ShrinkPass kPassesOfSteps[] = {
     {SearchSmallClusters, ShrinkPass::kThisProcess, 0.75},
     {HuntForShorterRun, ShrinkPass::kThisProcess, 0.85},
     {FinishBest, ShrinkPass::kOutcomes, 1},
+    {RemoveLiars, ShrinkPass::kOutcomes, 1},
     {MakeReadable, ShrinkPass::kThisProcess, 1},
     {AddMargins, ShrinkPass::kOutcomes, 1}};
 

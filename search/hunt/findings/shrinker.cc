@@ -17,7 +17,7 @@ namespace stampede::internal {
 // equals a schedule of nine. Three replicas are worth four times the actions of five.
 std::uint64_t ReadingCost(const scenario::Scenario& scenario) {
   const std::uint64_t replicas = scenario.replicas;
-  const std::uint64_t actions = CountActions(scenario);
+  const std::uint64_t actions = CountActions(scenario) + scenario.byzantine.lies.size();
   const std::uint64_t length =
       scenario.manual_timers ? 2 * actions + 4 : std::max(3 * actions + 9, actions + 21);
   return length * replicas * replicas * replicas;

@@ -184,6 +184,16 @@ class HuntCaveats {
     }
   }
 
+  void AddByzantine(const ProtocolDriver& protocol) {
+    const auto had = [this](FaultKind kind) {
+      return totals_.faults[static_cast<std::size_t>(kind)].times > 0;
+    };
+    if (had(FaultKind::kLie)) Add(CaveatKind::kLiesEnd);
+    if (protocol.byzantine_sizes().empty()) return;
+    if (!had(FaultKind::kTwin)) Add(CaveatKind::kNoLiars, {"twin"});
+    if (!had(FaultKind::kLie) && protocol.has_lie_hook()) Add(CaveatKind::kNoLiars, {"lie"});
+  }
+
  private:
   void Add(CaveatKind kind, const std::vector<std::string>& values = {},
            std::vector<std::string> advice = {}) {
@@ -257,6 +267,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     caveats.AddIdle(protocol);
     if (protocol.has_disks()) caveats.AddUnreadDisks();
     caveats.AddIdleTimers(protocol);
+    caveats.AddByzantine(protocol);
     caveats.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :

@@ -14,6 +14,7 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   const auto counts = counts_;
   *this = Walk();
   counts_ = counts;
+  shape_ = shape;
   key_ = phase_key_ = key;
   style_ = DrawWalkStyle(key, shape, world.nodes().facts().vocabulary.summarizes);
   heard_ = NodeId::Client(0);

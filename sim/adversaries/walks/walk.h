@@ -141,6 +141,7 @@ class Walk {
   std::optional<Leap> leap_;
   std::uint64_t last_step_ = 0;
   std::array<std::uint64_t, kFaultKindCount> counts_{};
+  SwarmShape shape_;
 
   std::uint64_t seen_steps_ = 0;
   Time until_;    // the World advances up to here before the next choice

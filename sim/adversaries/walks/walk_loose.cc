@@ -38,7 +38,8 @@ void Walk::Scatter(const AnyWorld& world) {
 // Mostly a bare majority. Quorums are tested hardest where they overlap least, so those that the
 // last broadcast left out often come first.
 ReplicaSet Walk::DrawReceivers(ReplicaSet all, std::uint8_t type, bool sender_votes) {
-  const int majority = sender_votes ? (all.size() + 1) / 2 : all.size() / 2 + 1;
+  const int majority =
+      sender_votes ? std::max(shape_.Quorum(all.size() + 1) - 1, 1) : shape_.Quorum(all.size());
   const std::uint32_t falls_short =
       internal::OneOf(Draw(Mix(key_, 1), type), {0u, kMillion / 2, kMillion / 2});
   // A round that fails leaves late messages behind. They matter only if later rounds succeed.

@@ -159,7 +159,14 @@ void Walk::DrawCircle(const AnyWorld& world, Move move) {
         circle_.Remove(id);
       }
     }
-    int size = members.size() / 2 + 1;
+    int size = shape_.Quorum(members.size());
+    // A replica and its twin have one vote, so a quorum has only one of them.
+    for (const NodeId identity : shape_.twins) {
+      ReplicaSet pair;
+      pair.Add(identity);
+      pair = shape_.WithTwinsOf(pair) - inside;
+      if (!pair.empty()) circle_.Remove(SomeReplicaOf(pair, Next()));
+    }
     // A replica that has lost its memory needs a majority besides itself.
     if (move == Move::kRestart && Flip(kRestartWidensCircle)) {
       ++size;

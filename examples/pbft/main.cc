@@ -1,0 +1,6 @@
+#include "pbft.h"
+#include "stampede/testing/declared_main.h"
+
+int main(int argc, char** argv) {
+  return stampede::Main<Pbft>(argc, argv);
+}

@@ -1,0 +1,15 @@
+// Removes the twins, lies and Byzantine replicas that a failure does not need.
+#ifndef STAMPEDE_REPLAY_SHRINK_FEWER_LIARS_H_
+#define STAMPEDE_REPLAY_SHRINK_FEWER_LIARS_H_
+
+#include "absl/functional/function_ref.h"
+#include "stampede/scenarios/scenario.h"
+
+namespace stampede::scenario::edits {
+
+// `try_candidate` replaces `best` if the candidate still fails. Returns whether it ever did.
+bool RemoveByzantineFaults(const Scenario& best, absl::FunctionRef<bool(Scenario)> try_candidate);
+
+}  // namespace stampede::scenario::edits
+
+#endif  // STAMPEDE_REPLAY_SHRINK_FEWER_LIARS_H_

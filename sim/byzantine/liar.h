@@ -1,0 +1,66 @@
+// Liar decides which messages of Byzantine replicas are changed, and how.
+//
+// A lie belongs to a message's content and link, not to its number. So it survives when the
+// shrinker removes other messages, and a retransmission repeats it.
+#ifndef STAMPEDE_SIM_BYZANTINE_LIAR_H_
+#define STAMPEDE_SIM_BYZANTINE_LIAR_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "stampede/core/internal/value_writer.h"
+#include "stampede/core/violation.h"
+#include "stampede/sim/byzantine/options.h"
+
+namespace stampede::internal {
+
+class Liar {
+ public:
+  Liar();
+  Liar(const Liar&);
+  Liar& operator=(const Liar&);
+  ~Liar();
+
+  struct Message {
+    std::string_view type;
+    NodeId from;
+    NodeId to;
+    std::uint64_t term = 0;  // of the sender
+    std::uint64_t step = 0;
+    // Restores the message, gives it to the hook if there are bits, and returns its fingerprint.
+    absl::FunctionRef<std::uint64_t(std::optional<std::uint64_t> bits)> change;
+    absl::FunctionRef<void(ValueWriter&)> write;
+  };
+  // May change the message. Returns a sentence about the change, or "".
+  std::string Consider(const ByzantineOptions& options, const Message& message);
+
+  // The lies that have changed a message in this run.
+  std::vector<MessageLie> told() const;
+  // Adds the latest of them to a violation.
+  void Explain(Violation& violation) const;
+
+ private:
+  struct Told {
+    MessageLie lie;
+    std::string sentence;
+    std::uint64_t step = 0;
+  };
+
+  std::string Tell(const MessageLie& lie, const Message& message);
+  std::string Note(const MessageLie& lie, const FlatFields& truth, const Message& message);
+  std::optional<std::uint64_t> DrawBits(std::uint64_t salt, const Message& message,
+                                        std::uint64_t content) const;
+
+  std::vector<Told> told_;
+  // By hash of a link and a message: the place of its random lie in told_, if it has one.
+  std::map<std::uint64_t, std::optional<std::size_t>> decided_;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_SIM_BYZANTINE_LIAR_H_
