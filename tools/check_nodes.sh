@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the sources in Python and Go: ruff, mypy, gofmt and go vet.
+# Checks the sources in Python, Go and Rust: ruff, mypy, gofmt, go vet, rustfmt and clippy.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -32,7 +32,7 @@ typed tests/nodes/maelstrom/node.py
 typed tests/nodes/maelstrom/challenges.py
 # Debian's redis-py has no annotations.
 for client in app/cli/templates/binary examples/redis; do typed --disable-error-code import $client/client.py; done
-for client in examples/{etcd,nats,postgresql,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
+for client in examples/{etcd,nats,postgresql,rust-tokio,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
 typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,lint,make_wheel,slowest_tests}.py
 typed tools/bench/findings/*.py
 typed tools/bench/mutants.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
@@ -47,3 +47,17 @@ unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs g
 (cd tests/nodes/binaries/go && go vet .)
 examples/etcd-raft/build.sh vet
 GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/cluster/etcd_load.go
+
+# Debian's Rust, because other versions have other lints. `cargo clippy` would prefer rustup's.
+# Cargo writes a lock file beside the sources, so it gets copies.
+for example in rust-library rust-tokio; do
+  copy=build/rust/$example
+  rm -rf "$copy" && mkdir -p "$copy/.cargo"
+  tar -C "examples/$example" --exclude build --exclude Cargo.lock -c . | tar -C "$copy" -x
+  cp examples/rust-tokio/debian.toml "$copy/.cargo/config.toml"
+  (
+    cd "$copy" && PATH=/usr/bin:$PATH
+    cargo-fmt --all -- --check
+    cargo-clippy clippy --quiet --offline --workspace --target-dir ../target -- -D warnings
+  )
+done

@@ -8,7 +8,7 @@
 # `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
 # `postgresql` installs the database whose histories a test of `make test-nodes` checks.
-# `examples` installs what examples/sqlite and examples/libraft need, and `long` what the other long tests need.
+# `examples` installs what the examples sqlite, libraft and rust-library need, and `long` what the other long tests need.
 # `bench` installs what counts instructions. `ci` installs ccache, and all that `.ci/run` starts with.
 # This is the one place that names what a build needs.
 set -euo pipefail
@@ -22,10 +22,11 @@ package=(debootstrap dpkg-dev file)
 slurm=(slurm-wlm munge procps)
 page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
+rust=(cargo librust-tokio-dev rust-clippy rustfmt)
 nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-etcd-server-dev iproute2 mosquitto
        mypy nats-server nginx-light procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
-       python3-venv redis-server "${wheel[@]}")
+       python3-venv redis-server "${rust[@]}" "${wheel[@]}")
 servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymongo python3-pymysql rabbitmq-server rsync
          zookeeper)
 browser=(chromium fonts-dejavu-core)
@@ -48,9 +49,9 @@ case "${1:-build}" in
   wheel) wanted=("${wheel[@]}") ;;
   cluster) wanted=("${build[@]}" python3 redis-tools) ;;
   etcd) wanted=(etcd-server golang-go golang-etcd-server-dev) ;;
-  examples) wanted=(libraft-dev libsqlite3-dev) ;;
+  examples) wanted=(cargo libraft-dev libsqlite3-dev) ;;
   long) wanted=(git golang-go python3 valgrind) ;;
-  ci) wanted=("${build[@]}" ccache git make python3) ;;
+  ci) wanted=("${build[@]}" "${rust[@]}" ccache git make python3) ;;
   postgresql) wanted=(postgresql python3-psycopg2) ;;
   libraft) wanted=(libraft-dev) ;;
   page) wanted=("${page[@]}") ;;
