@@ -55,6 +55,7 @@ enum class CaveatKind : std::uint8_t {
   kStillRecovering,
   kTooManyRecovering,
   kNoVoterMajority,
+  kNoVotes,
   kNotReady,
   kSilentNode,
   kUnreadAssertion,
@@ -85,8 +86,8 @@ constexpr auto EnumNames(CaveatKind) {
                "idle-check", "unasked-check", "no-restarts", "idle-timer", "no-load", "no-wipe",
                "no-liars", "lies-end", "required", "interrupted", "unfinished-shard", "not-covered",
                "damaged", "exam", "still-recovering", "too-many-recovering", "no-voter-majority",
-               "not-ready", "silent-node", "unread-assertion", "driver", "action", "assertion",
-               "unnamed-message", "refused-call", "ignored-call", "missing-call",
+               "no-votes", "not-ready", "silent-node", "unread-assertion", "driver", "action",
+               "assertion", "unnamed-message", "refused-call", "ignored-call", "missing-call",
                "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
                "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
                "real-cpuid");

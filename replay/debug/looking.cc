@@ -34,11 +34,12 @@ std::string TextOfStep(RunTimeline& timeline, std::uint64_t number,
 
 std::string Debugger::Introduction() const {
   const Recording& recorded = timeline_.recorded();
-  std::string text = source_ + ": " + std::to_string(recorded.outcome.steps) + " steps of " +
-                     std::string(protocol_.name()) + " with " +
-                     std::to_string(recorded.spec.replicas) + " replicas and " +
-                     std::to_string(recorded.spec.clients) +
-                     (recorded.spec.clients == 1 ? " client" : " clients");
+  std::string text =
+      source_ + ": " + std::to_string(recorded.outcome.steps) + " steps of " +
+      std::string(protocol_.name()) + " with " + std::to_string(recorded.spec.replicas) +
+      (recorded.spec.settings.byzantine.twins.empty() ? " replicas and "
+                                                      : " replicas, including twins, and ") +
+      std::to_string(recorded.spec.clients) + (recorded.spec.clients == 1 ? " client" : " clients");
   if (recorded.outcome.violation.has_value()) {
     text += ", which end in a violation of " + recorded.outcome.violation->invariant;
   }

@@ -113,12 +113,14 @@ constexpr CaveatRow kCaveatRows[] = {
      "These nodes were still recovering when a run ended, although all faults had healed: $0.",
      "some nodes did not finish recovering", FromNotes::kWithRun},
     {CaveatKind::kTooManyRecovering, "too many recovering", kNothingFound,
-     "Liveness was not checked in $2, because more nodes were recovering or lost than the fault "
+     "Among the halted runs, liveness was not checked in $2 because more nodes were recovering or lost than the fault "
      "budget allows. A node that needs only its own disk should not report `recovering`.", "",
      FromNotes::kWithRun},
     {CaveatKind::kNoVoterMajority, "no voter majority", kNothingFound,
-     "Liveness was not checked in $2, because no majority of the committed or pending voters was "
+     "Among the halted runs, liveness was not checked in $2 because no majority of the committed or pending voters was "
      "left.", "", FromNotes::kWithRun},
+    {CaveatKind::kNoVotes, "no votes", kNothingFound,
+     "No node reported a `vote`, so durable-term checked only terms.", "", FromNotes::kNeverMet},
     {CaveatKind::kNotReady, "not ready", kNothingFound,
      "After a restart, these servers were still not ready 40 timeouts after the faults had healed: "
      "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},

@@ -302,6 +302,11 @@ class Rechecker {
         "Skipped ", first_.result.idle.size(), " of ", scenario_.steps.size(),
         scenario_.flexible->unknown_names.empty() ? " steps."
                                                   : " steps, besides those with unknown names.");
+    for (const MessageLie& lie : scenario_.byzantine.lies) {
+      if (std::ranges::count(first_.result.run.lies, lie) == 0)
+        absl::StrAppend(&text, " The lie in ", lie.Link(),
+                        " was never told: check the names of its fields.");
+    }
     if (!searched_.empty())
       absl::StrAppend(&text, " Searched ", absl::StrJoin(searched_, ", "), ".");
     for (const auto& [why, stages] : left_out_)

@@ -181,6 +181,17 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
   object.Add("title", run.title);
   object.Add("replicas", run.spec.replicas);
   object.Add("clients", run.spec.clients);
+  if (const ByzantineOptions& byzantine = run.spec.settings.byzantine;
+      !byzantine.replicas.empty()) {
+    std::vector<std::string> captions;
+    for (const NodeId id : ReplicaSet::First(run.spec.replicas)) {
+      const NodeId identity = byzantine.IdentityOf(id, byzantine.WithoutTwins(run.spec.replicas));
+      captions.push_back(identity != id                    ? "twin of " + identity.ToString()
+                         : byzantine.replicas.Contains(id) ? "Byzantine"
+                                                           : "");
+    }
+    object.Add("byzantine", ToJson(captions));
+  }
   object.Add("seed", run.outcome.seed == 0 ? "" : std::to_string(run.outcome.seed));
   object.Add("facts", ToJson(run.facts));
   object.Add("commands", ToJson(run.commands));

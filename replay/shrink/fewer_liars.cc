@@ -1,9 +1,6 @@
 #include "stampede/replay/shrink/fewer_liars.h"
 
 #include <algorithm>
-#include <functional>
-#include <map>
-#include <string>
 #include <utility>
 
 #include "stampede/replay/shrink/scenario_edits.h"
@@ -18,6 +15,16 @@ bool RemoveByzantineFaults(const Scenario& best, absl::FunctionRef<bool(Scenario
     better |= try_candidate(std::move(candidate));
   };
   const ByzantineOptions& byzantine = best.byzantine;
+  if (byzantine.replicas.empty()) return false;
+  // A liar often needs no other fault, and all later tries are then much cheaper.
+  Scenario quiet = best;
+  const auto is_of_schedule = [](const Step& step) {
+    return !std::holds_alternative<Invoke>(step.action) &&
+           !std::holds_alternative<Run>(step.action) &&
+           !std::holds_alternative<Settle>(step.action);
+  };
+  if (!best.manual_delivery && std::erase_if(quiet.steps, is_of_schedule) > 0)
+    better = try_candidate(std::move(quiet));
   for (auto size = std::ssize(byzantine.lies); size > 0; size /= 2) {
     for (auto end = std::ssize(byzantine.lies); end > 0; end -= size) {
       try_with([&](ByzantineOptions& fewer) {
@@ -26,8 +33,15 @@ bool RemoveByzantineFaults(const Scenario& best, absl::FunctionRef<bool(Scenario
       });
     }
   }
-  for (std::uint16_t twin = best.replicas; twin-- > byzantine.WithoutTwins(best.replicas);)
-    better |= try_candidate(WithoutNodes(best, NodeId::Replica(twin), 1));
+  const std::uint16_t identities = byzantine.WithoutTwins(best.replicas);
+  for (std::uint16_t index = best.replicas; index-- > identities;) {
+    const NodeId twin = NodeId::Replica(index);
+    Scenario alone = best;  // the replica itself takes over the lies of its twin
+    for (MessageLie& lie : alone.byzantine.lies) {
+      if (lie.from == twin) lie.from = byzantine.IdentityOf(twin, identities);
+    }
+    better |= try_candidate(WithoutNodes(alone, twin, 1));
+  }
   for (const NodeId id : ReplicaSet(byzantine.replicas)) {
     if (std::ranges::count(byzantine.twins, id) +
             std::ranges::count(byzantine.lies, id, &MessageLie::from) ==
@@ -51,17 +65,15 @@ bool RemoveByzantineFaults(const Scenario& best, absl::FunctionRef<bool(Scenario
   // A lie that states fewer fields survives the removal of operations, and later edits of the code.
   constexpr std::size_t kFewLies = 8;
   for (std::size_t i = 0; i < byzantine.lies.size() && byzantine.lies.size() <= kFewLies; ++i) {
-    try_with([i](ByzantineOptions& plain) { plain.lies[i].with.clear(); });
-    for (const auto fields : {&MessageLie::with, &MessageLie::says}) {
-      // A signature alone also identifies the lie, but tells a reader nothing.
-      std::multimap<std::size_t, std::string, std::greater<>> longest_first;
-      for (const auto& [path, value] : byzantine.lies[i].*fields)
-        longest_first.emplace(value.size(), path);
-      for (const auto& field : longest_first) {
-        if ((byzantine.lies[i].*fields).size() > 1)
-          try_with([&](ByzantineOptions& plain) { (plain.lies[i].*fields).erase(field.second); });
-      }
-    }
+    // A long value is probably a digest or a signature, which the hook derives from the short ones.
+    constexpr std::size_t kMaxPlainSize = 6;
+    const auto is_long = [](const auto& field) { return field.second.size() > kMaxPlainSize; };
+    if (!std::ranges::all_of(byzantine.lies[i].says, is_long))
+      try_with([&](ByzantineOptions& plain) { std::erase_if(plain.lies[i].says, is_long); });
+    try_with([&](ByzantineOptions& plain) { plain.lies[i].with.clear(); });
+    try_with([&](ByzantineOptions& plain) { std::erase_if(plain.lies[i].with, is_long); });
+    for (const auto& field : FlatFields(byzantine.lies[i].with))
+      try_with([&](ByzantineOptions& plain) { plain.lies[i].with.erase(field.first); });
   }
   return better;
 }

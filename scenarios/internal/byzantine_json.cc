@@ -1,5 +1,6 @@
 #include "stampede/scenarios/internal/byzantine_json.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -74,8 +75,10 @@ void ReadLies(ObjectReader& fields, const Vocabulary& vocabulary, scenario::Scen
       return fields.ReportError(absl::InvalidArgumentError(
           keys.where() +
           R"(: a lie needs "says", and a "message" such as "Prepare r0->r2" or )"
-          R"("Prepare r0->*", between nodes of the cluster. Select among such messages by "with")"));
+          R"("Prepare r0->*", from a replica (clients are honest). Select among those by "with")"));
     }
+    if (scenario.flexible.has_value() && std::ranges::count(vocabulary.messages, lie.type) == 0)
+      scenario.flexible->unknown_names.push_back(lie.type);
     lie.from = *message.from;
     lie.to = message.to;
     byzantine.replicas.Add(byzantine.IdentityOf(lie.from, receivers.replicas));

@@ -165,8 +165,8 @@ std::string Liar::Note(const MessageLie& lie, const FlatFields& truth, const Mes
                     path + " " + value + (old == truth.end() ? "" : " instead of " + old->second));
   }
   constexpr std::size_t kMaxShown = 4;
-  std::string sentence =
-      message.from.ToString() + " lies to " + message.to.ToString() + " in " + lie.type;
+  std::string sentence = message.from.ToString() + " lies to " +
+                         (lie.to.has_value() ? lie.to->ToString() : "all") + " in " + lie.type;
   std::size_t shown = 0;
   for (const auto& [depth, change] : changes) {
     if (shown++ < kMaxShown) sentence += (shown == 1 ? ": " : ", ") + change;

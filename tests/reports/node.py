@@ -24,7 +24,7 @@ class Node(stampede.Node):
     def tick(self):
         self.env.broadcast("Ask", self.recovering)
         if self.case != "log-asks-once":
-            self.env.set_timer("timer", 0.05)
+            self.env.set_timer("timer", 0.1)
         self.report()
 
     def on_message(self, message):
@@ -59,7 +59,7 @@ class Node(stampede.Node):
 
     def report(self):
         self.env.report(term=self.term, vote=self.vote, leading=self.env.id == 0)
-        self.env.report(recovering=self.recovering, serving=not self.recovering)
+        self.env.report(recovering=self.recovering)
         self.env.report(committed=self.committed)
         if self.topic == "voters" and self.case != "voters-are-not-reported":
             self.env.report(voters=VOTERS, pending_voters=PENDING)

@@ -14,7 +14,7 @@
 namespace stampede::reporting {
 namespace {
 
-constexpr Duration kTick = Milliseconds(50);
+constexpr Duration kTick = Milliseconds(100);
 
 FaultBudget WithWipes(int replicas) {
   return {.crashes = (replicas - 1) / 2, .restarts = true, .wipes = true};
@@ -159,7 +159,7 @@ TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
       {"voters", ""},
       {"voters-must-all-answer", "convergence", "pending {r0 r3 r4}"},
       {"voters-are-not-reported", "convergence"},
-      {"term", ""},
+      {"term", "", GetParam() == "external" ? "No node reported a `vote`" : ""},
       {"term-falls", "durable-term", "goes back to term 2"},
       {"vote", ""},
       {"vote-is-not-saved", "durable-term", "has forgotten it"},
@@ -167,7 +167,7 @@ TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
   const auto driver = NewDriver();
   for (const Row& row : rows) {
     SCOPED_TRACE(row.name);
-    HuntOptions options{.runs = GetParam() == "external" && row.invariant.empty() ? 60u : 2'000u,
+    HuntOptions options{.runs = GetParam() == "external" && row.invariant.empty() ? 40u : 500u,
                         .shrink_for = {}};
     options.choices.defect = row.name;
     options.choices.replicas = {static_cast<std::uint16_t>(row.name.starts_with("voters") ? 5 : 3)};

@@ -32,8 +32,8 @@ void IneffectiveSteps::Report(const scenario::Scenario& scenario, const Protocol
   for (const MessageLie& lie : scenario.byzantine.lies) {
     if (std::ranges::count(told_, lie) > 0) continue;
     result.failure = "a lie was never told: " + JsonLine(LieToJson(lie)) +
-                     ". Either no such message was sent before healing, or the protocol's hook Lie "
-                     "never makes that change";
+                     ". Either a field is misspelt, or that node sent no such message before "
+                     "healing, or the hook Lie never makes that change";
     return;
   }
   if (in_all_runs_->empty()) return;

@@ -20,6 +20,7 @@ export interface Run {
   protocol: string; // the protocol's name
   title: string; // the protocol's display name
   replicas: number;
+  byzantine?: string[]; // by replica: 'Byzantine', 'twin of r0', or '' if it is honest
   clients: number;
   seed: string; // "" where there is none
   facts: Fact[]; // configuration and settings, non-default values first

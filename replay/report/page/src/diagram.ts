@@ -145,7 +145,7 @@ export class Diagram {
         'div',
         {class: blamed.has(node) ? 'head blamed' : 'head'},
         this.model.names[node],
-        h('small', {}, blamed.has(node) ? (node !== violation?.node ? '\u2717 involved' : this.model.isReplica(node) ? '\u2717 violates' : '\u2717 sees it') : this.model.caption(node)),
+        h('small', {}, blamed.has(node) && !this.model.run.byzantine?.[node] ? (node !== violation?.node ? '\u2717 involved' : this.model.isReplica(node) ? '\u2717 violates' : '\u2717 sees it') : this.model.caption(node)),
       );
       head.style.left = `${lanes.x(node) - lanes.spacing / 2}px`;
       head.style.width = `${lanes.spacing}px`;

@@ -110,7 +110,7 @@ export class RunModel {
   // The word below a node's name. A server shows its id, which scenarios and violations use.
   caption(node: number): string {
     if (!this.isReplica(node)) return 'client';
-    if (!this.ofBinaries) return 'replica';
+    if (!this.ofBinaries) return this.run.byzantine?.[node] || 'replica';
     return this.names[node] === this.ids[node] ? 'server' : this.ids[node];
   }
   guilty(): number {

@@ -28,7 +28,9 @@ function opening(model: RunModel): string {
     const servers = model.names.slice(0, run.replicas).map((name, node) => (name === model.ids[node] ? name : `${name} (${model.ids[node]})`));
     return `${run.title || run.protocol} runs${clients} on ${many(run.replicas, 'server')}: ${list(servers)}.`;
   }
-  return `${capital(replicas)} ${run.replicas === 1 ? 'runs' : 'run'} ${run.title || run.protocol}${clients}.`;
+  const liars = (run.byzantine ?? []).flatMap((what, node) => (what ? [`${model.names[node]} (${what})`] : []));
+  const faulty = liars.length > 0 ? ` They include ${list(liars)}.` : '';
+  return `${capital(replicas)} ${run.replicas === 1 ? 'runs' : 'run'} ${run.title || run.protocol}${clients}.${faulty}`;
 }
 
 function group(model: RunModel, first: number, size: number, word: string): string {
@@ -224,7 +226,8 @@ export class Story {
   private addEnd(): void {
     const {violation} = this.model.run;
     if (!violation) return;
-    const details = violation.details.length > 0 ? ` ${violation.details.slice(0, 4).map(capital).join('. ')}.` : '';
+    const shown = this.model.run.byzantine ? violation.details : violation.details.slice(0, 4); // lies come last
+    const details = shown.length > 0 ? ` ${shown.map(capital).join('. ')}.` : '';
     this.sentences.push({
       step: violation.step,
       place: violation.step,
