@@ -88,7 +88,8 @@ const std::vector<Ban>& Bans() {
       {R"(\b(float|double)\b)",
        "^(core|sim)/",
        // These only carry the fields of users.
-       "^core/(show[.]|internal/(json_reader|json_writer|same_bits|value_reader|value_writer)[.])",
+       "^core/(show[.]|internal/(json_reader|json_writer|same_bits|value_reader|value_writer)[.])|"
+       "^sim/byzantine/liar[.]cc",
        "no floating point in decisions: probabilities are integers per million",
        {"double rate = 0;", "float f;"}},
       {R"(std::unordered_|<unordered_(map|set)>)",

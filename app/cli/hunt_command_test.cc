@@ -40,7 +40,8 @@ TEST(HuntCommand, WhatNeverHappenedIsShownAsNever) {
 TEST(HuntCommand, WhatIsRequiredAndNeverCameUpFailsTheHunt) {
   const std::string hunt = "hunt abd --runs 1 --seed 1 --events 1 ";
   EXPECT_THAT(Stampede(hunt).out,
-              testing::ContainsRegex("^Hunting [^\n]*\n(The check [^\n]*\n)*Never covered: "));
+              testing::ContainsRegex(
+                  "^Hunting [^\n]*\n((The check|Standard checks) [^\n]*\n)*Never covered: "));
   const Result all = Stampede(hunt + "--require all");
   EXPECT_EQ(all.code, 5) << all.out;
   EXPECT_THAT(all.err, HasSubstr("required, but never reached: client restarted"));

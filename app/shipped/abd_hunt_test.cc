@@ -44,8 +44,7 @@ TEST(AbdHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   EXPECT_GE(result.totals.fewest_events, 2'000u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     if (const auto kind = static_cast<FaultKind>(i);
-        IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack ||
-        kind == FaultKind::kStall || kind == FaultKind::kAction || IsOfServers(kind))
+        stampede::internal::RowOf(kind).needs > stampede::internal::FaultNeeds::kDisk)
       continue;
     if (static_cast<FaultKind>(i) == FaultKind::kLastingLoss) continue;  // the swarm has none
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));

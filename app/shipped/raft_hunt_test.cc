@@ -53,8 +53,7 @@ TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   EXPECT_GE(result.totals.fewest_events, 32u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     if (const auto kind = static_cast<FaultKind>(i);
-        IsOfFiles(kind) || kind == FaultKind::kUpgrade || kind == FaultKind::kClockSetBack ||
-        kind == FaultKind::kStall || kind == FaultKind::kAction || IsOfServers(kind))
+        stampede::internal::RowOf(kind).needs > stampede::internal::FaultNeeds::kDisk)
       continue;
     EXPECT_GT(result.totals.faults[i].runs, 0u) << EnumName(static_cast<FaultKind>(i));
   }

@@ -1,6 +1,6 @@
 // The invariants of PBFT. Stampede shows them only the steps of honest replicas and of clients.
-#ifndef PBFT_INVARIANTS_H_
-#define PBFT_INVARIANTS_H_
+#ifndef STAMPEDE_EXAMPLES_PBFT_INVARIANTS_H_
+#define STAMPEDE_EXAMPLES_PBFT_INVARIANTS_H_
 
 #include <map>
 #include <string>
@@ -51,4 +51,4 @@ struct stampede::InvariantsOf<Pbft> {
   using Type = InvariantSet<Pbft, LogAgreement<Pbft>, StateAgreement<Pbft>, Linearizability<Pbft>>;
 };
 
-#endif  // PBFT_INVARIANTS_H_
+#endif  // STAMPEDE_EXAMPLES_PBFT_INVARIANTS_H_

@@ -1,7 +1,7 @@
 // The messages of PBFT. Section numbers are those of Castro and Liskov, "Practical Byzantine Fault
 // Tolerance" (OSDI 1999).
-#ifndef PBFT_MESSAGES_H_
-#define PBFT_MESSAGES_H_
+#ifndef STAMPEDE_EXAMPLES_PBFT_MESSAGES_H_
+#define STAMPEDE_EXAMPLES_PBFT_MESSAGES_H_
 
 #include <cstdint>
 #include <string>
@@ -123,4 +123,4 @@ struct Executed {
 
 }  // namespace pbft
 
-#endif  // PBFT_MESSAGES_H_
+#endif  // STAMPEDE_EXAMPLES_PBFT_MESSAGES_H_

@@ -1,6 +1,6 @@
 // PBFT: 3f + 1 replicas keep a sum, although f of them may lie. replica.cc has the protocol.
-#ifndef PBFT_PBFT_H_
-#define PBFT_PBFT_H_
+#ifndef STAMPEDE_EXAMPLES_PBFT_PBFT_H_
+#define STAMPEDE_EXAMPLES_PBFT_PBFT_H_
 
 #include <algorithm>
 #include <cstdint>
@@ -131,4 +131,4 @@ struct Pbft {
   static bool ReadsOnly(const Operation&) { return false; }
 };
 
-#endif  // PBFT_PBFT_H_
+#endif  // STAMPEDE_EXAMPLES_PBFT_PBFT_H_

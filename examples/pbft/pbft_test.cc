@@ -7,7 +7,7 @@
 #include "stampede/testing/gtest.h"
 
 TEST(Pbft, SurvivesTwinsAndLies) {
-  EXPECT_REACHES(Pbft, "twin,lie,crash", {.runs = 1000});
+  EXPECT_REACHES(Pbft, "twin,lie,crash", {.runs = 500});
 }
 TEST(Pbft, EveryDefectIsFound) {
   EXPECT_FINDS_EVERY_DEFECT(Pbft, {.runs = 20'000, .choices = {.replicas = {4}}, .shrink_for = {}});

@@ -58,23 +58,6 @@ void AddUntriedUpgrades(const SeededRuns& runs, std::vector<Caveat>& caveats) {
   if (!why.empty()) caveats.push_back(MakeCaveat(CaveatKind::kNoUpgrade, {why}));
 }
 
-void AddChecksThatAreOff(const ProtocolDriver& protocol, std::vector<Caveat>& caveats) {
-  if (StepsAreOpaque(protocol.vocabulary())) return;  // binaries cannot report
-  const std::vector<InvariantInfo> invariants = protocol.invariants();
-  const auto has = [&](std::string_view name) {  // a part puts its name in front
-    return std::ranges::any_of(invariants,
-                               [name](auto& info) { return info.name.ends_with(name); });
-  };
-  std::vector<std::string> off;
-  if (!has("election-safety")) off.emplace_back("election-safety (term, leading)");
-  if (!has("durable-term")) off.emplace_back("durable-term (term, vote)");
-  if (!has(kConvergenceName)) off.emplace_back("convergence (committed, recovering)");
-  if (!has("log-agreement") && !has("same-commands"))
-    off.push_back(Hint("log-agreement (the log)", "same-commands (execute)"));
-  if (!off.empty())
-    caveats.push_back(MakeCaveat(CaveatKind::kChecksOff, {absl::StrJoin(off, ", ")}));
-}
-
 Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
   Caveat caveat = MakeCaveat(CaveatKind::kAnswersUnchecked);
   if (!protocol.judges().empty()) {  // the user has disabled them
@@ -169,7 +152,6 @@ std::vector<Caveat> CaveatsOf(const SeededRuns& runs) {
     AddUnjudgedBounds(runs, caveats);
   }
   AddUntriedUpgrades(runs, caveats);
-  AddChecksThatAreOff(runs.protocol(), caveats);
 
   return caveats;
 }

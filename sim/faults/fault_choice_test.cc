@@ -103,6 +103,7 @@ INSTANTIATE_TEST_SUITE_P(Every, FaultKindTest, testing::ValuesIn([] {
                              // faults_hunt_test.cc and tests/nodes have those.
                              if (!IsOfCrashedFiles(kind) && kind != FaultKind::kUpgrade &&
                                  kind != FaultKind::kStall && kind != FaultKind::kAction &&
+                                 kind != FaultKind::kTwin && kind != FaultKind::kLie &&
                                  !IsOfServers(kind))
                                kinds.push_back(kind);
                            }

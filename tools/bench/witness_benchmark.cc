@@ -64,6 +64,9 @@ struct Logged {
   static LoggedOperation OperationAt(const Replica& replica, std::uint64_t position) {
     return replica[position - 1];
   }
+  static RequestId RequestAt(const Replica& replica, std::uint64_t position) {
+    return {replica[position - 1].client, replica[position - 1].request};
+  }
   static RequestId RequestOf(const Client& client) { return client; }
   static bool ReadsOnly(const Payload&) { return false; }
 };

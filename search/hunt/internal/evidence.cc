@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "stampede/core/internal/judged.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
@@ -184,6 +185,21 @@ class HuntCaveats {
     }
   }
 
+  void AddChecksThatAreOff(const ProtocolDriver& protocol) {
+    if (StepsAreOpaque(protocol.vocabulary()) || totals_.runs == 0) return;  // nothing was reported
+    const auto has = [this](std::string_view name) {  // a part puts its name in front
+      return std::ranges::any_of(totals_.checks,
+                                 [name](auto& one) { return one.check.ends_with(name); });
+    };
+    std::vector<std::string> off;
+    if (!has("election-safety")) off.emplace_back("election-safety (term, leading)");
+    if (!has("durable-term")) off.emplace_back("durable-term (term, vote)");
+    if (!has(kConvergenceName)) off.emplace_back("convergence (committed, recovering)");
+    if (!has("log-agreement") && !has("same-commands"))
+      off.emplace_back("log-agreement or same-commands (the log)");
+    if (!off.empty()) Add(CaveatKind::kChecksOff, {absl::StrJoin(off, ", ")});
+  }
+
   void AddByzantine(const ProtocolDriver& protocol) {
     const auto had = [this](FaultKind kind) {
       return totals_.faults[static_cast<std::size_t>(kind)].times > 0;
@@ -268,6 +284,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     if (protocol.has_disks()) caveats.AddUnreadDisks();
     caveats.AddIdleTimers(protocol);
     caveats.AddByzantine(protocol);
+    caveats.AddChecksThatAreOff(protocol);
     caveats.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :
