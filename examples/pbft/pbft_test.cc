@@ -6,6 +6,8 @@
 #include "stampede/scenarios/scenario_result.h"
 #include "stampede/testing/gtest.h"
 
+STAMPEDE_DECLARE_DRIVER(Pbft);  // stampede_add_protocol compiles it
+
 TEST(Pbft, SurvivesTwinsAndLies) {
   EXPECT_REACHES(Pbft, "twin,lie,crash", {.runs = 500});
 }
