@@ -215,8 +215,9 @@ def test_go_gets_the_module_from_git(repository, go_project, tmp_path):
         run("go", *words.split(), cwd=tmp_path, **offline)
 
 
-def test_a_clean_hunt_ends_with_three_lines():
+def test_a_clean_hunt_ends_with_four_lines():
     code, said = stampede("hunt", "abd", "--seed=1", "--runs=1000")
-    tried, unchecked, verdict = said.splitlines()[1:]
+    off, tried, unchecked, verdict = said.splitlines()[1:]
+    assert off.startswith("Standard checks that are off") and "durable-term (term, vote)" in off
     assert code == 0 and tried.startswith("1,000 runs, ") and verdict == "Nothing found."
     assert "checked for safety only" in unchecked
