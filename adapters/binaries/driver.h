@@ -18,7 +18,7 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
 absl::Status PrepareToRunPrograms();
 
 // The kernel of a scenario of version 3 that names none. Stored files depend on it.
-inline constexpr int kKernelOfScenarios = 2;
+inline constexpr int kKernelOfScenarios = 3;
 
 // Writes the files of each replica of the current run into FOLDER/HOST/, and what it has printed
 // into FOLDER/HOST.log.

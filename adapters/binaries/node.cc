@@ -165,6 +165,7 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
   if (!context.self.is_client()) startup_->disks[context.self.index()] = boot.disk.disk;
   if (traits_.version < 2) return;
   host_.transport().SplitWrites();
+  if (traits_.version > 2) host_.transport().TellOfStops();
   if (boot.disk.disk.was_damaged()) startup_->damaged.Add(context.self);
 }
 
@@ -223,6 +224,7 @@ void Node::Run(const Input<Binaries>& input, FileFaults faults, Effects<Binaries
 void Node::FollowStop(bool is_stopped) {
   if (std::exchange(was_stopped_, is_stopped) && !is_stopped && kernel_.has_value())
     kernel_->Resume();
+  if (is_stopped && kernel_.has_value()) ++kernel_->system().stops;
   if (!is_stopped || stalls_.is_healed || std::exchange(awaits_end_of_stop_, true)) return;
   host_.env().SetTimer(Duration(ThePlan().timeout.microseconds() / 20),
                        [this] { awaits_end_of_stop_ = false; });

@@ -233,7 +233,7 @@ struct Binaries {
     if (cluster.config.processors < 1 || cluster.config.processors > kMostProcessors)
       return absl::InvalidArgumentError("processors: from 1 to 64");
     if (cluster.config.kernel < 1 || cluster.config.kernel > kernel::kLatestVersion)
-      return absl::InvalidArgumentError("kernel: this Stampede has versions 1 and 2");
+      return absl::InvalidArgumentError("kernel: this Stampede has versions 1 to 3");
     if (cluster.clients == 0 && !ThePlan().drivers.empty())
       return absl::InvalidArgumentError("drivers run on the first client, so a run needs one");
     if (cluster.replicas == ThePlan().servers.size() && cluster.clients <= kMostClientPrograms)

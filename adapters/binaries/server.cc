@@ -46,6 +46,8 @@ class Server final : public Node {
     Offer(places, out);
   }
 
+  auto SegmentsOfKill() { return host_.transport().SegmentsOfKill(); }
+
  private:
   static Duration Timeouts(double count) {
     return Duration(
@@ -126,7 +128,8 @@ class Server final : public Node {
   // What it has yet to do in order to be ready, apart from the command; "" if nothing.
   std::string WhyNotUp(const kernel::Machine* own) const {
     const auto listens = [this](const kernel::Socket& one) {
-      return (one.is_listening() || one.type == SOCK_DGRAM) && one.own.port == plan_.ready.port;
+      return (one.is_listening() || one.type == SOCK_DGRAM) && one.own.port == plan_.ready.port &&
+             !one.own.is_ipv6_only();
     };
     if (needs_init_) return "does not get through `init`";
     if (!plan_.ready.line.empty() && !has_printed_ready_)
@@ -171,6 +174,14 @@ class Server final : public Node {
 
   // The start may have failed for lack of a call, also on another node.
   void NoteOpenDoubts() {
+    const auto has_port = [this](bool is_ipv6_only) {
+      return machine() != nullptr &&
+             machine()->FindAny<kernel::Socket>([&](const kernel::Socket& one) {
+               return one.own.port == plan_.ready.port && one.own.is_ipv6_only() == is_ipv6_only;
+             }) != nullptr;
+    };
+    if (has_port(true) && !has_port(false))
+      startup().notes.Note(CaveatKind::kMissingCall, "IPv6 peers for a listener with IPV6_V6ONLY");
     for (const auto& [where, doubt] : startup().doubts) {
       if (!doubt.has_fallen_back && std::ranges::count(ThePlan().optional_calls, doubt.call) == 0)
         startup().notes.Note(CaveatKind::kMissingCall, where.second);
@@ -321,6 +332,8 @@ void StepWithoutProcesses(const Context<Binaries>& context, Binaries::Replica& s
         transport.Take(receive->from, message.kKind, message.segment);
     };
     internal::Visit(take, receive->message);
+  } else if (self.node->kernel_version() > 2) {
+    transport.outgoing() = static_cast<Server&>(*self.node).SegmentsOfKill();
   } else {
     for (const NodeId peer : ReplicaSet::First(context.replicas)) {
       if (peer != context.self) transport.TellOfKill(peer);

@@ -35,7 +35,7 @@ struct Command {
   Hazards hazards = {};
 };
 
-inline constexpr int kLatestVersion = 2;
+inline constexpr int kLatestVersion = 3;
 
 // What differs between the machines of binaries. A linked program has the defaults.
 struct Traits {

@@ -30,6 +30,7 @@ struct System {
   Clocks clocks = {};
   std::optional<LocalTime> ports_taken_until = {};
   std::uint64_t calls = 0;            // that binaries have made
+  std::uint64_t stops = 0;            // grows while the processes are stopped
   std::function<void()> resume = {};  // call it when a sync that the program waits for is done
 };
 

@@ -171,7 +171,7 @@ constexpr CaveatRow kCaveatRows[] = {
      "it is an idle worker or an endless loop.", "a thread may spin forever", FromNotes::kWithRun},
     {CaveatKind::kOldKernel, kRealWorld, kNothingFound,
      "In version 1 of the simulated kernel, peers notice a kill only at the restart. For the "
-     "current behavior, add \"kernel\": 2 to the scenario's \"options\".", "", FromNotes::kListed},
+     "current behavior, add \"kernel\": 3 to the scenario's \"options\".", "", FromNotes::kListed},
     {CaveatKind::kNoStallSites, kRealWorld, kNothingFound,
      "Threads stalled only at system calls in the code of $0 itself, because it has neither "
      "symbols nor unwind tables. Do not strip it.", "races were barely tested", FromNotes::kListed},

@@ -41,6 +41,10 @@ struct Segment {
   std::uint64_t received = 0;  // of the other direction. Its end counts as a byte
   std::uint64_t consumed = 0;  // how many of those the program has read
   bool asks = false;           // for an Ack at once, and for another when there is room
+  // The faults of a sender that reads nothing. Stored fingerprints predate them.
+  bool is_stopped = false;
+  bool has_full_buffers = false;
+  STAMPEDE_LEFT_OUT(is_stopped, has_full_buffers)
   STAMPEDE_FIELDS(Segment, port, caller_port, from_caller, number, caller_boot, callee_boot, offset,
                   bytes, received, consumed, asks)
 };

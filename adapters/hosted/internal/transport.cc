@@ -109,6 +109,15 @@ std::size_t Transport::RoomOf(const Connection& connection) const {
     ReportHitInStep(FaultHit::kFullBuffer);
     return 0;
   }
+  // Whoever keeps writing to a stopped peer fills any buffer, but not within a run. A sender that
+  // gives up after a few messages never blocks on Linux.
+  constexpr int kMaxUnreadWrites = 6;
+  if (connection.is_peer_stopped && connection.unread_writes > kMaxUnreadWrites &&
+      (faults_.full_buffers || connection.has_peer_full_buffers)) {
+    stampede::internal::ReportHit(
+        {FaultHit::kFullBuffer, faults_.full_buffers ? self_ : connection.peer});
+    return 0;
+  }
   return kBuffer - (connection.written() - connection.read_by_peer);
 }
 
@@ -124,6 +133,7 @@ std::size_t Transport::Write(Id id, std::string_view bytes) {
     if (connection->split_at <= connection->sent || (Mix(entropy_, at) & 1) != 0)
       connection->split_at = at;
   }
+  if (size > 0 && std::exchange(connection->written_at, now_) != now_) ++connection->unread_writes;
   connection->unacked.append(bytes.substr(0, size));
   if (size < bytes.size() && !std::exchange(connection->blocked, true))
     connection->sends_now = connection->state == StreamState::kOpen;
@@ -159,6 +169,10 @@ void Transport::Shutdown(Id id, bool both_directions) {
   Settle(*connection);
 }
 
+void Transport::SetResetsAtClose(Id id, bool resets) {
+  if (Connection* const connection = Owned(id)) connection->resets_at_close = resets;
+}
+
 void Transport::SetPatience(Id id, const Patience& patience) {
   Connection* const connection = Owned(id);
   if (connection == nullptr || std::exchange(connection->patience, patience) == patience) return;
@@ -170,7 +184,8 @@ void Transport::Close(Id id, bool resets) {
   if (connection == nullptr) return;
   connection->closed = connection->refuses = true;
   connection->blocked = connection->patience.keeps_alive = false;
-  if (connection->state == StreamState::kOpen && (resets || !connection->inbox.empty())) {
+  if (connection->state == StreamState::kOpen &&
+      (resets || connection->resets_at_close || !connection->inbox.empty())) {
     FlushOne(*connection);
     Send(SegmentKind::kReset, *connection);
     connection->state = StreamState::kReset;
@@ -198,6 +213,8 @@ void Transport::Send(SegmentKind kind, Connection& connection, std::string_view 
   segment.received = connection.received() + (connection.end == connection.received() ? 1 : 0);
   segment.consumed = connection.consumed;
   segment.asks = connection.blocked || connection.tries > 0;
+  segment.is_stopped = tells_of_stops_ && faults_.stopped;
+  segment.has_full_buffers = faults_.full_buffers;
   connection.sent += bytes.size();
   connection.sends_now = false;
   connection.ack_at.reset();
@@ -306,6 +323,21 @@ void Transport::TellOfKill(NodeId to) {
   outgoing_.push_back({to, SegmentKind::kKilled, {.caller_boot = incarnation_}});
 }
 
+// Linux resets a connection that has unread bytes or was never accepted, and closes the others.
+std::vector<Transport::Outgoing> Transport::SegmentsOfKill() const {
+  std::vector<Outgoing> all;
+  for (const auto& [id, connection] : connections_) {
+    if (connection.peer == self_ || connection.state != StreamState::kOpen) continue;
+    bool resets = connection.resets_at_close || !connection.inbox.empty();
+    for (const auto& [place, listener] : listening_)
+      resets |= std::ranges::count(listener.waiting, id) > 0;
+    all.push_back(
+        {connection.peer, resets ? SegmentKind::kReset : SegmentKind::kKilled, connection.head});
+    all.back().segment.received = connection.received();
+  }
+  return all;
+}
+
 std::optional<LocalTime> Transport::deadline() const {
   std::optional<LocalTime> first;
   for (const auto& [id, connection] : connections_) {
@@ -391,7 +423,7 @@ Transport::Id Transport::Open(NodeId from, const Segment& segment) {
 }
 
 void Transport::Take(NodeId from, SegmentKind kind, const Segment& segment) {
-  if (kind == SegmentKind::kKilled) return TakeKill(from, segment.caller_boot);
+  if (kind == SegmentKind::kKilled) return TakeKill(from, segment);
   const auto known = ids_.find(KeyOf(from, !segment.from_caller, segment));
   if (kind == SegmentKind::kConnect) {
     if (known != ids_.end()) return;
@@ -466,6 +498,9 @@ void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
     connection.acked = acked;
     connection.sent = std::max(connection.sent, acked);
   }
+  connection.is_peer_stopped = segment.is_stopped;
+  connection.has_peer_full_buffers = segment.has_full_buffers;
+  if (segment.consumed > connection.read_by_peer) connection.unread_writes = 0;
   connection.read_by_peer = std::max(connection.read_by_peer, segment.consumed);
   if (!connection.blocked || RoomOf(connection) == 0) return;
   connection.blocked = false;
@@ -499,11 +534,18 @@ void Transport::TakeBytes(Id id, Connection& connection, const Segment& segment,
 }
 
 // The kernel of a killed process ends its connections, and resets those with bytes to read.
-void Transport::TakeKill(NodeId from, std::uint32_t boot) {
+// A segment without a number stands for all connections of earlier incarnations.
+void Transport::TakeKill(NodeId from, const Segment& segment) {
   for (auto& [id, connection] : connections_) {
     const Segment& head = connection.head;
     if (connection.peer != from || connection.state != StreamState::kOpen) continue;
-    if ((head.from_caller ? head.callee_boot : head.caller_boot) >= boot) continue;
+    if (segment.number == 0) {
+      if ((head.from_caller ? head.callee_boot : head.caller_boot) >= segment.caller_boot) continue;
+    } else {
+      if (KeyOf(from, head.from_caller, head) != KeyOf(from, !segment.from_caller, segment))
+        continue;
+      TakeAck(id, connection, segment);
+    }
     if (!connection.unacked.empty() || !connection.early.empty()) {
       Fail(id, connection, StreamState::kReset);
     } else if (!connection.end.has_value()) {

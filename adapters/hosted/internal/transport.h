@@ -70,6 +70,11 @@ class Transport {
     bool end_acked = false;
     bool confirmed = false;  // the callee knows that the connection is open
     bool blocked = false;    // a write has found no room
+    bool is_peer_stopped = false;
+    bool has_peer_full_buffers = false;
+    int unread_writes = 0;  // the moments with a write, since the peer was last seen to read
+    LocalTime written_at;
+    bool resets_at_close = false;  // SO_LINGER with a time of 0
 
     std::string inbox;
     std::size_t hidden = 0;  // the last bytes of `inbox`, which come as later pieces
@@ -116,6 +121,8 @@ class Transport {
   void SetPace(std::int64_t pace) { pace_ = pace; }
   // Two writes, or a large one, then leave as two segments, so that a kill can fall between them.
   void SplitWrites() { splits_writes_ = true; }
+  // While this node is stopped, `full_buffers` on either end then blocks those who write to it.
+  void TellOfStops() { tells_of_stops_ = true; }
   void BeginStep(LocalTime now, std::uint64_t entropy, const FileFaults& faults);
 
   // For the owner of the sockets. What a node sends to itself arrives before the call returns.
@@ -136,6 +143,7 @@ class Transport {
   bool AwaitRoom(Id id);
   void Consume(Id id, std::size_t size);
   void Shutdown(Id id, bool both_directions = false);
+  void SetResetsAtClose(Id id, bool resets);
   void SetPatience(Id id, const Patience& patience);
   // Resets the connection if it has bytes to read, as Linux does, or if `resets`.
   void Close(Id id, bool resets = false);
@@ -145,7 +153,10 @@ class Transport {
 
   void Take(NodeId from, SegmentKind kind, const Segment& segment);
   void Expire();
+  // For a new transport after a kill. The peer must guess how each connection has ended.
   void TellOfKill(NodeId to);
+  // What the kernel sends for each connection if the owner is killed now.
+  std::vector<Outgoing> SegmentsOfKill() const;
   // A connection that has changed; 0 if there is none. It shows hidden pieces last.
   Id TakeNews();
   // Puts all that is due into outgoing(), which the caller empties.
@@ -184,13 +195,14 @@ class Transport {
   Id Open(NodeId from, const Segment& segment);
   void TakeAck(Id id, Connection& connection, const Segment& segment);
   void TakeBytes(Id id, Connection& connection, const Segment& segment, bool ends);
-  void TakeKill(NodeId from, std::uint32_t boot);
+  void TakeKill(NodeId from, const Segment& segment);
 
   NodeId self_;
   Address address_ = kAnyAddress;
   std::uint32_t incarnation_ = 0;
   std::int64_t pace_ = 1;
   bool splits_writes_ = false;
+  bool tells_of_stops_ = false;
   LocalTime now_;
   std::uint64_t entropy_ = 0;
   FileFaults faults_;

@@ -8,6 +8,7 @@
 #include "stampede/kernel/calls/call_table.h"
 #include "stampede/kernel/net/datagram_socket.h"
 #include "stampede/kernel/net/interfaces.h"
+#include "stampede/kernel/net/ipv6.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/net/stream_socket.h"
 #include "stampede/kernel/net/unix_socket.h"
@@ -33,11 +34,13 @@ Result WriteName(const SocketName& name, void* address, socklen_t* size) {
 
 constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-// The simulated kernel is one without IPv6, and its user is not root.
+// The user is not root.
 Result NewSocket(Process& process, int family, int type, int protocol,
                  std::shared_ptr<Socket>& made) {
   const int flags = O_RDWR | (type & SOCK_NONBLOCK);
   type &= ~kSocketFlags;
+  const bool is_ipv6 = family == AF_INET6 && process.system().traits.version > 2;
+  if (is_ipv6) family = AF_INET;
   if (family == AF_INET6 && process.is_alone())
     process.env().Log("a socket of IPv6 is refused: the simulated network has only IPv4");
   if (family == AF_UNIX) {
@@ -61,6 +64,7 @@ Result NewSocket(Process& process, int family, int type, int protocol,
   } else {
     made = std::make_shared<StreamSocket>(process, flags);
   }
+  made->is_ipv6 = is_ipv6;
   return 0;
 }
 Result OpenSocket(Process& process, int family, int type, int protocol) {
@@ -80,12 +84,16 @@ Result OpenPair(Process& process, int family, int type, int protocol, int* numbe
 
 Result Bind(Process& process, int number, const void* address, socklen_t size) {
   return WithSocket(process, number, [&](Socket& socket) {
-    return socket.BindTo({address, size});
+    SocketName name(address, size);
+    const Result error = FromProgram(process, socket, name, /*binds=*/true);
+    return error != 0 ? error : socket.BindTo(name);
   });
 }
 Result Connect(Process& process, int number, const void* address, socklen_t size) {
   return WithSocket(process, number, [&](Socket& socket) {
-    return socket.ConnectTo({address, size});
+    SocketName name(address, size);
+    const Result error = FromProgram(process, socket, name, /*binds=*/false);
+    return error != 0 ? error : socket.ConnectTo(name);
   });
 }
 Result Listen(Process& process, int number) {
@@ -95,7 +103,7 @@ Result AcceptWith(Process& process, int number, void* address, socklen_t* size, 
   return WithSocket(process, number, [&](Socket& socket) {
     SocketName from;
     const Result accepted = socket.Accept(flags, from);
-    if (accepted >= 0) WriteName(from, address, size);
+    if (accepted >= 0) WriteName(ForProgram(socket, from), address, size);
     return accepted;
   });
 }
@@ -110,12 +118,15 @@ Result Shutdown(Process& process, int number, int how) {
 
 // --- Bytes ---------------------------------------------------------------------------------------
 
-Result SendWith(Process& process, int number, std::string_view bytes, int how,
-                const Envelope& envelope) {
+Result SendWith(Process& process, int number, std::string_view bytes, int how, Envelope envelope) {
   if ((how & (MSG_OOB | MSG_FASTOPEN)) != 0)
     return process.Lacks("with MSG_OOB or MSG_FASTOPEN", EOPNOTSUPP);
-  return WithSocket(process, number,
-                    [&](Socket& socket) { return socket.Send(bytes, how, envelope); });
+  return WithSocket(process, number, [&](Socket& socket) {
+    const Result error = socket.type == SOCK_DGRAM
+                             ? FromProgram(process, socket, envelope.name, /*binds=*/false)
+                             : 0;
+    return error != 0 ? error : socket.Send(bytes, how, envelope);
+  });
 }
 Result SendTo(Process& process, int number, const char* bytes, std::size_t size, int how,
               const void* address, socklen_t address_size) {
@@ -139,7 +150,9 @@ Result ReceiveWith(Process& process, int number, std::span<char> bytes, int how,
                    Envelope& envelope) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {
     if ((how & (MSG_OOB | MSG_ERRQUEUE)) != 0) return (how & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
-    return socket.Receive(bytes, how, envelope);
+    const Result received = socket.Receive(bytes, how, envelope);
+    envelope.name = ForProgram(socket, envelope.name);
+    return received;
   });
 }
 Result ReceiveFrom(Process& process, int number, char* bytes, std::size_t size, int how,
@@ -228,7 +241,7 @@ std::string UsualOption(Socket& socket, int level, int name) {
   if (level == SOL_SOCKET && name == SO_ERROR) return BytesOfOption(socket.TakeError());
   const std::map<std::pair<int, int>, int> numbers = {
       {{SOL_SOCKET, SO_TYPE}, socket.type},
-      {{SOL_SOCKET, SO_DOMAIN}, socket.family()},
+      {{SOL_SOCKET, SO_DOMAIN}, socket.is_ipv6 ? AF_INET6 : socket.family()},
       {{SOL_SOCKET, SO_PROTOCOL},
        socket.family() != AF_INET   ? 0
        : socket.type == SOCK_STREAM ? IPPROTO_TCP
@@ -254,13 +267,14 @@ Result GetOption(Process& process, int number, int level, int name, char* value,
   });
 }
 Result OwnAddress(Process& process, int number, void* address, socklen_t* size) {
-  return WithSocket(process, number,
-                    [&](Socket& socket) { return WriteName(socket.OwnName(), address, size); });
+  return WithSocket(process, number, [&](Socket& socket) {
+    return WriteName(ForProgram(socket, socket.OwnName()), address, size);
+  });
 }
 Result PeerAddress(Process& process, int number, void* address, socklen_t* size) {
   return WithSocket(process, number, [&](Socket& socket) {
     const std::optional<SocketName> name = socket.PeerName();
-    return name.has_value() ? WriteName(*name, address, size) : -ENOTCONN;
+    return name.has_value() ? WriteName(ForProgram(socket, *name), address, size) : -ENOTCONN;
   });
 }
 

@@ -25,6 +25,25 @@ Result Struck(Process& process, std::string_view call, std::uint64_t inode, int 
   return -error;
 }
 
+// Where a write of this range stops on a full disk. ext4 fills the blocks that the file has. A
+// run's logs are often shorter than a block, so an append within one stops at its most aligned
+// offset: that is where a block would end in a longer log. Aligned records are never cut.
+std::uint64_t EndOfRoom(const hosted::internal::Content& content, std::uint64_t begin,
+                        std::uint64_t end) {
+  constexpr std::uint64_t kBlock = hosted::internal::Content::kBlockSize;
+  const auto round_up = [](std::uint64_t at, std::uint64_t unit) {
+    return (at + unit - 1) / unit * unit;
+  };
+  while (content.HasRoom(begin, std::min(round_up(begin + 1, kBlock), end)))
+    begin = round_up(begin + 1, kBlock);
+  const std::uint64_t block = begin / kBlock * kBlock;
+  if (!content.HasRoom(block, block + 1)) return begin;
+  begin = std::clamp(content.size(), begin, end - 1);
+  std::uint64_t unit = kBlock;
+  while (round_up(begin, unit) >= end) unit /= 2;
+  return round_up(begin, unit);
+}
+
 bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
   return (flags & O_DIRECT) == 0 ||
          (static_cast<std::uint64_t>(offset) | size) % hosted::internal::kSectorSize == 0;
@@ -128,13 +147,20 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   if (offset > kLargestFile - std::ssize(bytes)) return -EFBIG;
   hosted::internal::Volume& volume = process_.volume();
   const auto begin = static_cast<std::uint64_t>(offset);
-  if (volume.faults().full &&
-      !volume.image().contents.at(inode_).HasRoom(begin, begin + bytes.size())) {
+  std::size_t room = bytes.size();
+  if (const auto& content = volume.image().contents.at(inode_);
+      volume.faults().full && !content.HasRoom(begin, begin + room)) {
     ReportHitInStep(FaultHit::kFullDisk);
-    return Struck(process_, "write", inode_, ENOSPC);
+    const bool may_cut =
+        process_.system().traits.version > 2 && (flags & O_DIRECT) == 0 && begin != end_of_room_;
+    room = may_cut ? EndOfRoom(content, begin, begin + room) - begin : 0;
+    end_of_room_ = begin + room;
+    if (room == 0) return Struck(process_, "write", inode_, ENOSPC);
+    volume.TellFailure("write", inode_,
+                       "the disk is full after " + std::to_string(room) + " of " +
+                           std::to_string(bytes.size()) + " bytes");
   }
-  const std::size_t taken =
-      volume.SizeOfWrite(inode_, begin, bytes.size(), (flags & O_DIRECT) != 0);
+  const std::size_t taken = volume.SizeOfWrite(inode_, begin, room, (flags & O_DIRECT) != 0);
   process_.allowed_exits.NoteWrite(process_.env().Now(), inode_, offset, bytes, taken);
   bytes = bytes.substr(0, taken);
   process_.BeforeUseOf(inode_);

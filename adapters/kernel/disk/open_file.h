@@ -3,6 +3,7 @@
 #define STAMPEDE_KERNEL_DISK_OPEN_FILE_H_
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <sys/file.h>
@@ -55,6 +56,7 @@ class OpenFile final : public Description {
   const std::uint64_t inode_;
   const Partition partition_ = PartitionOf(process_, inode_);  // it outlasts the name
   std::int64_t offset_ = 0;
+  std::optional<std::uint64_t> end_of_room_;  // where a full disk has last stopped a write
 };
 
 // openat(2).

@@ -52,6 +52,7 @@ std::vector<SocketRow> SocketsOf(Process& process, int type) {
   process.FindAny<Socket>([&](const Socket& one) {
     Endpoint peer;
     const bool has_peer = one.PeerName().value_or(SocketName()).Read(peer) == 0;
+    if (one.own.is_ipv6_only()) return false;
     const int state = one.is_listening() ? TCP_LISTEN : has_peer ? TCP_ESTABLISHED : TCP_CLOSE;
     if (one.type == type && one.own.port != 0 && (type == SOCK_DGRAM || state != TCP_CLOSE))
       rows.push_back({one.own, peer, state, one.inode});

@@ -86,7 +86,7 @@ Result Socket::BindTo(const SocketName& name) {
 // With SO_REUSEADDR only a socket that listens stands in the way of a stream. Sockets of datagrams
 // share a port if both have that option.
 Result Socket::Bind(Endpoint endpoint) {
-  if (endpoint.host != INADDR_ANY && !endpoint.is_loopback() &&
+  if (endpoint.host != INADDR_ANY && !endpoint.is_loopback() && !endpoint.is_ipv6_only() &&
       endpoint.host != HostOf(process_.node()))
     return -EADDRNOTAVAIL;
   if (own.port != 0) return -EINVAL;

@@ -21,13 +21,17 @@ namespace stampede::kernel {
 
 // An address of IPv4 and a port, in the byte order of the host.
 struct Endpoint {
+  // Stands for [::] with IPV6_V6ONLY, which nobody reaches. The address is reserved: RFC 1112.
+  static constexpr std::uint32_t kIpv6Only = 0xF000'0006;
+
   std::uint32_t host = INADDR_ANY;
   std::uint16_t port = 0;
 
   bool is_loopback() const { return host >> 24 == 127; }
+  bool is_ipv6_only() const { return host == kIpv6Only; }
   // Whether sockets at the two would get the same messages.
   bool Overlaps(const Endpoint& other) const {
-    return port == other.port &&
+    return port == other.port && is_ipv6_only() == other.is_ipv6_only() &&
            (host == other.host || host == INADDR_ANY || other.host == INADDR_ANY);
   }
   std::string ToString() const;
@@ -105,6 +109,7 @@ class Socket : public Description {
 
   const int type;
   const std::uint64_t inode;
+  bool is_ipv6 = false;  // only the program sees that: see ipv6.h
   Endpoint own;
   std::map<std::pair<int, int>, std::string> options;  // by level and name
 

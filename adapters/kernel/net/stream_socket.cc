@@ -12,9 +12,8 @@ namespace stampede::kernel {
 using hosted::StreamState;
 
 StreamSocket::~StreamSocket() {
-  const auto lingers = Option<linger>(SOL_SOCKET, SO_LINGER);
   StopListening();
-  process_.transport().Close(id_, lingers.l_onoff != 0 && lingers.l_linger == 0);
+  process_.transport().Close(id_);
 }
 
 const StreamSocket::Transport::Connection* StreamSocket::connection() const {
@@ -42,6 +41,8 @@ void StreamSocket::OnOption() {
     const int set = Option<int>(IPPROTO_TCP, name);
     return set != 0 || !process_.system().traits.keeps_alive_as_linux ? set : of_linux;
   };
+  const auto lingers = Option<linger>(SOL_SOCKET, SO_LINGER);
+  process_.transport().SetResetsAtClose(id_, lingers.l_onoff != 0 && lingers.l_linger == 0);
   process_.transport().SetPatience(
       id_,
       {Option<int>(SOL_SOCKET, SO_KEEPALIVE) != 0, Seconds(option(TCP_KEEPIDLE, kKeepIdleOfLinux)),
@@ -104,6 +105,7 @@ Result StreamSocket::Accept(int how, SocketName& from) {
   from = SocketName(accepted->peer_);
   accepted->own = {opened.called_address, own.port};
   accepted->has_connected_ = true;
+  accepted->is_ipv6 = is_ipv6;
   accepted->options = options;
   accepted->OnOption();
   return process_.Open(std::move(accepted), (how & SOCK_CLOEXEC) != 0);

@@ -38,6 +38,17 @@ bool WaitsForAllBytes(const Thread& caller) {
          (caller.number == SYS_recvmsg && (caller.arguments[2] & MSG_WAITALL) != 0);
 }
 
+// These fail with EINTR after SIGSTOP and SIGCONT, even without a handler: signal(7).
+bool IsInterruptedByStop(const Thread& caller, bool has_timeout) {
+  constexpr std::int64_t kAlways[] = {SYS_epoll_wait, SYS_epoll_pwait, SYS_semop, SYS_semtimedop,
+                                      SYS_rt_sigtimedwait};
+  constexpr std::int64_t kOfSockets[] = {SYS_read,     SYS_readv,  SYS_recvfrom, SYS_recvmsg,
+                                         SYS_recvmmsg, SYS_accept, SYS_accept4,  SYS_connect};
+  return std::ranges::count(kAlways, caller.number) > 0 ||
+         (has_timeout && dynamic_cast<Socket*>(caller.used.get()) != nullptr &&
+          (IsWrite(caller.number) || std::ranges::count(kOfSockets, caller.number) > 0));
+}
+
 // Whether the disk or another node learns of the thread's call.
 bool OutlastsAKill(const Thread& caller) {
   constexpr std::int64_t kOnTheDisk[] = {
@@ -275,7 +286,14 @@ bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime
         (IsWrite(thread_->number) || WaitsForAllBytes(*thread_) || thread_->number == SYS_open ||
          thread_->number == SYS_openat))
       ++changes_;
+    const std::uint64_t stops = system().stops;
     Sleep(deadline);
+    if (system().stops != stops && system().traits.version > 2 && system().hazards.interrupts &&
+        IsInterruptedByStop(*thread_, deadline.has_value())) {
+      thread_->was_interrupted = true;
+      thread_->deadline = env().Now();  // so the call is not restarted
+      return false;
+    }
   }
   return true;
 }
