@@ -76,6 +76,8 @@ enum class CaveatKind : std::uint8_t {
   kNoStallSites,
   kNoStalls,
   kRealCpuid,
+  kAborts,
+  kFutureCertificate,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
@@ -90,7 +92,7 @@ constexpr auto EnumNames(CaveatKind) {
                "assertion", "unnamed-message", "refused-call", "ignored-call", "missing-call",
                "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
                "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
-               "real-cpuid");
+               "real-cpuid", "aborts", "future-certificate");
 }
 
 }  // namespace stampede::internal

@@ -1,8 +1,16 @@
 #include "stampede/binaries/excuses.h"
 
+#include "stampede/replay/internal/caveat_table.h"
 #include "stampede/sim/run_outcome.h"
 
 namespace stampede::binaries {
+
+void AddHints(const Startup& run, Violation& violation) {
+  for (const auto& caveat : internal::CaveatsOf(run.notes, {})) {
+    if (caveat.kind == CaveatKind::kFutureCertificate)
+      violation.details.insert(violation.details.begin(), caveat.text);
+  }
+}
 
 std::optional<internal::Excuse> FindExcuse(const Violation& violation, const Startup& run,
                                            ReplicaSet sound) {

@@ -13,6 +13,9 @@ namespace stampede::binaries {
 std::optional<internal::Excuse> FindExcuse(const Violation& violation, const Startup& run,
                                            ReplicaSet sound);
 
+// Adds to the details what is wrong with the setup of the run, and may have caused the violation.
+void AddHints(const Startup& run, Violation& violation);
+
 // The checks `Set`, with the notes and excuses of the run, and the details of a failed claim.
 template <class Set>
 class WithExcuses : public Set {
@@ -35,6 +38,7 @@ class WithExcuses : public Set {
     failure_ = Set::violation();
     if (failure_.details.empty() && failure_.invariant == run_->failure.claim)
       failure_.details = run_->failure.details;
+    AddHints(*run_, failure_);
     return false;
   }
   const Violation& violation() const {

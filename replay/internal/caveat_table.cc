@@ -182,6 +182,12 @@ constexpr CaveatRow kCaveatRows[] = {
      "A program pinned a thread, and on this machine cpuid reports the real CPU. If the program "
      "uses cpuid to find out which CPU it runs on, this verdict is not reliable.", "",
      FromNotes::kListed},
+    {CaveatKind::kAborts, "aborts", kNothingFound,
+     "A program aborted in $2, as after a failed assertion. That was no violation, because its role "
+     "has \"may_exit\" or its disk was damaged.", "a program aborted in $2", FromNotes::kWithRun},
+    {CaveatKind::kFutureCertificate, "future certificate", kNothingFound,
+     "A node read a certificate that is not yet valid on the simulated date: $0. Set \"date\" in "
+     "the cluster file to a later day.", "a certificate was not yet valid", FromNotes::kListed},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());

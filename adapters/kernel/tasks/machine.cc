@@ -454,6 +454,7 @@ void Machine::MakeCall() {
   if (IsOpen(first)) self.used = descriptor(first).description;
   const int third = static_cast<int>(self.arguments[2]);
   if (self.number == SYS_splice && IsOpen(third)) self.also_used = descriptor(third).description;
+  if (!is_loading_ && !task().program.certificates.empty()) NoteFutureCertificates();
   if (OutlastsAKill(self)) shared_mappings_.WriteAllBack();
   if (self.number == SYS_write && task().program.has_sanitizer) WatchForReport();
   Result result = Dispatch(*this);
@@ -469,6 +470,8 @@ void Machine::MakeCall() {
   if (was_interrupted && (restarts || result == 0 || result == -EINPROGRESS || result == -EALREADY))
     result = -EINTR;
   self.general(REG_RAX) = static_cast<std::uint64_t>(result);
+  if (self.number == SYS_openat || self.number == SYS_open)
+    LookForCertificate(static_cast<int>(result));
   if (is_loading_) return;
   ++all_calls_;
   // Printing is no sign of life: Go takes thousands of writes for the stacks of a crash.

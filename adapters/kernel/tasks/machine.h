@@ -171,6 +171,9 @@ class Machine final : public Process {
   void Abandon() override;
   void OnLine(const std::string& line) override;
 
+  // certificates.cc
+  void LookForCertificate(int opened);
+  void NoteFutureCertificates();
   // turns.cc
   void RunUntilTrap();
   bool StepOnce();

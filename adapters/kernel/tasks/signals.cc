@@ -175,6 +175,10 @@ void Machine::DeliverSignals(bool restarts) {
           env().Log("{}", Tagged(LineKind::kStackFrame, frame));
       }
       if (task().id != id) JudgeEndOfChild(cause, *info);
+      if (IsCrash(cause) && (kFaultSignals & SignalBit(cause)) == 0 &&
+          !IsFromAnother(*info, task()) && task().group >= id && settings_.may_exit &&
+          !allowed_exits.AllowAt(env().Now()))
+        Note(CaveatKind::kAborts, "");
       EndTask(task(), cause);
     }
     self.foreign_signal = IsCrash(signal) && IsFromAnother(*info, task()) ? signal : 0;

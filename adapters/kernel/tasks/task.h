@@ -6,6 +6,7 @@
 #include <bit>
 #include <csignal>
 #include <cstdint>
+#include <ctime>
 #include <map>
 #include <memory>
 #include <optional>
@@ -67,6 +68,8 @@ struct Task {
     std::map<Address, int> segments = {};  // that shmat has attached
     MemoryLayout layout = {};
     bool has_sanitizer = false;
+    // When those that it has opened become valid, by path. While it loads, it has no run to tell.
+    std::map<std::string, std::time_t> certificates = {};
     std::set<Address> released_spins = {};  // the heads of loops whose memory somebody has changed
     std::pair<std::uint64_t, std::size_t> planted =
         {};  // the version of Stalls, and `mappings` then
