@@ -80,7 +80,8 @@ Machine::Machine(System& system, Settings settings, const Launch& launch)
       shared_mappings_(*this),
       stalls_({Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout,
                settings_.on_stall, settings_.names_random_stalls,
-               [this](const std::string& path) { Note(CaveatKind::kNoStallSites, path); }}) {
+               [this](const std::string& path) { Note(CaveatKind::kNoStallSites, path); },
+               /*may_repeat=*/system.traits.version > 2}) {
   mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
   if (settings_.also_mounted != nullptr) mounts.push_back(settings_.also_mounted);
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));

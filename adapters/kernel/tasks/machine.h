@@ -180,6 +180,7 @@ class Machine final : public Process {
   bool PassBreakpoint();
   bool PerhapsStall(Stalls::Site site);
   std::optional<Update> UpdateAt(Stalls::Site site);
+  std::string CodeAt(Stalls::Site site);
   void TellStallsOfOthers();
 
   // spins.cc

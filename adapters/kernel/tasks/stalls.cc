@@ -16,7 +16,19 @@ using ::stampede::internal::ReportHitInStep;
 namespace {
 
 // Each run has a style of its own, as in swarm testing. These are the names of its draws.
-enum Style : std::uint8_t { kAtAccesses, kAtCalls, kInGoItself, kAtFirstHit, kAgain, kInFront };
+enum Style : std::uint8_t {
+  kAtAccesses,
+  kAtCalls,
+  kInGoItself,
+  kAtFirstHit,
+  kAgain,
+  kInFront,
+  kRepeats,
+  kOfSharedSites
+};
+
+// A hot site soon uses these up, and leaves the budget to the cold ones.
+constexpr int kMaxRepeats = 24;
 
 std::uint64_t StyleOf(std::uint64_t key, Style what, std::uint64_t count) {
   return Below(Draw(~key, what), count);
@@ -50,6 +62,10 @@ bool Stalls::Named::Names(Site site) const {
   return site.first == nullptr ? fault.site == NameOf(site) : std::ranges::count(sites, site) > 0;
 }
 
+bool Stalls::Repeats() const {
+  return settings_.may_repeat && random_.salt != 0 && StyleOf(key_, kRepeats, 4) == 0;
+}
+
 std::uint64_t Stalls::Next(std::uint64_t count) {
   return Below(Draw(key_, ++draws_), count);
 }
@@ -70,10 +86,12 @@ void Stalls::Follow(const StallPlan& plan, LocalTime now) {
   if (random_.salt == 0) return;
   if (old_salt == 0) ++version_;
   key_ = Mix(settings_.start, static_cast<std::uint64_t>(random_.salt));
+  if (!is_later) return;
+  for (const Site& site : std::exchange(to_repeat_, {})) Arm(site);
   // A stall makes a later moment, so a moment must bring back less than one site.
-  if (!is_later || spent_.empty() || Next(std::uint64_t{2} << StyleOf(key_, kAgain, 3) / 2) != 0)
-    return;
+  if (spent_.empty() || Next(std::uint64_t{2} << StyleOf(key_, kAgain, 3) / 2) != 0) return;
   std::swap(spent_[Next(spent_.size())], spent_.back());
+  if (Repeats() && Next(kMaxRepeats) == 0) states_[spent_.back()].repeats = kMaxRepeats;
   Arm(spent_.back());
   spent_.pop_back();
 }
@@ -90,7 +108,8 @@ void Stalls::AskForBreakpoint(Site site) {
 void Stalls::Arm(Site site) {
   State& state = states_[site];
   state.is_armed = true;
-  state.passes = state.has_run && Next(3) == 0 ? 1 + static_cast<int>(Next(3)) : 0;
+  state.passes =
+      state.has_run && state.repeats == 0 && Next(3) == 0 ? 1 + static_cast<int>(Next(3)) : 0;
   AskForBreakpoint(site);
 }
 
@@ -103,8 +122,8 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   const bool is_own = is_program || code.path().starts_with("/project/");
   if (is_own && (HidesMostCode(code) || (is_program && code.HidesMain())))
     settings_.on_file_without_sites(code.path());
-  const std::size_t most = is_own ? 8'000 : 1'000;
-  const bool takes_accesses = StyleOf(key_, kAtAccesses, 2) == 0;
+  const std::size_t most = aims_at_mapped_file_ ? 32'000 : is_own ? 8'000 : 1'000;
+  const bool takes_accesses = aims_at_mapped_file_ || StyleOf(key_, kAtAccesses, 2) == 0;
   const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;
   const auto is_taken = [&](const CodeFile::Function& function) {
     if (code.IsOfLinker(function) || code.IsOfSanitizer(function)) return false;
@@ -120,8 +139,9 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   std::vector<std::size_t> groups((functions.size() + kNeighbours - 1) / kNeighbours);
   // A linker puts the program's own objects before those of static libraries, the C library too.
   constexpr std::size_t kLeastGroups = 8;
-  if (const std::uint64_t front = StyleOf(key_, kInFront, 6);
-      front > 2 && groups.size() > kLeastGroups && !functions.back().in_go.has_value())
+  if (const std::uint64_t front = StyleOf(key_, kInFront, 6); front > 2 && !aims_at_mapped_file_ &&
+                                                              groups.size() > kLeastGroups &&
+                                                              !functions.back().in_go.has_value())
     groups.resize(std::max(groups.size() >> front, kLeastGroups));
   std::iota(groups.begin(), groups.end(), 0);
   for (std::size_t sites = 0, seen = 0; !groups.empty() && sites < most && seen < 16 * most;
@@ -135,6 +155,7 @@ void Stalls::ChooseSites(File& file, bool is_program) {
         ++seen;
         if (one.kind != kCall && one.kind != kLock && (one.kind != kAccess || !takes_accesses))
           continue;
+        if (one.kind == kCall && aims_at_mapped_file_) continue;
         const Site site = {&code, function.begin + one.offset};
         states_[site].byte = one.first;
         Arm(site);
@@ -146,6 +167,10 @@ void Stalls::ChooseSites(File& file, bool is_program) {
 
 void Stalls::Plant(Task& task, bool is_alone) {
   Task::Program& program = task.program;
+  if (!program.mapped_files.empty() && Repeats() && !std::exchange(aims_at_mapped_file_, true)) {
+    for (auto& [code, file] : files_) file.has_random_sites = false;
+    ++version_;
+  }
   if (!are_on() || (is_alone && named_.empty()) ||
       program.planted == std::pair(version_, program.mappings.size()))
     return;
@@ -190,7 +215,8 @@ bool Stalls::NeedsBreakpoint(Site site) const {
 
 // --- Stalls --------------------------------------------------------------------------------------
 
-std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
+std::optional<Duration> Stalls::Reach(Site site, bool is_alone,
+                                      absl::FunctionRef<bool()> touches_mapped_file) {
   const auto [entry, is_new] = states_.try_emplace(site);
   State& state = entry->second;
   if (is_new) state.is_armed = StyleOf(key_, kAtCalls, 3) != 0;
@@ -208,8 +234,14 @@ std::optional<Duration> Stalls::Reach(Site site, bool is_alone) {
     std::erase(one.sites, site);
     settings_.on_stall({0, NameOf(site), one.fault.by});
   }
-  if (!length.has_value() && random_.salt != 0 && state.is_armed)
-    length = ReachAtRandom(site, state, !is_alone);
+  if (!length.has_value() && random_.salt != 0 && state.is_armed) {
+    if (aims_at_mapped_file_ && !std::exchange(state.has_run, true)) {
+      state.is_armed =
+          Next(std::uint64_t{1} << StyleOf(key_, kOfSharedSites, 3)) == 0 && touches_mapped_file();
+      state.repeats = kMaxRepeats;
+    }
+    if (state.is_armed) length = ReachAtRandom(site, state, !is_alone);
+  }
   state.stalled += length.has_value() ? 1 : 0;
   return length;
 }
@@ -221,8 +253,11 @@ std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stal
   }
   if (state.passes-- > 0) return std::nullopt;
   state.is_armed = false;
-  spent_.push_back(site);
-  const std::optional<Duration> length = stalls && state.stalled == 0 ? DrawLength() : std::nullopt;
+  const bool repeats = state.repeats > 0;
+  state.repeats -= repeats ? 1 : 0;
+  (repeats ? to_repeat_ : spent_).push_back(site);
+  const std::optional<Duration> length =
+      stalls && state.stalled == 0 ? DrawLength(/*prefers_short=*/!repeats) : std::nullopt;
   if (length.has_value()) ReportHitInStep(FaultHit::kStall);
   if (length.has_value() && settings_.names_random)
     settings_.on_stall({random_.salt, NameOf(site), *length, state.hits});
@@ -231,12 +266,14 @@ std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stal
 
 // Some thread stalls for at most a third of the time, after a first timeout that is free. Without
 // such a budget etcd never gets anything done.
-std::optional<Duration> Stalls::DrawLength() {
+std::optional<Duration> Stalls::DrawLength(bool prefers_short) {
   constexpr std::int64_t kPrice = 3;
   const auto doublings = static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(
       settings_.timeout.microseconds() / settings_.tick.microseconds() / 3)));
   const std::uint64_t first = Next(doublings);
-  const Duration length = settings_.tick * (std::int64_t{1} << std::min(first, Next(doublings)));
+  const Duration length =
+      settings_.tick *
+      (std::int64_t{1} << (prefers_short ? std::min(first, Next(doublings)) : first));
   const LocalTime now = *now_;
   const LocalTime busy_until = paid_until_.has_value() ? std::max(stalled_until_, now) : now;
   const LocalTime least = now + settings_.timeout * -kPrice;

@@ -5,6 +5,10 @@
 // may stall the thread. Now and then one site that has run gets its breakpoint back. So a cold site
 // gets as much attention as a hot one, and a hot one costs one trap.
 //
+// Some races also need the other threads to do something rare during the stall. So in some runs a
+// few sites that have run stall again and again. If the program maps a file, those are the sites
+// that access it: few do, and others can change it under them.
+//
 // A breakpoint that stalls nobody must leave no mark on the run: then named stalls can repeat the
 // random ones exactly.
 #ifndef STAMPEDE_KERNEL_TASKS_STALLS_H_
@@ -20,6 +24,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/functional/function_ref.h"
 #include "stampede/kernel/tasks/task.h"
 
 namespace stampede::kernel {
@@ -58,6 +63,7 @@ class Stalls {
     std::function<void(StallRule)> on_stall;
     bool names_random = false;
     std::function<void(const std::string& path)> on_file_without_sites;
+    bool may_repeat = false;
   };
   explicit Stalls(Settings settings) : settings_(std::move(settings)) {}
 
@@ -71,7 +77,8 @@ class Stalls {
   std::optional<char> ByteUnder(Site site) const;
   bool NeedsBreakpoint(Site site) const;
   // A thread has come to the site. Returns for how long it stalls; then call End() when it goes on.
-  std::optional<Duration> Reach(Site site, bool is_alone);
+  std::optional<Duration> Reach(Site site, bool is_alone,
+                                absl::FunctionRef<bool()> touches_mapped_file);
   void End(Site site);
 
  private:
@@ -80,6 +87,7 @@ class Stalls {
     bool is_armed = false;  // for a random stall
     bool has_run = false;
     int passes = 0;   // of threads, before one stalls
+    int repeats = 0;  // how often it will yet be armed again at the next moment
     int stalled = 0;  // threads
     LocalTime latest;
     std::int64_t hits = 0;  // at that time
@@ -100,12 +108,13 @@ class Stalls {
     bool is_busy = false;
   };
 
+  bool Repeats() const;
   std::uint64_t Next(std::uint64_t count);
   void AskForBreakpoint(Site site);
   void Arm(Site site);
   void ChooseSites(File& file, bool is_program);
   std::optional<Duration> ReachAtRandom(Site site, State& state, bool stalls);
-  std::optional<Duration> DrawLength();
+  std::optional<Duration> DrawLength(bool prefers_short);
 
   const Settings settings_;
   std::optional<LocalTime> now_;
@@ -118,6 +127,8 @@ class Stalls {
   std::uint64_t key_ = 0;
   std::uint64_t draws_ = 0;
   std::vector<Site> spent_;
+  std::vector<Site> to_repeat_;
+  bool aims_at_mapped_file_ = false;
   LocalTime stalled_until_;
   std::optional<LocalTime> paid_until_;
 };

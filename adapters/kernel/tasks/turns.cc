@@ -106,7 +106,13 @@ bool Machine::PassBreakpoint() {
 
 bool Machine::PerhapsStall(Stalls::Site site) {
   if (!stalls_.are_on() || is_loading_) return false;
-  const std::optional<Duration> length = stalls_.Reach(site, threads_.size() == 1);
+  const auto touches_mapped_file = [&] {
+    return site.first != nullptr &&
+           task().FileAt(AddressAccessedIn(CodeAt(site), thread_->context.registers).value_or(0)) !=
+               0;
+  };
+  const std::optional<Duration> length =
+      stalls_.Reach(site, threads_.size() == 1, touches_mapped_file);
   if (!length.has_value()) return false;
   Thread& self = *thread_;
   self.stalls_at = site;
@@ -151,11 +157,15 @@ bool Machine::PerhapsStall(Stalls::Site site) {
 // One processor runs each instruction whole.
 std::optional<Update> Machine::UpdateAt(Stalls::Site site) {
   if (site.first == nullptr || system().traits.processors < 2) return std::nullopt;
+  return UnlockedUpdateIn(CodeAt(site), thread_->context.registers);
+}
+
+std::string Machine::CodeAt(Stalls::Site site) {
   constexpr std::size_t kLongestInstruction = 15;
   std::string code(kLongestInstruction, '\0');
   guest().Read(thread_->general(REG_RIP), code);
   code[0] = stalls_.ByteUnder(site).value_or(code[0]);
-  return UnlockedUpdateIn(code, thread_->context.registers);
+  return code;
 }
 
 void Machine::TellStallsOfOthers() {

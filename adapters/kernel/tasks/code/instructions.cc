@@ -55,6 +55,26 @@ bool MarkReached(std::vector<Decoded>& all, std::uint64_t size) {
   return is_aligned;
 }
 
+bool DecodeFirst(std::string_view code, ZydisDecodedInstruction& one,
+                 ZydisDecodedOperand* operands) {
+  ZydisDecoder decoder;
+  ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
+  return ZYAN_SUCCESS(ZydisDecoderDecodeFull(&decoder, code.data(), code.size(), &one, operands));
+}
+
+std::optional<Address> AddressOfOperand(const ZydisDecodedInstruction& one,
+                                        const ZydisDecodedOperand& target,
+                                        const Registers& registers) {
+  const auto context = std::make_unique<ZydisRegisterContext>();
+  for (std::size_t i = 0; i < kGeneralRegisters.size(); ++i)
+    context->values[ZYDIS_REGISTER_RAX + i] = registers.general[kGeneralRegisters[i]];
+  ZyanU64 at = 0;
+  if (!ZYAN_SUCCESS(ZydisCalcAbsoluteAddressEx(&one, &target, registers.general[REG_RIP],
+                                               context.get(), &at)))
+    return std::nullopt;
+  return at;
+}
+
 }  // namespace
 
 std::vector<Instruction> InstructionsIn(std::string_view function, bool is_go) {
@@ -95,12 +115,9 @@ std::vector<Instruction> InstructionsIn(std::string_view function, bool is_go) {
 }
 
 std::optional<Update> UnlockedUpdateIn(std::string_view code, const Registers& registers) {
-  ZydisDecoder decoder;
-  ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
   ZydisDecodedInstruction one;
   ZydisDecodedOperand all[ZYDIS_MAX_OPERAND_COUNT];
-  if (!ZYAN_SUCCESS(ZydisDecoderDecodeFull(&decoder, code.data(), code.size(), &one, all)))
-    return std::nullopt;
+  if (!DecodeFirst(code, one, all)) return std::nullopt;
   // The address of bts and its like depends on the number of the bit.
   const std::span<const ZydisDecodedOperand> operands(all, one.operand_count_visible);
   if (KindOf(one, operands, ZYDIS_REGISTER_RSP) != Instruction::Kind::kAccess ||
@@ -110,14 +127,18 @@ std::optional<Update> UnlockedUpdateIn(std::string_view code, const Registers& r
   if (target.type != ZYDIS_OPERAND_TYPE_MEMORY ||
       target.actions != ZYDIS_OPERAND_ACTION_READWRITE || target.mem.segment == ZYDIS_REGISTER_GS)
     return std::nullopt;
-  const auto context = std::make_unique<ZydisRegisterContext>();
-  for (std::size_t i = 0; i < kGeneralRegisters.size(); ++i)
-    context->values[ZYDIS_REGISTER_RAX + i] = registers.general[kGeneralRegisters[i]];
-  ZyanU64 at = 0;
-  if (!ZYAN_SUCCESS(ZydisCalcAbsoluteAddressEx(&one, &target, registers.general[REG_RIP],
-                                               context.get(), &at)))
-    return std::nullopt;
-  return Update{at, target.size / 8U};
+  const std::optional<Address> at = AddressOfOperand(one, target, registers);
+  return at.has_value() ? std::optional(Update{*at, target.size / 8U}) : std::nullopt;
+}
+
+std::optional<Address> AddressAccessedIn(std::string_view code, const Registers& registers) {
+  ZydisDecodedInstruction one;
+  ZydisDecodedOperand all[ZYDIS_MAX_OPERAND_COUNT];
+  if (!DecodeFirst(code, one, all)) return std::nullopt;
+  for (const ZydisDecodedOperand& operand : std::span(all, one.operand_count_visible)) {
+    if (operand.type == ZYDIS_OPERAND_TYPE_MEMORY) return AddressOfOperand(one, operand, registers);
+  }
+  return std::nullopt;
 }
 
 }  // namespace stampede::kernel

@@ -38,6 +38,9 @@ struct Update {
 };
 std::optional<Update> UnlockedUpdateIn(std::string_view code, const Registers& registers);
 
+// The memory that the first instruction of `code` reads or writes.
+std::optional<Address> AddressAccessedIn(std::string_view code, const Registers& registers);
+
 }  // namespace stampede::kernel
 
 #endif  // STAMPEDE_KERNEL_TASKS_CODE_INSTRUCTIONS_H_
