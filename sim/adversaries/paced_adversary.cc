@@ -66,8 +66,12 @@ void PacedAdversary::Direct(CheckedRun& run) {
   const Vocabulary& words = world.nodes().facts().vocabulary;
   const Duration span = shape().window * static_cast<std::int64_t>(windows_);
   if (all_serve_ && HasServerFaults(words)) {
-    if (!server_faults_.has_value()) server_faults_.emplace(seed_, shape(), world, span);
+    if (!server_faults_.has_value()) {
+      server_faults_.emplace(seed_, shape(), world, span);
+      fault_pairs_.emplace(seed_, shape(), world, span);
+    }
     watches_steps_ = true;
+    fault_pairs_->Direct(run, [this](FaultKind kind) { Count(kind); });
     server_faults_->Direct(run, [this](FaultKind kind) { Count(kind); });
   }
   if (first_.has_value() && words.actions + words.drivers > 0) {
@@ -136,6 +140,7 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   if (!server_faults_.has_value()) return;
   const Time now = Time() + shape().window * static_cast<std::int64_t>(start.window);
   server_faults_->OnWindow(now, faults);
+  fault_pairs_->OnWindow(faults);
   is_over_ &= has_inner() || !server_faults_->IsActive(now);
 }
 
@@ -168,8 +173,9 @@ bool PacedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t 
 }
 
 bool PacedAdversary::CrashInStep(const AnyWorld& world, CrashPoint& crash) {
+  const auto count = [this](FaultKind kind) { Count(kind); };
   if (server_faults_.has_value() &&
-      server_faults_->OnStep(world, crash, [this](FaultKind kind) { Count(kind); }))
+      (fault_pairs_->OnStep(world, crash, count) || server_faults_->OnStep(world, crash, count)))
     return true;
   return crashes_left_ > 0 && WrappingAdversary::CrashInStep(world, crash) && Take(crash);
 }

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "stampede/sim/adversaries/strategy.h"
+#include "stampede/sim/adversaries/turns/fault_pairs.h"
 #include "stampede/sim/adversaries/turns/operator.h"
 #include "stampede/sim/adversaries/turns/server_faults.h"
 #include "stampede/sim/adversaries/wrapping_adversary.h"
@@ -64,6 +65,7 @@ class PacedAdversary final : public WrappingAdversary {
   std::optional<WindowStart> first_;  // of those windows
   std::optional<Operator> operator_;
   std::optional<ServerFaults> server_faults_;
+  std::optional<FaultPairs> fault_pairs_;  // whenever there are server faults
 };
 
 // The adversary of a whole run of this protocol.

@@ -41,16 +41,23 @@ ServerFaults::ServerFaults(std::uint64_t seed, const SwarmShape& shape, const An
     const std::uint32_t share =
         IsOfServers(kind) ? shape.faults.RateOf(kind).value_or(usual) : usual;
     bool has_victim = false;
-    for (const NodeId node : ReplicaSet::First(shape.replicas)) has_victim |= MayInject(kind, node);
+    for (const NodeId node : ReplicaSet::First(shape.replicas))
+      has_victim |= MayInject(shape_, kind, node);
     if (has_victim && internal::NamedDraws(key_).Of(kind).Flip("on", share)) kinds_.push_back(kind);
   }
   PlanNext(world.now());
+  const std::optional<NodeId> node = VictimOfLasting(FaultKind::kLastingStop);
+  if (node.has_value() && MayInject(shape_, FaultKind::kFullBuffers, *node) &&
+      Chance(SubKey(key_, "stops early"), kMillion / 3 * 2))
+    stops_early_ = node;
+  stops_at_ = world.now() + Duration(span.microseconds() / 4);
 }
 
-bool ServerFaults::MayInject(FaultKind kind, NodeId node) const {
-  if (node.is_client() || !shape_.faults.Allows(kind)) return false;
-  if (shape_.spared != nullptr && shape_.spared[node.index()].Has(kind)) return false;
-  return !NeedsRestart(kind) || (shape_.budget.restarts && MayInject(FaultKind::kRestart, node));
+bool MayInject(const SwarmShape& shape, FaultKind kind, NodeId node) {
+  if (node.is_client() || !shape.faults.Allows(kind)) return false;
+  if (shape.spared != nullptr && shape.spared[node.index()].Has(kind)) return false;
+  if (kind == FaultKind::kRestart) return shape.budget.restarts;
+  return !NeedsRestart(kind) || MayInject(shape, FaultKind::kRestart, node);
 }
 
 void ServerFaults::PlanNext(Time after) {
@@ -64,29 +71,7 @@ void ServerFaults::PlanNext(Time after) {
   steps_to_skip_ = draw.Uniform("skip", 0, 11);
 }
 
-// A server that gives up waiting for a sync and replies loses nothing if the disk comes back. It
-// does if the operator power-cycles the machine first.
-bool ServerFaults::LosesPower(const AnyWorld& world, CrashPoint& crash) {
-  if (episodes_.empty()) return false;
-  Episode& episode = episodes_.back();
-  if (!episode.power_failure.has_value() || world.now() < *episode.power_failure ||
-      world.now() >= episode.until || world.latest_node() != episode.node)
-    return false;
-  episode.power_failure.reset();
-  crash = {.node = episode.node,
-           .step = world.StepsOf(episode.node),
-           .effect = static_cast<std::uint32_t>(world.nodes().turn().effects().size()),
-           .loss = DiskLoss::kUnsynced,
-           .down = episode.until - world.now(),
-           .within_fault_model = true};
-  return true;
-}
-
 bool ServerFaults::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count) {
-  if (LosesPower(world, crash)) {
-    count(FaultKind::kRestart);
-    return true;
-  }
   if (!due_.has_value() || world.now() < *due_ || victim_.has_value()) return false;
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
   const std::span<const Effect> effects = world.nodes().turn().effects();
@@ -101,7 +86,7 @@ bool ServerFaults::OnStep(const AnyWorld& world, CrashPoint& crash, Counter coun
   const bool hits_receiver = kind_ == FaultKind::kLostReplies ||
                              (kind_ != FaultKind::kKill && draw.Flip("receiver", kMillion / 2));
   const NodeId node = hits_receiver && !sends.empty() ? effects[send].to : world.latest_node();
-  if (!MayInject(kind_, node) || !world.IsUp(node) || steps_to_skip_-- > 0) return false;
+  if (!MayInject(shape_, kind_, node) || !world.IsUp(node) || steps_to_skip_-- > 0) return false;
   if (kind_ != FaultKind::kKill) {
     victim_ = node;
     return false;
@@ -128,10 +113,11 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
   const std::int64_t unit = draw.Flip("long", kMillion / 4) ? timeout * 5 : timeout;
   const Duration length(
       kind_ == FaultKind::kReadErrors ? timeout / 2 : draw.Logarithmic("length", unit, unit * 8));
-  episodes_.push_back({kind_, *victim_, world.now() + length, std::nullopt});
-  if (kind_ == FaultKind::kHungDisk && shape_.budget.restarts &&
-      MayInject(FaultKind::kRestart, *victim_) && draw.Flip("power failure", kMillion / 2))
-    episodes_.back().power_failure = world.now() + Duration(length.microseconds() / 2);
+  const bool fills_buffers = kind_ == FaultKind::kStop &&
+                             MayInject(shape_, FaultKind::kFullBuffers, *victim_) &&
+                             draw.Flip("full buffers", kMillion / 2);
+  episodes_.push_back({kind_, *victim_, world.now() + length, fills_buffers});
+  if (fills_buffers) count(FaultKind::kFullBuffers);
   count(kind_);
   FaultState faults = world.faults();
   faults.ClearJumps();
@@ -148,22 +134,34 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
 
 void ServerFaults::OnWindow(Time now, FaultState& faults) const {
   for (const Episode& episode : episodes_) {
-    if (now < episode.until) SetServerFault(episode.kind, faults.node(episode.node.index()));
+    if (now >= episode.until) continue;
+    SetServerFault(episode.kind, faults.node(episode.node.index()));
+    faults.node(episode.node.index()).full_buffers |= episode.fills_buffers;
   }
+  if (!stops_early_.has_value() || now < stops_at_) return;
+  NodeFaults& node = faults.node(stops_early_->index());
+  node.stopped = node.full_buffers = true;
+}
+
+std::optional<NodeId> ServerFaults::VictimOfLasting(FaultKind kind) const {
+  const internal::NamedDraws draw = internal::NamedDraws(key_).Of(kind);
+  const NodeId node =
+      NodeId::Replica(static_cast<std::uint16_t>(Below(draw.Bits("node"), shape_.replicas)));
+  const bool is_on = shape_.budget.crashes > 0 && MayInject(shape_, kind, node) &&
+                     draw.Flip("on", shape_.faults.RateOf(kind).value_or(kMillion / 6));
+  return is_on ? std::optional(node) : std::nullopt;
 }
 
 // These replace the lasting faults of the strategy, if the cluster promises to survive them.
 void ServerFaults::OnHeal(const Healing& healing, FaultState& faults, Counter count) const {
   for (const FaultKind kind : {FaultKind::kLastingStop, FaultKind::kLastingHungDisk}) {
-    const internal::NamedDraws draw = internal::NamedDraws(key_).Of(kind);
-    const NodeId node =
-        NodeId::Replica(static_cast<std::uint16_t>(Below(draw.Bits("node"), shape_.replicas)));
-    if (shape_.budget.crashes == 0 || !healing.up.Contains(node) || !MayInject(kind, node) ||
-        !draw.Flip("on", shape_.faults.RateOf(kind).value_or(kMillion / 6)))
-      continue;
+    const std::optional<NodeId> node = VictimOfLasting(kind);
+    if (!node.has_value() || !healing.up.Contains(*node)) continue;
     FaultState lasting;
     lasting.Reset(healing.slots);
-    SetServerFault(kind, lasting.node(node.index()));
+    SetServerFault(kind, lasting.node(node->index()));
+    lasting.node(node->index()).full_buffers =
+        kind == FaultKind::kLastingStop && stops_early_.has_value();
     if (!healing.promises_progress(lasting)) continue;
     faults = lasting;
     return count(kind);

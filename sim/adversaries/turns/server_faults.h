@@ -12,6 +12,9 @@
 
 namespace stampede {
 
+// Whether the options of the hunt and the cluster file allow this fault on this node.
+bool MayInject(const SwarmShape& shape, FaultKind kind, NodeId node);
+
 class ServerFaults {
  public:
   using Counter = absl::FunctionRef<void(FaultKind)>;
@@ -34,12 +37,11 @@ class ServerFaults {
     FaultKind kind{};
     NodeId node;
     Time until;
-    std::optional<Time> power_failure;  // the node loses power at its first step after this
+    bool fills_buffers = false;
   };
 
-  bool MayInject(FaultKind kind, NodeId node) const;
   void PlanNext(Time after);
-  bool LosesPower(const AnyWorld& world, CrashPoint& crash);
+  std::optional<NodeId> VictimOfLasting(FaultKind kind) const;
 
   std::uint64_t key_;
   SwarmShape shape_;
@@ -47,6 +49,9 @@ class ServerFaults {
   std::uint8_t data_type_;        // the message that carries the bytes of a stream
   std::vector<FaultKind> kinds_;  // that this run has
   std::vector<Episode> episodes_;
+  // A lasting stop with full buffers begins before healing, since few messages follow that.
+  std::optional<NodeId> stops_early_;
+  Time stops_at_;
 
   // The next episode.
   std::uint64_t number_ = 0;
