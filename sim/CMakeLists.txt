@@ -7,7 +7,7 @@ stampede_library(sim
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
     adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
     adversaries/turns/long_runs.h adversaries/turns/loss_adversary.h adversaries/turns/operator.h
-    adversaries/turns/fault_pairs.h
+    adversaries/lossy_elections.h adversaries/turns/fault_pairs.h
     adversaries/turns/load_adversary.h adversaries/turns/server_faults.h adversaries/paced_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
@@ -30,7 +30,7 @@ stampede_library(sim
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
     adversaries/turns/long_runs.cc adversaries/turns/loss_adversary.cc adversaries/turns/operator.cc
-    adversaries/turns/fault_pairs.cc
+    adversaries/lossy_elections.cc adversaries/turns/fault_pairs.cc
     adversaries/turns/load_adversary.cc adversaries/turns/server_faults.cc adversaries/paced_adversary.cc
     adversaries/partition_shapes.cc adversaries/planned_adversary.cc adversaries/priority_adversary.cc
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc

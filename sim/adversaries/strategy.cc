@@ -9,6 +9,7 @@
 #include "stampede/sim/adversaries/failover_adversary.h"
 #include "stampede/sim/adversaries/fault_plan.h"
 #include "stampede/sim/adversaries/groups_adversary.h"
+#include "stampede/sim/adversaries/lossy_elections.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/adversaries/planned_adversary.h"
 #include "stampede/sim/adversaries/priority_adversary.h"
@@ -70,10 +71,10 @@ constexpr StrategyRow WalkRow(Strategy strategy, std::uint32_t share,
 // clang-format off
 constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
     {Strategy::kSwarm, 15'000, Make<SwarmAdversary>},
-    {Strategy::kExceptions, 5'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kExceptions, 30'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
     {Strategy::kPlaces, 20'000, Make<PlannedAdversary, DrawPlaces>, {FaultKind::kRestart, FaultKind::kTargetedCrash}},
     {Strategy::kSprints, 50'000, Make<SwarmAdversary>},
-    {Strategy::kQuorums, 230'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kQuorums, 205'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
     {Strategy::kPriorities, 20'000, Make<PriorityAdversary>, {FaultKind::kDelay, FaultKind::kReorder}},
     WalkRow(Strategy::kWalks, 450'000, MakeFor<WalkAdversary, /*branches=*/false>),
     WalkRow(Strategy::kBranches, 100'000, MakeFor<WalkAdversary, /*branches=*/true>),
@@ -184,6 +185,7 @@ std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy,
   if (!RowOf(strategy).per_group) return RowOf(strategy).make(roles);
   auto plain = roles.empty() ? NewAdversary(strategy) : std::make_unique<GroupsAdversary>(strategy);
   if (strategy == Strategy::kSwarm) return plain;
+  if (strategy == Strategy::kExceptions) plain = std::make_unique<LossyElections>(std::move(plain));
   return std::make_unique<TwistedAdversary>(std::move(plain), strategy == Strategy::kPlaces);
 }
 
