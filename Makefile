@@ -175,8 +175,7 @@ install: configure-hunt
 	cmake --install build/release --prefix $(PREFIX) >/dev/null
 	@echo 'Installed $(PREFIX)/bin/stampede. `stampede new NAME` starts a project for your own protocol.'
 
-# Builds the command, hunts with it, and sets the preset up to use the profile. Only runs in this process
-# leave a profile: children end without writing theirs.
+# Builds the command, hunts with it, and sets the preset up to use the profile.
 train-pgo train-package: train-%:
 	@tools/install-dependencies.sh build
 	@cmake --preset $* -DSTAMPEDE_PROFILE=generate --log-level=WARNING >/dev/null

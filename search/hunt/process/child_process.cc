@@ -19,6 +19,7 @@
 
 #include "absl/strings/str_split.h"
 #include "stampede/hunt/process/helpers.h"
+#include "stampede/hunt/process/line_counts.h"
 #include "stampede/hunt/process/system_process.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/sim/run.h"
@@ -240,6 +241,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   }
   internal::FollowParent();
   if (getppid() != parent) _exit(kDone);
+  internal::ResetLineCounts();
   const rlimit no_core{0, 0};
   setrlimit(RLIMIT_CORE, &no_core);
   if (child->said_.is_open()) {
@@ -272,6 +274,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   }
   if (shared.helpers.end_all != nullptr) shared.helpers.end_all();
   std::fflush(nullptr);
+  internal::WriteLineCounts();
   _exit(kDone);
 }
 

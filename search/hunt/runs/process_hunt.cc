@@ -10,6 +10,7 @@
 
 #include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/process/line_counts.h"
 #include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/hunt/process/shared_memory.h"
@@ -178,7 +179,8 @@ class ProcessHunt {
     // Give runs that are nearly done a moment to finish. The program of a node dies with its job,
     // and a tool that measures it would write nothing.
     const bool has_programs = internal::LanguageOfNodes() != internal::NodeLanguage::kCpp;
-    const std::chrono::milliseconds patience(stop_.load() ? 50 : has_programs ? 10'000 : 100);
+    const bool is_measured = internal::CountsLines() || (has_programs && !stop_.load());
+    const std::chrono::milliseconds patience(is_measured ? 10'000 : stop_.load() ? 50 : 100);
     const bool out_of_patience = stopped_at_.has_value() && Clock::now() - *stopped_at_ > patience;
     bool some = false;
     for (Job& job : jobs_) {

@@ -21,6 +21,7 @@
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/hunt/process/line_counts.h"
 #include "stampede/hunt/process/system_process.h"
 
 namespace stampede {
@@ -81,9 +82,14 @@ absl::StatusOr<SecondProcess> StartBinary(std::vector<std::string> arguments) {
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, channel, STDIN_FILENO);
     posix_spawn_file_actions_adddup2(&actions, channel, STDOUT_FILENO);
+    // A program that counts for llvm-cov truncates its profile when it starts.
+    std::vector<std::string> variables;
+    if (internal::CountsLines()) variables.emplace_back("LLVM_PROFILE_FILE=/dev/null");
+    for (char** each = environ; *each != nullptr; ++each) variables.emplace_back(*each);
     pid_t id = -1;
-    const int error = posix_spawn(&id, "/proc/self/exe", &actions, nullptr,
-                                  internal::PointersTo(arguments).data(), environ);
+    const int error =
+        posix_spawn(&id, "/proc/self/exe", &actions, nullptr,
+                    internal::PointersTo(arguments).data(), internal::PointersTo(variables).data());
     posix_spawn_file_actions_destroy(&actions);
     errno = error;
     return error == 0 ? id : -1;
