@@ -8,20 +8,13 @@
 namespace stampede {
 
 AnySwarmWorker::AnySwarmWorker(AnyHuntSettings settings)
-    : settings_(std::move(settings)), options_(settings_.base->Clone()) {
-  for (std::size_t i = 0; i < kStrategyCount; ++i) {
-    auto adversary = NewAdversary(static_cast<Strategy>(i), options_->facts());
-    adversaries_[i] = adversary.get();
-    idle_[i] = AnyAdversary(std::move(adversary));
-  }
-}
+    : settings_(std::move(settings)), options_(settings_.base->Clone()) {}
 
 AnySwarmWorker::~AnySwarmWorker() = default;
 
 void AnySwarmWorker::Attach(CheckedRun& run) {
   run_ = &run;
   totals_ = TotalsOfNoRun(options_->facts(), run_->any_checks());
-  std::swap(run_->adversary(), idle_[strategy_]);
 }
 
 // A brief history of the clients takes little memory, and hardly ever proves too short.
@@ -54,11 +47,10 @@ RunOutcome AnySwarmWorker::Make(std::uint64_t seed, bool may_fork) {
     return branch_->Finish();
   }
   DrawOptions(seed, settings_, *options_);
-  std::swap(run_->adversary(), idle_[strategy_]);
-  strategy_ = static_cast<std::size_t>(strategy);
-  std::swap(run_->adversary(), idle_[strategy_]);
   const SwarmShape shape = ShapeOf(*options_, settings_);
-  adversaries_[strategy_]->Start(seed, shape);
+  auto adversary = NewAdversary(strategy, options_->facts());
+  adversary->Start(seed, shape);
+  run_->adversary() = AnyAdversary(std::move(adversary));
   run_->Start(options_->settings(), {options_->shape().replicas, shape.clients}, seed);
   if (forks) KeepTrunk(FamilyOf(strategy, seed));
   return run_->Finish();
@@ -66,7 +58,7 @@ RunOutcome AnySwarmWorker::Make(std::uint64_t seed, bool may_fork) {
 
 // No run counts the events of a trunk. Else the totals would depend on which job makes it.
 void AnySwarmWorker::KeepTrunk(std::uint64_t family) {
-  const SeededAdversary& adversary = *adversaries_[strategy_];
+  const auto& adversary = static_cast<const SeededAdversary&>(run_->adversary().get());
   while (!adversary.at_branch() && !run_->any_world().healed() && run_->Step()) {
   }
   if (!adversary.at_branch() || run_->ended()) return;

@@ -17,7 +17,7 @@ namespace stampede {
 // One CheckedRun is used for all runs. A derived class owns it.
 class AnySwarmWorker : public RunWorker {
  public:
-  // A copy's `adversaries_` would point into the original.
+  // A copy's `run_` would point into the original.
   AnySwarmWorker(const AnySwarmWorker&) = delete;
   AnySwarmWorker& operator=(const AnySwarmWorker&) = delete;
   ~AnySwarmWorker() override;
@@ -43,9 +43,6 @@ class AnySwarmWorker : public RunWorker {
   const AnyHuntSettings settings_;
   const std::unique_ptr<AnyOptions> options_;  // of the latest run
   CheckedRun* run_ = nullptr;
-  std::array<SeededAdversary*, kStrategyCount> adversaries_{};  // owned by run_ or idle_
-  std::array<AnyAdversary, kStrategyCount> idle_;
-  std::size_t strategy_ = 0;            // the strategy whose adversary is in run_
   std::unique_ptr<CheckedRun> trunk_;   // the latest family's run, at its branch
   std::uint64_t family_ = 0;            // of `trunk_`
   std::unique_ptr<CheckedRun> branch_;  // the latest run, if it is a fork of `trunk_`

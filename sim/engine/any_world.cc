@@ -3,6 +3,7 @@
 #include "stampede/sim/engine/any_world.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "stampede/core/check.h"
@@ -31,7 +32,7 @@ void ReportSend(NodeId from, NodeId to, AnyNetwork::Sent sent, const FaultState&
 }  // namespace
 
 AnyWorld::AnyWorld(std::unique_ptr<AnyNodes> nodes) {
-  Adopt(std::move(nodes));
+  if (nodes != nullptr) Adopt(std::move(nodes));
 }
 AnyWorld::AnyWorld(const AnyWorld& other, std::unique_ptr<AnyNodes> nodes) : AnyWorld(other) {
   Adopt(std::move(nodes));
@@ -51,13 +52,16 @@ void AnyWorld::Adopt(std::unique_ptr<AnyNodes> nodes) {
 }
 
 void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
-  now_ = Time();
-  step_ = 0;
-  latest_slot_ = 0;
-  fingerprint_ = 0;
-  healed_ = false;
-  latest_copy_ = 0;
-  exam_ = {};
+  // All state is new, so that no member can leak from one run into the next. The exceptions belong
+  // to the protocol, or keep their memory and are started below.
+  const auto kept = [](AnyWorld& of) {
+    return std::tie(of.nodes_, of.parts_, of.has_files_, of.tells_faults_, of.has_timer_values_,
+                    of.adversary_, of.states_, of.faults_, of.timers_, of.clocks_);
+  };
+  AnyWorld fresh(nullptr);
+  auto to_keep = kept(*this);
+  kept(fresh).swap(to_keep);
+  *this = std::move(fresh);
   entropy_salt_ = options.entropy_salt;
   Turn& turn = nodes().turn();
   turn.healed = turn.crashed = false;
@@ -74,8 +78,6 @@ void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
   queue_.Start(options.network.salt);
   timers_.Start(slots_, nodes().facts().vocabulary.timers.size(), options.manual_timers);
   clocks_.Start(slots_, options.network.salt, options.clock_offset_max);
-  paused_events_.clear();
-  receivers_.clear();
   calm_.Start(nodes().facts().bounds_leaders, options, nodes().ShortestTimeout());
   guesses_roles_ = options.guess_roles;
   holds_syncs_ = options.served;

@@ -57,8 +57,9 @@ void HuntJob::Repeat(const Made& made) {
   const auto start = std::chrono::steady_clock::now();
   progress_.repeated_run = made.run;
   progress_.same_process.fetch_add(1, std::memory_order_relaxed);
-  const RunOutcome outcome = second_->Run(made.run_seed);
-  if (DigestOf(outcome, *second_) != made.digest) {
+  const std::unique_ptr<RunWorker> second = new_worker_();
+  const RunOutcome outcome = second->Run(made.run_seed);
+  if (DigestOf(outcome, *second) != made.digest) {
     Differs(made, RepeatedIn::kSameProcess);
   } else {
     // A generous limit, because the machine may be busy with other work.
@@ -67,7 +68,7 @@ void HuntJob::Repeat(const Made& made) {
                        std::chrono::duration_cast<std::chrono::milliseconds>(limit))) {
       Differs(made, RepeatedIn::kSecondProcess);
     } else if (!outcome.violation.has_value()) {  // a finding has had one
-      Consult(made.run, outcome, *second_);
+      Consult(made.run, outcome, *second);
     }
   }
   repeating_ += std::chrono::steady_clock::now() - start;

@@ -18,13 +18,10 @@ using Clock = std::chrono::steady_clock;
 
 // What a thread needs for its job.
 struct ThreadJob {
-  ThreadJob(const HuntPlan& plan, const std::function<std::unique_ptr<RunWorker>()>& new_worker)
-      : worker(new_worker()),
-        second(plan.repeat_every > 0 ? new_worker() : nullptr),
-        watch(progress, worker->totals()) {}
+  explicit ThreadJob(const std::function<std::unique_ptr<RunWorker>()>& new_worker)
+      : worker(new_worker()), watch(progress, worker->totals()) {}
 
   const std::unique_ptr<RunWorker> worker;
-  const std::unique_ptr<RunWorker> second;
   internal::JobProgress progress;
   internal::JobWatch watch;
 };
@@ -103,7 +100,7 @@ HuntResult Hunt(const HuntPlan& plan, const std::function<std::unique_ptr<RunWor
                 std::chrono::milliseconds interval, DeterminismPeer* peer) {
   std::vector<std::unique_ptr<ThreadJob>> jobs;
   for (unsigned i = 0; i < plan.jobs; ++i) {
-    jobs.push_back(std::make_unique<ThreadJob>(plan, new_worker));
+    jobs.push_back(std::make_unique<ThreadJob>(new_worker));
   }
   std::optional<Clock::time_point> deadline;
   if (plan.time.has_value()) deadline = Clock::now() + *plan.time;
@@ -120,12 +117,17 @@ HuntResult Hunt(const HuntPlan& plan, const std::function<std::unique_ptr<RunWor
     found.MoveTo(plan, result);
   };
 
+  std::mutex mutex;
+  const auto new_worker_in_turn = [&] {
+    const std::lock_guard lock(mutex);
+    return new_worker();
+  };
   std::vector<std::future<void>> threads;
   for (const auto& job : jobs) {
     // An exception ends the process where it is thrown, so that a debugger sees the step.
     threads.push_back(std::async(std::launch::async, [&, &own = *job]() noexcept {
       internal::HuntJob(plan, shared, dealer, own.progress, shared_peer, *own.worker,
-                        own.second.get(), found)
+                        new_worker_in_turn, found)
           .Work({}, deadline);
     }));
   }

@@ -290,7 +290,7 @@ void HuntJob::MakeRun(std::uint64_t run) {
   listener_.OnRun();
   std::optional<Made> made;
   RunOutcome outcome;
-  if (second_ != nullptr && IsRepeated(plan_, run)) [[unlikely]] {
+  if (IsRepeated(plan_, run)) [[unlikely]] {
     const auto start = Clock::now();
     outcome = worker_.Run(plan_.SeedOf(run));
     if (!outcome.notes.Has(CaveatKind::kGuessedSpin))
@@ -299,7 +299,7 @@ void HuntJob::MakeRun(std::uint64_t run) {
     outcome = worker_.Run(plan_.SeedOf(run));
   }
   if (outcome.violation.has_value()) {
-    if (second_ != nullptr) Consult(run, outcome, worker_);
+    if (plan_.repeat_every > 0) Consult(run, outcome, worker_);
     listener_.OnFinding({run, std::move(outcome)});
     shared_.Found(run);
   }

@@ -7,6 +7,8 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <vector>
@@ -157,16 +159,18 @@ class HuntJob {
     virtual void OnRepeated() {}
   };
 
-  // `second` repeats runs; null if the plan repeats none.
+  using NewWorker = std::function<std::unique_ptr<RunWorker>()>;
+
+  // Each repetition has a new worker. One that had made the same runs would have the same leaks.
   HuntJob(const HuntPlan& plan, HuntShared& shared, RunDealer& dealer, JobProgress& progress,
-          SharedPeer& peer, RunWorker& worker, RunWorker* second, Listener& listener)
+          SharedPeer& peer, RunWorker& worker, NewWorker new_worker, Listener& listener)
       : plan_(plan),
         shared_(shared),
         dealer_(dealer),
         progress_(progress),
         peer_(peer),
         worker_(worker),
-        second_(second),
+        new_worker_(std::move(new_worker)),
         listener_(listener) {}
 
   // Makes the runs of `span`, then those from the dealer. Returns when no runs are left, the hunt
@@ -200,7 +204,7 @@ class HuntJob {
   JobProgress& progress_;
   SharedPeer& peer_;
   RunWorker& worker_;
-  RunWorker* const second_;
+  const NewWorker new_worker_;
   Listener& listener_;
   std::optional<std::chrono::steady_clock::time_point> deadline_;
   // Repeated after the next run, to check that state left in the process makes no difference.

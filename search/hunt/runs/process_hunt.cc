@@ -152,11 +152,10 @@ class ProcessHunt {
     auto child = ChildProcess::Start(
         [&](int out) {
           const auto worker = new_worker_();
-          const auto second = plan_.repeat_every > 0 ? new_worker_() : nullptr;
           const auto peer = new_peer_ ? new_peer_() : nullptr;
           internal::SharedPeer shared_peer(peer.get());
           ChildJob listener(progress, shared_peer, out, limits_);
-          internal::HuntJob(plan_, *shared_, dealer_, progress, shared_peer, *worker, second.get(),
+          internal::HuntJob(plan_, *shared_, dealer_, progress, shared_peer, *worker, new_worker_,
                             listener)
               .Work(span, plan_.begins_with_load ? std::nullopt : deadline_);
         },
