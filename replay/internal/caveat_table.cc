@@ -15,6 +15,7 @@ enum class FromNotes : std::uint8_t {
   kNeverMet,  // the subjects that no run has met, in quotes
   kListed,    // all subjects
   kWithRun,   // the same, and a run to look at
+  kWithLog,   // the same, for something that the end of the run does not show
   kExcuse,    // all subjects, and they say why runs are undecided
 };
 
@@ -184,10 +185,11 @@ constexpr CaveatRow kCaveatRows[] = {
      FromNotes::kListed},
     {CaveatKind::kAborts, "aborts", kNothingFound,
      "A program aborted in $2, as after a failed assertion. That was no violation, because its role "
-     "has \"may_exit\" or its disk was damaged.", "a program aborted in $2", FromNotes::kWithRun},
+     "has \"may_exit\" or its disk was damaged. Search the replay's standard error for \"aborts with\".",
+     "a program aborted in $2", FromNotes::kWithLog},
     {CaveatKind::kFutureCertificate, "future certificate", kNothingFound,
      "A node read a certificate that is not yet valid on the simulated date: $0. Set \"date\" in "
-     "the cluster file to a later day.", "a certificate was not yet valid", FromNotes::kListed},
+     "the cluster file.", "a certificate was not yet valid", FromNotes::kListed},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());
@@ -227,8 +229,9 @@ std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay
     caveats.push_back(
         MakeCaveat(row.kind, {list, absl::StrJoin(subjects, ","),
                               std::to_string(runs) + (runs == 1 ? " run" : " runs")}));
-    if (row.from == FromNotes::kWithRun && replay_command)
-      caveats.back().advice = {"Look at it: " + replay_command(notes.Of(row.kind)[0].run_seed)};
+    if ((row.from == FromNotes::kWithRun || row.from == FromNotes::kWithLog) && replay_command)
+      caveats.back().advice = {"Look at it: " + replay_command(notes.Of(row.kind)[0].run_seed) +
+                               (row.from == FromNotes::kWithLog ? " --log debug" : "")};
   }
   return caveats;
 }

@@ -136,13 +136,23 @@ class FaultAimer {
     return time.value_or(Time());
   }
 
+  // A permanent fault that came any earlier might keep the cluster from starting.
+  Time EarliestFor(const scenario::Step& fault) const {
+    const auto* inject = std::get_if<scenario::Inject>(&fault.action);
+    const auto* crash = std::get_if<scenario::Crash>(&fault.action);
+    const auto* at = std::get_if<scenario::AtTime>(&fault.trigger);
+    const bool is_permanent = inject != nullptr ? inject->lasts : crash != nullptr && !crash->span;
+    const Time first = OperationOf(0);
+    return first == Time() && is_permanent && at != nullptr ? at->at : first;
+  }
+
   std::vector<scenario::Step> AtEachMessage(std::size_t index) const {
     scenario::Scenario without = plan_;
     scenario::edits::EraseStep(index, without);
     // No fault can begin after healing.
     std::erase_if(without.steps, IsSettleStep);
     without.exam = ExamOptions();
-    const Time first = OperationOf(0);
+    const Time first = EarliestFor(plan_.steps[index]);
     const Time own = OperationOf(index);
     // Polls and heartbeats repeat, so the first step of each text comes before all second ones.
     constexpr int kMaxRepeats = 3;

@@ -19,10 +19,11 @@ Result FromProgram(Process& process, const Socket& socket, SocketName& name, boo
   if (IN6_IS_ADDR_V4MAPPED(&given.sin6_addr)) {
     if (is_ipv6_only) return binds ? -EINVAL : -ENETUNREACH;
   } else if (!binds) {
-    return -ENETUNREACH;
+    return -EADDRNOTAVAIL;  // there is no source address
   } else if (!IN6_IS_ADDR_UNSPECIFIED(&given.sin6_addr)) {
     // Each Go program probes for IPv6 with [::1]:0.
-    return endpoint.port == 0 ? -EADDRNOTAVAIL : process.Refuse("IPv6 addresses", EADDRNOTAVAIL);
+    return endpoint.port == 0 ? -EADDRNOTAVAIL
+                              : process.Refuse("IPv6 addresses other than [::]", EADDRNOTAVAIL);
   } else if (is_ipv6_only) {
     endpoint.host = Endpoint::kIpv6Only;
   }

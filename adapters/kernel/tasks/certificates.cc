@@ -69,14 +69,16 @@ void Machine::LookForCertificate(int opened) {
 }
 
 void Machine::NoteFutureCertificates() {
+  constexpr std::time_t kDay = 86'400;
   constexpr std::time_t kClockSkew = 60;  // another node may have issued it just now
   const std::time_t now = (clocks_.uptime + clocks_.wall_ahead) / 1'000'000'000;
   for (const auto& [path, start] : std::exchange(task().program.certificates, {})) {
+    const std::time_t next_day = start + kDay;
     std::tm parts{};
     char day[sizeof("YYYY-MM-DD")] = {};
     if (start > now + kClockSkew &&
-        std::strftime(day, sizeof(day), "%F", gmtime_r(&start, &parts)) > 0)
-      Note(CaveatKind::kFutureCertificate, path + " (valid from " + day + ")");
+        std::strftime(day, sizeof(day), "%F", gmtime_r(&next_day, &parts)) > 0)
+      Note(CaveatKind::kFutureCertificate, path + R"( (valid with "date": ")" + day + "\")");
   }
 }
 

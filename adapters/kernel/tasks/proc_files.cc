@@ -154,6 +154,8 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
   };
   nodes["/proc/net/tcp"].text = [&machine] { return TableOfSockets(machine, SOCK_STREAM); };
   nodes["/proc/net/udp"].text = [&machine] { return TableOfSockets(machine, SOCK_DGRAM); };
+  // It lists no address. Without any line, Java would refuse to listen on [::].
+  if (machine.system().traits.version > 2) add("/proc/net/if_inet6", "\n");
 
   for (const auto& task : machine.tasks()) {
     const std::string folder = absl::StrCat("/proc/", task->id);

@@ -177,8 +177,10 @@ void Machine::DeliverSignals(bool restarts) {
       if (task().id != id) JudgeEndOfChild(cause, *info);
       if (IsCrash(cause) && (kFaultSignals & SignalBit(cause)) == 0 &&
           !IsFromAnother(*info, task()) && task().group >= id && settings_.may_exit &&
-          !allowed_exits.AllowAt(env().Now()))
+          !allowed_exits.AllowAt(env().Now())) {
         Note(CaveatKind::kAborts, "");
+        env().Log("{} aborts with SIG{}", task().program.path, sigabbrev_np(cause));
+      }
       EndTask(task(), cause);
     }
     self.foreign_signal = IsCrash(signal) && IsFromAnother(*info, task()) ? signal : 0;

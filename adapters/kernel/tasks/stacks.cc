@@ -6,11 +6,13 @@
 #include <map>
 #include <optional>
 #include <pthread.h>
+#include <sys/syscall.h>
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/message_text.h"
+#include "stampede/kernel/net/socket.h"
 
 namespace stampede::kernel {
 namespace {
@@ -123,6 +125,16 @@ const Thread* HolderFor(const Thread& thread, Threads threads) {
   return is_mutex && holder != threads.end() ? holder->get() : nullptr;
 }
 
+// The address of the peer, if the thread waits for room in a connection; or "".
+std::string ReceiverThatBlocks(const Thread& one) {
+  constexpr std::int64_t kSends[] = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendfile};
+  const auto* const socket = dynamic_cast<const Socket*>(one.used.get());
+  if (socket == nullptr || one.deadline.has_value() || std::ranges::count(kSends, one.number) == 0)
+    return "";
+  Endpoint peer;
+  return socket->PeerName().value_or(SocketName()).Read(peer) == 0 ? peer.ToString() : "";
+}
+
 }  // namespace
 
 std::string NameOfThread(const Thread& thread) {
@@ -164,14 +176,19 @@ std::vector<std::string> DescribeWaits(Threads threads) {
   // By rank, and by what is said after the names.
   std::map<std::pair<int, std::string>, std::vector<const Thread*>> groups;
   for (const auto& one : threads) {
-    if (one->has_ended || (!WaitsWithoutTimeout(*one) && !one->spin.waits && !one->spin.pauses))
+    if (one->has_ended) continue;
+    const std::string receiver = ReceiverThatBlocks(*one);
+    if (receiver.empty() && !WaitsWithoutTimeout(*one) && !one->spin.waits && !one->spin.pauses)
       continue;
     const std::vector<StackFrame> own = OwnFramesOf(*one);
     if (own.empty()) continue;
     const std::string place =
         ShowFrame(own[0]) + (own.size() > 1 ? ", called " + ShowFrame(own[1]) : "");
     const Thread* const holder = HolderFor(*one, threads);
-    if (holder != nullptr) {
+    if (!receiver.empty()) {
+      groups[{0, absl::StrCat("is blocked in a write to ", receiver, ", ", place)}].push_back(
+          one.get());
+    } else if (holder != nullptr) {
       const bool is_last = HolderFor(*holder, threads) == nullptr;
       const std::string who = holder == one.get() ? "it" : NameOfThread(*holder);
       const int rank = holder == one.get() || ClosesDeadlock(*one, threads) ? 0 : is_last ? 1 : 2;

@@ -20,12 +20,12 @@ struct PairRow {
 
 // A half-written record does harm once others follow it, and half a message only while it is half.
 constexpr PairRow kPairRows[] = {
-    {FaultKind::kSyncErrors, 250'000, 750'000, 500'000, DiskLoss::kUnsynced},
-    {FaultKind::kFullDisk, 250'000, 500'000, 750'000, DiskLoss::kUnsynced},
-    {FaultKind::kFullBuffers, 250'000, 500'000, 0, DiskLoss::kKilled},
+    {FaultKind::kSyncErrors, 333'000, 875'000, 500'000, DiskLoss::kUnsynced},
+    {FaultKind::kFullDisk, 333'000, 750'000, 750'000, DiskLoss::kUnsynced},
+    {FaultKind::kFullBuffers, 250'000, 750'000, 0, DiskLoss::kKilled},
     {FaultKind::kShortWrites, 0, 250'000, 500'000, DiskLoss::kUnsynced},
     {FaultKind::kReadErrors, 0, 125'000, 500'000, DiskLoss::kUnsynced},
-    {FaultKind::kHungDisk, 0, 500'000, 0, DiskLoss::kUnsynced},
+    {FaultKind::kHungDisk, 0, 750'000, 0, DiskLoss::kUnsynced},
     {FaultKind::kResets, 0, 60'000, 500'000, DiskLoss::kKilled},
     {FaultKind::kLostReplies, 0, 60'000, 500'000, DiskLoss::kKilled},
     {FaultKind::kStop, 0, 60'000, kMillion, DiskLoss::kKilled}};
@@ -53,20 +53,23 @@ FaultPairs::FaultPairs(std::uint64_t seed, const SwarmShape& shape, const AnyWor
 }
 
 void FaultPairs::PlanFirst(Time after) {
-  constexpr std::uint64_t kMaxFirsts = 6;
+  constexpr std::uint64_t kMaxFirsts = 8;
   first_.reset();
   if (candidates_.empty() || firsts_++ >= kMaxFirsts) return;
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(firsts_);
   const auto [kind, node] = candidates_[Below(draw.Bits("fault"), candidates_.size())];
-  const Time from = after + Duration(draw.Uniform("pause", 0, span_.microseconds() / 3));
-  first_ = {kind, node, from, from + shape_.timeout * 2};
+  const Time from = after + Duration(draw.Uniform("pause", 0, span_.microseconds() / 8));
+  first_ = {kind, node, from};
 }
 
 void FaultPairs::Direct(CheckedRun& run, Counter count) {
   const AnyWorld& world = run.any_world();
-  if (!first_.has_value() || world.now() < (first_->has_begun ? first_->until : first_->from))
-    return;
-  const bool begins = !std::exchange(first_->has_begun, true);
+  if (!first_.has_value() || world.now() < first_->changes_at) return;
+  const bool begins = !first_->has_begun;
+  // It would keep the node from the reply at which it is to crash.
+  if (begins && second_.has_value() && second_->crash.node == first_->node) return;
+  first_->has_begun = true;
+  first_->changes_at = world.now() + shape_.timeout * 2;
   FaultState faults = world.faults();
   faults.ClearJumps();
   faults.node(first_->node.index()).*internal::RowOf(first_->kind).field.flag = begins;
@@ -87,7 +90,7 @@ bool FaultPairs::HasHit(FaultKind kind, const AnyWorld& world) {
 }
 
 bool FaultPairs::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count) {
-  constexpr int kMaxSeconds = 4;  // starts are expensive
+  constexpr int kMaxSeconds = 6;  // starts are expensive
   const NodeId node = world.latest_node();
   const std::int64_t timeout = shape_.timeout.microseconds();
   for (const PairRow& row : kPairRows) {
@@ -99,8 +102,8 @@ bool FaultPairs::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count)
     if (!has_hit || !have_hit_.emplace(row.kind, node).second) continue;
     const auto draw = internal::NamedDraws(key_).Of(row.kind).At(world.cause().packed_name);
     if (first_.has_value() && first_->has_begun && first_->kind == row.kind && first_->node == node)
-      first_->until =
-          world.now() + Duration(draw.Flip("once", kMillion / 2)
+      first_->changes_at =
+          world.now() + Duration(draw.Flip("once", kMillion / 3 * 2)
                                      ? 0
                                      : draw.Logarithmic("length", timeout / 32 + 1, timeout));
     if (second_.has_value() || seconds_ == kMaxSeconds ||
@@ -110,13 +113,13 @@ bool FaultPairs::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count)
         .after = row.kind,
         .crash = {.node = node,
                   .loss = row.loss,
-                  .down = Duration(draw.Logarithmic("down", timeout / 8 + 1, timeout * 2)),
+                  .down = Duration(draw.Logarithmic("down", timeout / 8 + 1, timeout)),
                   .within_fault_model = true},
         .awaits_end = draw.Flip("after the end", row.after_end),
         // Heartbeats and replication would come before the reply that promises durability.
         .counts_only_clients = row.loss != DiskLoss::kKilled && shape_.clients > 0 &&
                                draw.Flip("clients", kMillion / 2),
-        .replies_to_skip = draw.Flip("next", kMillion / 2) ? 0 : draw.Logarithmic("skip", 1, 7),
+        .replies_to_skip = draw.Flip("next", kMillion / 3 * 2) ? 0 : draw.Logarithmic("skip", 1, 7),
         .patience = shape_.timeout * draw.Logarithmic("patience", 1, 7),
         .since = world.now()};
   }

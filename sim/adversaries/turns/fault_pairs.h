@@ -32,8 +32,7 @@ class FaultPairs {
   struct First {
     FaultKind kind{};
     NodeId node;
-    Time from;
-    Time until;
+    Time changes_at;  // begins, or else ends
     bool has_begun = false;
   };
   struct Second {
