@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -33,7 +35,7 @@ class StallRemover {
   Scenario Work() && {
     constexpr std::size_t kLatest = 2;
     // A crash or a deadlock follows its stall at once.
-    if (!TryEachAlone(kLatest)) {
+    if (!TryEachAlone(kLatest) && !TryRepeatedSites()) {
       RemoveChunks();
       // After a deadlock other threads go on and stall, so the latest may all be harmless.
       if (!TryEachAlone(kMany) && !TryOtherSalts() && TryLasting(stalls_)) RemoveChunks();
@@ -69,6 +71,27 @@ class StallRemover {
     for (std::size_t i = 1; i <= std::min(most, stalls_.size()); ++i) {
       if (TryLasting({stalls_[stalls_.size() - i]})) return true;
     }
+    return false;
+  }
+
+  // If a few sites have stalled again and again, each stall has moved all later ones, so hardly any
+  // can be removed. But one of the sites may do the damage alone.
+  bool TryRepeatedSites() {
+    constexpr std::uint64_t kSalts = 3;
+    std::map<std::string, Step> longest;
+    for (const Step& step : stalls_) {
+      const fault::Stall& stall = *FaultOf<fault::Stall>(step);
+      Step& kept = longest.try_emplace(stall.site, step).first->second;
+      if (FaultOf<fault::Stall>(kept)->by < stall.by) kept = step;
+    }
+    if (stalls_.size() < std::max(kMany, 3 * longest.size())) return false;
+    const std::uint64_t salt = rest_.entropy_salt;
+    for (rest_.entropy_salt = 0; rest_.entropy_salt < kSalts; ++rest_.entropy_salt) {
+      for (const auto& [site, step] : longest) {
+        if (TryLasting({step})) return true;
+      }
+    }
+    rest_.entropy_salt = salt;
     return false;
   }
 
