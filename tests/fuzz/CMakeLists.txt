@@ -33,7 +33,7 @@ stampede_fuzzer(scenario_reader_fuzz SEEDS scenarios/vsr scenarios/raft scenario
                 DEPENDS stampede::scenarios stampede::vsr stampede::raft stampede::abd)
 stampede_fuzzer(trace_reader_fuzz SEEDS tests/data/traces
                 DEPENDS stampede::replay stampede::vsr stampede::raft stampede::abd)
-stampede_fuzzer(history_reader_fuzz SEEDS tests/data/histories/register tests/data/histories/kv
+stampede_fuzzer(history_reader_fuzz SEEDS tests/data/histories/register tests/data/histories/kv tests/data/fuzz/tables
                 DEPENDS stampede::histories)
 stampede_fuzzer(compressed_file_fuzz SEEDS tests/data/compressed
                 DEPENDS stampede::replay)
@@ -52,6 +52,7 @@ stampede_fuzzer(node_protocol_fuzz SEEDS tests/data/fuzz/nodes DEPENDS stampede_
 stampede_fuzzer(resp_fuzz SEEDS tests/data/fuzz/resp DEPENDS stampede::core)
 target_sources(resp_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/examples/cluster/resp.cc)
 if(TARGET stampede_binaries)
+  stampede_fuzzer(assertion_lines_fuzz SEEDS tests/data/fuzz/assertions DEPENDS stampede_binaries)
   stampede_fuzzer(cluster_file_fuzz SEEDS tests/data/fuzz/clusters DEPENDS stampede_binaries)
   stampede_fuzzer(program_loader_fuzz SEEDS tests/data/fuzz/programs DEPENDS stampede_tasks)
   stampede_fuzzer(maelstrom_lines_fuzz SEEDS tests/data/fuzz/maelstrom DEPENDS stampede_maelstrom)

@@ -2,8 +2,11 @@
 // memory than the input explains.
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
 
+#include "absl/strings/str_split.h"
 #include "stampede/core/check.h"
 #include "stampede/histories/consistency.h"
 #include "stampede/histories/history_check.h"
@@ -32,13 +35,28 @@ void CheckLevels(const stampede::RecordedHistory& recorded,
   }
 }
 
+// A first line such as "! who=client late=info" says what columns and statuses mean.
+stampede::ReadOptions TakeOptions(std::string_view& text) {
+  stampede::ReadOptions options;
+  const std::size_t end = text.find('\n');
+  if (!text.starts_with('!') || end == text.npos) return options;
+  for (const auto word : absl::StrSplit(std::string(text.substr(0, end)), ' ')) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(word, '=');
+    if (const auto meaning = stampede::ParseEnum<stampede::ColumnMeaning>(parts.second))
+      options.columns[parts.first] = *meaning;
+    if (const auto outcome = stampede::ParseEnum<stampede::Outcome>(parts.second))
+      options.outcomes[parts.first] = *outcome;
+  }
+  text.remove_prefix(end + 1);
+  return options;
+}
+
 // `choice` is of format and model; 139 chooses neither.
 bool ReadAndCheck(std::uint8_t choice, std::string_view text) {
-  std::optional<HistoryFormat> format;
-  std::optional<ModelKind> model;
-  if (choice % 10 != 9) format = static_cast<HistoryFormat>(choice % 10);
-  if (choice / 10 % 14 != 13) model = static_cast<ModelKind>(choice / 10 % 14);
-  auto recorded = stampede::ReadHistory(text, format, model);
+  stampede::ReadOptions options = TakeOptions(text);
+  if (choice % 10 != 9) options.format = static_cast<HistoryFormat>(choice % 10);
+  if (choice / 10 % 14 != 13) options.model = static_cast<ModelKind>(choice / 10 % 14);
+  auto recorded = stampede::ReadHistory(text, options);
   if (!recorded.ok()) {
     STAMPEDE_CHECK(recorded.status().message().size() < 1000, "a message fits a screen");
     return false;
