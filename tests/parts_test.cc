@@ -433,6 +433,24 @@ TEST(Parts, BringTheirNamesAlong) {
   EXPECT_THAT(list("settings"), Ends(0, "desk.leap=2"));
 }
 
+void ExpectNoLeakBetweenRuns(const ProtocolDriver& protocol) {
+  const auto runs = protocol.Open({}).value();
+  const auto reused = runs->NewWorker();
+  for (std::uint64_t run = 0; run < 12 * kStrategyCount; ++run) {
+    const auto strategy = static_cast<Strategy>(run / 2 % kStrategyCount);
+    const std::uint64_t seed = SeedNaming(strategy, Mix(run, 1));
+    const auto fresh = runs->NewWorker();
+    ASSERT_EQ(reused->Run(seed), fresh->Run(seed)) << EnumName(strategy) << " " << seed;
+    ASSERT_EQ(reused->StateFingerprint(), fresh->StateFingerprint()) << seed;
+  }
+}
+
+TEST(Workers, MakeTheSameRunsWhetherReusedOrNew) {
+  const ProtocolRegistry shipped = ShippedProtocols();
+  for (const char* name : {"vsr", "raft", "abd"}) ExpectNoLeakBetweenRuns(**shipped.Find(name));
+  for (const char* name : {"villages", "town"}) ExpectNoLeakBetweenRuns(**Built().Find(name));
+}
+
 TEST(Parts, PassWithoutADefectAndReachTheirMarks) {
   EXPECT_THAT(HuntBuilt("--runs 3000 --coverage"), Ends(0, "3 of 3 marks"));
 }

@@ -152,13 +152,13 @@ TEST(Hunt, RepeatsTheFirstRunAndOneOfEachBlock) {
   EXPECT_EQ(RepeatedRuns(plan, 200).size(), 0u);
 }
 
-// Every second worker, which repeats runs, leaves another state.
+// The later workers, which repeat runs, leave another state.
 HuntResult HuntUnsoundly(const HuntPlan& plan, std::vector<std::uint64_t> failing) {
   const std::atomic<bool> stop{false};
   std::uint64_t workers = 0;
   return Hunt(
-      plan, [&] { return std::make_unique<FakeWorker>(failing, workers++ % 2); }, stop, {},
-      std::chrono::milliseconds(1));
+      plan, [&] { return std::make_unique<FakeWorker>(failing, workers++ < plan.jobs ? 0 : 1); },
+      stop, {}, std::chrono::milliseconds(1));
 }
 
 std::vector<std::uint64_t> NumbersOfNondeterministic(const HuntResult& result) {
@@ -181,6 +181,23 @@ TEST(Hunt, ARunWhoseRepetitionDiffersEndsItAsAFindingDoes) {
     EXPECT_EQ(NumbersOfNondeterministic(all), RepeatedRuns(plan, 100)) << jobs;
     EXPECT_THAT(NumbersOf(all), testing::ElementsAre(40)) << jobs;
   }
+}
+
+TEST(Hunt, NoticesStateThatLeaksIntoTheNextRunOfTheOnlyJob) {
+  class Leaky final : public RunWorker {
+   public:
+    RunOutcome Run(std::uint64_t seed) override { return inner_.Run(seed); }
+    const RunTotals& totals() const override { return inner_.totals(); }
+    std::uint64_t StateFingerprint() const override { return totals().runs; }
+
+   private:
+    FakeWorker inner_{std::vector<std::uint64_t>()};
+  };
+  const std::atomic<bool> stop{false};
+  const HuntResult result = Hunt(
+      {.seed = kHuntSeed, .runs = 10, .jobs = 1, .repeat_every = 1},
+      [] { return std::make_unique<Leaky>(); }, stop, {}, std::chrono::milliseconds(1));
+  EXPECT_THAT(NumbersOfNondeterministic(result), testing::ElementsAre(1));
 }
 
 TEST(Hunt, RepeatsARunAfterTheNext) {
