@@ -139,6 +139,10 @@ test-all: test test-long
 ifeq ($(filter asan tsan,$(PRESET)),)
 test-all: test-package
 endif
+ifeq ($(PRESET),asan)
+NODE_TESTS ?= $(patsubst %,tests/nodes/test_%.py,regressions server_faults kernel_faults)
+test-all: test-nodes
+endif
 ifeq ($(PRESET),release)
 test-all: test-nodes test-cluster test-browser test-old-programs test-old-servers test-installs
 endif
@@ -147,15 +151,16 @@ check-nodes:
 	@tools/install-dependencies.sh nodes
 	tools/check_nodes.sh
 
+NODE_TESTS ?= tests/nodes
 # Debian's Python, because that has Debian's packages.
 test-nodes-all: export STAMPEDE_NIGHT = 1
 test-nodes test-nodes-all: configure
 	@tools/install-dependencies.sh nodes
 	@tools/install-dependencies.sh postgresql
 	@[[ -z $$STAMPEDE_NIGHT ]] || tools/install-dependencies.sh servers
-	@cmake --build --preset release -j $(JOBS) --target stampede
-	STAMPEDE=$(CURDIR)/build/release/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
-	  -p no:cacheprovider -n $(JOBS) --dist loadgroup --junitxml $(REPORT) tests/nodes
+	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede
+	STAMPEDE=$(CURDIR)/build/$(PRESET)/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
+	  -p no:cacheprovider -n $(JOBS) --dist loadgroup --junitxml $(REPORT) $(NODE_TESTS)
 	@$(CHECK_SKIPS)
 	cd go && go test .
 

@@ -37,6 +37,8 @@ stampede_test(linearizability_test
     linearizability/linearizable_as_test.cc
     linearizability/log_states_test.cc linearizability/online_checker_test.cc
     linearizability/run_search_test.cc linearizability/value_table_test.cc
+  LONG_CASES
+    OnlineChecker.AgreesWithTheDefinitionOnRegistersWithCas OnlineChecker.AgreesWithTheDefinitionOnTexts*
   DEPENDS
     stampede::abd_invariants)
 

@@ -42,6 +42,8 @@ stampede_test(histories_test
     models/direct_rules_test.cc transactions_test.cc
   LONG_CASES
     Of/EveryModelTest.AgreesWithItsDefinitionWhereValuesDiffer/*
+    # kv and set stay short.
+    Of/EveryModelTest.HasTheVerdictOfItsDefinitionInEveryFormat/????*
   DEPENDS
     stampede::histories)
 
@@ -56,5 +58,7 @@ stampede_test(offline_checker_test
 stampede_test(consistency_test
   SOURCES
     levels/consistency_test.cc
+  LONG_CASES
+    Consistency.EverySearchLooksAtTheClock
   DEPENDS
     stampede::histories)
