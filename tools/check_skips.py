@@ -20,6 +20,7 @@ EXPECTED = {
     "a sanitizer (owns|runs)|another allocator|the kernel reports none under": True,
     "public histories are missing": not (Path(__file__).resolve().parents[2] / "shared").is_dir(),
     "nothing may be mounted|no network namespace|allows no debugger|setarch -R": not IS_ADMIN,
+    "this SQLite has the fix": True,
     "micromamba has not installed": shutil.which("micromamba") is None,
     "the guard is off|not report system calls|none on this processor": not IS_X86,
 }

@@ -24,7 +24,7 @@ page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
 rust=(cargo librust-tokio-dev rust-clippy rustfmt)
 nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-etcd-server-dev iproute2 mosquitto
-       mypy nats-server nginx-light procps
+       e2fsprogs libsqlite3-dev mypy nats-server nginx-light openssl procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
        python3-venv redis-server "${rust[@]}" "${wheel[@]}")
 servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymongo python3-pymysql rabbitmq-server rsync

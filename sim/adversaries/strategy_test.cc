@@ -5,6 +5,7 @@
 #include <set>
 
 #include "stampede/sim/adversaries/lasting_faults.h"
+#include "stampede/sim/adversaries/lossy_elections.h"
 
 namespace stampede {
 namespace {
@@ -60,6 +61,44 @@ TEST(Quorums, ANewLeaderReachesNobodyTooFewABareMajorityOrAll) {
     EXPECT_FALSE(adversary->OnSend({0, NodeId::Client(0), NodeId::Replica(1), 1, 0}).drop);
   }
   EXPECT_THAT(sizes, testing::IsSupersetOf({1, 2, 3, 5}));
+}
+
+TEST(LossyElections, SilenceEachLeaderUntilTheNextAndHoldMessagesForALaterTerm) {
+  const NodeId r0 = NodeId::Replica(0);
+  const NodeId r1 = NodeId::Replica(1);
+  int styled = 0;
+  int released = 0;
+  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+    LossyElections adversary(NewAdversary(Strategy::kPriorities));  // which loses nothing
+    adversary.Start(seed, kFive);
+    std::uint32_t number = 0;
+    std::vector<MessageName> held;
+    const auto struck_of_1000 = [&] {
+      int struck = 0;
+      for (int i = 0; i < 1000; ++i) {
+        const MessageName message = {0, r0, r1, ++number, 0};
+        const MessageFault fault = adversary.OnSend(message);
+        struck += fault.drop || fault.hold ? 1 : 0;
+        if (fault.hold) held.push_back(message);
+      }
+      return struck;
+    };
+    const auto releases = [&](const MessageName& message) {
+      return adversary.Releases(message, {});
+    };
+    adversary.OnReplicaChange(r0, {}, kLeads);
+    if (struck_of_1000() == 0) continue;
+    ++styled;
+    for (int step = 0; step < 127; ++step) adversary.Entropy(0, 0);
+    EXPECT_EQ(struck_of_1000(), 1000);
+    EXPECT_LE(held.size(), 2u);
+    EXPECT_TRUE(std::ranges::none_of(held, releases));
+    adversary.OnReplicaChange(r1, {}, {.term = 1, .serving = true, .leading = true});
+    released += std::ranges::any_of(held, releases) ? 1 : 0;
+    EXPECT_NEAR(struck_of_1000(), 190, 60);
+  }
+  EXPECT_NEAR(styled, 50, 9);
+  EXPECT_GT(released, 0);
 }
 
 TEST(Priorities, DelayMessagesAndLoseNone) {

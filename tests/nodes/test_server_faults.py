@@ -11,7 +11,7 @@ import time
 import pytest
 from test_binaries import cluster, hunt
 
-from conftest import HERE, count, stampede
+from conftest import HERE, count, expect_finding, stampede
 
 SCRIPT = HERE / "binaries/failures.py"
 # The fault, the kinds that a hunt needs for it, and the programs.
@@ -20,6 +20,9 @@ CASES = {
     "lost reply": ("lost-replies", "ledger", "retries"),
     "refusal": ("restart,kill", "ledger", "gives_up"),
     "half a message": ("restart,kill", "reader", "writer"),
+    "half a write": ("restart,kill,full-buffers", "reader", "writes_at_once"),
+    "retried sync": ("restart,sync-errors", "retries_sync", "counts"),
+    "cut record": ("restart,full-disk", "keeps_cut_record", "counts"),
     "hung disk": ("hung-disk", "acknowledges"),
     "power failure during a hang": ("hung-disk,restart", "stores", "counts"),
     "read error": ("restart,read-errors", "recovers"),
@@ -38,7 +41,7 @@ ID_CLIENT = """
 while read -r; do
   id=; read -r -t 0.2 id </dev/tcp/node/7000
   [[ $id != 1 ]] || exit 1
-  [[ $id ]] && echo '{"id": '$id'}' || echo '{"error": "timeout"}'
+  [[ $id ]] && echo '{"value": '$id'}' || echo '{"error": "timeout"}'
 done
 """
 
@@ -74,6 +77,29 @@ def test_a_hunt_catches_the_broken_server_and_not_its_twin(tmp_path, case):
         assert code == 1 and "the planted rule holds" in said, said
     option = pair(tmp_path, functions, "correct", faults=faults)
     code, said = hunt(option, *quick, runs=count(8, 150))
+    assert code == 0, said
+
+
+def replicated(folder, how):
+    shutil.copy(SCRIPT, folder)
+    client = ID_CLIENT.replace("  id=;", """  host=${REPLY##*'"host":"'} id=;""")
+    (folder / "client.sh").write_text(client.replace("/node/", "/${host%%\\\"*}/"))
+    command = ["python3", "-S", "/project/failures.py", "replicates", how, "", "7000"]
+    keys = {"client": {"command": ["bash", "client.sh"]}, "workload": "unique-ids"}
+    keys |= {"faults": {"crashes": 1}, "progress": "connected-majority", "timeout": "200ms"}
+    return cluster(folder, command, {"count": 3, "ready": {"port": 7000}}, **keys)
+
+
+@pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
+def test_a_hunt_catches_a_sender_that_a_stopped_peer_blocks(tmp_path, seed):
+    option = replicated(tmp_path, "broken")
+
+    def is_expected(found):
+        return found["invariant"] == "progress" and "is blocked in a write to" in str(found)
+
+    expect_finding("servers/blocked-sender", is_expected, option, runs=150, seed=seed)
+    stops = ["--faults=lasting-stop,full-buffers", "--fault-rate=lasting-stop=1"]
+    code, said = hunt(replicated(tmp_path, "correct"), *count(stops, []), runs=count(3, 150))
     assert code == 0, said
 
 
@@ -140,7 +166,7 @@ def test_a_kill_between_two_writes_of_a_request_shrinks(tmp_path):
     option = cluster(tmp_path, ["python3", "-Sc", ID_SERVER], role, **keys)
     quick = ["--repeat-every=0", "--faults=restart,kill", "--shrink-runs=40"]
     code, said = hunt(option, *quick, "--out", tmp_path / "found", runs=150)
-    assert code == 1, said
+    assert code == 1 and "keeps running" in said, said
     (story,) = tmp_path.glob("found/groups/*/story.json")
     assert len(json.loads(story.read_text())["steps"]) <= 10
 

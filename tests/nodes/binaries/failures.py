@@ -1,5 +1,6 @@
 """Small servers that each mishandle one fault: failures.py FUNCTION broken|correct [HOST PORT]."""
 
+import contextlib
 import os
 import socket
 import sys
@@ -63,6 +64,93 @@ def writer():
     while True:
         call("1", "00\n")
         time.sleep(TIMEOUT / 2)
+
+
+def writes_at_once():
+    while True:
+        call("100\n")
+        time.sleep(TIMEOUT / 2)
+
+
+def journal(append):
+    """Keeps each number as a line. Pages that failed to sync are readable, so it copies the log."""
+    with open("log", "a+b") as old:
+        old.seek(0)
+        lines = [line for line in old if line.endswith(b"\n")]
+    log = os.open("new", os.O_CREAT | os.O_WRONLY | os.O_TRUNC | os.O_APPEND)
+    for line in lines:
+        write_all(log, line)
+    os.fsync(log)
+    os.rename("new", "log")
+    os.fsync(os.open(".", os.O_RDONLY))
+
+    def store(line):
+        if not line.endswith("\n"):
+            raise OSError
+        require(int(line) == 0 or b"number %d\n" % (int(line) - 1) in lines)
+        append(log, record := b"number %d\n" % int(line))
+        lines.append(record)
+
+    serve(store)
+
+
+def write_all(file, data):
+    while data:
+        data = data[os.write(file, data) :]
+
+
+def or_exit(function, *arguments):
+    try:
+        function(*arguments)
+    except OSError:
+        os._exit(1)
+
+
+def retries_sync():
+    def append(log, record):
+        or_exit(write_all, log, record)
+        try:
+            os.fsync(log)
+        except OSError:
+            or_exit(os.fsync, log) if BROKEN else os._exit(1)
+
+    journal(append)
+
+
+def keeps_cut_record():
+    def append(log, record):
+        size = os.fstat(log).st_size
+        try:
+            write_all(log, record)
+        except OSError:
+            if not BROKEN:
+                os.ftruncate(log, size)
+            raise
+        or_exit(os.fsync, log)
+
+    journal(append)
+
+
+def replicates():
+    """Hands out ids, and sends each to all nodes. The broken one sends without a timeout."""
+
+    def receive(listener):
+        while True:
+            with contextlib.suppress(OSError):
+                threading.Thread(target=listener.accept()[0].makefile().read).start()
+
+    threading.Thread(target=receive, args=[socket.create_server(("", 7001))]).start()
+    listener, peers = socket.create_server(SERVER), {}
+    while True:
+        with contextlib.suppress(OSError), listener.accept()[0] as client:
+            line = b"%d\n" % (2 << 48 | int.from_bytes(os.urandom(6)))
+            for host in ("node-0", "node-1", "node-2"):
+                with contextlib.suppress(OSError):
+                    peer = peers.pop(host, None) or socket.create_connection((host, 7001), 0.03)
+                    peer.setblocking(BROKEN)
+                    peer.sendall(line)
+                    peers[host] = peer
+            client.sendall(line)
 
 
 def gives_up():

@@ -1,0 +1,37 @@
+"""examples/sqlite-wal: repeated stalls find SQLite's WAL-reset race."""
+
+import ctypes
+import shutil
+import subprocess
+
+import pytest
+from test_binaries import hunt
+
+from conftest import ROOT, count, expect_finding, from_conda_forge
+
+EXAMPLE = ROOT / "examples/sqlite-wal"
+
+
+def build(folder, *libraries):
+    subprocess.run(["cc", "-O1", EXAMPLE / "wal.c", "-o", folder / "wal", *libraries], check=True)
+    return f"--cluster={shutil.copy(EXAMPLE / 'cluster.json', folder)}"
+
+
+@pytest.mark.parametrize("seed", range(1, 1 + count(1, 3)))
+def test_a_hunt_finds_the_race_in_the_library_of_the_system(tmp_path, seed):
+    if ctypes.CDLL("libsqlite3.so.0").sqlite3_libversion_number() >= 3_051_003:
+        pytest.skip("this SQLite has the fix")
+
+    def is_damage(violation):
+        return "corrupt" in violation["invariant"] or "rows stay" in violation["invariant"]
+
+    option = build(tmp_path, "-l:libsqlite3.a", "-lm")
+    expect_finding("sqlite/wal-reset", is_damage, option, "--faults=stall", runs=2000, seed=seed)
+
+
+def test_the_fixed_library_is_clean(tmp_path):
+    prefix = from_conda_forge("sqlite3", "sqlite").parents[1]
+    library = shutil.copy(prefix / "lib/libsqlite3.so.0", tmp_path)
+    option = build(tmp_path, library, "-Wl,-rpath=/project")
+    code, said = hunt(option, "--faults=stall", "--no-shrink", runs=count(8, 1000))
+    assert code == 0, said

@@ -1,0 +1,17 @@
+# The coverage.sh of a new project lists a line that no run reaches, and gcov counts the runs of all jobs.
+cmake_minimum_required(VERSION 3.25)
+include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)
+new_folder(coverage)
+run(${CMAKE_COMMAND} -E chdir ${work} ${PREFIX}/bin/stampede new store --protocol gossip)
+file(APPEND ${work}/store/store.cc "int NeverCalled() { return 42; }\n")
+set(ENV{CMAKE_PREFIX_PATH} ${PREFIX})
+set(ENV{CXX} ${COMPILER})
+unset(ENV{CMAKE_CXX_COMPILER_LAUNCHER})
+
+foreach(way --jobs=2 --in-process)
+  run(sh ${work}/store/coverage.sh --runs 40 --seed 1 --repeat-every 0 ${way})
+  string(REGEX MATCH "\nstore[a-z_.]*:[0-9]+: .* lines were not reached" lines${way} "${output}")
+endforeach()
+if(NOT lines--jobs=2 MATCHES "store.cc:[0-9]+: int NeverCalled" OR NOT lines--jobs=2 STREQUAL lines--in-process)
+  message(FATAL_ERROR "Jobs reach other lines than a single process does: ${output}")
+endif()
