@@ -78,16 +78,19 @@ class StallRemover {
   // can be removed. But one of the sites may do the damage alone.
   bool TryRepeatedSites() {
     constexpr std::uint64_t kSalts = 3;
-    std::map<std::string, Step> longest;
+    std::map<std::string, Step> by_site;
+    Duration longest;
     for (const Step& step : stalls_) {
-      const fault::Stall& stall = *FaultOf<fault::Stall>(step);
-      Step& kept = longest.try_emplace(stall.site, step).first->second;
-      if (FaultOf<fault::Stall>(kept)->by < stall.by) kept = step;
+      by_site.emplace(FaultOf<fault::Stall>(step)->site, step);
+      longest = std::max(longest, FaultOf<fault::Stall>(step)->by);
     }
-    if (stalls_.size() < std::max(kMany, 3 * longest.size())) return false;
+    if (stalls_.size() < std::max(kMany, 2 * by_site.size())) return false;
     const std::uint64_t salt = rest_.entropy_salt;
     for (rest_.entropy_salt = 0; rest_.entropy_salt < kSalts; ++rest_.entropy_salt) {
-      for (const auto& [site, step] : longest) {
+      for (auto& [site, step] : by_site) {
+        // A stall can be too long as well as too short.
+        std::get<fault::Stall>(std::get<Inject>(step.action).fault).by =
+            Duration((longest.microseconds() + 3) / 4);
         if (TryLasting({step})) return true;
       }
     }

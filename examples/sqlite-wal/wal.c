@@ -1,4 +1,5 @@
-// Two equal processes write to one SQLite database in WAL mode, checkpoint it, and check their rows.
+// Two equal processes write to one SQLite database in WAL mode, checkpoint it, and check their
+// rows.
 #include <fcntl.h>
 #include <sqlite3.h>
 #include <stdio.h>
@@ -6,6 +7,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+static const char kIntact[] = "committed rows stay intact";
 static sqlite3* db;
 
 // Reports a failed assertion, as docs/drivers.md describes.
@@ -28,7 +30,7 @@ static long Execute(const char* format) {
   long number = 0;
   snprintf(sql, sizeof sql, format, getpid());
   const int code = sqlite3_exec(db, sql, KeepNumber, &number, NULL);
-  Require(code != SQLITE_CORRUPT, "the database is not corrupt");
+  Require(code != SQLITE_CORRUPT, kIntact);
   return code == SQLITE_OK ? number : -1;
 }
 
@@ -57,9 +59,9 @@ int main(void) {
       Execute(pick < 17 ? "PRAGMA wal_checkpoint(PASSIVE)" : "PRAGMA wal_checkpoint(TRUNCATE)");
     } else {
       const long rows = Execute("SELECT count(*) FROM t WHERE writer = %d");
-      Require(rows < 0 || rows >= committed, "committed rows stay");
+      Require(rows < 0 || rows >= committed, kIntact);
       Require(Execute("SELECT count(*) FROM pragma_quick_check WHERE quick_check != 'ok'") <= 0,
-              "the database is not corrupt");
+              kIntact);
     }
   }
   for (;;) pause();

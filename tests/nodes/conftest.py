@@ -76,7 +76,7 @@ def expect_finding(name, is_expected, *options, runs, seed=1):
             if finding["run"] not in known:
                 line = f"{name} {seed} {finding['run']}"
                 warnings.warn(f"For tests/known_runs.txt: {line}", stacklevel=2)
-            return
+            return finding["run"]
     pytest.fail(said)
 
 

@@ -83,7 +83,7 @@ def test_a_hunt_catches_the_broken_server_and_not_its_twin(tmp_path, case):
 def replicated(folder, how):
     shutil.copy(SCRIPT, folder)
     client = ID_CLIENT.replace("  id=;", """  host=${REPLY##*'"host":"'} id=;""")
-    (folder / "client.sh").write_text(client.replace("/node/", "/${host%%\\\"*}/"))
+    (folder / "client.sh").write_text(client.replace("/node/", '/${host%%\\"*}/'))
     command = ["python3", "-S", "/project/failures.py", "replicates", how, "", "7000"]
     keys = {"client": {"command": ["bash", "client.sh"]}, "workload": "unique-ids"}
     keys |= {"faults": {"crashes": 1}, "progress": "connected-majority", "timeout": "200ms"}

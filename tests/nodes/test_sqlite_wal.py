@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from test_binaries import hunt
 
-from conftest import ROOT, count, expect_finding, from_conda_forge
+from conftest import ROOT, count, expect_finding, from_conda_forge, violates
 
 EXAMPLE = ROOT / "examples/sqlite-wal"
 
@@ -21,12 +21,11 @@ def build(folder, *libraries):
 def test_a_hunt_finds_the_race_in_the_library_of_the_system(tmp_path, seed):
     if ctypes.CDLL("libsqlite3.so.0").sqlite3_libversion_number() >= 3_051_003:
         pytest.skip("this SQLite has the fix")
-
-    def is_damage(violation):
-        return "corrupt" in violation["invariant"] or "rows stay" in violation["invariant"]
-
-    option = build(tmp_path, "-l:libsqlite3.a", "-lm")
-    expect_finding("sqlite/wal-reset", is_damage, option, "--faults=stall", runs=2000, seed=seed)
+    is_damage = violates("committed rows stay intact")
+    options = [build(tmp_path, "-l:libsqlite3.a", "-lm"), "--faults=stall"]
+    run = expect_finding("sqlite/wal-reset", is_damage, *options, runs=2000, seed=seed)
+    if seed == 1:
+        assert '"site": "sqlite3WalCheckpoint+' in hunt(*options, runs=f"{run}..{run + 1}")[1]
 
 
 def test_the_fixed_library_is_clean(tmp_path):
