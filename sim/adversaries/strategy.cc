@@ -71,10 +71,10 @@ constexpr StrategyRow WalkRow(Strategy strategy, std::uint32_t share,
 // clang-format off
 constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
     {Strategy::kSwarm, 15'000, Make<SwarmAdversary>},
-    {Strategy::kExceptions, 30'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kExceptions, 5'000, Make<PlannedAdversary, DrawExceptions>, {FaultKind::kPartition, FaultKind::kDrop}},
     {Strategy::kPlaces, 20'000, Make<PlannedAdversary, DrawPlaces>, {FaultKind::kRestart, FaultKind::kTargetedCrash}},
     {Strategy::kSprints, 50'000, Make<SwarmAdversary>},
-    {Strategy::kQuorums, 205'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
+    {Strategy::kQuorums, 230'000, Make<QuorumAdversary>, {FaultKind::kPartition, FaultKind::kDrop}},
     {Strategy::kPriorities, 20'000, Make<PriorityAdversary>, {FaultKind::kDelay, FaultKind::kReorder}},
     WalkRow(Strategy::kWalks, 450'000, MakeFor<WalkAdversary, /*branches=*/false>),
     WalkRow(Strategy::kBranches, 100'000, MakeFor<WalkAdversary, /*branches=*/true>),
@@ -97,6 +97,10 @@ static_assert(std::accumulate(kStrategyRows.begin(), kStrategyRows.end(), 0u,
                               [](auto sum, const auto& row) { return sum + row.share; }) ==
               kMillion);
 
+// `exceptions` also gets this part of the share of `quorums`. A change in the table would move the
+// rows between them too, and so four times as many runs of each hunt seed.
+constexpr std::uint32_t kFromQuorums = 25'000;
+
 const StrategyRow& RowOf(Strategy strategy) {
   return kStrategyRows[static_cast<std::size_t>(strategy)];
 }
@@ -113,7 +117,10 @@ std::uint32_t ShareOf(Strategy strategy) {
   std::uint64_t left = kMillion;
   for (const StrategyRow& other : kStrategyRows)
     left -= other.every == 0 ? 0 : kMillion / other.every;
-  return static_cast<std::uint32_t>(row.share * left / kMillion);
+  std::uint32_t share = row.share;
+  if (strategy == Strategy::kExceptions) share += kFromQuorums;
+  if (strategy == Strategy::kQuorums) share -= kFromQuorums;
+  return static_cast<std::uint32_t>(share * left / kMillion);
 }
 
 std::uint64_t PortfolioSeed(std::uint64_t plain) {
@@ -127,7 +134,8 @@ std::uint64_t PortfolioSeed(std::uint64_t plain, std::uint64_t run) {
   std::uint64_t pick = Below(SubKey(plain, "strategy"), kMillion);
   const StrategyRow* row = kStrategyRows.data();
   while (pick >= row->share) pick -= (row++)->share;
-  return SeedNaming(row->strategy, plain);
+  const bool is_given_away = row->strategy == Strategy::kQuorums && pick < kFromQuorums;
+  return SeedNaming(is_given_away ? Strategy::kExceptions : row->strategy, plain);
 }
 
 std::uint64_t SeedNaming(Strategy strategy, std::uint64_t plain) {
