@@ -98,7 +98,7 @@ def test_a_hunt_catches_a_sender_that_a_stopped_peer_blocks(tmp_path, seed):
         return found["invariant"] == "progress" and "is blocked in a write to" in str(found)
 
     expect_finding("servers/blocked-sender", is_expected, option, runs=150, seed=seed)
-    stops = ["--faults=lasting-stop,full-buffers", "--fault-rate=lasting-stop=1"]
+    stops = ["--faults=stop,lasting-stop,full-buffers", "--fault-rate=lasting-stop=1"]
     code, said = hunt(replicated(tmp_path, "correct"), *count(stops, []), runs=count(3, 150))
     assert code == 0, said
 

@@ -18,12 +18,13 @@ Result FromProgram(Process& process, const Socket& socket, SocketName& name, boo
   Endpoint endpoint = {ntohl(given.sin6_addr.s6_addr32[3]), ntohs(given.sin6_port)};
   if (IN6_IS_ADDR_V4MAPPED(&given.sin6_addr)) {
     if (is_ipv6_only) return binds ? -EINVAL : -ENETUNREACH;
+  } else if (!IN6_IS_ADDR_UNSPECIFIED(&given.sin6_addr)) {
+    // Go probes for IPv6 by binding [::1]:0, and getaddrinfo by connecting a UDP socket.
+    const bool is_probe = binds ? endpoint.port == 0 : socket.type == SOCK_DGRAM;
+    return is_probe ? -EADDRNOTAVAIL
+                    : process.Refuse("IPv6 addresses other than [::]", EADDRNOTAVAIL);
   } else if (!binds) {
     return -EADDRNOTAVAIL;  // there is no source address
-  } else if (!IN6_IS_ADDR_UNSPECIFIED(&given.sin6_addr)) {
-    // Each Go program probes for IPv6 with [::1]:0.
-    return endpoint.port == 0 ? -EADDRNOTAVAIL
-                              : process.Refuse("IPv6 addresses other than [::]", EADDRNOTAVAIL);
   } else if (is_ipv6_only) {
     endpoint.host = Endpoint::kIpv6Only;
   }

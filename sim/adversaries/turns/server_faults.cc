@@ -47,7 +47,8 @@ ServerFaults::ServerFaults(std::uint64_t seed, const SwarmShape& shape, const An
   }
   PlanNext(world.now());
   const std::optional<NodeId> node = VictimOfLasting(FaultKind::kLastingStop);
-  if (node.has_value() && MayInject(shape_, FaultKind::kFullBuffers, *node) &&
+  if (node.has_value() && MayInject(shape_, FaultKind::kStop, *node) &&
+      MayInject(shape_, FaultKind::kFullBuffers, *node) &&
       Chance(SubKey(key_, "stops early"), kMillion / 3 * 2))
     stops_early_ = node;
   stops_at_ = world.now() + Duration(span.microseconds() / 4);
@@ -164,6 +165,7 @@ void ServerFaults::OnHeal(const Healing& healing, FaultState& faults, Counter co
         kind == FaultKind::kLastingStop && stops_early_.has_value();
     if (!healing.promises_progress(lasting)) continue;
     faults = lasting;
+    if (lasting.node(node->index()).full_buffers) count(FaultKind::kFullBuffers);
     return count(kind);
   }
 }
