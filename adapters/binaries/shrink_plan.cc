@@ -63,11 +63,18 @@ void ReduceSteps(Shrinker& shrinker) {
   shrinker.Offer(shrinker.Reduce(shrinker.best().scenario));
 }
 
+// Hunts aim many crashes at a reply, but few bugs need that moment. A time survives more edits.
+void TimeCrashes(Shrinker& shrinker) {
+  for (const Duration grain : {Milliseconds(50), Milliseconds(5)})
+    shrinker.Rewrite(WithTimedCrashes(shrinker.protocol(), shrinker.best().scenario, grain));
+}
+
 constexpr ShrinkPass kPasses[] = {{RemoveStalls, ShrinkPass::kOutcomes, 1},
                                   {FindSmallPlan, ShrinkPass::kThisProcess, 0.7},
                                   {NameStalls, ShrinkPass::kThisProcess, 0.85},
                                   {ReplaceNamesWithTimes, ShrinkPass::kThisProcess, 1},
-                                  {ReduceSteps, ShrinkPass::kOutcomes, 1}};
+                                  {ReduceSteps, ShrinkPass::kOutcomes, 1},
+                                  {TimeCrashes, ShrinkPass::kThisProcess, 1}};
 
 }  // namespace
 

@@ -37,6 +37,10 @@ class SmallPlans {
 // REQUIRES: the run ends no process.
 scenario::Scenario WithTimedActions(const ProtocolDriver& protocol, scenario::Scenario scenario);
 
+// The same for crashes, which come at the next multiple of `grain`.
+scenario::Scenario WithTimedCrashes(const ProtocolDriver& protocol, scenario::Scenario scenario,
+                                    Duration grain);
+
 }  // namespace stampede::internal
 
 #endif  // STAMPEDE_BINARIES_SMALL_PLANS_H_
