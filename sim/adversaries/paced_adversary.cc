@@ -50,6 +50,7 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   first_.reset();
   operator_.reset();
   server_faults_.reset();
+  fault_pairs_.reset();
   const std::uint64_t key = SubKey(seed, "stalls");
   const bool stalls =
       shape.faults.Allows(FaultKind::kStall) &&
@@ -68,10 +69,13 @@ void PacedAdversary::Direct(CheckedRun& run) {
   if (all_serve_ && HasServerFaults(words)) {
     if (!server_faults_.has_value()) {
       server_faults_.emplace(seed_, shape(), world, span);
-      fault_pairs_.emplace(seed_, shape(), world, span);
+      // More crashes would cut short the long histories that these two are for.
+      if (strategy_ != Strategy::kMarathons && strategy_ != Strategy::kOutages)
+        fault_pairs_.emplace(seed_, shape(), world, span);
     }
     watches_steps_ = true;
-    fault_pairs_->Direct(run, [this](FaultKind kind) { Count(kind); });
+    if (fault_pairs_.has_value())
+      fault_pairs_->Direct(run, [this](FaultKind kind) { Count(kind); });
     server_faults_->Direct(run, [this](FaultKind kind) { Count(kind); });
   }
   if (first_.has_value() && words.actions + words.drivers > 0) {
@@ -140,7 +144,7 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   if (!server_faults_.has_value()) return;
   const Time now = Time() + shape().window * static_cast<std::int64_t>(start.window);
   server_faults_->OnWindow(now, faults);
-  fault_pairs_->OnWindow(faults);
+  if (fault_pairs_.has_value()) fault_pairs_->OnWindow(faults);
   is_over_ &= has_inner() || !server_faults_->IsActive(now);
 }
 
@@ -174,9 +178,8 @@ bool PacedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t 
 
 bool PacedAdversary::CrashInStep(const AnyWorld& world, CrashPoint& crash) {
   const auto count = [this](FaultKind kind) { Count(kind); };
-  if (server_faults_.has_value() &&
-      (fault_pairs_->OnStep(world, crash, count) || server_faults_->OnStep(world, crash, count)))
-    return true;
+  if (fault_pairs_.has_value() && fault_pairs_->OnStep(world, crash, count)) return true;
+  if (server_faults_.has_value() && server_faults_->OnStep(world, crash, count)) return true;
   return crashes_left_ > 0 && WrappingAdversary::CrashInStep(world, crash) && Take(crash);
 }
 
