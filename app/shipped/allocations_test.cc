@@ -53,7 +53,7 @@ std::uint64_t AllocationsIn1000Events(std::string_view protocol) {
 
 TEST(Allocations, AreFewerThanEvents) {
   EXPECT_LE(AllocationsIn1000Events("vsr"), 260u);
-  EXPECT_LE(AllocationsIn1000Events("abd"), 85u);
+  EXPECT_LE(AllocationsIn1000Events("abd"), 65u);
   EXPECT_LE(AllocationsIn1000Events("raft"), 520u);
 }
 

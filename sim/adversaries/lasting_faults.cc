@@ -40,6 +40,7 @@ class Lasting {
   // The replicas that are up, in random order. In half of the runs leaders come first.
   std::vector<std::size_t> Victims() const {
     std::vector<std::size_t> victims;
+    victims.reserve(healing_.slots.replicas);
     for (const NodeId id : healing_.up) victims.push_back(id.index());
     Shuffle(victims, Draw(key_, 1));
     if (Chance(Draw(key_, 2), kMillion / 2)) {

@@ -23,6 +23,8 @@ bool PartitionShapes::Cut(FaultKind style, std::uint64_t draw, std::size_t repli
   };
   group_.clear();
   others_.clear();
+  group_.reserve(nodes);
+  others_.reserve(nodes);
   for (std::size_t node = 0; node < nodes; ++node) {
     (in_group(node) ? group_ : others_).push_back(node);
   }

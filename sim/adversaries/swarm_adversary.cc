@@ -186,6 +186,7 @@ void SwarmAdversary::DrawEra(const SwarmFault& fault, std::uint64_t era, std::ui
   const bool links = fault.strikes == SwarmFault::Strikes::kLinks;
   const auto count = static_cast<std::uint32_t>(
       fault.strikes == SwarmFault::Strikes::kNodes ? nodes() : shape_.replicas);
+  drawn.struck.reserve(count);
   for (std::uint32_t node = 0; node < count; ++node) {
     if (!links) strike(node, 0);
     for (std::uint32_t to = 0; links && to < count; ++to) {

@@ -117,6 +117,7 @@ std::optional<FaultKind> DrawLasting(const NamedDraws& draw, const FaultChoice& 
                                      const ClockBounds& clocks, const SwarmPlan& plan) {
   auto pick = draw.Uniform("lasting rate", 0, kMillion - 1);
   std::vector<FaultKind> on;
+  on.reserve(std::size(kLastingFaults));
   for (const FaultKind kind : kLastingFaults) {
     if (!plan.IsOn(kind)) continue;
     if (kind == FaultKind::kLastingDrift && clocks.drift_per_million == 0) continue;
@@ -172,6 +173,7 @@ SwarmPlan DrawSwarmPlan(std::uint64_t seed, const SwarmShape& shape) {
       std::find(plan.drawn_cuts.begin(), plan.drawn_cuts.end(), true) != plan.drawn_cuts.end();
   if (cuts) plan.partition_chance = draw.Rate("partition", 300'000, 900'000);
   plan.node_era_windows = static_cast<std::uint32_t>(draw.Logarithmic("node era", 1, 32));
+  plan.node_faults.reserve(std::size(kSwarmFaults));
   for (const SwarmFault& fault : kSwarmFaults) {
     const NamedDraws of_kind = draw.Of(fault.kind);
     SwarmPlan::NodeFault& drawn = plan.node_faults.emplace_back();
