@@ -499,9 +499,12 @@ TEST(CommandLine, KnowsOnlyTheProtocolsThatItIsGivenAndTheFirstIsTheDefault) {
 TEST(CommandLineDeathTest, AnInterruptedHuntExitsWithOneWhereItHasFoundAViolation) {
   EXPECT_EXIT(ExitInterrupted("hunt abd --seed 1 --for 60s --jobs 1"), testing::ExitedWithCode(130),
               "");
-  EXPECT_EXIT(ExitInterrupted("hunt abd --defect restarts-empty --keep-going --seed 1 --for 60s "
-                              "--jobs 1 --no-shrink"),
-              testing::ExitedWithCode(1), "");
+  // It starts with a run that fails, because a build with sanitizers makes few runs in that time.
+  std::string hunt = "hunt abd --defect restarts-empty --seed 1 --for 60s --jobs 1 --no-shrink";
+  const std::string found = Stampede(hunt + " --format json").out;
+  const Json first = *ParseJson(found.substr(0, found.find('\n')));
+  hunt += " --keep-going --runs " + first.at("finding").at("run").dump() + "..1000000000";
+  EXPECT_EXIT(ExitInterrupted(hunt.c_str()), testing::ExitedWithCode(1), "");
 }
 
 TEST(CommandLine, AViolationInAFolderOutweighsAFileThatCannotBeRead) {
