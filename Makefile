@@ -102,9 +102,10 @@ test-browser bench-pages: configure
 # The copy is dated back, or Ninja could take it for the command.
 COMMAND = build/release/cli/stampede
 FIRST_COMMAND = build/release/protocols/stampede-vsr
+PROVIDE_COMMAND = [[ $(COMMAND) -nt $(FIRST_COMMAND) ]] || { install $(FIRST_COMMAND) $(COMMAND) && touch -d @1 $(COMMAND); }
 hunt: configure-hunt
 	@cmake --build --preset release -j $(JOBS) --target stampede-vsr
-	@[[ $(COMMAND) -nt $(FIRST_COMMAND) ]] || { install $(FIRST_COMMAND) $(COMMAND) && touch -d @1 $(COMMAND); }
+	@$(PROVIDE_COMMAND)
 	@$(COMMAND) hunt vsr $(ARGS)
 	@$(if $(findstring --defect,$(ARGS)),,printf '\nTo see a failure, switch on a planted defect:\n  %s\n' \
 	  '$(COMMAND) hunt vsr --defect transfer-truncates-log' >&2)
@@ -118,6 +119,7 @@ CHECK_SKIPS = python3 tools/check_skips.py $(REPORT)
 # `make random-histories` draws more histories. This target alone does not install Python.
 test: configure-test
 	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede_short_tests
+	@[[ $(PRESET) != release ]] || $(PROVIDE_COMMAND)
 	STAMPEDE_RANDOM_HISTORIES=1000 $(CTEST) -LE 'long|package' -E '_NOT_BUILT$$' | tools/ctest_progress.sh
 	@! command -v python3 >/dev/null || $(CHECK_SKIPS)
 

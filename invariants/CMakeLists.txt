@@ -38,6 +38,8 @@ stampede_test(linearizability_test
     linearizability/log_states_test.cc linearizability/online_checker_test.cc
     linearizability/run_search_test.cc linearizability/value_table_test.cc
   LONG_CASES
+    LinearizableAs.ALongRunIsDecided LinearizableAs.AgreesWithCheck?*
+    OnlineChecker.AgreesWithTheDefinitionWhenThePastIsCollected OnlineChecker.AgreesWithTheDefinitionOnAccumulators
     OnlineChecker.AgreesWithTheDefinitionOnRegistersWithCas OnlineChecker.AgreesWithTheDefinitionOnTexts*
   DEPENDS
     stampede::abd_invariants)

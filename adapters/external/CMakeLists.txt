@@ -13,4 +13,4 @@ foreach(language python go)
        SYMBOLIC)
 endforeach()
 
-stampede_test(external_test SOURCES external_test.cc DEPENDS stampede_external)
+stampede_test(external_test LONG SOURCES external_test.cc DEPENDS stampede_external)

@@ -16,14 +16,14 @@ stampede_library(hosted
 set_source_files_properties(real_world.cc internal/calls.cc internal/sanitizers.cc internal/system_calls.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "-fno-sanitize=all;-O2")
 
-stampede_test(host_test SOURCES ../harness/client_test.cc coroutines_test.cc file_system_test.cc internal/transport_test.cc
+stampede_test(host_test LONG SOURCES ../harness/client_test.cc coroutines_test.cc file_system_test.cc internal/transport_test.cc
               DEPENDS stampede::hosted)
 
 if(STAMPEDE_BUILD_TESTS)
   include(CheckLinkerFlag)
   check_linker_flag(CXX -fsanitize=undefined STAMPEDE_HAS_SANITIZERS)
   if(STAMPEDE_HAS_SANITIZERS)
-    stampede_test(sanitizers_test SOURCES sanitizers_test.cc DEPENDS stampede::hosted)
+    stampede_test(sanitizers_test LONG SOURCES sanitizers_test.cc DEPENDS stampede::hosted)
     set_target_properties(sanitizers_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
     target_compile_options(sanitizers_test PRIVATE -fsanitize=undefined -fno-sanitize-recover=all)
     target_link_options(sanitizers_test PRIVATE -fsanitize=undefined)

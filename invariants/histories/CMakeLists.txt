@@ -41,6 +41,7 @@ stampede_test(histories_test
     history_reader_test.cc own_model_test.cc read/json_record_test.cc recorded_histories_test.cc
     models/direct_rules_test.cc transactions_test.cc
   LONG_CASES
+    SetTest.IsDecidedThoughSeveralRemovalsRaceWithOneAddition
     Of/EveryModelTest.AgreesWithItsDefinitionWhereValuesDiffer/*
     # kv and set stay short.
     Of/EveryModelTest.HasTheVerdictOfItsDefinitionInEveryFormat/????*
@@ -51,6 +52,7 @@ stampede_test(offline_checker_test
   SOURCES
     conflict_test.cc offline_checker_test.cc offline_memory_test.cc models/unique_stack_test.cc
   LONG_CASES
+    OfflineMemoryTest.ASearchHoldsWhatItMayAndNoMore
     UniqueStack.AMillionOperationsAreDecided
   DEPENDS
     stampede::histories)

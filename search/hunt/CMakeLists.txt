@@ -51,4 +51,6 @@ stampede_first_hunt(hunt EXCLUDE "^(scoreboard/|folder/(merge|resume)|process/ma
 
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
-    process/usable_machine_test.cc DEPENDS stampede::hunt)
+    process/usable_machine_test.cc DEPENDS stampede::hunt
+  LONG_CASES
+    ScoreboardFile.OfTooManyHuntsIsRefused)
