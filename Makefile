@@ -102,6 +102,7 @@ test-browser bench-pages: configure
 # The copy is dated back, or Ninja could take it for the command.
 COMMAND = build/release/cli/stampede
 FIRST_COMMAND = build/release/protocols/stampede-vsr
+HAS_WHOLE_COMMAND = [[ -e $(COMMAND) && $$(stat -c %Y $(COMMAND)) -gt 1 ]]
 PROVIDE_COMMAND = [[ $(COMMAND) -nt $(FIRST_COMMAND) ]] || { install $(FIRST_COMMAND) $(COMMAND) && touch -d @1 $(COMMAND); }
 hunt: configure-hunt
 	@cmake --build --preset release -j $(JOBS) --target stampede-vsr
@@ -119,7 +120,8 @@ CHECK_SKIPS = python3 tools/check_skips.py $(REPORT)
 # `make random-histories` draws more histories. This target alone does not install Python.
 test: configure-test
 	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede_short_tests
-	@[[ $(PRESET) != release ]] || $(PROVIDE_COMMAND)
+	@[[ $(PRESET) != release ]] || if $(HAS_WHOLE_COMMAND); then cmake --build --preset release -j $(JOBS) --target stampede; \
+	  else $(PROVIDE_COMMAND); fi
 	STAMPEDE_RANDOM_HISTORIES=1000 $(CTEST) -LE 'long|package' -E '_NOT_BUILT$$' | tools/ctest_progress.sh
 	@! command -v python3 >/dev/null || $(CHECK_SKIPS)
 
