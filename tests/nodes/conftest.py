@@ -64,19 +64,27 @@ def hunt(node, *options, runs=10, cwd=None):
     return stampede("hunt", *usual, *options, node=node, cwd=cwd)
 
 
-def expect_finding(name, is_expected, *options, runs, seed=1):
-    """Hunts for a violation that `is_expected` accepts, first in the run of known_runs.txt."""
+def expect_finding(name, is_expected, *options, runs, seed=1, past=lambda violation: False):
+    """Hunts for a violation that `is_expected` accepts, first in the run of known_runs.txt.
+
+    The hunt continues after a violation that `past` accepts.
+    """
     rows = [line.split() for line in (HERE.parent / "known_runs.txt").read_text().splitlines()]
     known = [int(row[2]) for row in rows if row[:2] == [name, str(seed)]]
     usual = ["hunt", "--seed", seed, "--jobs=1", "--no-shrink", "--format=json", *options]
-    for tried in [f"{run}..{run + 1}" for run in count(known, []) if run < runs] + [runs]:
-        code, said = stampede(*usual, "--runs", tried)
-        lines = [line for line in said.splitlines() if line.startswith('{"finding"')]
-        if code == 1 and is_expected((finding := json.loads(lines[0])["finding"])["violation"]):
-            if finding["run"] not in known:
-                line = f"{name} {seed} {finding['run']}"
-                warnings.warn(f"For tests/known_runs.txt: {line}", stacklevel=2)
-            return finding["run"]
+    for first, end in [(run, run + 1) for run in count(known, []) if run < runs] + [(0, runs)]:
+        while first < end:
+            code, said = stampede(*usual, "--runs", f"{first}..{end}")
+            if code != 1:
+                break
+            lines = [line for line in said.splitlines() if line.startswith('{"finding"')]
+            finding = json.loads(lines[0])["finding"]
+            if is_expected(finding["violation"]):
+                if finding["run"] not in known:
+                    line = f"{name} {seed} {finding['run']}"
+                    warnings.warn(f"For tests/known_runs.txt: {line}", stacklevel=2)
+                return finding["run"]
+            first = finding["run"] + 1 if past(finding["violation"]) else end
     pytest.fail(said)
 
 

@@ -117,9 +117,14 @@ def test_postgresql_is_clean_with_a_synchronous_standby(runs):
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 @pytest.mark.parametrize(
-    ("file", "anomaly"),
-    # Which anomaly a lost write gives depends on what is read first after the failover.
-    [("asynchronous", "incompatible-order|G-nonadjacent"), ("repeatable-read", "G2-item")],
+    ("file", "anomaly"), [("asynchronous", "incompatible-order"), ("repeatable-read", "G2-item")]
 )
 def test_a_hunt_finds_the_anomalies_of_postgresql(file, anomaly, seed):
-    find(f"postgresql/{file}.json", lambda it: re.search(anomaly, str(it)), runs=60, seed=seed)
+    find(
+        f"postgresql/{file}.json",
+        lambda violation: anomaly in str(violation),
+        runs=60,
+        seed=seed,
+        # A lost write can show as a cycle instead, depending on what is read after the failover.
+        past=lambda violation: file == "asynchronous" and violation["details"][0].startswith("G-"),
+    )
