@@ -10,6 +10,7 @@
 #include "stampede/core/disk.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/invariants/durable_term.h"
+#include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/testing/gtest.h"
 
 namespace stampede::exam_test {
@@ -108,6 +109,22 @@ TEST(PureProtocol, FindsAnAddedFieldStaleAfterARollback) {
 
 TEST(PureProtocol, MayNotRestartBelowATermInWhichItHasSent) {
   EXPECT_EQ(ViolatedBy("tells-first", 2'000), "durable-term");
+}
+
+// The schedule is also tried with three replicas, where r4 has no state that could be read.
+TEST(PureProtocol, ShrinksToAClusterWithoutTheUpgradedReplica) {
+  const auto protocol = NewProtocolDriver<Register>();
+  const auto found = ParseScenario(R"({"version": 2, "protocol": "register",
+      "defect": "tells-first", "cluster": {"replicas": 5, "clients": 1, "version": 1},
+      "network": {"delivery": "manual"}, "timers": "manual", "steps": [
+      {"upgrade": "r4", "version": 2}, {"crash": "r1", "in": "Begun#1 r0->r1", "effects": 1},
+      {"deliver": "Begun r0->r1"}, {"restart": "r1"}], "expect": {"violation": "durable-term"}})",
+                                   protocol->vocabulary());
+  ASSERT_TRUE(found.ok()) << found.status();
+  const auto schedule = protocol->Schedule(*found, [] { return false; });
+  ASSERT_TRUE(schedule.has_value());
+  EXPECT_EQ(schedule->replicas, 3);
+  EXPECT_EQ(Disagreement(found->expect, protocol->RunScenario(*schedule, false, {}).value()), "");
 }
 
 }  // namespace stampede::exam_test

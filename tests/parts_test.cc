@@ -433,8 +433,8 @@ TEST(Parts, BringTheirNamesAlong) {
   EXPECT_THAT(list("settings"), Ends(0, "desk.leap=2"));
 }
 
-void ExpectNoLeakBetweenRuns(const ProtocolDriver& protocol) {
-  const auto runs = protocol.Open({}).value();
+void ExpectNoLeakBetweenRuns(const ProtocolDriver& protocol, const RunChoices& choices = {}) {
+  const auto runs = protocol.Open(choices).value();
   const auto reused = runs->NewWorker();
   for (std::uint64_t run = 0; run < 12 * kStrategyCount; ++run) {
     const auto strategy = static_cast<Strategy>(run / 2 % kStrategyCount);
@@ -449,6 +449,14 @@ TEST(Workers, MakeTheSameRunsWhetherReusedOrNew) {
   const ProtocolRegistry shipped = ShippedProtocols();
   for (const char* name : {"vsr", "raft", "abd"}) ExpectNoLeakBetweenRuns(**shipped.Find(name));
   for (const char* name : {"villages", "town"}) ExpectNoLeakBetweenRuns(**Built().Find(name));
+}
+
+// A violation ends a run midway, with faults in force and operations open.
+TEST(Workers, MakeTheSameRunsAfterAViolation) {
+  const ProtocolRegistry shipped = ShippedProtocols();
+  for (const Sabotage sabotage : kSabotages)
+    ExpectNoLeakBetweenRuns(**shipped.Find("vsr"), {.sabotage = sabotage});
+  ExpectNoLeakBetweenRuns(**Built().Find("town"), {.defect = "desk.forgets"});
 }
 
 TEST(Parts, PassWithoutADefectAndReachTheirMarks) {
