@@ -153,12 +153,13 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
       text += "State left by one run changes another. Run seed " +
               std::to_string(hunt->nondeterministic.front().run_seed) + ": " + what + "\n";
     }
-    text += "NOT DETERMINISTIC: run seed " +
-            std::to_string(hunt->nondeterministic.front().run_seed) +
-            " gave a different result when repeated: " +
-            (hunt->difference.has_value() ? Show(*hunt->difference)
-                                          : "further repetitions gave the same result") +
-            "\n";
+    text +=
+        "NOT DETERMINISTIC: run seed " + std::to_string(hunt->nondeterministic.front().run_seed) +
+        " gave a different result when repeated: " +
+        (hunt->difference.has_value() ? Show(*hunt->difference)
+                                      : "further repetitions agreed with each other, so an earlier "
+                                        "run may have left state in a static or an invariant") +
+        "\n";
   }
   return text + std::to_string(hunt->totals.runs) + " runs, " +
          std::to_string(hunt->totals.events) + " events" +

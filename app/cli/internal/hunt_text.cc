@@ -421,7 +421,13 @@ std::string ShowNondeterminism(const HuntResult& result,
                      "\nRun seed " + std::to_string(first.run_seed);
   if (first.where == RepeatedIn::kSecondProcess) text += ", repeated in a second process";
   const std::string where =
-      difference.has_value() ? Show(*difference) : "further repetitions gave the same result";
+      difference.has_value()
+          ? Show(*difference)
+          : "further repetitions agreed with each other.\nAn earlier run may have left state "
+            "behind" +
+                std::string(internal::Hint(": in a static that is initialized once,\nor in a "
+                                           "member of an invariant that its Start does not reset.",
+                                           "."));
   return text + ": " + where +
          "\nA step may depend only on its state and its input: " + UsualSourcesOfChance() + ".\n";
 }

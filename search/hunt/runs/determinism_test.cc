@@ -44,11 +44,12 @@ struct Gossip {
     kHashOrder,
     kOnlyState,
     kDiesElsewhere,
+    kStaticMajority,
   };
   friend constexpr auto EnumNames(Defect) {
     return std::to_array<std::string_view>({"none", "static-count", "filled-once", "rand",
                                             "heap-address", "binary-address", "clock", "hash-order",
-                                            "only-state", "dies-elsewhere"});
+                                            "only-state", "dies-elsewhere", "static-majority"});
   }
   static std::span<const DefectInfo> Defects() {
     static constexpr auto kDefects = [] {
@@ -78,7 +79,7 @@ struct Gossip {
   };
 
   // What a step of a deterministic protocol cannot know.
-  static std::uint64_t Impurity(Defect defect, const Replica& self) {
+  static std::uint64_t Impurity(Defect defect, const Replica& self, std::uint64_t replicas) {
     switch (defect) {
       case Defect::kNone:
       case Defect::kOnlyState: return 0;
@@ -90,6 +91,10 @@ struct Gossip {
         static std::atomic<std::uint64_t> most{0};
         if (self.said == 2) most = std::max<std::uint64_t>(most, self.heard * 37 % 101);
         return most;
+      }
+      case Defect::kStaticMajority: {
+        static const std::uint64_t majority = replicas / 2 + 1;
+        return majority;
       }
       case Defect::kRand: return static_cast<std::uint64_t>(std::rand());
       case Defect::kHeapAddress: return reinterpret_cast<std::uintptr_t>(&self);
@@ -124,7 +129,7 @@ struct Gossip {
       if (defect == Defect::kOnlyState) self.unsaid = static_cast<std::uint64_t>(std::rand());
       const auto next = (context.self.index() + 1) % context.replicas;
       out.Send(NodeId::Replica(static_cast<std::uint16_t>(next)),
-               Rumour{self.said + Impurity(defect, self)});
+               Rumour{self.said + Impurity(defect, self, context.replicas)});
     }
     out.SetTimer(Timer::kGossip, Milliseconds(1));
   }
@@ -212,6 +217,16 @@ TEST(Determinism, WhatOnlyAStateShowsIsFound) {
   const Result result = Command("hunt gossip" + std::string(kOrdinary) + "--defect only-state");
   EXPECT_EQ(result.code, 3) << result.out;
   EXPECT_THAT(result.out, HasSubstr("\n  /state/unsaid: first "));
+}
+
+TEST(Determinism, AStaticThatIsInitializedOnceIsFoundWithOneJob) {
+  for (const std::string how :
+       {"--seed 1", "--seed 2 --in-process", "--seed 3 --check-determinism"}) {
+    const Result result =
+        Command("hunt gossip --runs 400 --jobs 1 --defect static-majority " + how);
+    EXPECT_EQ(result.code, 3) << result.out;
+    EXPECT_THAT(result.out, HasSubstr("repeated in a second process"));
+  }
 }
 
 TEST(Determinism, JsonHasStepNodeAndFieldToo) {
@@ -323,6 +338,17 @@ TEST(ForkedPeer, HasItsObjectsElsewhere) {
   const auto difference = Locate(7, RepeatedIn::kSecondProcess, runs, peer->get());
   ASSERT_TRUE(difference.has_value());
   EXPECT_THAT(Show(*difference), HasSubstr("/effects/0/send/Rumour/number: first "));
+}
+
+TEST(ForkedPeer, ShowsAStaticThatIsInitializedOnce) {
+  const GossipDriver driver;
+  const SwarmRuns<Gossip, Contented> runs(driver, With(Gossip::Defect::kStaticMajority),
+                                          Contented());
+  const auto peer = ForkPeer(runs);
+  ASSERT_TRUE(peer.ok()) << peer.status();
+  const HuntResult result = HuntGossip(runs, peer->get());
+  ASSERT_EQ(result.nondeterministic.size(), 1u);
+  EXPECT_EQ(result.nondeterministic[0].where, RepeatedIn::kSecondProcess);
 }
 
 TEST(ForkedPeer, ThatDiesIsAskedNoMore) {

@@ -19,6 +19,7 @@
 
 #include "absl/hash/hash.h"
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/hunt/process/line_counts.h"
@@ -236,6 +237,44 @@ class ProcessPeer final : public DeterminismPeer {
   std::vector<std::string> unseen_;
 };
 
+// Gives each of the first repetitions a process of its own, and all later ones to the last of them.
+// A static that is initialized once, such as a majority, keeps the value of a process's first run.
+// A single peer would begin with the same run as the job, and so agree with it for ever.
+class RotatingPeer final : public DeterminismPeer {
+ public:
+  // Newest first, because a fork holds the channels of earlier forks open.
+  ~RotatingPeer() override {
+    while (!peers_.empty()) peers_.pop_back();
+  }
+
+  ProcessPeer& Add(std::function<absl::StatusOr<SecondProcess>()> start, bool restartable) {
+    return *peers_.emplace_back(std::make_unique<ProcessPeer>(std::move(start), restartable));
+  }
+
+  absl::StatusOr<RunDigest> Repeat(std::uint64_t run_seed,
+                                   std::chrono::milliseconds limit) override {
+    if (std::exchange(has_repeated_, true) && peers_.size() > 1) peers_.pop_back();
+    return peers_.back()->Repeat(run_seed, limit);
+  }
+  absl::StatusOr<std::vector<std::uint64_t>> StepFingerprints(std::uint64_t run_seed) override {
+    return peers_.back()->StepFingerprints(run_seed);
+  }
+  absl::StatusOr<std::string> StepText(std::uint64_t step) override {
+    return peers_.back()->StepText(step);
+  }
+  std::vector<std::string> unseen() const override { return peers_.back()->unseen(); }
+
+ private:
+  std::vector<std::unique_ptr<ProcessPeer>> peers_;
+  bool has_repeated_ = false;
+};
+
+// Several only for a protocol that is compiled into this program. A later process would load any
+// other program again, which the user may have edited since the hunt began.
+int PeerProcessCount() {
+  return internal::LanguageOfNodes() == internal::NodeLanguage::kCpp ? 8 : 1;
+}
+
 // --- The second process --------------------------------------------------------------------------
 
 // Holds blocks of random sizes and replaces some in each Shift(). Objects allocated between the
@@ -298,13 +337,18 @@ bool SendLine(int file, std::string text) {
 }  // namespace
 
 std::unique_ptr<DeterminismPeer> StartPeer(std::vector<std::string> arguments) {
-  return std::make_unique<ProcessPeer>(
-      [arguments = std::move(arguments)] { return StartBinary(arguments); }, true);
+  const auto start = [arguments = std::move(arguments)] { return StartBinary(arguments); };
+  auto peer = std::make_unique<RotatingPeer>();
+  for (int left = PeerProcessCount(); left > 0; --left) peer->Add(start, true);
+  return peer;
 }
 
 absl::StatusOr<std::unique_ptr<DeterminismPeer>> ForkPeer(const SeededRuns& runs) {
-  auto peer = std::make_unique<ProcessPeer>([&runs] { return ForkHere(runs); }, false);
-  if (auto status = peer->Start(); !status.ok()) return status;
+  auto peer = std::make_unique<RotatingPeer>();
+  for (int left = PeerProcessCount(); left > 0; --left) {
+    if (auto status = peer->Add([&runs] { return ForkHere(runs); }, false).Start(); !status.ok())
+      return status;
+  }
   return peer;
 }
 
