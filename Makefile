@@ -36,7 +36,7 @@ SCOREBOARD_ARGS ?= --repeats 3
 help:
 	@echo 'make hunt [ARGS="--for 60s --defect NAME ..."]   hunt Viewstamped Replication'
 	@echo 'make test [PRESET=release]     build and run the short tests'
-	@echo 'make test-all                  the tests that CI runs; with another PRESET, only the C++ tests'
+	@echo 'make test-all                  the test suites of CI; with another PRESET, the C++ tests (asan: and some of nodes)'
 	@echo 'make test-long | test-package  the long C++ tests; the installed package, with all examples'
 	@echo 'make check-nodes               the sources in Python and Go: ruff, mypy, gofmt, go vet'
 	@echo 'make test-nodes | test-nodes-all   Python, Go, binaries and Maelstrom; all: with the nightly counts'
