@@ -184,19 +184,25 @@ void ScenarioRecorder::EndFaults(const std::vector<FaultSpans::Span>& ended, std
   }
   for (const auto& [began, together] : by_beginning) {
     for (TimedFault& fault : Unite(together.faults)) {
-      // A cut or pause that ends after a step gets a Heal or Resume. Other faults get a duration.
+      // A duration ends before all steps of its last microsecond. So a fault that ends after a
+      // step, such as the sync that it made fail, is ended by a step of its own.
       const auto* cut = std::get_if<fault::Cut>(&fault);
       const auto* pause = std::get_if<fault::Pause>(&fault);
       std::optional<Duration> span;
+      std::string name;
       if (at.has_value() && behind != 0 && cut != nullptr) {
         Add(*at, scenario::AfterInput{behind, {}}, scenario::Heal{cut->links});
       } else if (at.has_value() && behind != 0 && pause != nullptr) {
         Add(*at, scenario::AfterInput{behind, {}}, scenario::Resume{pause->nodes});
+      } else if (at.has_value() && behind != 0) {
+        name = "fault " + std::to_string(++named_faults_);
+        Add(*at, scenario::AfterInput{behind, {}}, scenario::EndRule{name});
       } else if (at.has_value()) {
         span = *at - began.since;
       }
       AddBehindAs(together.sequence, began.since, began.input,
                   scenario::Inject{std::move(fault), span, false});
+      steps_.back().second.name = std::move(name);
     }
   }
 }

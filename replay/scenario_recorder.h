@@ -104,6 +104,7 @@ class ScenarioRecorder final : public RunObserver {
   };
   std::map<NodeId, Latest> latest_;  // by client
   std::size_t sequence_ = 0;
+  std::size_t named_faults_ = 0;
   std::vector<std::pair<std::pair<Time, std::size_t>, scenario::Step>> steps_;
 };
 
